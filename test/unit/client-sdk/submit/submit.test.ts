@@ -255,10 +255,11 @@ describe('submit', () => {
     await first;
   });
 
-  test('an unanswered attempt stays unknown, even if a full leader rejects a later one', async () => {
+  test('an unanswered attempt stays unknown, even if a full leader rejects a later one', async (t) => {
     const answers: (WireResult | 'lost')[] = [refused('LEADERSHIP_LOST', 'unknown')];
     cluster.node('n1').submitScript = () => answers.shift() ?? refused('NO_SPACE', 'none');
-    // The deadline precedes the earliest retry after NO_SPACE, which could otherwise be in flight when it expires.
+    // The longest delay after NO_SPACE keeps the next retry from being in flight when the deadline is checked.
+    t.mock.method(Math, 'random', () => 0.99);
     const error = await failureOf(ledger.submit(PAYMENT, { deadlineMs: 490 }));
     assert.deepEqual([error.code, error.outcome], ['NO_SPACE', 'unknown']);
     assert.match(error.hint, /resolve/);
