@@ -1,5 +1,6 @@
 // Carries out one chaos run: starts the load, injects the scheduled faults, heals them, and collects the evidence. The
 // verdict and the report come from the files alone, through `judgeRun`.
+import { addAbortListener } from 'node:events';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -150,6 +151,10 @@ class ChaosRun {
     };
     const application = new UserApplication({ settings: run.application, target, files, prefix, record, signal: this.#signal });
     const gateways = run.hasGateway === true ? new Gateways({ run, target, files, record, program: this.#options.program }) : undefined;
+    // An interruption is recorded at once, so that the summary names it before its consequences.
+    using _interruption = addAbortListener(this.#signal, () =>
+      this.#recordEvent({ kind: 'error', time: now(), message: messageOfAbort(this.#signal) }),
+    );
     let workloads: { stop(): Promise<void> } | undefined;
     try {
       await this.#stage('injecting faults', async () => {
@@ -174,7 +179,6 @@ class ChaosRun {
     } finally {
       await Promise.all([application.close(), gateways?.instances.close()]);
     }
-    if (this.#signal.aborted) this.#recordEvent({ kind: 'error', time: now(), message: messageOfAbort(this.#signal) });
   }
 
   async #injectFaults({ run, target, monitor, ledger }: RunContext, instances: Instances, signal: AbortSignal): Promise<void> {

@@ -113,7 +113,9 @@ test('replay has the same schedule, and Ctrl-C ends it as inconclusive with a re
     if (err.includes('took effect')) interrupt();
   });
   assert.deepEqual([result.verdict, code], ['INCONCLUSIVE', 9], result.summary);
-  assert.match(JSON.stringify(result.checks), /The run was interrupted/);
+  assert.match(result.summary, /held\. The run was interrupted/);
+  const kinds = (await readRun(directory)).events.map(({ kind }) => kind);
+  assert.ok(kinds.indexOf('error') < kinds.lastIndexOf('load'), 'the interruption precedes any error in collecting the evidence');
   assert.deepEqual((await readRun(directory)).run, (await readRun(join(root, 'run'))).run);
   assert.ok(existsSync(result.report));
 });
