@@ -87,6 +87,7 @@ const INTERRUPT_SERVICE: Fault = {
   async inject(context) {
     const services = instancesOf(context, 'service');
     const outcomes: FaultOutcome[] = [];
+    let hasKilled = false;
     for (const { type, action, text } of MOMENTS) {
       if (!(await hasMessages(context, type))) continue;
       if (outcomes.length === 0) context.begin({ victims: services.names(), description: 'killed instances during their work' });
@@ -100,9 +101,11 @@ const INTERRUPT_SERVICE: Fault = {
       // The sender of a webhook is unknown if it used the load's URL.
       const names = message.instance === '' ? services.names() : [message.instance];
       const { tookEffect } = allOf(await Promise.all(names.map((name) => killAndRestart(context, services, name, true))));
+      hasKilled ||= tookEffect;
       outcomes.push({ tookEffect, evidence: `${names.join(' and ')} ${tookEffect ? 'exited on SIGKILL' : 'had stopped running'} ${text}` });
     }
-    return outcomes.length === 0 ? undefined : allOf(outcomes);
+    if (outcomes.length === 0) return undefined;
+    return allOf(hasKilled ? outcomes : [...outcomes, { tookEffect: false, evidence: 'no instance was killed' }]);
   },
 };
 

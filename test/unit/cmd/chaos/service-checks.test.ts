@@ -4,6 +4,8 @@ import { test } from 'node:test';
 import { checkEvidence } from '../../../../cmd/chaos/check/check-run.ts';
 import { Findings } from '../../../../cmd/chaos/check/findings.ts';
 import { UniqueTags } from '../../../../cmd/chaos/check/unique-tags.ts';
+import type { FaultContext } from '../../../../cmd/chaos/faults/fault.ts';
+import { SERVICE_FAULTS } from '../../../../cmd/chaos/faults/service-faults.ts';
 import { Traffic } from '../../../../cmd/chaos/traffic/traffic.ts';
 import { ValidRun } from './valid-run.ts';
 
@@ -60,3 +62,13 @@ for (const [counts, expected] of [
     assert.equal(summary.includes('saw no write of the service'), all.acknowledged === 0);
   });
 }
+
+test('interrupt-service has no effect on a service that only read the log when it started', async (t) => {
+  let clockMs = 0;
+  t.mock.method(performance, 'now', () => (clockMs += 60_000));
+  const traffic = new Traffic();
+  traffic.decide({ type: 'event', instance: 'service-1' });
+  const context = { traffic, services: { launchedAt: 0, names: () => ['service-1'] }, begin: () => {} };
+  const outcome = await SERVICE_FAULTS.find(({ name }) => name === 'interrupt-service')?.inject(context as unknown as FaultContext);
+  assert.deepEqual(outcome, { tookEffect: false, evidence: 'the service had no further event; no instance was killed' });
+});
