@@ -2,13 +2,13 @@
 // checked. A log that ends early is inconclusive. A log that differs, or skips an offset, is a violation.
 import { withoutWhiteSpace } from '../../../rpc/formats/transaction-json.ts';
 import { readFailure } from '../record/read-run.ts';
-import type { Replica } from '../record/run-record.ts';
+import { RESTORED_NODE, type Replica } from '../record/run-record.ts';
 import type { Evidence } from './evidence.ts';
 import { counted, type Findings } from './findings.ts';
 import { logName, offsetOf, parseLogLine } from './log-lines.ts';
 
-/** The id of the cluster in a transaction's cursor. It is not compared, because a restored node has a new one. */
-const CURSOR_CLUSTER = /^(\{[^{]*?"place":\s*"p\d+)-[0-9a-f]+/;
+/** The id of the cluster in a transaction's cursor. */
+const CURSOR_CLUSTER = /^(\{[^{]*?"place":\s*"p\d+)-([0-9a-f]+)/;
 
 /** The most reliable log of a partition. */
 export interface ReferenceLog {
@@ -70,7 +70,7 @@ class LogCursor {
     try {
       const next = this.#lines.next();
       if (next.done === true) return;
-      this.line = next.value.replace(CURSOR_CLUSTER, '$1');
+      this.line = next.value;
       this.offset = offsetOf(this.line) ?? Infinity;
       if (this.offset !== this.last + 1) this.maybeAbandon();
     } catch (error) {
@@ -89,6 +89,7 @@ export function compareReplicas(replicas: readonly Replica[], evidence: Evidence
     const offset = cursors.reduce((lowest, cursor) => Math.min(lowest, cursor.offset), Infinity);
     if (offset === Infinity) break;
     let current = cursors.filter((cursor) => cursor.offset === offset);
+    normalizeRestoredLine(current);
     if (current.some(({ line }) => line !== current[0]?.line) || current.length === 1) {
       current = current.filter((cursor) => !cursor.maybeAbandon());
       compareLines(current, findings);
@@ -112,6 +113,14 @@ export function compareReplicas(replicas: readonly Replica[], evidence: Evidence
       Number(left.replica.error !== undefined) - Number(right.replica.error !== undefined),
   );
   return best === undefined ? undefined : { replica: best.replica, lineCount: best.lineCount };
+}
+
+/** A restore creates a new cluster, so the restored node is compared as if it had the id of the original. */
+function normalizeRestoredLine(cursors: readonly LogCursor[]): void {
+  const restored = cursors.find(({ replica }) => replica.node === RESTORED_NODE);
+  if (restored === undefined) return;
+  const clusterId = cursors.find((cursor) => cursor !== restored)?.line.match(CURSOR_CLUSTER)?.[2];
+  if (clusterId !== undefined) restored.line = restored.line.replace(CURSOR_CLUSTER, `$1-${clusterId}`);
 }
 
 function compareLines(cursors: readonly LogCursor[], findings: Findings): void {

@@ -141,4 +141,7 @@ export type Run = z.infer<typeof runSchema>;
 export type RunEvent = z.infer<typeof eventSchema>;
 export type FaultEvent = Extract<RunEvent, { kind: 'fault' }>;
 export type Replica = z.infer<typeof replicasSchema>[number];
+
+/** The `node` of the replica that a run restores from its archive. */
+export const RESTORED_NODE = 'restored';
 export type RecordEvent = (event: RunEvent) => void;

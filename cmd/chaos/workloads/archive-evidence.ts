@@ -9,7 +9,7 @@ import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { partitionName } from '../../../log/data-directory.ts';
 import { archiveConcerns, archiveProgressOf } from '../../shared/status/archive-status.ts';
 import { now } from '../record/calls.ts';
-import type { Replica } from '../record/run-record.ts';
+import { RESTORED_NODE, type Replica } from '../record/run-record.ts';
 import type { ArchiveControl, Controls, Target } from '../targets/target.ts';
 import { sampleKeys } from './key-sample.ts';
 
@@ -116,7 +116,7 @@ export class ArchiveEvidence {
       if (forgotten.length > 0) throw new Error(`${restored} has forgotten the keys of the offsets ${forgotten.join(', ')}.`);
       keys += found;
     }
-    await collect({ name: 'restored', id, ledger, url, connectOptions: {} });
+    await collect({ name: RESTORED_NODE, id, ledger, url, connectOptions: {} });
     return `The restored node reached the end of the log, and found all ${keys} sampled idempotency keys.`;
   }
 

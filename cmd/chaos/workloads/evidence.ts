@@ -212,7 +212,10 @@ async function readLastDigest({ partition, to }: Replica, { id, ledger }: Replic
   return '';
 }
 
-/** All digests come from one `status()`, so they are at the same index, which covers the copied logs. */
+/**
+ * All digests come from one `status()`, so they are at the same index, which covers the copied logs. Unlike
+ * `readLastDigest`, this also works if a partition has no transaction, or has compacted its last one.
+ */
 async function addDigests(replicas: readonly Replica[], { ledger, signal }: CollectOptions): Promise<void> {
   const readable = replicas.filter(({ error }) => error === undefined);
   const giveUpAt = performance.now() + PROGRESS_MS;

@@ -340,16 +340,19 @@ describe('the files of a run', () => {
   });
 });
 
-it('the cursors of a restored node may have another cluster id, but no other digest', () => {
-  const verdictWith = (place: string) => {
+it('only the cursors of a restored node may have another cluster id, but no other digest', () => {
+  const verdictWith = (node: string, cursor: string) => {
     const run = new ValidRun(1);
     Object.assign(run.at(run.submit().offset), { place: 'p1-aa-1-5-6-cc' });
     const records = run.finish();
+    Object.assign(records.replicas[2] ?? {}, { node });
     records.logs.set(
-      'n3',
-      [...records.log('n3', 1)].map((line) => line.replace('p1-aa-1-5-6-cc', place)),
+      node,
+      [...records.log('n3', 1)].map((line) => line.replace('p1-aa-1-5-6-cc', cursor)),
     );
     return checkEvidence(records).verdict;
   };
-  assert.deepEqual(['p1-bb-1-5-6-cc', 'p1-bb-1-5-6-dd'].map(verdictWith), ['PASS', 'FAIL']);
+  assert.equal(verdictWith('restored', 'p1-bb-1-5-6-cc'), 'PASS');
+  assert.equal(verdictWith('restored', 'p1-bb-1-5-6-dd'), 'FAIL');
+  assert.equal(verdictWith('n3', 'p1-bb-1-5-6-cc'), 'FAIL');
 });
