@@ -1,7 +1,8 @@
 // Reports the transactions and results of the Submit and SubmitOne calls that pass through the gRPC proxy, and carries
 // out the action that it gets for each.
+import { isUtf8 } from 'node:buffer';
 import { type StatusObject, status } from '@grpc/grpc-js';
-import { asBuffer, FORCED_TIMEOUT, v1 } from '#protocol';
+import { FORCED_TIMEOUT, v1 } from '#protocol';
 import type { Action, ProxyOptions, Write } from './traffic.ts';
 
 type Transaction = InstanceType<typeof v1.Transaction>;
@@ -51,7 +52,7 @@ class PendingWrites {
     const { type: kind, namedKey, generatedKey } = transaction;
     if (SETUP_TYPES.includes(kind)) return 'pass';
     const write = {
-      key: namedKey ? asBuffer(namedKey).toString() : Buffer.from(generatedKey ?? []).toString('hex'),
+      key: Buffer.from(namedKey ?? generatedKey ?? []).toString(namedKey && isUtf8(namedKey) ? 'utf8' : 'hex'),
       kind,
       hasOperations: transaction.accountOperations.length > 0,
       isAwaited: () => false,

@@ -44,7 +44,7 @@ async function connect() {
 }
 
 /** Returns the gRPC status of a failed call, or the outcome of its refusal. */
-function submitOne(url: string, key: string): Promise<string | undefined> {
+function submitOne(url: string, key: string | Buffer): Promise<string | undefined> {
   const client = new Client(url.replace('ledgerline://', ''), credentials.createInsecure());
   const request = v1.SubmitOneRequest.encode({ partition: 2, transaction: { type: 't', namedKey: Buffer.from(key) } }).finish();
   return new Promise((resolve) => {
@@ -92,6 +92,14 @@ describe('the gRPC proxy', { concurrency: true }, () => {
     await until('the payment succeeds', () => pay('payment-2').then(Boolean, () => false));
     await assert.rejects(pay('fee-2', 'fee'), { outcome: 'unknown' });
     assert.match((await outcome)?.evidence ?? '', /under the key payment-2, 1 attempt of fee under the key fee-2$/);
+  });
+
+  test('distinguishes keys that are not UTF-8', async () => {
+    const { url, inject } = await connect();
+    const { outcome } = await inject('unknown-uncommitted');
+    assert.equal(await submitOne(url, Buffer.of(0xfe)), 'OUTCOME_UNKNOWN');
+    assert.equal(await submitOne(url, Buffer.of(0xff)), v1.Outcome[0]);
+    assert.equal((await outcome)?.evidence, 'failed 1 attempt of t under the key fe');
   });
 
   test('lets no item of a list overtake one that it withholds', async () => {
