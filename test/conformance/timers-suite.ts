@@ -49,8 +49,13 @@ export function timersSuite(name: string, factory: TimersFactory): void {
 
     on('one-shot timers fire once, in the order of their deadlines', async ({ timers, pass }) => {
       const log: string[] = [];
-      timers.after(40, () => log.push('later'));
-      timers.after(5, () => log.push('sooner'));
+      // If the process is descheduled between the two calls, the deadlines are in the other order.
+      for (;;) {
+        const start = timers.monotonic();
+        const cancellations = [timers.after(40, () => log.push('later')), timers.after(5, () => log.push('sooner'))];
+        if (timers.monotonic() - start < 30) break;
+        for (const cancel of cancellations) cancel();
+      }
       assert.deepEqual(log, []);
       await pass(120);
       assert.deepEqual(log, ['sooner', 'later']);
