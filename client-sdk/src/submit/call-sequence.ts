@@ -71,7 +71,17 @@ export class CallSequence implements OrderedCalls {
       if (failure === undefined) {
         message.copy(call);
         copied++;
-      } else call.cancel(call.error(failure.code, stoppedText(failure), failure, failure.hint));
+      } else cancelAfterSend(call, failure);
     }
   }
+}
+
+/**
+ * A cancellation runs event listeners and the tracer. If one of them aborted a call of the unsent message, that call
+ * would fail with the outcome `none`, and then commit.
+ */
+function cancelAfterSend(call: SubmitCall, failure: LedgerlineError): void {
+  queueMicrotask(() => {
+    if (!call.isDone) call.cancel(call.error(failure.code, stoppedText(failure), failure, failure.hint));
+  });
 }

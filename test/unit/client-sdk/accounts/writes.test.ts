@@ -1,5 +1,6 @@
 // The writes of `ledger.accounts()` against a real node: receipts, retries, declines and invalid input.
 import assert from 'node:assert/strict';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
@@ -192,6 +193,26 @@ test('a signal works in the input and in the options', async (t) => {
     () => accounts.open(OPEN, { signal }),
   ])
     assert.equal((await failureOf(call())).code, 'ABORTED');
+});
+
+test('a list that an event listener aborts while its message is being built does not commit with the outcome none', async (t) => {
+  const { accounts, ledger } = await bankOf(t);
+  const [list, item] = [new AbortController(), new AbortController()];
+  const abortFirst = (event: unknown) => {
+    if (String((event as { key: { named: unknown } }).key.named) === 'stopped') list.abort();
+  };
+  subscribe('ledgerline:submit', abortFirst);
+  t.after(() => unsubscribe('ledgerline:submit', abortFirst));
+  const first = accounts.transferMany([{ key: 'first', ...PAY }], { signal: list.signal });
+  const second = accounts.transferMany([
+    { key: 'aborted', ...PAY, signal: item.signal },
+    { key: 'stopped', ...PAY },
+  ]);
+  item.abort();
+  const outcomes = [...(await first), ...(await second)].map((result) => result.ok || result.error.outcome);
+  await accounts.transfer({ key: 'barrier', ...PAY });
+  const committed = await Promise.all(['first', 'aborted', 'stopped'].map(async (key) => (await ledger.lookup(key)).kind === 'committed'));
+  assert.deepEqual({ outcomes, committed }, { outcomes: ['unknown', 'none', 'none'], committed: [true, false, false] });
 });
 
 test('transferMany copies its list, keeps its order over several messages, and fails only bad items', async (t) => {
