@@ -1,4 +1,4 @@
-// The bounded set of in-doubt keys that a client remembers, and the responses that resolve such a key.
+// The in-doubt keys that a client remembers, and the responses that resolve such a key.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Ledgerline } from '@ledgerline/client';
@@ -7,14 +7,25 @@ import { InDoubtKeys } from '#client-sdk/dist/src/submit/in-doubt-keys.js';
 import type { FakeCluster } from '../../../support/fake-server.ts';
 import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';
 
-test('the newest in-doubt named keys are remembered in any representation until they are settled', () => {
+test('in-doubt named keys are remembered in any representation until they are settled', () => {
   const keys = new InDoubtKeys();
-  for (let key = 0; key <= 40_000; key++) keys.note({ named: `k${key}` }, 'unknown');
-  assert.deepEqual([keys.has({ named: 'k0' }), keys.has({ named: 'k1' })], [false, true]);
+  for (let key = 0; key <= 3; key++) keys.note({ named: `k${key}` }, 'unknown');
   assert.ok(keys.has({ named: Buffer.from('k1'), partition: 1 }));
   keys.note({ named: 'k1' }, 'committed');
   keys.note({ named: 'k2' }, 'none');
   assert.deepEqual([keys.has({ named: 'k1' }), keys.has({ named: 'k2' }), keys.has({ named: 'k3' })], [false, false, true]);
+});
+
+test('a key stays in doubt however many follow it, and can still be settled', () => {
+  const keys = new InDoubtKeys();
+  for (let key = 0; key < 41_000; key++) keys.note({ named: `k${key}` }, 'unknown', 50);
+  for (let key = 0; key < 1_000; key++) assert.deepEqual([keys.has({ named: `k${key}` }), keys.has({ named: `new${key}` })], [true, false]);
+  keys.note({ named: 'k0' }, 'unknown', 10);
+  assert.ok(keys.mayCommitAt({ named: 'k0' }, 20), 'the earlier call had a later time limit');
+  keys.note({ named: 'k1' }, 'committed');
+  assert.equal(keys.has({ named: 'k1' }), false);
+  keys.note({ named: 'k1' }, 'unknown');
+  assert.equal(keys.has({ named: 'k1' }), true);
 });
 
 describe('a key that an earlier call has left in doubt', () => {
