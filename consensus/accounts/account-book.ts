@@ -2,7 +2,7 @@
 // log order. Applying never declines: it throws if the effects contradict the state.
 import { AMOUNT_MAX, type ByteString, type DeclineReason, type EncodedTags, type GrantFields } from '../vocabulary/accounts.ts';
 import { assert, unreachable } from '../vocabulary/assert.ts';
-import { ID_BYTES } from '../vocabulary/batch.ts';
+import { type BatchRow, ID_BYTES } from '../vocabulary/batch.ts';
 import { ByteReader, byteString, int32At, uint32At } from '../vocabulary/bytes.ts';
 import {
   EFFECTS_HEADER_BYTES,
@@ -13,7 +13,7 @@ import {
   LEG_AT,
   LEG_BYTES,
 } from '../vocabulary/posting-layout.ts';
-import type { TransferRow } from '../vocabulary/transfer-row.ts';
+import { TransferRow } from '../vocabulary/transfer-row.ts';
 import { AccountTable } from './account-table.ts';
 import {
   CHECKPOINT_TRANSACTIONS,
@@ -133,6 +133,21 @@ export class AccountBook {
     }
     sink.counters.legs += legs;
     if (legs > 0) sink.counters.transfers++;
+  }
+
+  /** Loads the accounts of a batch's transfers into the CPU cache, which speeds up applying it to a large table. */
+  prefetch(rows: readonly BatchRow[]): void {
+    const numbers: number[] = [];
+    for (const row of rows) {
+      if (!(row instanceof TransferRow)) continue;
+      const transfer = row.decode();
+      for (let position = 0; position < transfer.accountCount; position++) {
+        const { number } = transfer.account(position);
+        // The same batch may open the account.
+        if (number < this.table.count) numbers.push(number);
+      }
+    }
+    this.table.prefetch(numbers);
   }
 
   /** Has the same result as `apply` with the row's effects. */

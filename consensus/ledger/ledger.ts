@@ -383,6 +383,7 @@ export class Ledger {
    */
   apply(batch: { readonly firstOffset: number; readonly rows: readonly BatchRow[] }): void {
     assert(batch.firstOffset === this.#appliedOffset + 1, 'offsets are applied without gaps');
+    this.#accounts.prefetch(batch.rows);
     for (const row of batch.rows) this.#applyRow(row, this.#appliedOffset + 1);
   }
 
