@@ -92,6 +92,8 @@ export function compareReplicas(replicas: readonly Replica[], evidence: Evidence
     normalizeRestoredLine(current);
     if (current.some(({ line }) => line !== current[0]?.line) || current.length === 1) {
       current = current.filter((cursor) => !cursor.maybeAbandon());
+      // The first cluster id may have come from an abandoned line.
+      normalizeRestoredLine(current);
       compareLines(current, findings);
     }
     findings.examined('replicas', current.length);

@@ -47,6 +47,8 @@ export interface FaultContext {
 export interface FaultOutcome {
   readonly tookEffect: boolean;
   readonly evidence: string;
+  /** Asked after the last step: whether a part of the fault that did not apply to the service applies now. */
+  readonly shouldRepeat?: () => boolean;
 }
 
 /** The state of one node in partition 1, as the node itself last reported it. */

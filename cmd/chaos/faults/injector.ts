@@ -32,7 +32,8 @@ export async function runSchedule(schedule: readonly Step[], options: InjectorOp
   const startedAt = now();
   const occurred = new Set<string>();
   /** The service may have the traffic for these faults by the end of the schedule. */
-  const postponed = new Map<string, Step['faults'][number]>();
+  const postponed = new Map<string, PostponedFault>();
+  const postpone = (fault: PostponedFault): void => void postponed.set(fault.name, fault);
   let names: string[] = [];
   try {
     for (const [step, { atMs, faults }] of schedule.entries()) {
@@ -43,14 +44,14 @@ export async function runSchedule(schedule: readonly Step[], options: InjectorOp
         continue;
       }
       await sleep(Math.max(0, -latenessMs), undefined, { signal });
-      await runStep(step, faults, { ...options, onInapplicable: (fault) => void postponed.set(fault.name, fault) });
+      await runStep(step, faults, { ...options, onInapplicable: postpone, onPartial: postpone });
       for (const name of names) occurred.add(name);
       await monitor.recovered(signal);
       await options.writesResumed?.();
       signal.throwIfAborted();
       record({ kind: 'recovered', time: now(), step });
     }
-    for (const [at, fault] of [...postponed.values()].entries()) {
+    for (const [at, fault] of [...postponed.values()].filter(({ shouldRepeat }) => shouldRepeat?.() ?? true).entries()) {
       names = [fault.name];
       await runStep(schedule.length + at, [fault], {
         ...options,
@@ -71,8 +72,11 @@ function recordFailure(error: unknown, activity: string, record: RecordEvent): v
   } else record({ kind: 'error', time: now(), message: `${activity} failed: ${message}` });
 }
 
+type PostponedFault = Step['faults'][number] & Pick<FaultOutcome, 'shouldRepeat'>;
+
 interface StepOptions extends InjectorOptions {
-  onInapplicable(fault: Step['faults'][number]): void;
+  onInapplicable(fault: PostponedFault): void;
+  onPartial?(fault: PostponedFault): void;
 }
 
 /** Starts each fault once the previous one has begun. If one throws, the others are aborted and awaited. */
@@ -126,14 +130,26 @@ async function inject({ name, seed, holdMs, step, setActive }: Injection, option
   try {
     outcome = await fault.inject({ ...options, random: new Random(seed), holdMs, begin, end, onCall });
     if (outcome === undefined) options.onInapplicable({ name, seed, holdMs });
+    else if (outcome.shouldRepeat !== undefined) options.onPartial?.({ name, seed, holdMs, shouldRepeat: outcome.shouldRepeat });
   } finally {
     for (const unsubscribe of subscriptions) unsubscribe();
     end();
     if (begun !== undefined || outcome !== undefined) {
       const time = endedAt ?? now();
       const { start = time, victims = [], description = `did not inject ${name}`, removesQuorum = false } = begun ?? {};
-      const effect = outcome ?? { tookEffect: false, evidence: 'the fault was interrupted' };
-      options.record({ kind: 'fault', name, step, start, end: time, victims: [...victims], description, removesQuorum, ...effect });
+      const { tookEffect, evidence } = outcome ?? { tookEffect: false, evidence: 'the fault was interrupted' };
+      options.record({
+        kind: 'fault',
+        name,
+        step,
+        start,
+        end: time,
+        victims: [...victims],
+        description,
+        removesQuorum,
+        tookEffect,
+        evidence,
+      });
     }
   }
 }

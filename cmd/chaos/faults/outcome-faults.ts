@@ -151,7 +151,8 @@ class Injection {
       performance.now() - victim.lastAttemptAt >= Math.max(SILENCE_MS, BACKOFF_FACTOR_MAX * victim.backoffMs);
     const hasPersisted = (): boolean => victim.retries - start.retries >= RETRIES_MIN && performance.now() - start.time >= context.holdMs;
     await waitFor(context, () => hasGivenUp() || hasPersisted(), RETRY_MS_MAX);
-    const isDecided = this.#outcome.action !== 'timeout' || (await waitFor(context, write.deliver, MESSAGE_WAIT_MS));
+    const isDecided =
+      this.#outcome.action !== 'timeout' || (await waitFor(context, () => trafficOf(context).deliver(write), MESSAGE_WAIT_MS));
     this.#victims.delete(write.key);
     return isDecided;
   }

@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Interception } from '../service/load-balancer.ts';
 import type { Service } from '../service/service.ts';
+import type { Message } from '../traffic/traffic.ts';
 import { SLOW_WEBHOOK_MS } from '../traffic/webhook-receiver.ts';
 import type { Fault, FaultContext, FaultOutcome } from './fault.ts';
 import { OUTCOME_FAULTS } from './outcome-faults.ts';
@@ -87,9 +88,13 @@ const INTERRUPT_SERVICE: Fault = {
   async inject(context) {
     const services = instancesOf(context, 'service');
     const outcomes: FaultOutcome[] = [];
+    const skipped: Message['type'][] = [];
     let hasKilled = false;
     for (const { type, action, text } of MOMENTS) {
-      if (!(await hasMessages(context, type))) continue;
+      if (!(await hasMessages(context, type))) {
+        skipped.push(type);
+        continue;
+      }
       if (outcomes.length === 0) context.begin({ victims: services.names(), description: 'killed instances during their work' });
       const message = await nextMessage(context, type, action);
       if (message === undefined) {
@@ -105,7 +110,8 @@ const INTERRUPT_SERVICE: Fault = {
       outcomes.push({ tookEffect, evidence: `${names.join(' and ')} ${tookEffect ? 'exited on SIGKILL' : 'had stopped running'} ${text}` });
     }
     if (outcomes.length === 0) return undefined;
-    return allOf(hasKilled ? outcomes : [...outcomes, { tookEffect: false, evidence: 'no instance was killed' }]);
+    if (!hasKilled) outcomes.push({ tookEffect: false, evidence: 'no instance was killed' });
+    return { ...allOf(outcomes), shouldRepeat: () => skipped.some((type) => trafficOf(context).firstTimes.has(type)) };
   },
 };
 

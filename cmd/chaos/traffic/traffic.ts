@@ -51,6 +51,12 @@ export class Traffic {
     return action;
   }
 
+  /** See `Write.deliver`. */
+  deliver(write: Write): Promise<boolean> {
+    this.#forwardedKeys.add(write.key);
+    return write.deliver();
+  }
+
   /** Whether an earlier attempt may have committed. */
   wasForwarded({ key }: Write): boolean {
     return this.#forwardedKeys.has(key);

@@ -29,10 +29,13 @@ orders = set(Path(os.environ["CHAOS_DIRECTORY"], "orders.txt").read_text().split
 payments = list(read_payments())
 unpaid = orders - {payment.get("tags", {}).get("order") for payment in payments}
 if unpaid:
-    sys.exit(f"confirmed orders were not paid: {sorted(unpaid)}")
+    sys.exit(f"{len(unpaid)} confirmed orders were not paid, such as {sorted(unpaid)[:20]}")
 balance = int(call("GET", "/v1/accounts/shop")["balance"])
 if balance != 100 * len(orders):
     sys.exit(f"{len(orders)} orders were confirmed, but the shop has the money of {balance // 100}")
+# A wrong refund and a second payment would cancel out in the balance.
+if len(payments) != len(orders):
+    sys.exit(f"{len(orders)} orders were confirmed, but {len(payments)} transactions moved the shop's money")
 
 # Webhooks are sent in log order, so the service has caught up when the last one has arrived.
 deadline = time.monotonic() + 60
@@ -40,5 +43,5 @@ while payments[-1]["offset"] not in delivered_offsets() and time.monotonic() < d
     time.sleep(0.2)
 missing = {payment["offset"] for payment in payments} - delivered_offsets()
 if missing:
-    sys.exit(f"payments had no webhook, at the offsets {sorted(missing)}")
+    sys.exit(f"{len(missing)} payments had no webhook, such as those at the offsets {sorted(missing)[:20]}")
 print(f"{len(orders)} orders were each paid once, and had a webhook")

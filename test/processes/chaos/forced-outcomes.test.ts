@@ -94,6 +94,18 @@ describe('the gRPC proxy', { concurrency: true }, () => {
     assert.match((await outcome)?.evidence ?? '', /under the key payment-2, 1 attempt of fee under the key fee-2$/);
   });
 
+  test('does not take the retry of a late commit for a new write', async () => {
+    const { accounts, inject } = await connect();
+    const pay = (key: string) => accounts.transfer({ key, ...PAY });
+    const late = await inject('late-commit');
+    await assert.rejects(pay('delivered'), { outcome: 'unknown' });
+    await late.outcome;
+    const next = await inject('unknown-uncommitted');
+    assert.equal((await pay('delivered')).duplicate, true);
+    await assert.rejects(pay('discarded'), { outcome: 'unknown' });
+    await next.outcome;
+  });
+
   test('distinguishes keys that are not UTF-8', async () => {
     const { url, inject } = await connect();
     const { outcome } = await inject('unknown-uncommitted');

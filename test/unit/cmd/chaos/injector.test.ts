@@ -142,3 +142,9 @@ test('a fault that does not apply yet is tried again after the last step', async
   const trace = await run([stepOf(['later', 'never'])], { later, never: async () => undefined });
   assert.deepEqual(trace, ['step 0: recovered', 'step 1: later on n1: observed', 'inapplicable']);
 });
+
+test('a fault is repeated once after the last step if a skipped part of it applies by then', async () => {
+  const faultWith = (applies: boolean) => async (context: FaultContext) => ({ ...(await brief(context)), shouldRepeat: () => applies });
+  const trace = await run([stepOf(['complete']), stepOf(['partial'])], { complete: faultWith(false), partial: faultWith(true) });
+  assert.deepEqual(trace.slice(3), ['step 1: recovered', 'step 2: partial on n1: observed']);
+});

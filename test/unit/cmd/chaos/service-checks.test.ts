@@ -63,12 +63,15 @@ for (const [counts, expected] of [
   });
 }
 
-test('interrupt-service has no effect on a service that only read the log when it started', async (t) => {
+test('interrupt-service has no effect without a kill, and asks to be repeated after the first webhook', async (t) => {
   let clockMs = 0;
   t.mock.method(performance, 'now', () => (clockMs += 60_000));
   const traffic = new Traffic();
   traffic.decide({ type: 'event', instance: 'service-1' });
   const context = { traffic, services: { launchedAt: 0, names: () => ['service-1'] }, begin: () => {} };
   const outcome = await SERVICE_FAULTS.find(({ name }) => name === 'interrupt-service')?.inject(context as unknown as FaultContext);
-  assert.deepEqual(outcome, { tookEffect: false, evidence: 'the service had no further event; no instance was killed' });
+  assert.deepEqual([outcome?.tookEffect, outcome?.evidence], [false, 'the service had no further event; no instance was killed']);
+  assert.equal(outcome?.shouldRepeat?.(), false);
+  traffic.decide({ type: 'webhook', instance: 'service-1' });
+  assert.equal(outcome?.shouldRepeat?.(), true);
 });
