@@ -31,6 +31,20 @@ async function checkMonotonic({ timers, pass, stall }: Context): Promise<void> {
   assert.ok(before > 0 && between - before >= 4 && after - between >= 50, `${before}, ${between}, ${after}`);
 }
 
+async function checkOrder({ timers, pass }: Context): Promise<void> {
+  const log: string[] = [];
+  // If the process is descheduled between the two calls, the deadlines are in the other order.
+  for (;;) {
+    const start = timers.monotonic();
+    const cancellations = [timers.after(40, () => log.push('later')), timers.after(5, () => log.push('sooner'))];
+    if (timers.monotonic() - start < 30) break;
+    for (const cancel of cancellations) cancel();
+  }
+  assert.deepEqual(log, []);
+  await pass(120);
+  assert.deepEqual(log, ['sooner', 'later']);
+}
+
 /** Registers the tests of one implementation. */
 export function timersSuite(name: string, factory: TimersFactory): void {
   const on = (behaviour: string, run: (context: Context) => Promise<void>): void => {
@@ -47,19 +61,7 @@ export function timersSuite(name: string, factory: TimersFactory): void {
     on('the wall clock returns Unix time in whole milliseconds', checkWallClock);
     on('monotonic time advances, even while the process is stalled', checkMonotonic);
 
-    on('one-shot timers fire once, in the order of their deadlines', async ({ timers, pass }) => {
-      const log: string[] = [];
-      // If the process is descheduled between the two calls, the deadlines are in the other order.
-      for (;;) {
-        const start = timers.monotonic();
-        const cancellations = [timers.after(40, () => log.push('later')), timers.after(5, () => log.push('sooner'))];
-        if (timers.monotonic() - start < 30) break;
-        for (const cancel of cancellations) cancel();
-      }
-      assert.deepEqual(log, []);
-      await pass(120);
-      assert.deepEqual(log, ['sooner', 'later']);
-    });
+    on('one-shot timers fire once, in the order of their deadlines', checkOrder);
 
     on('a cancelled timer does not fire, and a repeated or late cancel is harmless', async ({ timers, pass }) => {
       const log: string[] = [];
