@@ -11,7 +11,7 @@ import { runSchedule } from '../../cmd/chaos/faults/injector.ts';
 import { Monitor } from '../../cmd/chaos/faults/monitor.ts';
 import type { FaultEvent, RunEvent } from '../../cmd/chaos/record/run-record.ts';
 import { startLocalTarget } from '../../cmd/chaos/targets/local-target.ts';
-import type { Controls, Target } from '../../cmd/chaos/targets/target.ts';
+import { CLIENTS, type Controls, linksBetween, type Target } from '../../cmd/chaos/targets/target.ts';
 import { Load } from '../support/load.ts';
 import { has, needs } from '../support/prerequisites.ts';
 import { Cleanups, READY_MS, until } from '../support/processes.ts';
@@ -70,6 +70,19 @@ test('kill-leader causes an election, which the monitor records', async () => {
 test('kill-all removes the quorum', async () => {
   const { tookEffect, victims, removesQuorum } = await inject('kill-all');
   assert.deepEqual([tookEffect, victims, removesQuorum], [true, ['n1', 'n2', 'n3'], true]);
+});
+
+test('with one node down, the other two commit again after each reset of their connections', async () => {
+  const { processes, network } = target.controls as Required<Controls>;
+  const leader = await monitor.leader(signal);
+  const follower = target.nodes().find((node) => node !== leader) ?? assert.fail('no follower');
+  await processes.kill(follower);
+  for (let count = 0; count < 8; count++) {
+    assert.ok(network.reset(linksBetween([leader], [...target.nodes(), CLIENTS])) > 0);
+    await ledger.submit({ type: 'after-reset', data: new Uint8Array(1) });
+  }
+  await processes.start(follower);
+  await monitor.recovered(signal);
 });
 
 test('bit-rot corrupts entries that the node then reports as damaged', async () => {

@@ -146,7 +146,7 @@ async function inject({ name, seed, holdMs, step, setActive }: Injection, option
         end: time,
         victims: [...victims],
         description,
-        removesQuorum,
+        removesQuorum: removesQuorum || outcome?.removesQuorum === true,
         tookEffect,
         evidence,
       });

@@ -206,6 +206,12 @@ const THROTTLE: Fault = {
   },
 };
 
+/** Whether so many nodes are down that the others are no majority without `node`. */
+function isNeededForQuorum({ monitor }: FaultContext, node: string): boolean {
+  const views = monitor.nodes();
+  return 2 * views.filter(({ id, role }) => id !== node && role !== 'unreachable').length <= views.length;
+}
+
 const RESET: Fault = {
   name: 'reset',
   summary: 'Repeatedly resets the connections of one node, to both its peers and its clients.',
@@ -219,13 +225,16 @@ const RESET: Fault = {
     context.begin({ victims: [victim], description: `repeatedly reset the connections of ${title}` });
     const end = now() + holdMs;
     let count = 0;
+    let removesQuorum = false;
     for (;;) {
+      // An election can take longer than the interval, so a majority that includes the victim may never have a leader.
+      removesQuorum ||= isNeededForQuorum(context, victim);
       count += control(context, 'network').reset(linksBetween([victim], endpoints(context)));
       const intervalMs = random.between(...RESET_INTERVAL_MS);
       if (now() + intervalMs > end + (count === 0 ? EXTENSION_MS : 0)) break;
       await sleep(intervalMs, undefined, { signal });
     }
-    return { tookEffect: count > 0, evidence: `the proxy reset ${counted(count, 'open connection')}` };
+    return { tookEffect: count > 0, evidence: `the proxy reset ${counted(count, 'open connection')}`, removesQuorum };
   },
 };
 

@@ -77,6 +77,18 @@ test('the faults of a step overlap, and each starts once the previous one has be
   assert.deepEqual(active, ['first', 'first,brief', 'first', '']);
 });
 
+test('a fault can report that it removed the quorum when it begins, or when it returns', async () => {
+  const early = async ({ begin }: FaultContext) => {
+    begin({ victims: [], description: 'early', removesQuorum: true });
+    return { ...PROVEN, removesQuorum: false };
+  };
+  const late = async (context: FaultContext) => ({ ...(await brief(context)), removesQuorum: true });
+  const recorded: boolean[] = [];
+  const record = (event: RunEvent): void => void (event.kind === 'fault' && recorded.push(event.removesQuorum));
+  await run([stepOf(['early']), stepOf(['late']), stepOf(['brief'])], { early, late, brief }, { record });
+  assert.deepEqual(recorded, [true, true, false]);
+});
+
 test('a fault receives calls only until it returns', async () => {
   const trace: string[] = [];
   const subscribe = () => {

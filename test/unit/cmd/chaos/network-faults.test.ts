@@ -12,6 +12,8 @@ import { Random } from '../../../../cmd/shared/random.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
 
 const FAULTS = [...NETWORK_FAULTS, CLOCK_SKEW];
+/** With this seed, a fault that has one victim chooses the leader. */
+const LEADER_SEED = 1;
 
 function accelerate(t: TestContext): void {
   let elapsedMs = 0;
@@ -27,16 +29,19 @@ interface Scene {
   /** The traffic that every rule reports. */
   readonly bytes?: number;
   readonly calls?: readonly Call[];
+  /** The nodes that another fault has stopped. */
+  readonly down?: readonly string[];
 }
 
 /** Injects a fault into a cluster that n1 leads, and that makes progress whatever the fault does. */
-async function inject(name: string, { nodes = 3, seed = 1, bytes = 0, calls = [] }: Scene = {}) {
+async function inject(name: string, { nodes = 3, seed = 1, bytes = 0, calls = [], down = [] }: Scene = {}) {
   const ids = Array.from({ length: nodes }, (_, at) => `n${at + 1}`);
   const links: Link[] = [];
   const active = new Set<unknown>();
   let applied = 0;
   let victims: readonly string[] = [];
-  const viewOf = (id: string): NodeView => ({ id, role: id === 'n1' ? 'leader' : 'follower', term: 1, applied: applied++ });
+  const roleOf = (id: string) => (down.includes(id) ? 'unreachable' : id === 'n1' ? 'leader' : 'follower');
+  const viewOf = (id: string): NodeView => ({ id, role: roleOf(id), term: 1, applied: applied++ });
   const controls: Target['controls'] = {
     isolation: { isolate: async (node) => void active.add(node), rejoin: async (node) => void active.delete(node) },
     clocks: { setSkew: async (node, skewMs) => void (skewMs === 0 ? active.delete(node) : active.add(node)) },
@@ -97,6 +102,22 @@ for (const nodes of [3, 5]) {
     assert.deepEqual([tookEffect, cuts.sort()], [true, [0, ...Array(nodes - 1).fill((nodes - 1) / 2)]]);
   });
 }
+
+test('resets remove the quorum only if the other running nodes are no majority', async (t) => {
+  accelerate(t);
+  const { victims } = await inject('reset', { seed: LEADER_SEED });
+  assert.deepEqual(victims, ['n1']);
+  const cases: readonly (readonly [Scene, boolean])[] = [
+    [{ nodes: 3, down: [] }, false],
+    [{ nodes: 3, down: ['n1'] }, false],
+    [{ nodes: 3, down: ['n2'] }, true],
+    [{ nodes: 5, down: ['n2'] }, false],
+    [{ nodes: 5, down: ['n1', 'n2'] }, false],
+    [{ nodes: 5, down: ['n2', 'n3'] }, true],
+  ];
+  for (const [scene, expected] of cases)
+    assert.equal((await inject('reset', { ...scene, seed: LEADER_SEED })).removesQuorum, expected, JSON.stringify(scene));
+});
 
 test('lost acknowledgements are proven only by a write that never got its first receipt', async (t) => {
   accelerate(t);
