@@ -488,6 +488,9 @@ export namespace ledgerline {
                 /** Transaction tags. */
                 tags: ledgerline.client.v1.Tag[];
 
+                /** Transaction packedLegs. */
+                packedLegs: Uint8Array;
+
                 /** Transaction key. */
                 key?: ("generatedKey"|"namedKey");
 
@@ -562,6 +565,9 @@ export namespace ledgerline {
                     /** Transaction tags */
                     tags?: ledgerline.client.v1.Tag.$Properties[];
 
+                    /** Transaction packedLegs */
+                    packedLegs?: Uint8Array;
+
                     /** Transaction key */
                     key?: ("generatedKey"|"namedKey");
 
@@ -584,6 +590,7 @@ export namespace ledgerline {
                   pipelining?: ledgerline.client.v1.Pipelining.$Shape;
                   effectiveAt?: number|null;
                   tags?: ledgerline.client.v1.Tag.$Shape[];
+                  packedLegs?: Uint8Array;
                   $unknowns?: Uint8Array[];
                 } & (
                   ({ key?: undefined; generatedKey?: null; namedKey?: null }|{ key?: "generatedKey"; generatedKey: Uint8Array; namedKey?: null }|{ key?: "namedKey"; generatedKey?: null; namedKey: Uint8Array })
@@ -3568,6 +3575,9 @@ export namespace ledgerline {
                 /** SubmitResponse runs. */
                 runs: ledgerline.client.v1.CommittedRun[];
 
+                /** SubmitResponse acceptsPackedLegs. */
+                acceptsPackedLegs: boolean;
+
                 /** SubmitResponse results. */
                 results: ledgerline.client.v1.Result[];
 
@@ -3621,6 +3631,9 @@ export namespace ledgerline {
                     /** SubmitResponse runs */
                     runs?: ledgerline.client.v1.CommittedRun.$Properties[];
 
+                    /** SubmitResponse acceptsPackedLegs */
+                    acceptsPackedLegs?: boolean;
+
                     /** SubmitResponse results */
                     results?: ledgerline.client.v1.Result.$Properties[];
 
@@ -3636,6 +3649,7 @@ export namespace ledgerline {
                   leader?: string;
                   entries?: ledgerline.client.v1.EntryPlace.$Shape[];
                   runs?: ledgerline.client.v1.CommittedRun.$Shape[];
+                  acceptsPackedLegs?: boolean;
                   results?: ledgerline.client.v1.Result.$Shape[];
                   $unknowns?: Uint8Array[];
                 };

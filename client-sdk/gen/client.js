@@ -1067,6 +1067,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.Pipelining.$Properties} [pipelining] Transaction pipelining
                  * @property {number|null} [effectiveAt] Transaction effectiveAt
                  * @property {Array.<ledgerline.client.v1.Tag.$Properties>} [tags] Transaction tags
+                 * @property {Uint8Array} [packedLegs] Transaction packedLegs
                  * @property {"generatedKey"|"namedKey"} [key] Transaction key
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
@@ -1095,6 +1096,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   pipelining?: ledgerline.client.v1.Pipelining.$Shape;
                  *   effectiveAt?: number|null;
                  *   tags?: Array.<ledgerline.client.v1.Tag.$Shape>;
+                 *   packedLegs?: Uint8Array;
                  *   $unknowns?: Array.<Uint8Array>;
                  * } & (
                  *   ({ key?: undefined; generatedKey?: null; namedKey?: null }|{ key?: "generatedKey"; generatedKey: Uint8Array; namedKey?: null }|{ key?: "namedKey"; generatedKey?: null; namedKey: Uint8Array })
@@ -1224,6 +1226,14 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 Transaction.prototype.tags = $util.emptyArray;
 
+                /**
+                 * Transaction packedLegs.
+                 * @member {Uint8Array} packedLegs
+                 * @memberof ledgerline.client.v1.Transaction
+                 * @instance
+                 */
+                Transaction.prototype.packedLegs = $util.newBuffer([]);
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -1318,6 +1328,8 @@ export const ledgerline = $root.ledgerline = (() => {
                     if (message.tags != null && message.tags.length)
                         for (let i = 0; i < message.tags.length; ++i)
                             $root.ledgerline.client.v1.Tag.encode(message.tags[i], writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
+                    if (message.packedLegs != null && $Object.hasOwnProperty.call(message, "packedLegs") && message.packedLegs.length)
+                        writer.uint32(/* id 15, wireType 2 =*/122).bytes(message.packedLegs);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -1460,6 +1472,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                 if (!(message.tags && message.tags.length))
                                     message.tags = [];
                                 message.tags.push($root.ledgerline.client.v1.Tag.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 15: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.bytes()).length)
+                                    message.packedLegs = value;
+                                else
+                                    delete message.packedLegs;
                                 continue;
                             }
                         }
@@ -8680,6 +8701,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {string} [leader] SubmitResponse leader
                  * @property {Array.<ledgerline.client.v1.EntryPlace.$Properties>} [entries] SubmitResponse entries
                  * @property {Array.<ledgerline.client.v1.CommittedRun.$Properties>} [runs] SubmitResponse runs
+                 * @property {boolean} [acceptsPackedLegs] SubmitResponse acceptsPackedLegs
                  * @property {Array.<ledgerline.client.v1.Result.$Properties>} [results] SubmitResponse results
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
@@ -8701,6 +8723,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  *   leader?: string;
                  *   entries?: Array.<ledgerline.client.v1.EntryPlace.$Shape>;
                  *   runs?: Array.<ledgerline.client.v1.CommittedRun.$Shape>;
+                 *   acceptsPackedLegs?: boolean;
                  *   results?: Array.<ledgerline.client.v1.Result.$Shape>;
                  *   $unknowns?: Array.<Uint8Array>;
                  * }} ledgerline.client.v1.SubmitResponse.$Shape
@@ -8773,6 +8796,14 @@ export const ledgerline = $root.ledgerline = (() => {
                 SubmitResponse.prototype.runs = $util.emptyArray;
 
                 /**
+                 * SubmitResponse acceptsPackedLegs.
+                 * @member {boolean} acceptsPackedLegs
+                 * @memberof ledgerline.client.v1.SubmitResponse
+                 * @instance
+                 */
+                SubmitResponse.prototype.acceptsPackedLegs = false;
+
+                /**
                  * SubmitResponse results.
                  * @member {Array.<ledgerline.client.v1.Result>} results
                  * @memberof ledgerline.client.v1.SubmitResponse
@@ -8826,6 +8857,8 @@ export const ledgerline = $root.ledgerline = (() => {
                     if (message.runs != null && message.runs.length)
                         for (let i = 0; i < message.runs.length; ++i)
                             $root.ledgerline.client.v1.CommittedRun.encode(message.runs[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                    if (message.acceptsPackedLegs != null && $Object.hasOwnProperty.call(message, "acceptsPackedLegs") && message.acceptsPackedLegs !== false)
+                        writer.uint32(/* id 7, wireType 0 =*/56).bool(message.acceptsPackedLegs);
                     if (message.results != null && message.results.length)
                         for (let i = 0; i < message.results.length; ++i)
                             $root.ledgerline.client.v1.Result.encode(message.results[i], writer.uint32(/* id 15, wireType 2 =*/122).fork(), _depth + 1).ldelim();
@@ -8920,6 +8953,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                 if (!(message.runs && message.runs.length))
                                     message.runs = [];
                                 message.runs.push($root.ledgerline.client.v1.CommittedRun.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 7: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.acceptsPackedLegs = value;
+                                else
+                                    delete message.acceptsPackedLegs;
                                 continue;
                             }
                         case 15: {

@@ -6,6 +6,7 @@ import { ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX, encodeAccountOperations 
 import { AnnotationsReader, encodeAnnotations, type WireAnnotations } from './account-tags.ts';
 import { DELETE_TAG, DELTA_TAG, DELTAS_MAX, PUT_KEY_TAG, PUT_TAG, PUT_VALUE_TAG, RECORD_TAG, type WireDelta } from './deltas.ts';
 import type { WireAccountOperation } from './messages-accounts.ts';
+import { PACKED_LEGS_TAG, readPackedLegs, unpackLegs } from './packed-legs.ts';
 import { PIPELINING_TAG, PipeliningReader, type WirePipelining } from './pipelining.ts';
 import { TRANSACTION_TAG } from './stream-codec.ts';
 import {
@@ -21,6 +22,7 @@ import {
   NAMED_KEY_TAG,
   SEEN_TAG,
   TooManyLocksError,
+  TRANSFER_TYPE_BYTES,
   TYPE_TAG,
   type WireLock,
   type Writable,
@@ -112,6 +114,7 @@ function readFields(reader: WireReader, locksMax: number): SubmittedFields {
   const type = new LastBytes();
   const key = new LastBytes();
   const data = new LastBytes();
+  const packedLegs = new LastBytes();
   const locks: WireLock[] = [];
   const deltas: WireDelta[] = [];
   const operations: WireAccountOperation[] = [];
@@ -129,6 +132,7 @@ function readFields(reader: WireReader, locksMax: number): SubmittedFields {
     else if (tag === COMMIT_BEFORE_TAG) commitBefore = reader.varint();
     else if (tag === PIPELINING_TAG) pipelining = (pipelining ?? new PipeliningReader()).read(reader.field(), locksMax);
     else if (tag === DATA_TAG) data.read(reader);
+    else if (tag === PACKED_LEGS_TAG) packedLegs.read(reader);
     else if (tag === GENERATED_KEY_TAG || tag === NAMED_KEY_TAG) {
       keyTag = tag;
       key.read(reader);
@@ -147,7 +151,16 @@ function readFields(reader: WireReader, locksMax: number): SubmittedFields {
   const kind = keyTag === NAMED_KEY_TAG ? 'named' : 'generated';
   const wireKey = { kind, bytes: key.bytesIn(reader) } as const;
   const fields = { type: type.bytesIn(reader), header, locks, key: wireKey, seen, data: data.bytesIn(reader), deltas };
-  return { fields, commitBefore, pipelining: pipelining?.finish(locks, seen), operations, annotations: annotations.finish() };
+  const submitted = { fields, commitBefore, pipelining: pipelining?.finish(locks, seen), operations, annotations: annotations.finish() };
+  return withPackedLegs(submitted, packedLegs.bytesIn(reader));
+}
+
+/** `bytes` is the content of `packed_legs`, which is empty if the field is absent. */
+function withPackedLegs(submitted: SubmittedFields, bytes: Uint8Array): SubmittedFields {
+  if (bytes.length === 0) return submitted;
+  if (submitted.operations.length > 0) throw new WireError('a transaction may have `account_operations` or `packed_legs`, not both');
+  const fields = submitted.fields.type.length === 0 ? { ...submitted.fields, type: TRANSFER_TYPE_BYTES } : submitted.fields;
+  return { ...submitted, fields, operations: unpackLegs({ bytes, legs: readPackedLegs(new WireReader(bytes)) }) };
 }
 
 function readLock(reader: WireReader): WireLock {

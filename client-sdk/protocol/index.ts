@@ -41,6 +41,7 @@ export { creationOffsetOf } from './generated-key.ts';
 export * from './hello.ts';
 export type * from './messages.ts';
 export * from './messages-accounts.ts';
+export * from './packed-legs.ts';
 export { PIPELINING_TAG, PipeliningReader, type WirePipelining } from './pipelining.ts';
 export { ledgerService } from './service-definition.ts';
 export { allocate, copyRange } from './slab.ts';

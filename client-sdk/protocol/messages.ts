@@ -78,6 +78,8 @@ export interface SubmitResponse {
   readonly appliedOffset: number;
   readonly leader: string | undefined;
   readonly results: readonly IdentifiedResult[];
+  /** In the first message of a stream: the node reads packed legs. Absent if false. */
+  readonly acceptsPackedLegs?: boolean;
 }
 
 export interface TailRequest {

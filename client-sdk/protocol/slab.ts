@@ -11,7 +11,7 @@ let used = SLAB_BYTES;
 
 /** Returns zeroed bytes. They keep their slab alive, so do not store them for long. */
 export function allocate(length: number): Uint8Array {
-  if (length > SHARED_BYTES_MAX) return new Uint8Array(length);
+  if (length === 0 || length > SHARED_BYTES_MAX) return new Uint8Array(length);
   if (used + length > SLAB_BYTES) {
     slab = new ArrayBuffer(SLAB_BYTES);
     used = 0;

@@ -36,6 +36,7 @@ const F5_VARINT = tag(5, WIRE_VARINT);
 const F5_BYTES = tag(5, WIRE_BYTES);
 const F6_VARINT = tag(6, WIRE_VARINT);
 const F6_BYTES = tag(6, WIRE_BYTES);
+const F7_VARINT = tag(7, WIRE_VARINT);
 const F7_BYTES = tag(7, WIRE_BYTES);
 
 export function encodeSubmitRequest(request: SubmitRequest): Buffer {
@@ -134,6 +135,7 @@ export function scanSubmitResponse(bytes: Uint8Array): ScannedResponse {
   let partition = 0;
   let appliedOffset = 0;
   let leader: string | undefined;
+  let acceptsPackedLegs = false;
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
     if (fieldTag === REPEATED_TAG) results.push(reader.field());
@@ -143,9 +145,11 @@ export function scanSubmitResponse(bytes: Uint8Array): ScannedResponse {
     else if (fieldTag === F3_VARINT) appliedOffset = reader.varint();
     else if (fieldTag === F4_BYTES) leader = reader.string() || undefined;
     else if (fieldTag === F5_BYTES) entries.push(decodeEntryRef(reader.field()));
+    else if (fieldTag === F7_VARINT) acceptsPackedLegs = reader.boolean();
     else reader.skip(fieldTag);
   }
-  return { hello: hello.decode(decodeServerHello), partition, appliedOffset, leader, results, entries };
+  const response = { hello: hello.decode(decodeServerHello), partition, appliedOffset, leader, results, entries };
+  return acceptsPackedLegs ? { ...response, acceptsPackedLegs } : response;
 }
 
 function decodeEntryRef(reader: WireReader): WireEntryRef {

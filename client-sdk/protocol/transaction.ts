@@ -6,7 +6,8 @@ import { encodeAnnotations, type WireAnnotations } from './account-tags.ts';
 import { GENERATED_KEY_BYTES, KEY_BYTES_MAX } from './codec-parts.ts';
 import { DELTA_TAG, DELTAS_MAX, deltasAt, deltasBytes, type ScannedDelta, scanDelta, type WireDelta, writeDeltas } from './deltas.ts';
 import type { WireKey } from './messages.ts';
-import type { WireAccountOperation } from './messages-accounts.ts';
+import type { WireAccountOperation, WireLeg } from './messages-accounts.ts';
+import { packedLegsBytes, writePackedLegs } from './packed-legs.ts';
 import { pipeliningBytes, type WirePipelining, writePipelining } from './pipelining.ts';
 import { allocate, copyRange } from './slab.ts';
 import { TRANSACTION_TAG } from './stream-codec.ts';
@@ -78,6 +79,10 @@ export const COMMIT_BEFORE_TAG = 0x48;
 export const LOCK_MODE_TAG = 0x08;
 export const LOCK_NAME_TAG = 0x12;
 
+export const TRANSFER_TYPE_BYTES: Buffer = Buffer.from(TRANSFER_TYPE);
+/** The field that a transaction with packed legs may omit. */
+export const TRANSFER_TYPE_FIELD: Uint8Array = Uint8Array.of(TYPE_TAG, TRANSFER_TYPE_BYTES.length, ...TRANSFER_TYPE_BYTES);
+
 /** Indexed by the enum value on the wire. */
 export const LOCK_MODES: readonly (WireLockMode | undefined)[] = [undefined, 'write', 'read', 'append'];
 
@@ -93,7 +98,7 @@ export interface WritableKey {
 
 /** A transaction that is ready to be measured and encoded. */
 export interface Writable {
-  /** UTF-8. */
+  /** UTF-8. With `packedLegs`, it is empty for the default type. */
   readonly type: Uint8Array;
   readonly header: number;
   readonly locks: readonly WireLock[];
@@ -109,22 +114,30 @@ export interface Writable {
   readonly pipelining?: WirePipelining | undefined;
   /** Submitted but not logged: the leader removes the operations and logs their effects. */
   readonly accountOperations?: readonly WireAccountOperation[] | undefined;
+  /** The same operations, if they are written in the packed form. */
+  readonly packedLegs?: readonly WireLeg[] | undefined;
   /** Submitted but not logged, like the operations. */
   readonly annotations?: WireAnnotations | undefined;
 }
 
 /** The encoded size of all fields, without the tag and length of the transaction. */
 export function bodyBytes(fields: Writable): number {
-  let bytes = bytesField(fields.type.length) + bytesField(fields.key?.bytes.length ?? GENERATED_KEY_BYTES);
+  let bytes = bytesField(fields.key?.bytes.length ?? GENERATED_KEY_BYTES);
+  if (!omitsType(fields)) bytes += bytesField(fields.type.length);
   if (fields.header !== 0) bytes += 1 + varintBytes(fields.header);
   for (const lock of fields.locks) bytes += bytesField(lockBytes(lock));
   if (fields.seen !== undefined) bytes += 1 + varintBytes(fields.seen);
   if (fields.commitBefore !== undefined) bytes += 1 + varintBytes(fields.commitBefore);
   bytes += pipeliningBytes(fields.pipelining);
   if (fields.data.length > 0) bytes += bytesField(fields.data.length);
-  if (fields.accountOperations !== undefined) bytes += accountOperationsBytes(fields.accountOperations);
+  if (fields.packedLegs !== undefined) bytes += bytesField(packedLegsBytes(fields.packedLegs));
+  else if (fields.accountOperations !== undefined) bytes += accountOperationsBytes(fields.accountOperations);
   if (fields.annotations !== undefined) bytes += encodeAnnotations(fields.annotations).length;
   return fields.deltas.length === 0 ? bytes : bytes + deltasBytes(fields.deltas);
+}
+
+function omitsType({ type, packedLegs }: Writable): boolean {
+  return type.length === 0 && packedLegs !== undefined;
 }
 
 function writeField(target: Buffer, at: number, field: { readonly tag: number; readonly content: Uint8Array | MeasuredText }): number {
@@ -143,7 +156,7 @@ export function writeTransaction(
 ): number {
   target[start] = TRANSACTION_TAG;
   const bodyAt = writeVarint(target, start + 1, body);
-  let at = writeField(target, bodyAt, { tag: TYPE_TAG, content: fields.type });
+  let at = omitsType(fields) ? bodyAt : writeField(target, bodyAt, { tag: TYPE_TAG, content: fields.type });
   if (fields.header !== 0) {
     target[at] = HEADER_TAG;
     at = writeVarint(target, at + 1, fields.header);
@@ -172,8 +185,10 @@ export function writeTransaction(
     target[at] = COMMIT_BEFORE_TAG;
     at = writeVarint(target, at + 1, fields.commitBefore);
   }
-  if (fields.accountOperations !== undefined) at = writeAccountOperations(target, at, fields.accountOperations);
+  const { accountOperations, packedLegs } = fields;
+  if (accountOperations !== undefined && packedLegs === undefined) at = writeAccountOperations(target, at, accountOperations);
   if (fields.annotations !== undefined) at += target.write(encodeAnnotations(fields.annotations), at, 'latin1');
+  if (packedLegs !== undefined) at = writePackedLegs(target, at, packedLegs);
   if (at !== bodyAt + body) throw new RangeError(`the encoded transaction has ${at - bodyAt} bytes, expected ${body}`);
   return keyAt;
 }
@@ -200,6 +215,8 @@ export class TooManyLocksError extends WireError {}
 /** The fields of one encoded transaction. Fields that only some callers need are given as byte ranges. */
 export interface ScannedTransaction {
   readonly type: string;
+  /** The bytes have no type, and `type` is the default. That is valid only with packed legs. */
+  readonly isTypeOmitted: boolean;
   readonly header: number;
   readonly locks: readonly WireLock[];
   readonly keyKind: WireKey['kind'];
@@ -231,7 +248,7 @@ export function parseTransaction(bytes: Uint8Array, locksMax: number = Number.PO
 
 /** Parses the output of `writeTransaction`, and returns the fields that the leader will log. Bytes are not copied. */
 export function parseLoggedFields(submitted: Uint8Array): ParsedTransaction {
-  return parsedOf(scanLoggedFields(new WireReader(submitted), Number.POSITIVE_INFINITY), submitted);
+  return parsedOf(scanLoggedFields(new WireReader(submitted), Number.POSITIVE_INFINITY, TRANSFER_TYPE), submitted);
 }
 
 function parsedOf(scanned: ScannedTransaction, bytes: Uint8Array): ParsedTransaction {
@@ -260,15 +277,19 @@ export function scanRange(reader: WireReader, locksMax: number): ScannedTransact
   return scanned;
 }
 
-/** Like `scanRange`, but leaves the reader at the first field that does not belong to a logged transaction. */
-export function scanLoggedFields(reader: WireReader, locksMax: number): ScannedTransaction {
+/**
+ * Like `scanRange`, but leaves the reader at the first field that does not belong to a logged transaction. The type is
+ * required unless `defaultType` is given.
+ */
+export function scanLoggedFields(reader: WireReader, locksMax: number, defaultType?: typeof TRANSFER_TYPE): ScannedTransaction {
   if (reader.minimalVarint() !== TRANSACTION_TAG) throw new WireError('not a transaction');
   if (reader.minimalFieldEnd() !== reader.end) throw new WireError('the length prefix of the transaction does not match its size');
   const loggedFrom = reader.at;
   let tag = nextTag(reader);
-  if (tag !== TYPE_TAG) throw new WireError('the type is missing');
-  const type = parseType(reader);
-  tag = nextTag(reader);
+  const isTypeOmitted = tag !== TYPE_TAG;
+  const type = isTypeOmitted ? defaultType : parseType(reader);
+  if (type === undefined) throw new WireError('the type is missing');
+  if (!isTypeOmitted) tag = nextTag(reader);
   let header = 0;
   if (tag === HEADER_TAG) {
     header = reader.minimalVarint();
@@ -305,14 +326,23 @@ export function scanLoggedFields(reader: WireReader, locksMax: number): ScannedT
   const deltasFrom = tag === 0 ? reader.at : reader.at - varintBytes(tag);
   if (tag === DELTA_TAG) deltas = scanDeltas(reader);
   else reader.at = deltasFrom;
-  return { type, header, locks, keyKind, keyFrom, keyTo, seen, dataFrom, dataTo, deltas, deltasFrom, loggedFrom, loggedTo: reader.at };
+  const loggedTo = reader.at;
+  return { type, isTypeOmitted, header, locks, keyKind, keyFrom, keyTo, seen, dataFrom, dataTo, deltas, deltasFrom, loggedFrom, loggedTo };
+}
+
+/** The size of the fields that are logged, including an omitted type. */
+export function loggedBodyBytes({ isTypeOmitted, loggedFrom, loggedTo }: ScannedTransaction): number {
+  return (isTypeOmitted ? TRANSFER_TYPE_FIELD.length : 0) + loggedTo - loggedFrom;
 }
 
 /** A copy of the scanned transaction, with its tag and length, that has only the fields that are logged. */
-export function copyLoggedFields(bytes: Uint8Array, { loggedFrom, loggedTo }: ScannedTransaction): Uint8Array {
-  const target = allocate(bytesField(loggedTo - loggedFrom));
+export function copyLoggedFields(bytes: Uint8Array, fields: ScannedTransaction): Uint8Array {
+  const body = loggedBodyBytes(fields);
+  const target = allocate(bytesField(body));
   target[0] = TRANSACTION_TAG;
-  copyRange(bytes, loggedFrom, loggedTo, target, writeVarint(target, 1, loggedTo - loggedFrom));
+  let at = writeVarint(target, 1, body);
+  if (fields.isTypeOmitted) at = copyRange(TRANSFER_TYPE_FIELD, 0, TRANSFER_TYPE_FIELD.length, target, at);
+  copyRange(bytes, fields.loggedFrom, fields.loggedTo, target, at);
   return target;
 }
 

@@ -61,7 +61,7 @@ export interface PackedLeg {
   readonly upTo: boolean;
 }
 
-/** A transaction whose operations are all simple legs, as ranges of its canonical encoding. */
+/** A transaction whose operations are all simple legs, as ranges of its request. */
 export interface PackedLegs {
   readonly bytes: Uint8Array;
   readonly legs: readonly PackedLeg[];

@@ -374,7 +374,9 @@ export class SubmitHandler {
   #write(results: readonly ResultRun[], hello: ServerHello | undefined): void {
     if (this.#session === undefined) return;
     const { partition, appliedOffset, leader } = this.#session.partition.status();
-    this.#writer.write(encodeSubmitResponse({ hello, partition, appliedOffset, leader, results }));
+    // A proxy that re-encodes requests with an earlier schema would drop packed legs. It drops `accepts_runs` too.
+    const acceptsPackedLegs = hello !== undefined && this.#session.acceptsRuns;
+    this.#writer.write(encodeSubmitResponse({ hello, partition, appliedOffset, leader, results, acceptsPackedLegs }));
     this.#wroteSinceHeartbeat = true;
   }
 

@@ -1,7 +1,15 @@
 // The digests of keys, locks and transaction content that a node stores in its tables. A leader
 // computes two for every transfer, so short inputs are assembled in one buffer, without allocating.
 import { createHash, hash } from 'node:crypto';
-import { allocate, copyRange, type ParsedTransaction, TYPE_BYTES_MAX } from '#protocol';
+import {
+  allocate,
+  canonicalLegsBytes,
+  copyRange,
+  type LegRanges,
+  type ParsedTransaction,
+  TYPE_BYTES_MAX,
+  writeCanonicalLegs,
+} from '#protocol';
 
 export const ID_BYTES = 16;
 /** Above this size, hashing the parts incrementally is cheaper than concatenating them first. */
@@ -9,7 +17,7 @@ const COPY_BYTES_MAX = 8192;
 /** Three 32-bit integers. */
 const CONTENT_HEAD_BYTES = 12;
 const CACHED_PREFIXES = 256;
-const NO_BYTES = new Uint8Array(0);
+const NO_OPERATIONS: HashedOperations = { bytes: new Uint8Array(0), legs: [], restAt: 0, restEnd: 0 };
 
 /** A buffer for the input of a hash. */
 class HashInput {
@@ -50,29 +58,36 @@ function digestPrefix(characters: string): Uint8Array {
 /** The fields that must be identical in a retry and in the first transaction under its key. */
 export type Content = Pick<ParsedTransaction, 'type' | 'header' | 'data' | 'deltaBytes'>;
 
+/** The account operations and annotations of a request: the legs of `packed_legs`, followed by a range of its bytes. */
+export interface HashedOperations extends LegRanges {
+  /** The range of what is already in the canonical encoding. */
+  readonly restAt: number;
+  readonly restEnd: number;
+}
+
 /**
  * Distinguishes a retry from a different transaction under the same key. It is the first 16 bytes of SHA-256 over
  * u32 size of type | type | u32 header | u32 size of data | data | deltas | account operations | annotations.
  * Integers are little-endian. The last three are in their canonical encoding, each with its tag and length.
- * The operations and annotations are the bytes of `operations` from `operationsAt` on.
  */
-export function contentDigest(
-  { type, header, data, deltaBytes }: Content,
-  operations: Uint8Array = NO_BYTES,
-  operationsAt = 0,
-): Uint8Array {
+export function contentDigest({ type, header, data, deltaBytes }: Content, request: HashedOperations = NO_OPERATIONS): Uint8Array {
+  const { restAt, restEnd } = request;
   const { bytes, view } = contentInput;
   const typeBytes = writeType(type);
   view.setUint32(4 + typeBytes, header, true);
   view.setUint32(8 + typeBytes, data.length, true);
   const dataAt = CONTENT_HEAD_BYTES + typeBytes;
-  if (data.length + deltaBytes.length + operations.length - operationsAt > COPY_BYTES_MAX) {
+  const legsBytes = canonicalLegsBytes(request.legs);
+  if (data.length + deltaBytes.length + legsBytes + restEnd - restAt > COPY_BYTES_MAX) {
+    const legs = allocate(legsBytes);
+    writeCanonicalLegs(legs, 0, request);
     const head = createHash('sha256').update(bytes.subarray(0, dataAt));
-    return digestPrefix(head.update(data).update(deltaBytes).update(operations.subarray(operationsAt)).digest('binary'));
+    return digestPrefix(head.update(data).update(deltaBytes).update(legs).update(request.bytes.subarray(restAt, restEnd)).digest('binary'));
   }
   if (data.length > 0) bytes.set(data, dataAt);
   if (deltaBytes.length > 0) bytes.set(deltaBytes, dataAt + data.length);
-  return contentInput.digest(copyRange(operations, operationsAt, operations.length, bytes, dataAt + data.length + deltaBytes.length));
+  const legsEnd = writeCanonicalLegs(bytes, dataAt + data.length + deltaBytes.length, request);
+  return contentInput.digest(copyRange(request.bytes, restAt, restEnd, bytes, legsEnd));
 }
 
 /** Writes the type and its size to `contentInput`, unless they are already there. Returns the size of the type. */

@@ -3,19 +3,25 @@
 // is not copied, unless account operations must be removed from it.
 import { isUtf8 } from 'node:buffer';
 import {
+  ACCOUNT_OPERATION_TAG,
   ACCOUNT_WRITE_TYPES,
   type ByteString,
+  bytesField,
   COMMIT_BEFORE_TAG,
+  canonicalLegsBytes,
   canonicalSubmission,
   copyLoggedFields,
   creationOffsetOf,
   encodeTransaction,
   latin1,
+  loggedBodyBytes,
   maybeSkipTag,
   OPERATION_FIELDS,
+  PACKED_LEGS_TAG,
   PIPELINING_TAG,
   PipeliningReader,
   RESERVED_TYPE_PREFIX,
+  readPackedLegs,
   type ScannedDelta,
   type ScannedTransaction,
   type SubmittedOperation,
@@ -23,6 +29,7 @@ import {
   scanTransaction,
   TooLargeError,
   TooManyLocksError,
+  TRANSFER_TYPE,
   type TransactionLimits,
   VOID_TYPE,
   type WireAccountOperation,
@@ -34,7 +41,7 @@ import {
   type WirePipelining,
   WireReader,
 } from '#protocol';
-import { type Content, contentDigest, ID_BYTES, keyDigest, shortDigest } from './digests.ts';
+import { type Content, contentDigest, type HashedOperations, ID_BYTES, keyDigest, shortDigest } from './digests.ts';
 import { maybeScanAnnotations } from './packed-annotations.ts';
 import { maybeScanLegs, PackedAccounts } from './packed-legs.ts';
 
@@ -119,6 +126,7 @@ export class EnvelopeError extends Error {
 }
 
 const NO_BYTES = new Uint8Array(0);
+const NO_LEGS: HashedOperations['legs'] = [];
 const NO_LOCKS: readonly EnvelopeLock[] = [];
 
 /** The placeholder content digest for a generated key. It is never compared: the key alone identifies a retry. */
@@ -158,19 +166,22 @@ export function parseEnvelope(submitted: Uint8Array, limits: EnvelopeLimits): En
 
 /**
  * The fast path. `undefined` unless the bytes are a canonical transaction within the limits, whose account operations,
- * if any, are plain legs. It may have annotations only after such legs.
+ * if any, are plain or packed legs. It may have annotations only with such legs.
  */
 function maybeParseCanonical(submitted: Uint8Array, limits: EnvelopeLimits): Envelope | undefined {
   if (submitted.length > limits.transactionBytesMax) return undefined;
   try {
     const reader = new WireReader(submitted);
-    const fields = scanLoggedFields(reader, limits.locksMax);
-    if (reader.isAtEnd) return checkedEnvelope(fields, submitted);
+    const fields = scanLoggedFields(reader, limits.locksMax, TRANSFER_TYPE);
+    if (reader.isAtEnd && !fields.isTypeOmitted) return checkedEnvelope(fields, submitted);
     const pipelining = maybeSkipTag(reader, PIPELINING_TAG)
       ? new PipeliningReader().read(reader.field(), limits.locksMax).finish(fields.locks, fields.seen)
       : undefined;
     const commitBefore = maybeSkipTag(reader, COMMIT_BEFORE_TAG) ? reader.minimalVarint() : undefined;
-    const envelope = reader.isAtEnd ? checkedEnvelope(fields, submitted, copyLoggedFields(submitted, fields)) : maybePacked(fields, reader);
+    const envelope =
+      reader.isAtEnd && !fields.isTypeOmitted
+        ? checkedEnvelope(fields, submitted, copyLoggedFields(submitted, fields))
+        : maybePacked(fields, reader, limits);
     return envelope && withConditions(envelope, commitBefore, pipelining);
   } catch (cause) {
     if (cause instanceof WireError) return undefined;
@@ -178,15 +189,23 @@ function maybeParseCanonical(submitted: Uint8Array, limits: EnvelopeLimits): Env
   }
 }
 
-/** `fields` were scanned from the bytes of the reader, which is at the account operations. Throws WireError. */
-function maybePacked(fields: ScannedTransaction, reader: WireReader): Envelope | undefined {
-  const { bytes, at: operationsAt } = reader;
-  const legs = maybeScanLegs(reader);
-  if (legs === undefined) return undefined;
-  const isAnnotated = !reader.isAtEnd;
+/** `fields` were scanned from the bytes of the reader, which is after `commit_before`. Throws WireError. */
+function maybePacked(fields: ScannedTransaction, reader: WireReader, limits: EnvelopeLimits): Envelope | undefined {
+  const { bytes, at: restAt } = reader;
+  // In the order of their numbers, `account_operations` precede the annotations, and `packed_legs` follow them.
+  const isPacked = bytes[restAt] !== ACCOUNT_OPERATION_TAG;
+  let legs = isPacked ? undefined : maybeScanLegs(reader);
+  if (!isPacked && (legs === undefined || fields.isTypeOmitted)) return undefined;
+  const isAnnotated = !reader.isAtEnd && bytes[reader.at] !== PACKED_LEGS_TAG;
   const annotations = isAnnotated ? maybeScanAnnotations(reader) : undefined;
   if (isAnnotated && annotations === undefined) return undefined;
-  return new AccountEnvelope(fields, bytes, operationsAt, new PackedAccounts(bytes, fields, legs, annotations));
+  const restEnd = reader.at;
+  if (isPacked && maybeSkipTag(reader, PACKED_LEGS_TAG)) legs = readPackedLegs(reader.field());
+  if (legs === undefined || !reader.isAtEnd) return undefined;
+  const source = { bytes, legs: isPacked ? legs : NO_LEGS, restAt, restEnd };
+  if (bytesField(loggedBodyBytes(fields) + canonicalLegsBytes(source.legs) + restEnd - restAt) > limits.transactionBytesMax)
+    return undefined;
+  return new AccountEnvelope(fields, source, new PackedAccounts(bytes, fields, legs, annotations));
 }
 
 function parseAnyEncoding(submitted: Uint8Array, limits: EnvelopeLimits): Envelope {
@@ -197,7 +216,9 @@ function parseAnyEncoding(submitted: Uint8Array, limits: EnvelopeLimits): Envelo
   const whole = Buffer.concat([bytes, operationBytes]);
   const accounts = { operations: operations.map(envelopeOperation), annotations, keyBytes: whole.subarray(fields.keyFrom, fields.keyTo) };
   // The ledger recognizes the retry of a plain transfer by its packed legs, so every encoding must yield them.
-  const envelope = maybePacked(fields, new WireReader(whole, bytes.length)) ?? new AccountEnvelope(fields, whole, bytes.length, accounts);
+  const envelope =
+    maybePacked(fields, new WireReader(whole, bytes.length), limits) ??
+    new AccountEnvelope(fields, { bytes: whole, legs: NO_LEGS, restAt: bytes.length, restEnd: whole.length }, accounts);
   return withConditions(envelope, commitBefore, pipelining);
 }
 
@@ -229,35 +250,33 @@ class AccountEnvelope implements Envelope {
   readonly hasDeltas: boolean;
   readonly accounts: EnvelopeAccounts;
   readonly #fields: ScannedTransaction;
-  readonly #source: Uint8Array;
-  readonly #operationsAt: number;
+  readonly #source: HashedOperations;
   #content: Uint8Array | undefined;
   #bytes: Uint8Array | undefined;
 
-  /** `fields` were scanned from `source`, which has the canonical operations and annotations from `operationsAt` on. */
-  constructor(fields: ScannedTransaction, source: Uint8Array, operationsAt: number, accounts: EnvelopeAccounts) {
+  /** `fields` were scanned from `source.bytes`. */
+  constructor(fields: ScannedTransaction, source: HashedOperations, accounts: EnvelopeAccounts) {
     const { type, locks } = fields;
     if (!ACCOUNT_WRITE_TYPES.has(type) && type.startsWith(RESERVED_TYPE_PREFIX)) throw reservedType();
-    checkCovered(fields, source);
+    checkCovered(fields, source.bytes);
     this.type = type;
-    this.key = scannedKey(fields, source);
+    this.key = scannedKey(fields, source.bytes);
     this.seen = fields.seen;
     this.locks = locks.length === 0 ? NO_LOCKS : locks.map(envelopeLock);
     this.hasDeltas = changesState(fields.deltas);
     this.accounts = accounts;
     this.#fields = fields;
     this.#source = source;
-    this.#operationsAt = operationsAt;
   }
 
   get content(): Uint8Array {
     if (this.key.kind === 'generated') return NO_CONTENT;
-    this.#content ??= contentDigest(contentOf(this.#fields, this.#source), this.#source, this.#operationsAt);
+    this.#content ??= contentDigest(contentOf(this.#fields, this.#source.bytes), this.#source);
     return this.#content;
   }
 
   get bytes(): Uint8Array {
-    this.#bytes ??= copyLoggedFields(this.#source, this.#fields);
+    this.#bytes ??= copyLoggedFields(this.#source.bytes, this.#fields);
     return this.#bytes;
   }
 }

@@ -1,39 +1,28 @@
-// The fast parser of account operations, for a transaction that has only canonical legs. It leaves the ids in the
-// submitted bytes, so that a leader can post the legs without creating a string or a bigint.
-import { isUtf8 } from 'node:buffer';
+// The account operations of a transaction that has only simple legs, in either encoding. The ids stay in the submitted
+// bytes, so that a leader can post the legs without creating a string or a bigint.
 import {
   ACCOUNT_ID_BYTES_MAX,
   ACCOUNT_OPERATION_TAG,
   ACCOUNT_OPERATIONS_MAX,
+  AMOUNT_TAG,
   bytesField,
-  latin1,
+  FROM_TAG,
+  hasEqualIds,
+  LEG_TAG,
+  loggedBodyBytes,
+  PACKED_DIGITS_MAX,
+  type PackedLeg,
   type ScannedTransaction,
+  skipText,
+  TO_TAG,
   TRANSFER_TYPE,
-  tag,
-  WIRE_BYTES,
-  WIRE_VARINT,
+  TRANSFER_TYPE_FIELD,
+  UP_TO_TAG,
+  unpackLegs,
   type WireAnnotations,
   type WireLeg,
   type WireReader,
 } from '#protocol';
-
-const LEG_TAG = tag(1, WIRE_BYTES);
-const FROM_TAG = tag(1, WIRE_BYTES);
-const TO_TAG = tag(2, WIRE_BYTES);
-const AMOUNT_TAG = tag(3, WIRE_BYTES);
-const UP_TO_TAG = tag(4, WIRE_VARINT);
-/** A `number` holds this many decimal digits exactly. */
-const SAFE_DIGITS = 15;
-
-/** The server's `PackedLeg` has the same shape. */
-export interface PackedLeg {
-  readonly fromAt: number;
-  readonly fromEnd: number;
-  readonly toAt: number;
-  readonly toEnd: number;
-  readonly amount: number;
-  readonly upTo: boolean;
-}
 
 /** The server's `PackedLegs` has the same shape, and documents the fields. */
 export interface PackedLegs {
@@ -64,9 +53,9 @@ export class PackedAccounts {
       bytes,
       legs,
       hasDefaultType,
-      fieldsAt: loggedFrom + (hasDefaultType ? bytesField(TRANSFER_TYPE.length) : 0),
+      fieldsAt: loggedFrom + (hasDefaultType && !fields.isTypeOmitted ? TRANSFER_TYPE_FIELD.length : 0),
       fieldsEnd: loggedTo,
-      loggedBytes: bytesField(loggedTo - loggedFrom),
+      loggedBytes: bytesField(loggedBodyBytes(fields)),
       isPlain: hasDefaultType && !hasContent && legs.length === 1 && legs[0]?.upTo === false,
     };
     this.annotations = annotations;
@@ -75,14 +64,7 @@ export class PackedAccounts {
   }
 
   get operations(): readonly WireLeg[] {
-    const { bytes, legs } = this.packed;
-    this.#operations ??= legs.map(({ fromAt, fromEnd, toAt, toEnd, amount, upTo }) => ({
-      kind: 'leg',
-      from: latin1(bytes.subarray(fromAt, fromEnd)),
-      to: latin1(bytes.subarray(toAt, toEnd)),
-      amount: BigInt(amount),
-      upTo,
-    }));
+    this.#operations ??= unpackLegs(this.packed);
     return this.#operations;
   }
 
@@ -104,9 +86,9 @@ export function maybeScanLegs(reader: WireReader): PackedLeg[] | undefined {
     if (legs?.length === ACCOUNT_OPERATIONS_MAX) return undefined;
     const legEnd = reader.minimalFieldEnd();
     if (bytes[reader.at++] !== LEG_TAG || reader.minimalFieldEnd() !== legEnd) return undefined;
-    const fromAt = skipText(reader, FROM_TAG, ACCOUNT_ID_BYTES_MAX);
+    const fromAt = skipTextField(reader, FROM_TAG, ACCOUNT_ID_BYTES_MAX);
     const fromEnd = reader.at;
-    const toAt = skipText(reader, TO_TAG, ACCOUNT_ID_BYTES_MAX);
+    const toAt = skipTextField(reader, TO_TAG, ACCOUNT_ID_BYTES_MAX);
     const toEnd = reader.at;
     if (fromAt < 0 || toAt < 0) return undefined;
     const amount = readShortAmount(reader);
@@ -121,23 +103,9 @@ export function maybeScanLegs(reader: WireReader): PackedLeg[] | undefined {
   return legs;
 }
 
-/** Compares backwards, because ids tend to share a prefix. */
-function hasEqualIds(bytes: Uint8Array, { fromAt, fromEnd, toAt, toEnd }: PackedLeg): boolean {
-  if (fromEnd - fromAt !== toEnd - toAt) return false;
-  for (let from = fromEnd - 1, to = toEnd - 1; from >= fromAt; from--, to--) if (bytes[from] !== bytes[to]) return false;
-  return true;
-}
-
 /** Returns where the text begins, or -1 unless the next field has this tag and 1 to `bytesMax` bytes of UTF-8. */
-export function skipText(reader: WireReader, fieldTag: number, bytesMax: number): number {
-  if (reader.bytes[reader.at++] !== fieldTag) return -1;
-  const end = reader.minimalFieldEnd();
-  const { bytes, at: start } = reader;
-  reader.at = end;
-  if (end === start || end - start > bytesMax) return -1;
-  let bits = 0;
-  for (let at = start; at < end; at++) bits |= bytes[at] as number;
-  return bits < 0x80 || isUtf8(bytes.subarray(start, end)) ? start : -1;
+export function skipTextField(reader: WireReader, fieldTag: number, bytesMax: number): number {
+  return reader.bytes[reader.at++] === fieldTag ? skipText(reader, bytesMax) : -1;
 }
 
 /** Returns -1 unless the next field is the amount of a leg, and a `number` holds it exactly. */
@@ -146,7 +114,7 @@ function readShortAmount(reader: WireReader): number {
   const end = reader.minimalFieldEnd();
   const { bytes, at: start } = reader;
   reader.at = end;
-  if (end === start || end - start > SAFE_DIGITS || (bytes[start] === 0x30 && end - start > 1)) return -1;
+  if (end === start || end - start > PACKED_DIGITS_MAX || (bytes[start] === 0x30 && end - start > 1)) return -1;
   let amount = 0;
   for (let at = start; at < end; at++) {
     const digit = (bytes[at] as number) - 0x30;

@@ -36,6 +36,7 @@ const F5_VARINT = tag(5, WIRE_VARINT);
 const F5_BYTES = tag(5, WIRE_BYTES);
 const F6_VARINT = tag(6, WIRE_VARINT);
 const F6_BYTES = tag(6, WIRE_BYTES);
+const F7_VARINT = tag(7, WIRE_VARINT);
 const F7_BYTES = tag(7, WIRE_BYTES);
 
 /** Decodes only the hello of a request of any call, where it is always field 1. */
@@ -217,6 +218,8 @@ export function encodeSubmitResponse(response: Omit<SubmitResponse, 'results'> &
   let bytes = hello === undefined ? 0 : bytesField(hello.length);
   bytes += numberField(checkUint32(response.partition, 'partition')) + numberField(checkUint(response.appliedOffset, 'applied_offset'));
   if (leader.length > 0) bytes += bytesField(leader.length);
+  const acceptsPackedLegs = response.acceptsPackedLegs ? 1 : 0;
+  bytes += numberField(acceptsPackedLegs);
   for (const entry of entries) bytes += bytesField(entryBytes(entry));
   for (const run of runs) bytes += runBytes(run);
   const writer = new WireWriter(bytes);
@@ -229,6 +232,7 @@ export function encodeSubmitResponse(response: Omit<SubmitResponse, 'results'> &
     writer.number(F1_VARINT, entry.index);
     writer.bytes(F2_BYTES, entry.digest);
   }
+  writer.number(F7_VARINT, acceptsPackedLegs);
   for (const run of runs) writeRun(writer, run);
   return writer.done();
 }

@@ -12,6 +12,7 @@ const ADMISSION = 'consensus/node/clients/admission.js';
 export const LOADING = 'consensus/node/snapshots/snapshot-loading.js';
 export const LOAD_KEYS = "namedKeys(sections.take('named-keys')), offset);";
 const FAST_PATH = 'unit/consensus/accounts/plain-transfer';
+const PACKED_LEGS = 'unit/client-sdk/codec/packed-legs';
 const SCAN_MODEL = 'unit/consensus/node/accounts/scan-steps: the list, totals and the tree match the model at their offset (3 assets)';
 const TRIAL_BALANCE = 'unit/consensus/accounts/trial-balance';
 
@@ -139,10 +140,24 @@ export const ACCOUNT_BUGS = {
     replace: '',
     unit: `${FAST_PATH}: matches every retry and nothing else, after the canonical request in format 3`,
   },
+  'packed-legs-are-not-hashed': {
+    story: 'A request with other legs under a used key is reported as a duplicate.',
+    file: 'rpc/protocol/envelope.js',
+    find: 'isPacked ? legs :',
+    replace: '',
+    unit: `${PACKED_LEGS}: have the content hash that earlier releases stored`,
+  },
+  'packed-legs-evade-the-size-limit': {
+    story: 'A transfer commits with packed legs, and its retry in the canonical encoding is refused as too large.',
+    file: 'rpc/protocol/envelope.js',
+    find: '+ canonicalLegsBytes(source.legs)',
+    replace: '',
+    unit: `${PACKED_LEGS}: count toward the size limit as in the canonical encoding`,
+  },
   'other-encoding-is-not-packed': {
     story: 'A retry from another protobuf library does not match its plain transfer.',
     file: 'rpc/protocol/envelope.js',
-    find: 'maybePacked(fields, new WireReader(whole, bytes.length)) ??',
+    find: 'maybePacked(fields, new WireReader(whole, bytes.length), limits) ??',
     replace: '',
     unit: `${FAST_PATH}: matches every retry and nothing else, after the canonical request in format 3`,
   },

@@ -1,9 +1,11 @@
 // The transactions of the simulated clients. They use few keys and locks, so that retries, conflicts, voids and reused
 // keys are frequent. They are encoded by the SDK and parsed by the server's envelope parser.
+
 import { byteStringOf, encodeTransaction, type WireDelta } from '@ledgerline/client/internal';
 import type { Random } from '../../cmd/shared/random.ts';
 import type { ClusterLimits, LockMode, Submission } from '../../consensus/vocabulary/types.ts';
 import { envelopeKey, parseEnvelope, voidEnvelope } from '../../rpc/protocol/envelope.ts';
+import { encodePacked } from '../support/packed-request.ts';
 import type { AccountWorkload } from './account-workload.ts';
 import { keyText, textOf } from './committed-log.ts';
 
@@ -44,6 +46,8 @@ export class Workload {
   #fresh = 0;
   /** The most recent transactions of all clients. */
   readonly #recent: PreparedTransaction[] = [];
+  /** Requests alternate between the two encodings of legs. */
+  #prepared = 0;
 
   constructor(options: WorkloadOptions, random: Random, accounts?: AccountWorkload) {
     this.options = options;
@@ -109,7 +113,8 @@ export class Workload {
 
   /** With a scoped `caller`, it adds what the client port adds. */
   prepare(fields: TransactionFields, caller?: string): PreparedTransaction {
-    const submission = parseEnvelope(encodeTransaction(fields), this.options.limits);
+    const encode = this.#prepared++ % 2 === 0 ? encodePacked : encodeTransaction;
+    const submission = parseEnvelope(encode(fields), this.options.limits);
     if (caller !== undefined) submission.scope = byteStringOf(caller);
     if (caller !== undefined && submission.accounts !== undefined) submission.accounts.caller = { name: byteStringOf(caller), via: '' };
     const id = envelopeKey(fields.key);

@@ -104,6 +104,8 @@ export class FakeNode {
   history = 0;
   /** Omits the digests from tails and receipts, as versions before 0.1.0 do. */
   omitsDigests = false;
+  /** False for versions before 0.3.0. */
+  acceptsPackedLegs = true;
   /** The first offset that is still in its log, and the index up to which it has no digests. */
   firstOffset = 1;
   digestsCompactedTo = 0;
@@ -364,6 +366,7 @@ export class FakeNode {
             appliedOffset: this.applied(partition),
             leader: this.cluster.leader || undefined,
             results,
+            acceptsPackedLegs: isFirst && this.acceptsPackedLegs,
           }),
       );
       isFirst = false;

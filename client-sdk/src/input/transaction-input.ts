@@ -1,10 +1,12 @@
 // Validates transactions, names, partitions and offsets once, and measures or encodes them. Failures throw
 // LedgerlineError with the outcome `none` before anything is sent.
+
 import { types as valueTypes } from 'node:util';
 import { ACCOUNT_OPERATIONS_MAX } from '../../protocol/account-operation-writer.ts';
 import { KEY_BYTES_MAX } from '../../protocol/codec-parts.ts';
 import { DELTAS_MAX, STATE_KEY_BYTES_MAX, STATE_VALUE_BYTES_MAX, type WireDelta } from '../../protocol/deltas.ts';
 import type { WireKey } from '../../protocol/messages.ts';
+import { maybePack } from '../../protocol/packed-transaction.ts';
 import { pipeliningBytes } from '../../protocol/pipelining.ts';
 import {
   ACCOUNT_WRITE_TYPES,
@@ -93,7 +95,8 @@ export function checkInput(
   if (bytes > limits.transactionBytesMax) {
     throw new LedgerlineError('TOO_LARGE', `the transaction has ${bytes} bytes encoded, at most ${limits.transactionBytesMax} are allowed`);
   }
-  return { fields, body };
+  const packed = maybePack(fields);
+  return packed === undefined ? { fields, body } : { fields: packed, body: bodyBytes(packed) };
 }
 
 /** Caches validated types as bytes. A service has few types, and submits them repeatedly. */

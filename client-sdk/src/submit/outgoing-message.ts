@@ -3,12 +3,13 @@
 
 import type { BufferPool } from '../../protocol/buffer-pool.ts';
 import type { WireTraceContext } from '../../protocol/messages.ts';
+import { unpackTransaction } from '../../protocol/packed-transaction.ts';
 import { copyRange } from '../../protocol/slab.ts';
-import { encodeTraces, SUBMIT_HEAD_BYTES, writeSubmitHead } from '../../protocol/stream-codec.ts';
+import { encodeSubmitRequest, encodeTraces, SUBMIT_HEAD_BYTES, writeSubmitHead } from '../../protocol/stream-codec.ts';
 import { writeTransaction } from '../../protocol/transaction.ts';
 import { bytesField } from '../../protocol/wire.ts';
 import type { CheckedInput } from '../input/transaction-input.ts';
-import type { BufferLocation, SubmitCall, SubmitMessage, TransactionHolder } from './submit-call.ts';
+import type { BufferLocation, MessageTarget, SubmitCall, SubmitMessage, TransactionHolder } from './submit-call.ts';
 
 /** The maximum transactions and bytes of one message. Batches of 64 to 256 KiB performed best in measurements. */
 export const TRANSACTIONS_MAX = 1_024;
@@ -85,10 +86,15 @@ export class OutgoingMessage implements SubmitMessage, TransactionHolder {
   }
 
   /** Encodes the SubmitRequest. Nothing may be added afterwards. */
-  encode({ partition, firstId }: { readonly partition: number; readonly firstId: number }): Buffer {
+  encode({ partition, firstId, acceptsPackedLegs }: MessageTarget): Buffer {
     this.#isEncoded = true;
     const traces: WireTraceContext[] = [];
     for (const { sentId, traceparent } of this.calls) if (traceparent !== undefined) traces.push({ id: sentId, traceparent });
+    if (!acceptsPackedLegs && this.calls.some((call) => call.hasOperations)) {
+      // The calls keep their packed form, because a retry may go to a node of another version.
+      const transactions = this.calls.map((call) => unpackTransaction(call.bytes));
+      return encodeSubmitRequest({ hello: undefined, partition, firstId, transactions, traces });
+    }
     let end = this.#end;
     if (traces.length > 0) {
       const encoded = encodeTraces(traces);

@@ -10,6 +10,7 @@ import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import { GENERATED_KEY_BYTES } from '../../protocol/codec-parts.ts';
 import type { KeyGenerator } from '../../protocol/generated-key.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
+import { unpackTransaction } from '../../protocol/packed-transaction.ts';
 import { type ParsedTransaction, parseLoggedFields } from '../../protocol/transaction.ts';
 import type { AccountDecline, AccountEffects } from '../../protocol/types/account-effects.ts';
 import type { Outcome } from '../../protocol/types/common.ts';
@@ -71,7 +72,14 @@ export interface SubmitCallOptions {
 export interface SubmitMessage {
   readonly calls: readonly SubmitCall[];
   readonly bytes: number;
-  encode(head: { readonly partition: number; readonly firstId: number }): Buffer;
+  encode(target: MessageTarget): Buffer;
+}
+
+/** The stream on which a message is sent. */
+export interface MessageTarget {
+  readonly partition: number;
+  readonly firstId: number;
+  readonly acceptsPackedLegs: boolean;
 }
 
 /** Calls with account operations that must commit in order. Implemented by `CallSequence`. */
@@ -379,7 +387,7 @@ export class SubmitCall implements Timed, Abortable {
 function parseAccountFields(transaction: Uint8Array): { operations: WireAccountOperation[]; annotations: WireAnnotations | undefined } {
   const operations: WireAccountOperation[] = [];
   const annotations = new AnnotationsReader();
-  for (const reader = new WireReader(transaction, 1).field(); !reader.isAtEnd; ) {
+  for (const reader = new WireReader(unpackTransaction(transaction), 1).field(); !reader.isAtEnd; ) {
     const fieldTag = reader.varint();
     if (fieldTag === ACCOUNT_OPERATION_TAG) operations.push(parseAccountOperation(reader.field(), operations.length));
     else if (!annotations.maybeRead(reader, fieldTag)) reader.skip(fieldTag);

@@ -65,6 +65,7 @@ export class SubmitStream {
   #resultlessTicks = 0;
   #idleTicks = 0;
   #isOver = false;
+  #acceptsPackedLegs = false;
 
   constructor(options: SubmitStreamOptions) {
     this.connection = options.connection;
@@ -113,7 +114,9 @@ export class SubmitStream {
       this.#outstanding.add(call);
     }
     this.#outstandingBytes += message.bytes;
-    this.isWritable = this.#stream.write(message.encode({ partition: this.#partition, firstId }));
+    this.isWritable = this.#stream.write(
+      message.encode({ partition: this.#partition, firstId, acceptsPackedLegs: this.#acceptsPackedLegs }),
+    );
   }
 
   /** Closes the stream. Calls in flight are passed to `onEnd`. */
@@ -138,6 +141,7 @@ export class SubmitStream {
     this.#cluster.learnApplied(this.#partition, response.appliedOffset);
     if (!this.isReady) {
       this.isReady = true;
+      this.#acceptsPackedLegs = response.acceptsPackedLegs === true;
       this.#events.onReady(this);
     }
     if (response.results.length === 0) return;

@@ -2,13 +2,13 @@
 // tags and value date. It reports no errors. Any other input takes the general path, which starts in account-input.ts
 // and produces the same bytes.
 
-import { ACCOUNT_OPERATION_TAG } from '../../protocol/account-operation-writer.ts';
 import { encodeAnnotations, type WireAnnotations } from '../../protocol/account-tags.ts';
 import { KEY_BYTES_MAX } from '../../protocol/codec-parts.ts';
 import type { WireLeg } from '../../protocol/messages-accounts.ts';
+import { PACKED_AMOUNT_MAX, PACKED_LEGS_MAX, PACKED_LEGS_TAG, packedAmount } from '../../protocol/packed-legs.ts';
 import { TRANSACTION_TAG } from '../../protocol/stream-codec.ts';
 import { DATA_TAG, NAMED_KEY_TAG, TRANSFER_TYPE, TYPE_TAG } from '../../protocol/transaction.ts';
-import { bytesField, type MeasuredText, tag, WIRE_BYTES, writeContent, writeLatin1, writeVarint } from '../../protocol/wire.ts';
+import { bytesField, type MeasuredText, varintBytes, writeContent, writeLatin1, writeVarint } from '../../protocol/wire.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import { checkAnnotations } from '../input/annotations.ts';
 import { dataOf, type KnownTypes } from '../input/transaction-input.ts';
@@ -16,11 +16,9 @@ import { dataOf, type KnownTypes } from '../input/transaction-input.ts';
 /** The largest transaction that is written here. Its length has at most two bytes. */
 export const TRANSFER_BYTES_MAX = 8 * 1024;
 
-const TRANSFER_TYPE_BYTES = Buffer.from(TRANSFER_TYPE);
-const LEG_TAG = tag(1, WIRE_BYTES);
-const FROM_TAG = tag(1, WIRE_BYTES);
-const TO_TAG = tag(2, WIRE_BYTES);
-const AMOUNT_TAG = tag(3, WIRE_BYTES);
+/** Upper bounds of what the canonical encoding adds to a transaction, and to each of its packed legs. */
+const CANONICAL_EXTRA_BYTES = 32;
+const CANONICAL_LEG_EXTRA_BYTES = 20;
 /** A position beyond every limit. A step returns it for input that it cannot write, and the later steps pass it on. */
 const UNSUPPORTED = 2 ** 29;
 
@@ -85,35 +83,37 @@ export class TransferWriter {
     const { key, type = TRANSFER_TYPE, data, legs } = input;
     if (typeof key !== 'string' || key.length > KEY_BYTES_MAX) return undefined;
     if (typeof type !== 'string' || this.#context.payloads.has(type)) return undefined;
-    let at = writeBytes(buffer, start + 2, TYPE_TAG, type === TRANSFER_TYPE ? TRANSFER_TYPE_BYTES : this.#types.bytesOf(type));
-    at = writeAscii(buffer, at, NAMED_KEY_TAG, key);
+    let at = type === TRANSFER_TYPE ? start + 2 : writeBytes(buffer, start + 2, TYPE_TAG, this.#types.bytesOf(type));
+    if (at >= buffer.length) return undefined;
+    buffer[at] = NAMED_KEY_TAG;
+    at = writeAscii(buffer, at + 1, key);
     if (data !== undefined) at = writeBytes(buffer, at, DATA_TAG, dataOf(data as string));
     if (legs !== undefined && !isLegList(legs, input)) return undefined;
     const count = legs === undefined ? 1 : legs.length;
     const operations = receipts ? new Array<WireLeg>(count) : undefined;
-    for (let position = 0; position < count && at !== UNSUPPORTED; position++) {
+    const annotations = checkAnnotations(input, 'transfer');
+    const encoded = annotations === undefined ? '' : encodeAnnotations(annotations);
+    if (at + encoded.length > buffer.length) return undefined;
+    const legsAt = writeLatin1(buffer, at, encoded);
+    at = legsAt + 2;
+    for (let position = 0; position < count; position++) {
       const given = legs === undefined ? input : legs[position];
       if (legs !== undefined && !hasOnlyLegFields(given)) return undefined;
       const { from, to, amount, upTo, force } = given as Fields;
       if (typeof from !== 'string' || typeof to !== 'string' || from === to || !isOff(upTo) || !isOff(force)) return undefined;
-      at = writeLeg(buffer, at, { from, to, digits: digitsOf(amount) });
-      if (operations === undefined || at === UNSUPPORTED) continue;
+      at = writeLeg(buffer, at, { from, to, amount: amountOf(amount), upTo: false });
+      if (at === UNSUPPORTED) return undefined;
+      if (operations === undefined) continue;
       const leg = { kind: 'leg', from, to, amount: typeof amount === 'bigint' ? amount : BigInt(amount as number), upTo: false } as const;
       // A copy, to avoid pretenuring: see `receiptOf` in receipts.ts.
       operations[position] = { ...leg };
     }
-    const annotations = checkAnnotations(input, 'transfer');
-    const suffix = annotations === undefined ? '' : encodeAnnotations(annotations);
-    const body = at + suffix.length - (start + 2);
-    const bytes = bytesField(body);
-    if (bytes > Math.min(TRANSFER_BYTES_MAX, buffer.length - start, this.#context.cluster.limits?.transactionBytesMax ?? 0))
-      return undefined;
-    if (suffix !== '') at = writeLatin1(buffer, at, suffix);
-    // One byte was reserved for the length.
-    if (body >= 0x80) buffer.copyWithin(start + 3, start + 2, at);
-    buffer[start] = TRANSACTION_TAG;
-    writeVarint(buffer, start + 1, body);
-    return { end: start + bytes, key, type, operations, annotations };
+    at = endField(buffer, { fieldTag: PACKED_LEGS_TAG, start: legsAt, end: at });
+    const end = endField(buffer, { fieldTag: TRANSACTION_TAG, start, end: at });
+    // The limit applies to the canonical encoding. Near it, the general path computes the exact size.
+    const canonicalBytesMax = end - start + CANONICAL_EXTRA_BYTES + count * CANONICAL_LEG_EXTRA_BYTES;
+    if (end === UNSUPPORTED || canonicalBytesMax > (this.#context.cluster.limits?.transactionBytesMax ?? 0)) return undefined;
+    return { end, key, type, operations, annotations };
   }
 }
 
@@ -146,35 +146,39 @@ function hasOnlyLegFields(leg: unknown): boolean {
 
 function isLegList(legs: unknown, { from, to, amount, upTo, force }: Fields): legs is readonly unknown[] {
   const hasOwnLeg = from !== undefined || to !== undefined || amount !== undefined || upTo !== undefined;
-  return Array.isArray(legs) && legs.length > 0 && !hasOwnLeg && isOff(force);
+  return Array.isArray(legs) && legs.length > 0 && legs.length <= PACKED_LEGS_MAX && !hasOwnLeg && isOff(force);
 }
 
-/** The digits of a non-negative safe integer, or the empty string. A string must be in its shortest form. */
-function digitsOf(amount: unknown): string {
-  const number = typeof amount === 'bigint' || typeof amount === 'string' ? Number(amount) : amount;
-  const digits = Number.isSafeInteger(number) && (number as number) >= 0 ? `${number}` : '';
-  return typeof amount !== 'string' || amount === digits ? digits : '';
+/** An amount that can be packed, or -1. A string must be in its shortest form. */
+function amountOf(given: unknown): number {
+  const amount = typeof given === 'bigint' || typeof given === 'string' ? Number(given) : given;
+  if (typeof amount !== 'number' || !Number.isInteger(amount) || amount < 0 || amount > PACKED_AMOUNT_MAX) return -1;
+  return typeof given !== 'string' || given === `${amount}` ? amount : -1;
 }
 
-/** Does not support a leg whose lengths need more than one byte. That also enforces the maximum size of an id. */
-function writeLeg(buffer: Buffer, start: number, { from, to, digits }: Readonly<Record<'from' | 'to' | 'digits', string>>): number {
-  const bytes = 6 + from.length + to.length + digits.length;
-  if (bytes + 2 >= 0x80 || start + 4 > buffer.length) return UNSUPPORTED;
-  buffer[start] = ACCOUNT_OPERATION_TAG;
-  buffer[start + 1] = bytes + 2;
-  buffer[start + 2] = LEG_TAG;
-  buffer[start + 3] = bytes;
-  const at = writeAscii(buffer, start + 4, FROM_TAG, from);
-  return writeAscii(buffer, writeAscii(buffer, at, TO_TAG, to), AMOUNT_TAG, digits);
+function writeLeg(buffer: Buffer, start: number, leg: Pick<WireLeg, 'from' | 'to' | 'upTo'> & { readonly amount: number }): number {
+  const at = writeAscii(buffer, writeAscii(buffer, start, leg.from), leg.to);
+  const value = packedAmount(leg.amount, leg);
+  return leg.amount < 0 || at + varintBytes(value) > buffer.length ? UNSUPPORTED : writeVarint(buffer, at, value);
 }
 
-/** `text` has fewer than 128 characters. It is unsupported if it is empty or not ASCII. */
-function writeAscii(buffer: Buffer, start: number, fieldTag: number, text: string): number {
-  const { length } = text;
-  const at = start + 2;
-  if (length === 0 || at + length > buffer.length) return UNSUPPORTED;
+/** Writes the tag and the length of a field, for which two bytes were reserved at `start`. Returns its new end. */
+function endField(buffer: Buffer, { fieldTag, start, end }: Readonly<Record<'fieldTag' | 'start' | 'end', number>>): number {
+  const length = end - (start + 2);
+  const bytes = bytesField(length);
+  if (bytes > TRANSFER_BYTES_MAX || start + bytes > buffer.length) return UNSUPPORTED;
+  if (length >= 0x80) buffer.copyWithin(start + 3, start + 2, end);
   buffer[start] = fieldTag;
-  buffer[start + 1] = length;
+  writeVarint(buffer, start + 1, length);
+  return start + bytes;
+}
+
+/** Writes the length and the text, which must have 1 to 127 ASCII characters. That is within the limit of an id. */
+function writeAscii(buffer: Buffer, start: number, text: string): number {
+  const { length } = text;
+  const at = start + 1;
+  if (length === 0 || length >= 0x80 || at + length > buffer.length) return UNSUPPORTED;
+  buffer[start] = length;
   let bits = 0;
   for (let position = 0; position < length; position++) {
     const code = text.charCodeAt(position);

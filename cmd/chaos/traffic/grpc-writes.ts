@@ -101,7 +101,7 @@ export class SubmitFilter implements CallFilter {
     const { partition, transactions } = request;
     // protobufjs decodes a uint64 as a `Long`, although it declares a number.
     const firstId = Number(request.firstId);
-    // A result within a run could not be replaced.
+    // A result within a run could not be replaced. Without runs, the node does not offer packed legs either.
     request.acceptsRuns = false;
     for (const [at, transaction] of transactions.entries()) {
       const action = this.#pending.add(firstId + at, partition, transaction);

@@ -14,7 +14,7 @@ const INPUT = {
 function messageOf(calls: readonly ReturnType<typeof someCall>[], buffers: BufferPool): ArrayBufferLike {
   const message = new OutgoingMessage(calls.length * (BYTES + 100), buffers);
   for (const call of calls) message.write(call, INPUT);
-  return message.encode({ partition: 1, firstId: 1 }).buffer;
+  return message.encode({ partition: 1, firstId: 1, acceptsPackedLegs: true }).buffer;
 }
 
 test('the buffer of a message is reused once all its transactions are in the log', () => {
@@ -34,7 +34,7 @@ test('a message keeps its buffer if one of its transactions is resent', () => {
   const memory = messageOf(calls, buffers);
   const again = new OutgoingMessage(BYTES + 100, buffers);
   again.copy(calls[1]);
-  again.encode({ partition: 1, firstId: 3 });
+  again.encode({ partition: 1, firstId: 3, acceptsPackedLegs: true });
   for (const call of calls) call.releaseBuffer();
   const later = [messageOf([someCall()], buffers), messageOf([someCall(), someCall()], buffers)];
   assert.ok(!later.includes(memory));
@@ -46,7 +46,7 @@ test('an unsent message keeps its buffer', () => {
   const message = new OutgoingMessage(BYTES + 100, buffers);
   message.write(call, INPUT);
   call.releaseBuffer();
-  const memory = message.encode({ partition: 1, firstId: 1 }).buffer;
+  const memory = message.encode({ partition: 1, firstId: 1, acceptsPackedLegs: true }).buffer;
   assert.notEqual(messageOf([someCall()], buffers), memory);
 });
 

@@ -7,7 +7,18 @@ import type { FakeCluster } from '../../../support/fake-server.ts';
 import { eachWithCluster } from '../../../support/sdk-world.ts';
 
 const PAY = { from: 'a', to: 'b', amount: 5n };
-const TEXTS = [undefined, null, 7, '', 'b', '\x7f', '\x80', 'Ā', '\ud800', ...[64, 65, 117, 118, 257].map((length) => 'x'.repeat(length))];
+const TEXTS = [
+  undefined,
+  null,
+  7,
+  '',
+  'b',
+  '\x7f',
+  '\x80',
+  'Ā',
+  '\ud800',
+  ...[64, 65, 117, 118, 124, 125, 127, 128, 257].map((length) => 'x'.repeat(length)),
+];
 const FLAGS = [undefined, null, 0, false, true];
 const LEG_CHANGES = changesOf({
   from: TEXTS,
@@ -23,6 +34,8 @@ const LEG_CHANGES = changesOf({
     1.5,
     2 ** 53,
     -1n,
+    10n ** 15n - 1n,
+    10n ** 15n,
     2n ** 53n - 1n,
     2n ** 53n + 1n,
     2n ** 128n,
@@ -35,13 +48,21 @@ const LEG_CHANGES = changesOf({
 const CHANGES = changesOf({
   key: [...TEXTS, Buffer.from('k'), { named: 'k' }],
   type: [...TEXTS, 'ledgerline.void', 'ledgerline.account.hold'],
-  data: [...TEXTS, ...[0, 80, 81, 8_141, 8_142, 20_000].map((length) => Buffer.alloc(length, 1))],
+  data: [...TEXTS, ...[0, 80, 81, 115, 116, 8_141, 8_142, 8_176, 8_177, 20_000].map((length) => Buffer.alloc(length, 1))],
   tags: [null, {}, { b: 'é', a: '1' }, { a: 1 }, { a: 'x'.repeat(128) }],
   effectiveAt: [null, 5, new Date(-1)],
   commitBefore: [null, 5],
   payload: [null],
   signal: [1],
-  legs: [null, [], [null], new Array(1), { length: 1, 0: PAY }, [{ ...PAY, key: 'k' }], new Array(700).fill(PAY)],
+  legs: [
+    null,
+    [],
+    [null],
+    new Array(1),
+    { length: 1, 0: PAY },
+    [{ ...PAY, key: 'k' }],
+    ...[64, 65, 700].map((length) => new Array(length).fill(PAY)),
+  ],
 });
 const INPUTS = [
   ...[...CHANGES, ...LEG_CHANGES].flatMap((change) => [

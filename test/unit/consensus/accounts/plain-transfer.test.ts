@@ -25,6 +25,7 @@ import { KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
 import { TransferRow } from '../../../../consensus/vocabulary/transfer-row.ts';
 import type { Submission } from '../../../../consensus/vocabulary/types.ts';
 import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { encodePacked } from '../../../support/packed-request.ts';
 import { GENEROUS_LIMITS } from '../../../support/submissions.ts';
 
 const RUNS = { numRuns: 300, seed: 27_001 };
@@ -85,9 +86,14 @@ function readingsOf({ payload, count }: ReturnType<Leader['commit']>): unknown {
   };
 }
 
-function encoded(name: string, accountOperations: readonly WireAccountOperation[], extras: Extras = {}): Buffer {
+function encoded(
+  name: string,
+  accountOperations: readonly WireAccountOperation[],
+  extras: Extras = {},
+  encode = encodeTransaction,
+): Buffer {
   const key = { kind: 'named', bytes: Buffer.from(name) } as const;
-  return encodeTransaction({
+  return encode({
     type: TRANSFER,
     header: 0,
     locks: [],
@@ -278,7 +284,9 @@ describe('the key of a plain transfer', () => {
   /** The same transaction with an explicit header of 0. */
   const unusual = Buffer.concat([Buffer.of(0x7a, canonical.length), canonical.subarray(2), Buffer.of(0x10, 0)]);
   const locked = encoded('k', [pay], { seen: 1, locks: [{ mode: 'write', name: Buffer.from('lock') }] });
+  const packed = encoded('k', [pay], {}, encodePacked);
   const others = [
+    ...[leg('bank', 'a', 5n), { ...pay, to: 'b' }, { ...pay, upTo: true }].map((one) => encoded('k', [one], {}, encodePacked)),
     ...[leg('bank', 'a', 5n), leg('bank', 'a', 2n ** 32n), { ...pay, to: 'b' }, { ...pay, from: 'b' }, { ...pay, to: 'late' }].map((one) =>
       encoded('k', [one]),
     ),
@@ -294,7 +302,7 @@ describe('the key of a plain transfer', () => {
     return decision.result.kind === 'refused' ? decision.result.code : `duplicate of ${decision.result.offset}`;
   };
 
-  for (const [name, first] of Object.entries({ canonical, unusual, locked })) {
+  for (const [name, first] of Object.entries({ canonical, unusual, locked, packed })) {
     for (const format of [2, 3]) {
       test(`matches every retry and nothing else, after the ${name} request in format ${format}`, () => {
         const { fast: leader } = new Leaders(format);
@@ -302,7 +310,7 @@ describe('the key of a plain transfer', () => {
         leader.format = 3;
         for (const committed of [0, 1]) {
           leader.commit(committed);
-          for (const retry of [canonical, unusual, locked]) assert.equal(resultOf(leader, retry), 'duplicate of 3');
+          for (const retry of [canonical, unusual, locked, packed]) assert.equal(resultOf(leader, retry), 'duplicate of 3');
           for (const other of others) assert.equal(resultOf(leader, other), 'KEY_REUSED');
         }
       });

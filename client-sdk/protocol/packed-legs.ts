@@ -1,0 +1,185 @@
+// The compact encoding of the legs of a request ("Packed legs" in docs/protocol.md), and its conversion to the
+// canonical encoding, which defines the size and the content hash of a transaction.
+import { isUtf8 } from 'node:buffer';
+import { ACCOUNT_ID_BYTES_MAX } from './account-fields.ts';
+import { ACCOUNT_OPERATION_TAG } from './account-operation-writer.ts';
+import { isPlainLeg } from './account-operations.ts';
+import type { WireAccountOperation, WireLeg } from './messages-accounts.ts';
+import { copyRange } from './slab.ts';
+import {
+  bytesField,
+  latin1,
+  tag,
+  varintBytes,
+  WIRE_BYTES,
+  WIRE_VARINT,
+  WireError,
+  type WireReader,
+  writeLatin1,
+  writeVarint,
+} from './wire.ts';
+
+export const PACKED_LEGS_TAG = tag(15, WIRE_BYTES);
+/** As many as a transfer row has. A node budgets parsing by bytes and transactions, and a packed leg has few bytes. */
+export const PACKED_LEGS_MAX = 64;
+/** Twice an amount of this many digits, plus one, is a safe integer. */
+export const PACKED_DIGITS_MAX = 15;
+export const PACKED_AMOUNT_MAX = 10 ** PACKED_DIGITS_MAX - 1;
+
+/** The tags of a leg in the canonical encoding. */
+export const LEG_TAG = tag(1, WIRE_BYTES);
+export const FROM_TAG = tag(1, WIRE_BYTES);
+export const TO_TAG = tag(2, WIRE_BYTES);
+export const AMOUNT_TAG = tag(3, WIRE_BYTES);
+export const UP_TO_TAG = tag(4, WIRE_VARINT);
+
+/** A leg whose ids are ranges of the request. The server's `PackedLeg` has the same shape. */
+export interface PackedLeg {
+  readonly fromAt: number;
+  readonly fromEnd: number;
+  readonly toAt: number;
+  readonly toEnd: number;
+  readonly amount: number;
+  readonly upTo: boolean;
+}
+
+export interface LegRanges {
+  /** The request to which the ranges refer. */
+  readonly bytes: Uint8Array;
+  readonly legs: readonly PackedLeg[];
+}
+
+export function isPackable(operations: readonly WireAccountOperation[]): operations is readonly WireLeg[] {
+  if (operations.length === 0 || operations.length > PACKED_LEGS_MAX) return false;
+  return operations.every((one) => one.kind === 'leg' && isPlainLeg(one) && one.amount <= PACKED_AMOUNT_MAX);
+}
+
+export function packedAmount(amount: number, { upTo }: { readonly upTo?: unknown }): number {
+  return 2 * amount + (upTo === true ? 1 : 0);
+}
+
+/** The size of the field, without its tag and length. */
+export function packedLegsBytes(legs: readonly WireLeg[]): number {
+  let bytes = 0;
+  for (const leg of legs) {
+    const { from, to, amount } = leg;
+    bytes += varintBytes(from.length) + from.length + varintBytes(to.length) + to.length + varintBytes(packedAmount(Number(amount), leg));
+  }
+  return bytes;
+}
+
+/** Writes the field at `start`, and returns the position after it. */
+export function writePackedLegs(target: Buffer, start: number, legs: readonly WireLeg[]): number {
+  target[start] = PACKED_LEGS_TAG;
+  let at = writeVarint(target, start + 1, packedLegsBytes(legs));
+  for (const leg of legs) {
+    at = writeLatin1(target, writeVarint(target, at, leg.from.length), leg.from);
+    at = writeLatin1(target, writeVarint(target, at, leg.to.length), leg.to);
+    at = writeVarint(target, at, packedAmount(Number(leg.amount), leg));
+  }
+  return at;
+}
+
+/** Validates the content of the field, which must have at least one leg. Throws WireError. */
+export function readPackedLegs(reader: WireReader): PackedLeg[] {
+  // Most transactions have one leg, and `push` would reserve 17 elements.
+  const legs = [readLeg(reader, 0)];
+  while (!reader.isAtEnd) {
+    if (legs.length === PACKED_LEGS_MAX) throw new WireError(`more than ${PACKED_LEGS_MAX} legs need \`account_operations\``);
+    legs.push(readLeg(reader, legs.length));
+  }
+  return legs;
+}
+
+function readLeg(reader: WireReader, position: number): PackedLeg {
+  const fromAt = skipText(reader, ACCOUNT_ID_BYTES_MAX);
+  const fromEnd = reader.at;
+  const toAt = skipText(reader, ACCOUNT_ID_BYTES_MAX);
+  const toEnd = reader.at;
+  if (fromAt < 0 || toAt < 0) throw legError(position, `an account id must have 1 to ${ACCOUNT_ID_BYTES_MAX} bytes of UTF-8`);
+  const value = reader.minimalVarint();
+  const amount = Math.floor(value / 2);
+  if (amount > PACKED_AMOUNT_MAX)
+    throw legError(position, `an amount of more than ${PACKED_DIGITS_MAX} digits needs \`account_operations\``);
+  const leg = { fromAt, fromEnd, toAt, toEnd, amount, upTo: value !== 2 * amount };
+  if (hasEqualIds(reader.bytes, leg)) throw legError(position, '`from` and `to` must be different accounts');
+  return leg;
+}
+
+function legError(position: number, problem: string): WireError {
+  return new WireError(`packed leg ${position}: ${problem}`);
+}
+
+/** Skips a length and its text. Returns where the text begins, or -1 unless it has 1 to `bytesMax` bytes of UTF-8. */
+export function skipText(reader: WireReader, bytesMax: number): number {
+  const end = reader.minimalFieldEnd();
+  const { bytes, at: start } = reader;
+  reader.at = end;
+  if (end === start || end - start > bytesMax) return -1;
+  let bits = 0;
+  for (let at = start; at < end; at++) bits |= bytes[at] as number;
+  return bits < 0x80 || isUtf8(bytes.subarray(start, end)) ? start : -1;
+}
+
+/** Compares backwards, because ids tend to share a prefix. */
+export function hasEqualIds(bytes: Uint8Array, { fromAt, fromEnd, toAt, toEnd }: PackedLeg): boolean {
+  if (fromEnd - fromAt !== toEnd - toAt) return false;
+  for (let from = fromEnd - 1, to = toEnd - 1; from >= fromAt; from--, to--) if (bytes[from] !== bytes[to]) return false;
+  return true;
+}
+
+export function unpackLegs({ bytes, legs }: LegRanges): WireLeg[] {
+  return legs.map(({ fromAt, fromEnd, toAt, toEnd, amount, upTo }) => ({
+    kind: 'leg',
+    from: latin1(bytes.subarray(fromAt, fromEnd)),
+    to: latin1(bytes.subarray(toAt, toEnd)),
+    amount: BigInt(amount),
+    upTo,
+  }));
+}
+
+/** The size of the legs as `account_operations`, with their tags and lengths. */
+export function canonicalLegsBytes(legs: readonly PackedLeg[]): number {
+  let bytes = 0;
+  for (const leg of legs) bytes += bytesField(bytesField(legFieldsBytes(leg)));
+  return bytes;
+}
+
+/** Writes the legs as `account_operations` at `start`, and returns the position after them. It allocates nothing. */
+export function writeCanonicalLegs(target: Uint8Array, start: number, { bytes, legs }: LegRanges): number {
+  let at = start;
+  for (const leg of legs) {
+    const { fromAt, fromEnd, toAt, toEnd, amount, upTo } = leg;
+    const fields = legFieldsBytes(leg);
+    at = writeTagged(target, at, ACCOUNT_OPERATION_TAG, bytesField(fields));
+    at = writeTagged(target, at, LEG_TAG, fields);
+    at = copyRange(bytes, fromAt, fromEnd, target, writeTagged(target, at, FROM_TAG, fromEnd - fromAt));
+    at = copyRange(bytes, toAt, toEnd, target, writeTagged(target, at, TO_TAG, toEnd - toAt));
+    const digits = digitCount(amount);
+    at = writeTagged(target, at, AMOUNT_TAG, digits) + digits;
+    for (let digit = 1, rest = amount; digit <= digits; digit++) {
+      // `%` is slow for numbers beyond 32 bits.
+      const tens = Math.floor(rest / 10);
+      target[at - digit] = 0x30 + rest - 10 * tens;
+      rest = tens;
+    }
+    if (upTo) at = writeTagged(target, at, UP_TO_TAG, 1);
+  }
+  return at;
+}
+
+function legFieldsBytes({ fromAt, fromEnd, toAt, toEnd, amount, upTo }: PackedLeg): number {
+  return bytesField(fromEnd - fromAt) + bytesField(toEnd - toAt) + bytesField(digitCount(amount)) + (upTo ? 2 : 0);
+}
+
+function digitCount(amount: number): number {
+  let count = 1;
+  for (let power = 10; power <= amount; power *= 10) count++;
+  return count;
+}
+
+/** Writes a tag and a varint, and returns the position after them. */
+function writeTagged(target: Uint8Array, at: number, fieldTag: number, value: number): number {
+  target[at] = fieldTag;
+  return writeVarint(target, at + 1, value);
+}
