@@ -32,6 +32,9 @@ import { type Hold, HoldTable } from './holds.ts';
 import { amountRecord, dateRecord, holdPrefix, linkRecord, type OrderedSink, TagIndexer } from './ordered-records.ts';
 import type { Account } from './table-view.ts';
 
+/** The rows of a smaller table take less than 4 MiB, so prefetching them is not worth decoding each transfer twice. */
+const PREFETCH_ACCOUNTS_MIN = 64 * 1024;
+
 type StatePosting = Exclude<Posting, { readonly kind: 'leg' | 'date' | 'tags' }>;
 type ChangePosting = Extract<Posting, { readonly kind: 'change' | 'revision' }>;
 
@@ -137,6 +140,7 @@ export class AccountBook {
 
   /** Loads the accounts of a batch's transfers into the CPU cache, which speeds up applying it to a large table. */
   prefetch(rows: readonly BatchRow[]): void {
+    if (this.table.count < PREFETCH_ACCOUNTS_MIN) return;
     const numbers: number[] = [];
     for (const row of rows) {
       if (!(row instanceof TransferRow)) continue;

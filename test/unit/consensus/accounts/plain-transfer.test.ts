@@ -342,6 +342,23 @@ describe('a transfer row', () => {
     }
   });
 
+  test('is applied to a table that is large enough for prefetching', () => {
+    const { fast: leader } = new Leaders();
+    const admit = (key: string, operations: WireAccountOperation[]) => leader.admit(parseEnvelope(encoded(key, operations), LIMITS));
+    for (let page = 0; page < 32; page++)
+      admit(
+        `open-${page}`,
+        Array.from({ length: 2048 }, (_, at) => open(`${page}:${at}`, 0n)),
+      );
+    leader.commit(32);
+    admit('first', [leg('bank', '31:2047', 3n)]);
+    admit('second', [leg('31:2047', '0:0', 1n)]);
+    assert.ok(batchRows(leader.commit(2).payload, 2).every((row) => row instanceof TransferRow));
+    const { table } = leader.ledger.accounts;
+    const { debits, credits } = table.read(table.count - 1, '31:2047');
+    assert.deepEqual([table.count, debits, credits], [65_540, 1n, 3n]);
+  });
+
   test('is data of format 3 on a node that has not adopted it', () => {
     const { ledger } = new Leaders(2).fast;
     ledger.apply({ firstOffset: 3, rows: batchRows(logged(), 1) });
