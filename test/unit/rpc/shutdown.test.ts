@@ -16,17 +16,21 @@ const timeout = SERVER_CLOSE_MS + 5_000;
 test('the client port closes while a health check is watched and a reader has stopped reading', { timeout }, async (t) => {
   const world = await worldOf(t);
   const { path, requestSerialize, responseDeserialize } = healthService.watch;
-  const watch = world.client.makeServerStreamRequest(path, requestSerialize, responseDeserialize, { service: 'readiness' } as never);
+  // A separate, idle connection: grpc-js reports INTERNAL instead of UNAVAILABLE if a write to a closed socket fails.
+  const watcher = new Client(world.client.getChannel().getTarget(), credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });
+  t.after(() => watcher.close());
+  const watch = watcher.makeServerStreamRequest(path, requestSerialize, responseDeserialize, { service: 'readiness' } as never);
   const watchEnded = new Promise<ServiceError>((resolve) => watch.on('error', resolve));
   await once(watch, 'data');
   world.partition.appliedOffset = 1_000;
   world.partition.readApplied = async ({ fromOffset }) => [bigEntry(fromOffset)];
   const tail = openTail(world, {});
+  await tail.next(1);
   tail.call.pause();
-  await once(tail.call, 'readable');
   await world.server.close();
   await world.server.close();
   assert.equal((await watchEnded).code, 14);
+  assert.ok(tail.call.isPaused());
 });
 
 test('any server closes while a call is never answered', { timeout }, async (t) => {
