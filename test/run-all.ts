@@ -14,7 +14,7 @@ import { EXPECTED_SKIPS } from './runner/expected-skips.ts';
 import { runPool } from './runner/pool.ts';
 import { BACKGROUND, EXCLUSIVE, FOREGROUND, jobsOf, type Phase, takesBranches, testSources } from './runner/suites.ts';
 import { hasFailed, progressLine, summarize } from './runner/summary.ts';
-import { compiledOf, type Folders, type Job, type JobOutcome, runJob } from './runner/test-process.ts';
+import { compiledOf, type Folders, type Job, type JobOutcome, runJob, type Schedule } from './runner/test-process.ts';
 import { isAt, TIER_PATHS, TIERS, type Tier, tierOf } from './runner/tiers.ts';
 
 const FOLDERS: Folders = { compiled: resolve('build', 'test'), logs: resolve('build', 'test-logs') };
@@ -75,15 +75,15 @@ const background = { concurrency: BACKGROUND.concurrency, jobs: TIERS.flatMap((t
 const total = [...quick, ...slow, exclusive, background].flatMap(({ jobs }) => jobs).length;
 const outcomes: JobOutcome[] = [];
 
-async function runPhases(phases: readonly ReturnType<typeof plan>[], turn?: Promise<void>): Promise<void> {
+async function runPhases(phases: readonly ReturnType<typeof plan>[], schedule: Schedule = {}): Promise<void> {
   for (const { concurrency, jobs } of phases) {
-    const tasks = jobs.map((job) => () => runAndReport(job, turn));
+    const tasks = jobs.map((job) => () => runAndReport(job, schedule));
     await runPool(tasks, concurrency);
   }
 }
 
-async function runAndReport(job: Job, turn: Promise<void> | undefined): Promise<void> {
-  const outcome = await runJob(job, FOLDERS, turn);
+async function runAndReport(job: Job, schedule: Schedule): Promise<void> {
+  const outcome = await runJob(job, FOLDERS, schedule);
   outcomes.push(outcome);
   console.log(progressLine(job, outcome, { done: outcomes.length, total }));
   if (sources.length === 1) console.log(readFileSync(outcome.log, 'utf8'));
@@ -93,7 +93,8 @@ async function runAndReport(job: Job, turn: Promise<void> | undefined): Promise<
 console.log(`Test files: ${sources.length}. Their output is kept in ${relative('.', FOLDERS.logs)}.`);
 const quickDone = runPhases(quick);
 const slowDone = quickDone.then(() => runPhases(slow));
-await Promise.all([slowDone, quickDone.then(() => runPhases([exclusive], slowDone)), runPhases([background])]);
+const exclusiveDone = quickDone.then(() => runPhases([exclusive], { turn: slowDone }));
+await Promise.all([slowDone, exclusiveDone, runPhases([background], { timeoutStart: slowDone })]);
 const { text, hasPassed } = summarize(outcomes, performance.now(), options.strict === true ? EXPECTED_SKIPS : undefined);
 console.log(text);
 process.exitCode = hasPassed ? 0 : 1;

@@ -40,12 +40,13 @@ export const EXCLUSIVE: Phase = {
 };
 /**
  * These suites are CPU-bound and independent of real time. They run beside all phases of both tiers with a lower
- * priority, on the CPU time that is left, which may be very little on a loaded machine.
+ * priority, on the CPU time that is left, which may be very little on a loaded machine. Their timeout therefore starts
+ * only when the foreground phases have ended.
  */
 export const BACKGROUND: Phase = {
   folders: ['golden', 'rules', 'simulation', 'checking', 'planted-bugs'],
   concurrency: { min: 2, max: 2 },
-  timeoutMs: 40 * MINUTE_MS,
+  timeoutMs: 30 * MINUTE_MS,
 };
 
 /** The slowest files. They start first in their phase, in this order, so that none of them runs alone at its end. */

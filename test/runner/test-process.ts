@@ -50,8 +50,15 @@ export function compiledOf(source: string, { compiled }: Pick<Folders, 'compiled
   return join(compiled, source.replace(/\.ts$/, '.js'));
 }
 
-/** With `turn`, the process starts at once, and its call of `awaitTurn` returns when that promise resolves. */
-export async function runJob(job: Job, folders: Folders, turn?: Promise<void>): Promise<JobOutcome> {
+/** The events that a process depends on. It starts at once in any case. */
+export interface Schedule {
+  /** The process's call of `awaitTurn` returns when this resolves. */
+  readonly turn?: Promise<void>;
+  /** The timeout starts when this resolves. Default: `turn`. */
+  readonly timeoutStart?: Promise<void>;
+}
+
+export async function runJob(job: Job, folders: Folders, schedule: Schedule = {}): Promise<JobOutcome> {
   const stem = join(folders.logs, job.sources[0].replace(/\.test\.ts$/, '').replaceAll('/', '-'));
   const files = { entry: `${stem}.mjs`, report: `${stem}.ndjson`, log: `${stem}.log` };
   mkdirSync(folders.logs, { recursive: true });
@@ -62,10 +69,10 @@ export async function runJob(job: Job, folders: Folders, turn?: Promise<void>): 
   writeFileSync(files.entry, job.tracksPromises ? entry : untracked);
 
   let startMs = performance.now();
-  void turn?.then(() => {
+  void schedule.turn?.then(() => {
     startMs = performance.now();
   });
-  const exitProblem = await execute(job, files, turn);
+  const exitProblem = await execute(job, files, schedule);
   const elapsedMs = performance.now() - startMs;
 
   const lines = readReport(files.report);
@@ -82,7 +89,7 @@ export async function runJob(job: Job, folders: Folders, turn?: Promise<void>): 
 async function execute(
   job: Job,
   files: Readonly<Record<'entry' | 'report' | 'log', string>>,
-  turn: Promise<void> | undefined,
+  { turn, timeoutStart = turn }: Schedule,
 ): Promise<string | undefined> {
   const reporters = [
     ...['--test-reporter=spec', '--test-reporter-destination=stdout'],
@@ -102,11 +109,9 @@ async function execute(
     },
   });
   closeSync(output);
-  // The timeout excludes the wait for the turn. A process that has already exited ignores the signal.
-  void Promise.resolve(turn).then(() => {
-    child.stdin?.destroy();
-    setTimeout(() => child.kill('SIGKILL'), job.timeoutMs).unref();
-  });
+  void turn?.then(() => child.stdin?.destroy());
+  // A process that has already exited ignores the signal.
+  void Promise.resolve(timeoutStart).then(() => setTimeout(() => child.kill('SIGKILL'), job.timeoutMs).unref());
   if (job.isBackground && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
   const [code, signal] = (await once(child, 'exit')) as [number | null, string | null];
   if (child.killed) return `timed out after ${job.timeoutMs / 1000} s`;

@@ -4,20 +4,21 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { BACKGROUND, EXCLUSIVE, FOREGROUND, jobsOf, testSources } from '../../runner/suites.ts';
 import { summarize } from '../../runner/summary.ts';
-import { type JobOutcome, runJob } from '../../runner/test-process.ts';
+import { type JobOutcome, runJob, type Schedule } from '../../runner/test-process.ts';
 import { until } from '../../support/processes.ts';
 
 /** Runs the given bodies as a.test.ts and b.test.ts, in one process. */
-async function outcomeOf(bodies: readonly string[], timeoutMs = 120_000, turnOf?: (folder: string) => Promise<void>): Promise<JobOutcome> {
+async function outcomeOf(bodies: readonly string[], timeoutMs = 120_000, scheduleOf?: (folder: string) => Schedule): Promise<JobOutcome> {
   const folder = mkdtempSync(join(tmpdir(), 'runner-'));
   try {
     for (const [at, body] of bodies.entries())
       writeFileSync(join(folder, `${'ab'[at]}.test.js`), `const { describe, test } = require('node:test');\n${body}\n`);
     const sources = bodies.length === 1 ? (['a.test.ts'] as const) : (['a.test.ts', 'b.test.ts'] as const);
     const job = { sources, isSeeded: false, tracksPromises: false, isBackground: false, timeoutMs, coverage: undefined };
-    return await runJob(job, { compiled: folder, logs: folder }, turnOf?.(folder));
+    return await runJob(job, { compiled: folder, logs: folder }, scheduleOf?.(folder));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -72,6 +73,13 @@ describe('the test runner', { concurrency: true }, () => {
     assert.deepEqual(results, [{ kind: 'failed', source: 'a.test.ts', name: 'the process', detail: 'timed out after 0.1 s' }]);
   });
 
+  test('applies a deferred timeout only from its start', async () => {
+    const early = await outcomeOf(["test('a', () => {});"], 1, () => ({ timeoutStart: new Promise(() => undefined) }));
+    assert.deepEqual(early.results, [{ kind: 'passed', source: 'a.test.ts', name: 'a', detail: '' }]);
+    const hung = await outcomeOf(['setInterval(() => {}, 1000);'], 100, () => ({ timeoutStart: sleep(50) }));
+    assert.equal(hung.results[0]?.detail, 'timed out after 0.1 s');
+  });
+
   test('lets a file prepare early, and continue only at its turn', async () => {
     const body = `const fs = require('node:fs');
       test('a', async () => {
@@ -80,10 +88,11 @@ describe('the test runner', { concurrency: true }, () => {
         await turn;
         fs.readFileSync(__dirname + '/turn');
       });`;
-    const { results } = await outcomeOf([body], 120_000, async (folder) => {
+    const turnOf = async (folder: string) => {
       await until('the file has prepared', () => existsSync(join(folder, 'prepared')));
       writeFileSync(join(folder, 'turn'), '');
-    });
+    };
+    const { results } = await outcomeOf([body], 120_000, (folder) => ({ turn: turnOf(folder) }));
     assert.deepEqual(results, [{ kind: 'passed', source: 'a.test.ts', name: 'a', detail: '' }]);
   });
 
