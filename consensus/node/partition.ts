@@ -19,7 +19,7 @@ import { UsableLog } from './repair/usable-log.ts';
 import type { Replica } from './replica.ts';
 import { Compactor } from './snapshots/compactor.ts';
 import { CoveringSnapshot } from './snapshots/covering-snapshot.ts';
-import { SnapshotRecovery } from './snapshots/snapshot-recovery.ts';
+import { type FailedStart, SnapshotRecovery } from './snapshots/snapshot-recovery.ts';
 import { restoreAtStart } from './start.ts';
 import { StateComparison } from './state/state-comparison.ts';
 
@@ -36,8 +36,8 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
   readonly comparison: StateComparison;
   readonly #context: PartitionContext;
   readonly #missingSnapshot: SnapshotRecovery;
-  /** The error of the last start attempt, if it failed because a snapshot was missing. */
-  #missing: MissingSnapshotError | undefined;
+  /** The last start attempt, if it failed because a snapshot was missing. */
+  #missing: FailedStart | undefined;
   #running: Participation | undefined;
   /** Resolves when the previous participation has stopped. */
   #stopping: Promise<void> = Promise.resolve();
@@ -58,7 +58,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
     this.compactor = new Compactor(context, this.repairer);
     const cover = new CoveringSnapshot(context);
     this.usable = new UsableLog(context, { repairer: this.repairer, compactor: this.compactor, cover }, () => this.#restart());
-    this.#missingSnapshot = new SnapshotRecovery(context, cover);
+    this.#missingSnapshot = new SnapshotRecovery(context, cover, this.repairer);
     this.comparison = new StateComparison(context);
     this.peerResponder = new PeerResponder(context, this.repairer, this.memberships, {
       isMissing: () => this.#missing !== undefined,
@@ -164,6 +164,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
     const { storage, closableTimers, peers } = this.#context;
     const log = this.usable.atStart();
     if (log === undefined) return false;
+    const damage = [...storage.damage];
     try {
       const start = await restoreAtStart(this.#context, log);
       if (log.claim !== undefined && log.claim !== storage.claim) await storage.raiseClaim(log.claim);
@@ -178,7 +179,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
       if (!(error instanceof MissingKeysError) && log.base.index > storage.base.index) return false;
       await this.memberships.find();
       if (peers.all().length === 0) throw error;
-      this.#missing = error;
+      this.#missing = { error, damage };
       return false;
     }
   }

@@ -3,8 +3,8 @@
 // the snapshot.
 
 import { REPAIR_RETRY_MS } from '../../vocabulary/limits.ts';
-import type { SnapshotInfo } from '../../vocabulary/types.ts';
-import type { PartitionContext } from '../background/context.ts';
+import type { DamagedRange, SnapshotInfo } from '../../vocabulary/types.ts';
+import type { KnownDamage, PartitionContext } from '../background/context.ts';
 import { MissingKeysError, type MissingSnapshotError } from '../background/events.ts';
 import { ArchiveFetches } from '../log/archive-fetches.ts';
 import type { CoveringSnapshot } from './covering-snapshot.ts';
@@ -13,23 +13,33 @@ import { KeyRecovery } from './key-recovery.ts';
 /** How long a node that lacks only its keys waits for a snapshot, which is faster, before it replays the archive. */
 const KEY_RECOVERY_DELAY_MS = 15_000;
 
+/** A start attempt that failed because a snapshot was missing. */
+export interface FailedStart {
+  readonly error: MissingSnapshotError;
+  /** The corrupt ranges when the attempt began. Without one of them, the log may need no snapshot from a peer. */
+  readonly damage: readonly DamagedRange[];
+}
+
 export class SnapshotRecovery {
   readonly #context: PartitionContext;
   readonly #cover: CoveringSnapshot;
+  readonly #repairer: KnownDamage;
   readonly #fetches: ArchiveFetches;
   #hasReported = false;
 
-  constructor(context: PartitionContext, cover: CoveringSnapshot) {
+  constructor(context: PartitionContext, cover: CoveringSnapshot, repairer: KnownDamage) {
     this.#context = context;
     this.#cover = cover;
+    this.#repairer = repairer;
     this.#fetches = new ArchiveFetches(context);
   }
 
   /**
-   * Resolves when the log can be replayed from a local snapshot. Rejects with `error` once all peers have responded and
-   * none has one, and with `ClosedError` if the partition closes.
+   * Resolves when the start should be attempted again: the log can be replayed from a local snapshot, or one of its
+   * corrupt ranges has changed. Rejects with `error` once all peers have responded and none has a snapshot or the
+   * corrupt entries, and with `ClosedError` if the partition closes.
    */
-  async get(error: MissingSnapshotError): Promise<void> {
+  async get({ error, damage }: FailedStart): Promise<void> {
     const { partition, archive, timers, closableTimers, peers, observe } = this.#context;
     const canReplay = error instanceof MissingKeysError && archive !== undefined;
     const keys = canReplay ? new KeyRecovery(this.#context, archive.history, this.#cover, this.#fetches) : undefined;
@@ -38,8 +48,11 @@ export class SnapshotRecovery {
     this.#hasReported = true;
     for (;;) {
       closableTimers.check();
-      const inLog = await this.#cover.findInLog();
-      if (typeof inLog !== 'string') return;
+      if (this.#hasChanged(damage)) return;
+      const fromPeers = await this.#cover.findInLog();
+      if (typeof fromPeers !== 'string' || this.#hasChanged(damage)) return;
+      // Like a silent peer, a pending repair may still make this log usable.
+      const inLog = damage.every((range) => this.#repairer.isUnrepairable(range)) ? fromPeers : 'later';
       // This node may be needed for a quorum, so it waits for a silent peer only if its own log is irreplaceable.
       const found = inLog === 'unavailable' || (await this.#isLogArchived()) ? await this.#cover.findAhead() : inLog;
       const ahead = found === 'unavailable' ? inLog : found;
@@ -54,6 +67,12 @@ export class SnapshotRecovery {
       if (timers.monotonic() >= replayAt && (await keys?.step()) === true) return;
       await closableTimers.wait(REPAIR_RETRY_MS);
     }
+  }
+
+  /** Whether one of these ranges has been repaired, split or extended. */
+  #hasChanged(ranges: readonly DamagedRange[]): boolean {
+    const { damage } = this.#context.storage;
+    return ranges.some(({ from, to }) => !damage.some((range) => range.from === from && range.to === to));
   }
 
   /** Whether the archive has reached the end of this log. */

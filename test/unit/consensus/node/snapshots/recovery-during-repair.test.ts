@@ -1,0 +1,77 @@
+// Nodes that have lost their key index, and can rebuild it from their own log once a corrupt entry is repaired.
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { type Host, TestCluster } from '../../../../support/node-cluster.ts';
+
+const KEYS = 60;
+
+async function commitKeys(cluster: TestCluster): Promise<void> {
+  for (let done = 0; done < KEYS; done++) await cluster.commit([], { named: true });
+  await cluster.time.pass(500);
+}
+
+async function clusterWithThinSnapshots(t: TestContext): Promise<TestCluster> {
+  const cluster = await TestCluster.started(3, { snapshotIntervalBytes: 600, retention: { keep: 'everything' } });
+  t.after(() => cluster.close());
+  await commitKeys(cluster);
+  return cluster;
+}
+
+async function stopAndDamage(cluster: TestCluster, host: Host, index: number): Promise<void> {
+  await cluster.stop(host);
+  await host.snapshots.removeBelow(Number.POSITIVE_INFINITY);
+  assert.ok(host.snapshots.thin.list().some((info) => info.index > index));
+  host.log.corrupt(index, index, { noticed: true });
+  host.keyIndex.clear();
+}
+
+async function startWithLateRepair(cluster: TestCluster, hosts: readonly Host[]): Promise<void> {
+  for (const { id } of cluster.hosts) cluster.peerStubs.set(id, { entries: () => Promise.reject(new Error('timed out')) });
+  for (const host of hosts) await cluster.start(host);
+  await cluster.time.pass(2_000);
+  for (const host of hosts) assert.equal(cluster.logged(host, 'waiting-for-snapshot').length, 1);
+  cluster.peerStubs.clear();
+}
+
+async function assertRecovered(cluster: TestCluster, host: Host): Promise<void> {
+  await cluster.commit();
+  await cluster.caughtUp([host]);
+  assert.equal(host.log.base.index, 0);
+  for (let offset = 1; offset <= KEYS; offset++) {
+    const id = new Uint8Array(16);
+    new DataView(id.buffer).setUint32(12, offset);
+    const found = await cluster.resolved(cluster.partition(host).lookup({ kind: 'named', id }));
+    assert.deepEqual(found, { kind: 'committed', offset, isVoid: false });
+  }
+}
+
+for (const leaderState of ['down', 'running']) {
+  test(`a lagging node starts from its repaired log while the leader is ${leaderState}`, async (t) => {
+    const cluster = await clusterWithThinSnapshots(t);
+    const host = await cluster.follower();
+    await stopAndDamage(cluster, host, 5);
+    await commitKeys(cluster);
+    for (const { snapshots } of cluster.hosts) await snapshots.removeBelow(Number.POSITIVE_INFINITY);
+    if (leaderState === 'down') await cluster.stop(await cluster.leading());
+    await startWithLateRepair(cluster, [host]);
+    await assertRecovered(cluster, host);
+  });
+}
+
+test('startup does not fail for lack of a snapshot while the peers can still repair the log', async (t) => {
+  const cluster = await clusterWithThinSnapshots(t);
+  for (const [at, host] of cluster.hosts.entries()) await stopAndDamage(cluster, host, 5 + 2 * at);
+  await startWithLateRepair(cluster, cluster.hosts);
+  for (const host of cluster.hosts) await assertRecovered(cluster, host);
+});
+
+test('startup fails if no node has a snapshot or the corrupt entry', async (t) => {
+  const cluster = await clusterWithThinSnapshots(t);
+  for (const host of cluster.hosts) await stopAndDamage(cluster, host, 5);
+  await startWithLateRepair(cluster, cluster.hosts);
+  await cluster.time.pass(10_000);
+  for (const host of cluster.hosts) {
+    assert.match(String(host.failure), /cannot be rebuilt from this node/);
+    host.failure = undefined;
+  }
+});
