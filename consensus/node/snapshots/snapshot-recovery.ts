@@ -4,14 +4,17 @@
 
 import { REPAIR_RETRY_MS } from '../../vocabulary/limits.ts';
 import type { DamagedRange, SnapshotInfo } from '../../vocabulary/types.ts';
-import type { KnownDamage, PartitionContext } from '../background/context.ts';
+import type { PartitionContext } from '../background/context.ts';
 import { MissingKeysError, type MissingSnapshotError } from '../background/events.ts';
 import { ArchiveFetches } from '../log/archive-fetches.ts';
+import type { Repairer } from '../repair/repairer.ts';
 import type { CoveringSnapshot } from './covering-snapshot.ts';
 import { KeyRecovery } from './key-recovery.ts';
 
 /** How long a node that lacks only its keys waits for a snapshot, which is faster, before it replays the archive. */
 const KEY_RECOVERY_DELAY_MS = 15_000;
+/** How long a node waits for a repair, which keeps its log, before it takes a snapshot beyond that log. */
+const REPAIR_WAIT_MS = 15_000;
 
 /** A start attempt that failed because a snapshot was missing. */
 export interface FailedStart {
@@ -23,11 +26,11 @@ export interface FailedStart {
 export class SnapshotRecovery {
   readonly #context: PartitionContext;
   readonly #cover: CoveringSnapshot;
-  readonly #repairer: KnownDamage;
+  readonly #repairer: Repairer;
   readonly #fetches: ArchiveFetches;
   #hasReported = false;
 
-  constructor(context: PartitionContext, cover: CoveringSnapshot, repairer: KnownDamage) {
+  constructor(context: PartitionContext, cover: CoveringSnapshot, repairer: Repairer) {
     this.#context = context;
     this.#cover = cover;
     this.#repairer = repairer;
@@ -39,34 +42,49 @@ export class SnapshotRecovery {
    * corrupt ranges has changed. Rejects with `error` once all peers have responded and none has a snapshot or the
    * corrupt entries, and with `ClosedError` if the partition closes.
    */
-  async get({ error, damage }: FailedStart): Promise<void> {
+  async get(failed: FailedStart): Promise<void> {
     const { partition, archive, timers, closableTimers, peers, observe } = this.#context;
+    const { error } = failed;
+    const damage = this.#canRepairSuffice(error) ? failed.damage : [];
     const canReplay = error instanceof MissingKeysError && archive !== undefined;
     const keys = canReplay ? new KeyRecovery(this.#context, archive.history, this.#cover, this.#fetches) : undefined;
     const replayAt = timers.monotonic() + KEY_RECOVERY_DELAY_MS;
+    const repairDeadline = timers.monotonic() + REPAIR_WAIT_MS;
     if (!this.#hasReported) observe({ kind: 'waiting-for-snapshot', partition, why: error.message });
     this.#hasReported = true;
     for (;;) {
       closableTimers.check();
       if (this.#hasChanged(damage)) return;
-      const fromPeers = await this.#cover.findInLog();
-      if (typeof fromPeers !== 'string' || this.#hasChanged(damage)) return;
-      // Like a silent peer, a pending repair may still make this log usable.
-      const inLog = damage.every((range) => this.#repairer.isUnrepairable(range)) ? fromPeers : 'later';
+      // The replay may have found corruption.
+      void this.#repairer.repairInBackground();
+      const inLog = await this.#cover.findInLog();
+      if (typeof inLog !== 'string' || this.#hasChanged(damage)) return;
+      const mayReset = inLog === 'unavailable' && (this.#areUnrepairable(damage) || timers.monotonic() >= repairDeadline);
       // This node may be needed for a quorum, so it waits for a silent peer only if its own log is irreplaceable.
-      const found = inLog === 'unavailable' || (await this.#isLogArchived()) ? await this.#cover.findAhead() : inLog;
+      const found = mayReset || (await this.#isLogArchived()) ? await this.#cover.findAhead() : inLog;
       const ahead = found === 'unavailable' ? inLog : found;
       closableTimers.check();
       if (typeof ahead !== 'string') {
         await this.#resetLogTo(ahead);
         return;
       }
-      if (ahead === 'unavailable' && !(await peers.discover())) throw error;
+      if (mayReset && ahead === 'unavailable' && !(await peers.discover()) && this.#areUnrepairable(damage)) throw error;
       // An unresponsive peer may have been removed. Discovery runs in the background and never rejects.
       if (ahead === 'later') void peers.discover();
       if (timers.monotonic() >= replayAt && (await keys?.step()) === true) return;
       await closableTimers.wait(REPAIR_RETRY_MS);
     }
+  }
+
+  /** Whether the partition might start with an intact log. If not, a repair must not interrupt the replay. */
+  #canRepairSuffice(error: MissingSnapshotError): boolean {
+    const { storage, snapshots } = this.#context;
+    const { base } = storage;
+    return !(error instanceof MissingKeysError) || base.index === 0 || snapshots.list().some(({ index }) => index >= base.index);
+  }
+
+  #areUnrepairable(ranges: readonly DamagedRange[]): boolean {
+    return ranges.every((range) => this.#repairer.isUnrepairable(range));
   }
 
   /** Whether one of these ranges has been repaired, split or extended. */

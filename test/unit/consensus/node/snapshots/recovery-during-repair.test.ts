@@ -1,6 +1,7 @@
 // Nodes that have lost their key index, and can rebuild it from their own log once a corrupt entry is repaired.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { NoSpaceError } from '../../../../../consensus/ports/errors.ts';
 import { type Host, TestCluster } from '../../../../support/node-cluster.ts';
 
 const KEYS = 60;
@@ -23,6 +24,15 @@ async function stopAndDamage(cluster: TestCluster, host: Host, index: number): P
   assert.ok(host.snapshots.thin.list().some((info) => info.index > index));
   host.log.corrupt(index, index, { noticed: true });
   host.keyIndex.clear();
+}
+
+/** Returns a stopped node whose peers have snapshots only beyond its log. */
+async function damagedLaggingFollower(cluster: TestCluster): Promise<Host> {
+  const host = await cluster.follower();
+  await stopAndDamage(cluster, host, 5);
+  await commitKeys(cluster);
+  for (const { snapshots } of cluster.hosts) await snapshots.removeBelow(Number.POSITIVE_INFINITY);
+  return host;
 }
 
 async function startWithLateRepair(cluster: TestCluster, hosts: readonly Host[]): Promise<void> {
@@ -48,10 +58,7 @@ async function assertRecovered(cluster: TestCluster, host: Host): Promise<void> 
 for (const leaderState of ['down', 'running']) {
   test(`a lagging node starts from its repaired log while the leader is ${leaderState}`, async (t) => {
     const cluster = await clusterWithThinSnapshots(t);
-    const host = await cluster.follower();
-    await stopAndDamage(cluster, host, 5);
-    await commitKeys(cluster);
-    for (const { snapshots } of cluster.hosts) await snapshots.removeBelow(Number.POSITIVE_INFINITY);
+    const host = await damagedLaggingFollower(cluster);
     if (leaderState === 'down') await cluster.stop(await cluster.leading());
     await startWithLateRepair(cluster, [host]);
     await assertRecovered(cluster, host);
@@ -74,4 +81,32 @@ test('startup fails if no node has a snapshot or the corrupt entry', async (t) =
     assert.match(String(host.failure), /cannot be rebuilt from this node/);
     host.failure = undefined;
   }
+});
+
+test('a node whose repair lacks disk space eventually installs a newer snapshot', async (t) => {
+  const cluster = await clusterWithThinSnapshots(t);
+  const host = await damagedLaggingFollower(cluster);
+  host.log.repair = () => Promise.reject(new NoSpaceError('no space'));
+  await cluster.start(host);
+  await cluster.caughtUp([host]);
+  assert.ok(host.log.base.index > KEYS);
+});
+
+test('startup does not fail if the log is repaired during the last search for a snapshot', async (t) => {
+  const cluster = await clusterWithThinSnapshots(t);
+  const host = await cluster.follower();
+  await stopAndDamage(cluster, host, 5);
+  const leader = await cluster.leading();
+  const empty = { entries: async () => [], snapshots: async () => [] };
+  for (const { id } of cluster.hosts) cluster.peerStubs.set(id, empty);
+  let listings = 0;
+  // A search lists complete and thin snapshots, so the third listing begins the search beyond the log.
+  const snapshots = async () => {
+    if (++listings === 3) cluster.peerStubs.set(leader.id, { snapshots: empty.snapshots });
+    await new Promise<void>((resolve) => cluster.time.after(700, resolve));
+    return [];
+  };
+  cluster.peerStubs.set(leader.id, { ...empty, snapshots });
+  await cluster.start(host);
+  await assertRecovered(cluster, host);
 });

@@ -311,3 +311,18 @@ for (const start of ['entry 1', 'an older snapshot']) {
     assert.equal((await submit({ kind: 'hold', hold, ...leg })).code, 'DECLINED');
   });
 }
+
+for (const noticed of [true, false]) {
+  test(`a replay continues after the repair of an entry that ${noticed ? 'the startup' : 'it'} found corrupt`, async (t) => {
+    const site = await started(t, 3);
+    const { cluster } = site;
+    const { host, peer } = await withoutRecentSnapshots(site);
+    const entry = host.log.entries[3] ?? assert.fail();
+    host.log.corrupt(entry.index, entry.index, { noticed });
+    await cluster.start(host);
+    await cluster.time.pass(20_000);
+    cluster.peerStubs.set(peer.id, { entries: async () => [entry] });
+    await site.assertKnowsKeys(host);
+    assert.equal(rebuildsOf(site, host).length, 1);
+  });
+}
