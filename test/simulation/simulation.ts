@@ -22,6 +22,9 @@ import { World } from './world.ts';
 
 const FAULTS_MS = 20_000;
 const HEALING_MS = 10_000;
+/** The additional time for a node that still applies entries, and the longest pause that counts as doing so. */
+const BACKLOG_MS = 30_000;
+const BACKLOG_PAUSE_MS = 2_000;
 /** The additional time to replace members with lost disks, and for all partitions to reach the intended set. */
 const CONVERGING_MS = 15_000;
 /** The time within which a reconnected node has reported its clock. */
@@ -331,7 +334,29 @@ class Simulation {
       await wait(() => hasConverged(world, operator.intended), `the members are not ${setText(operator.intended)}`);
     }
     if (!this.#isGivenUp) await awaitExpiries(world);
-    await wait(() => partitions.every((partition) => agrees(world, partition, this.#members())), 'the nodes do not agree');
+    const agree = () => partitions.every((partition) => agrees(world, partition, this.#members()));
+    if (!this.#isGivenUp) await this.#awaitBacklog(deadline, agree);
+    await wait(agree, 'the nodes do not agree');
+  }
+
+  /**
+   * Waits for agreement until the deadline, and beyond it while the slowest node applies entries. With small limits, a
+   * node that rebuilds a slow key index applies only about 20 entries a second.
+   */
+  async #awaitBacklog(deadline: number, agree: () => boolean): Promise<void> {
+    const { scheduler, partitions } = this.#world;
+    const lowestIn = (number: number) => Math.min(...this.#members().map((node) => node.door(number)?.service.status().appliedIndex ?? 0));
+    const progress = () => partitions.reduce((sum, { number }) => sum + lowestIn(number), 0);
+    let applied = progress();
+    let end = deadline;
+    const isOver = (): boolean => {
+      if (progress() > applied) {
+        applied = progress();
+        end = Math.max(end, scheduler.now + BACKLOG_PAUSE_MS);
+      }
+      return agree() || scheduler.now >= end;
+    };
+    await this.#world.until(deadline + BACKLOG_MS, isOver, () => undefined);
   }
 }
 
