@@ -4,10 +4,9 @@
 
 import { REPAIR_RETRY_MS } from '../../vocabulary/limits.ts';
 import type { DamagedRange, SnapshotInfo } from '../../vocabulary/types.ts';
-import type { PartitionContext } from '../background/context.ts';
+import type { KnownDamage, PartitionContext } from '../background/context.ts';
 import { MissingKeysError, type MissingSnapshotError } from '../background/events.ts';
 import { ArchiveFetches } from '../log/archive-fetches.ts';
-import type { Repairer } from '../repair/repairer.ts';
 import type { CoveringSnapshot } from './covering-snapshot.ts';
 import { KeyRecovery } from './key-recovery.ts';
 
@@ -23,14 +22,18 @@ export interface FailedStart {
   readonly damage: readonly DamagedRange[];
 }
 
+interface Repairs extends KnownDamage {
+  repairInBackground(): Promise<void>;
+}
+
 export class SnapshotRecovery {
   readonly #context: PartitionContext;
   readonly #cover: CoveringSnapshot;
-  readonly #repairer: Repairer;
+  readonly #repairer: Repairs;
   readonly #fetches: ArchiveFetches;
   #hasReported = false;
 
-  constructor(context: PartitionContext, cover: CoveringSnapshot, repairer: Repairer) {
+  constructor(context: PartitionContext, cover: CoveringSnapshot, repairer: Repairs) {
     this.#context = context;
     this.#cover = cover;
     this.#repairer = repairer;
