@@ -112,6 +112,15 @@ export async function leaderOf(cluster: DevCluster): Promise<string> {
   return (await ready(cluster)).partitions[0]?.leader ?? '';
 }
 
+/** Makes `node` the leader of partition 1. A transfer is aborted if a busy machine stalls it, so this retries. */
+export async function makeLeader(cluster: DevCluster, node: string): Promise<void> {
+  await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, ...cluster.connectTls });
+  await until(`${node} leads`, async () => {
+    await ledger.transferLeadership({ to: node });
+    return (await leaderOf(cluster)) === node;
+  });
+}
+
 export interface CommandOptions {
   readonly url?: string;
   readonly env?: Readonly<Record<string, string>>;

@@ -17,7 +17,7 @@ export async function runTransferLeader(args: TransferLeaderArguments, context: 
       const failure = args.to === undefined ? 'no other node took over' : `${args.to} did not take over`;
       throw new CommandError(`${failure} partition ${partition}: the leader is unchanged`, {
         code: 'NOT_TAKEN',
-        hint: 'ledgerline status shows which nodes are up and how far their logs have progressed; a node with a damaged log or a full disk does not take over',
+        hint: 'check with ledgerline status that the node is up and has caught up, and run the command again; a node with a damaged log or a full disk does not take over',
       });
     }
     const description = changed ? `${leader} leads partition ${partition} now` : `${leader} leads partition ${partition} already`;

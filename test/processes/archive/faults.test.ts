@@ -6,7 +6,7 @@ import { Ledgerline } from '@ledgerline/client';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { linesLogged } from '../../support/file-damage.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { Cleanups, commandsOf, leaderOf, READY_MS, ready, until } from '../../support/processes.ts';
+import { Cleanups, commandsOf, leaderOf, makeLeader, READY_MS, ready, until } from '../../support/processes.ts';
 import { Payments } from './payments.ts';
 import { displace, fill, indexOf, MiB, untilArchived, untilCompacted, untilEveryNode, untilFailure } from './progress.ts';
 import { enableArchive, Site } from './site.ts';
@@ -92,7 +92,8 @@ describe('archiving', { skip: needs('SeaweedFS') }, () => {
     await until('n4 waits to join', async () => (await linesLogged(cluster, 'n4', 'waiting to be')).length > 0);
     await commandsOf(cluster).json('members', 'replace', 'n1', '--by', 'n4', '--peer', peer, '--client', client, '--timeout', '60s');
     cluster.forget('n1');
-    if ((await ready(cluster, { everyNode: true })).partitions[0]?.leader !== 'n4') await ledger.transferLeadership({ to: 'n4' });
+    await ready(cluster, { everyNode: true });
+    await makeLeader(cluster, 'n4');
     assert.ok((await linesLogged(cluster, 'n4', 'installed a snapshot')).length > 0);
     await displace(ledger, payments, LIMIT_BYTES);
     await untilArchived(ledger);

@@ -14,6 +14,7 @@ import {
   Cleanups,
   commandInProcess,
   commandsOf,
+  makeLeader,
   READY_MS,
   ready,
   startCluster,
@@ -54,8 +55,8 @@ async function snapshot(): Promise<void> {
 
 /** Transfers leadership to `node`, so that it admits the writes of the checks. */
 async function lead(node: string): Promise<void> {
-  const { partitions } = await ready(cluster, { everyNode: true });
-  if (partitions[0]?.leader !== node) await ledger.transferLeadership({ to: node });
+  await ready(cluster, { everyNode: true });
+  await makeLeader(cluster, node);
 }
 
 /** Restores a backup into a new cluster of one node. */

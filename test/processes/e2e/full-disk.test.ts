@@ -20,6 +20,7 @@ import {
   Cleanups,
   commandsOf,
   leaderOf,
+  makeLeader,
   programInProcess,
   READY_MS,
   ready,
@@ -121,13 +122,6 @@ async function run(script: string, node: string): Promise<string> {
   return (await promisify(execFile)('sh', ['-ec', ledgerline + typed], { env, timeout: READY_MS })).stdout;
 }
 
-async function lead(node: string): Promise<void> {
-  await until(`${node} leads`, async () => {
-    await ledger.transferLeadership({ to: node });
-    return (await leaderOf(cluster)) === node;
-  });
-}
-
 async function attention(): Promise<string[]> {
   return ((await commandsOf(cluster).json('status')) as { attention: string[] }).attention;
 }
@@ -171,7 +165,7 @@ function failures(): readonly unknown[] {
 
 test("when the leader's disk is full, another node leads, no submit fails, and the documented steps recover the node", async (context) => {
   await limit(first);
-  await lead(first);
+  await makeLeader(cluster, first);
   await load.more(10);
   const before = failures();
   load.takeGapMs();
@@ -207,7 +201,7 @@ test('a stopping leader never transfers leadership to a follower with a full dis
     await sayFull([first]);
     // Each other node leads and is then stopped. The full node has the whole log, so it would otherwise be eligible.
     for (const node of [second, third]) {
-      await lead(node);
+      await makeLeader(cluster, node);
       await cluster.kill(node, 'SIGTERM');
       assert.notEqual(await leaderOf(cluster), first);
       cluster.startNode(node);
@@ -223,7 +217,7 @@ test('a stopping leader never transfers leadership to a follower with a full dis
 
 test('when a majority is full, transactions are rejected with an error that lists the disks, and nothing is lost', async () => {
   await limit(second);
-  await lead(third);
+  await makeLeader(cluster, third);
   await fill();
   await sayFull([first, second]);
   await readsGoOn();

@@ -14,7 +14,7 @@ import { chainDigest } from '../../../log/format/chain-digest.ts';
 import { Alerts } from '../../support/alerts.ts';
 import { linesSinceStart } from '../../support/file-damage.ts';
 import { bySdk, checkHealthy, checkLogs, checkStates, Load } from '../../support/load.ts';
-import { Cleanups, commandsOf, leaderOf, ready, startCluster, until } from '../../support/processes.ts';
+import { Cleanups, leaderOf, makeLeader, ready, startCluster, until } from '../../support/processes.ts';
 
 const LOAD = { writers: 8, valueBytes: 200, thinkTimeMs: 100 };
 /** Transactions acknowledged between two steps. */
@@ -36,7 +36,7 @@ before(async () => {
   alerts = new Alerts(cluster);
   ledger = await Ledgerline.connect(cluster.url);
   cleanups.after(() => ledger.close());
-  if ((await leaderOf(cluster)) === VICTIM) await commandsOf(cluster).json('transfer-leader', '--to', 'n1');
+  if ((await leaderOf(cluster)) === VICTIM) await makeLeader(cluster, 'n1');
   load = new Load(ledger, LOAD);
 });
 after(() => cleanups.run());
