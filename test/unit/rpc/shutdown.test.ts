@@ -13,6 +13,9 @@ import { bigEntry, openTail, worldOf } from '../../support/client-world.ts';
 /** Without a forced close, only the server's keepalive ends a connection, which takes at least ten seconds. */
 const timeout = SERVER_CLOSE_MS + 5_000;
 
+/** grpc-js reports INTERNAL instead of UNAVAILABLE if the socket closes while the client is handling GOAWAY. */
+const CONNECTION_CLOSED = /^14 UNAVAILABLE|^13 INTERNAL: .*Call ended without gRPC status/;
+
 test('the client port closes while a health check is watched and a reader has stopped reading', { timeout }, async (t) => {
   const world = await worldOf(t);
   const { path, requestSerialize, responseDeserialize } = healthService.watch;
@@ -29,7 +32,7 @@ test('the client port closes while a health check is watched and a reader has st
   tail.call.pause();
   await world.server.close();
   await world.server.close();
-  assert.equal((await watchEnded).code, 14);
+  assert.match((await watchEnded).message, CONNECTION_CLOSED);
   assert.ok(tail.call.isPaused());
 });
 
@@ -49,7 +52,7 @@ test('any server closes while a call is never answered', { timeout }, async (t) 
   });
   await isAsked;
   await shutDown(server, 10);
-  assert.equal((await answered)?.code, 14);
+  assert.match((await answered)?.message ?? 'no error', CONNECTION_CLOSED);
 });
 
 test('any server closes while it is terminating a connection', { timeout }, async (t) => {
