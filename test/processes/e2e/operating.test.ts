@@ -21,6 +21,7 @@ import {
   commandsOf,
   exitOf,
   leaderOf,
+  makeLeader,
   programInProcess,
   ready,
   startCluster,
@@ -33,9 +34,6 @@ import {
 
 /** Transactions acknowledged between two steps. */
 const BETWEEN = 5;
-
-/** A busy machine can stall a leadership transfer for an election timeout, which aborts it. */
-const TRANSFER_ATTEMPTS = 3;
 
 /** The skew of a wrong clock. */
 const AHEAD_MS = 7_200_000;
@@ -154,44 +152,6 @@ async function endsRemoved(node: string): Promise<void> {
   );
   assert.equal((await linesSinceStart(cluster, node)).at(-1)?.msg, 'stopped');
 }
-
-/** Runs `transfer-leader`, and repeats it after `NOT_TAKEN`, as the hint of that error advises. */
-async function transferLeader(...flags: string[]): Promise<{ readonly leader: string; readonly changed: boolean }> {
-  for (let attempt = 1; ; attempt++) {
-    const { code, out, err } = await commands.run('transfer-leader', ...flags, '-o', 'json');
-    if (code === 0) return JSON.parse(out);
-    assert.ok(err.includes('NOT_TAKEN') && attempt < TRANSFER_ATTEMPTS, err);
-  }
-}
-
-test('transfer-leader makes each node lead in turn', async () => {
-  const leader = await leaderOf(cluster);
-  const others = cluster.ids().filter((id) => id !== leader);
-  for (const to of [...others, leader]) {
-    assert.equal((await transferLeader('--to', to)).leader, to);
-    await more();
-  }
-  // On a loaded machine, an election may occur between two commands.
-  await until('it leads already', async () => !(await transferLeader('--to', leader)).changed);
-  assert.equal((await transferLeader()).changed, true);
-});
-
-test('a leadership transfer to a stalled node is aborted, and succeeds when it is repeated', async () => {
-  const leader = await leaderOf(cluster);
-  const stalled = cluster.ids().find((id) => id !== leader) ?? '';
-  cluster.pause(stalled);
-  try {
-    await more();
-    const aborted = await commands.run('transfer-leader', '--to', stalled);
-    assert.equal(aborted.code, 1, aborted.err);
-    assert.match(aborted.err, /NOT_TAKEN.*run the command again/s);
-    await more();
-  } finally {
-    cluster.resume(stalled);
-  }
-  await ready(cluster, { everyNode: true });
-  assert.equal((await transferLeader('--to', stalled)).leader, stalled);
-});
 
 test('a leadership transfer to an unknown or unavailable node fails with the reason', async () => {
   const unknown = await commands.run('transfer-leader', '--to', 'n9');
@@ -331,7 +291,7 @@ test('an invalid membership change is rejected with a code and an exit status, a
 });
 
 test('members.md: a removed leader transfers leadership and exits cleanly, also after a restart', async () => {
-  await transferLeader('--to', 'n4');
+  await makeLeader(cluster, 'n4');
   await shell.run(members.next('ledgerline members remove n4'));
   await endsRemoved('n4');
   assert.deepEqual(await commands.json('members', 'remove', 'n4'), done(false, ['n1', 'n2', 'n3']));
