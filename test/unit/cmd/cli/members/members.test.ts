@@ -56,11 +56,11 @@ test('a change waits for lagging partitions, and lists them on timeout', async (
   const host = await hostOf(t);
   const { node } = host.world;
   node.convergesAtOnce = false;
-  const late = await host.run(runAdd, { ...N4, timeout: '300ms' });
+  const late = await host.run(runAdd, { ...N4, timeout: '3s' });
   assert.deepEqual([late.error?.exit, late.error?.code, late.out], [1, 'NOT_CONVERGED', 'changed: voters n1; learners n4\n']);
   assert.equal(
     late.error?.message,
-    'not converged within 300ms: partition 1, leader n1: n4 has not joined yet; partition 2, leader n1: n4 has not joined yet',
+    'not converged within 3s: partition 1, leader n1: n4 has not joined yet; partition 2, leader n1: n4 has not joined yet',
   );
   const running = host.run(runAdd, N4);
   setTimeout(() => node.converge(), 300);
@@ -103,7 +103,7 @@ test('remove waits until no partition has the member', async (t) => {
     for (const partition of node.partitions) partition.membership = { ...partition.membership, learners: [] };
     node.book = book;
   };
-  const late = await host.run(runRemove, { id: 'n4', force: true, wait: true, timeout: '300ms' });
+  const late = await host.run(runRemove, { id: 'n4', force: true, wait: true, timeout: '3s' });
   assert.match(late.error?.message ?? '', /still lists the removed member/);
   assert.deepEqual(node.changes.at(-1), { kind: 'remove', id: 'n4', force: true });
 });
