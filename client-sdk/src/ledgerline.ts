@@ -286,7 +286,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   /**
    * Transfers the leadership of a partition to the node `to`, or to the node that can take over soonest. Concurrent
    * submits wait, and go to the new leader. `isTaken` is false if the node did not take over within an election
-   * timeout.
+   * timeout. `leader` differs from `to` if another node won the election, or was the target of a concurrent transfer.
    */
   async transferLeadership(options: LeadershipTransferOptions = {}): Promise<LeadershipTransfer> {
     this.#checkOpen();

@@ -13,9 +13,11 @@ export async function runTransferLeader(args: TransferLeaderArguments, context: 
       () => 'the leader may have changed: check with `ledgerline status`',
       () => ledger.transferLeadership({ partition, to: args.to, signal }),
     );
-    if (!isTaken) {
+    // A third node can win the election, or be the target of a concurrent transfer.
+    if (!isTaken || (args.to && leader !== args.to)) {
       const failure = args.to === undefined ? 'no other node took over' : `${args.to} did not take over`;
-      throw new CommandError(`${failure} partition ${partition}: the leader is unchanged`, {
+      const result = isTaken ? `${leader} became the leader` : 'the leader is unchanged';
+      throw new CommandError(`${failure} partition ${partition}: ${result}`, {
         code: 'NOT_TAKEN',
         hint: 'check with ledgerline status that the node is up and has caught up, and run the command again; a node with a damaged log or a full disk does not take over',
       });
