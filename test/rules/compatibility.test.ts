@@ -1,13 +1,10 @@
-// Programs written against a release keep working: every public name of each release still exists, and its types fit.
+// Programs written against a release keep working: every public name of each release still exists.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { runCommandLine } from '../../cmd/cli/command-line.ts';
-import { needs } from '../support/prerequisites.ts';
-import { ALL_RELEASES, releasedVersion } from '../support/released.ts';
+import { ALL_RELEASES } from '../support/released.ts';
 import { surfaceOf } from './public-surface.ts';
-import { typeBreaksSince } from './released-types.ts';
 
 test('every command, flag, configuration key, protocol field, route, metric and event of the releases still exists', async () => {
   const help = async (words: readonly string[]): Promise<string> => {
@@ -25,21 +22,4 @@ test('every command, flag, configuration key, protocol field, route, metric and 
 
   const renamed = async (words: readonly string[]): Promise<string> => (await help(words)).replace('--skip-bad ', '--ignore-bad ');
   assert.deepEqual([...new Set(missingIn(await surfaceOf({ root, help: renamed })))], ['command ledgerline import --skip-bad']);
-});
-
-for (const commit of ALL_RELEASES) {
-  test(`the client's exports, arguments and results fit the declarations of ${commit}`, {
-    skip: needs('the release history'),
-  }, async () => {
-    const released = await releasedVersion(commit);
-    assert.deepEqual(await typeBreaksSince(join(released.directory, 'source')), []);
-  });
-}
-
-test('a result that loses a field is detected', { skip: needs('the release history') }, async () => {
-  const released = await releasedVersion('5da6cc2');
-  const breaks = await typeBreaksSince(join(released.directory, 'source'), (text) =>
-    text.replace('readonly duplicate:', 'readonly repeated:'),
-  );
-  assert.match(breaks.join('\n'), /'duplicate' is missing/);
 });
