@@ -21,7 +21,8 @@ export const memoryLedger: typeof api.memoryLedger = async <Types extends Payloa
   const clock = new TestClock(options.startTime);
   const node = await openMemoryNode({ partitions, seed, wrap: (real) => faults.wrap(real), wallClock: () => clock.now() });
   const url = `ledgerline://${node.address}`;
-  const ledger = await Ledgerline.connect(url, { name: 'testing', types: options.types }).catch(async (error: unknown) => {
+  const { types, strict } = options;
+  const ledger = await Ledgerline.connect(url, { name: 'testing', types, strict }).catch(async (error: unknown) => {
     await node.close();
     throw error;
   });

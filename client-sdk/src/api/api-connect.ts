@@ -54,6 +54,11 @@ export interface ConnectOptions<Types extends PayloadTypes = NoTypes> extends Ca
    * Default: the client acts for itself.
    */
   readonly onBehalfOf?: OnBehalfOf | undefined;
+  /**
+   * Fails a call with INVALID, instead of emitting a process warning, if it has an unknown option, moves money without
+   * an idempotency key, or has a key that contains `[object Object]`. Recommended. Default: false.
+   */
+  readonly strict?: boolean | undefined;
   /** An OpenTelemetry tracer, with which the client creates a span for each submit. Default: no tracing. */
   readonly tracer?: Tracer | undefined;
 }
