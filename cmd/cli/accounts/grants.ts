@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { AccountGrant, SubmitReceipt } from '@ledgerline/client';
 import { RIGHTS } from '../../../consensus/vocabulary/accounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
-import type { ExitCode } from '../../shared/exit.ts';
+import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { receiptText } from '../client/submit.ts';
 import type { CommandContext } from '../common/context.ts';
@@ -49,7 +49,14 @@ function change(args: ArgumentsOf<typeof REVOKE>, context: CommandContext, grant
     const receipt = await send(() =>
       grant ? accounts.grant({ ...common, ...grant, signal }) : accounts.revoke({ ...common, name, signal }),
     );
-    const previous = grants.find((one) => one.name === name);
+    // The duplicate may be this command's own first attempt, so only a new read shows the grant that is in force.
+    const previous = (receipt.duplicate ? await accounts.grants({ signal }) : grants).find((one) => one.name === name);
+    if (receipt.duplicate && grant === undefined && previous !== undefined)
+      throw new CommandError(`this command changed nothing, and '${name}' still has its grant in partition ${accounts.partition}`, {
+        exit: EXIT.conflict,
+        code: 'KEY_REUSED',
+        hint: 'the key belongs to an earlier revocation, and the grant was set again since: use a new key, or omit --key',
+      });
     report(client, receipt, { name, previous, grant });
     if (grant !== undefined) for (const warning of warningsAbout(grant, grants)) render.note(`warning: ${warning}`);
   });

@@ -1,6 +1,7 @@
 // The context of every command: its output streams, its abort signal, and its connection to the cluster.
 import type { Ledgerline } from '@ledgerline/client';
 import { type ClientFlags, type ClientSettings, clientSettings, outputFormat } from './client-settings.ts';
+import { namingOmitted } from './omitted-partitions.ts';
 import { Renderer, type Streams } from './render.ts';
 import { SentWrites } from './sent-writes.ts';
 
@@ -20,6 +21,8 @@ export interface Context {
   readonly writeBytes?: (bytes: Uint8Array) => Promise<void>;
   /** Set by a caller that reports failures of its own, such as a closed stdout. */
   readonly writes?: SentWrites;
+  /** True if the command must name the partitions other than 1, which it leaves out. */
+  readonly omitsPartitions?: boolean;
 }
 
 /** The context that the parser passes to a handler. */
@@ -43,7 +46,11 @@ export function rendererOf({ output }: Pick<ClientFlags, 'output'>, { env, strea
 }
 
 /** Reads the settings, connects, runs `body`, and always closes the connection. */
-export async function withClient<T>(context: Context, flags: ClientFlags, body: (client: ClientContext) => Promise<T>): Promise<T> {
+export async function withClient<T>(
+  context: Context,
+  flags: ClientFlags & { readonly follow?: boolean },
+  body: (client: ClientContext) => Promise<T>,
+): Promise<T> {
   const settings = await clientSettings(flags, context.env);
   const render = new Renderer(settings.output, context.streams);
   const { Ledgerline } = await import('@ledgerline/client');
@@ -53,5 +60,7 @@ export async function withClient<T>(context: Context, flags: ClientFlags, body: 
     defaultDeadlineMs: settings.timeoutMs,
     tls: settings.tls,
   });
-  return await body({ ...context, settings, render, ledger, writes: context.writes ?? new SentWrites() });
+  const client = { ...context, settings, render, ledger, writes: context.writes ?? new SentWrites() };
+  if (!context.omitsPartitions || ledger.partitions === 1) return await body(client);
+  return await namingOmitted(() => body(client), { render, partitions: ledger.partitions, isEndless: flags.follow === true });
 }

@@ -3,6 +3,7 @@ import type { Argv, Options, PositionalOptions } from 'yargs';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { checkSingle } from './argument-checks.ts';
 import type { CommandContext, Context } from './context.ts';
+import { omitsPartitions } from './omitted-partitions.ts';
 
 /** The arguments, context and exit code callback that are passed to every command declaration. */
 export interface CommandHost {
@@ -78,7 +79,8 @@ export function route<D extends Declaration>(
       (inner) => declare(inner, host),
       async (argv) => {
         checkSingle(argv, lists);
-        host.done(await (await load())(argv as ArgumentsOf<D>, { ...host.context, words: host.args }));
+        const context = { ...host.context, words: host.args, omitsPartitions: omitsPartitions(argv, host.args) };
+        host.done(await (await load())(argv as ArgumentsOf<D>, context));
       },
     );
   return Object.assign(add, { commandName: usage.replace(/ .*/, '') });

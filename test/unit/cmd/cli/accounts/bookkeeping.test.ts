@@ -116,7 +116,7 @@ test('--force applies to every leg and to a reversal, and `force` in --legs to o
 test('a tree that fills its page names the flag that continues it', async (context) => {
   const { accounts, run, json } = await openBank(context);
   await accounts.open(Array.from({ length: 1_001 }, (_, at) => ({ id: `users:${1000 + at}`, asset: 'EUR/2' })));
-  assert.equal((await run('accounts tree')).err, '');
+  assert.equal((await run('accounts tree --partition 1')).err, '');
   assert.match((await run('accounts tree --prefix users:')).err, /continue with '?--after=users:1999/);
   assert.equal((await json('accounts tree --prefix users: --after=users:1999')).children[0].name, 'users:2000');
 });

@@ -16,7 +16,7 @@ test('the example of docs/commands.md runs', async (context) => {
 test('set and revoke print the grant that they replace, and list prints those of one partition', async (context) => {
   const { run, out, json } = await openBank(context);
   const flags = "--key-prefix card: --debit 'wallets:*' --debit alice --credit shop";
-  const first = await run(SET);
+  const first = await run(`${SET} --partition 1`);
   assert.deepEqual([first.out.split('\n').slice(1), first.err], [[`granted cards: ${flags}`, ''], '']);
   assert.deepEqual([await json('grants list'), await json('grants list --partition 2')], [[CARDS], []]);
   assert.match(
@@ -34,12 +34,15 @@ test('an overlapping key prefix, an inner asterisk and an unknown name are warni
   await out(SET);
   for (const prefix of ['card:v2:', 'card:', 'card'])
     assert.match(
-      (await run(`grants set other --key-prefix ${prefix}`)).err,
+      (await run(`grants set other --partition 1 --key-prefix ${prefix}`)).err,
       /^warning: the key prefix '\S+' overlaps 'card:' of 'cards'.*\n$/,
     );
   await out('grants revoke other');
-  assert.equal((await run('grants set second --key-prefix cards:')).err, '');
-  assert.match((await run('grants set third --key-prefix o: --read a:*:eur --read b:*')).err, /^warning: in 'a:\*:eur', only .*\n$/);
+  assert.equal((await run('grants set second --partition 1 --key-prefix cards:')).err, '');
+  assert.match(
+    (await run('grants set third --partition 1 --key-prefix o: --read a:*:eur --read b:*')).err,
+    /^warning: in 'a:\*:eur', only .*\n$/,
+  );
   const { code, err } = await run('grants revoke card --partition 2');
   assert.equal(code, 0);
   assert.match(err, /partition 2 has no grant 'card', so nothing was revoked: see `ledgerline grants list --partition 2`/);
@@ -48,10 +51,10 @@ test('an overlapping key prefix, an inner asterisk and an unknown name are warni
 test('a key prefix that excludes earlier keys of the caller is a warning', async (context) => {
   const { run, out } = await openBank(context);
   await out(SET);
-  for (const prefix of ['card:', 'card']) assert.equal((await run(`grants set cards --key-prefix ${prefix}`)).err, '');
+  for (const prefix of ['card:', 'card']) assert.equal((await run(`grants set cards --partition 1 --key-prefix ${prefix}`)).err, '');
   for (const prefix of ['card:v2:', 'pay:'])
     assert.match(
-      (await run(`grants set cards --key-prefix ${prefix}`)).err,
+      (await run(`grants set cards --partition 1 --key-prefix ${prefix}`)).err,
       /^warning: 'cards' loses its keys and holds .* pays twice.*\n$/,
     );
 });
@@ -63,16 +66,17 @@ test('the hint for a reused key names a command that a scoped caller may run', a
   assert.match(err, /as a scoped caller `ledgerline accounts transaction KEY --partition 1/);
 });
 
-test('a retry is a duplicate, and warns if the grant has changed since', async (context) => {
+test('a retry is a duplicate, and a revocation fails if the grant was set again since', async (context) => {
   const { run, out, json } = await openBank(context);
   await out(SET);
   await out('grants revoke cards --key leak');
-  const retry = await run('grants revoke cards --key leak -o json');
+  const retry = await run('grants revoke cards --key leak --partition 1 -o json');
   assert.deepEqual([JSON.parse(retry.out).duplicate, retry.err], [true, '']);
   await out(SET);
   const stale = await run('grants revoke cards --key leak');
   assert.doesNotMatch(stale.out, /revoked/);
-  assert.match(stale.err, /this command changed nothing.*use a new key/);
+  assert.equal(stale.code, 5);
+  assert.match(stale.err, /this command changed nothing.*use a new key/s);
   assert.deepEqual(await json('grants list'), [CARDS]);
 });
 
