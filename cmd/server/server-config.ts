@@ -150,12 +150,15 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
   const cluster = clusterOf(result.data.cluster, { file, pod });
   const own = pod?.own ?? (cluster.kind === 'form' ? ownEndpoints(cluster.initialMembers, { id: node.id, file }) : undefined);
   // A path in the file is relative to the file. A path in a variable is relative to the working directory.
-  const base = origins.has('node.data') ? process.cwd() : dirname(file);
   const pathAt = (key: string, text: string): string => {
     const origin = origins.get(key);
-    return absolutePath(text, { key, base: origin === undefined ? dirname(file) : process.cwd(), origin: origin ?? file });
+    try {
+      return pathOf(text, origin === undefined ? dirname(file) : process.cwd());
+    } catch (cause) {
+      throw configError(`${origin ?? file}: ${key}: ${messageOf(cause)}`, cause);
+    }
   };
-  const data = absolutePath(node.data, { key: 'node.data', base, origin: origins.get('node.data') ?? file });
+  const data = pathAt('node.data', node.data);
   const auditFile = audit.file === undefined ? defaultAuditFile(env) : pathAt('audit.file', audit.file);
   if (auditFile?.startsWith(`${data}/`) === true) {
     // A node refuses to start if its data directory contains an unknown file.
@@ -192,10 +195,7 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
             ...(tls.revoked === undefined ? {} : { revoked: pathAt('tls.revoked', tls.revoked) }),
           },
         }),
-    log:
-      log.file === undefined
-        ? log
-        : { ...log, file: absolutePath(log.file, { key: 'log.file', base, origin: origins.get('log.file') ?? file }) },
+    log: log.file === undefined ? log : { ...log, file: pathAt('log.file', log.file) },
     audit: { file: auditFile },
     limits,
     metrics,
@@ -208,17 +208,6 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
 function defaultAuditFile({ LOGS_DIRECTORY }: NodeJS.ProcessEnv): string | undefined {
   const [directory] = LOGS_DIRECTORY?.split(':') ?? [];
   return directory === undefined || directory === '' ? undefined : `${directory}/audit.log`;
-}
-
-function absolutePath(
-  text: string,
-  { key, base, origin }: { readonly key: string; readonly base: string; readonly origin: string },
-): string {
-  try {
-    return pathOf(text, base);
-  } catch (cause) {
-    throw configError(`${origin}: ${key}: ${messageOf(cause)}`, cause);
-  }
 }
 
 function configuredPod({ node, cluster }: z.infer<typeof schema>, file: string): PodIdentity | undefined {
