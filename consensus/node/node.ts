@@ -395,6 +395,6 @@ function balanced(partition: Partition): BalancedPartition {
     },
     leader: () => partition.clientRequests.status().leader,
     canTransferTo: (node) => partition.replica?.canTransferTo(node) ?? false,
-    transferTo: async (node) => (await partition.clientRequests.transferLeadership(node)).kind !== 'not-taken',
+    transferTo: (node) => partition.clientRequests.transferLeadership(node),
   };
 }

@@ -3,9 +3,10 @@
 // chosen leader stays as long as the counts are balanced. A node that is unfit to lead (full disk or skewed clock)
 // transfers all its partitions and receives none.
 
+import type { TransferResult } from '../../ports/service.ts';
 import type { Cancel, Timers } from '../../ports/timers.ts';
 import { LEADER_BALANCE_MS } from '../../vocabulary/limits.ts';
-import type { NodeId } from '../../vocabulary/types.ts';
+import type { NodeId, Refusal } from '../../vocabulary/types.ts';
 import type { Fitness } from '../background/fitness.ts';
 
 /** The backoff after a failed transfer, in balancing rounds. It amounts to a few minutes. */
@@ -18,8 +19,7 @@ export interface BalancedPartition {
   readonly leader: () => NodeId | undefined;
   /** Whether this node is the leader, and `node` has caught up enough to take over immediately. */
   readonly canTransferTo: (node: NodeId) => boolean;
-  /** Resolves with false if `node` did not take over. */
-  readonly transferTo: (node: NodeId) => Promise<boolean>;
+  readonly transferTo: (node: NodeId) => Promise<TransferResult | Refusal>;
 }
 
 export class LeaderBalance {
@@ -75,7 +75,9 @@ export class LeaderBalance {
           this.#areBothVoters(partition, to) && partition.canTransferTo(to) && !this.#backoff.has(`${position} ${to}`),
       );
       if (at < 0) continue;
-      void partitions[at]?.transferTo(to).then((hasTakenOver) => {
+      void partitions[at]?.transferTo(to).then((result) => {
+        // A third node may have won the election.
+        const hasTakenOver = result.kind === 'transferred' && result.leader === to;
         if (!hasTakenOver) this.#backoff.set(`${at} ${to}`, BACKOFF_ROUNDS);
       });
       return;

@@ -15,6 +15,8 @@ async function handOvers(
   options: {
     readonly unable?: readonly string[];
     readonly unwilling?: readonly string[];
+    /** Wins the elections of unwilling targets, and then returns the leadership. */
+    readonly winner?: NodeId;
     readonly voters?: readonly NodeId[][];
     /** Nodes whose clocks are far from the others. */
     readonly far?: readonly string[];
@@ -31,7 +33,8 @@ async function handOvers(
       made.push(`${at + 1} to ${node}`);
       const isTaken = !(options.unwilling ?? []).includes(`${at + 1} ${node}`);
       if (isTaken) leaders[at] = node;
-      return isTaken;
+      const leader = isTaken ? node : options.winner;
+      return leader === undefined ? ({ kind: 'not-taken', to: node } as const) : ({ kind: 'transferred', leader, changed: true } as const);
     },
   }));
   const fitness = new Fitness({
@@ -66,6 +69,11 @@ test('a node that cannot take over is skipped, and nothing moves while a partiti
 // time, and no other partition was tried.
 test('a failed transfer is not retried for minutes, and other partitions are transferred meanwhile', async () => {
   assert.deepEqual(await handOvers(['n1', 'n1', 'n1', 'n1'], { unwilling: ['1 n2'] }), ['1 to n2', '2 to n2', '1 to n3']);
+});
+
+test('a transfer whose election a third node wins counts as failed', async () => {
+  const made = await handOvers(['n1', 'n1', 'n1', 'n1'], { unwilling: ['1 n2'], winner: 'n3' as NodeId });
+  assert.deepEqual(made, ['1 to n2', '2 to n2', '1 to n3']);
 });
 
 test('only voters take over, and not in a partition that is changing its voters or that this node is leaving', async () => {
