@@ -94,6 +94,11 @@ export class Repairer implements KnownDamage {
     return (this.#futileAttempts.get(keyOf(range)) ?? 0) >= REPAIR_FUTILE_ATTEMPTS;
   }
 
+  /** Whether the last attempt to repair the range failed for lack of disk space. */
+  lacksSpace(range: DamagedRange): boolean {
+    return this.#waiting.get(keyOf(range)) === 'space';
+  }
+
   /** The corrupt ranges that are unrepairable. */
   get lost(): readonly LostEntries[] {
     return this.#context.storage.damage.flatMap((range) => (this.isUnrepairable(range) ? (this.#lost.get(keyOf(range)) ?? []) : []));

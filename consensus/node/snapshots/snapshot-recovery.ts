@@ -24,6 +24,7 @@ export interface FailedStart {
 
 interface Repairs extends KnownDamage {
   repairInBackground(): Promise<void>;
+  lacksSpace(range: DamagedRange): boolean;
 }
 
 export class SnapshotRecovery {
@@ -46,7 +47,7 @@ export class SnapshotRecovery {
    * corrupt entries, and with `ClosedError` if the partition closes.
    */
   async get(failed: FailedStart): Promise<void> {
-    const { partition, archive, timers, closableTimers, peers, observe } = this.#context;
+    const { partition, archive, storage, timers, closableTimers, peers, observe } = this.#context;
     const { error } = failed;
     const damage = this.#canRepairSuffice(error) ? failed.damage : [];
     const canReplay = error instanceof MissingKeysError && archive !== undefined;
@@ -62,9 +63,12 @@ export class SnapshotRecovery {
       void this.#repairer.repairInBackground();
       const inLog = await this.#cover.findInLog();
       if (typeof inLog !== 'string' || this.#hasChanged(damage)) return;
-      const mayReset = inLog === 'unavailable' && (this.#areUnrepairable(damage) || timers.monotonic() >= repairDeadline);
+      const isOverdue = timers.monotonic() >= repairDeadline;
+      const mayReset = inLog === 'unavailable' && (this.#areUnrepairable(damage) || isOverdue);
+      const lacksSpace = isOverdue && storage.damage.some((range) => this.#repairer.lacksSpace(range));
       // This node may be needed for a quorum, so it waits for a silent peer only if its own log is irreplaceable.
-      const found = mayReset || (await this.#isLogArchived()) ? await this.#cover.findAhead() : inLog;
+      const isReplaceable = mayReset || (await this.#isArchived(storage.lastIndex)) || (lacksSpace && (await this.#isLogRedundant()));
+      const found = isReplaceable ? await this.#cover.findAhead() : inLog;
       const ahead = found === 'unavailable' ? inLog : found;
       closableTimers.check();
       if (typeof ahead !== 'string') {
@@ -96,13 +100,24 @@ export class SnapshotRecovery {
     return ranges.some(({ from, to }) => !damage.some((range) => range.from === from && range.to === to));
   }
 
-  /** Whether the archive has reached the end of this log. */
-  async #isLogArchived(): Promise<boolean> {
-    const { archive, storage } = this.#context;
+  /** Whether the history in this log need not be kept, or a responding peer has the part that is not archived. */
+  async #isLogRedundant(): Promise<boolean> {
+    const { archive, storage, storageOptions, partition, peers, peerRequests } = this.#context;
+    if (archive?.progress === undefined && storageOptions.retention.keep !== 'everything') return true;
+    const ends = await Promise.all(peers.all().map((peer) => peerRequests.logEnd(peer, partition).catch(() => undefined)));
+    for (const end of ends) {
+      if (end === undefined || end.last.index < storage.lastIndex) continue;
+      if (end.firstIndex <= storage.base.index + 1 || (await this.#isArchived(end.firstIndex - 1))) return true;
+    }
+    return false;
+  }
+
+  /** Whether the archive has reached this entry. */
+  async #isArchived(index: number): Promise<boolean> {
+    const { archive } = this.#context;
     if (archive?.progress === undefined) return false;
-    const { lastIndex } = storage;
-    const read = () => archive.history.read({ from: lastIndex, to: lastIndex, bytesMax: 1 });
-    return this.#fetches.run(`${lastIndex}`, read, { ms: REPAIR_RETRY_MS }).then(
+    const read = () => archive.history.read({ from: index, to: index, bytesMax: 1 });
+    return this.#fetches.run(`${index}`, read, { ms: REPAIR_RETRY_MS }).then(
       () => true,
       () => false,
     );

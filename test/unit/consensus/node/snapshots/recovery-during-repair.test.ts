@@ -92,6 +92,23 @@ test('a node whose repair lacks disk space eventually installs a newer snapshot'
   assert.ok(host.log.base.index > KEYS);
 });
 
+for (const hasCopy of [true, false]) {
+  const outcome = hasCopy ? 'does not wait for a silent peer' : 'keeps history that only a silent peer may have';
+  test(`a node whose repair lacks disk space ${outcome}`, async (t) => {
+    const cluster = await clusterWithThinSnapshots(t);
+    const host = await damagedLaggingFollower(cluster);
+    const peer = cluster.hosts.find((other) => other !== host) ?? assert.fail();
+    await cluster.stop(cluster.hosts.find((other) => other !== host && other !== peer) ?? assert.fail());
+    const end = await (peer.node ?? assert.fail()).logEnd(1);
+    if (!hasCopy) cluster.peerStubs.set(peer.id, { logEnd: async () => ({ ...end, firstIndex: 2 }) });
+    host.log.repair = () => Promise.reject(new NoSpaceError('no space'));
+    await cluster.start(host);
+    await cluster.time.pass(20_000);
+    assert.equal(host.log.base.index > 0, hasCopy);
+    if (hasCopy) await cluster.commit();
+  });
+}
+
 test('startup does not fail if the log is repaired during the last search for a snapshot', async (t) => {
   const cluster = await clusterWithThinSnapshots(t);
   const host = await cluster.follower();
