@@ -70,6 +70,8 @@ export class ArchiveStore {
   readonly checkers: ReadonlyMap<number, ArchiveChecker>;
   /** By node incarnation: the starts in the record of archives that it has last saved. */
   readonly records = new Map<string, readonly (number | null)[]>();
+  /** When a node last received a response that an outage or a fault may have made fail. */
+  failedAt = Number.NEGATIVE_INFINITY;
   readonly #random: Random;
   readonly #plan: ArchivePlan;
   #isCreated = false;
@@ -128,8 +130,10 @@ export class ArchiveStore {
     const delay = () => this.#random.exponential((kind === 'slow' ? SLOW_MS : this.#plan.delayMs) / 2);
     return new Promise((resolve, reject) => {
       process.scheduler.after(uploadMs + delay(), () => {
-        const result = kind === 'refused' ? failure(kind) : act(this.faultOf(node));
+        const fault = this.faultOf(node);
+        const result = kind === 'refused' ? failure(kind) : act(fault);
         process.after(delay(), () => {
+          if (kind !== undefined || fault !== undefined) this.failedAt = process.scheduler.now;
           if (kind === 'unanswered') reject(failure(kind));
           else if (result instanceof ArchiveError) reject(result);
           else resolve(result);

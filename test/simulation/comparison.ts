@@ -11,6 +11,8 @@ import type { SimPartition, World } from './world.ts';
 
 /** The usual time to repair an entry. */
 const REPAIR_MS = 100;
+/** The chunk cache and the driver each cache a failure of the store for one second, on a clock that may be slow. */
+const FAILURE_CACHED_MS = 2_200;
 
 /**
  * Whether all of these nodes have applied everything that is committed, and one of them is the leader. There must be no
@@ -68,6 +70,8 @@ export interface ComparisonOptions {
 /** Checks that each node serves the whole log within `msMax`, and that this log is consistent with every attempt. */
 export async function compareAll(world: World, nodes: readonly SimNode[], options: ComparisonOptions): Promise<void> {
   const { msMax } = options;
+  const cachedMs = (world.cluster.archive?.failedAt ?? Number.NEGATIVE_INFINITY) + FAILURE_CACHED_MS - world.scheduler.now;
+  if (cachedMs > 0) await world.advance(cachedMs);
   for (const { number, checker, oracle } of world.partitions) {
     for (const { id } of nodes) {
       let done = false;
