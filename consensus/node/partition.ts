@@ -66,6 +66,9 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
       handleRead: () => this.compactor.outdated.handleUse(),
     });
     this.clientRequests = new ClientRequests(context, this);
+    options.storage.onFailure((error) => {
+      if (!context.closableTimers.isClosed) options.fatal(error);
+    });
     options.space.onLow(() => {
       this.compactor.runInBackground();
       this.replica?.handleSpace();

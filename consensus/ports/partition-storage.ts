@@ -154,6 +154,11 @@ export interface PartitionStorage {
    * chain.
    */
   verify(options: { readonly from: number; readonly bytesMax: number }): Promise<VerifyStep>;
+  /**
+   * Sets the listener for a failed write that no caller awaits, such as that of a seal. The log is unusable afterwards.
+   * If the log has already failed, the listener is called at once.
+   */
+  onFailure(listener: (error: Error) => void): void;
   close(): Promise<void>;
 }
 

@@ -53,6 +53,7 @@ export class SegmentLog implements PartitionStorage {
   #isSaving = false;
   #isClosed = false;
   #failure: Error | undefined;
+  #onFailure: (error: Error) => void = () => undefined;
 
   constructor(location: PartitionLocation, recovered: RecoveredPartition, readAheads: ReadAheads, openFilesMax: () => number) {
     const { segments, hardState, current, damage, withDamagedHeader, report } = recovered;
@@ -66,9 +67,7 @@ export class SegmentLog implements PartitionStorage {
     this.#claim = claim;
     const files = new SegmentFiles(location.disk, openFilesMax);
     const reads = new LogReads(segments, files, damage, readAheads);
-    const failed = (error: unknown): void => {
-      this.#fail('cannot seal or remove a segment', error);
-    };
+    const failed = (error: unknown): void => this.#onFailure(this.#fail('cannot seal or remove a segment', error));
     this.#files = files;
     this.#reads = reads;
     this.#housekeeper = new Housekeeper({ location, segments, files, reads, failed });
@@ -78,7 +77,7 @@ export class SegmentLog implements PartitionStorage {
       if (withDamagedHeader.has(segment.path)) this.#rewriteSegment(segment).catch(failed);
       else if (segment.digest === undefined) this.#housekeeper.seal(segment);
     }
-    if (claim === undefined) this.#removeUnclearRemnants().catch(() => undefined);
+    if (claim === undefined) this.#removeUnclearRemnants().catch(() => this.#reportFailure());
   }
 
   get hardState(): HardState {
@@ -211,7 +210,7 @@ export class SegmentLog implements PartitionStorage {
     if (claim === this.#claim) return;
     await this.#hardStateFile.update({ claim });
     this.#claim = claim;
-    if (claim === undefined) this.#removeUnclearRemnants().catch(() => undefined);
+    if (claim === undefined) this.#removeUnclearRemnants().catch(() => this.#reportFailure());
   }
 
   read(options: EntryRange): Promise<Entry[]> {
@@ -351,6 +350,15 @@ export class SegmentLog implements PartitionStorage {
 
   verify(options: { readonly from: number; readonly bytesMax: number }): Promise<VerifyStep> {
     return this.#ifUsable(() => this.#scrubber.verify(options));
+  }
+
+  onFailure(listener: (error: Error) => void): void {
+    this.#onFailure = listener;
+    this.#reportFailure();
+  }
+
+  #reportFailure(): void {
+    if (this.#failure !== undefined) this.#onFailure(this.#failure);
   }
 
   async close(): Promise<void> {

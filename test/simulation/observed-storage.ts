@@ -219,6 +219,10 @@ export class ObservedStorage implements PartitionStorage {
     return this.#inner.indexOfOffset(offset);
   }
 
+  onFailure(listener: (error: Error) => void): void {
+    this.#inner.onFailure(listener);
+  }
+
   close(): Promise<void> {
     return this.#inner.close();
   }

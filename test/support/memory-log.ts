@@ -226,6 +226,13 @@ export class MemoryLog implements PartitionStorage {
     return { bytes: 1, next: to > this.lastIndex ? undefined : to, damage };
   }
 
+  /** Reports a failed background write to the node. */
+  failInBackground: (error: Error) => void = () => undefined;
+
+  onFailure(listener: (error: Error) => void): void {
+    this.failInBackground = listener;
+  }
+
   async close(): Promise<void> {
     this.isOpen = false;
   }

@@ -27,6 +27,7 @@ function storageOf(entries: readonly Entry[], onClose: () => void = () => undefi
     sealedSegments: () => [],
     reset: async () => undefined,
     repair: async () => undefined,
+    onFailure: () => undefined,
     splitDamage: () => undefined,
     readUnverified: async () => [],
     readDamaged: async () => undefined,
