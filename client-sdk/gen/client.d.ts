@@ -3188,6 +3188,9 @@ export namespace ledgerline {
                 /** Refusal blockedBy. */
                 blockedBy: ledgerline.client.v1.BlockedBy;
 
+                /** Refusal denial. */
+                denial: ledgerline.client.v1.Denial;
+
                 /**
                  * Creates a new Refusal instance using the specified properties.
                  * @param [properties] Properties to set
@@ -3247,12 +3250,43 @@ export namespace ledgerline {
                     /** Refusal blockedBy */
                     blockedBy?: ledgerline.client.v1.BlockedBy;
 
+                    /** Refusal denial */
+                    denial?: ledgerline.client.v1.Denial;
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
 
                 /** Shape of a Refusal. */
                 type $Shape = ledgerline.client.v1.Refusal.$Properties;
+            }
+
+            /** Denial enum. */
+            enum Denial {
+
+                /** DENIAL_UNSPECIFIED value */
+                DENIAL_UNSPECIFIED = 0,
+
+                /** DENIAL_SCOPE value */
+                DENIAL_SCOPE = 1,
+
+                /** DENIAL_ROLE value */
+                DENIAL_ROLE = 2,
+
+                /** DENIAL_PROXY value */
+                DENIAL_PROXY = 3,
+
+                /** DENIAL_SCOPED_PROXY value */
+                DENIAL_SCOPED_PROXY = 4,
+
+                /** DENIAL_CERTIFICATE value */
+                DENIAL_CERTIFICATE = 5,
+
+                /** DENIAL_CALLER_CERTIFICATE value */
+                DENIAL_CALLER_CERTIFICATE = 6,
+
+                /** DENIAL_METADATA value */
+                DENIAL_METADATA = 7
             }
 
             /** BlockedBy enum. */

@@ -7687,6 +7687,7 @@ export const ledgerline = $root.ledgerline = (() => {
                  * @property {ledgerline.client.v1.AccountDecline.$Properties} [decline] Refusal decline
                  * @property {boolean} [duplicate] Refusal duplicate
                  * @property {ledgerline.client.v1.BlockedBy} [blockedBy] Refusal blockedBy
+                 * @property {ledgerline.client.v1.Denial} [denial] Refusal denial
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -7790,6 +7791,14 @@ export const ledgerline = $root.ledgerline = (() => {
                  */
                 Refusal.prototype.blockedBy = 0;
 
+                /**
+                 * Refusal denial.
+                 * @member {ledgerline.client.v1.Denial} denial
+                 * @memberof ledgerline.client.v1.Refusal
+                 * @instance
+                 */
+                Refusal.prototype.denial = 0;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -7849,6 +7858,8 @@ export const ledgerline = $root.ledgerline = (() => {
                         writer.uint32(/* id 8, wireType 0 =*/64).bool(message.duplicate);
                     if (message.blockedBy != null && $Object.hasOwnProperty.call(message, "blockedBy") && message.blockedBy !== 0)
                         writer.uint32(/* id 9, wireType 0 =*/72).int32(message.blockedBy);
+                    if (message.denial != null && $Object.hasOwnProperty.call(message, "denial") && message.denial !== 0)
+                        writer.uint32(/* id 10, wireType 0 =*/80).int32(message.denial);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -7969,6 +7980,15 @@ export const ledgerline = $root.ledgerline = (() => {
                                     delete message.blockedBy;
                                 continue;
                             }
+                        case 10: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.int32())
+                                    message.denial = value;
+                                else
+                                    delete message.denial;
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -7987,6 +8007,32 @@ export const ledgerline = $root.ledgerline = (() => {
                 };
 
                 return Refusal;
+            })();
+
+            /**
+             * Denial enum.
+             * @name ledgerline.client.v1.Denial
+             * @enum {number}
+             * @property {number} DENIAL_UNSPECIFIED=0 DENIAL_UNSPECIFIED value
+             * @property {number} DENIAL_SCOPE=1 DENIAL_SCOPE value
+             * @property {number} DENIAL_ROLE=2 DENIAL_ROLE value
+             * @property {number} DENIAL_PROXY=3 DENIAL_PROXY value
+             * @property {number} DENIAL_SCOPED_PROXY=4 DENIAL_SCOPED_PROXY value
+             * @property {number} DENIAL_CERTIFICATE=5 DENIAL_CERTIFICATE value
+             * @property {number} DENIAL_CALLER_CERTIFICATE=6 DENIAL_CALLER_CERTIFICATE value
+             * @property {number} DENIAL_METADATA=7 DENIAL_METADATA value
+             */
+            v1.Denial = (function() {
+                const valuesById = $Object.create(null), values = $Object.create(valuesById);
+                values[valuesById[0] = "DENIAL_UNSPECIFIED"] = 0;
+                values[valuesById[1] = "DENIAL_SCOPE"] = 1;
+                values[valuesById[2] = "DENIAL_ROLE"] = 2;
+                values[valuesById[3] = "DENIAL_PROXY"] = 3;
+                values[valuesById[4] = "DENIAL_SCOPED_PROXY"] = 4;
+                values[valuesById[5] = "DENIAL_CERTIFICATE"] = 5;
+                values[valuesById[6] = "DENIAL_CALLER_CERTIFICATE"] = 6;
+                values[valuesById[7] = "DENIAL_METADATA"] = 7;
+                return values;
             })();
 
             /**

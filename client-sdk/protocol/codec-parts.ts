@@ -21,7 +21,7 @@ import {
 } from './description.ts';
 import { bool, byteString, bytes, enumeration, openEnumeration, string, uint32, uint64 } from './fields.ts';
 import { v1 } from './generated.ts';
-import { type ClientHello, type ServerHello, versionField } from './hello.ts';
+import { type ClientHello, DENIALS, type ServerHello, versionField } from './hello.ts';
 import type { WireDecline } from './messages-accounts.ts';
 import { MessageParts, tag, WIRE_BYTES, WireReader } from './wire.ts';
 
@@ -120,6 +120,7 @@ const refusalFields = message({
   decline,
   duplicate: omitted(nonDefault(bool)),
   blockedBy: omitted(openEnumeration([undefined, 'read', 'order'])),
+  denial: omitted(openEnumeration(DENIALS)),
 });
 /** A rejection with a code. The server's `Refusal` is assignable to it. */
 export interface WireRefusal extends ValueOf<typeof refusalFields> {

@@ -39,6 +39,9 @@ export const ACCEPTS_METADATA = { key: 'ledgerline-accepts', value: 'omissions' 
 
 /** Trailer of a failed call: one of `StatusCode`. */
 export const CODE_TRAILER = 'ledgerline-code';
+/** Sent with `FORBIDDEN`: an index into `DENIALS`. */
+export const DENIAL_TRAILER = 'ledgerline-denial';
+export const DENIALS = [undefined, 'scope', 'role', 'proxy', 'scoped-proxy', 'certificate', 'caller-certificate', 'metadata'] as const;
 /** Sent with `COMPACTED`: the first offset that can still be read. */
 export const OFFSET_TRAILER = 'ledgerline-offset';
 /** Sent with `COMPACTED` on a stream of entries: the first index that can still be read. */

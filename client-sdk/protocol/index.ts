@@ -49,4 +49,5 @@ export { decodeSubmitResponse, encodeSubmitRequest, splitTransactions, TRANSACTI
 export { decodeTailMessage, encodeTailRequest } from './tail-codec.ts';
 export * from './transaction.ts';
 export type { SubmittedOperation } from './types/account-operations.gen.ts';
+export type { Denial } from './types/common.ts';
 export * from './wire.ts';

@@ -2,6 +2,7 @@
 // that they share. Applications must not use it, because it may change in any release.
 
 export * from '../protocol/index.ts';
+export { EARLIER_ATTEMPT, keyReusedHint } from './api/errors.ts';
 export { CHANNEL_OPTIONS, NodeConnection, TransportError } from './cluster/connection.ts';
 export { handshakeOptions } from './cluster/dial-credentials.ts';
 export { holdOneMessage } from './cluster/hold-one-message.ts';

@@ -1,27 +1,38 @@
 // Identifies the caller of a request by its bearer token or its client certificate. The API and the nodes check roles.
+import { X509Certificate } from 'node:crypto';
+import { organizationsOf, type TlsIdentity } from '@ledgerline/client/internal';
 import type { FastifyRequest } from 'fastify';
 import type { HttpCaller } from '../../rpc/http/api-context.ts';
 import { Problem } from '../../rpc/http/problem.ts';
+import { roleAmong } from '../../rpc/roles.ts';
 import { encodeIds } from '../../rpc/tls/crl.ts';
 import type { HttpsPort } from './https-port.ts';
 import type { TokenStore } from './token-store.ts';
 
-const ANONYMOUS: HttpCaller = { name: undefined, role: 'admin' };
 /** The limit of the client protocol for the name of a caller. */
 const NAME_BYTES_MAX = 64;
 
-/** Each is `undefined` if the gateway does not accept that kind of credential. */
+/** A source is `undefined` if the gateway does not accept that kind of credential. */
 export interface Credentials {
   readonly tokens: Pick<TokenStore, 'callerOf' | 'hasFault'> | undefined;
   readonly certificates: Pick<HttpsPort, 'callerOf'> | undefined;
+  /** The caller of every request if the gateway accepts neither. */
+  readonly anonymous: HttpCaller;
+}
+
+/** Without authentication, a caller has the role of the gateway's own certificate. */
+export function anonymousCaller(identity: TlsIdentity | undefined): HttpCaller {
+  const pem = identity?.options.cert;
+  const role = typeof pem === 'string' ? roleAmong(organizationsOf(new X509Certificate(pem).toLegacyObject())) : undefined;
+  return { name: undefined, role: role === undefined || role === 'node' ? 'admin' : role };
 }
 
 /**
  * Throws UNAUTHENTICATED, or UNAVAILABLE if a token cannot be checked. A token takes precedence, even if it is invalid,
  * so that a revoked token cannot fall back to the certificate of a proxy.
  */
-export function authenticate(request: FastifyRequest, { tokens, certificates }: Credentials): HttpCaller {
-  if (tokens === undefined && certificates === undefined) return ANONYMOUS;
+export function authenticate(request: FastifyRequest, { tokens, certificates, anonymous }: Credentials): HttpCaller {
+  if (tokens === undefined && certificates === undefined) return anonymous;
   const { authorization } = request.headers;
   if (tokens !== undefined && authorization !== undefined) return byToken(authorization, tokens);
   const owner = certificates?.callerOf(request.raw.socket);

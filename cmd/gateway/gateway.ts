@@ -3,7 +3,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Server } from 'node:https';
 import { type AddressInfo, isIPv6 } from 'node:net';
-import { loadTls, parseTarget } from '@ledgerline/client/internal';
+import { parseTarget, TlsIdentity } from '@ledgerline/client/internal';
 import type { FastifyInstance } from 'fastify';
 import type { Logger } from 'pino';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
@@ -15,7 +15,7 @@ import { VERSION } from '../../rpc/version.ts';
 import { AUDIT_CLOSE_MS, type AuditLog } from '../shared/audit/audit-log.ts';
 import { closeWithTimeout } from '../shared/close-with-timeout.ts';
 import { CommandError } from '../shared/exit.ts';
-import { authenticate } from './authentication.ts';
+import { anonymousCaller, authenticate } from './authentication.ts';
 import { ClientPool } from './client-pool.ts';
 import { addConsoleFiles } from './console-files.ts';
 import { gatewayAudit } from './gateway-log.ts';
@@ -53,6 +53,8 @@ interface Parts {
   readonly audit: AuditLog;
   readonly tokens: TokenStore | undefined;
   readonly https: HttpsPort | undefined;
+  /** The certificate with which the gateway connects to the cluster. */
+  readonly identity: TlsIdentity | undefined;
   readonly pool: ClientPool;
   readonly readiness: Readiness;
   readonly connections: OpenConnections;
@@ -64,7 +66,7 @@ export async function startGateway(settings: GatewaySettings, log: Logger): Prom
   checkProtected(settings);
   // Clients connect later, but a wrong setting must fail now.
   parseTarget(settings.cluster.url, {});
-  if (settings.cluster.tls !== undefined) await loadTls(settings.cluster.tls);
+  const identity = settings.cluster.tls && (await TlsIdentity.open(settings.cluster.tls));
   const closing = new AbortController();
   // Every open stream listens.
   setMaxListeners(0, closing.signal);
@@ -77,6 +79,7 @@ export async function startGateway(settings: GatewaySettings, log: Logger): Prom
   let tokens: TokenStore | undefined;
   let https: HttpsPort | undefined;
   const release = async (): Promise<void> => {
+    identity?.close();
     tokens?.close();
     https?.close();
     await Promise.all([readiness.close(), pool.close(), closeWithTimeout(() => audit.close(), AUDIT_CLOSE_MS)]);
@@ -85,7 +88,7 @@ export async function startGateway(settings: GatewaySettings, log: Logger): Prom
     if (settings.tokensFile !== undefined) tokens = await TokenStore.open(settings.tokensFile, log);
     if (settings.https !== undefined) https = await HttpsPort.open(settings.https, log);
     const connections = new OpenConnections();
-    const app = createApp({ settings, log, audit, tokens, https, pool, readiness, connections, closing: closing.signal });
+    const app = createApp({ settings, log, audit, tokens, https, identity, pool, readiness, connections, closing: closing.signal });
     const url = await listen(app, settings);
     audit.begin();
     log.info({ event: 'listening', url, authentication: hasAuthentication(settings) }, 'the gateway is listening');
@@ -106,9 +109,13 @@ export async function startGateway(settings: GatewaySettings, log: Logger): Prom
   }
 }
 
-function createApp({ settings, log, audit, tokens, https, pool, readiness, connections, closing }: Parts): FastifyInstance {
+function createApp({ settings, log, audit, tokens, https, identity, pool, readiness, connections, closing }: Parts): FastifyInstance {
   const { limits, isBehindProxy } = settings;
-  const credentials = { tokens, certificates: settings.https?.clientCa === undefined ? undefined : https };
+  const certificates = settings.https?.clientCa === undefined ? undefined : https;
+  const credentials = { tokens, certificates, anonymous: anonymousCaller(identity) };
+  identity?.follow(() => {
+    credentials.anonymous = anonymousCaller(identity);
+  });
   const context: ApiContext = {
     authenticate: (request) => authenticate(request, credentials),
     ledgerFor: (caller, request) => pool.clientFor(caller, admissionOf(request)),

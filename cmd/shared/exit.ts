@@ -145,7 +145,7 @@ function hintOf({ code, offset, key, hint, declined }: CodedError): string {
     return COMMANDS.reduce((text, [call, typed]) => text.replaceAll(call, typed), hint ?? '');
   const partition = key?.partition ?? 1;
   const scoped = hint?.includes('scoped') ? `, or as a scoped caller \`ledgerline accounts transaction KEY --partition ${partition}\`` : '';
-  return `another transaction has this key: compare with the output of \`ledgerline get ${offset} --partition ${partition}\`${scoped}. If it is the same payment, it is done; if not, use another key`;
+  return `another transaction has this key: compare with the output of \`ledgerline get ${offset} --partition ${partition}\`${scoped}. Even the order of a payload's fields counts as a difference. If it is the same payment, it is done; if not, use another key`;
 }
 
 /** Removes the code prefix from messages of the log layer and of Node.js, because the code is printed separately. */

@@ -49,7 +49,8 @@ export const SCOPED_OPERATIONS: { readonly [Kind in AccountOperation['kind']]: (
 
 /** Without a `violation`, the caller has no grant. Use `noGrant` instead where the partition is known. */
 export function forbidden(scope: ByteString, violation = 'it has no grant'): Refusal {
-  return { kind: 'refused', code: 'FORBIDDEN', outcome: 'none', detail: `the scoped caller '${textOf(scope)}' is refused: ${violation}` };
+  const detail = `the scoped caller '${textOf(scope)}' is refused: ${violation}`;
+  return { kind: 'refused', code: 'FORBIDDEN', outcome: 'none', denial: 'scope', detail };
 }
 
 export function noGrant(scope: ByteString, partition: number): Refusal {

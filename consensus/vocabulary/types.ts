@@ -248,6 +248,8 @@ export interface Refusal {
    * follows such a transaction in its request.
    */
   readonly blockedBy?: 'read' | 'order';
+  /** Set with FORBIDDEN. A partition checks only grants, and the client port reports the other causes. */
+  readonly denial?: 'scope';
   /** NOT_FINALIZED: the cluster format that the transaction needs. Not sent to the client. */
   readonly requiredFormat?: number;
 }

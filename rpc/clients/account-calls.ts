@@ -6,18 +6,12 @@ import type { NodeService, PartitionService, ReadScheduler } from '../../consens
 import type { Refusal } from '../../consensus/vocabulary/types.ts';
 import { envelopeHold, envelopeKey, envelopeReference, voidEnvelope } from '../protocol/envelope.ts';
 import { accountsOf, balanceOf, labelOf } from '../protocol/statement-fields.ts';
-import { hasRole } from '../roles.ts';
+import { ADMIN } from '../roles.ts';
 import type { CallRights } from './call-rights.ts';
 import { logReadBytes, negotiateProtocol, partitionOf } from './client-session.ts';
 import type { ReadSource } from './read-handler.ts';
 
 const DECODER: LoggedDecoder = { labelOf, balanceOf, accountsOf };
-const GRANTS_NEED_ADMIN: Refusal = {
-  kind: 'refused',
-  code: 'FORBIDDEN',
-  outcome: 'none',
-  detail: 'listing the grants needs the role admin',
-};
 
 export async function lookUp(node: NodeService, request: Buffer, rights: CallRights): Promise<Buffer> {
   const { hello, partition, key } = client.decodeLookupRequest(request);
@@ -51,16 +45,15 @@ function checkKey(service: PartitionService, key: client.WireKey, scope: string)
 export async function readAccounts(node: NodeService, request: Buffer, schedule: ReadScheduler, rights: CallRights): Promise<Buffer> {
   const { hello, partition, timeoutMs, query } = client.decodeReadAccountsRequest(request);
   const serverHello = negotiateProtocol(node, hello);
-  const { scope, role } = rights;
-  const answer =
-    query.kind === 'grants' && role !== undefined && !hasRole(role, 'admin')
-      ? GRANTS_NEED_ADMIN
-      : await partitionOf(node, partition).readAccounts(withDigests(query), {
-          timeoutMs: Math.min(timeoutMs, client.STATE_WAIT_MS_MAX),
-          schedule: (read) => schedule(logReadBytes(node), read),
-          decoder: DECODER,
-          scope,
-        });
+  const { scope } = rights;
+  const refusal = query.kind === 'grants' ? rights.refusal('listing the grants', ADMIN) : undefined;
+  if (refusal !== undefined) return client.encodeReadAccountsResponse({ hello: serverHello, answer: rights.audited(refusal) });
+  const answer = await partitionOf(node, partition).readAccounts(withDigests(query), {
+    timeoutMs: Math.min(timeoutMs, client.STATE_WAIT_MS_MAX),
+    schedule: (read) => schedule(logReadBytes(node), read),
+    decoder: DECODER,
+    scope,
+  });
   return client.encodeReadAccountsResponse({ hello: serverHello, answer: rights.audited(visibleAnswer(answer, rights)) });
 }
 

@@ -12,7 +12,7 @@ import {
 } from '../../consensus/vocabulary/accounts.ts';
 import type { Submission } from '../../consensus/vocabulary/types.ts';
 import type { ActionDetails, ClientAction, LogRpc } from '../events.ts';
-import { hasRole, organizationOf } from '../roles.ts';
+import { ADMIN } from '../roles.ts';
 import type { CallRights } from './call-rights.ts';
 
 /** The values of `accounts.limitsRole`: the minimum role for privileged operations. */
@@ -64,22 +64,16 @@ export class AccountGuard {
 
   /** Returns and logs a refusal if the caller's role is insufficient. Without TLS, only a declared role applies. */
   refusal(partition: number, operations: readonly PrivilegedOperation[]): WireRefusal | undefined {
-    const { caller, role, scope } = this.#options.rights;
-    if (role === undefined) return undefined;
-    const roleFor = (operation: PrivilegedOperation): LimitsRole => (needsAdmin(operation) ? 'admin' : this.#options.limitsRole);
-    const forbidden = operations.find((operation) => !hasRole(role, roleFor(operation)));
-    if (forbidden === undefined) return undefined;
-    this.#log(forbidden, { partition, outcome: 'forbidden' });
-    const { who, onBehalfOf } = caller;
-    const limitsRole = roleFor(forbidden);
-    const proxy = who === undefined ? '' : ` through the proxy '${who}'`;
-    const needs =
-      onBehalfOf === undefined || scope !== undefined
-        ? `a certificate with O=${organizationOf(limitsRole)}; the certificate of ${scope === undefined ? '' : 'the proxy '}'${who}' has the role ${role}`
-        : `the role ${limitsRole}; '${onBehalfOf}' has the role ${role}${proxy}`;
-    const advice = needsAdmin(forbidden) ? '' : '. To allow it for writers, set accounts.limitsRole to writer on every node';
-    const detail = `${actionOf(forbidden)} needs ${needs}${advice}`;
-    return { kind: 'refused', code: 'FORBIDDEN', outcome: 'none', detail };
+    const { rights, limitsRole } = this.#options;
+    for (const operation of operations) {
+      const refusal = rights.refusal(actionOf(operation), needsAdmin(operation) ? ADMIN : { role: limitsRole, scoped: 'granted' });
+      if (refusal === undefined) continue;
+      this.#log(operation, { partition, outcome: 'forbidden' });
+      const advice = needsAdmin(operation) ? '' : '. To allow it for writers, set accounts.limitsRole to writer on every node';
+      const detail = refusal.denial === 'role' ? needsAdminText(operation, rights.caller) : refusal.detail;
+      return { ...refusal, detail: `${detail}${advice}` };
+    }
+    return undefined;
   }
 
   /** Reports each operation with the result of its transaction. */
@@ -97,6 +91,14 @@ export class AccountGuard {
     const { rights, log } = this.#options;
     log({ kind: 'client-acted', act: ACTS[operation.kind], ...rights.caller, ...valuesOf(operation), ...outcome });
   }
+}
+
+/** Only a writer can submit and still have an insufficient role. */
+function needsAdminText(operation: PrivilegedOperation, { who, onBehalfOf, role }: CallRights['caller']): string {
+  const proxy = who === undefined ? '' : ` through the proxy '${who}'`;
+  return onBehalfOf === undefined
+    ? `${actionOf(operation)} needs a certificate with O=ledgerline-admin; the certificate of '${who}' has the role ${role}`
+    : `${actionOf(operation)} needs the role admin; '${onBehalfOf}' has the role ${role}${proxy}`;
 }
 
 function actionOf(operation: PrivilegedOperation): string {

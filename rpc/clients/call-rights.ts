@@ -1,18 +1,18 @@
 // What the handler of a call needs to know about its caller: whether a grant restricts it, and how to audit a refusal.
 // See "Scoped callers" in client.proto. The partition checks the grant itself.
-import { type ByteString, byteStringOf } from '#protocol';
+import { type ByteString, byteStringOf, type WireRefusal } from '#protocol';
 import type { EntryRef, Refusal } from '../../consensus/vocabulary/types.ts';
 import type { LogRpc } from '../events.ts';
-import type { Role } from '../roles.ts';
+import { type Denied, roleRefusal } from '../role-refusal.ts';
+import type { Permission } from '../roles.ts';
 import { safeText } from '../safe-status.ts';
-import { type ClientIdentity, callerOf, contextOf, type IdentifiedCall } from './caller.ts';
+import { type CallerContext, type ClientIdentity, callerOf, contextOf, type IdentifiedCall } from './caller.ts';
 
 export class CallRights {
   readonly caller: ClientIdentity;
   /** The name of the caller's grant, if it is scoped. */
   readonly scope: ByteString | undefined;
-  /** The role that limits the call in addition to the grant. For a scoped caller it is that of its proxy, if any. */
-  readonly role: Role | undefined;
+  readonly #context: CallerContext;
   readonly #name: string;
   readonly #log: LogRpc;
   #lastEntry: EntryRef | undefined;
@@ -22,10 +22,15 @@ export class CallRights {
     this.caller = callerOf(call);
     const { who = '', onBehalfOf, role } = this.caller;
     this.scope = role === 'scoped' ? byteStringOf(onBehalfOf ?? who) : undefined;
-    if (role === 'scoped') this.role = onBehalfOf === undefined ? undefined : contextOf(call).certified?.role;
-    else this.role = role === 'unprotected' ? undefined : role;
+    this.#context = contextOf(call);
     this.#name = name.charAt(0).toUpperCase() + name.slice(1);
     this.#log = log;
+  }
+
+  /** For a request that needs more than its method does. Returns `undefined` if the caller and its proxy may make it. */
+  refusal(action: string, permission: Permission): (WireRefusal & Denied) | undefined {
+    const denied = roleRefusal(action, permission, this.#context);
+    return denied && { kind: 'refused', code: 'FORBIDDEN', outcome: 'none', ...denied };
   }
 
   /** Returns `answer`, and logs it if it is FORBIDDEN. */

@@ -4,7 +4,8 @@ import { type Metadata, ServerInterceptingCall, type ServerInterceptor } from '@
 import { readOnBehalfOf } from '@ledgerline/client/internal';
 import { ACCEPTS_METADATA, ledgerService } from '#protocol';
 import type { LogRpc } from '../events.ts';
-import { isPermitted, NODES_ONLY } from '../roles.ts';
+import { type Denied, roleRefusal } from '../role-refusal.ts';
+import { NODES_ONLY } from '../roles.ts';
 import { forbid } from '../tls/access.ts';
 import { type CallerContext, callerOf, contextOf } from './caller.ts';
 import { CLIENT_ROLES } from './client-roles.ts';
@@ -17,23 +18,25 @@ export function authorizeProxiedCalls(log: LogRpc): ServerInterceptor {
     const { certified } = contextOf(call);
     let context: CallerContext = { certified };
     const name = path.slice(path.lastIndexOf('/') + 1);
-    const refusalOf = (metadata: Metadata): string | undefined => {
+    const refusalOf = (metadata: Metadata): Denied | undefined => {
       const party = readOnBehalfOf(metadata);
       if (party !== undefined) {
-        if ('why' in party) return party.why;
-        if (certified?.role === 'scoped') return `the scoped caller '${certified.name}' cannot act on behalf of another`;
+        if ('why' in party) return { denial: 'metadata', detail: party.why };
+        if (certified?.role === 'scoped')
+          return { denial: 'scope', detail: `the scoped caller '${certified.name}' cannot act on behalf of another` };
         context = { certified, onBehalfOf: party };
-        const permission = CLIENT_ROLES.get(path) ?? NODES_ONLY;
-        if (!isPermitted(party.role, permission))
-          return `${name} needs the role ${permission.role}; '${party.name}' has the role ${party.role}`;
+        const denied = roleRefusal(name, CLIENT_ROLES.get(path) ?? NODES_ONLY, context);
+        if (denied !== undefined) return denied;
       }
       const isScopedSubmit = (party ?? certified)?.role === 'scoped' && path === ledgerService.submit.path;
-      return isScopedSubmit && !metadata.get(ACCEPTS_METADATA.key).includes(ACCEPTS_METADATA.value) ? OLD_CLIENT : undefined;
+      return isScopedSubmit && !metadata.get(ACCEPTS_METADATA.key).includes(ACCEPTS_METADATA.value)
+        ? { denial: 'metadata', detail: OLD_CLIENT }
+        : undefined;
     };
     const onReceiveMetadata = (metadata: Metadata, proceed: (metadata: Metadata) => void): void => {
-      const why = refusalOf(metadata);
-      if (why === undefined) proceed(metadata);
-      else forbid(call, { log, name, caller: callerOf(intercepted), why });
+      const denied = refusalOf(metadata);
+      if (denied === undefined) proceed(metadata);
+      else forbid(call, { log, name, caller: callerOf(intercepted), ...denied });
     };
     const intercepted: ServerInterceptingCall = new ServerInterceptingCall(call, { start: (next) => next({ onReceiveMetadata }) });
     return Object.assign(intercepted, { getAuthContext: () => context });

@@ -22,7 +22,7 @@ import { LOG_ROUTES } from './log-routes.ts';
 import { LOOKUP_ROUTES } from './lookup-routes.ts';
 import { openApiDocument } from './openapi.ts';
 import { resumedQuery } from './page-cursor.ts';
-import { isCallerRevoked, Problem } from './problem.ts';
+import { Problem } from './problem.ts';
 import { STREAM_TIMING, Streams, type StreamTiming } from './response-stream.ts';
 import { addPlainRoute, type Call, type Route } from './route.ts';
 import { EVENTS_TYPE, sendRetryableProblemAsEvent } from './server-events.ts';
@@ -123,7 +123,8 @@ function authorize(request: FastifyRequest, context: ApiContext): void {
   const { permission = NODES_ONLY, url } = request.routeOptions.config;
   if (request.is404 || permission === 'public') return;
   const caller = request.authenticated ?? context.authenticate(request);
-  if (!isPermitted(caller.role, permission)) {
+  // Without authentication, the role is that of the gateway's certificate, which the nodes enforce.
+  if (!isPermitted(caller.name === undefined ? 'admin' : caller.role, permission)) {
     const call = `${request.method} ${url.replace(/:(\w+)/, '{$1}')}`;
     const hint =
       caller.role === 'scoped' ? `no grant allows this route: use a token or a certificate with the role ${permission.role}` : undefined;
@@ -211,7 +212,8 @@ async function connected(connecting: Promise<Ledgerline>): Promise<Ledgerline> {
   try {
     return await connecting;
   } catch (error) {
-    if (!LedgerlineError.is(error) || isCallerRevoked(error) || (error.code !== 'FORBIDDEN' && error.code !== 'INVALID')) throw error;
+    if (!LedgerlineError.is(error) || error.denial === 'caller-certificate' || (error.code !== 'FORBIDDEN' && error.code !== 'INVALID'))
+      throw error;
     throw new Problem('UNAVAILABLE', `the gateway cannot connect to the cluster: ${error.message}`);
   }
 }

@@ -24,7 +24,7 @@ function failedRequest({ method, headers, params, query, routeOptions, caller }:
     isWrite: method !== 'GET' && method !== 'HEAD',
     partition: places.map(partitionOfPlace).find((found) => found !== undefined) ?? (Number(partition) || 1),
     hints: routeOptions.config?.hints,
-    isScoped: caller?.role === 'scoped',
+    caller,
   };
 }
 

@@ -1,6 +1,8 @@
 // The hints of SDK errors for HTTP callers, who have routes and headers instead of methods and options. A hint follows
 // from the code and the fields of the error. The SDK's own hint is used where it names nothing of the SDK.
 import type { AccountDeclineReason, ErrorCode, LedgerlineError } from '@ledgerline/client';
+import { EARLIER_ATTEMPT, keyReusedHint } from '@ledgerline/client/internal';
+import type { HttpCaller } from './api-context.ts';
 
 export const RETRY_WRITE =
   'the write may have committed: wait for `Retry-After`, then repeat the same request with the same Idempotency-Key, through any gateway. Do not use a new key';
@@ -15,7 +17,7 @@ export interface FailedRequest {
   /** The partition that the request names. The key of an error takes precedence. */
   readonly partition?: number | undefined;
   readonly hints?: RouteHints | undefined;
-  readonly isScoped?: boolean;
+  readonly caller?: HttpCaller | null;
 }
 
 /** For the routes that take a key. An error has the key only if its partition is ambiguous or wrong. */
@@ -67,7 +69,7 @@ function generalHint({ code, reason, declined, offset }: LedgerlineError, partit
     }
     case 'KEY_REUSED':
       if (declined !== undefined || offset === undefined) return undefined;
-      return `another transaction has this key: compare with \`GET /v1/transactions/${offset}${query}\`. If it is the same payment, it is done; if not, use another key`;
+      return keyReusedHint(`\`GET /v1/transactions/${offset}${query}\``);
     case 'COMPACTED':
       return `the log begins at \`offset\` on this node: start from the state, \`GET /v1/state${query}\`, and read the log after it`;
     case 'INVALID':
@@ -101,24 +103,38 @@ function scopedHint({ code, declined }: LedgerlineError, partition: number): str
   if (code === 'FORBIDDEN')
     return 'a scoped caller has only its grant in each partition, within the role of the gateway: correct the request, name its `partition`, or ask an admin for the right that `detail` names (`PUT /v1/grants/{name}`)';
   if (code !== 'KEY_REUSED' || declined !== undefined) return undefined;
-  return `another transaction has this key: compare with \`GET /v1/account-transactions/-?key=KEY&partition=${partition}\`. If it is the same payment, it is done; if not, use another key`;
+  return keyReusedHint(`\`GET /v1/account-transactions/-?key=KEY&partition=${partition}\``);
 }
 
 /** These codes describe the key itself. Any other refusal describes only one attempt. */
 const KEY_CODES: readonly ErrorCode[] = ['DECLINED', 'VOID', 'KEY_REUSED', 'KEY_EXPIRED'];
 
 /** A scoped caller cannot resolve a key beyond its grant, and without `partition` it needs a grant in all of them. */
-function earlierAttemptHint(partition: number, isScoped: boolean | undefined): string {
+function earlierAttemptHint(partition: number, isScoped: boolean): string {
   const resolve = `\`POST /v1/keys/-/resolve?key=KEY${isScoped ? `&partition=${partition}` : ''}\``;
   const otherwise = isScoped ? '. If that is forbidden, have a writer call it' : '';
   return `An earlier attempt with this Idempotency-Key may have committed, or may still commit: keep the key, or call ${resolve} before you give up or use another${otherwise}`;
 }
 
-export function httpHint(error: LedgerlineError, { isWrite, partition = 1, hints, isScoped }: FailedRequest): string {
+/** Without authentication, the nodes see only the role of the gateway. */
+function gatewayRoleHint({ denial }: LedgerlineError, caller: FailedRequest['caller']): string | undefined {
+  const isGatewayRole = denial === 'proxy' || denial === 'scoped-proxy' || (denial === 'role' && caller && caller.name === undefined);
+  return isGatewayRole
+    ? 'ask the operator to give the gateway a certificate with the role that `detail` names. Do not change the role of the caller'
+    : undefined;
+}
+
+/** For the gateway's own errors. Credentials can be revoked, and limits reached, between two attempts of a write. */
+export function gatewayHint({ status, hint }: { readonly status: number; readonly hint: string }, { isWrite }: FailedRequest): string {
+  return isWrite && [401, 403, 413, 429].includes(status) ? hint + EARLIER_ATTEMPT : hint;
+}
+
+export function httpHint(error: LedgerlineError, { isWrite, partition = 1, hints, caller }: FailedRequest): string {
   if (error.outcome === 'unknown') return `a write under this key is in doubt: ${RETRY_READ}`;
   const own = hints?.[error.code];
   const where = error.key?.partition ?? partition;
-  const general = (isScoped ? scopedHint(error, where) : undefined) ?? generalHint(error, where);
-  const hint = (typeof own === 'function' ? own(error) : own) ?? general ?? error.hint;
+  const isScoped = caller?.role === 'scoped';
+  const general = gatewayRoleHint(error, caller) ?? (isScoped ? scopedHint(error, where) : undefined) ?? generalHint(error, where);
+  const hint = (typeof own === 'function' ? own(error) : own) ?? general ?? error.hint.replace(EARLIER_ATTEMPT, '');
   return isWrite && !KEY_CODES.includes(error.code) ? `${hint}. ${earlierAttemptHint(where, isScoped)}` : hint;
 }

@@ -3,7 +3,7 @@
 import { type ErrorCode, LedgerlineError } from '@ledgerline/client';
 import type { z } from 'zod';
 import { bytesMember } from '../formats/bytes-text.ts';
-import { CORRECT_REQUEST, type FailedRequest, httpHint, RETRY_READ, RETRY_WRITE } from './hints.ts';
+import { CORRECT_REQUEST, type FailedRequest, gatewayHint, httpHint, RETRY_READ, RETRY_WRITE } from './hints.ts';
 import { declineFields, type ProblemDocument } from './response-schemas.ts';
 
 export const PROBLEM_TYPE = 'application/problem+json';
@@ -92,7 +92,7 @@ export function problemResponse(thrown: unknown, request: FailedRequest): Proble
   const { code, message, offset } = error;
   const status = error instanceof Problem ? error.status : sdkStatus(error);
   const isUnknown = isWrite ? status >= 500 : !(error instanceof Problem) && error.outcome === 'unknown';
-  const ownHint = error instanceof Problem ? error.hint : httpHint(error, request);
+  const ownHint = error instanceof Problem ? gatewayHint(error, request) : httpHint(error, request);
   const document = {
     type: `urn:ledgerline:error:${code}`,
     title: code.charAt(0) + code.slice(1).toLowerCase().replaceAll('_', ' '),
@@ -113,25 +113,12 @@ export function problemResponse(thrown: unknown, request: FailedRequest): Proble
   return { headers, document };
 }
 
-/** How a node words the refusal of a certificate itself, as opposed to its role. Both have the code FORBIDDEN. */
-const CERTIFICATE_REFUSED = /the certificate of '[^']*' (?!has O=|has the role )|requires a client certificate/;
-
-/** Whether a node refused a call because the certificate of the gateway's caller is revoked. */
-export function isCallerRevoked(error: LedgerlineError): boolean {
-  return isForbiddenBy(error, /the certificate of the caller '.*', or its CA, was revoked/);
-}
-
-/** Ignores text in double quotes, such as an account id, which the caller chooses. */
-function isForbiddenBy({ code, message }: LedgerlineError, wording: RegExp): boolean {
-  return code === 'FORBIDDEN' && wording.test(message.replace(/"(?:[^"\\]|\\.)*"/g, ''));
-}
-
 function reportable(thrown: unknown): Problem | LedgerlineError {
   if (thrown instanceof Problem) return thrown;
   if (!LedgerlineError.is(thrown)) return new Problem('INTERNAL', 'the gateway failed unexpectedly');
-  if (isCallerRevoked(thrown) && thrown.outcome === 'none')
+  if (thrown.denial === 'caller-certificate' && thrown.outcome === 'none')
     return new Problem('UNAUTHENTICATED', thrown.message, { hint: 'use a new certificate, such as one from `ledgerline certs renew`' });
-  if (!isForbiddenBy(thrown, CERTIFICATE_REFUSED)) return thrown;
+  if (thrown.denial !== 'certificate') return thrown;
   return new Problem('UNAVAILABLE', `the cluster refuses the certificate of the gateway: ${thrown.message}`);
 }
 

@@ -176,7 +176,7 @@ async function transferBatch(accounts: Accounts, transfers: readonly unknown[], 
   const items = transfers.map(batchItem);
   const valid = items.filter((item): item is AccountWrite<AccountTransfer> => !(item instanceof Problem));
   const sent = (await accounts.transferMany(valid, options)).values();
-  const request = { isWrite: true, partition: accounts.partition, isScoped: caller.role === 'scoped' };
+  const request = { isWrite: true, partition: accounts.partition, caller };
   const results = items.map((item) => {
     const result = item instanceof Problem ? ({ ok: false, error: item } as const) : sent.next().value;
     if (result?.ok) return `{"ok":true,"receipt":${receiptText(result.receipt)}}`;
@@ -367,12 +367,12 @@ export const WRITE_ROUTES: readonly Route[] = [
       .optional(),
     responses: json(KeyResolution),
     hints: KEY_HINTS,
-    handle: async (ledger, { params, query, body = {}, options, caller }) => {
+    handle: async (ledger, { params, query, body = {}, options }) => {
       const { partition } = partitionOf(query, body);
       const answer = await resolveKey(ledger, keyOfUrl(params.key, query), { ...options, partition }).catch((error: unknown) => {
         // The SDK's `unknown` describes the key. This request moved no money, and a 503 would invite endless retries.
-        const isRefused = caller.role === 'scoped' && LedgerlineError.is(error) && error.code === 'FORBIDDEN';
-        throw isRefused ? new LedgerlineError('FORBIDDEN', error.message) : error;
+        const isRefused = LedgerlineError.is(error) && error.code === 'FORBIDDEN';
+        throw isRefused ? new LedgerlineError('FORBIDDEN', error.message, { cause: error }) : error;
       });
       return keyAnswerText(answer, partition);
     },

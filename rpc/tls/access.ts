@@ -10,9 +10,11 @@ import {
   status as Status,
 } from '@grpc/grpc-js';
 import { readCertificateIds, readOnBehalfOf } from '@ledgerline/client/internal';
-import { CODE_TRAILER } from '#protocol';
+import { CODE_TRAILER, DENIAL_TRAILER, DENIALS, type Denial } from '#protocol';
+import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { CallerFields, LogRpc } from '../events.ts';
-import { isPermitted, lowerRole, NODES_ONLY, organizationOf, type Permission, type Role } from '../roles.ts';
+import { type Denied, roleRefusal } from '../role-refusal.ts';
+import { isPermitted, lowerRole, NODES_ONLY, type Permission, type Role } from '../roles.ts';
 import { safeText, setTrailer } from '../safe-status.ts';
 import { type Caller, Connections, type Party } from './connections.ts';
 import { decodeIds } from './crl.ts';
@@ -38,7 +40,7 @@ export function accessBy(permissions: ReadonlyMap<string, Permission>, log: LogR
     if (parties !== undefined && 'role' in caller && isPermitted(caller.role, permission))
       return checkingParty(call, { connections, parties, caller, log, name });
     const refuse = (metadata: Metadata): void => {
-      forbid(call, { log, name, ...refusalOf(caller, { name, minimumRole: permission.role, metadata }) });
+      forbid(call, { log, name, ...refusalOf(caller, { name, permission, metadata }) });
       // Calls in flight continue.
       session?.close();
     };
@@ -65,14 +67,14 @@ function checkingParty(call: ServerInterceptingCallInterface, authorized: Author
     // proxied-calls.ts refuses an invalid name or role.
     if (named === undefined || 'why' in named) return proceed(metadata);
     const fields = { who: caller.name, onBehalfOf: named.name, role: lowerRole(caller.role, named.role) };
-    const refuse = (why: string): void => forbid(call, { log, name, caller: fields, why });
+    const refuse = (denial: Denial, detail: string): void => forbid(call, { log, name, caller: fields, denial, detail });
     try {
       party = { name: named.name, path: decodeIds(encoded) };
     } catch {
-      return refuse("the metadata with the caller's certificates is malformed: see client.proto");
+      return refuse('metadata', "the metadata with the caller's certificates is malformed: see client.proto");
     }
-    // The gateway recognizes this message, so its wording must not change.
-    if (connections.isPartyRevoked(party)) return refuse(`the certificate of the caller '${party.name}', or its CA, was revoked`);
+    if (connections.isPartyRevoked(party))
+      return refuse('caller-certificate', `the certificate of the caller '${party.name}', or its CA, was revoked`);
     parties.add(party);
     return proceed(metadata);
   };
@@ -90,33 +92,27 @@ function checkingParty(call: ServerInterceptingCallInterface, authorized: Author
   return Object.assign(intercepted, { getAuthContext: () => context });
 }
 
-interface Refusal {
+interface Refusal extends Denied {
   readonly caller: CallerFields;
-  readonly why: string;
 }
 
 /** Logs the refusal of the call `name`, and fails the call with FORBIDDEN. */
 export function forbid(call: ServerInterceptingCallInterface, refusal: Refusal & { readonly log: LogRpc; readonly name: string }): void {
-  const { log, name, caller, why } = refusal;
-  const details = safeText(why);
+  const { log, name, caller, denial, detail } = refusal;
+  const details = safeText(detail);
   log({ kind: 'client-refused', ...caller, remote: call.getPeer(), call: name, code: 'FORBIDDEN', detail: details });
   const metadata = new Metadata();
   setTrailer(metadata, CODE_TRAILER, 'FORBIDDEN');
+  setTrailer(metadata, DENIAL_TRAILER, String(DENIALS.indexOf(denial)));
   call.sendStatus({ code: Status.PERMISSION_DENIED, details, metadata });
 }
 
 /** The party that an unauthenticated client claims to act for is not recorded. */
-function refusalOf(caller: Caller, call: { readonly name: string; readonly minimumRole: Role; readonly metadata: Metadata }): Refusal {
-  if ('why' in caller) return { caller: {}, why: caller.why };
-  const { name, minimumRole, metadata } = call;
-  const certificate = `the certificate of '${caller.name}' has O=${organizationOf(caller.role)}`;
-  const party = readOnBehalfOf(metadata);
-  if (party === undefined || 'why' in party) {
-    const why = `${name} needs a certificate with O=${organizationOf(minimumRole)}; ${certificate}`;
-    return { caller: { who: caller.name, role: caller.role }, why };
-  }
-  const role = lowerRole(caller.role, party.role);
-  const cause = role === party.role ? '' : ` through this proxy, because ${certificate}`;
-  const why = `${name} needs the role ${minimumRole}; '${party.name}' has the role ${role}${cause}`;
-  return { caller: { who: caller.name, onBehalfOf: party.name, role }, why };
+function refusalOf(caller: Caller, call: { readonly name: string; readonly permission: Permission; readonly metadata: Metadata }): Refusal {
+  if ('why' in caller) return { caller: {}, denial: 'certificate', detail: caller.why };
+  const named = readOnBehalfOf(call.metadata);
+  const party = named === undefined || 'why' in named ? undefined : named;
+  const denied = defined(roleRefusal(call.name, call.permission, { certified: caller, onBehalfOf: party }), 'the cause of a refusal');
+  if (party === undefined) return { caller: { who: caller.name, role: caller.role }, ...denied };
+  return { caller: { who: caller.name, onBehalfOf: party.name, role: lowerRole(caller.role, party.role) }, ...denied };
 }

@@ -305,8 +305,8 @@ export const GRANT_BUGS = {
   'grant-exceeds-the-proxy': {
     story: 'A scoped caller forces a posting through a proxy that is only a writer.',
     file: 'rpc/clients/call-rights.js',
-    find: 'contextOf(call).certified?.role',
-    replace: 'undefined',
+    find: 'this.#context = contextOf(call);',
+    replace: 'this.#context = { onBehalfOf: contextOf(call).onBehalfOf };',
     unit: `${GUARD}: a scoped caller behind a proxy may submit only what the role of the proxy allows`,
   },
   'grant-is-not-replaced': {

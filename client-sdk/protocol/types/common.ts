@@ -23,3 +23,14 @@ export interface ClusterLimits {
 export type KeyInput =
   | { readonly named: string | Uint8Array; readonly partition?: number | undefined }
   | { readonly generated: Uint8Array; readonly partition?: number | undefined };
+
+/**
+ * The cause of FORBIDDEN.
+ * - `scope`: the request exceeds the grant of a scoped caller.
+ * - `role`: the role of the caller is insufficient.
+ * - `proxy`, `scoped-proxy`: with `onBehalfOf`, the role of this client is insufficient. The latter has a scoped party.
+ * - `certificate`: the certificate of this client is missing, invalid or revoked.
+ * - `caller-certificate`: the certificate that a caller presented to the gateway is revoked.
+ * - `metadata`: the metadata of the call is invalid.
+ */
+export type Denial = 'scope' | 'role' | 'proxy' | 'scoped-proxy' | 'certificate' | 'caller-certificate' | 'metadata';

@@ -1,9 +1,10 @@
 // LedgerlineError, and for each error code whether a retry can succeed and what the caller should do.
 
 import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
-import type { Outcome } from '../../protocol/types/common.ts';
+import type { Denial, Outcome } from '../../protocol/types/common.ts';
 import type { SnapshotPosition } from '../../protocol/types/storage.ts';
 import type { ErrorCode, KeyInput } from './api.ts';
+import { denialInMessage } from './compat.ts';
 
 interface Meaning {
   /** Whether a retry can succeed once the hint has been followed. */
@@ -27,7 +28,7 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
   },
   KEY_REUSED: {
     retryable: false,
-    hint: 'another transaction has this key: compare with the one at `offset`. If it is the same payment, it is done; if not, use another key',
+    hint: keyReusedHint('the one at `offset`'),
   },
   KEY_EXPIRED: {
     retryable: false,
@@ -107,16 +108,39 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
 
 const UNKNOWN_HINT = 'the transaction may be in the log: submit it again with `key: error.key`, or call `resolve(error.key)`';
 
-/** How a node words FORBIDDEN for a request that a scoped caller may not make, as opposed to an invalid certificate. */
-const OUT_OF_SCOPE = /the scoped caller '|has the role scoped|has O=ledgerline-scoped|the certificate of the proxy '/;
-const OUT_OF_SCOPE_HINT =
-  'the message names what is missing: correct the request, or have an admin allow it (`ledgerline grants check` explains a grant). Keep the same key for a retry';
+const PROXY_HINT = 'give the proxy a certificate with the role that the message names. Do not change the role of its caller';
+/** The denials whose meaning differs from that of FORBIDDEN in general. */
+const DENIAL_MEANINGS: Partial<Record<Denial, Meaning>> = {
+  scope: {
+    retryable: false,
+    hint: 'the message names what is missing: correct the request, or have an admin allow it (`ledgerline grants check` explains a grant)',
+  },
+  proxy: { retryable: true, hint: PROXY_HINT },
+  'scoped-proxy': { retryable: false, hint: PROXY_HINT },
+};
+
+/** Besides FORBIDDEN, a write can be refused with these codes before its idempotency key is checked. */
+const BEFORE_KEY_CHECK: readonly ErrorCode[] = ['NOT_FINALIZED', 'TOO_LARGE', 'TOO_MANY_LOCKS', 'OVERLOADED', 'NO_SPACE'];
+/** Ends the hint of such a refusal. The outcome `none` cannot cover the attempts of another process. */
+export const EARLIER_ATTEMPT = '. If you are retrying a write, an earlier attempt may have committed: keep its key';
 const FORBIDDEN_UNKNOWN_HINT =
   'an earlier attempt may be in the log, so do not use a new key: once the rights are restored, submit it again with `key: error.key`, or have a client with the role writer call `resolve(error.key)`';
 
 /** Whether every node would refuse the request of a scoped caller, so that a retry needs other rights. */
-export function isOutOfScope({ code, message }: { readonly code: string | undefined; readonly message: string }): boolean {
-  return code === 'FORBIDDEN' && OUT_OF_SCOPE.test(message);
+export function isOutOfScope({ denial }: { readonly denial?: Denial | undefined }): boolean {
+  return denial === 'scope' || denial === 'scoped-proxy';
+}
+
+/** `committed` describes how to read the transaction that has the key. */
+export function keyReusedHint(committed: string): string {
+  return `another transaction has this key: compare with ${committed}. Even the order of a payload's fields counts as a difference. If it is the same payment, it is done; if not, use another key`;
+}
+
+function hintOf(code: ErrorCode, meaning: Meaning, { outcome, key, hint = meaning.hint, unknownHint }: ErrorDetails): string {
+  if (outcome === 'unknown') return unknownHint ?? (code === 'FORBIDDEN' ? FORBIDDEN_UNKNOWN_HINT : UNKNOWN_HINT);
+  // After a revocation, a retry can already fail at `connect` or at a read, which have no key.
+  const isKeyUnchecked = code === 'FORBIDDEN' || (key !== undefined && BEFORE_KEY_CHECK.includes(code));
+  return isKeyUnchecked && !hint.endsWith(EARLIER_ATTEMPT) ? hint + EARLIER_ATTEMPT : hint;
 }
 
 export interface ErrorDetails {
@@ -128,6 +152,8 @@ export interface ErrorDetails {
   readonly snapshot?: SnapshotPosition | undefined;
   readonly declined?: AccountDecline | undefined;
   readonly duplicate?: boolean | undefined;
+  /** With FORBIDDEN. Default: that of `cause`. */
+  readonly denial?: Denial | undefined;
   /** Overrides the default hint of the code. */
   readonly hint?: string | undefined;
   /** The hint if the outcome is unknown. Default: how to resolve an in-doubt transaction. */
@@ -168,6 +194,8 @@ export class LedgerlineError extends Error {
   /** With COMPACTED: the newest snapshot of the node that rejected the read. */
   readonly snapshot: SnapshotPosition | undefined;
   // Declared only, so that errors of other codes do not print these fields.
+  /** With FORBIDDEN: whose rights or credentials are insufficient. */
+  declare readonly denial?: Denial;
   /** With DECLINED: the rule that the operation would have broken. */
   declare readonly reason?: AccountDeclineReason;
   /**
@@ -196,10 +224,11 @@ export class LedgerlineError extends Error {
     super(message, details.cause === undefined ? undefined : { cause: details.cause });
     this.code = code;
     this.outcome = details.outcome ?? 'none';
-    const meaning = isOutOfScope({ code, message }) ? { retryable: false, hint: OUT_OF_SCOPE_HINT } : MEANINGS[code];
+    if (code === 'FORBIDDEN')
+      this.denial = details.denial ?? (details.cause as ErrorDetails | undefined)?.denial ?? denialInMessage(message);
+    const meaning = (this.denial && DENIAL_MEANINGS[this.denial]) ?? MEANINGS[code];
     this.retryable = meaning.retryable;
-    const unknownHint = details.unknownHint ?? (code === 'FORBIDDEN' ? FORBIDDEN_UNKNOWN_HINT : UNKNOWN_HINT);
-    this.hint = this.outcome === 'unknown' ? unknownHint : (details.hint ?? meaning.hint);
+    this.hint = hintOf(code, meaning, details);
     this.attempts = details.attempts ?? 0;
     this.key = details.key;
     this.lock = details.lock;
@@ -238,6 +267,6 @@ export function unexpectedAnswer(): LedgerlineError {
 /** Copies the error with the outcome `unknown`, because an earlier call under the same key is still in doubt. */
 export function asUnknown(error: LedgerlineError, key: KeyInput, unknownHint?: string): LedgerlineError {
   if (error.outcome === 'unknown') return error;
-  const { code, message, attempts, offset, cause } = error;
-  return new LedgerlineError(code, message, { outcome: 'unknown', key, attempts, offset, cause, unknownHint });
+  const { code, message, attempts, offset, denial, cause } = error;
+  return new LedgerlineError(code, message, { outcome: 'unknown', key, attempts, offset, denial, cause, unknownHint });
 }

@@ -181,12 +181,12 @@ export class CallScope implements Timed, Abortable {
     if (end.code === 'CLOSED') return new LedgerlineError('CLOSED', 'the client was closed', details);
     if (this.lastBusy !== undefined)
       return new LedgerlineError(this.lastBusy.code, this.lastBusy.message, { ...details, hint: this.lastBusy.hint });
-    const { code: diagnosis, message: why, hint } = this.#context.cluster.diagnose(this.partition, this.#deadlineMs, this.#node);
+    const { code: diagnosis, message: why, hint, denial } = this.#context.cluster.diagnose(this.partition, this.#deadlineMs, this.#node);
     // A call to the whole cluster, such as `status`, needs no leader.
     if (diagnosis === 'NO_QUORUM' && this.partition === 0)
       return new LedgerlineError('DEADLINE', `not every node responded within ${this.#deadlineMs} ms`, { ...details, hint: READ_RETRY });
     const again = diagnosis === 'DEADLINE' && this.key === undefined ? READ_RETRY : undefined;
-    return new LedgerlineError(diagnosis, why, { ...details, hint: hint ?? again });
+    return new LedgerlineError(diagnosis, why, { ...details, denial, hint: hint ?? again });
   }
 
   dispose(): void {

@@ -287,9 +287,9 @@ export class Cluster {
 
   /** Records why a node could not be used. */
   noteFailure(connection: NodeConnection, cause: unknown): void {
-    const { code, message } = cause instanceof LedgerlineError ? cause : transportError(connection.address, cause);
+    const { code, message, denial } = cause instanceof LedgerlineError ? cause : transportError(connection.address, cause);
     const isDefinite = code === 'WRONG_CLUSTER' || code === 'VERSION_SKEW' || code === 'FORBIDDEN';
-    this.#lastFailure = isDefinite && !(cause instanceof LedgerlineError) ? new LedgerlineError(code, message, { cause }) : cause;
+    this.#lastFailure = isDefinite && !(cause instanceof LedgerlineError) ? new LedgerlineError(code, message, { denial, cause }) : cause;
     connection.isFailing = true;
     connection.failure = this.#lastFailure;
     connection.foreignSince = code === 'WRONG_CLUSTER' ? (connection.foreignSince ?? performance.now()) : undefined;

@@ -14,6 +14,8 @@ import {
 import {
   ACCEPTS_METADATA,
   CODE_TRAILER,
+  DENIAL_TRAILER,
+  DENIALS,
   FLOW_CONTROL_WINDOW_BYTES,
   INDEX_TRAILER,
   MESSAGE_BYTES_MAX,
@@ -23,7 +25,9 @@ import {
   type StatusCode,
 } from '../../protocol/hello.ts';
 import { ledgerService } from '../../protocol/service-definition.ts';
+import type { Denial } from '../../protocol/types/common.ts';
 import type { SnapshotPosition } from '../../protocol/types/storage.ts';
+import { denialInMessage } from '../api/compat.ts';
 import { isOutOfScope } from '../api/errors.ts';
 import { type CallSlot, Channels } from './channels.ts';
 import { DownloadChannel } from './download-channel.ts';
@@ -57,6 +61,8 @@ export class TransportError extends Error {
   readonly address: string;
   /** The error code in the node's trailers, if any. */
   readonly code: StatusCode | undefined;
+  /** With FORBIDDEN: its cause. */
+  readonly denial: Denial | undefined;
   /** With COMPACTED: the first readable offset (or index, when reading entries), and the node's newest snapshot. */
   readonly offset: number | undefined;
   readonly index: number | undefined;
@@ -74,6 +80,7 @@ export class TransportError extends Error {
     const error = details.error;
     const metadata = isServiceError(error) ? error.metadata : undefined;
     this.code = statusCodeOf(metadata?.get(CODE_TRAILER)[0]);
+    this.denial = this.code === 'FORBIDDEN' ? (DENIALS[numberIn(metadata, DENIAL_TRAILER) ?? 0] ?? denialInMessage(message)) : undefined;
     this.offset = numberIn(metadata, OFFSET_TRAILER);
     this.index = numberIn(metadata, INDEX_TRAILER);
     const snapshot = { index: numberIn(metadata, SNAPSHOT_INDEX_TRAILER), offset: numberIn(metadata, SNAPSHOT_OFFSET_TRAILER) };

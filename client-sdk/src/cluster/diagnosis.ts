@@ -7,6 +7,7 @@ import { handshakeFailure } from './tls.ts';
 export interface Diagnosis {
   readonly code: 'UNREACHABLE' | 'FORBIDDEN' | 'OVERLOADED' | 'NO_QUORUM' | 'DEADLINE' | 'WRONG_CLUSTER';
   readonly message: string;
+  readonly denial?: LedgerlineError['denial'];
   /** Overrides the default hint of the code. */
   readonly hint?: string;
 }
@@ -24,8 +25,10 @@ const FORMING = /the node is forming: (waiting for .*)$/s;
  */
 export function refusalAt({ address, failure, isFailing }: NodeConnection, message: string): Diagnosis | undefined {
   if (!isFailing) return undefined;
-  if (failure instanceof LedgerlineError)
-    return failure.code === 'FORBIDDEN' || failure.code === 'WRONG_CLUSTER' ? { code: failure.code, message: failure.message } : undefined;
+  if (failure instanceof LedgerlineError) {
+    const { code, denial } = failure;
+    return code === 'FORBIDDEN' || code === 'WRONG_CLUSTER' ? { code, message: failure.message, denial } : undefined;
+  }
   if (!(failure instanceof TransportError)) return undefined;
   if (failure.code === 'OVERLOADED') return { code: 'OVERLOADED', message: failure.message };
   const [, waiting] = FORMING.exec(failure.message) ?? [];

@@ -121,7 +121,10 @@ async function attempt<T extends Tagged>(cluster: Cluster, options: Attempt<T>):
     const isWrongCluster = cause instanceof TransportError && cause.code === 'WRONG_CLUSTER';
     const isInvalid = cause instanceof TransportError && cause.isInvalid;
     if (isForbidden(cause) || isWrongCluster || isInvalid) scope.isInDoubt = wasInDoubt;
-    if (isForbidden(cause) && (PRIVILEGED.includes(call.method) || isDenied(cause))) throw scope.failure('FORBIDDEN', cause.message);
+    if (isForbidden(cause) && (PRIVILEGED.includes(call.method) || isDenied(cause))) {
+      scope.lastFailure = cause;
+      throw scope.failure('FORBIDDEN', cause.message);
+    }
     // The node may be hung. Probes detect that and find the new leader, even if every call has a short deadline.
     if (scope.hasExpired) cluster.probe();
     scope.check();

@@ -3,7 +3,7 @@
 
 import type { AccountDecline } from '../../protocol/types/account-effects.ts';
 import type { KeyInput, LookupAnswer, ResolveAnswer } from '../api/api.ts';
-import { invalid, isOutOfScope, LedgerlineError } from '../api/errors.ts';
+import { invalid, LedgerlineError } from '../api/errors.ts';
 
 const UNRESOLVED_HINT = 'the transaction may be in the log of any partition: call `resolve(error.key)` until it returns';
 const SCOPED_HINT =
@@ -118,8 +118,11 @@ async function commitInOtherPartitions(
 /** The error carries the bare key, so that `resolve(error.key)` covers every partition again. */
 function withBareKey(error: unknown, key: KeyInput, outcome?: 'unknown'): unknown {
   if (!LedgerlineError.is(error) || (error.code === 'INVALID' && error.outcome === 'none')) return error;
-  const { code, message, attempts, offset, hint, cause } = error;
-  const hints = isOutOfScope(error) ? { hint: SCOPED_HINT, unknownHint: SCOPED_HINT } : { hint, unknownHint: UNRESOLVED_HINT };
-  const details = { outcome: outcome ?? error.outcome, key, attempts, offset, ...hints, cause };
+  const { code, message, attempts, offset, hint, denial, cause } = error;
+  const hints =
+    denial === 'scope'
+      ? { hint: SCOPED_HINT, unknownHint: SCOPED_HINT }
+      : { hint, unknownHint: denial === undefined ? UNRESOLVED_HINT : undefined };
+  const details = { outcome: outcome ?? error.outcome, key, attempts, offset, ...hints, denial, cause };
   return new LedgerlineError(code, message, details);
 }

@@ -123,7 +123,7 @@ function terminalError(cause: unknown, partition: number): LedgerlineError | und
   if (cause instanceof LedgerlineError) return cause;
   const error = transportError('node', cause);
   const { code, offset, index, snapshot, message } = error;
-  if (isDenied(error)) return new LedgerlineError('FORBIDDEN', message, { cause });
+  if (isDenied(error)) return new LedgerlineError('FORBIDDEN', message, { denial: error.denial, cause });
   if (code === 'COMPACTED')
     return new LedgerlineError('COMPACTED', message, { offset: offset ?? index, snapshot, cause, hint: partitionHint(code, partition) });
   if (code === 'UNKNOWN_SNAPSHOT') return new LedgerlineError(code, message, { cause, hint: partitionHint(code, partition) });

@@ -5,7 +5,8 @@ import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import type { Writable } from '../../protocol/transaction.ts';
 import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
-import { type ErrorDetails, isOutOfScope, LedgerlineError } from '../api/errors.ts';
+import { denialInMessage } from '../api/compat.ts';
+import { type ErrorDetails, LedgerlineError } from '../api/errors.ts';
 
 /** `account` is quoted. */
 type Explain = (account: string, partition: number) => readonly [message: string, advice: string];
@@ -116,7 +117,7 @@ function needsFormat3({ accountOperations = [], annotations }: Pick<Writable, 'a
  */
 export function maybeAccountRefusal(
   call: Pick<LedgerlineError, 'outcome' | 'attempts' | 'key'> & Pick<Writable, 'accountOperations' | 'annotations'>,
-  { code, detail, offset }: WireRefusal,
+  { code, detail, offset, denial: reported }: WireRefusal,
 ): LedgerlineError | undefined {
   const details = { outcome: call.outcome, attempts: call.attempts, key: call.key, offset };
   const isOldLeader = code === 'INVALID' && UNKNOWN_FIELD.test(detail ?? '');
@@ -133,7 +134,8 @@ export function maybeAccountRefusal(
       const hint =
         'use a certificate with O=ledgerline-admin or a gateway token with the role admin, or grant this permission to writers in the configuration, then retry with the same key';
       const message = detail ?? 'the role of this client may not open an account that can go below zero, or change a limit or a status';
-      return new LedgerlineError(code, message, isOutOfScope({ code, message }) ? details : { ...details, hint });
+      const denial = reported ?? denialInMessage(message);
+      return new LedgerlineError(code, message, { ...details, denial, hint: denial === 'role' ? hint : undefined });
     }
     case 'COMPACTED': {
       const hint = call.accountOperations?.some(({ kind }) => kind === 'reverse')

@@ -17,7 +17,7 @@ import type { Outcome } from '../../protocol/types/common.ts';
 import { WireReader } from '../../protocol/wire.ts';
 import type { ErrorCode, KeyInput, SubmitReceipt } from '../api/api.ts';
 import { hasSubscribers, type LedgerlineEvents, publishEvent } from '../api/api-events.ts';
-import { LedgerlineError } from '../api/errors.ts';
+import { keyReusedHint, LedgerlineError } from '../api/errors.ts';
 import type { Abortable } from '../cluster/abort-hub.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Timed } from '../cluster/ticker.ts';
@@ -402,6 +402,7 @@ export function refusalError(scope: CallScope, refusal: WireRefusal): Ledgerline
     attempts: scope.attempts,
     key: scope.key,
     unknownHint: scope.unknownHint,
+    denial: refusal.denial,
     offset: refusal.offset,
   });
 }
@@ -451,7 +452,7 @@ function refusalHint({ code, offset }: WireRefusal, { partition, usesAccounts }:
   if (code !== 'KEY_REUSED') return undefined;
   const call = partition === 1 ? `get(${offset})` : `get(${offset}, { partition: ${partition} })`;
   const scoped = usesAccounts ? ', or as a scoped caller with `accounts.transaction(key)`' : '';
-  return `another transaction has this key: compare with \`${call}\`${scoped}. If it is the same payment, it is done; if not, use another key`;
+  return keyReusedHint(`\`${call}\`${scoped}`);
 }
 
 function printable(name: Uint8Array | undefined): string {

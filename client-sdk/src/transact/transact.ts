@@ -6,7 +6,7 @@ import type { AccountDecline } from '../../protocol/types/account-effects.ts';
 import type { CallOptions, CommittedTransaction, KeyInput, ResolveAnswer, SubmitReceipt } from '../api/api.ts';
 import { publishEvent } from '../api/api-events.ts';
 import type { Decision, RowsDecision, TransactResult } from '../api/api-transact.ts';
-import { asUnknown, invalid, LedgerlineError } from '../api/errors.ts';
+import { asUnknown, invalid, isOutOfScope, LedgerlineError } from '../api/errors.ts';
 import { backoffMs, sleep } from '../cluster/backoff.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import { ACCOUNT_OPERATIONS, ANNOTATIONS, CHECKED_CHANGES, PIPELINING } from '../input/copy-input.ts';
@@ -168,6 +168,7 @@ export class Transact<T> {
       ...details,
       key: key ?? error.key,
       attempts: error.attempts,
+      denial: error.denial,
       cause: error.cause ?? error,
     });
   }
@@ -198,8 +199,8 @@ export class Transact<T> {
       const { key } = this.#plan;
       run.reads.release({ isFinished: true });
       const isFinal = failure instanceof FunctionFailure || !LedgerlineError.is(failure) || PERMANENT_CODES.includes(failure.code);
-      // A retry gets the stored result even if the function fails now.
-      const first = isFinal && key !== undefined ? await this.#lookUpStoredResult(key) : undefined;
+      // A retry gets the stored result even if the function fails now, or does something that a grant cannot allow.
+      const first = (isFinal || isOutOfScope(failure)) && key !== undefined ? await this.#lookUpStoredResult(key) : undefined;
       if (first !== undefined) return first;
       // The failure may result from stale reads, as "insufficient funds" can.
       const mayBeCommitted = !(failure instanceof FunctionFailure) && LedgerlineError.is(failure) && failure.outcome === 'unknown';
@@ -345,7 +346,7 @@ export class Transact<T> {
       }
       if (error.declined !== undefined && error.code !== 'DECLINED') throw this.#earlierDeclineError(error.declined, error);
       const isKeyUnchecked = key !== undefined && (accountOperations ?? annotations) !== undefined && ACCOUNT_REFUSALS.includes(error.code);
-      const first = isKeyUnchecked ? await this.#lookUpStoredResult(key) : undefined;
+      const first = isKeyUnchecked && !isOutOfScope(error) ? await this.#lookUpStoredResult(key) : undefined;
       if (first !== undefined) return first;
       if (error.code !== 'KEY_REUSED' || error.offset === undefined) throw error;
       return this.#storedResultAt(error.offset, error);

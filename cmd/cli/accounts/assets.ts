@@ -1,6 +1,7 @@
 // Looks up the assets of accounts, which commands need to parse and print decimals. An asset never changes, so it is
 // cached.
 import { type Accounts, LedgerlineError } from '@ledgerline/client';
+import { EARLIER_ATTEMPT } from '@ledgerline/client/internal';
 import { CommandError, EXIT } from '../../shared/exit.ts';
 
 /** Ids per read request. With ids and metadata of the maximum size, the response stays below 2 MiB. */
@@ -73,7 +74,7 @@ export class Assets {
     if (refusal !== undefined)
       throw new CommandError(`the decimals of the amount are unknown: ${refusal.message}`, {
         code: 'FORBIDDEN',
-        hint: 'nothing was sent: give the amount in the smallest unit with --units, or ask an admin for the right `read`',
+        hint: `nothing was sent: give the amount in the smallest unit with --units, or ask an admin for the right \`read\`${EARLIER_ATTEMPT}`,
       });
     const names = ids.map((id) => `'${id}'`).join(' or ');
     throw new CommandError(`partition ${this.#accounts.partition} has no account ${names}, so the decimals of the amount are unknown`, {

@@ -93,7 +93,7 @@ export class ViewCall {
     const { label, cluster, partitions } = this.#options;
     const problems = partitions.map((partition) => cluster.diagnose(partition, ms));
     const problem = problems.find(({ code }) => code !== 'DEADLINE');
-    if (problem !== undefined) return new LedgerlineError(problem.code, `${label}: ${problem.message}`, { hint: problem.hint });
+    if (problem !== undefined) return new LedgerlineError(problem.code, `${label}: ${problem.message}`, problem);
     return new LedgerlineError('DEADLINE', `${label}: the cluster did not respond for ${ms} ms`, { hint: RETRY_HINT });
   }
 

@@ -139,6 +139,7 @@ export const refusal: fc.Arbitrary<WireRefusal> = record(
     decline,
     duplicate: fc.constant(true),
     blockedBy: fc.constantFrom('read' as const, 'order' as const),
+    denial: fc.constantFrom('scope' as const, 'caller-certificate' as const, 'metadata' as const),
   },
   ['kind', 'code', 'outcome'],
 );

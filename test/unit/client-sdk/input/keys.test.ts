@@ -122,7 +122,7 @@ describe('keys in a cluster of three partitions', () => {
     assert.match(elsewhere.message, /^a transaction with this key is committed at offset 7/);
     assert.equal(
       elsewhere.hint,
-      'another transaction has this key: compare with `get(7, { partition: 2 })`. If it is the same payment, it is done; if not, use another key',
+      "another transaction has this key: compare with `get(7, { partition: 2 })`. Even the order of a payload's fields counts as a difference. If it is the same payment, it is done; if not, use another key",
     );
     const first = await failureOf(ledger.submit({ ...PAYMENT, key: 'invoice-7' }));
     assert.match(first.hint, /compare with `get\(7\)`/);

@@ -210,6 +210,26 @@ test('the 403 for the retry of a committed payment warns of it, and its hint res
   assert.deepEqual(await ok('service', resolve), { kind: 'committed', offset, partition: 2 });
 });
 
+test('a quoted key is found and resolved, although only its unquoted form has the key prefix', async () => {
+  const second = memory.ledger.accounts({ partition: 2 });
+  await second.open(['wallets:eve', 'network'].map((id) => ({ id, asset: 'EUR/2', min: null })));
+  await second.grant({ key: 'quoted:grant', name: 'stranger', ...CARDS });
+  const body = { from: 'wallets:eve', to: 'network', amount: '1', partition: 2 };
+  const { offset } = await ok('stranger', 'POST /v1/transfers', { key: '"card:quoted"', body });
+  const query = (key: string) => `?partition=2&key=${encodeURIComponent(key)}`;
+  for (const call of ['GET /v1/keys/-', 'GET /v1/account-transactions/-', 'POST /v1/keys/-/resolve']) {
+    for (const key of ['"card:quoted"', ' card:quoted', 'card:quoted '])
+      assert.equal((await ok('stranger', call + query(key))).offset, offset);
+    assertProblem(await send('stranger', call + query('"other"')), FORBIDDEN, /keyPrefix/);
+  }
+  assert.equal((await ok('stranger', `POST /v1/keys/-/resolve${query('"card:unused"')}`)).kind, 'void');
+  assertProblem(await send('stranger', 'POST /v1/transfers', { key: '"card:unused"', body }), [409, 'VOID']);
+  const changed = { key: 'card:quoted', body: { ...body, amount: '2' } };
+  for (const caller of ['stranger', 'service'])
+    assertProblem(await send(caller, 'POST /v1/transfers', changed), [409, 'KEY_REUSED'], /order of a payload's fields/);
+  await second.revoke({ key: 'quoted:revoke', name: 'stranger' });
+});
+
 test('a refusal for the role of the gateway itself is a 403', () => {
   const message = "a posting with `force` needs a certificate with O=ledgerline-admin; the certificate of 'gateway' has the role writer";
   const { status, outcome } = problemResponse(new LedgerlineError('FORBIDDEN', message), { isWrite: true }).document;
