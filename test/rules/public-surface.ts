@@ -8,7 +8,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import protobuf from 'protobufjs';
 import * as z from 'zod';
-import { ALL_RELEASES, releasedVersion } from '../support/released.ts';
+import { ALL_RELEASES, optionsFor, releasedVersion } from '../support/released.ts';
 
 export interface Version {
   readonly root: string;
@@ -35,7 +35,7 @@ export async function surfaceOf(version: Version): Promise<string[]> {
   if (configFile === undefined) throw new Error(`${root}: no file of cmd declares the schema of the node configuration`);
   const lines = [
     ...(await commandsOf(version, [])),
-    ...keysOf(await configSchemaOf(join(root, configFile)), 'configuration '),
+    ...keysOf(await configSchemaOf(root, join(root, configFile)), 'configuration '),
     ...commandFiles.flatMap((path) => (read(path).match(/\bLEDGERLINE_[A-Z_]*[A-Z]\b/g) ?? []).map((name) => `variable ${name}`)),
     ...['client-sdk/client.proto', 'rpc/peer.proto'].flatMap((path) => protocolOf(protobuf.parse(read(path), { keepCase: true }).root)),
     ...NAMES_IN_FILES.flatMap(([kind, path, pattern]) => [...read(path).matchAll(pattern)].map(([, name]) => `${kind} ${name}`)),
@@ -69,13 +69,13 @@ interface JsonSchema {
 }
 
 /** In the releases, the schema is private to its module, so the module is bundled with an extra export. */
-async function configSchemaOf(file: string): Promise<JsonSchema> {
+async function configSchemaOf(root: string, file: string): Promise<JsonSchema> {
   const directory = mkdtempSync(join(process.cwd(), 'build', 'surface-'));
   try {
     const outfile = join(directory, 'config.js');
     const contents = `${readFileSync(file, 'utf8')}\nexport { schema as probed };`;
     const stdin = { contents, loader: 'ts', resolveDir: join(file, '..') } as const;
-    await build({ stdin, outfile, bundle: true, format: 'esm', platform: 'node', packages: 'external', logLevel: 'error' });
+    await build({ ...optionsFor(root), stdin, outfile, packages: 'external' });
     const { probed } = (await import(pathToFileURL(outfile).href)) as { probed: z.ZodType };
     return z.toJSONSchema(probed, { io: 'input', unrepresentable: 'any' }) as JsonSchema;
   } finally {

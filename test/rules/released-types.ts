@@ -14,13 +14,15 @@ export async function typeBreaksSince(source: string, change = (text: string): s
   try {
     const sdk = join(source, 'client-sdk', 'src');
     const modules = MODULES.filter((name) => existsSync(join(sdk, `${name}.ts`)));
-    const emit = { declaration: true, emitDeclarationOnly: true, noCheck: true, rootDir: sdk, outDir: join(directory, 'old') };
-    const failures = await compile(directory, { compilerOptions: emit, include: [sdk] });
+    const emit = { declaration: true, emitDeclarationOnly: true, noCheck: true, rootDir: join(sdk, '..'), outDir: join(directory, 'old') };
+    const failures = await compile(directory, { compilerOptions: emit, include: [sdk, join(sdk, '..', 'protocol')] });
     if (failures.length > 0) return failures;
     cpSync(join(ROOT, 'client-sdk', 'dist'), join(directory, 'new'), { recursive: true, filter: (path) => !/\.js$|commonjs$/.test(path) });
     rewrite(join(directory, 'old'), structural);
     rewrite(join(directory, 'new'), (text) => change(structural(text)));
-    const checks = modules.map((name, position) => checksOf(readFileSync(join(directory, 'old', `${name}.d.ts`), 'utf8'), name, position));
+    const checks = modules.map((name, position) =>
+      checksOf(readFileSync(join(directory, 'old', 'src', `${name}.d.ts`), 'utf8'), name, position),
+    );
     writeFileSync(join(directory, 'check.ts'), checks.join('\n'));
     return await compile(directory, { compilerOptions: { noEmit: true, noUnusedLocals: false }, files: ['check.ts'] });
   } finally {
@@ -38,7 +40,7 @@ function checksOf(declarations: string, module: string, position: number): strin
   const names = [...new Set([...reexported, ...declared])].map((name) => `${name} as ${name}${position}`);
   return `import type { ${names.join(', ')} } from './new/src/${module}.js';
     declare const current${position}: typeof import('./new/src/${module}.js');
-    export const asReleased${position}: typeof import('./old/${module}.js') = current${position};`;
+    export const asReleased${position}: typeof import('./old/src/${module}.js') = current${position};`;
 }
 
 /** Makes two versions of a class comparable, and lets the lists of error codes, decline reasons and formats grow. */

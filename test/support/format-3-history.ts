@@ -25,9 +25,9 @@ const transfersOf = (name: string) => TRANSFERS.map((transfer, at) => ({ key: `r
 
 /**
  * Commits tags, value dates, holds, a forced leg, grants, a closed period, a decline and transfer rows, around a
- * snapshot. `url` is that of the ledger.
+ * snapshot. `url` is that of the ledger, and `client` its class.
  */
-export async function writeFormat3History(ledger: Ledgerline, url: string): Promise<void> {
+export async function writeFormat3History(ledger: Ledgerline, url: string, client = Ledgerline): Promise<void> {
   const accounts = ledger.accounts();
   await accounts.open([
     { id: BANK, asset: 'EUR/2', min: null },
@@ -58,7 +58,7 @@ export async function writeFormat3History(ledger: Ledgerline, url: string): Prom
   await accounts.revoke({ key: 'revoke:retired', name: 'retired' });
   await accounts.grant({ ...GRANT, key: 'grant:later', name: 'later' });
   await accounts.transfer({ key: 'dated:late', from: ALICE, to: SHOP, amount: 7n, effectiveAt: on('02-05'), tags: { order: '1' } });
-  await using proxy = await Ledgerline.connect(url, { deadlineMs: READY_MS, onBehalfOf: { name: 'till', role: 'admin' } });
+  await using proxy = await client.connect(url, { deadlineMs: READY_MS, onBehalfOf: { name: 'till', role: 'admin' } });
   // The decline adds a general row to the batch.
   await proxy.accounts().transferMany([...transfersOf('till'), { ...TOO_LATE, key: 'row:declined' }]);
 }

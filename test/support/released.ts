@@ -7,15 +7,22 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { Ledgerline } from '@ledgerline/client';
-import { build } from 'esbuild';
+import { type BuildOptions, build } from 'esbuild';
 
 /** The releases that the process tests run beside this build, oldest first. They predate accounts. */
 export const RELEASES = ['5da6cc2', '3da0ee5'] as const;
+/** The releases that cannot read cluster format 3. */
+export const RELEASES_BEFORE_FORMAT_3 = [...RELEASES, '568f56a'] as const;
 /** Every released commit, oldest first. Public names, types and message bytes are compared with each. */
-export const ALL_RELEASES = [...RELEASES, '568f56a'] as const;
+export const ALL_RELEASES = [...RELEASES_BEFORE_FORMAT_3, 'f47f8a6'] as const;
 export type Release = (typeof ALL_RELEASES)[number];
 
-const VERSIONS: Readonly<Record<Release, string | undefined>> = { '5da6cc2': undefined, '3da0ee5': '0.1.0', '568f56a': '0.2.0' };
+const VERSIONS: Readonly<Record<Release, string | undefined>> = {
+  '5da6cc2': undefined,
+  '3da0ee5': '0.1.0',
+  '568f56a': '0.2.0',
+  f47f8a6: '0.3.0',
+};
 const BUILD = join(process.cwd(), 'build');
 const run = promisify(execFile);
 
@@ -50,8 +57,22 @@ export async function releasedProtocol(commit: string): Promise<{ readonly codec
 }
 
 async function bundleProtocol(work: string): Promise<void> {
-  const entryPoints = [join(work, 'source', 'client-sdk', 'src', 'internal.ts')];
-  await build({ entryPoints, outdir: work, bundle: true, format: 'esm', platform: 'node', packages: 'external', logLevel: 'error' });
+  const source = join(work, 'source');
+  // From 0.3.0 on, the server's halves of the stream codecs are in rpc/.
+  const modules = ['client-sdk/src/internal.ts', 'rpc/protocol/submit-codec.ts', 'rpc/protocol/tail-codec.ts'];
+  const exports = modules.filter((path) => existsSync(join(source, path))).map((path) => `export * from './${path}';`);
+  const stdin = { contents: exports.join('\n'), resolveDir: source };
+  await build({ ...optionsFor(source), stdin, outfile: join(work, 'internal.js'), packages: 'external' });
+}
+
+/** Resolves the imports that refer to the output of the release's compiler to its sources. */
+export function optionsFor(source: string): BuildOptions {
+  const alias = {
+    '@ledgerline/client': join(source, 'client-sdk', 'src', 'index.ts'),
+    '@ledgerline/client/internal': join(source, 'client-sdk', 'src', 'internal.ts'),
+    '#protocol': join(source, 'client-sdk', 'protocol', 'index.ts'),
+  };
+  return { alias, bundle: true, format: 'esm', platform: 'node', logLevel: 'error' };
 }
 
 async function buildRelease(commit: string, directory: string, compile = bundle): Promise<void> {
@@ -83,20 +104,16 @@ async function bundle(work: string): Promise<void> {
   const main = join(source, 'cmd', 'cli', 'main.ts');
   const stores = ['memory', 'postgres', 'sqlite'].map((name) => [name, join(sdk, 'stores', `${name}.ts`)] as const);
   await build({
+    ...optionsFor(source),
     entryPoints: {
       ledgerline: existsSync(main) ? main : join(source, 'cmd', 'main.ts'),
       client: join(sdk, 'index.ts'),
       ...Object.fromEntries(stores.filter(([, path]) => existsSync(path))),
     },
     outdir: work,
-    bundle: true,
     splitting: true,
-    format: 'esm',
-    platform: 'node',
     target: 'node20',
     external: ['level', '@grpc/reflection', 'classic-level', 'pg', 'better-sqlite3'],
-    alias: { '@ledgerline/client': join(sdk, 'index.ts'), '@ledgerline/client/internal': join(sdk, 'internal.ts') },
     banner: { js: "import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);" },
-    logLevel: 'error',
   });
 }

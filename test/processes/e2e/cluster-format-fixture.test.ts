@@ -1,15 +1,21 @@
 // Every later version must open the data directories and the backups in test/fixtures/cluster-format-N. Version 0.2.0
 // wrote those of format 2: three accounts, a deposit, a reversed transfer, a decline, an open and a captured hold, a
-// snapshot, and one more transfer. test/support/write-format-fixture.ts wrote those of format 3.
+// snapshot, and one more transfer. Those of format 3 have the history of format-3-history.ts, as does
+// release-f47f8a6, which version 0.3.0 wrote together with an archive and the messages of its client.
 
 import assert from 'node:assert/strict';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
+import { pathToFileURL } from 'node:url';
 import { Ledgerline } from '@ledgerline/client';
+import * as protocol from '#protocol';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import * as submitCodec from '../../../rpc/protocol/submit-codec.ts';
+import * as tailCodec from '../../../rpc/protocol/tail-codec.ts';
 import { checkFormat3History } from '../../support/format-3-history.ts';
 import { Cleanups, commandInProcess, READY_MS, temporaryDirectory } from '../../support/processes.ts';
 
+const RELEASE = 'test/fixtures/release-f47f8a6';
 const CHECKS = { 2: checkFormat2History, 3: checkFormat3History };
 
 /** Starts a node on the data directory that `fill` creates, and checks the accounts. */
@@ -40,10 +46,24 @@ async function checkFormat2History(ledger: Ledgerline): Promise<void> {
   assert.deepEqual((await accounts.capture({ key: 'last', hold: 'open-hold' })).balances, { alice: 763n, shop: 237n });
 }
 
-for (const format of [2, 3] as const) {
-  const fixture = `test/fixtures/cluster-format-${format}`;
+function restoring(source: string) {
+  return async (cluster: DevCluster): Promise<void> => {
+    for (const command of [
+      ['backup', 'verify', source],
+      ['restore', source, '--config', cluster.configFile('n1')],
+    ]) {
+      const { code, out, err } = await commandInProcess(command);
+      assert.equal(code, 0, out + err);
+    }
+  };
+}
 
-  test(`a node starts on a data directory of cluster format ${format}`, (context) =>
+for (const [format, fixture] of [
+  [2, 'test/fixtures/cluster-format-2'],
+  [3, 'test/fixtures/cluster-format-3'],
+  [3, RELEASE],
+] as const) {
+  test(`a node starts on the data directory of ${fixture}`, (context) =>
     checkNode(context, format, async (cluster) => {
       await cp(`${fixture}/data`, cluster.dataDirectory('n1'), { recursive: true });
       // The node keeps the addresses of its genesis, and listens on the free ports of this test.
@@ -60,14 +80,29 @@ for (const format of [2, 3] as const) {
       );
     }));
 
-  test(`a backup of cluster format ${format} is verified and restored`, (context) =>
-    checkNode(context, format, async (cluster) => {
-      for (const command of [
-        ['backup', 'verify', `${fixture}/backup`],
-        ['restore', `${fixture}/backup`, '--config', cluster.configFile('n1')],
-      ]) {
-        const { code, out, err } = await commandInProcess(command);
-        assert.equal(code, 0, out + err);
-      }
-    }));
+  test(`the backup of ${fixture} is verified and restored`, (context) => checkNode(context, format, restoring(`${fixture}/backup`)));
 }
+
+test('the archive of version 0.3.0 is verified and restored', async (context) => {
+  const archive = await temporaryDirectory(context);
+  await cp(`${RELEASE}/archive`, archive, { recursive: true });
+  await checkNode(context, 3, restoring(pathToFileURL(archive).href));
+});
+
+test('the messages that version 0.3.0 exchanged are decoded without loss', async () => {
+  const codecs = { ...protocol, ...submitCodec, ...tailCodec };
+  const lines = (await readFile(`${RELEASE}/messages.txt`, 'utf8')).trimEnd().split('\n');
+  assert.ok(lines.length > 50);
+  for (const line of lines) {
+    const [method, direction, base64 = ''] = line.split(' ');
+    const name = `${method}${direction === 'request' ? 'Request' : method === 'Tail' ? 'Message' : 'Response'}`;
+    const bytes = Buffer.from(base64, 'base64');
+    const [decode, encode] = [Reflect.get(codecs, `decode${name}`), Reflect.get(codecs, `encode${name}`)];
+    const type = Reflect.get(protocol.v1, name);
+    const message = type.decode(bytes);
+    assert.equal(type.encode(message).finish().length, bytes.length, `client.proto lacks a field of ${line}`);
+    const decoded = decode(bytes);
+    // `encodeSubmitResponse` does not write compact results.
+    if (!message.runs?.length) assert.deepEqual(type.decode(Buffer.from(encode(decoded))), message, line);
+  }
+});

@@ -22,7 +22,7 @@ import {
   temporaryDirectory,
   until,
 } from '../../support/processes.ts';
-import { ALL_RELEASES, releasedVersion } from '../../support/released.ts';
+import { RELEASES_BEFORE_FORMAT_3, releasedVersion } from '../../support/released.ts';
 import { digestsIn, runProgram } from '../../support/released-programs.ts';
 import { startUpgradedCluster, type UpgradedCluster } from '../../support/upgraded-cluster.ts';
 
@@ -284,7 +284,7 @@ async function restored(context: TestContext, backup: string, restore?: (config:
 test('released programs refuse data of a later format by version, and never report damage', {
   skip: needs('the release history'),
 }, async (context) => {
-  const releases = await Promise.all(ALL_RELEASES.map((commit) => releasedVersion(commit)));
+  const releases = await Promise.all(RELEASES_BEFORE_FORMAT_3.map((commit) => releasedVersion(commit)));
   const [first = '', second = '', third = ''] = releases.map(({ main }) => main);
   const { cluster } = await startUpgradedCluster(context, first, { nodes: 1 });
   const commands = commandsOf(cluster);

@@ -14,7 +14,7 @@ import { checkHistory, listOf, writeHistory } from '../../support/account-histor
 import { ALICE, BANK, checkFormat3History, SHOP, writeFormat3History } from '../../support/format-3-history.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, READY_MS, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
-import { ALL_RELEASES, type Released, releasedVersion } from '../../support/released.ts';
+import { RELEASES_BEFORE_FORMAT_3, type Released, releasedVersion } from '../../support/released.ts';
 import { runProgram } from '../../support/released-programs.ts';
 
 const DECLINED = { named: 'late:declined' };
@@ -98,7 +98,7 @@ async function restored(context: TestContext, restore: (config: string) => Promi
   return Ledgerline.connect(next.url, { deadlineMs: READY_MS });
 }
 
-for (const commit of ALL_RELEASES) {
+for (const commit of RELEASES_BEFORE_FORMAT_3) {
   const isFirst = commit === '5da6cc2';
   const hasAccounts = commit === '568f56a';
 

@@ -8,11 +8,11 @@ import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { commandInProcess, commandsOf, READY_MS, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
-import { ALL_RELEASES, releasedVersion } from '../../support/released.ts';
+import { RELEASES_BEFORE_FORMAT_3, releasedVersion } from '../../support/released.ts';
 import { digestsIn, runProgram } from '../../support/released-programs.ts';
 
 const skip = needs('the release history');
-const releases = skip ? [] : await Promise.all(ALL_RELEASES.map((commit) => releasedVersion(commit)));
+const releases = skip ? [] : await Promise.all(RELEASES_BEFORE_FORMAT_3.map((commit) => releasedVersion(commit)));
 const [FIRST = '', SECOND = '', THIRD = ''] = releases.map(({ main }) => main);
 const DAMAGE = /corrupt|damage/i;
 const BANK = { id: 'bank', asset: 'EUR/2', min: null };

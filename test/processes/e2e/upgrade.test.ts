@@ -33,6 +33,8 @@ import { Exits, keptOnFailure, Operator, Reader } from './replacement.ts';
 /** How long each variant repeats the upgrade and rollback. With 0, it runs once. */
 const SECONDS = Number(process.env.LEDGERLINE_UPGRADE_SECONDS ?? 0);
 const SEED = Number(process.env.LEDGERLINE_UPGRADE_SEED ?? Math.floor(Math.random() * 2 ** 32));
+/** cluster-format.test.ts upgrades 0.2.0. A cluster of 0.3.0 has the current format, so it needs no finalization. */
+const UPGRADED = [...RELEASES, 'f47f8a6'] as const;
 const NODES = ['n1', 'n2', 'n3'];
 /** Probability that another node is killed while one is switching builds. */
 const KILL_CHANCE = SECONDS > 0 ? 0.5 : 0;
@@ -180,7 +182,8 @@ async function play(world: World): Promise<void> {
       for (const load of loads) await load.more(10);
     }
   } while (performance.now() < end);
-  await upgradeForGood(world, ledger);
+  if (released.version === '0.3.0') await changeAll(world, ledger, MAIN);
+  else await upgradeForGood(world, ledger);
   for (const load of loads) await load.more(10);
   for (const load of loads) await load.stop();
 
@@ -222,9 +225,9 @@ for (const commit of RELEASES) {
   });
 }
 
-for (const [commit, name, variant] of RELEASES.flatMap((commit) => Object.entries(VARIANTS).map((entry) => [commit, ...entry] as const))) {
+for (const [commit, name, variant] of UPGRADED.flatMap((commit) => Object.entries(VARIANTS).map((entry) => [commit, ...entry] as const))) {
   const skip = variant === EVERYTHING && SECONDS === 0 ? 'long form: make upgrade-test' : needs('the release history');
-  test(`where ${name}, a cluster of ${commit} is upgraded, rolled back, upgraded again and finalized, and no acknowledged transaction is lost or duplicated`, {
+  test(`where ${name}, a cluster of ${commit} is upgraded, rolled back and upgraded again, and no acknowledged transaction is lost or duplicated`, {
     skip,
   }, async (context) => {
     const released = await releasedVersion(commit);
