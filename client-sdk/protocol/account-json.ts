@@ -2,11 +2,7 @@
 // strings.
 import type { AccountEffects } from './types/account-effects.ts';
 
-const AMOUNTS_AS_JSON: PropertyDescriptor = {
-  value(this: readonly { readonly amount: bigint }[]) {
-    return this.map((item) => ({ ...item, amount: String(item.amount) }));
-  },
-};
+const AMOUNTS_AS_JSON: PropertyDescriptor = { value: toJSON, writable: true, configurable: true };
 
 function balancesAsJson(this: AccountEffects['balances']): Record<string, string> {
   return balancesJson(this);
@@ -41,11 +37,11 @@ export function setBalance(balances: Record<string, bigint>, id: string, balance
 
 /**
  * Adds non-enumerable `toJSON` methods to the effects of a receipt or a transaction, and returns it. They are on the
- * fields, so they survive destructuring and `{ ...owner }`. The balances must come from `emptyBalances`. Idempotent.
+ * innermost objects, so that every part is serializable. The balances must come from `emptyBalances`. Idempotent.
  */
 export function withJsonAmounts<Owner extends Omit<AccountEffects, 'created'>>(owner: Owner): Owner {
-  if (owner.legs.length > 0) Object.defineProperty(owner.legs, 'toJSON', AMOUNTS_AS_JSON);
-  if (owner.holds.length > 0) Object.defineProperty(owner.holds, 'toJSON', AMOUNTS_AS_JSON);
+  for (const leg of owner.legs) withJson(leg);
+  for (const hold of owner.holds) withJson(hold);
   const { toJSON } = owner.balances;
   if (typeof toJSON === 'bigint') Object.defineProperty(owner, 'toJSON', OWNER_AS_JSON);
   return owner;
@@ -61,5 +57,5 @@ function toJSON(this: object): object {
 
 /** Adds a `toJSON` method that serializes amounts as decimal strings. It is not enumerable, so comparisons skip it. */
 export function withJson<T extends object>(value: T): T {
-  return Object.defineProperty(value, 'toJSON', { value: toJSON, writable: true, configurable: true });
+  return Object.defineProperty(value, 'toJSON', AMOUNTS_AS_JSON);
 }
