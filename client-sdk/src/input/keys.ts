@@ -9,6 +9,7 @@ import type { KeyInput, RetryInput, TransactionInput } from '../api/api.ts';
 import { invalid } from '../api/errors.ts';
 import { shown } from './arguments.ts';
 import { copyBytes } from './copy-input.ts';
+import { keyFromJson, withText } from './key-forms.ts';
 import { partitionOf } from './route.ts';
 import { checkPartition, namedKey, writableKey } from './transaction-input.ts';
 
@@ -26,7 +27,7 @@ export interface SubmittedKey extends Omit<PartitionedKey, 'wire'> {
 
 /** Validates the key of a `lookup` or `resolve`. A string is a named key. `partition` comes from the options. */
 export function partitionedKey(key: string | KeyInput, partition: number | undefined, partitions: number): PartitionedKey {
-  const given = typeof key === 'string' ? { named: key } : checkHandle(key);
+  const given = typeof key === 'string' ? { named: key } : keyFromJson(checkHandle(key));
   const wire = 'named' in given ? namedKey(given.named) : generatedKey(given.generated);
   const chosen = checkPartition(choosePartition(given.partition, partition, partitions), partitions);
   return { wire, partition: chosen, handle: copyKey(given, chosen) };
@@ -34,14 +35,14 @@ export function partitionedKey(key: string | KeyInput, partition: number | undef
 
 /** A key that shares no buffer with `key`. */
 export function copyKey(key: KeyInput, partition = key.partition): KeyInput {
-  return 'named' in key ? { named: copyBytes(key.named), partition } : { generated: copyBytes(key.generated), partition };
+  return withText('named' in key ? { named: copyBytes(key.named), partition } : { generated: copyBytes(key.generated), partition });
 }
 
 /** Returns the key as a `KeyInput` if neither it nor the options name a partition. Throws INVALID. */
 export function maybeBareKey(key: string | KeyInput, partition: number | undefined): KeyInput | undefined {
   if (partition !== undefined || (typeof key !== 'string' && checkHandle(key).partition !== undefined)) return undefined;
   const { partition: _, ...bare } = partitionedKey(key, 1, 1).handle;
-  return bare;
+  return withText(bare);
 }
 
 /** Whether the key comes from a receipt or an error, in which case an earlier call may have written under it. */
@@ -60,7 +61,7 @@ export function submittedKey(
   if (key === undefined) return undefined;
   if (isKeyHandle(key)) return partitionedKey(key, partition, partitions);
   const chosen = checkPartition(partition, partitions);
-  return { wire: writableKey(key), partition: chosen, handle: { named: copyBytes(key), partition: chosen } };
+  return { wire: writableKey(key), partition: chosen, handle: withText({ named: copyBytes(key), partition: chosen }) };
 }
 
 /** The key of a call that was rejected before it was sent. `undefined` if the key is missing or is itself invalid. */

@@ -1,4 +1,5 @@
 // Converts what the log records about an account transaction, besides its effects, to the public types.
+
 import { isUtf8 } from 'node:buffer';
 import type { OutcomeAnnotations, WireTransactionRef } from '../../protocol/account-annotations.ts';
 import { withJson } from '../../protocol/account-json.ts';
@@ -7,6 +8,7 @@ import type { WireKey } from '../../protocol/messages.ts';
 import { textOfBytes } from '../../protocol/messages-accounts.ts';
 import type { CommittedTransaction, KeyInput } from '../api/api.ts';
 import type { AccountAnnotations, Tags, TransactionRef } from '../api/api-account-annotations.ts';
+import { withText } from '../input/key-forms.ts';
 
 export function publicAnnotations(
   found: OutcomeAnnotations,
@@ -33,6 +35,6 @@ export function publicRef({ key, offset }: WireTransactionRef, partition: number
 /** Copies the bytes, so that a stored key does not keep its whole page in memory. */
 export function publicKey({ kind, bytes }: WireKey, partition: number): string | KeyInput {
   const copy = Buffer.from(bytes);
-  if (kind === 'generated') return { generated: copy, partition };
-  return isUtf8(copy) ? copy.toString() : { named: copy, partition };
+  if (kind === 'generated') return withText({ generated: copy, partition });
+  return isUtf8(copy) ? copy.toString() : withText({ named: copy, partition });
 }

@@ -10,6 +10,7 @@ import { scanRange, VOID_TYPE } from '../../protocol/transaction.ts';
 import { WireError, WireReader } from '../../protocol/wire.ts';
 import type { CommittedTransaction, KeyInput } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
+import { withText } from '../input/key-forms.ts';
 import { publicAnnotations } from './account-annotations.ts';
 
 /** 128 bits, so ids are unique within a cluster. */
@@ -74,7 +75,7 @@ function withoutOutcome(reader: WireReader, where: TransactionPosition): Committ
     timestamp,
     type,
     header,
-    key: keyKind === 'generated' ? { generated: key, partition } : { named: key, partition },
+    key: withText(keyKind === 'generated' ? { generated: key, partition } : { named: key, partition }),
     seen,
     // The codec shares one empty array, which a caller could modify.
     locks: locks.length === 0 ? [] : locks,

@@ -7,6 +7,7 @@ import type { AccountTransferStatus } from '../api/api-accounts.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import { copyBytes, copyInput } from '../input/copy-input.ts';
+import { withText } from '../input/key-forms.ts';
 import { isKeyHandle, type SubmittedKey, submittedKey } from '../input/keys.ts';
 import { CallSequence, stoppedText, stopsSequence } from './call-sequence.ts';
 import { type BatchItem, EncodedBatch } from './encoded-batch.ts';
@@ -209,6 +210,8 @@ export class OrderedSubmit {
   }
 
   readonly #resolve = (receipt: SubmitReceipt, position: number): void => {
+    // A key gets its text form only when it is returned, which saves the cost for a list without receipts.
+    if (this.#list.receipts) withText(receipt.key);
     this.#results[position] = this.#list.receipts
       ? { ok: true, receipt }
       : { ok: true, offset: receipt.offset, duplicate: receipt.duplicate };
@@ -217,6 +220,7 @@ export class OrderedSubmit {
 
   readonly #reject = (cause: unknown, position: number): void => {
     const error = itemError(cause);
+    if (error.key !== undefined) withText(error.key);
     this.#results[position] = { ok: false, error };
     this.#noteFailure(error, position);
     if (--this.#open === 0) this.#onSettled?.();
