@@ -50,7 +50,7 @@ async function waitFor(client: ClientContext, what: { readonly partition: number
   // A node with an archive may delete the snapshot before the slowest node has finished it.
   const seen = new Map<string, Snapshot>();
   for (;;) {
-    const all = await client.ledger.snapshots(what).list({ signal: client.signal });
+    const all = await client.ledger.snapshots({ partition: what.partition }).list({ signal: client.signal });
     for (const { node, snapshots } of all)
       for (const snapshot of snapshots ?? []) if (snapshot.index === what.index) seen.set(node, snapshot);
     const found = all.map(({ node, snapshots }) => ({ node, snapshot: seen.get(node), isUnreachable: snapshots === undefined }));

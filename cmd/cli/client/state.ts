@@ -9,9 +9,9 @@ import type { StateGetArguments, StateRangeArguments } from './storage-commands.
 
 /** Prints the values in argument order. Exits with 1 if a key does not exist. */
 export async function runGet(args: StateGetArguments, context: Context): Promise<ExitCode> {
-  const options = parseReadOptions(args);
+  const { partition, ...options } = parseReadOptions(args);
   return withClient(context, args, async (client) => {
-    const { values, offset } = await client.ledger.state(options).multiGet(args.keys, { ...options, signal: client.signal });
+    const { values, offset } = await client.ledger.state({ partition }).multiGet(args.keys, { ...options, signal: client.signal });
     const records = client.render.records();
     let missing = 0;
     for (const [position, key] of args.keys.entries()) {
@@ -23,7 +23,7 @@ export async function runGet(args: StateGetArguments, context: Context): Promise
       );
     }
     records.end();
-    noteOffset(client, options.partition, { first: offset, last: offset });
+    noteOffset(client, partition, { first: offset, last: offset });
     return missing === 0 ? EXIT.ok : EXIT.failed;
   });
 }
@@ -31,12 +31,12 @@ export async function runGet(args: StateGetArguments, context: Context): Promise
 /** Prints keys and values in bytewise key order. */
 export async function runRange(args: StateRangeArguments, context: Context): Promise<ExitCode> {
   const { prefix, from, to } = args;
-  const options = parseReadOptions(args);
+  const { partition, ...options } = parseReadOptions(args);
   if (prefix !== undefined && (from !== undefined || to !== undefined))
     throw usageError('--prefix excludes --from and --to', 'give one or the other');
   const limit = args.limit === undefined ? undefined : parseInteger(args.limit, { name: '--limit', min: 1, max: Number.MAX_SAFE_INTEGER });
   return withClient(context, args, async (client) => {
-    const range = client.ledger.state(options).range({ ...options, prefix, from, to, limit, signal: client.signal });
+    const range = client.ledger.state({ partition }).range({ ...options, prefix, from, to, limit, signal: client.signal });
     const records = client.render.records();
     let offsets: { first: number; last: number } | undefined;
     try {
@@ -47,7 +47,7 @@ export async function runRange(args: StateRangeArguments, context: Context): Pro
     } finally {
       records.end();
     }
-    if (offsets !== undefined) noteOffset(client, options.partition, offsets);
+    if (offsets !== undefined) noteOffset(client, partition, offsets);
     return EXIT.ok;
   });
 }
