@@ -28,9 +28,18 @@ const FORMS = [
   String.raw`(?<name>[a-z]{3,9})\.? (?<day>\d\d?),? (?<year>\d{4})`,
 ].map((date) => new RegExp(`^${date}(?:(?:T|,? )${TIME} ?${ZONE}?)?$`, 'i'));
 
+/**
+ * The three-letter names in the IANA database, and those that have only one meaning. `Intl` accepts more, and reads
+ * `BST` as Bangladesh and `AST` as Alaska.
+ */
+const SHORT_ZONE_NAMES = 'CET EET EST GMT HST MET MST PRC ROC ROK UCT UTC WET CAT EAT JST'.split(' ');
+const ZONE_HINT = 'give a name such as Europe/Berlin, or an offset such as +01:00';
+
 /** Parses `--time-zone`: an IANA name or a fixed offset. */
 export function parseTimeZone(name = 'UTC'): TimeZone {
   if (new RegExp(`^${ZONE}$`).test(name)) return () => zoneMinutes(name) * 60_000;
+  if (/^[a-z]{3}$/i.test(name) && !SHORT_ZONE_NAMES.includes(name.toUpperCase()))
+    throw usageError(`--time-zone '${name}' is an abbreviation, which can mean several zones`, ZONE_HINT);
   try {
     const { format } = new Intl.DateTimeFormat('en', { timeZone: name, timeZoneName: 'longOffset' });
     return (instant) => {
@@ -38,7 +47,7 @@ export function parseTimeZone(name = 'UTC'): TimeZone {
       return (sign === '-' ? -1000 : 1000) * (Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds));
     };
   } catch {
-    throw usageError(`--time-zone '${name}' is not recognized`, 'give a name such as Europe/Berlin, or an offset such as +01:00');
+    throw usageError(`--time-zone '${name}' is not recognized`, ZONE_HINT);
   }
 }
 
