@@ -87,8 +87,9 @@ function licensesOf(files) {
   const texts = [...folders].sort().map((folder) => {
     const { name, version, license, author } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
     const file = readdirSync(folder).find((one) => /^licen[cs]e/i.test(one));
-    // This dependency of Fastify declares its license, but ships no text.
-    if (file === undefined && name === 'abstract-logging') return `${name} ${version}\n\n${license} License, by ${author}\n`;
+    // These packages declare their license, but ship no text.
+    if (file === undefined && ['abstract-logging', 'dinero.js'].includes(name))
+      return `${name} ${version}\n\n${license} License, by ${author.name ?? author}\n`;
     // Some packages of the AWS SDK omit the license text that the others contain.
     if (file === undefined && name.startsWith('@aws-sdk/') && license === 'Apache-2.0')
       return `${name} ${version}\n\n${readFileSync(join('node_modules', '@aws-sdk', 'client-s3', 'LICENSE'), 'utf8').trim()}\n`;

@@ -1,5 +1,7 @@
 // Compares the currency or asset that a row of an import declares with the asset of its accounts.
 import { decimalsOf } from '../../../rpc/formats/amounts.ts';
+import { CommandError } from '../../shared/exit.ts';
+import { type Currencies, foldCase } from './currencies.ts';
 import { trimmed } from './import-key.ts';
 
 /** Matches `currency`, `Currency Code`, `asset` or `ccy`, for example, but not `original currency`. */
@@ -24,9 +26,27 @@ export function declaredAssets(record: unknown): DeclaredAsset[] {
   });
 }
 
+interface AssetFile {
+  readonly name: string;
+  readonly currencies: Currencies;
+}
+
+/** A currency, and what a line calls it. */
+interface Naming {
+  readonly line: number;
+  readonly text: string;
+  readonly code: string;
+}
+
+/** Checks the rows of one pass over a file. */
 export class AssetCheck {
-  /** Looking up a symbol is too slow to repeat for every row. */
-  readonly #symbolsByCode = new Map<string, readonly (string | undefined)[]>();
+  readonly #file: AssetFile;
+  readonly #firstByCode = new Map<string, Naming & { readonly isShared: boolean }>();
+  readonly #firstBySharedSymbol = new Map<string, Naming>();
+
+  constructor(file: AssetFile) {
+    this.#file = file;
+  }
 
   /** Throws a `RangeError` unless every declared asset denotes the asset of the account. */
   check(declared: readonly DeclaredAsset[], { id, asset }: { readonly id: string; readonly asset: string }, fix = ''): void {
@@ -34,23 +54,38 @@ export class AssetCheck {
     if (other !== undefined) throw new RangeError(`'${other.field}' is '${other.text}', but the account '${id}' holds ${asset}${fix}`);
   }
 
-  /** `EUR/2`, `EUR`, `eur` and `€` denote `EUR/2`. `EUR/3` does not. */
+  /** `EUR/2`, `EUR`, `eur` and `€` denote `EUR/2`. `EUR/3` and `Eur` do not. */
   denotes(text: string, asset: string): boolean {
     if (text === asset) return true;
     if (SUFFIX.test(text) && decimalsOf(text) !== decimalsOf(asset)) return false;
-    const code = asset.replace(/\/\d+\s*$/, '').toUpperCase();
-    if (text.replace(SUFFIX, '').toUpperCase() === code) return true;
-    const symbols = this.#symbolsByCode.get(code) ?? symbolsOf(code);
-    this.#symbolsByCode.set(code, symbols);
-    return symbols.includes(text);
+    const code = codeOf(asset);
+    return foldCase(text.replace(SUFFIX, '')) === code || this.#file.currencies.codesOf(text).includes(code);
+  }
+
+  /**
+   * Records that a row is posted in `asset`. A symbol such as `$` may stand for one currency, which the file must not
+   * also call by another name. Throws a `CommandError`, because `--skip-bad` cannot know which line is the bad one.
+   */
+  checkUnambiguous(declared: readonly DeclaredAsset[], { line, asset }: { readonly line: number; readonly asset: string }): void {
+    const { name, currencies } = this.#file;
+    const [text, code] = [declared[0]?.text, codeOf(asset)];
+    if (text === undefined) return;
+    const isShared = declared.every((each) => currencies.isSharedSymbol(each.text));
+    const naming = { line, text, code, isShared };
+    const sameCode = this.#firstByCode.get(code) ?? naming;
+    const sameSymbol = isShared ? (this.#firstBySharedSymbol.get(text) ?? naming) : naming;
+    this.#firstByCode.set(code, sameCode);
+    if (isShared) this.#firstBySharedSymbol.set(text, sameSymbol);
+    const hasTwoNames = sameCode.isShared !== isShared && currencies.isCode(code);
+    if (!hasTwoNames && sameSymbol.code === code) return;
+    const other = hasTwoNames ? sameCode : sameSymbol;
+    const symbol = isShared ? text : other.text;
+    const reason = `'${symbol}' is ambiguous: this line would post '${text}' as ${code}, and line ${other.line} '${other.text}' as ${other.code}`;
+    const hint = `nothing was sent: replace '${symbol}' with its currency code. If every row is in the asset of its account, ignore the currency column with --column asset=`;
+    throw new CommandError(`${name}: line ${line}: ${reason}`, { code: 'BAD_LINE', hint });
   }
 }
 
-/** `CA$` and `$` for `CAD`. */
-function symbolsOf(code: string): (string | undefined)[] {
-  if (!/^[A-Z]{3}$/.test(code)) return [];
-  return (['symbol', 'narrowSymbol'] as const).map((currencyDisplay) => {
-    const parts = new Intl.NumberFormat('en', { style: 'currency', currency: code, currencyDisplay }).formatToParts(0);
-    return parts.find(({ type }) => type === 'currency')?.value;
-  });
+function codeOf(asset: string): string {
+  return foldCase(asset.replace(/\/\d+\s*$/, ''));
 }

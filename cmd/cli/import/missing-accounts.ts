@@ -1,41 +1,57 @@
 // `import --postings --open-accounts`: derives the accounts that a file needs, and their assets, from its rows.
 import { ASSET_BYTES_MAX } from '#protocol';
-import { assetCode } from '../../../rpc/formats/amounts.ts';
 import { AssetCheck } from './declared-assets.ts';
-import { exactDecimals } from './hledger-quotients.ts';
 import type { AccountRow } from './import-accounts.ts';
-import { type Posting, postingOf } from './posting-rows.ts';
+import { NewAsset } from './new-assets.ts';
+import { type Posting, postingOf, subaccountOf } from './posting-rows.ts';
 import { badLineError, orBadLine } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
 import { RowReader } from './row-reader.ts';
 
-type Use = Pick<Posting, 'subaccount'> & { readonly line: number };
+const ASSET_HINT = 'nothing was sent: write the asset with its decimals, such as EUR/2, or open the accounts with --accounts';
+
+/** `eur` and `EUR` are one commodity. */
+interface Commodity {
+  /** As it is written, and in upper case if the file has both spellings. */
+  name: string;
+  /** Whether `amount` equals `units` in every row, which is how an export shows an asset without decimals. */
+  isIndivisible: boolean;
+  readonly amounts: NewAsset;
+}
+
+type Use = Pick<Posting, 'candidates'> & { readonly line: number };
 
 /** Returns the accounts to open. From then on, `file.assets` treats them as if they existed. */
 export async function missingAccounts(file: RowFile): Promise<AccountRow[]> {
-  const { uses, decimals } = await usesIn(file);
+  const uses = await usesIn(file);
   const { assets } = file;
-  const check = new AssetCheck();
-  const holds = (id: string, commodity: string): boolean => check.denotes(commodity, assets.of(id) ?? '');
-  const all = [...uses].flatMap(([id, own]) =>
-    [...own].map(([commodity, { line, subaccount = id }]) => ({ id, commodity, line, subaccount })),
-  );
-  await assets.load(all.flatMap(({ id, subaccount }) => [id, subaccount, id.normalize()]));
-  const chosen = new Map<string, string | undefined>();
-  for (const { id, subaccount, commodity } of all)
-    for (const account of [subaccount, id]) if (holds(account, commodity)) chosen.set(commodity, assets.of(account));
-  return all.flatMap(({ id: named, commodity, line, subaccount }) => {
-    const id = uses.get(named)?.size === 1 && assets.of(named) === undefined ? named : subaccount;
+  const check = new AssetCheck(file);
+  const all = [...uses].flatMap(([id, own]) => [...own].map(([commodity, use]) => ({ id, commodity, ...use })));
+  const holderOf = ({ candidates, commodity }: (typeof all)[number]): string | undefined =>
+    candidates.find((id) => check.denotes(commodity.name, assets.of(id) ?? ''));
+  await assets.load(all.flatMap(({ id, candidates }) => [...candidates, id.normalize()]));
+  const chosen = new Map<Commodity, string | undefined>();
+  for (const use of all) {
+    const holder = holderOf(use);
+    if (holder !== undefined) chosen.set(use.commodity, assets.of(holder));
+  }
+  return all.flatMap((use) => {
+    const { id: named, commodity, line } = use;
+    const isOnlyUse = uses.get(named)?.size === 1 && assets.of(named) === undefined;
+    const holder = holderOf(use);
     // The postings of two accounts of the file must not end up in one.
-    const isTaken = uses.has(subaccount);
-    if (holds(named, commodity) || (holds(subaccount, commodity) && !isTaken)) return [];
+    if (holder === named || (holder !== undefined && !uses.has(holder))) return [];
+    const id = isOnlyUse ? named : (holder ?? subaccountOf(named, commodity.name) ?? named);
     const refuse = (reason: string) => badLineError(file, { line, reason }, 'nothing was sent: rename it in the file');
-    if (id !== named && isTaken) throw refuse(`the ${commodity} of '${named}' needs the account '${id}', which the file also uses`);
+    if (id !== named && uses.has(id))
+      throw refuse(`the ${commodity.name} of '${named}' needs the account '${id}', which the file also uses`);
     if (assets.of(id) !== undefined || assets.isHidden(id)) return [];
     const composed = named.normalize();
     if (composed !== named && (uses.has(composed) || assets.of(composed) !== undefined))
       throw refuse(`'${named}' looks like another account, but is not in Unicode NFC`);
-    const asset = chosen.get(commodity) ?? assetFor(commodity, decimals.get(commodity) ?? 0);
+    const { name, isIndivisible, amounts } = commodity;
+    const asset = chosen.get(commodity) ?? (isIndivisible ? name : orBadLine(use, () => amounts.assetFor(name, file.currencies)));
+    if (typeof asset !== 'string') throw badLineError(file, asset, ASSET_HINT);
     if (Buffer.byteLength(asset) > ASSET_BYTES_MAX) throw refuse(`the asset '${asset}' is longer than ${ASSET_BYTES_MAX} bytes`);
     chosen.set(commodity, asset);
     assets.assume(id, asset);
@@ -43,29 +59,26 @@ export async function missingAccounts(file: RowFile): Promise<AccountRow[]> {
   });
 }
 
-/** The commodities of each account, and the most decimals of each commodity. Bad lines are reported later. */
-async function usesIn(file: RowFile) {
+/** The commodities of each account. Bad lines are reported later. */
+async function usesIn(file: RowFile): Promise<Map<string, Map<Commodity, Use>>> {
   const reader = new RowReader(file);
-  const uses = new Map<string, Map<string, Use>>();
-  const decimals = new Map<string, number>();
+  const uses = new Map<string, Map<Commodity, Use>>();
+  const commodities = new Map<string, Commodity>();
   for await (const items of file.records()) {
     for (const item of items) {
       const posting = item.kind === 'bad' ? item : orBadLine(item, (record) => postingOf(record, reader, file));
-      if ('kind' in posting || posting.terms.length === 0) continue;
-      const { account, subaccount, commodity, terms } = posting;
-      if (commodity === undefined) continue;
-      uses.set(account, (uses.get(account) ?? new Map<string, Use>()).set(commodity, { subaccount, line: item.line }));
-      decimals.set(commodity, Math.max(decimals.get(commodity) ?? 0, ...terms.map(exactDecimals)));
+      if ('kind' in posting || posting.terms.length === 0 || posting.commodity === undefined) continue;
+      const { record, account, candidates, commodity: name, terms } = posting;
+      const key = file.currencies.isCode(name) && file.origin !== 'export' ? name.toUpperCase() : name;
+      const commodity = commodities.get(key) ?? { name, isIndivisible: true, amounts: new NewAsset() };
+      commodities.set(key, commodity);
+      if (name === key) commodity.name = name;
+      const units = String(reader.value(record, 'units'));
+      commodity.isIndivisible &&= /^-?\d+$/.test(units) && reader.text(record, 'amount') === units;
+      for (const term of terms) commodity.amounts.add(term);
+      const own = uses.get(account) ?? new Map<Commodity, Use>();
+      if (!own.has(commodity)) uses.set(account, own.set(commodity, { candidates, line: item.line }));
     }
   }
-  return { uses, decimals };
-}
-
-/** A currency gets at least its usual decimals, because an asset cannot be changed when a later file needs them. */
-function assetFor(commodity: string, decimalsInFile: number): string {
-  if (assetCode(commodity) !== commodity) return commodity;
-  const isCurrency = Intl.supportedValuesOf('currency').includes(commodity);
-  const format = isCurrency ? new Intl.NumberFormat('en', { style: 'currency', currency: commodity }) : undefined;
-  const decimals = Math.max(decimalsInFile, format?.resolvedOptions().maximumFractionDigits ?? 0);
-  return decimals === 0 ? commodity : `${commodity}/${decimals}`;
+  return uses;
 }

@@ -2,14 +2,14 @@
 // with credits.
 import { ACCOUNT_ID_BYTES_MAX } from '#protocol';
 import { assetCode, decimalText } from '../../../rpc/formats/amounts.ts';
-import { AssetCheck } from './declared-assets.ts';
 import { withQuotientsAdded } from './hledger-quotients.ts';
 import { withoutPadding } from './import-key.ts';
 import type { BadLine, ImportRecord } from './import-records.ts';
+import { termsOf } from './posting-amounts.ts';
 import type { GroupPass, PostingGroup } from './posting-groups.ts';
 import { orBadLine } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
-import { isZero, RowReader } from './row-reader.ts';
+import { RowReader } from './row-reader.ts';
 import { type FileTransfer, type Leg, unknownAccountWarning, unreadableText } from './transfer-rows.ts';
 
 /** A row without any amount but zero has no `terms`. */
@@ -24,43 +24,39 @@ interface Entry {
 
 /** One pass over the file, in order. A transaction whose rows move nothing has no legs. */
 export async function* postedTransfers(file: RowFile, groups: GroupPass): AsyncGenerator<readonly (FileTransfer | BadLine)[]> {
-  const reading = { file, reader: new RowReader(file), assetCheck: new AssetCheck() };
+  const reading = { file, reader: new RowReader(file) };
   for await (const items of groups(file)) {
     const read = items.map((item) => (item.kind === 'bad' ? item : postingsOf(item, reading)));
     const postings = read.flatMap((item) => ('postings' in item ? item.postings : []));
-    await file.assets.load(postings.flatMap(({ account, subaccount }) => (subaccount === undefined ? [account] : [account, subaccount])));
+    await file.assets.load(postings.flatMap(({ candidates }) => candidates));
     yield read.map((item) => ('postings' in item ? orBadLine(item, (group) => transferOf(group, reading)) : item));
   }
 }
 
-/** `subaccount` takes the row if `account` does not hold its asset. Throws a `RangeError`. */
-export function postingOf(record: ImportRecord, reader: RowReader, { origin }: RowFile) {
+/** The row is posted to the first of its `candidates` that holds its asset. Throws a `RangeError`. */
+export function postingOf(record: ImportRecord, reader: RowReader, file: RowFile) {
+  const { origin, currencies } = file;
   const written = reader.account(record, 'account');
   // hledger puts the account of a virtual posting in brackets.
   const account = origin === 'hledger' ? written.replace(/^\[(.+)\]$|^\((.+)\)$/, '$1$2') : written;
-  const amount = reader.amount(record, 'amount') ?? reader.amount(record, 'units');
-  const [credit, debit] = amount === undefined ? ['credit', 'debit'].map((name) => reader.amount(record, name)) : [];
-  const terms = [amount, credit, debit && { ...debit, sign: -debit.sign }].filter((term) => term !== undefined);
-  if (terms.length === 0) throw new RangeError('the amount is missing');
-  const declared = reader.assets(record);
+  const terms = termsOf(record, reader, file);
+  const declared = reader.assets(record, terms);
   const commodity = declared[0]?.text;
-  const id = `${account}:${assetCode(commodity ?? '')}`;
-  const subaccount = commodity === undefined || Buffer.byteLength(id) > ACCOUNT_ID_BYTES_MAX ? undefined : id;
-  return {
-    record,
-    account,
-    subaccount,
-    commodity,
-    declared,
-    date: reader.date(record),
-    terms: terms.filter(({ value }) => !isZero(value)),
-  };
+  const code = assetCode(commodity ?? '');
+  const spellings = currencies.isCode(code) ? new Set([code, code.toUpperCase(), code.toLowerCase()]) : [code];
+  const candidates = [account, ...[...spellings].flatMap((spelling) => subaccountOf(account, spelling) ?? [])];
+  return { record, account, candidates, commodity, declared, date: reader.date(record), terms };
+}
+
+/** `broker:USD`, or `undefined` if there is no commodity or the id would be too long. */
+export function subaccountOf(account: string, commodity = ''): string | undefined {
+  const id = `${account}:${assetCode(commodity)}`;
+  return commodity === '' || Buffer.byteLength(id) > ACCOUNT_ID_BYTES_MAX ? undefined : id;
 }
 
 interface Reading {
   readonly file: RowFile;
   readonly reader: RowReader;
-  readonly assetCheck: AssetCheck;
 }
 
 interface ReadGroup extends Pick<PostingGroup, 'key' | 'line'> {
@@ -133,35 +129,46 @@ function transferOf({ key, line, postings, warning }: ReadGroup, reading: Readin
   }
   if (entries.length > 0) return { ...head, legs: [], unknownAccount, mismatch: unknownAccountWarning(unknownAccount) };
   const { partition } = reading.file.accounts;
-  throw new RangeError(
-    `partition ${partition} has no account of '${key}', such as '${unknownAccount}' (open them, or pass --open-accounts)`,
-  );
+  const hasAssets = moving.every(({ commodity }) => commodity !== undefined);
+  const fix = hasAssets
+    ? 'open them, or pass --open-accounts'
+    : 'open them: --open-accounts needs the asset of each row, from --column asset=HEADER';
+  throw new RangeError(`partition ${partition} has no account of '${key}', such as '${unknownAccount}' (${fix})`);
 }
 
 /** Assumes that an account which a scoped caller may not read has the asset of another row. */
-function hiddenEntryOf(posting: Posting, others: readonly (Entry | undefined)[], { file, reader, assetCheck }: Reading): Entry | undefined {
-  const { account, declared, terms } = posting;
+function hiddenEntryOf(posting: Posting, others: readonly (Entry | undefined)[], { file, reader }: Reading): Entry | undefined {
+  const { account, declared } = posting;
   if (!file.assets.isHidden(account)) return undefined;
-  const asset = others.find((other) => other && declared.every(({ text }) => assetCheck.denotes(text, other.asset)))?.asset;
+  const asset = others.find((other) => other && declared.every(({ text }) => reader.assetCheck.denotes(text, other.asset)))?.asset;
   if (asset === undefined) throw new RangeError(unreadableText([account]));
-  return { account, asset, units: terms.reduce((sum, term) => sum + reader.units(term, asset), 0n) };
+  return entryIn({ account, asset }, posting, reader);
 }
 
 /** `undefined` if the account does not exist, or is hidden. */
-function entryOf({ account: named, subaccount, declared, terms }: Posting, { file, reader, assetCheck }: Reading): Entry | undefined {
-  for (const account of [named, subaccount ?? named]) {
+function entryOf(posting: Posting, { file, reader }: Reading): Entry | undefined {
+  const { account: id, candidates, commodity, declared } = posting;
+  const { assetCheck } = reader;
+  for (const account of candidates) {
     const asset = file.assets.of(account);
-    if (asset === undefined || !declared.every(({ text }) => assetCheck.denotes(text, asset))) continue;
-    return { account, asset, units: terms.reduce((sum, term) => sum + reader.units(term, asset), 0n) };
+    if (asset !== undefined && declared.every(({ text }) => assetCheck.denotes(text, asset)))
+      return entryIn({ account, asset }, posting, reader);
   }
-  const asset = file.assets.of(named);
+  const asset = file.assets.of(id);
   if (asset !== undefined)
-    assetCheck.check(declared, { id: named, asset }, ` (an account has one asset: open '${subaccount}' for the other)`);
+    assetCheck.check(declared, { id, asset }, ` (an account has one asset: open '${subaccountOf(id, commodity)}' for the other)`);
   return undefined;
+}
+
+function entryIn({ account, asset }: Omit<Entry, 'units'>, { record, declared, terms }: Posting, reader: RowReader): Entry {
+  reader.assetCheck.checkUnambiguous(declared, { line: record.line, asset });
+  return { account, asset, units: terms.reduce((sum, term) => sum + reader.units(term, asset), 0n) };
 }
 
 /** Pairs each row with the earliest rows of the opposite sign. A pair within one account is dropped. */
 function pair(entries: readonly Entry[], key: string, { origin }: RowFile): Leg[] {
+  const isUnsigned = entries.length > 1 && entries.every(({ units }) => units > 0n);
+  const signFix = isUnsigned ? ' (if another column has the sign, pass --column direction=HEADER)' : '';
   const legs: Leg[] = [];
   const unpaired = new Map<string, Entry[]>();
   for (const entry of entries) {
@@ -179,7 +186,7 @@ function pair(entries: readonly Entry[], key: string, { origin }: RowFile): Leg[
   }
   for (const [asset, queue] of unpaired) {
     const rest = queue.reduce((sum, { units }) => sum + units, 0n);
-    const fix = origin === 'hledger' ? ' (print the journal with --infer-equity and --real)' : '';
+    const fix = origin === 'hledger' ? ' (print the journal with --infer-equity and --real)' : signFix;
     if (rest !== 0n) throw new RangeError(`the rows of '${key}' sum to ${decimalText(rest, asset)} ${asset}, not to zero${fix}`);
   }
   return legs;

@@ -10,6 +10,7 @@ import { type ClientContext, type Context, withClient } from '../common/context.
 import { parsePairs } from '../common/flags.ts';
 import { maybeProgress } from '../common/progress.ts';
 import { DATE_ORDERS, type DateOptions, parseTimeZone } from '../common/written-dates.ts';
+import { Currencies } from './currencies.ts';
 import { type Field, positionsOf } from './field-path.ts';
 import { checkImport, withProgress } from './import.ts';
 import type { FileFormat } from './import-format.ts';
@@ -30,10 +31,20 @@ const COLUMNS = {
     required: ['account', 'date'],
     amounts: ['amount', 'units', 'debit', 'credit'],
     optional: ['tags', 'commodity'],
-    mapped: ['asset'],
+    mapped: ['direction', 'asset'],
   },
 } as const;
 export type RowKind = keyof typeof COLUMNS;
+
+/** The columns that are not read under their own names once `--column` names an alternative to them. */
+const REPLACED_COLUMNS: Readonly<Record<string, readonly string[]>> = {
+  amount: ['units', 'debit', 'credit'],
+  units: ['amount', 'debit', 'credit'],
+  debit: ['amount', 'units'],
+  credit: ['amount', 'units'],
+  direction: ['debit', 'credit'],
+  asset: ['commodity'],
+};
 
 export type RowArguments = ImportFlags & { readonly kind: RowKind };
 
@@ -53,6 +64,7 @@ export interface RowFile extends Pick<ImportPlan, 'keyFields' | 'equalRows' | 's
   readonly dates: DateOptions;
   readonly accounts: Accounts;
   readonly assets: Assets;
+  readonly currencies: Currencies;
   /** Starts a new pass. */
   readonly records: () => AsyncIterable<readonly ImportLine[]>;
   /** Runs `pass` with a view of the file whose reads move a progress bar. */
@@ -101,6 +113,7 @@ export async function withRowFile(
       isCsv: fileFormat.format === 'csv',
       isSigned: kind !== 'transfers',
       assets: new Assets(accounts, client.signal),
+      currencies: new Currencies(),
       records: recordsIn(source),
       async withProgress(pass) {
         const progress = await maybeProgress(client, { label: 'import', total: source.bytes, unit: 'bytes' });
@@ -116,7 +129,13 @@ function parseColumns({ kind, column, keyField }: RowArguments): ReadonlyMap<str
   const headers = parsePairs(column, '--column');
   for (const name of headers.keys()) oneOf(name, ['id', ...Object.values(COLUMNS[kind]).flat()], '--column');
   if (headers.has('id') && keyField.join() !== 'id') throw usageError('both --column id and --key-field were given', 'give one of them');
-  return headers;
+  if (headers.get('direction') && (headers.get('debit') || headers.get('credit')))
+    throw usageError('--column direction does not apply to debit and credit', 'name the unsigned amount with --column amount=HEADER');
+  // `commodity` is another name for `asset`.
+  const commodity = headers.get('commodity');
+  if (commodity && headers.get('asset') && headers.get('asset') !== commodity)
+    throw usageError('both --column asset and --column commodity were given', 'give one of them');
+  return commodity ? new Map([...headers, ['asset', commodity]]) : headers;
 }
 
 function parseValueFlags(args: RowArguments): Pick<RowFile, 'decimalSeparator' | 'dates' | 'keyPrefix'> {
@@ -138,7 +157,10 @@ function originOf(header: readonly string[]): RowFile['origin'] {
 function columnsOf(kind: RowKind, headers: ReadonlyMap<string, string>, field: (name: string) => Field): RowFile['columns'] {
   const { required, amounts, optional } = COLUMNS[kind];
   const mapped = [...headers].map(([name, header]) => [name, header === '' ? undefined : field(header)] as const);
-  const named = [...required, ...amounts, ...optional].map((name) => [name, field(name)] as const);
+  const replaced = [...headers].flatMap(([name, header]) => (header === '' ? [] : (REPLACED_COLUMNS[name] ?? [])));
+  const named = [...required, ...amounts, ...optional]
+    .filter((name) => !replaced.includes(name))
+    .map((name) => [name, field(name)] as const);
   const isTaken = ({ name }: Field): boolean => mapped.some(([column, other]) => column !== 'id' && other?.name === name);
   return new Map([...named.filter(([, own]) => !isTaken(own)), ...mapped]);
 }

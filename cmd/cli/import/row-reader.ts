@@ -5,12 +5,12 @@ import { KEY_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { AmountError, type Decimal, decimalsOf, parseUnits, parseWithNumbersAsText, paymentUnitsOf } from '../../../rpc/formats/amounts.ts';
 import { isJson } from '../../../rpc/formats/transaction-json.ts';
 import { FUTURE_DATE_MS_MAX, parseDate } from '../common/written-dates.ts';
-import { type DeclaredAsset, declaredAssets } from './declared-assets.ts';
+import { AssetCheck, type DeclaredAsset, declaredAssets } from './declared-assets.ts';
 import { type Field, fieldValues } from './field-path.ts';
 import { keyOf, keyParts, trimmed } from './import-key.ts';
 import type { ImportRecord } from './import-records.ts';
 import type { RowFile } from './row-file.ts';
-import { WrittenAmounts } from './written-amounts.ts';
+import { hasAmbiguousPoint, splitCurrency, WrittenAmounts } from './written-amounts.ts';
 
 /** `-12`, `12-` and `(12)`. */
 const NEGATIVE = /^[-−] ?(.+)$|^(.+)-$|^\((.+)\)$/;
@@ -27,10 +27,15 @@ export interface Amount {
   readonly sign: bigint;
   /** In the smallest unit, or a decimal that is converted once its asset is known. */
   readonly value: bigint | Decimal;
+  /** The currency that is written next to the number. */
+  readonly currency?: DeclaredAsset | undefined;
+  /** True for `25.000`, unless a flag or the format settles the decimal separator. */
+  readonly mayBeThousands?: boolean;
 }
 
 /** Reads the records of one pass over a file. A column is named as in `--column NAME=HEADER`. */
 export class RowReader {
+  readonly assetCheck: AssetCheck;
   readonly #file: RowFile;
   readonly #amounts: WrittenAmounts;
   /** Neighbouring rows often have the same date, and a time zone is slow to apply. */
@@ -38,6 +43,7 @@ export class RowReader {
 
   constructor(file: RowFile) {
     this.#file = file;
+    this.assetCheck = new AssetCheck(file);
     this.#amounts = new WrittenAmounts(file.decimalSeparator);
   }
 
@@ -55,36 +61,51 @@ export class RowReader {
   amount(record: ImportRecord, name: string): Amount | undefined {
     const text = trimmed(this.text(record, name));
     if (text === '') return undefined;
-    const { isSigned, origin, decimalSeparator } = this.#file;
+    const { isSigned, origin, decimalSeparator, currencies } = this.#file;
+    const { number, currency } = name === 'units' ? { number: text, currency: undefined } : splitCurrency(text, currencies);
     const what = `the ${name} '${text}'`;
-    const negated = isSigned ? NEGATIVE.exec(text)?.slice(1).join('') : undefined;
-    let digits = negated ?? (isSigned ? text.replace(/^\+(?=.)/, '') : text);
+    const negated = isSigned ? NEGATIVE.exec(number)?.slice(1).join('') : undefined;
+    let digits = negated ?? (isSigned ? number.replace(/^\+(?=.)/, '') : number);
     if (isSigned && /^[-−(]/.test(digits)) throw new RangeError(`${what} is not a number`);
     // hledger writes no thousands separators, and each commodity has its own decimal mark.
     if (origin === 'hledger' && decimalSeparator === undefined) digits = digits.replace(/^(\d+),(\d+)$/, '$1.$2');
     const value = withAmountContext(what, () => (name === 'units' ? parseUnits(digits) : this.#amounts.parse(digits, record.line)));
-    return { what, sign: negated === undefined ? 1n : -1n, value };
+    const isSettled = decimalSeparator !== undefined || origin === 'hledger' || typeof this.value(record, name) === 'number';
+    return {
+      what,
+      sign: negated === undefined ? 1n : -1n,
+      value,
+      currency: currency === undefined ? undefined : { field: name, text: currency },
+      mayBeThousands: !isSettled && hasAmbiguousPoint(digits),
+    };
   }
 
   /** The amount in the smallest unit. */
-  units({ what, sign, value }: Amount, asset: string): bigint {
+  units({ what, sign, value, currency }: Amount, asset: string): bigint {
     if (typeof value === 'bigint') return sign * value;
+    if (currency !== undefined && !this.assetCheck.denotes(currency.text, asset)) throw new RangeError(`${what} is not in ${asset}`);
     const { isSigned, origin, decimalSeparator } = this.#file;
     const decimals = decimalsOf(asset);
     // A spreadsheet saves 12.00 as 12. With a declared separator, the user has confirmed that the column is decimal.
     const isConfirmed = decimalSeparator !== undefined || origin === 'hledger';
-    let fraction = value.fraction ?? (decimals > 0 && (isConfirmed || (isSigned && isZero(value))) ? '' : undefined);
+    // `12 €` cannot be in cents, although `12 EUR` can.
+    const hasSymbol = currency !== undefined && !this.#file.currencies.isCode(currency.text);
+    let fraction = value.fraction ?? (decimals > 0 && (isConfirmed || hasSymbol || (isSigned && isZero(value))) ? '' : undefined);
     // A NUMERIC column pads with zeros. Three decimals are left alone, because 12.000 may mean twelve thousand.
     if (isSigned && (isConfirmed || fraction?.length !== 3)) fraction = fraction?.replace(/0+$/, '');
     return sign * withAmountContext(what, () => paymentUnitsOf({ whole: value.whole, fraction }, asset));
   }
 
-  /** The currencies and assets that the record names. */
-  assets(record: ImportRecord): DeclaredAsset[] {
+  /** The currencies and assets that the record and its amounts name. */
+  assets(record: ImportRecord, amounts: readonly Amount[]): DeclaredAsset[] {
     const isMapped = this.#file.columns.has('asset');
     const field = isMapped ? 'asset' : 'commodity';
     const text = this.text(record, field);
-    return [...(isMapped ? [] : declaredAssets(record.value)), ...(text === '' ? [] : [{ field, text }])];
+    return [
+      ...(isMapped ? [] : declaredAssets(record.value)),
+      ...(text === '' ? [] : [{ field, text }]),
+      ...amounts.flatMap(({ currency }) => currency ?? []),
+    ];
   }
 
   /** Unix time in milliseconds, or `undefined` if the cell is empty. */

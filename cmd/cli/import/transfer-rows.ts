@@ -1,6 +1,5 @@
 // Reads the file of `import --transfers`, in which each row is a transaction with one leg.
 import type { Assets } from '../accounts/assets.ts';
-import { AssetCheck } from './declared-assets.ts';
 import type { BadLine, ImportRecord } from './import-records.ts';
 import { orBadLine, type ValidRow } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
@@ -25,9 +24,9 @@ export interface FileTransfer extends ValidRow {
 export async function* transfersOf(file: RowFile): AsyncGenerator<readonly (FileTransfer | BadLine)[]> {
   const { assets } = file;
   const reader = new RowReader(file);
-  const assetCheck = new AssetCheck();
+  const { assetCheck } = reader;
   const transferOf = ({ record, line, key, from, to, amount }: ReturnType<typeof rowOf>): FileTransfer => {
-    const declared = reader.assets(record);
+    const declared = reader.assets(record, [amount]);
     const isHidden = assets.isHidden(from) && assets.isHidden(to);
     if (isHidden && (typeof amount.value !== 'bigint' || declared.length > 0))
       throw new RangeError(`${unreadableText([from, to])} (give the amount in the column 'units', without a currency)`);
@@ -40,6 +39,7 @@ export async function* transfersOf(file: RowFile): AsyncGenerator<readonly (File
       if (held !== undefined) assetCheck.check(declared, { id, asset: held });
       else if (!assets.isHidden(id)) unknownAccount = id;
     }
+    assetCheck.checkUnambiguous(declared, { line, asset });
     const effectiveAt = reader.date(record);
     if (effectiveAt === undefined && file.columns.get('date') !== undefined) throw new RangeError("'date' is missing");
     const legs = [{ from, to, amount: reader.units(amount, asset) }];

@@ -1,6 +1,7 @@
-// Parses decimal amounts as spreadsheets write them: with a decimal point or comma, and with thousands separators.
-// An amount that is ambiguous is refused unless the user declares the decimal separator.
+// Parses decimal amounts as spreadsheets write them: with a decimal point or comma, and with thousands separators or
+// a currency. An ambiguous amount is refused unless the user declares the decimal separator.
 import { AmountError, type Decimal } from '../../../rpc/formats/amounts.ts';
+import type { Currencies } from './currencies.ts';
 
 export type DecimalSeparator = 'point' | 'comma';
 
@@ -11,6 +12,24 @@ const FORMS: Readonly<Record<DecimalSeparator, RegExp>> = {
   comma: new RegExp(String.raw`^(\d*|${grouped('.')})(?:,(\d+))?$`),
 };
 const DECLARE = 'pass --decimal-separator point or --decimal-separator comma';
+const CURRENCY = String.raw`(?<currency>[\p{L}\p{Sc}]+)`;
+const LEADING_CURRENCY = new RegExp(String.raw`^(?<before>[-−+(]?)\s?${CURRENCY}\s*(?<after>[-−+(]? ?\d.*)$`, 'u');
+const TRAILING_CURRENCY = new RegExp(String.raw`^(?<before>.*\d[-)]?)\s*${CURRENCY}(?<after>[-)]?)$`, 'u');
+
+/** Separates a currency code or symbol from the number, as in `$-5.00` and `(5,00 EUR)`. Other words stay. */
+export function splitCurrency(text: string, currencies: Currencies): { readonly number: string; readonly currency?: string } {
+  const leading = LEADING_CURRENCY.exec(text);
+  const { before = '', currency, after = '' } = (leading ?? TRAILING_CURRENCY.exec(text))?.groups ?? {};
+  // `K` is the symbol of the kyat, but `1.5K` is 1,500.
+  if (currency === undefined || (leading === null && /^[A-Z]$/.test(currency))) return { number: text };
+  const isKnown = currencies.isCode(currency) || currencies.codesOf(currency).length > 0;
+  return isKnown ? { number: before + after, currency } : { number: text };
+}
+
+/** Whether the point of a number such as `25.000` could also be a thousands separator. */
+export function hasAmbiguousPoint(text: string): boolean {
+  return /^[1-9]\d{0,2}\.\d{3}$/.test(text);
+}
 
 /** The amounts of one file, which must agree on the decimal separator. */
 export class WrittenAmounts {
