@@ -21,6 +21,8 @@ export {
 export { isIssuedBy, loadTls } from './cluster/tls-files.ts';
 export { parseTarget, parseUrl } from './cluster/url.ts';
 export { parseCursor } from './input/cursor.ts';
+export { Guards } from './input/guards.ts';
+export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts';
 export { committedTransaction } from './read/committed-transaction.ts';
 export { type HistoryEnd, parseTrustedDigest, readReceipt, trustedEnd } from './read/receipt-file.ts';
 export { TailOverload } from './read/tail-overload.ts';

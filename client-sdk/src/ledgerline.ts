@@ -31,33 +31,30 @@ import type { ConnectOptions } from './api/api-connect.ts';
 import type { ConsumeOptions, Consumer, View, ViewOptions } from './api/api-derive.ts';
 import type { ClusterMembers, MembersChange, MembersChanged } from './api/api-members.ts';
 import type { NoTypes, PayloadInput, PayloadTypes, TypedInput, TypedTransaction } from './api/api-payload.ts';
+import type { EntriesOptions, ReceiptOptions } from './api/api-storage.ts';
 import type { TailOptions } from './api/api-tail.ts';
 import type { Decision, RowsDecision, RowsTransactOptions, TransactOptions, TransactResult } from './api/api-transact.ts';
 import type { Transfers, TransfersOptions } from './api/api-transfers.ts';
 import type { ClusterFormat, UpgradeFinalized } from './api/api-upgrade.ts';
 import { invalid, LedgerlineError } from './api/errors.ts';
-import { type CallScope, type ClientContext, checkDeadline, clientContext, withScope } from './cluster/call-scope.ts';
-import { Cluster } from './cluster/cluster.ts';
-import { firstContact } from './cluster/first-contact.ts';
-import { proxyOptionsOf } from './cluster/on-behalf-of.ts';
-import { TlsIdentity } from './cluster/tls.ts';
-import { parseTarget } from './cluster/url.ts';
+import { type CallScope, type ClientContext, withScope } from './cluster/call-scope.ts';
+import { connect } from './connect.ts';
 import { LogConsumer } from './derive/consume/consumer.ts';
 import { LedgerView } from './derive/view/view.ts';
 import { viewPlanOf } from './derive/view/view-plan.ts';
-import { checkOptionalText, checkOptions, checkTracer, checkTransactionRecord } from './input/arguments.ts';
+import { checkOptionalText, checkOptions, checkTransactionRecord } from './input/arguments.ts';
 import { checkNoAsOf } from './input/as-of.ts';
+import type { CallName } from './input/option-names.ts';
 import { partitionOf } from './input/route.ts';
 import { checkOffset, checkPartition } from './input/transaction-input.ts';
-import { Payloads } from './payload/payloads.ts';
 import { clusterTime, endOfLog } from './read/end-of-log.ts';
 import { KeyCalls } from './read/key-calls.ts';
 import { KeyResolver } from './read/key-resolver.ts';
 import { checkTime, offsetAt } from './read/offset-at.ts';
 import { openTail } from './read/open-tail.ts';
 import { readWithin } from './read/read-within.ts';
-import { makeReceipt, type ReceiptOptions } from './read/receipt.ts';
-import { type EntriesOptions, PartitionSnapshots, readEntries } from './read/snapshots.ts';
+import { makeReceipt } from './read/receipt.ts';
+import { PartitionSnapshots, readEntries } from './read/snapshots.ts';
 import { PartitionState } from './read/state.ts';
 import type { Tail } from './read/tail.ts';
 import { type BeginOptions, OpenTransaction } from './submit/open-transaction.ts';
@@ -67,13 +64,11 @@ import { KeyQueues } from './transact/key-queues.ts';
 import { ReadOnlyTypes } from './transact/read-only-types.ts';
 import { StateReads } from './transact/state-reads.ts';
 import { type Decide, RETRY, Transact, type TransactCalls } from './transact/transact.ts';
-import { planOf, type TransactPlan, warnOfMissingKey } from './transact/transact-plan.ts';
+import { planOf, type TransactPlan } from './transact/transact-plan.ts';
 import { LedgerTransfers } from './transfers/transfers.ts';
 
-const DEFAULT_DEADLINE_MS = 10_000;
 /** How long `status` waits for the committed offset of a partition that may have no quorum. */
 const STATUS_READ_MS = 1_000;
-const NAME_BYTES_MAX = 64;
 
 /** A client of a Ledgerline cluster. Create it with `Ledgerline.connect()`, and share one instance in a process. */
 export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDisposable {
@@ -88,7 +83,6 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   /** Aborted at the start of `close`, before a graceful shutdown waits for the calls in flight. */
   readonly #closing = new AbortController();
   #isClosed = false;
-  #hasWarnedOfMissingKey = false;
 
   private constructor(context: ClientContext) {
     this.#context = context;
@@ -116,27 +110,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     url: string,
     options: ConnectOptions<Types> = {},
   ): Promise<Ledgerline<Types>> {
-    const name = checkOptionalText(checkOptions(options).name, 'name') ?? 'ledgerline-client';
-    if (Buffer.byteLength(name) > NAME_BYTES_MAX) throw invalid(`the name has more than ${NAME_BYTES_MAX} bytes`);
-    const payloads = new Payloads(options.types ?? {});
-    const tracer = checkTracer(options.tracer);
-    const { addresses, onlyGivenAddresses } = parseTarget(url, options);
-    const defaultDeadlineMs = checkDeadline(options.defaultDeadlineMs ?? DEFAULT_DEADLINE_MS);
-    const clientOptions = proxyOptionsOf(options.onBehalfOf);
-    const isForScoped = options.onBehalfOf?.role === 'scoped';
-    const { deadlineMs, signal } = options;
-    const tls = options.tls === undefined ? undefined : await TlsIdentity.open(options.tls);
-    const cluster = new Cluster(addresses, name, tls, { onlyGivenAddresses, clientOptions, isForScoped });
-    const context = clientContext(cluster, { payloads, defaultDeadlineMs, tracer });
-    try {
-      await withScope(context, { deadlineMs, signal, partition: 0 }, (scope) => firstContact(cluster, scope));
-    } catch (cause) {
-      context.ticker.clear();
-      cluster.close();
-      throw cause;
-    }
-    cluster.startRefreshing();
-    return new Ledgerline<Types>(context);
+    return new Ledgerline<Types>(await connect(url, options));
   }
 
   /** The cluster id: 64 hexadecimal digits. */
@@ -228,12 +202,8 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   #planOf(options: TransactOptions, decide: unknown): TransactPlan {
     try {
       this.#checkAcceptsWrites();
-      const plan = planOf(options, { partitions: this.partitions, deadlineMs: this.#context.defaultDeadlineMs });
+      const plan = planOf(options, this.#context);
       if (typeof decide !== 'function') throw invalid('transact: the second argument must be the transaction function');
-      if (plan.request !== undefined && plan.key === undefined && !this.#hasWarnedOfMissingKey) {
-        this.#hasWarnedOfMissingKey = true;
-        warnOfMissingKey(plan.type);
-      }
       return plan;
     } catch (error) {
       throw this.#submits.unsent(error, options, RETRY);
@@ -250,6 +220,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   view<Db>(options: ViewOptions<Db>): View<Db>;
   view<Db>(options: object): View<Db> {
     this.#checkOpen();
+    this.#context.guards.checkOptions('view', options);
     return new LedgerView(viewPlanOf(options as ViewOptions<Db>, this.partitions), this, this.#context);
   }
 
@@ -264,14 +235,15 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   transfers<Extra extends object>(options: TransfersOptions<Extra>): Transfers<Extra>;
   transfers(options: TransfersOptions): Transfers {
     this.#checkOpen();
-    return new LedgerTransfers(this, options, { deadlineMs: this.#context.defaultDeadlineMs });
+    return new LedgerTransfers(this, options, { deadlineMs: this.#context.defaultDeadlineMs }, this.#context.guards);
   }
 
   /** Starts building a transaction from deltas and account operations. Nothing is sent before `commit()`. */
   begin(options: BeginOptions): OpenTransaction {
     try {
       this.#checkOpen();
-      return new OpenTransaction(checkTransactionRecord(options), (input, callOptions) => this.submit(input, callOptions));
+      this.#context.guards.checkFields('begin', checkTransactionRecord(options));
+      return new OpenTransaction(options, (input, callOptions) => this.submit(input, callOptions));
     } catch (error) {
       throw this.#submits.unsent(error, options);
     }
@@ -280,7 +252,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   /** Returns a reader of the key-value state that results from the deltas of a partition. Default partition: 1. */
   state(options: { readonly partition?: number | undefined } = {}): PartitionState {
     this.#checkOpen();
-    return new PartitionState(this.#context, checkPartition(checkOptions(options).partition, this.partitions));
+    return new PartitionState(this.#context, checkPartition(this.#checkOptions('state', options).partition, this.partitions));
   }
 
   /**
@@ -290,14 +262,14 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    */
   async transferLeadership(options: LeadershipTransferOptions = {}): Promise<LeadershipTransfer> {
     this.#checkOpen();
-    const to = checkOptionalText(checkOptions(options).to, 'to');
+    const to = checkOptionalText(this.#checkOptions('transferLeadership', options).to, 'to');
     return this.#call(options, (scope) => transferLeadership(this.#context.cluster, scope, to));
   }
 
   /** Returns the intended membership, the addresses of all members, and the progress of each partition. */
   async members(options: CallOptions = {}): Promise<ClusterMembers> {
     this.#checkOpen();
-    return clusterMembers(this.#context, checkOptions(options));
+    return clusterMembers(this.#context, this.#checkOptions('members', options));
   }
 
   /**
@@ -307,13 +279,15 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    */
   async changeMembers(change: MembersChange, options: CallOptions = {}): Promise<MembersChanged> {
     this.#checkOpen();
-    return changeMembers(this.#context, change, checkOptions(options));
+    this.#context.guards.checkOptions('the change', change);
+    if (change?.kind === 'replace') this.#context.guards.checkOptions('the new node', change.by);
+    return changeMembers(this.#context, change, this.#checkOptions('changeMembers', options));
   }
 
   /** Returns the cluster format, which determines the available features. A new cluster has format 3. */
   async clusterFormat(options: CallOptions = {}): Promise<ClusterFormat> {
     this.#checkOpen();
-    return clusterFormat(this.#context, checkOptions(options));
+    return clusterFormat(this.#context, this.#checkOptions('clusterFormat', options));
   }
 
   /**
@@ -322,19 +296,19 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    */
   async finalizeUpgrade(options: CallOptions = {}): Promise<UpgradeFinalized> {
     this.#checkOpen();
-    return finalizeUpgrade(this.#context, checkOptions(options));
+    return finalizeUpgrade(this.#context, this.#checkOptions('finalizeUpgrade', options));
   }
 
   /** Returns a handle to take, list, verify and download the snapshots of a partition. Default partition: 1. */
   snapshots(options: { readonly partition?: number | undefined } = {}): PartitionSnapshots {
     this.#checkOpen();
-    return new PartitionSnapshots(this.#context, checkPartition(checkOptions(options).partition, this.partitions));
+    return new PartitionSnapshots(this.#context, checkPartition(this.#checkOptions('snapshots', options).partition, this.partitions));
   }
 
   /** Streams the raw Raft log entries of every type in batches, for backups. To read transactions, use `tail`. */
   entries(options: EntriesOptions = {}): AsyncIterable<readonly LogEntry[]> {
     this.#checkOpen();
-    return readEntries(this.#context, checkPartition(checkOptions(options).partition, this.partitions), options);
+    return readEntries(this.#context, checkPartition(this.#checkOptions('entries', options).partition, this.partitions), options);
   }
 
   /**
@@ -344,7 +318,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    */
   async receipt(place: string, options: ReceiptOptions = {}): Promise<string> {
     this.#checkOpen();
-    return makeReceipt(this, place, checkOptions(options));
+    return makeReceipt(this, place, this.#checkOptions('receipt', options));
   }
 
   /**
@@ -359,7 +333,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   tail<_Type extends keyof Types & string>(options?: TailOptions): Tail;
   tail(options: TailOptions = {}): Tail {
     this.#checkOpen();
-    return openTail(this.#context, options, {
+    return openTail(this.#context, this.#context.guards.checkOptions('tail', options), {
       committedOffset: (partition, signal) => this.committedOffset({ partition, signal }),
       offsetAt: (time, readOptions) => this.offsetAt(time, readOptions),
     });
@@ -384,7 +358,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    */
   async get(offset: number, options: ReadOptions = {}): Promise<CommittedTransaction | undefined> {
     checkOffset(offset, { min: 1, what: 'offset' });
-    const { node } = checkOptions(options);
+    const { node } = this.#checkOptions('get', options);
     return this.#call(options, async (scope) => {
       if (offset > (await endOfLog(this.#context.cluster, scope, node))) return undefined;
       for await (const [transaction] of this.#read(scope, { from: offset, to: offset, node })) return transaction;
@@ -398,6 +372,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    */
   async committedOffset(options: ReadOptions = {}): Promise<number> {
     checkNoAsOf(options, 'use `offsetAt` for the offset of a time');
+    this.#checkOptions('committedOffset', options);
     return this.#call(options, (scope) => endOfLog(this.#context.cluster, scope, options.node));
   }
 
@@ -408,6 +383,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    */
   async offsetAt(time: Date | number, options: ReadOptions = {}): Promise<number> {
     const wanted = checkTime(time, 'time');
+    this.#checkOptions('offsetAt', options);
     return this.#call(options, async (scope) => {
       const { node } = options;
       const end = await endOfLog(this.#context.cluster, scope, node);
@@ -440,7 +416,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   /** Returns the leader, term and committed offset of each partition, and each node's progress and chain digest. */
   async status(options: CallOptions = {}): Promise<ClusterStatus> {
     this.#checkOpen();
-    return withScope(this.#context, { ...checkOptions(options), partition: 0 }, async (scope) => {
+    return withScope(this.#context, { ...this.#checkOptions('status', options), partition: 0 }, async (scope) => {
       const { signal } = scope;
       const committedOffset = (partition: number) =>
         this.committedOffset({ partition, signal, deadlineMs: Math.min(scope.remainingMs, STATUS_READ_MS) }).catch(() => undefined);
@@ -453,7 +429,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   /** Returns the recent role changes, write statistics and clients of each node that responds within a second. */
   async activity(options: ActivityOptions = {}): Promise<ClusterActivity> {
     this.#checkOpen();
-    return clusterActivity(this.#context, checkOptions(options));
+    return clusterActivity(this.#context, this.#checkOptions('activity', options));
   }
 
   /**
@@ -463,6 +439,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    * those in flight first complete or reach their deadlines.
    */
   async close(options: { readonly finish?: boolean | undefined } = {}): Promise<void> {
+    this.#context.guards.checkOptions('close', options);
     this.#closing.abort();
     if (options?.finish === true) await this.#submits.idle();
     if (this.#isClosed) return;
@@ -487,9 +464,13 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     if (this.#isClosed) throw new LedgerlineError('CLOSED', 'the client was closed');
   }
 
+  #checkOptions<T extends object>(call: CallName, options: T): T {
+    return this.#context.guards.checkOptions(call, checkOptions(options));
+  }
+
   #call<T>(options: PartitionOptions, call: (scope: CallScope) => Promise<T>): Promise<T> {
     this.#checkOpen();
-    const partition = checkPartition(checkOptions(options).partition, this.partitions);
+    const partition = checkPartition(options.partition, this.partitions);
     return withScope(this.#context, { ...options, partition }, call);
   }
 

@@ -131,5 +131,7 @@ function ownCertificate({ options }: TlsIdentity): { readonly fingerprint: strin
 
 /** The TLS options for `Ledgerline.connect`, from the node's own `tls` section. */
 export function connectTls({ tls }: Pick<ServerConfig, 'tls'>): { readonly tls?: TlsOptions } {
-  return tls === undefined ? {} : { tls };
+  if (tls === undefined) return {};
+  const { revoked: _, ...credentials } = tls;
+  return { tls: credentials };
 }

@@ -1,5 +1,16 @@
 // Validates the options of the test kit.
 import { LedgerlineError } from '@ledgerline/client';
+import { Guards, type OptionNames } from '@ledgerline/client/internal';
+
+/** Warns of unknown options, or throws `INVALID` in strict mode. */
+export function checkNames(call: string, options: unknown, names: OptionNames, mode: { readonly strict?: boolean | undefined } = {}): void {
+  try {
+    new Guards(mode).checkNames(call, options, names);
+  } catch (error) {
+    // The CommonJS bundle has its own copy of the internal modules, whose error class is not the exported one.
+    throw LedgerlineError.is(error) ? new LedgerlineError(error.code, error.message) : error;
+  }
+}
 
 /** Throws `INVALID`. */
 export function checkInteger(

@@ -1,12 +1,15 @@
 // Implements `runChaos`: translates the options into the flags of `ledgerline chaos run`, which validates them, and
 // runs that command as a child process.
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { LedgerlineError } from '@ledgerline/client';
+import { OPTION_NAMES } from '@ledgerline/client/internal';
 import type * as api from '@ledgerline/client/testing';
 import { EXIT } from '../shared/exit.ts';
 import { commandOf, serveFunctions } from './chaos-functions.ts';
 import { commandPath } from './dev-process.ts';
+import { checkNames } from './options.ts';
 
 /** The number of trailing characters of stderr to keep, for the error of a run without a verdict. */
 const STDERR_TAIL_MAX = 8_000;
@@ -51,6 +54,7 @@ function flagsOf(settings: Omit<api.ChaosOptions, 'cwd' | 'env' | 'signal'>): st
   const [misspelled] = Object.keys(unknown);
   if (misspelled !== undefined) throw new LedgerlineError('INVALID', `runChaos has no option '${misspelled}'`);
   const files = typeof tls === 'object' ? tls : undefined;
+  checkNames('tls', files, OPTION_NAMES.tls);
   const flags = {
     ...{ seed, rate, nodes, partitions, out, service, instances, url, commands, confirm },
     duration: durationMs === undefined ? undefined : `${durationMs}ms`,

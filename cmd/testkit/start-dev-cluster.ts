@@ -1,10 +1,12 @@
 // Implements `startDevCluster`: validates the options, starts the process that runs the nodes, and connects a client.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClusterStatus, Ledgerline, LedgerlineError, type PayloadTypes } from '@ledgerline/client';
+import { namesOf } from '@ledgerline/client/internal';
 import type * as api from '@ledgerline/client/testing';
 import { MEMBERS_MAX, PARTITIONS_MAX } from '../../consensus/vocabulary/limits.ts';
 import { DevProcess } from './dev-process.ts';
-import { checkInteger } from './options.ts';
+import { checkInteger, checkNames } from './options.ts';
 
 /** The interval for polling whether a node responds. */
 const POLL_MS = 50;
@@ -14,6 +16,7 @@ const RESTART_MS = 60_000;
 export const startDevCluster: typeof api.startDevCluster = async <Types extends PayloadTypes>(
   options: api.DevClusterOptions<Types> = {},
 ) => {
+  checkNames('startDevCluster', options, namesOf<api.DevClusterOptions>()('types', 'nodes', 'partitions'));
   const nodes = checkInteger(options.nodes ?? 3, { what: 'nodes', min: 1, max: MEMBERS_MAX });
   const partitions = checkInteger(options.partitions ?? 1, { what: 'partitions', min: 1, max: PARTITIONS_MAX });
   const [process, described] = await DevProcess.start({ nodes, partitions });

@@ -100,6 +100,7 @@ export class AccountReader {
   }
 
   async get(idOrIds: string | readonly string[], options: AccountGetOptions = {}): Promise<Found | Found[]> {
+    this.#context.guards.checkOptions('accounts.get', options);
     const call = checkReadOptions(options, this.#partition);
     const past = checkPast(options);
     const isList = Array.isArray(idOrIds);
@@ -110,6 +111,7 @@ export class AccountReader {
   }
 
   list(options: AccountListOptions & AccountGetOptions = {}): AsyncIterable<Account | AccountBalance> {
+    this.#context.guards.checkOptions('accounts.list', options);
     const call = checkReadOptions(options, this.#partition);
     const past = checkPast(options, { allowsNull: true });
     const prefix = checkIdPart(options.prefix, 'prefix');
@@ -118,6 +120,7 @@ export class AccountReader {
   }
 
   holds(id: string, options: AccountHoldsOptions = {}): AsyncIterable<AccountHold> {
+    this.#context.guards.checkOptions('accounts.holds', options);
     const call = checkReadOptions(options, this.#partition);
     checkNoAsOf(options, 'it lists only the holds that are open now');
     checkAnnotationNames(options, []);
@@ -128,6 +131,7 @@ export class AccountReader {
   }
 
   async getHold(id: string, options: CallOptions = {}): Promise<AccountHoldDetails | undefined> {
+    this.#context.guards.checkOptions('accounts.getHold', options);
     const call = checkReadOptions(options, this.#partition);
     checkNoAsOf(options, 'read the history of the hold with `transactions({ hold })`');
     checkAnnotationNames(options, []);
@@ -139,6 +143,7 @@ export class AccountReader {
   }
 
   statement(id: string, options: AccountStatementOptions = {}): AsyncIterable<AccountStatementLine> {
+    this.#context.guards.checkOptions('accounts.statement', options);
     const call = checkReadOptions(options, this.#partition);
     checkNoAsOf(options, 'end the statement with `until`, which is exclusive');
     const query = checkStatement(id, options, this.#partition);
@@ -146,10 +151,12 @@ export class AccountReader {
   }
 
   async transaction(key: AccountKey, options: CallOptions = {}): Promise<AccountTransaction | undefined> {
+    this.#context.guards.checkOptions('accounts.transaction', options);
     const partition = this.#partition;
     const call = checkReadOptions(options, partition);
     checkNoAsOf(options, 'compare the `offset` of the result instead');
     checkAnnotationNames(options, []);
+    this.#context.guards.checkKey(key);
     const query = { kind: 'transaction', key: isKeyHandle(key) ? partitionedKey(key, partition, partition).wire : namedKey(key) } as const;
     const [found] = (await queryAccounts(this.#context, { query, kind: 'transactions' }, call)).answer.transactions;
     return found && transactionOf(found, this.#pageSource());
@@ -162,6 +169,7 @@ export class AccountReader {
   }
 
   async totals(options: AccountPrefixOptions & AccountGetOptions = {}): Promise<AccountTotals> {
+    this.#context.guards.checkOptions('accounts.totals', options);
     const call = checkReadOptions(options, this.#partition);
     const past = checkPast(options, { allowsNull: true });
     const prefix = checkIdPart(options.prefix, 'prefix');
@@ -179,6 +187,7 @@ export class AccountReader {
   }
 
   async tree(options: AccountTreeOptions = {}): Promise<AccountTree> {
+    this.#context.guards.checkOptions('accounts.tree', options);
     const call = checkReadOptions(options, this.#partition);
     const past = checkPast(options, { allowsNull: true });
     const query = checkTree(options);
@@ -206,6 +215,7 @@ export class AccountReader {
   }
 
   async grants(options: CallOptions = {}): Promise<AccountGrant[]> {
+    this.#context.guards.checkOptions('accounts.grants', options);
     const call = checkReadOptions(options, this.#partition);
     checkNoAsOf(options, 'it lists only the grants that are in effect now');
     checkAnnotationNames(options, []);

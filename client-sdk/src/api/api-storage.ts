@@ -1,4 +1,4 @@
-// The public types of state reads, snapshots and raw log entries.
+// The public types of state reads, snapshots, raw log entries and inclusion proofs.
 import type { Snapshot } from '../../protocol/types/storage.ts';
 import type { CallOptions } from './api.ts';
 
@@ -81,4 +81,34 @@ export interface NodeVerdicts {
    * respond.
    */
   readonly verdicts: readonly { readonly index: number; readonly error: string | undefined }[] | undefined;
+}
+
+/** The options of `snapshots().fetch()`. */
+export interface FetchOptions extends CallOptions {
+  /** The id of the only node to read from. Default: any node that has the snapshot. */
+  readonly node?: string | undefined;
+  /** The number of bytes to skip, to resume an earlier download. Default: 0. */
+  readonly position?: number | undefined;
+}
+
+/** The options of `ledger.entries()`. `deadlineMs` limits the time without progress. */
+export interface EntriesOptions extends CallOptions {
+  /** The partition, numbered from 1. Default: 1. */
+  readonly partition?: number | undefined;
+  /** The first Raft index to read. Default: 1. */
+  readonly from?: number | undefined;
+  /** The last Raft index to read. Default: the node's applied index at the start of the read. */
+  readonly to?: number | undefined;
+  /** The id of the only node to read from. Default: any node, with automatic failover. */
+  readonly node?: string | undefined;
+}
+
+/** The options of `ledger.receipt()`. */
+export interface ReceiptOptions extends CallOptions {
+  /**
+   * The end of the proof, which the auditor trusts: a chain digest of this log (64 hexadecimal digits), or the cursor
+   * of a transaction. It must not precede the transaction. Default: the cursor of the transaction itself, which gives
+   * the shortest proof.
+   */
+  readonly upTo?: string | undefined;
 }

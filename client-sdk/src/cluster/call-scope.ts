@@ -6,6 +6,7 @@ import type { CallOptions, ErrorCode, KeyInput } from '../api/api.ts';
 import type { Tracer } from '../api/api-tracing.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { shown } from '../input/arguments.ts';
+import type { Guards } from '../input/guards.ts';
 import type { Payloads } from '../payload/payloads.ts';
 import { type Abortable, AbortHub } from './abort-hub.ts';
 import { backoffMs, sleep, spaceMs } from './backoff.ts';
@@ -25,16 +26,21 @@ export interface ClientContext {
   readonly closing: Set<{ onClose(): void }>;
   readonly defaultDeadlineMs: number;
   readonly payloads: Payloads;
+  readonly guards: Guards;
   readonly tracer: Tracer | undefined;
   /** The buffer pool for submit messages. */
   readonly buffers: BufferPool;
 }
 
-export function clientContext(cluster: Cluster, options: Pick<ClientContext, 'defaultDeadlineMs' | 'payloads' | 'tracer'>): ClientContext {
-  const { defaultDeadlineMs, payloads, tracer } = options;
+export function clientContext(
+  cluster: Cluster,
+  options: Pick<ClientContext, 'defaultDeadlineMs' | 'payloads' | 'guards' | 'tracer'>,
+): ClientContext {
+  const { defaultDeadlineMs, payloads, guards, tracer } = options;
   return {
     cluster,
     payloads,
+    guards,
     tracer,
     ticker: new Ticker(),
     aborts: new AbortHub(),

@@ -1,5 +1,5 @@
 // Validates the shape of arguments: objects, field names, and the options that all calls share. Failures throw INVALID.
-// Unknown fields are ignored, because callers often pass larger objects, but a misspelled known field is rejected.
+// The common misspellings of a field are always rejected, and guards.ts reports any other unknown field.
 // transaction-input.ts and keys.ts validate the values.
 import { inspect } from 'node:util';
 import type { CallOptions } from '../api/api.ts';

@@ -32,13 +32,17 @@ export class KeyCalls {
   }
 
   async lookup(key: string | KeyInput, options: LookupOptions): Promise<LookupAnswer> {
+    this.#context.guards.checkOptions('lookup', options);
     checkNoAsOf(options, 'compare the `offset` of the result instead');
+    this.#context.guards.checkKey(key);
     const bare = this.#maybeBare(key, options);
     if (bare !== undefined) return lookupEverywhere(bare);
     return this.#inPartition(key, options, (scope, wire) => this.#parts.resolver.lookup(scope, wire, options));
   }
 
   async resolve(key: string | KeyInput, options: PartitionOptions): Promise<ResolveAnswer> {
+    this.#context.guards.checkOptions('resolve', options);
+    this.#context.guards.checkKey(key);
     const bare = this.#maybeBare(key, options);
     if (bare !== undefined) return resolveEverywhere(bare);
     return this.#inPartition(key, options, async (scope, wire) => {

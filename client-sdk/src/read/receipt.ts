@@ -2,7 +2,8 @@
 // receipt-file.ts encodes them.
 
 import type { LogEntry } from '../../protocol/types/storage.ts';
-import type { CallOptions, CommittedTransaction, ReadOptions } from '../api/api.ts';
+import type { CommittedTransaction, ReadOptions } from '../api/api.ts';
+import type { EntriesOptions, ReceiptOptions } from '../api/api-storage.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { historyMismatch, type ParsedCursor, parseCursor, shortenedDigest } from '../input/cursor.ts';
 import {
@@ -14,23 +15,12 @@ import {
   type TrustedDigest,
   verifyReceipt,
 } from './receipt-file.ts';
-import type { EntriesOptions } from './snapshots.ts';
 
 /**
  * The maximum size of the entries before base64 encoding. A receipt of this size is already too large for email, and
  * both the writer and the reader hold all of it in memory.
  */
 const BYTES_MAX = 32 * 1024 * 1024;
-
-/** The options of `ledger.receipt()`. */
-export interface ReceiptOptions extends CallOptions {
-  /**
-   * The end of the proof, which the auditor trusts: a chain digest of this log (64 hexadecimal digits), or the cursor
-   * of a transaction. It must not precede the transaction. Default: the cursor of the transaction itself, which gives
-   * the shortest proof.
-   */
-  readonly upTo?: string | undefined;
-}
 
 /** The calls of the client that a receipt needs. */
 export interface ReceiptCalls {
@@ -93,3 +83,5 @@ function tooLong(count: number): LedgerlineError {
   const what = `the first ${count} entries starting at the transaction exceed ${BYTES_MAX} bytes, and none has the digest`;
   return new LedgerlineError('TOO_LARGE', what, { hint: 'choose a digest that is closer to the transaction, and not older' });
 }
+
+export type { ReceiptOptions };

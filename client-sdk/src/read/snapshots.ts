@@ -12,7 +12,7 @@ import {
 } from '../../protocol/codec-snapshots.ts';
 import type { LogEntry, Snapshot } from '../../protocol/types/storage.ts';
 import type { CallOptions } from '../api/api.ts';
-import type { NodeSnapshots, NodeVerdicts } from '../api/api-storage.ts';
+import type { EntriesOptions, FetchOptions, NodeSnapshots, NodeVerdicts } from '../api/api-storage.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
 import { transportError } from '../cluster/connection.ts';
@@ -27,26 +27,6 @@ import { type ResumableRead, readAll } from './resumable-read.ts';
 /** How long `list` waits for an unresponsive node. */
 const NODE_MS = 2_000;
 const COMPLETING_HINT = 'fetch a snapshot once `snapshots().list()` shows it';
-
-/** The options of `snapshots().fetch()`. */
-export interface FetchOptions extends CallOptions {
-  /** The id of the only node to read from. Default: any node that has the snapshot. */
-  readonly node?: string | undefined;
-  /** The number of bytes to skip, to resume an earlier download. Default: 0. */
-  readonly position?: number | undefined;
-}
-
-/** The options of `ledger.entries()`. `deadlineMs` limits the time without progress. */
-export interface EntriesOptions extends CallOptions {
-  /** The partition, numbered from 1. Default: 1. */
-  readonly partition?: number | undefined;
-  /** The first Raft index to read. Default: 1. */
-  readonly from?: number | undefined;
-  /** The last Raft index to read. Default: the node's applied index at the start of the read. */
-  readonly to?: number | undefined;
-  /** The id of the only node to read from. Default: any node, with automatic failover. */
-  readonly node?: string | undefined;
-}
 
 /** The snapshots of one partition, as returned by `ledger.snapshots()`. */
 export class PartitionSnapshots {
@@ -65,6 +45,7 @@ export class PartitionSnapshots {
    * because a retry just takes another snapshot.
    */
   async take(options: CallOptions = {}): Promise<number> {
+    this.#context.guards.checkOptions('snapshots.take', options);
     const { cluster } = this.#context;
     return withScope(this.#context, { ...checkOptions(options), partition: this.partition }, async (scope) => {
       // A leader takes one snapshot at a time.
@@ -78,6 +59,7 @@ export class PartitionSnapshots {
 
   /** Lists the snapshots of every node, ordered by node id. */
   async list(options: CallOptions = {}): Promise<readonly NodeSnapshots[]> {
+    this.#context.guards.checkOptions('snapshots.list', options);
     const call = { method: 'listSnapshots', request: this.#request, decode: decodeListSnapshotsResponse } as const;
     const query = (node: string, scope: CallScope) => nodeResponse(this.#context.cluster, scope, { ...call, node });
     return (await this.#queryAllNodes(options, NODE_MS, query)).map(({ node, response }) => ({ node, snapshots: response?.snapshots }));
@@ -87,6 +69,7 @@ export class PartitionSnapshots {
    * Makes every node, or only `node`, reread and verify all its snapshots. `deadlineMs` covers the whole verification.
    */
   async verify(options: CallOptions & { readonly node?: string | undefined } = {}): Promise<readonly NodeVerdicts[]> {
+    this.#context.guards.checkOptions('snapshots.verify', options);
     const call = { method: 'verifySnapshots', request: this.#request, decode: decodeVerifySnapshotsResponse, isLong: true } as const;
     const query = (node: string, scope: CallScope) => nodeResponse(this.#context.cluster, scope, { ...call, node });
     const { node } = checkOptions(options);
@@ -104,6 +87,7 @@ export class PartitionSnapshots {
    * `OVERLOADED`. Poll `list` for the result.
    */
   fetch(index: number, options: FetchOptions = {}): AsyncIterable<Uint8Array> {
+    this.#context.guards.checkOptions('snapshots.fetch', options);
     checkOffset(index, { min: 1, what: 'index' });
     const position = checkOffset(checkOptions(options).position ?? 0, { min: 0, what: 'position' });
     const reading = this.#fetching(index, position);
@@ -193,3 +177,5 @@ export function readEntries(context: ClientContext, partition: number, options: 
   };
   return readAll(context, reading, { ...options, partition, node: options.node });
 }
+
+export type { EntriesOptions, FetchOptions };

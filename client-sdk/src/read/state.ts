@@ -43,6 +43,7 @@ export class PartitionState {
 
   /** Returns the values of up to 1,024 keys, all at one offset. */
   async multiGet(keys: readonly (string | Uint8Array)[], options: StateReadOptions = {}): Promise<StateValues> {
+    this.#context.guards.checkOptions('state.get', options);
     checkKeyCount(checkList(keys, 'the keys').length);
     const wanted = keys.map(stateKey);
     const { values, offset } = valuesOf(await this.#read({ kind: 'get-many', keys: wanted }, options), wanted);
@@ -55,6 +56,7 @@ export class PartitionState {
    * page.
    */
   range(options: StateRangeOptions = {}): StateRange {
+    this.#context.guards.checkOptions('state.range', options);
     const { from, to } = bounds(checkOptions(options));
     checkNoAsOf(options, NO_PAST_STATE);
     const limit = options.limit === undefined ? Number.POSITIVE_INFINITY : checkOffset(options.limit, { min: 0, what: 'limit' });

@@ -21,6 +21,7 @@ import { keyReusedHint, LedgerlineError } from '../api/errors.ts';
 import type { Abortable } from '../cluster/abort-hub.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Timed } from '../cluster/ticker.ts';
+import { withText } from '../input/key-forms.ts';
 import { copyKey } from '../input/keys.ts';
 import { declinedError, declinedKeyError, maybeAccountRefusal } from './account-errors.ts';
 import type { InDoubtKeys } from './in-doubt-keys.ts';
@@ -254,7 +255,7 @@ export class SubmitCall implements Timed, Abortable {
     const generated = Buffer.alloc(GENERATED_KEY_BYTES);
     // For so few bytes, a loop is several times faster than `copy`.
     for (let at = 0; at < GENERATED_KEY_BYTES; at++) generated[at] = this.#buffer[this.#keyAt + at] ?? 0;
-    return { generated, partition: this.partition };
+    return withText({ generated, partition: this.partition });
   }
 
   /** Writes a new key into the transaction, which must not have been sent yet. */

@@ -82,6 +82,7 @@ export class TransferWriter {
   #write(input: Fields, { buffer, start, receipts }: TransferTarget): WrittenTransfer | undefined {
     const { key, type = TRANSFER_TYPE, data, legs } = input;
     if (typeof key !== 'string' || key.length > KEY_BYTES_MAX) return undefined;
+    this.#context.guards.checkKey(key);
     if (typeof type !== 'string' || this.#context.payloads.has(type)) return undefined;
     let at = type === TRANSFER_TYPE ? start + 2 : writeBytes(buffer, start + 2, TYPE_TAG, this.#types.bytesOf(type));
     if (at >= buffer.length) return undefined;

@@ -4,7 +4,7 @@ import type { WireAnnotations } from '../../protocol/account-tags.ts';
 import type { KeyInput } from '../api/api.ts';
 import type { TransactOptions } from '../api/api-transact.ts';
 import { invalid } from '../api/errors.ts';
-import { checkDeadline } from '../cluster/call-scope.ts';
+import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
 import { checkAnnotations } from '../input/annotations.ts';
 import { checkOptions, checkTransactionRecord, shown } from '../input/arguments.ts';
 import { isKeyHandle, submittedKey } from '../input/keys.ts';
@@ -33,7 +33,7 @@ export interface TransactPlan {
 }
 
 /** Throws INVALID. */
-export function planOf(options: TransactOptions, client: { readonly partitions: number; readonly deadlineMs: number }): TransactPlan {
+export function planOf(options: TransactOptions, { cluster, guards, defaultDeadlineMs }: ClientContext): TransactPlan {
   const { type, header, key, request, deadlineMs, signal } = checkOptions(checkTransactionRecord(options));
   for (const field of FIELDS_OF_SUBMIT) {
     if (Reflect.get(options, field) !== undefined)
@@ -41,26 +41,23 @@ export function planOf(options: TransactOptions, client: { readonly partitions: 
   }
   if (Reflect.get(options, 'commitBefore') !== undefined)
     throw invalid('`commitBefore` is not an option of `transact`: call `decision.commitBefore(time)` in the function');
-  const partition = routed(options, client.partitions);
-  const submitted = submittedKey({ key, partition }, client.partitions);
+  guards.checkOptions('transact', options);
+  guards.checkKey(key);
+  if (request !== undefined && key === undefined) guards.reportKeylessRequest(checkType(type));
+  const partition = routed(options, cluster.partitions);
+  const submitted = submittedKey({ key, partition }, cluster.partitions);
   return {
     type: checkType(type),
     header,
-    partition: submitted?.partition ?? checkPartition(partition, client.partitions),
+    partition: submitted?.partition ?? checkPartition(partition, cluster.partitions),
     key: submitted === undefined ? undefined : namedOf(submitted.handle),
     isRetry: isKeyHandle(key),
     request: canonicalRequest(request),
     annotations: checkAnnotations(options, 'transact'),
-    deadlineMs: checkDeadline(deadlineMs ?? client.deadlineMs),
+    deadlineMs: checkDeadline(deadlineMs ?? defaultDeadlineMs),
     signal,
     rows: rowsOf(options),
   };
-}
-
-/** `request` without `key` looks idempotent, but is not. It only warns, because existing programs make such calls. */
-export function warnOfMissingKey(type: string): void {
-  const message = `transact (type ${type}) has a \`request\` but no \`key\`, so every retry runs again and may pay twice. Pass an idempotency key as \`key\`.`;
-  process.emitWarning(message, { type: 'LedgerlineWarning', code: 'LEDGERLINE_REQUEST_WITHOUT_KEY' });
 }
 
 function rowsOf(options: TransactOptions): TransactPlan['rows'] {

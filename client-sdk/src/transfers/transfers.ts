@@ -1,11 +1,13 @@
 // Payments between accounts of different partitions, as a saga of three transactions: the debit, which stores a record
 // of the pending payment; the credit, or a void of its key; and the removal of the record, which refunds a payment that
 // was not credited. Every step is idempotent, so any instance that finds the record can complete the payment.
+
 import type { CallOptions, KeyInput, LookupAnswer, LookupOptions, PartitionOptions, ResolveAnswer, SubmitReceipt } from '../api/api.ts';
 import type { Decision, TransactOptions, TransactResult } from '../api/api-transact.ts';
 import type { Payment, PaymentResult, Transfers, TransfersOptions } from '../api/api-transfers.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { checkRecord, shown } from '../input/arguments.ts';
+import { Guards } from '../input/guards.ts';
 import { encodeJson } from '../payload/json.ts';
 import { transactionId } from '../read/committed-transaction.ts';
 import type { LedgerReader } from '../read/ledger-reader.ts';
@@ -55,6 +57,7 @@ export class LedgerTransfers implements Transfers {
   readonly #ledger: TransferLedger;
   readonly #options: TransfersOptions;
   readonly #deadlineMs: number;
+  readonly #guards: Guards;
   readonly #recovery: PaymentRecovery;
   /** The state keys of pending payments start with this. */
   readonly #prefix: string;
@@ -66,13 +69,19 @@ export class LedgerTransfers implements Transfers {
   /**
    * Throws INVALID. `deadlineMs` is the client's default deadline, and `scanMs` the interval between recovery scans.
    */
-  constructor(ledger: TransferLedger, options: TransfersOptions, times: { readonly deadlineMs: number; readonly scanMs?: number }) {
-    const { name, debit, credit, onStuck } = checkRecord(options, 'the options');
+  constructor(
+    ledger: TransferLedger,
+    options: TransfersOptions,
+    times: { readonly deadlineMs: number; readonly scanMs?: number },
+    guards = new Guards(),
+  ) {
+    const { name, debit, credit, onStuck } = guards.checkOptions('transfers', checkRecord(options, 'the options'));
     if (name !== undefined && !(typeof name === 'string' && NAME.test(name)))
       throw invalid(`name: expected 1 to 40 characters of [a-z0-9_], found ${shown(name)}`);
     for (const [field, post] of Object.entries({ debit, credit, onStuck: onStuck ?? credit }))
       if (typeof post !== 'function') throw invalid(`${field}: expected a function, found ${shown(post)}`);
     this.#ledger = ledger;
+    this.#guards = guards;
     this.#options = { name, debit, credit, onStuck };
     this.#prefix = name === undefined ? 'ledgerline/transfer' : `ledgerline/transfer-${name}`;
     this.#deadlineMs = times.deadlineMs;
@@ -89,7 +98,7 @@ export class LedgerTransfers implements Transfers {
 
   async pay(payment: Payment, options: CallOptions = {}): Promise<PaymentResult> {
     const requested = checkPayment(payment, (field, reason) => this.#warnOmitted(field, reason));
-    const limits = this.#limits(options);
+    const limits = this.#limits(this.#guards.checkOptions('transfers.pay', options));
     const record = this.#recordOf(requested);
     this.#own.add(record);
     try {

@@ -1,0 +1,105 @@
+// Detects calls that are probably mistakes: unknown options, payments without an idempotency key, and keys that were
+// built from an object. Existing programs make such calls, so each causes one process warning, and fails with INVALID
+// only in strict mode. Input that is always invalid is left to the other modules of this folder.
+import type { OperationKind } from '../../protocol/account-operations.ts';
+import type { KeyInput, RetryInput, TransactionInput } from '../api/api.ts';
+import { invalid } from '../api/errors.ts';
+import { shown } from './arguments.ts';
+import { GENERATED_KEY_TEXT, hasText } from './key-forms.ts';
+import { isKeyHandle } from './keys.ts';
+import { nearestName } from './nearest-name.ts';
+import { type CallName, OPTION_NAMES, type OptionNames } from './option-names.ts';
+
+/** Bounds the memory and the output of a client whose option names come from its users. */
+const WARNINGS_MAX = 1_000;
+/** The operations that change a balance or a held amount. */
+const MOVES_MONEY: ReadonlySet<OperationKind> = new Set(['leg', 'hold', 'adjust', 'capture', 'release', 'reverse']);
+const RETRY_PAYS_TWICE = 'so every retry runs again and may pay twice. Pass an idempotency key as `key`.';
+
+/** The guards of one client, or of one call that has no client. */
+export class Guards {
+  readonly #isStrict: boolean;
+  /** The subjects of the warnings so far. */
+  readonly #warned = new Set<string>();
+
+  constructor({ strict = false }: { readonly strict?: boolean | undefined } = {}) {
+    if (typeof strict !== 'boolean') throw invalid(`strict: expected true or false, found ${shown(strict)}`);
+    this.#isStrict = strict;
+  }
+
+  /** Reports the options that a call of a client would ignore, and returns `options`. */
+  checkOptions<T>(call: CallName, options: T): T {
+    return this.checkNames(call, options, OPTION_NAMES[call]);
+  }
+
+  /** Like `checkOptions`, for a function with its own list. An option that is `undefined` is absent. */
+  checkNames<T>(call: string, options: T, names: OptionNames): T {
+    if (typeof options !== 'object' || Array.isArray(options)) return options;
+    for (const name in options) if (!names.has(name) && options[name] !== undefined) this.#reportOption(call, name, names);
+    return options;
+  }
+
+  /** Checks the field names of a transaction, its locks and its deltas. */
+  checkFields<T extends TransactionInput | RetryInput>(call: 'the transaction' | 'begin', input: T): T {
+    const { locks, deltas } = this.checkOptions(call, input);
+    if (Array.isArray(locks)) for (const lock of locks) this.checkOptions('a lock', lock);
+    if (Array.isArray(deltas)) for (const delta of deltas) this.checkOptions('a delta', delta);
+    return input;
+  }
+
+  /** Reports a key that results from converting an object to a string. A key that the SDK returned always passes. */
+  checkKey(key: string | Uint8Array | KeyInput | undefined): void {
+    if (!isKeyHandle(key)) this.#checkKeyName(key);
+    else if (!hasText(key)) this.#checkKeyName(Reflect.get(this.checkOptions('the key', key), 'named'));
+  }
+
+  /** Reports a transaction without an idempotency key if it moves money. */
+  checkKeyless(type: string, operations: readonly { readonly kind: OperationKind }[] | undefined): void {
+    if (operations?.some(({ kind }) => MOVES_MONEY.has(kind)))
+      this.#report(
+        'LEDGERLINE_PAYMENT_WITHOUT_KEY',
+        `keyless ${type}`,
+        `a transaction (type ${type}) moves money but has no \`key\`, ${RETRY_PAYS_TWICE}`,
+      );
+  }
+
+  /** A `transact` with `request` and without `key` looks idempotent, but is not. */
+  reportKeylessRequest(type: string): void {
+    this.#report(
+      'LEDGERLINE_REQUEST_WITHOUT_KEY',
+      `keyless ${type}`,
+      `transact (type ${type}) has a \`request\` but no \`key\`, ${RETRY_PAYS_TWICE}`,
+    );
+  }
+
+  #checkKeyName(name: unknown): void {
+    const text = name instanceof Uint8Array ? Buffer.from(name).toString() : name;
+    if (typeof text !== 'string') return;
+    if (text.includes('[object ')) {
+      const problem = 'was built from an object, so different requests share it and only the first takes effect. Build it from an id';
+      this.#report('LEDGERLINE_SUSPICIOUS_KEY', 'object', `the idempotency key ${shown(text)} ${problem}`);
+    } else if (text[0] === 'g' && GENERATED_KEY_TEXT.test(text)) {
+      const problem = 'is the text of a generated key, which does not identify its transaction. Pass the key itself, or its parsed JSON';
+      this.#report('LEDGERLINE_SUSPICIOUS_KEY', 'generated', `the idempotency key ${shown(text)} ${problem}`);
+    }
+  }
+
+  #reportOption(call: string, name: string, names: OptionNames): void {
+    const subject = `${call}: unknown option \`${name}\``;
+    if (!this.#isNew(subject)) return;
+    const nearest = nearestName(name, names);
+    const advice = nearest === undefined ? `The options are ${[...names].join(', ')}` : `Did you mean \`${nearest}\`?`;
+    this.#report('LEDGERLINE_UNKNOWN_OPTION', subject, `${subject}. ${advice}`);
+  }
+
+  #isNew(subject: string): boolean {
+    return this.#warned.size < WARNINGS_MAX && !this.#warned.has(subject);
+  }
+
+  #report(code: string, subject: string, message: string): void {
+    if (this.#isStrict) throw invalid(message);
+    if (!this.#isNew(subject)) return;
+    this.#warned.add(subject);
+    process.emitWarning(message, { type: 'LedgerlineWarning', code });
+  }
+}
