@@ -6,6 +6,7 @@ import { checkList, checkRecord, shown } from '../input/arguments.ts';
 import { fieldsOf } from '../input/copy-input.ts';
 import { decodeJson, encodeJson } from './json.ts';
 import { type Parsed, runSchema, runWithoutBounds } from './run-schema.ts';
+import { withClockAt } from './schema-clock.ts';
 import { addedFields, firstDifference } from './schema-output.ts';
 import { withoutStripped } from './strip.ts';
 
@@ -13,7 +14,8 @@ import { withoutStripped } from './strip.ts';
 const CLOCK_TICK_MS = 2;
 /**
  * Setting the clock back by these amounts reveals defaults such as the current year, date or second. A schema that
- * validates a field against the clock may accept the payload only with the smaller shifts.
+ * validates a field against the clock may accept the payload only with the smaller shifts. The clock is never set
+ * forward, because generators of monotonic IDs remember the latest time that they have seen.
  */
 const CLOCK_SHIFTS_MS = [400 * 86_400_000, 25 * 3_600_000, 1_000];
 /** Bounds the memory, and the total pause, for schemas that generate field names. */
@@ -118,7 +120,7 @@ export class Payloads {
     if (needsClockCheck) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, CLOCK_TICK_MS);
     let path = firstDifference(output, outputOf());
     for (const shiftMs of needsClockCheck && path === undefined ? CLOCK_SHIFTS_MS : []) {
-      const earlier = withEarlierClock(shiftMs, run);
+      const earlier = withClockAt(Date.now() - shiftMs, run);
       if (earlier.failure === undefined) path ??= firstDifference(output, earlier.value);
     }
     if (path !== undefined) return { text: original, original, unstable: unstableError(type, path) };
@@ -164,16 +166,19 @@ function payloadOf(transaction: CommittedTransaction, schema: PayloadSchema): un
   return result.value;
 }
 
-/** A payload that was valid when it was committed stays valid, even under a rule such as "must be in the future". */
+/**
+ * Parses a payload at the time of its commit, so that a rule such as "must be in the future" gives every reader the
+ * same value. The reader's own clock is the last resort, for a cluster whose clock is far from the writer's.
+ */
 function parseCommitted(schema: PayloadSchema, input: () => unknown, timestamp: number): Parsed {
-  const current = runSchema(schema, input);
-  if (current.failure === undefined) return current;
+  const atCommit = withClockAt(timestamp, () => runSchema(schema, input));
+  if (atCommit.failure === undefined) return atCommit;
   const sinceCommit = { from: timestamp, to: Date.now() };
   for (const offsetMs of WRITER_CLOCK_OFFSETS_MS) {
-    const result = withEarlierClock(Date.now() - (timestamp + offsetMs), () => runWithoutBounds(schema, input, sinceCommit));
+    const result = withClockAt(timestamp + offsetMs, () => runWithoutBounds(schema, input, sinceCommit));
     if (result.failure === undefined) return result;
   }
-  return current;
+  return runSchema(schema, input);
 }
 
 /** The transaction with the encoded payload as its data, or as its first record if it has deltas. Throws INVALID. */
@@ -187,24 +192,4 @@ function unstableError(type: string, path: readonly string[]): LedgerlineError {
   const field = path.length === 0 ? 'its value' : `\`${path.join('.')}\``;
   const hint = 'set the field in the payload: the schema runs on every read, so it must not generate IDs or times';
   return new LedgerlineError('INVALID', `the payload of ${type} parses differently each time: the schema generates ${field}`, { hint });
-}
-
-/**
- * Runs a schema as if it were earlier. A writer never sets the clock forward, because generators of monotonic IDs
- * remember the latest time that they have seen. Replaces the global `Date` for the duration of `run`. Has no effect if
- * the global object is frozen.
- */
-function withEarlierClock<T>(earlierMs: number, run: () => T): T {
-  const original = Date;
-  const now = (): number => original.now() - earlierMs;
-  const earlier = new Proxy(original, {
-    get: (target, name) => (name === 'now' ? now : Reflect.get(target, name)),
-    construct: (target, args, newTarget) => Reflect.construct(target, args.length === 0 ? [now()] : args, newTarget),
-  });
-  Reflect.set(globalThis, 'Date', earlier);
-  try {
-    return run();
-  } finally {
-    Reflect.set(globalThis, 'Date', original);
-  }
 }

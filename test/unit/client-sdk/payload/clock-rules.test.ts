@@ -82,3 +82,15 @@ test('a payload that was invalid when it was committed is a PayloadError', async
   const negative = future.refine((time) => time < 0, 'must be negative');
   assert.throws((await committed(context, negative, MINUTE_MS)).read, { name: 'PayloadError', message: /must be negative/ });
 });
+
+test('a rule about the time that has a fallback gives the same value a year later', async (context) => {
+  const schemas = [
+    future.catch(0),
+    z.union([future, z.number().transform(() => 0)]),
+    z.number().transform((time) => (new Date(time) > new Date() ? time : 0)),
+  ];
+  for (const schema of schemas) {
+    const { at, read } = await committed(context, schema, MINUTE_MS);
+    assert.equal(read(), at);
+  }
+});
