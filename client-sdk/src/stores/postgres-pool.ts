@@ -1,5 +1,6 @@
 // Checks connections out of the service's pool with a timeout, and keeps their `error` events from crashing the
 // process.
+import { startCheckout } from './postgres-handshakes.ts';
 
 /** What the store needs from a `pg` client. */
 export interface PostgresConnection {
@@ -19,20 +20,13 @@ export interface PostgresPool {
   connect(): Promise<PostgresConnection>;
 }
 
-/** One entry for each store call that may cause the pool to open a connection. The stores of a pool share it. */
-type HandshakeLimits = Set<{ readonly timeoutMs: number }>;
-const HANDSHAKE_LIMITS = Symbol('ledgerline.handshakeLimits');
-
 /** Members of `pg.Pool` that the store uses if they exist. A wrapper around a pool may lack them. */
 interface PgPool extends PostgresPool {
   readonly ending?: boolean;
-  readonly idleCount?: number;
-  readonly totalCount?: number;
-  readonly options?: { readonly max: number; readonly connectionTimeoutMillis?: number | undefined };
+  readonly options?: { readonly connectionTimeoutMillis?: number | undefined };
   listeners?(event: string): readonly unknown[];
   on?(event: string, listener: (connection: PostgresConnection) => void): unknown;
   Client?: new (options: object) => Omit<PostgresConnection, 'release'> & { connect(): Promise<unknown>; end(): Promise<unknown> };
-  [HANDSHAKE_LIMITS]?: HandshakeLimits;
 }
 
 interface Waiter {
@@ -55,25 +49,6 @@ function withHandshakeTimeout(options: object, timeoutMs: number): object {
 }
 
 /**
- * While the returned set has an entry, new connections of the pool use its timeout for their handshake. The pool's own
- * `connectionTimeoutMillis` is left alone, because it would also limit the service's wait for a free connection.
- */
-function handshakeLimitsOf(pool: PgPool): HandshakeLimits {
-  const limits: HandshakeLimits = pool[HANDSHAKE_LIMITS] ?? new Set();
-  const { Client, options } = pool;
-  if (HANDSHAKE_LIMITS in pool || Client === undefined || options === undefined || options.connectionTimeoutMillis !== undefined)
-    return limits;
-  pool[HANDSHAKE_LIMITS] = limits;
-  pool.Client = new Proxy(Client, {
-    construct: (_, [given]: [object]) => {
-      const [limit] = limits;
-      return new Client(limit === undefined ? given : withHandshakeTimeout(given, limit.timeoutMs));
-    },
-  });
-  return limits;
-}
-
-/**
  * Calls `expire` after `ms` and returns a function that cancels the call. Pending I/O is processed first, so that a
  * blocked event loop is not mistaken for an unresponsive server.
  */
@@ -93,12 +68,10 @@ export class Connections {
   readonly #pool: PgPool;
   /** Oldest first. The oldest waiter gets the next connection, so a retry can use one requested by a timed-out call. */
   readonly #waiters = new Set<Waiter>();
-  readonly #handshakeLimits: HandshakeLimits;
 
   constructor(pool: PgPool, timeoutMs: number) {
     this.#pool = pool;
     this.timeoutMs = timeoutMs;
-    this.#handshakeLimits = handshakeLimitsOf(pool);
     if (pool.listeners?.('acquire').includes(ignoreErrorsOf) === true) return;
     pool.on?.('acquire', ignoreErrorsOf);
     pool.on?.('error', ignore);
@@ -153,21 +126,12 @@ export class Connections {
     return { promise, waiter, cancel };
   }
 
-  /**
-   * By default `pg` waits for a handshake indefinitely, and an outage would fill the pool with such attempts. The pool
-   * starts one within this call if it has a free slot, and otherwise when the call reaches the front of its queue.
-   */
+  /** The timeout repeats, because the handshake of a queued call starts only when the pool has a free slot. */
   async #connect(): Promise<PostgresConnection> {
-    const { options, idleCount, totalCount = 0 } = this.#pool;
-    const isQueued = idleCount !== 0 || totalCount >= (options?.max ?? 0);
-    const limit = { timeoutMs: this.timeoutMs };
-    this.#handshakeLimits.add(limit);
-    try {
-      const connecting = this.#pool.connect();
-      return isQueued ? await connecting : connecting;
-    } finally {
-      this.#handshakeLimits.delete(limit);
-    }
+    const { connecting, abortHandshake } = startCheckout(this.#pool);
+    const abort = (): void => abortHandshake(new Error(`no PostgreSQL connection within ${this.timeoutMs} ms: the handshake timed out`));
+    const timer = setInterval(() => setImmediate(abort), this.timeoutMs).unref();
+    return connecting.finally(() => clearInterval(timer));
   }
 
   async #connectSeparately(): Promise<Pick<PostgresConnection, 'query' | 'release'>> {

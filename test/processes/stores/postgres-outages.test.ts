@@ -170,6 +170,21 @@ function timeoutTests(): void {
     await until('a connection is established', () => stores[0].spaces('').then(Boolean, () => false));
   });
 
+  test("the service's own handshake has no time limit while the store waits behind it", async (context) => {
+    const relay = await Relay.start(context);
+    const pool = postgres.pool({ host: relay.host, max: 1 });
+    const Client: unknown = Reflect.get(pool, 'Client');
+    const store = postgresStore({ pool, timeoutMs: 100 });
+    const busy = await pool.connect();
+    const own = pool.query('SELECT 1').catch((error: unknown) => error);
+    await assert.rejects(store.spaces(''));
+    relay.isSilent = true;
+    busy.release(true);
+    for (let retries = 0; retries < 3; retries++) await assert.rejects(store.spaces(''));
+    assert.equal(await Promise.race([own, 'pending']), 'pending');
+    assert.equal(Reflect.get(pool, 'Client'), Client);
+  });
+
   test('a statement of the service may take longer than the time-out', async () => {
     const store = postgresStore({ pool: postgres.pool({ max: 1 }), timeoutMs });
     let calls = 0;
