@@ -9,6 +9,8 @@ import type { Session } from './postgres-session.ts';
 export interface HandleRules {
   /** Throws if the statement must not be sent. */
   admit(text: string): void;
+  /** Returns the text to send instead. Not called for a submittable. */
+  rewrite?(text: string): string;
   /** Awaited before the promise of a disallowed statement rejects. */
   beforeRefusal?(): Promise<void>;
   /** Called when the function tries to release or close the connection. Returns the error to throw. */
@@ -104,6 +106,9 @@ export class Handle {
     const callback = [...args, config.callback].find((arg) => typeof arg === 'function') as Callback | undefined;
     const plain = args.filter((arg) => typeof arg !== 'function');
     if (config.callback !== undefined) plain[0] = Object.create(config, { callback: { value: undefined, writable: true } });
+    const rewritten = this.#rules.rewrite?.(text) ?? text;
+    // A name would keep the rewritten text prepared on the connection, which the service also uses.
+    if (rewritten !== text) plain[0] = { ...config, text: rewritten, name: undefined, callback: undefined };
     const result = this.#run(text, plain);
     // This also marks the promise as handled: the failure of a statement that nothing awaits fails the transaction.
     const done = (): void => void this.#pending.delete(settled);

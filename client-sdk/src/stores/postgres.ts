@@ -7,13 +7,12 @@ import type { Records, Store, WriteOptions, WriteScope } from '../api/api-store.
 import { invalid } from '../api/errors.ts';
 import { FailureOrigins } from './failure-origins.ts';
 import { isTransientError, stateOf } from './postgres-errors.ts';
-import { Handle } from './postgres-handle.ts';
 import { Ownership, withPrivilegeHint } from './postgres-ownership.ts';
 import { Connections, type PostgresConnection, type PostgresPool } from './postgres-pool.ts';
+import { PostgresRead, READ_SAVEPOINT } from './postgres-read.ts';
 import { BACKEND_COLUMNS, type Backend, firstQuery, Session } from './postgres-session.ts';
 import { DECLARE_COMMIT_GUARD, PostgresWrite, type Settings } from './postgres-write.ts';
 import { checkSpace } from './space-name.ts';
-import { lateStatementError } from './write-guard.ts';
 
 export type { PostgresConnection, PostgresPool } from './postgres-pool.ts';
 
@@ -174,15 +173,13 @@ class PostgresStore<Connection extends PostgresConnection> implements Store<Conn
     checkSpace(space);
     return this.#connected(async (session) => {
       const lock = `SET LOCAL lock_timeout = ${this.#lockMs}; LOCK TABLE ${tableOf(space)} IN ACCESS SHARE MODE`;
-      const begin = `BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; ${lock}; ${usingSpace(space)}`;
+      const begin = `BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; ${lock}; ${usingSpace(space)};
+        ${READ_SAVEPOINT}; SELECT ${BACKEND_COLUMNS}`;
       [session.backend] = await firstQuery<Backend>(session, begin).catch((error: unknown) => {
         throw MISSING.includes(stateOf(error)) ? new Error(`there is no space ${space}`, { cause: error }) : withPrivilegeHint(error);
       });
-      let isOpen = true;
-      const admit = (): void => {
-        if (!isOpen) throw lateStatementError();
-      };
-      const handle = new Handle(session, { admit, refuse: (error) => error, isReadOnly: () => true });
+      const read = new PostgresRead(session, space);
+      const { handle } = read;
       const records = new PostgresRecords((text, values) => session.query(text, values), space, { isWrite: false });
       let result: T;
       try {
@@ -192,9 +189,9 @@ class PostgresStore<Connection extends PostgresConnection> implements Store<Conn
         const error = handle.causeOf(thrown);
         throw stateOf(error) === READ_ONLY ? readOnlyError(error) : error;
       } finally {
-        isOpen = false;
+        read.closeHandle();
       }
-      await session.query('ROLLBACK');
+      await read.end();
       return result;
     });
   }

@@ -99,3 +99,16 @@ export function controlOf({ words }: SqlStatement, dialect: Dialect): Transactio
   if (verb === 'commit' || verb === 'end' || verb === 'rollback' || verb === 'abort') return { kind: 'end' };
   return verb === 'prepare' && second === 'transaction' && !words.includes('as') ? { kind: 'end' } : undefined;
 }
+
+/** Whether the statement begins or ends a transaction. */
+export function boundaryOf(statement: SqlStatement, dialect: Dialect): 'begin' | 'end' | undefined {
+  if (statement.words[0] === 'begin' || statement.words[0] === 'start') return 'begin';
+  return controlOf(statement, dialect)?.kind === 'end' ? 'end' : undefined;
+}
+
+/** Replaces the statements that begin or end a transaction. Returns `text` itself if it has none. */
+export function replaceBoundaries(text: string, dialect: Dialect, replacements: Readonly<Record<'begin' | 'end', string>>): string {
+  const statements = statementsOf(text, dialect).map((statement) => ({ ...statement, boundary: boundaryOf(statement, dialect) }));
+  if (statements.every(({ boundary }) => boundary === undefined)) return text;
+  return statements.map(({ boundary, text }) => (boundary === undefined ? text : `${replacements[boundary]};`)).join('');
+}

@@ -29,6 +29,10 @@ export interface SqliteDatabase {
 
 export interface SqliteConnection extends SqliteDatabase {
   close(): unknown;
+  /** In `better-sqlite3`. */
+  readonly inTransaction?: boolean;
+  /** In newer versions of `node:sqlite`. */
+  readonly isTransaction?: boolean;
   /** Missing in older versions of `node:sqlite`. */
   serialize?(): Uint8Array;
   /** Only in `node:sqlite`. `better-sqlite3` takes the image in its constructor. */

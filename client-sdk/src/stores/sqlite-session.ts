@@ -1,8 +1,8 @@
 // One SQLite connection. The service receives the library's own object, whose methods are replaced with versions that
-// keep statements inside the write transaction and return integers exactly. The store uses the original methods.
+// keep statements inside their transaction and return integers exactly. The store uses the original methods.
 import type { WriteScope } from '../api/api-store.ts';
 import type { FailureOrigins } from './failure-origins.ts';
-import { controlOf, type SqlStatement, statementsOf } from './sql-statements.ts';
+import { boundaryOf, controlOf, replaceBoundaries, type SqlStatement, statementsOf } from './sql-statements.ts';
 import { isTransientError, type SqliteConnection, type SqliteDatabase, type SqliteStatement, type SqliteValue } from './sqlite-library.ts';
 import type { WriteGuard } from './write-guard.ts';
 
@@ -10,6 +10,8 @@ type Methods = Record<string, ((...args: unknown[]) => unknown) | undefined>;
 
 /** The methods that make a statement return `bigint`, in `better-sqlite3` and `node:sqlite` respectively. */
 const BIGINT_SWITCHES = ['safeIntegers', 'setReadBigInts'];
+/** In a read, this replaces BEGIN, COMMIT and ROLLBACK: there is nothing to commit, and the snapshot must last. */
+const NO_OP = 'SELECT 1 WHERE 0';
 const SAFE_MAX = BigInt(Number.MAX_SAFE_INTEGER);
 
 /** Converts safe integers to `number`, in a value, a row or a list of rows. */
@@ -48,8 +50,10 @@ export class Session implements WriteScope {
     this.#origins = origins;
     const prepare = connection.prepare.bind(connection) as (text: string, options?: object) => SqliteStatement;
     this.own = { exec: connection.exec.bind(connection), prepare };
-    connection.exec = (text) =>
-      this.#maybeSkipLate() ? undefined : this.#execute(statementsOf(String(text), 'sqlite'), [], () => this.own.exec(text));
+    connection.exec = (text) => {
+      if (this.readers > 0) return this.own.exec(replaceBoundaries(String(text), 'sqlite', { begin: NO_OP, end: NO_OP }));
+      return this.#maybeSkipLate() ? undefined : this.#execute(statementsOf(String(text), 'sqlite'), [], () => this.own.exec(text));
+    };
     connection.prepare = (text, ...rest: [{ readonly readBigInts?: boolean }?]) =>
       this.#instrument(prepare(text, ...rest), text, rest[0]?.readBigInts ?? this.#prefersBigInt);
     const methods = connection as unknown as Methods;
@@ -113,6 +117,7 @@ export class Session implements WriteScope {
   /** The statement belongs to the connection, so the service may keep it for as long as it receives the same `db`. */
   #instrument(statement: SqliteStatement, text: string, prefersBigInt: boolean): SqliteStatement {
     const statements = statementsOf(text, 'sqlite').slice(0, 1);
+    const isBoundary = statements.some((one) => boundaryOf(one, 'sqlite') !== undefined);
     const methods = statement as unknown as Methods;
     let isBigInt = prefersBigInt;
     for (const name of BIGINT_SWITCHES.filter((one) => methods[one] !== undefined)) {
@@ -127,6 +132,7 @@ export class Session implements WriteScope {
       const original = methods[name];
       if (original === undefined) continue;
       methods[name] = (...values) => {
+        if (isBoundary && this.readers > 0) return original.call(this.own.prepare(NO_OP));
         if (name === 'run' && this.#maybeSkipLate()) return { changes: 0, lastInsertRowid: 0 };
         const result = this.#execute(statements, values, () => original.apply(statement, values));
         return name === 'iterate' ? this.#rows(result as Iterable<unknown>, statements, convert) : convert(result);

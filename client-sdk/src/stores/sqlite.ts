@@ -8,7 +8,7 @@ import { checkSpace } from './space-name.ts';
 import { type Databases, FileDatabases, MemoryDatabases, retryWhileBusy, type Use } from './sqlite-databases.ts';
 import { isTransientError, type Opener, openerOf, type SqliteDatabase } from './sqlite-library.ts';
 import { Session } from './sqlite-session.ts';
-import { WriteGuard } from './write-guard.ts';
+import { lostSnapshotError, WriteGuard } from './write-guard.ts';
 
 export type { SqliteDatabase, SqliteStatement, SqliteValue } from './sqlite-library.ts';
 
@@ -140,7 +140,10 @@ class DatabaseStore<Db> implements SqliteStore<Db> {
           // The first query takes the snapshot.
           return retryWhileBusy(() => session.own.prepare(FIND_RECORDS).get());
         });
-        return await run(found === undefined ? undefined : session);
+        const result = await run(found === undefined ? undefined : session);
+        // An I/O error, or a statement that bypasses `exec` and `prepare`, can end the transaction.
+        if ((session.db.inTransaction ?? session.db.isTransaction) === false) throw lostSnapshotError();
+        return result;
       } finally {
         if (--session.readers === 0) session.rollBack();
       }

@@ -17,6 +17,11 @@ export function lateStatementError(): IsolationError {
   return new IsolationError('late-statement', `\`db\` was used after the function had returned. ${next}`);
 }
 
+export function lostSnapshotError(): IsolationError {
+  const message = "the function ended the database transaction of its read, and with it the view's snapshot. Remove COMMIT and ROLLBACK";
+  return new IsolationError('transaction-control', message);
+}
+
 export class WriteGuard {
   #state: 'open' | 'committed' | 'rolled back' = 'open';
   #failure: Error | undefined;

@@ -1,9 +1,10 @@
 // Rows and checkpoint commit together in PostgreSQL, whatever a view's functions do, and builds never share tables.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import type { FollowState, View, ViewOptions } from '@ledgerline/client';
 import { type PostgresStoreOptions, postgresStore } from '@ledgerline/client/postgres';
-import type { Pool, PoolClient } from 'pg';
+import { type Pool, type PoolClient, Query } from 'pg';
 import { controlOf, statementsOf } from '#client-sdk/dist/src/stores/sql-statements.js';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -62,6 +63,7 @@ describe('a view in PostgreSQL', { skip: needs('PostgreSQL') }, () => {
   });
 
   describe('transaction control', transactionTests);
+  describe('transaction control in a read', readTests);
   describe('failures of statements', failureTests);
   describe('tables outside the schema', externalTests);
 
@@ -242,5 +244,50 @@ function externalTests(): void {
     await using view = open({ apply: running(`SET search_path = public; ${CREDIT}`) });
     await assert.rejects(balance(view), stoppedBy(/changed search_path and wrote to public\.balances/));
     assert.deepEqual((await pool.query('SELECT cents FROM public.balances')).rows, [{ cents: 0 }]);
+  });
+}
+
+function readTests(): void {
+  const cents = async (db: PoolClient): Promise<number> => (await db.query('SELECT cents FROM balances')).rows[0].cents;
+
+  test('the snapshot and the search path outlast every statement that would end them', async () => {
+    await pool.query(CREATE);
+    await using view = open();
+    const ends = [
+      'commit',
+      'END',
+      'ROLLBACK',
+      'abort',
+      'COMMIT AND CHAIN',
+      'SELECT 1; COMMIT; BEGIN',
+      'BEGIN; SET LOCAL search_path = public; END',
+    ];
+    await view.read(async (db) => {
+      await world.ledger.submit({ type: 'credit', data: '100' });
+      assert.equal(await balance(view), 400);
+      for (const text of ends) {
+        await db.query(text);
+        await db.query({ text, name: text });
+        await new Promise((resolve) => db.query(text, resolve));
+        assert.equal(await cents(db), 300, text);
+      }
+      await assert.rejects(db.query('START TRANSACTION; SELECT 1 / 0'), { code: '22012' });
+      await db.query('ROLLBACK');
+      assert.equal(await cents(db), 300);
+    }, LONG_DEADLINE);
+  });
+
+  test('a read that leaves the view in another way fails', async () => {
+    await pool.query(CREATE);
+    await using view = open();
+    const readAfter = (leave: (db: PoolClient) => Promise<unknown>) => view.read((db) => leave(db).then(() => cents(db)), LONG_DEADLINE);
+    for (const text of ['COMMIT', 'COMMIT AND CHAIN'])
+      await assert.rejects(
+        readAfter((db) => once(db.query(new Query(text)), 'end')),
+        { reason: 'transaction-control' },
+      );
+    for (const text of ['SET search_path = public', 'RESET ALL'])
+      await assert.rejects(readAfter(running(text)), { reason: 'external-table' });
+    assert.equal(await readAfter(running("SELECT set_config('app.tenant', 'a', true) FROM public.balances")), 300);
   });
 }

@@ -46,6 +46,22 @@ describe('a view function that leaves its transaction', () => {
       }
     }
 
+    test('a read keeps its snapshot after every statement that would end it', async (context) => {
+      await using view = (await opener(context))();
+      const cents = (db: SqliteDatabase) => (db.prepare('SELECT cents FROM balances').get() as { cents: number }).cents;
+      await view.read(async (db) => {
+        await submitThree();
+        assert.equal(await balance(view), 600);
+        for (const text of ['BEGIN', 'COMMIT', '/* done */ end', 'ROLLBACK']) {
+          db.exec(`SELECT 1; ${text}`);
+          db.prepare(text).run();
+          assert.equal(cents(db), 300, text);
+        }
+      }, LONG_DEADLINE);
+      const bypass = (db: SqliteDatabase) => Object.getPrototypeOf(db).exec.call(db, 'COMMIT');
+      await assert.rejects(view.read(bypass, LONG_DEADLINE), { name: 'IsolationError', reason: 'transaction-control' });
+    });
+
     const escapes: Record<string, (db: SqliteDatabase) => unknown> = {
       COMMIT: (db) => db.exec(`${CREDIT}; COMMIT; BEGIN`),
       'a prepared END': (db) => db.prepare('/* done */ end').run(),

@@ -1,0 +1,67 @@
+// One read transaction in PostgreSQL, from after BEGIN to ROLLBACK. It keeps the service's statements in the snapshot
+// and on the search path of the view: a transaction that the service begins becomes a savepoint.
+import { IsolationError } from '../api/isolation-error.ts';
+import { stateOf } from './postgres-errors.ts';
+import { ABORTED, Handle } from './postgres-handle.ts';
+import type { Session } from './postgres-session.ts';
+import { replaceBoundaries } from './sql-statements.ts';
+import { lateStatementError, lostSnapshotError } from './write-guard.ts';
+
+/** The store also creates this savepoint, after it has taken the snapshot and set the search path. */
+export const READ_SAVEPOINT = 'SAVEPOINT ledgerline_read';
+/** A read has nothing to commit, and the rollback ends the effect of SET LOCAL, as COMMIT would. */
+const NESTED = { begin: READ_SAVEPOINT, end: `ROLLBACK TO ${READ_SAVEPOINT}` };
+/** SQLSTATEs: no active transaction, no such savepoint. */
+const ENDED = ['25P01', '3B001'];
+const MAY_CHANGE_PATH = /search_path|set_config|\bset\s+(\w+\s+)?schema\b|\breset\s+all\b/i;
+/** The tables that the transaction has read, and that hide a table of the space on the current search path. */
+const SHADOWING_TABLES = `SELECT format('%s.%I', relnamespace::regnamespace, relname) AS name FROM pg_class
+  WHERE oid IN (SELECT relation FROM pg_locks WHERE pid = pg_backend_pid()) AND relkind <> 'i'
+    AND pg_table_is_visible(oid) AND relname IN (SELECT own.relname FROM pg_class AS own
+      WHERE own.relnamespace = quote_ident($1)::regnamespace AND own.oid <> pg_class.oid)`;
+
+export class PostgresRead {
+  readonly handle: Handle;
+  readonly #session: Session;
+  readonly #space: string;
+  #isOpen = true;
+  #mayHaveChangedPath = false;
+
+  constructor(session: Session, space: string) {
+    this.#session = session;
+    this.#space = space;
+    this.handle = new Handle(session, {
+      admit: (text) => {
+        if (!this.#isOpen) throw lateStatementError();
+        this.#mayHaveChangedPath ||= MAY_CHANGE_PATH.test(text);
+      },
+      rewrite: (text) => replaceBoundaries(text, 'postgres', NESTED),
+      refuse: (error) => error,
+      isReadOnly: () => true,
+    });
+  }
+
+  /** Rejects all further statements of the service. */
+  closeHandle(): void {
+    this.#isOpen = false;
+  }
+
+  /** Ends the transaction. Rejects with IsolationError if the function may have read other rows than the view's. */
+  async end(): Promise<void> {
+    if (this.#mayHaveChangedPath) await this.#checkPath();
+    // The savepoint is gone if a statement that could not be rewritten, such as a submittable, ended the transaction.
+    await this.#session.query(`${NESTED.end}; ROLLBACK`).catch((error: unknown) => {
+      throw ENDED.includes(stateOf(error)) ? lostSnapshotError() : error;
+    });
+  }
+
+  async #checkPath(): Promise<void> {
+    const [table] = await this.#session.query<{ name: string }>(SHADOWING_TABLES, [this.#space]).catch((error: unknown) => {
+      if (stateOf(error) === ABORTED) return [];
+      throw error;
+    });
+    if (table === undefined) return;
+    const message = `the function changed search_path and read ${table.name} instead of the view's table of that name. Do not change search_path`;
+    throw new IsolationError('external-table', message);
+  }
+}
