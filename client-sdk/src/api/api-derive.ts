@@ -287,6 +287,9 @@ export interface Consumer extends AsyncDisposable {
    * stopped.
    */
   moveTo(position: { readonly partition: number; readonly offset: number }): Promise<void>;
-  /** Waits for running handlers, stores the checkpoint and releases the lease. Idempotent. */
+  /**
+   * Waits for running handlers, stores the checkpoint and releases the lease. Idempotent. If a handler awaits this
+   * call, it resolves early, and `ended` resolves when the checkpoint is stored.
+   */
   close(): Promise<void>;
 }

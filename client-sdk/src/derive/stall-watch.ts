@@ -2,6 +2,7 @@
 // fast call needs no timer of its own.
 import type { CommittedTransaction } from '../api/api.ts';
 import type { Stall } from '../api/api-derive.ts';
+import { Callbacks } from '../cluster/callbacks.ts';
 
 interface Call {
   readonly callback: Stall['callback'];
@@ -18,6 +19,7 @@ export interface StallWatchOptions {
 }
 
 export class StallWatch {
+  readonly callbacks = new Callbacks();
   readonly #options: StallWatchOptions;
   /** Oldest first. */
   readonly #running = new Set<Call>();
@@ -40,7 +42,7 @@ export class StallWatch {
     this.#running.add(call);
     if (this.#stalled === undefined && this.#timer === undefined) this.#checkAfter(this.#options.slowMs);
     try {
-      return await run();
+      return await this.callbacks.run(run);
     } finally {
       // A call that blocks the event loop returns before the timer can fire.
       if (this.#stalled === undefined && this.#remainingMs(call) <= 0) this.#check();

@@ -3,6 +3,7 @@
 import type { Payment, TransfersOptions } from '../api/api-transfers.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { sleep } from '../cluster/backoff.ts';
+import { Callbacks } from '../cluster/callbacks.ts';
 import { decodeJson } from '../payload/json.ts';
 import type { LedgerReader } from '../read/ledger-reader.ts';
 
@@ -27,6 +28,7 @@ export interface PaymentRecoveryOptions {
 
 export class PaymentRecovery {
   readonly #options: PaymentRecoveryOptions;
+  readonly #callbacks = new Callbacks();
   readonly #closing = new AbortController();
   /** The payments that were pending at the last scan, by partition. */
   readonly #seen = new Map<number, ReadonlySet<string>>();
@@ -41,7 +43,7 @@ export class PaymentRecovery {
 
   async close(): Promise<void> {
     this.#closing.abort();
-    await this.#ended;
+    await this.#callbacks.waitUnlessInside(this.#ended);
   }
 
   /** Runs until this object or its client is closed. Never rejects. */
@@ -95,6 +97,6 @@ export class PaymentRecovery {
     const { onStuck } = this.#options;
     const { key, from, to } = payment;
     if (onStuck === undefined) process.emitWarning(`the payment ${key} from ${from} to ${to} is stuck in the pending state: ${error}`);
-    else await onStuck(payment, error);
+    else await this.#callbacks.run(() => onStuck(payment, error));
   }
 }

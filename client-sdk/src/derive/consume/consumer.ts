@@ -31,6 +31,7 @@ export class LogConsumer implements Consumer {
   readonly #ledger: ConsumedLedger;
   readonly #plan: ConsumerPlan;
   readonly #records: ConsumerRecords;
+  readonly #stalls: StallWatch;
   readonly #attempt: Attempt;
   readonly #pauseMs: (failures: number) => number;
   readonly #closing = new AbortController();
@@ -59,7 +60,8 @@ export class LogConsumer implements Consumer {
     this.#pauseMs = pause;
     this.#hasListener = onState !== undefined;
     this.#reporter = new StateReporter(label, onState);
-    this.#attempt = attemptOf(plan, new StallWatch({ label, slowMs, onStall: (stall) => this.#reporter.setStall(stall) }));
+    this.#stalls = new StallWatch({ label, slowMs, onStall: (stall) => this.#reporter.setStall(stall) });
+    this.#attempt = attemptOf(plan, this.#stalls);
     this.#signal = AbortSignal.any([this.#closing.signal, closing]);
     this.#ended = this.#run();
     // The error reaches the service through `ended`, `onState` or a warning.
@@ -122,7 +124,7 @@ export class LogConsumer implements Consumer {
 
   async close(): Promise<void> {
     this.#closing.abort();
-    await this.#ended.catch(() => {});
+    await this.#stalls.callbacks.waitUnlessInside(this.#ended);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

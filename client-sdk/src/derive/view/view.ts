@@ -202,7 +202,7 @@ export class LedgerView<Db> implements View<Db>, HasRows {
     this.onClose();
     // If the database does not respond, the lease expires after this time anyway.
     const waiting = new AbortController();
-    await Promise.race([this.#workerDone, sleep(this.#plan.takeoverMs, waiting.signal)]);
+    await this.#stalls.callbacks.waitUnlessInside(Promise.race([this.#workerDone, sleep(this.#plan.takeoverMs, waiting.signal)]));
     waiting.abort();
   }
 

@@ -1,0 +1,39 @@
+// Prevents the deadlock of a `close()` that waits for an application callback while that callback awaits `close()`.
+// V8's async stack trace lists the functions that await the current one, and costs nothing until it is captured.
+import { randomUUID } from 'node:crypto';
+import { sleep } from './backoff.ts';
+
+/** The interval between deadlock checks. A callback may start to await `close()` some time after calling it. */
+const CHECK_MS = 20;
+/** The maximum number of async functions between a callback and `close()`. */
+const FRAMES_MAX = 200;
+
+/** The application callbacks of one consumer, view or client. */
+export class Callbacks {
+  /** Calls `callback`. The unique name of this function identifies the owner in a stack trace. */
+  readonly run = Object.defineProperty(async <T>(callback: () => T | Promise<T>): Promise<T> => await callback(), 'name', {
+    value: `callback_${randomUUID().slice(0, 8)}`,
+  });
+
+  /** Resolves when `closed` settles, or earlier if one of the callbacks awaits this call. */
+  async waitUnlessInside(closed: Promise<unknown>): Promise<void> {
+    const settled = new AbortController();
+    const stop = (): void => settled.abort();
+    closed.then(stop, stop);
+    do await sleep(CHECK_MS, settled.signal);
+    while (!settled.signal.aborted && !stackFunctionNames().includes(this.run.name));
+  }
+}
+
+/** Bypasses the application's stack trace settings, which may truncate the trace or rename its functions. */
+function stackFunctionNames(): string {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  Reflect.set(Error, 'stackTraceLimit', FRAMES_MAX);
+  Reflect.set(Error, 'prepareStackTrace', (_: Error, sites: NodeJS.CallSite[]) => sites.map((site) => site.getFunctionName()).join());
+  try {
+    return String(new Error().stack);
+  } finally {
+    Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
+    Reflect.set(Error, 'prepareStackTrace', prepareStackTrace);
+  }
+}
