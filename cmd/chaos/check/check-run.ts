@@ -11,7 +11,7 @@ import { ANOMALIES, type Anomaly, counted, Findings, type LogPosition, secondsTe
 import { offsetOf } from './log-lines.ts';
 import { checkPartitions } from './partitions.ts';
 import { checkEvents, liveChecks } from './run-events.ts';
-import { checkServiceOutcomes } from './service-outcomes.ts';
+import { abandonedWarning, checkServiceOutcomes } from './service-outcomes.ts';
 
 /** Checks the run in a directory. Files that are missing or malformed make the result inconclusive. */
 export async function checkRun(directory: string): Promise<RunResult> {
@@ -42,7 +42,7 @@ export function checkEvidence(evidence: Evidence): RunResult {
   const has = (status: CheckResult['status']): boolean => checks.some((check) => check.status === status);
   const verdict: Verdict = has('failed') ? 'FAIL' : has('inconclusive') ? 'INCONCLUSIVE' : 'PASS';
   const result = { checks, counts, longestUnavailableMs, ...httpStatusesOf(evidence), ...service };
-  return { verdict, summary: summaryOf({ verdict, ...result }), ...result };
+  return { verdict, summary: summaryOf({ verdict, ...result }) + abandonedWarning(evidence.events), ...result };
 }
 
 function countsOf({ events }: Evidence, { calls }: History, unresolved: number): RunResult['counts'] {

@@ -17,7 +17,7 @@ const CHECKS = {
   availability: ['The cluster kept accepting writes', 'acknowledged write'],
   faults: ['Every fault took effect', 'fault'],
   'service-outcomes': ['The service had to handle unknown outcomes', 'service write'],
-  outcomes: ['Every unknown outcome was resolved', 'unknown outcome'],
+  outcomes: ['The run resolved every unknown outcome of its history', 'unknown outcome'],
   evidence: ['The run finished and its records are complete', 'call'],
 } as const;
 

@@ -98,7 +98,10 @@ class Injection {
     const traffic = trafficOf(context);
     traffic.rule = (message) => {
       const action = this.#decide(message);
-      if (action !== 'pass') traffic.counts[this.#outcome.count]++;
+      if (action === 'pass' || message.write === undefined) return action;
+      const { key, kind } = message.write;
+      traffic.counts[this.#outcome.count]++;
+      traffic.unresolved.set(key, { key, kind, fault: this.#outcome.name });
       return action;
     };
     try {

@@ -65,6 +65,10 @@ export const SERVICE_COUNTS = {
 
 export type ServiceCount = keyof typeof SERVICE_COUNTS;
 
+/** A write that a fault failed, and whose outcome the service never requested successfully. */
+const abandonedWrite = z.object({ key: z.string(), kind: z.string(), fault: z.string() });
+export type AbandonedWrite = z.infer<typeof abandonedWrite>;
+
 /** A line of `events.ndjson`. All times are on the clock of the history. */
 export const eventSchema = z.discriminatedUnion('kind', [
   /** The load of the built-in workloads started or stopped. */
@@ -100,6 +104,7 @@ export const eventSchema = z.discriminatedUnion('kind', [
     kind: z.literal('service'),
     time: z.number(),
     counts: z.record(z.enum(Object.keys(SERVICE_COUNTS) as ServiceCount[]), z.int()),
+    abandoned: z.array(abandonedWrite).optional(),
   }),
   /** A node's role or term in partition 1 changed, as the node itself reports it. */
   z.object({

@@ -93,7 +93,8 @@ export class UserApplication {
     }
     await this.#loading;
     this.instances?.recordCrashes();
-    if (this.instances !== undefined) this.#options.record({ kind: 'service', time: now(), counts: this.endpoints.traffic.counts });
+    const { counts, unresolved } = this.endpoints.traffic;
+    if (this.instances !== undefined) this.#options.record({ kind: 'service', time: now(), counts, abandoned: [...unresolved.values()] });
   }
 
   /** Runs the user's check, while the service and the cluster are healthy. Skips it if a command has failed. */

@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 import { Client, credentials, Server, ServerCredentials, type ServerDuplexStream, type StatusObject, status } from '@grpc/grpc-js';
 import { CHANNEL_OPTIONS, parseTarget } from '@ledgerline/client/internal';
 import { asBuffer, ledgerService, MESSAGE_BYTES_MAX, v1 } from '#protocol';
+import { lookupFilter } from './grpc-lookups.ts';
 import { type CallFilter, isFinal, SubmitFilter, SubmitOneFilter, type WriteCall } from './grpc-writes.ts';
 import type { ProxyOptions } from './traffic.ts';
 
@@ -104,7 +105,7 @@ class GrpcProxy {
       case ledgerService.tail.path:
         return { response: (bytes) => this.#reportEvents(bytes) };
       default:
-        return {};
+        return lookupFilter(call.getPath(), traffic);
     }
   }
 

@@ -2,11 +2,13 @@
 // out the action that it gets for each.
 import { isUtf8 } from 'node:buffer';
 import { type StatusObject, status } from '@grpc/grpc-js';
-import { FORCED_TIMEOUT, v1 } from '#protocol';
+import { FORCED_TIMEOUT, TRANSFER_TYPE, v1 } from '#protocol';
 import type { Action, ProxyOptions, Write } from './traffic.ts';
 
 type Transaction = InstanceType<typeof v1.Transaction>;
 type Result = Parameters<typeof v1.Result.encode>[0];
+type Run = Parameters<typeof v1.CommittedRun.encode>[0];
+export type Key = Parameters<typeof v1.Key.encode>[0];
 type Filtered = Uint8Array | undefined;
 
 /** Each method returns the message to forward, if any. */
@@ -38,6 +40,22 @@ export function isFinal(result: Result | null | undefined): boolean {
   return result !== undefined && result !== null && !RETRYABLE.some((code) => code === result.refusal?.code);
 }
 
+export function keyText({ named, generated }: Key): string {
+  return Buffer.from(named ?? generated ?? []).toString(named && isUtf8(named) ? 'utf8' : 'hex');
+}
+
+/** Splits a run into runs of one transaction, so that any of them can be replaced. */
+function splitRun(run: Run): Run[] {
+  const balances = (run.balances ?? []).map(Number);
+  return Array.from({ length: run.count ?? 0 }, (_, at) => ({
+    ...run,
+    firstId: Number(run.firstId) + at,
+    firstOffset: Number(run.firstOffset) + at,
+    count: 1,
+    balances: balances.splice(0, 1 + (balances[0] ?? 0)),
+  }));
+}
+
 /** The writes of one call that have no result yet. */
 class PendingWrites {
   readonly #call: WriteCall;
@@ -49,12 +67,13 @@ class PendingWrites {
 
   add(id: number, partition: number, transaction: Transaction): Action {
     const { traffic, instance, deliver } = this.#call;
-    const { type: kind, namedKey, generatedKey } = transaction;
+    const isPacked = transaction.packedLegs.length > 0;
+    const kind = transaction.type || (isPacked ? TRANSFER_TYPE : '');
     if (SETUP_TYPES.includes(kind)) return 'pass';
     const write = {
-      key: Buffer.from(namedKey ?? generatedKey ?? []).toString(namedKey && isUtf8(namedKey) ? 'utf8' : 'hex'),
+      key: keyText({ named: transaction.namedKey ?? null, generated: transaction.generatedKey ?? null }),
       kind,
-      hasOperations: transaction.accountOperations.length > 0,
+      hasOperations: isPacked || transaction.accountOperations.length > 0,
       isAwaited: () => false,
       deliver: () => deliver(v1.SubmitOneRequest.encode({ partition, transaction }).finish()),
     };
@@ -74,8 +93,10 @@ class PendingWrites {
     const action = refusal || duplicate ? 'pass' : traffic.decide({ type: 'response', instance, write });
     if (action === 'disconnect') end(DISCONNECTED);
     if (action !== 'pass') return { id, refusal: UNKNOWN };
-    if (isFinal(result)) traffic.counts[refusal ? 'rejected' : 'acknowledged']++;
-    else traffic.counts.interrupted++;
+    if (isFinal(result)) {
+      traffic.counts[refusal ? 'rejected' : 'acknowledged']++;
+      traffic.unresolved.delete(write.key);
+    } else traffic.counts.interrupted++;
     return result;
   }
 
@@ -101,8 +122,7 @@ export class SubmitFilter implements CallFilter {
     const { partition, transactions } = request;
     // protobufjs decodes a uint64 as a `Long`, although it declares a number.
     const firstId = Number(request.firstId);
-    // A result within a run could not be replaced. Without runs, the node does not offer packed legs either.
-    request.acceptsRuns = false;
+    const count = transactions.length;
     for (const [at, transaction] of transactions.entries()) {
       const action = this.#pending.add(firstId + at, partition, transaction);
       if (action === 'pass') continue;
@@ -113,14 +133,21 @@ export class SubmitFilter implements CallFilter {
       if (this.#early === undefined) this.#call.respond(v1.SubmitResponse.encode({ partition, results }).finish());
       else this.#early.push(...results);
     }
-    return v1.SubmitRequest.encode(request).finish();
+    return transactions.length === count ? bytes : v1.SubmitRequest.encode(request).finish();
   }
 
   response(bytes: Uint8Array): Filtered {
     const response = v1.SubmitResponse.decode(bytes);
     const results = [...response.results.map((result) => this.#pending.complete(result)), ...(this.#early ?? [])];
     this.#early = undefined;
-    return v1.SubmitResponse.encode({ ...response, results }).finish();
+    const runs: Run[] = [];
+    for (const run of response.runs.flatMap(splitRun)) {
+      const result = this.#pending.complete({ id: Number(run.firstId) });
+      if (result.refusal) results.push(result);
+      else runs.push(run);
+    }
+    const isUnchanged = results.every((result, at) => result === response.results[at]);
+    return isUnchanged ? bytes : v1.SubmitResponse.encode({ ...response, runs, results }).finish();
   }
 
   close(): void {

@@ -2,17 +2,19 @@
 // of the log, and carries out the action that it gets for each.
 import * as http from 'node:http';
 import * as https from 'node:https';
+import * as querystring from 'node:querystring';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { LedgerlineError } from '@ledgerline/client';
 import { FORCED_TIMEOUT } from '#protocol';
+import { headerForm } from '../../../rpc/http/idempotency-key.ts';
 import { PROBLEM_TYPE, problemResponse } from '../../../rpc/http/problem.ts';
 import { type Action, listenOnLoopback, type ProxyOptions, type Write } from './traffic.ts';
 
 /** A caller without a shorter timeout of its own gets a 504 after this time. */
 const TIMEOUT_MS = 30_000;
-/** Identifies a batch, to which a retry may add items. */
-const FIRST_KEY = /"key"\s*:\s*"((?:[^"\\]|\\.)*)"/;
+const ITEM_KEY = /"key"\s*:\s*"((?:[^"\\]|\\.)*)"/g;
+const KEY_ROUTE = /^\/v1\/(?:keys|account-transactions)\/([^/?]+)[^?]*(.*)/;
 
 /** Returns the URL that replaces `gatewayUrl` for the instance. */
 export async function startHttpProxy(gatewayUrl: string, options: ProxyOptions): Promise<string> {
@@ -51,12 +53,15 @@ class Exchange {
 
   async run(): Promise<void> {
     const { traffic, instance } = this.#options;
-    const { method, url = '', headers } = this.#response.req;
+    const { method, url = '' } = this.#response.req;
     const body = await buffer(this.#response.req);
     // A later segment of the path is an id.
     const kind = url.split(/[/?]/, 3).join('/');
-    const key = kind === '/v1/transfer-batches' ? FIRST_KEY.exec(body.toString())?.[1] : headers['idempotency-key'];
-    if (method === 'GET' || kind === '/v1/accounts' || typeof key !== 'string') return this.#relay(body, kind === '/v1/log');
+    const [, segment, query] = KEY_ROUTE.exec(url) ?? [];
+    if (segment !== undefined) return this.#relayLookup(new URLSearchParams(query).get('key') ?? querystring.unescape(segment), body);
+    // The first key identifies a batch, to which a retry may add items.
+    const [key] = this.#keysOf(kind, body);
+    if (method === 'GET' || kind === '/v1/accounts' || key === undefined) return this.#relay(body, kind === '/v1/log');
     const hasOperations = kind !== '/v1/transactions' || body.includes('"operations"');
     const write = { key, kind, hasOperations, isAwaited: () => !this.#closed.signal.aborted, deliver: () => this.#deliver(body) };
     const action = traffic.decide({ type: 'write', instance, write });
@@ -67,6 +72,19 @@ class Exchange {
       traffic.counts[this.#closed.signal.aborted ? 'interrupted' : 'unknownOther']++;
       throw error;
     }
+  }
+
+  #keysOf(kind: string, body: Buffer): string[] {
+    if (kind === '/v1/transfer-batches') return [...body.toString().matchAll(ITEM_KEY)].map(([, key = '']) => key);
+    const header = this.#response.req.headers['idempotency-key'];
+    return typeof header === 'string' ? [Buffer.from(headerForm(header), 'latin1').toString()] : [];
+  }
+
+  async #relayLookup(key: string, body: Buffer): Promise<void> {
+    const reply = await this.#send(body, this.#closed.signal);
+    const content = await buffer(reply);
+    if (reply.statusCode === 200 && !content.includes('"kind":"not-yet"')) this.#options.traffic.unresolved.delete(headerForm(key));
+    this.#response.writeHead(reply.statusCode ?? 0, reply.headers).end(content);
   }
 
   async #relay(body: Buffer, isLog: boolean): Promise<void> {
@@ -90,6 +108,7 @@ class Exchange {
     if (action !== 'pass') return this.#withhold(action);
     if (isUnknown(status, content)) traffic.counts.unknownOther++;
     else traffic.counts[status === 200 ? 'acknowledged' : 'rejected']++;
+    if (isFinal(status, content)) for (const key of this.#keysOf(write.kind, body)) traffic.unresolved.delete(key);
     this.#response.writeHead(status, reply.headers).end(content);
   }
 
@@ -109,11 +128,15 @@ class Exchange {
     try {
       const reply = await this.#send(body, AbortSignal.timeout(TIMEOUT_MS));
       const { statusCode: status = 0 } = reply;
-      return !isUnknown(status, await buffer(reply)) && status !== 429;
+      return isFinal(status, await buffer(reply));
     } catch {
       return false;
     }
   }
+}
+
+function isFinal(status: number, content: Buffer): boolean {
+  return !isUnknown(status, content) && status !== 429;
 }
 
 /** A batch has the status 200 even if the outcome of its items is unknown. */

@@ -2,7 +2,7 @@
 // the active fault decides what happens to it. docs/chaos-service.md describes the faults.
 import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
-import { SERVICE_COUNTS, type ServiceCount } from '../record/run-record.ts';
+import { type AbandonedWrite, SERVICE_COUNTS, type ServiceCount } from '../record/run-record.ts';
 
 /** One attempt at a write. */
 export interface Write {
@@ -39,6 +39,8 @@ export class Traffic {
   usesAccounts = false;
   /** Set by the active fault. A step has at most one fault of the service. */
   rule: ((message: Message) => Action) | undefined;
+  /** By key. A fault adds each write that it fails, and a proxy deletes it when the service receives its outcome. */
+  readonly unresolved = new Map<string, AbandonedWrite>();
   readonly #forwardedKeys = new Set<string>();
 
   decide(message: Message): Action {

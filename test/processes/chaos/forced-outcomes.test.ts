@@ -9,7 +9,10 @@ import { asBuffer, ledgerService, v1 } from '#protocol';
 import type { FaultContext } from '../../../cmd/chaos/faults/fault.ts';
 import { OUTCOME_FAULTS } from '../../../cmd/chaos/faults/outcome-faults.ts';
 import { startGrpcProxy } from '../../../cmd/chaos/traffic/grpc-proxy.ts';
+import { SubmitFilter } from '../../../cmd/chaos/traffic/grpc-writes.ts';
+import { startHttpProxy } from '../../../cmd/chaos/traffic/http-proxy.ts';
 import { Traffic } from '../../../cmd/chaos/traffic/traffic.ts';
+import { startGateway } from '../../support/gateway.ts';
 import { Cleanups, startCluster, until } from '../../support/processes.ts';
 
 const PAY = { from: 'cards', to: 'shop', amount: 1n };
@@ -63,14 +66,16 @@ describe('the gRPC proxy', { concurrency: true }, () => {
     ['lost-response', { atOnce: true, finally: true }, 'UNAVAILABLE'],
   ] as const) {
     test(`${name} fails a call of the SDK and its retry, whatever their deadline`, async () => {
-      const { accounts, inject, isCommitted } = await connect();
+      const { accounts, traffic, inject, isCommitted } = await connect();
       const { outcome } = await inject(name);
       const pay = () => accounts.transfer({ key: name, ...PAY });
       for (const _attempt of [1, 2]) await assert.rejects(pay(), { code: 'DEADLINE', outcome: 'unknown' });
+      assert.deepEqual([...traffic.unresolved.values()], [{ key: name, kind: 'ledgerline.account.transfer', fault: name }]);
       assert.equal(await isCommitted(name), committed.atOnce);
       await accounts.transfer({ key: `other ${name}`, ...PAY });
       assert.equal((await outcome)?.tookEffect, true);
       assert.equal((await pay()).duplicate, committed.finally);
+      assert.equal(traffic.unresolved.size, 0);
     });
 
     test(`${name} fails SubmitOne with ${reply}`, async () => {
@@ -138,4 +143,52 @@ describe('the gRPC proxy', { concurrency: true }, () => {
     await assert.rejects(accounts.transfer({ key: 'declined', ...PAY, to: 'nobody' }), { code: 'DECLINED' });
     assert.equal(traffic.counts.rejected, 1);
   });
+});
+
+test('the gRPC proxy relays packed legs and compact results, and replaces one result inside a run', async (context) => {
+  const [requests, responses] = [
+    context.mock.method(SubmitFilter.prototype, 'request'),
+    context.mock.method(SubmitFilter.prototype, 'response'),
+  ];
+  const { accounts, traffic } = await connect();
+  await accounts.open({ id: 'till', asset: 'EUR/2' });
+  traffic.rule = ({ type, write }) => (type === 'response' && write?.key === 'run-2' ? 'fail' : 'pass');
+  const results = await Promise.allSettled([1, 2, 3].map((at) => accounts.transfer({ key: `run-${at}`, ...PAY, to: 'till' })));
+  assert.deepEqual(
+    results.map((result) => (result.status === 'fulfilled' ? result.value.balances?.till : result.reason.outcome)),
+    [1n, 'unknown', 3n],
+  );
+  const sent = requests.mock.calls.flatMap(({ result }) => v1.SubmitRequest.decode(result ?? assert.fail()).transactions);
+  assert.notEqual(sent.filter(({ packedLegs }) => packedLegs?.length).length, 0);
+  assert.notEqual(responses.mock.calls.flatMap(({ result }) => v1.SubmitResponse.decode(result ?? assert.fail()).runs).length, 0);
+});
+
+test('a write counts as resolved only after a final outcome, over gRPC and HTTP', async (context) => {
+  const { ledger, accounts, traffic } = await connect();
+  const gateway = await startGateway(cleanups, clusterUrl);
+  const url = await startHttpProxy(gateway.http, { instance: 'service-1', traffic, tls: undefined, signal: context.signal });
+  const call = async (path: string, init?: RequestInit) => (await fetch(`${url}/v1/${path}partition=2`, init)).text();
+  const post = (path: string, body: object, headers = {}) =>
+    call(path, { method: 'POST', headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(body) });
+  const reads = [
+    (key: string) => ledger.lookup(key, { partition: 2 }),
+    (key: string) => accounts.transaction(key),
+    (key: string) => call(`keys/${key}?`),
+    (key: string) => call(`account-transactions/-?key=${key}&`),
+  ];
+  const writes = [
+    (key: string) => ledger.resolve(key, { partition: 2 }),
+    (key: string) => call(`keys/${key}/resolve?`, { method: 'POST' }),
+    (key: string) => post('transfers?', { ...PAY, amount: '1' }, { 'idempotency-key': `"${key}"` }),
+    (key: string) => post('transfer-batches?', { transfers: ['first', key].map((key) => ({ key, ...PAY, amount: '1' })) }),
+  ];
+  const resolves = async (ask: (key: string) => Promise<unknown>, key: string): Promise<boolean> => {
+    traffic.unresolved.set(key, { key, kind: 'pay', fault: 'late-commit' });
+    await ask(key);
+    return !traffic.unresolved.has(key);
+  };
+  await accounts.transfer({ key: 'is paid', ...PAY });
+  for (const read of reads)
+    assert.deepEqual([await resolves(read, 'is paid'), await resolves(read, 'unused')], [true, false], String(read));
+  for (const [at, write] of writes.entries()) assert.equal(await resolves(write, `unused ${at}`), true, String(write));
 });

@@ -63,6 +63,18 @@ for (const [counts, expected] of [
   });
 }
 
+test('the summary and the report name each abandoned write and its fault', () => {
+  const run = new ValidRun(1);
+  const abandoned = [{ key: 'order-7', kind: 'pay', fault: 'late-commit' }];
+  run.events.push({ kind: 'service', time: run.time, counts: { ...new Traffic().counts, lateCommit: 1 }, abandoned });
+  const { summary, checks } = checkEvidence(run.finish());
+  assert.match(summary, /abandoned 1 write with an unknown outcome: "order-7" \(late-commit\)/);
+  assert.match(
+    checks.find(({ name }) => name === 'service-outcomes')?.detail ?? '',
+    /^Abandoned after late-commit: pay under the key "order-7"$/m,
+  );
+});
+
 test('interrupt-service has no effect without a kill, and asks to be repeated after the first webhook', async (t) => {
   let clockMs = 0;
   t.mock.method(performance, 'now', () => (clockMs += 60_000));

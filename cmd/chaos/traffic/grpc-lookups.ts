@@ -1,0 +1,42 @@
+// Detects the gRPC calls, other than retries, from which the user's service learns the outcome of a write.
+import { ledgerService, v1 } from '#protocol';
+import { type CallFilter, type Key, keyText } from './grpc-writes.ts';
+import type { Traffic } from './traffic.ts';
+
+interface Lookup {
+  keyOf(request: Uint8Array): Key | null | undefined;
+  /** A key that is not found has no final outcome, because its write can still commit. */
+  isFinal(response: Uint8Array): boolean;
+}
+
+const LOOKUPS: Readonly<Record<string, Lookup>> = {
+  [ledgerService.resolve.path]: {
+    keyOf: (request) => v1.ResolveRequest.decode(request).key,
+    isFinal: (response) => !v1.ResolveResponse.decode(response).refusal,
+  },
+  [ledgerService.lookup.path]: {
+    keyOf: (request) => v1.LookupRequest.decode(request).key,
+    isFinal: (response) => Boolean(v1.LookupResponse.decode(response).committed),
+  },
+  [ledgerService.readAccounts.path]: {
+    keyOf: (request) => v1.ReadAccountsRequest.decode(request).transaction?.key,
+    isFinal: (response) => Boolean(v1.ReadAccountsResponse.decode(response).transactions?.transactions?.length),
+  },
+};
+
+/** The filter for one call of the method at `path`. It changes no message. */
+export function lookupFilter(path: string, traffic: Traffic): CallFilter {
+  const lookup = LOOKUPS[path];
+  if (lookup === undefined) return {};
+  let key: Key | null | undefined;
+  return {
+    request(bytes) {
+      key = lookup.keyOf(bytes);
+      return bytes;
+    },
+    response(bytes) {
+      if (key && lookup.isFinal(bytes)) traffic.unresolved.delete(keyText(key));
+      return bytes;
+    },
+  };
+}
