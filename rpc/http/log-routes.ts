@@ -70,7 +70,11 @@ async function readPage(ledger: Ledgerline, { query, options, request }: Call<un
   const page = new Page(request, query.limit);
   const end = ({ offset, place }: Pick<TailPage, 'offset' | 'place'>) => page.text(offset < to ? place : undefined, { offset, place });
   const overload = new TailOverload();
-  const tail = ledger.tail({ ...range.start, ...filterOf(query), to, onState: (state) => overload.onState(state) });
+  const filter = filterOf(query);
+  const isFiltered = Object.values(filter).some((condition) => condition !== undefined);
+  // Without a filter, the end of a full page is known, and the node need not send more.
+  const last = isFiltered ? to : Math.min(to, range.first + query.limit - 1);
+  const tail = ledger.tail({ ...range.start, ...filter, to: last, onState: (state) => overload.onState(state) });
   try {
     if (range.first > to)
       return end({ offset: Math.min(range.first - 1, range.committed), place: await placeBefore(ledger, range, options) });
@@ -80,7 +84,7 @@ async function readPage(ledger: Ledgerline, { query, options, request }: Call<un
         page.add(transactionText(transaction));
         if (page.isFull && transaction !== read.transactions.at(-1)) return end(transaction);
       }
-      if (page.isFull || read.offset >= to) return end(read);
+      if (page.isFull || read.offset >= last) return end(read);
     }
   } finally {
     tail.close();

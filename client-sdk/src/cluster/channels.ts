@@ -14,6 +14,12 @@ const DIAL_MS = 3_000;
  * send four heartbeats a second.
  */
 const SILENCE_MS = 750;
+/**
+ * A cancelled call resets its stream. The HTTP/2 library of a node allows a burst of 1,000 resets and then 33 a second,
+ * and fails the connection beyond that. The pool drains a connection that exceeds these lower limits.
+ */
+const RESETS_BURST = 800;
+const RESETS_PER_SECOND = 30;
 
 interface Channel {
   readonly client: Client;
@@ -22,6 +28,9 @@ interface Channel {
   lastMessageAt: number;
   /** When calls started to wait for this connection to open. */
   dialingSince: number | undefined;
+  /** The level of a leaky bucket that counts resets, as of `lastResetAt`. */
+  resets: number;
+  lastResetAt: number;
   /** The connection is draining: it gets no new calls, and is closed after its last one. */
   isDraining: boolean;
 }
@@ -80,6 +89,7 @@ export class Channels {
       release: (code) => {
         channel.calls--;
         const isCancelled = code === status.CANCELLED || code === status.DEADLINE_EXCEEDED;
+        if (isCancelled) this.#countReset(channel);
         const silentMs = this.#now() - Math.max(startedAt, channel.lastMessageAt);
         // The node is not serving, or belongs to another cluster. Behind a load balancer, a new connection may reach a
         // different node.
@@ -107,9 +117,24 @@ export class Channels {
     }
     if (leastLoaded !== undefined && this.#channels.size >= CHANNELS_MAX) return leastLoaded;
     const client = new Client(this.#address, this.#credentials, this.#options);
-    const channel: Channel = { client, calls: 0, lastMessageAt: 0, dialingSince: this.#now(), isDraining: false };
+    const channel: Channel = {
+      client,
+      calls: 0,
+      lastMessageAt: 0,
+      resets: 0,
+      lastResetAt: 0,
+      dialingSince: this.#now(),
+      isDraining: false,
+    };
     this.#channels.add(channel);
     return channel;
+  }
+
+  #countReset(channel: Channel): void {
+    const now = this.#now();
+    channel.resets = 1 + Math.max(0, channel.resets - ((now - channel.lastResetAt) / 1000) * RESETS_PER_SECOND);
+    channel.lastResetAt = now;
+    if (channel.resets >= RESETS_BURST) channel.isDraining = true;
   }
 
   #checkDialing(channel: Channel): void {

@@ -14,6 +14,7 @@ import {
   transportError,
 } from '../cluster/connection.ts';
 import { overloadOf } from '../cluster/diagnosis.ts';
+import { drainStream } from '../cluster/drain-stream.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
 import { partitionHint } from './partition-hint.ts';
 
@@ -148,7 +149,7 @@ class MessageStream {
 
   /** Returns `undefined` at the end. Rejects if the node goes silent or the call ends. Progress renews the deadline. */
   async next(scope: CallScope): Promise<Buffer | undefined> {
-    const cancel = (): void => this.close();
+    const cancel = (): void => this.#download.stream.cancel();
     const silence = setTimeout(cancel, SILENCE_MS);
     const bytesBefore = this.#download.bytesReceived();
     let bytesSeen = bytesBefore + PARTIAL_MESSAGE_BYTES;
@@ -183,6 +184,6 @@ class MessageStream {
   }
 
   close(): void {
-    this.#download.stream.cancel();
+    drainStream(this.#download.stream);
   }
 }

@@ -3,6 +3,7 @@
 import type { TailState, TailWait } from '../api/api-tail.ts';
 import type { LedgerlineError } from '../api/errors.ts';
 import { sleep } from '../cluster/backoff.ts';
+import { DRAIN_MS } from '../cluster/drain-stream.ts';
 import { historyMismatch } from '../input/cursor.ts';
 
 /** The delay between attempts to confirm the committed offset. */
@@ -34,6 +35,8 @@ export class TailProgress {
   #target: number | undefined;
   /** The generation of the confirmation in flight. The result of an older generation is ignored. */
   #generation = 0;
+  /** The latest request for the committed offset. Never rejects. */
+  #request: Promise<number | undefined> | undefined;
 
   constructor(options: TailProgressOptions) {
     this.#options = options;
@@ -101,8 +104,16 @@ export class TailProgress {
 
   close(): void {
     this.cancelConfirmation();
-    this.#closing.abort();
+    void this.#abortAfterRequest();
     this.report({ kind: 'closed' });
+  }
+
+  /** A short read often ends before its request does, and an immediate abort would reset a stream each time. */
+  async #abortAfterRequest(): Promise<void> {
+    const timer = setTimeout(() => this.#closing.abort(), DRAIN_MS).unref();
+    await this.#request;
+    clearTimeout(timer);
+    this.#closing.abort();
   }
 
   #reportBehind(applied: number): void {
@@ -113,7 +124,8 @@ export class TailProgress {
     while (generation === this.#generation) {
       // These transactions were read before the request, so they are committed. A lower result means a different log.
       const read = this.#options.hasReachedStart() ? this.#options.next() - 1 : 0;
-      const committed = await this.#options.committedOffset(this.#closing.signal).catch(() => undefined);
+      this.#request = this.#options.committedOffset(this.#closing.signal).catch(() => undefined);
+      const committed = await this.#request;
       if (generation !== this.#generation) return;
       if (committed === undefined) {
         await sleep(CONFIRM_RETRY_MS, this.#closing.signal);

@@ -7,6 +7,7 @@ import { WireError } from '../../protocol/wire.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
+import { drainStream } from '../cluster/drain-stream.ts';
 import { TICK_MS, type Ticker } from '../cluster/ticker.ts';
 import { type HistoryMark, isMarked } from './history-mark.ts';
 
@@ -14,6 +15,8 @@ import { type HistoryMark, isMarked } from './history-mark.ts';
 export const SILENCE_MS = 1_000;
 /** A node that has no leader for this long may be partitioned from its cluster. */
 const LEADERLESS_MS = 2_000;
+/** A closed stream with more offsets left is cancelled: under a filter, the node could scan long and send little. */
+const DRAIN_OFFSETS_MAX = 10_000;
 
 export interface TailStreamEvents {
   /** The first message has arrived, and is from the expected node. */
@@ -111,11 +114,20 @@ export class TailStream {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#stopWatching();
-    this.#stream.cancel();
+    if (this.#isNearEnd) drainStream(this.#stream);
+    else this.#stream.cancel();
+  }
+
+  /** The rest of the range is short and committed, so the node is about to end the stream. */
+  get #isNearEnd(): boolean {
+    const { cluster, partition } = this.#options;
+    const to = this.#toOffset;
+    return to !== undefined && to <= cluster.appliedOffset(partition) && to - this.#next < DRAIN_OFFSETS_MAX;
   }
 
   #end(cause: unknown): void {
     if (this.#isOver) return;
+    if (cause !== undefined) this.#stream.cancel();
     this.close();
     this.#options.events.onEnd(this, cause);
   }

@@ -157,3 +157,21 @@ test("tails beyond a node's per-connection limit block neither each other nor ot
   assert.ok((await connection.unary('describe', encodeDescribeRequest({ hello: HELLO }), { timeoutMs: 5_000 })).length > 0);
   for (const tail of tails) tail.cancel();
 });
+
+test('a connection is replaced before its cancelled calls reach the limit of a node on resets', (t) => {
+  let now = 0;
+  const channels = new Channels('127.0.0.1:1', {}, () => now);
+  t.after(() => channels.close());
+  const connectionsFor = (calls: number, { code = status.CANCELLED, intervalMs = 0 }): number => {
+    const clients = Array.from({ length: calls }, () => {
+      now += intervalMs;
+      const slot = channels.take();
+      slot.release(code);
+      return slot.client;
+    });
+    return new Set(clients).size;
+  };
+  assert.equal(connectionsFor(2_000, { code: status.OK }), 1);
+  assert.equal(connectionsFor(2_000, { intervalMs: 40 }), 1);
+  assert.equal(connectionsFor(900, {}), 2);
+});
