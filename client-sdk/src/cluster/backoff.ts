@@ -1,4 +1,5 @@
 // Retry delays: capped exponential backoff, with jitter so that clients do not retry in lockstep.
+import { Timer } from './timer.ts';
 
 /** The initial delay. It is short because a new leader is usually known immediately. */
 const FIRST_MS = 20;
@@ -34,11 +35,11 @@ export function sleep(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) return resolve();
     const done = (): void => {
-      clearTimeout(timer);
+      timer.stop();
       signal.removeEventListener('abort', done);
       resolve();
     };
-    const timer = setTimeout(done, ms);
+    const timer = new Timer(done, ms);
     signal.addEventListener('abort', done);
   });
 }

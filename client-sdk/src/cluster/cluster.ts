@@ -13,6 +13,7 @@ import { LedgerlineError } from '../api/errors.ts';
 import { type NodeConnection, transportError } from './connection.ts';
 import { type Diagnosis, leaderOutOfReach, noNodeResponds, refusalAt } from './diagnosis.ts';
 import { Routes } from './routes.ts';
+import { Timer } from './timer.ts';
 import { dialCredentials, organizationsOf, type TlsIdentity } from './tls.ts';
 
 /** A node that does not respond to Describe within this time is considered paused or down. */
@@ -66,7 +67,7 @@ export class Cluster {
   #limits: ClusterLimits | undefined;
   #lastFailure: unknown;
   #isClosed = false;
-  #refreshing: NodeJS.Timeout | undefined;
+  #refreshing: Timer | undefined;
   #refreshes = 0;
 
   /** Takes ownership of `tls`, and closes it in `close`. */
@@ -364,7 +365,7 @@ export class Cluster {
 
   /** Refreshes the member list every `REFRESH_MS` until the client closes. Does not keep the process alive. */
   startRefreshing(): void {
-    this.#refreshing ??= setInterval(() => this.refresh(), REFRESH_MS).unref();
+    this.#refreshing ??= new Timer(() => this.refresh(), REFRESH_MS, { repeats: true }).unref();
   }
 
   /**
@@ -427,7 +428,7 @@ export class Cluster {
   close(): void {
     this.#isClosed = true;
     this.#tls?.close();
-    clearInterval(this.#refreshing);
+    this.#refreshing?.stop();
     this.#routes.close();
   }
 }
@@ -445,10 +446,10 @@ function firstDefined<T>(promises: readonly Promise<T | undefined>[]): Promise<T
   return new Promise((resolve) => {
     let waiting = promises.length;
     const finish = (value: T | undefined): void => {
-      clearTimeout(timer);
+      timer.stop();
       resolve(value);
     };
-    const timer = setTimeout(() => finish(undefined), ROUND_MS);
+    const timer = new Timer(() => finish(undefined), ROUND_MS);
     if (waiting === 0) finish(undefined);
     for (const promise of promises) {
       promise.then((value) => {

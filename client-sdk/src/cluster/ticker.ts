@@ -1,6 +1,7 @@
 // A timing wheel that serves the deadlines of thousands of calls, and the watchdogs of streams, with one timer. Time is
 // counted in ticks, not by the clock. After an event loop stall, the responses that are waiting in sockets are
 // therefore read before any deadline expires.
+import { Timer } from './timer.ts';
 
 export const TICK_MS = 50;
 const SLOTS = 256;
@@ -28,7 +29,7 @@ interface Slot {
 export class Ticker {
   readonly #slots: readonly Slot[] = Array.from({ length: SLOTS }, () => ({ first: undefined, last: undefined }));
   readonly #watchers = new Set<() => void>();
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #tick = 0;
   #size = 0;
   #lastAt = 0;
@@ -94,12 +95,12 @@ export class Ticker {
   #start(): void {
     if (this.#timer !== undefined) return;
     this.#lastAt = performance.now();
-    this.#timer = setInterval(() => this.#onTimer(), TICK_MS);
+    this.#timer = new Timer(() => this.#onTimer(), TICK_MS, { repeats: true });
     if (this.#size === 0) this.#timer.unref();
   }
 
   #stop(): void {
-    clearInterval(this.#timer);
+    this.#timer?.stop();
     this.#timer = undefined;
   }
 

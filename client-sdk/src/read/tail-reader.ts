@@ -10,6 +10,7 @@ import { backoffMs } from '../cluster/backoff.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import { isDenied, type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
+import { Timer } from '../cluster/timer.ts';
 import { catchRejection } from '../input/thenables.ts';
 import { Fifo } from '../submit/fifo.ts';
 import { checkHistory, type HistoryMark, markOf } from './history-mark.ts';
@@ -73,7 +74,7 @@ export class TailReader implements TailStreamEvents, Abortable {
   #stream: TailStream | undefined;
   #waiter: Waiter | undefined;
   #failure: LedgerlineError | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #isOver = false;
   #isCancelled = false;
   #wasOpen = false;
@@ -142,7 +143,7 @@ export class TailReader implements TailStreamEvents, Abortable {
     this.#isOver = true;
     this.#stream?.close();
     this.#closing.abort();
-    clearTimeout(this.#timer);
+    this.#timer?.stop();
     const { context, tail } = this.#options;
     if (tail.signal !== undefined) context.aborts.unwatch(tail.signal, this);
     context.closing.delete(this);
@@ -353,8 +354,8 @@ export class TailReader implements TailStreamEvents, Abortable {
     publishEvent('ledgerline:reconnect', () => ({ partition: this.#options.partition, attempt, cause }));
     this.#progress.report(this.#wasOpen ? { kind: 'reconnecting', attempt, cause } : { kind: 'connecting', attempt: attempt + 1 });
     if (this.#isOver) return;
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#connect(connection), backoffMs(attempt));
+    this.#timer?.stop();
+    this.#timer = new Timer(() => this.#connect(connection), backoffMs(attempt));
   }
 
   /** Returns the error that ends the tail, if a retry cannot help. */

@@ -3,6 +3,7 @@
 import type { DeadLetter } from '../../api/api-derive.ts';
 import type { Store } from '../../api/api-store.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
+import { Timer } from '../../cluster/timer.ts';
 import { ConditionVariable } from '../view/condition-variable.ts';
 import type { Ahead, Checkpoint, ConsumerPosition, ConsumerRecords } from './consumer-records.ts';
 
@@ -45,7 +46,7 @@ export class CheckpointWriter {
   #deadLetters: DeadLetter[] = [];
   #isWriting = false;
   #failure: { readonly error: unknown } | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
 
   constructor(options: CheckpointWriterOptions) {
     this.#options = options;
@@ -73,7 +74,7 @@ export class CheckpointWriter {
     this.#throwIfFailed();
     if (position === this.#reached) return;
     this.#reached = position;
-    this.#timer ??= setTimeout(() => {
+    this.#timer ??= new Timer(() => {
       this.#timer = undefined;
       this.#startWriting();
     }, SKIPPED_FLUSH_MS).unref();
@@ -81,7 +82,7 @@ export class CheckpointWriter {
 
   /** Flushes the checkpoint. Rejects as `handled` does. */
   async end(): Promise<void> {
-    clearTimeout(this.#timer);
+    this.#timer?.stop();
     this.#startWriting();
     while (this.#isWriting) await this.#written.wait();
     this.#throwIfFailed();

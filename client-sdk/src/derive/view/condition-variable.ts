@@ -1,4 +1,5 @@
 // A condition variable for asynchronous code.
+import { Timer } from '../../cluster/timer.ts';
 
 export class ConditionVariable {
   #notifyAll: () => void = () => undefined;
@@ -17,9 +18,9 @@ export class ConditionVariable {
    * on every call, until the next notification.
    */
   async waitAtMost(ms: number): Promise<void> {
-    const timer = setTimeout(() => this.notifyAll(), ms);
+    const timer = new Timer(() => this.notifyAll(), ms);
     await this.wait();
-    clearTimeout(timer);
+    timer.stop();
   }
 
   notifyAll(): void {
