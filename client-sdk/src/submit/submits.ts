@@ -12,6 +12,7 @@ import { copyInput } from '../input/copy-input.ts';
 import { isKeyHandle, keyOfFailed, submittedKey } from '../input/keys.ts';
 import { type CheckedInput, checkInput, checkPartition, KnownTypes } from '../input/transaction-input.ts';
 import { type EncodedPayload, withPayloadText } from '../payload/payloads.ts';
+import { rejectWithCallerStack } from './caller-stack.ts';
 import type { KeySearch } from './expired-key.ts';
 import type { InDoubtKeys } from './in-doubt-keys.ts';
 import { type RetryCalls, submitIfKeyTaken } from './retries.ts';
@@ -85,7 +86,7 @@ export class Submits {
   submitPrepared(prepared: PreparedInput, options: CallOptions): Promise<SubmitReceipt> {
     return new Promise((resolve, reject) => {
       try {
-        this.#start(prepared, options, { resolve, reject });
+        this.#start(prepared, options, { resolve, reject: rejectWithCallerStack(resolve) });
       } catch (error) {
         reject(this.unsent(error, prepared.input));
       }
@@ -109,7 +110,7 @@ export class Submits {
       if (written === undefined) return undefined;
       const { tracer, defaultDeadlineMs } = this.#context;
       const owner = this.submitter(partition);
-      return new Promise((resolve, reject) => {
+      return new Promise((resolve) => {
         const call = new SubmitCall({
           owner,
           partition,
@@ -123,7 +124,7 @@ export class Submits {
           accountOperations: written.operations,
           annotations: written.annotations,
           resolve,
-          reject,
+          reject: rejectWithCallerStack(resolve),
         });
         call.setLocation({ holder: undefined, buffer, start: 0, end: written.end, keyAt: 0 });
         owner.submitEncoded(call, undefined);

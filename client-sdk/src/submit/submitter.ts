@@ -14,8 +14,10 @@ import { LedgerlineError } from '../api/errors.ts';
 import { backoffMs, spaceMs } from '../cluster/backoff.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import { isForbidden, type NodeConnection } from '../cluster/connection.ts';
+import { Timer } from '../cluster/timer.ts';
 import { CursorFormatter } from '../input/cursor.ts';
 import type { CheckedInput } from '../input/transaction-input.ts';
+import { withCallerStack } from './caller-stack.ts';
 import type { KeySearch } from './expired-key.ts';
 import { InDoubtKeys } from './in-doubt-keys.ts';
 import { OutgoingMessage } from './outgoing-message.ts';
@@ -79,7 +81,7 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
   readonly #streams = new Set<SubmitStream>();
   /** The number of calls that have not completed. */
   #openCalls = 0;
-  readonly #timers = new Set<NodeJS.Timeout>();
+  readonly #timers = new Set<Timer>();
   /** Keeps the process alive after an idle stream is closed. A service may be waiting only for a signal. */
   #keepAliveTimer: NodeJS.Timeout | undefined;
   /** The number of `transact` calls and other multi-step operations in progress, each of which may still submit. */
@@ -88,7 +90,7 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
   #stream: SubmitStream | undefined;
   readonly #queue: SubmitQueue;
   #isFlushScheduled = false;
-  #lingerTimer: NodeJS.Timeout | undefined;
+  #lingerTimer: Timer | undefined;
   #isEstablishing = false;
   /** The rejection that has paused sending, during a backoff. */
   #pause: WireRefusal | undefined;
@@ -187,6 +189,8 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
     this.#operations++;
     try {
       return await operation();
+    } catch (error) {
+      throw withCallerStack(error);
     } finally {
       this.#operations--;
       this.#notifyIdle();
@@ -212,8 +216,8 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
     this.#isClosed = true;
     for (const call of this.#listOpenCalls()) this.#fail(call, call.error('CLOSED', 'the client was closed'));
     clearTimeout(this.#keepAliveTimer);
-    clearTimeout(this.#lingerTimer);
-    for (const timer of this.#timers) clearTimeout(timer);
+    this.#lingerTimer?.stop();
+    for (const timer of this.#timers) timer.stop();
     for (const stream of this.#streams) stream.close(new LedgerlineError('CLOSED', 'the client was closed'));
   }
 
@@ -259,7 +263,7 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
   }
 
   #flush(): void {
-    if (this.#shouldLinger()) this.#lingerTimer ??= setTimeout(() => this.#sendQueued(), LINGER_MS);
+    if (this.#shouldLinger()) this.#lingerTimer ??= new Timer(() => this.#sendQueued(), LINGER_MS);
     else this.#sendQueued();
   }
 
@@ -275,7 +279,7 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
   }
 
   #sendQueued(): void {
-    clearTimeout(this.#lingerTimer);
+    this.#lingerTimer?.stop();
     this.#lingerTimer = undefined;
     if (this.#pause !== undefined || this.#isClosed) return;
     const stream = this.#stream;
@@ -323,7 +327,7 @@ export class Submitter implements SubmitCallOwner, SubmitStreamEvents {
   }
 
   #after(ms: number, callback: () => void): void {
-    const timer = setTimeout(() => {
+    const timer = new Timer(() => {
       this.#timers.delete(timer);
       callback();
     }, ms);
