@@ -28,6 +28,7 @@ await build({
   ...common,
   outfile: join(DIST, 'src', 'testing', 'index.js'),
   format: 'esm',
+  banner: { js: "import '../cluster/load-dependencies.js';" },
   plugins: [
     clientAt({
       '@ledgerline/client': '../index.js',

@@ -1,4 +1,5 @@
 // The public entry point of `@ledgerline/client`.
+import './cluster/load-dependencies.ts';
 
 export type * from '../protocol/types/account-effects.ts';
 export type * from '../protocol/types/activity.ts';
