@@ -72,9 +72,12 @@ export type {
   TypedTransaction,
 } from './api/api-payload.ts';
 export type {
+  EntriesOptions,
+  FetchOptions,
   NodeSnapshots,
   NodeVerdicts,
   ReadAt,
+  ReceiptOptions,
   StateEntry,
   StatePage,
   StateRangeOptions,
@@ -100,9 +103,8 @@ export { IsolationError, type IsolationReason } from './api/isolation-error.ts';
 export { type StoppedAt, StoppedError } from './api/stopped-error.ts';
 export { Ledgerline } from './ledgerline.ts';
 export { PayloadError } from './payload/payloads.ts';
-export type { ReceiptOptions } from './read/receipt.ts';
 export { verifyReceipt } from './read/receipt-file.ts';
-export type { EntriesOptions, FetchOptions, PartitionSnapshots } from './read/snapshots.ts';
+export type { PartitionSnapshots } from './read/snapshots.ts';
 export type { PartitionState, StateRange } from './read/state.ts';
 export type { Tail } from './read/tail.ts';
 export type { BeginOptions, OpenTransaction } from './submit/open-transaction.ts';

@@ -83,5 +83,3 @@ function tooLong(count: number): LedgerlineError {
   const what = `the first ${count} entries starting at the transaction exceed ${BYTES_MAX} bytes, and none has the digest`;
   return new LedgerlineError('TOO_LARGE', what, { hint: 'choose a digest that is closer to the transaction, and not older' });
 }
-
-export type { ReceiptOptions };

@@ -177,5 +177,3 @@ export function readEntries(context: ClientContext, partition: number, options: 
   };
   return readAll(context, reading, { ...options, partition, node: options.node });
 }
-
-export type { EntriesOptions, FetchOptions };

@@ -3,8 +3,11 @@
 //
 // Every transaction locks the records table before it takes its snapshot, and dropping a space takes the conflicting
 // lock first. A reader therefore never sees tables disappear, or recreated tables that are empty in its snapshot.
+
 import type { Records, Store, WriteOptions, WriteScope } from '../api/api-store.ts';
 import { invalid } from '../api/errors.ts';
+import { Guards } from '../input/guards.ts';
+import { namesOf } from '../input/option-names.ts';
 import { FailureOrigins } from './failure-origins.ts';
 import { isTransientError, stateOf } from './postgres-errors.ts';
 import { Ownership, withPrivilegeHint } from './postgres-ownership.ts';
@@ -288,6 +291,7 @@ async function beginWrite(
 export function postgresStore<Pool extends PostgresPool>(options: PostgresStoreOptions<Pool>): Store<ConnectionOf<Pool>> {
   const { pool, timeoutMs = TIMEOUT_MS, sharedTables = [] } = options;
   if (typeof pool?.connect !== 'function') throw invalid('pool: expected a Pool of `pg`, as in `postgresStore({ pool })`');
+  new Guards().checkNames('postgresStore', options, namesOf<PostgresStoreOptions<PostgresPool>>()('pool', 'timeoutMs', 'sharedTables'));
   if (typeof timeoutMs !== 'number' || !(timeoutMs >= TIMEOUT_MS_MIN && timeoutMs <= TIMEOUT_MS_MAX))
     throw invalid(`timeoutMs: expected a number from ${TIMEOUT_MS_MIN} to ${TIMEOUT_MS_MAX}`);
   if (!Array.isArray(sharedTables) || !sharedTables.every((name) => typeof name === 'string' && name.includes('.')))

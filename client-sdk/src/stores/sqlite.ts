@@ -1,7 +1,10 @@
 // The SQLite store. Each space is a separate database. This file runs the transactions; sqlite-databases.ts manages the
 // connections, and sqlite-session.ts supervises the service's statements.
+
 import type { Records, Store, WriteOptions, WriteScope } from '../api/api-store.ts';
 import { invalid } from '../api/errors.ts';
+import { Guards } from '../input/guards.ts';
+import { namesOf } from '../input/option-names.ts';
 import { SerialCalls } from '../read/serial-calls.ts';
 import { FailureOrigins } from './failure-origins.ts';
 import { checkSpace } from './space-name.ts';
@@ -196,7 +199,8 @@ async function dropAll(db: SqliteDatabase): Promise<void> {
  * Stores views and consumers in SQLite, through `better-sqlite3` if it is installed, and otherwise through
  * `node:sqlite`. Pass that library's database class as `Db` to get its full types. Throws INVALID without `file`.
  */
-export function sqliteStore<Db = SqliteDatabase>({ file }: SqliteStoreOptions): SqliteStore<Db> {
+export function sqliteStore<Db = SqliteDatabase>(options: SqliteStoreOptions): SqliteStore<Db> {
+  const { file } = new Guards().checkNames('sqliteStore', options, namesOf<SqliteStoreOptions>()('file'));
   const expected = "a path such as 'data/views.db', or ':memory:'";
   if (typeof file !== 'string') throw invalid(`file: expected ${expected}`);
   // An empty name is probably an unset variable. Only warn, because an earlier release may have stored data under it.

@@ -9,6 +9,7 @@ import { asUnknown, LedgerlineError } from '../api/errors.ts';
 import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
 import { checkOptions, checkSubmitOptions, checkTransactionRecord } from '../input/arguments.ts';
 import { copyInput } from '../input/copy-input.ts';
+import { withText } from '../input/key-forms.ts';
 import { isKeyHandle, keyOfFailed, submittedKey } from '../input/keys.ts';
 import { type CheckedInput, checkInput, checkPartition, KnownTypes } from '../input/transaction-input.ts';
 import { type EncodedPayload, withPayloadText } from '../payload/payloads.ts';
@@ -76,7 +77,7 @@ export class Submits {
   /** The public `submit`. */
   submit(input: TransactionInput | RetryInput, options: CallOptions): Promise<SubmitReceipt> {
     try {
-      return this.submitPrepared(this.prepare(input), options);
+      return this.submitPrepared(this.prepare(input), this.#context.guards.checkOptions('submit', options));
     } catch (error) {
       return Promise.reject(this.unsent(error, input));
     }
@@ -114,7 +115,7 @@ export class Submits {
         const call = new SubmitCall({
           owner,
           partition,
-          givenKey: { named: written.key, partition },
+          givenKey: withText({ named: written.key, partition }),
           isInDoubt: false,
           seen: undefined,
           deadlineMs: options.deadlineMs ?? defaultDeadlineMs,
@@ -137,12 +138,13 @@ export class Submits {
   /** Throws INVALID or CLOSED. */
   prepare(input: TransactionInput | RetryInput): PreparedInput {
     this.#parts.checkAcceptsWrites();
-    return this.prepareOwn(checkTransactionRecord(input));
+    return this.prepareOwn(this.#context.guards.checkFields('the transaction', checkTransactionRecord(input)));
   }
 
   /** Like `prepare`, for a transaction that the SDK has built, whose field names need no check. */
   prepareOwn(input: TransactionInput | RetryInput): PreparedInput {
     this.#parts.checkAcceptsWrites();
+    this.#context.guards.checkKey(input.key);
     const payload = this.#context.payloads.ofInput(input);
     return { input: payload === undefined ? input : withPayloadText(input, payload.text), payload };
   }
@@ -168,7 +170,9 @@ export class Submits {
 
   /** Validates and measures a prepared transaction. */
   check(input: TransactionInput | RetryInput, key: WritableKey | undefined): CheckedInput {
-    return checkInput(input, key, { limits: this.#context.cluster.limits ?? this.#parts.limits(), types: this.#types });
+    const checked = checkInput(input, key, { limits: this.#context.cluster.limits ?? this.#parts.limits(), types: this.#types });
+    if (key === undefined) this.#context.guards.checkKeyless(input.type, checked.fields.accountOperations);
+    return checked;
   }
 
   #send(input: TransactionInput | RetryInput, options: CallOptions, completion: Completion, retry: RetryCheck | undefined): void {

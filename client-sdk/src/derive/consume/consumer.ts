@@ -1,5 +1,6 @@
 // A consumer: the instance that holds the lease consumes all partitions concurrently, until it is closed, loses the
 // lease or stops. This file implements the public methods, and decides where each partition starts.
+
 import { setMaxListeners } from 'node:events';
 import type { CallOptions } from '../../api/api.ts';
 import type { ConsumeOptions, Consumer, DeadLetter, FollowState, FollowStatus } from '../../api/api-derive.ts';
@@ -7,6 +8,7 @@ import { LedgerlineError } from '../../api/errors.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { checkDeadline } from '../../cluster/call-scope.ts';
 import { checkOptions, shown } from '../../input/arguments.ts';
+import { Guards } from '../../input/guards.ts';
 import { checkOffset, checkPartition } from '../../input/transaction-input.ts';
 import { transactionId } from '../../read/committed-transaction.ts';
 import { ignoreCompacted, type LedgerReader } from '../../read/ledger-reader.ts';
@@ -30,6 +32,7 @@ export type ConsumedLedger = Pick<LedgerReader, 'tail' | 'get' | 'committedOffse
 export class LogConsumer implements Consumer {
   readonly #ledger: ConsumedLedger;
   readonly #plan: ConsumerPlan;
+  readonly #guards: Guards;
   readonly #records: ConsumerRecords;
   readonly #stalls: StallWatch;
   readonly #attempt: Attempt;
@@ -50,12 +53,17 @@ export class LogConsumer implements Consumer {
   constructor(
     ledger: ConsumedLedger,
     options: ConsumeOptions,
-    { closing, pause = pauseMs }: { readonly closing: AbortSignal; readonly pause?: (failures: number) => number },
+    {
+      closing,
+      guards = new Guards(),
+      pause = pauseMs,
+    }: { readonly closing: AbortSignal; readonly guards?: Guards; readonly pause?: (failures: number) => number },
   ) {
-    const plan = consumerPlanOf(options, ledger.partitions);
+    const plan = consumerPlanOf(guards.checkOptions('consume', options), ledger.partitions);
     const { label, slowMs, onState } = plan;
     this.#ledger = ledger;
     this.#plan = plan;
+    this.#guards = guards;
     this.#records = new ConsumerRecords(plan.store, plan.name);
     this.#pauseMs = pause;
     this.#hasListener = onState !== undefined;
@@ -74,7 +82,7 @@ export class LogConsumer implements Consumer {
   }
 
   async status(options: CallOptions = {}): Promise<FollowStatus> {
-    const { deadlineMs = STATUS_MS, signal } = checkOptions(options);
+    const { deadlineMs = STATUS_MS, signal } = this.#guards.checkOptions('consumer.status', checkOptions(options));
     const endsAt = performance.now() + checkDeadline(deadlineMs);
     const read = async (partition: number) => [partition, offsetOf((await this.#records.read(partition)) ?? '0')] as const;
     const waiting = new AbortController();
@@ -117,7 +125,8 @@ export class LogConsumer implements Consumer {
     return stillFailing;
   }
 
-  async moveTo({ partition, offset }: { readonly partition: number; readonly offset: number }): Promise<void> {
+  async moveTo(position: { readonly partition: number; readonly offset: number }): Promise<void> {
+    const { partition, offset } = this.#guards.checkOptions('consumer.moveTo', position);
     const before = checkOffset(offset, { min: 1, what: 'offset' }) - 1;
     await this.#records.reset(checkPartition(partition, this.#ledger.partitions), String(before));
   }

@@ -72,6 +72,7 @@ export class LedgerView<Db> implements View<Db>, HasRows {
   }
 
   async read<T>(query: (db: Db) => T | Promise<T>, options: ViewReadOptions = {}): Promise<T> {
+    this.#context.guards.checkOptions('view.read', options);
     if (typeof query !== 'function') throw invalid(`read: expected a function, found ${shown(query)}`);
     const { after = 'everything' } = checkOptions(options);
     checkNoAsOf(options, 'a view has only its current rows; store the history in its tables');
@@ -109,6 +110,7 @@ export class LedgerView<Db> implements View<Db>, HasRows {
   }
 
   async rebuild(options: RebuildOptions = {}): Promise<void> {
+    this.#context.guards.checkOptions('view.rebuild', options);
     const { restart = false, onProgress, ...callOptions } = checkRecord(options, 'the options');
     const { deadlineMs = REBUILD_MS } = checkOptions(callOptions);
     if (typeof restart !== 'boolean') throw invalid(`restart: expected true or false, found ${shown(restart)}`);
@@ -166,6 +168,7 @@ export class LedgerView<Db> implements View<Db>, HasRows {
   }
 
   async status(options: CallOptions = {}): Promise<ViewStatus> {
+    this.#context.guards.checkOptions('view.status', options);
     return this.#call(checkOptions(options), async (call) => {
       const { label } = this.#plan;
       const build = (await this.#retry(call, 'store', () => this.#builds.record()))?.building;
