@@ -50,22 +50,24 @@ export function LogTable({ log, partition, empty }: Props) {
   );
 }
 
-/** What a decline attempted, or the leg of a transaction that has exactly one, or else its only hold. */
-function onlyMovement({ legs = [], holds = [], attempted }: LogRow) {
+/** What a decline attempted, or the largest leg, or else the largest hold. The first one wins a tie. */
+function mainMovement({ legs = [], holds = [], attempted }: LogRow) {
   if (attempted !== undefined) return attempted;
   const movements = legs.length > 0 ? legs : holds;
-  return movements.length === 1 ? movements[0] : undefined;
+  let main = movements[0];
+  for (const movement of movements) if (BigInt(movement.amount) > BigInt(main?.amount ?? 0)) main = movement;
+  return main;
 }
 
 /** The accounts of a declined leg can have different assets. */
 function assetGroup(row: LogRow): string[] {
-  const movement = onlyMovement(row);
+  const movement = mainMovement(row);
   return movement === undefined ? [] : [movement.from, ...(row.isVoid ? [] : [movement.to])];
 }
 
 function Row({ transaction, assetOf }: { readonly transaction: LogRow; readonly assetOf: AssetOf }) {
   const { tone, title } = verdictOf(transaction);
-  const movement = onlyMovement(transaction);
+  const movement = mainMovement(transaction);
   return (
     <tr>
       <td>
@@ -97,17 +99,17 @@ function Row({ transaction, assetOf }: { readonly transaction: LogRow; readonly 
 function Summary({ transaction }: { readonly transaction: LogRow }) {
   const { partition, declined, legs = [], holds = [], created = [], balances = {}, deltas = [], data = '' } = transaction;
   if (declined !== undefined) return <DeclineText declined={declined} partition={partition} />;
-  const movement = onlyMovement(transaction);
+  const movement = mainMovement(transaction);
+  const others = (legs.length || holds.length) - 1;
   if (movement !== undefined)
     return (
       <>
         <AccountLink id={movement.from} partition={partition} /> <span class="muted">→</span>{' '}
         <AccountLink id={movement.to} partition={partition} />
+        {others > 0 && <span class="muted"> and {counted(others, legs.length > 0 ? 'more leg' : 'more hold')}</span>}
       </>
     );
-  if (legs.length > 0) return <>{counted(legs.length, 'leg')}</>;
   if (transaction.closedBefore !== undefined) return <>Closed before {timeText(transaction.closedBefore)}</>;
-  if (holds.length > 0) return <>{counted(holds.length, 'hold')}</>;
   if (created.length > 1) return <>{counted(created.length, 'account')}</>;
   const id = created[0] ?? Object.keys(balances)[0];
   if (id !== undefined) return <AccountLink id={id} partition={partition} />;

@@ -25,6 +25,10 @@ import {
 
 /** The search repeats at this interval until the key has an outcome. */
 const REPEAT_MS = 2000;
+const REFUSED = {
+  title: 'Outside your grant',
+  text: 'A lookup of this idempotency key was refused, so a payment with this key may have been made.',
+};
 
 export function SearchView({ text, partitions, route }: Pick<Search, 'text' | 'partitions'> & { readonly route: Route }) {
   const key = `${partitions} ${text}`;
@@ -45,17 +49,19 @@ export function SearchView({ text, partitions, route }: Pick<Search, 'text' | 'p
   const problem = transactions?.problem ?? holds?.problem ?? tagged?.problem ?? accounts?.problem;
   const isKeyAbsent = transactions !== undefined && transactions.problem === undefined && !hasKey(transactions);
   const isNotFound = isKeyAbsent && count === 0 && isComplete && problem === undefined;
+  const isRefused = transactions?.hasRefusal === true;
+  const noMatchTitle = isRefused ? REFUSED.title : 'Not found';
   return (
     <>
       <PageHeading title={text} above="Search results" />
       <p class="visually-hidden" role="status">
-        {isNotFound ? 'Not found' : transactions?.matches.map(({ outcome }) => verdictOf(outcome).title).join(', ')}
+        {isNotFound ? noMatchTitle : transactions?.matches.map(({ outcome }) => verdictOf(outcome).title).join(', ')}
       </p>
       <ProblemNotice problem={problem} />
-      {isNotFound && <NotFound />}
+      {isNotFound && (isRefused ? <Refused /> : <NotFound />)}
       {/* A match of another kind must not be mistaken for the outcome of a key with the same text. */}
       {isKeyAbsent && (count > 0 || problem !== undefined) && (
-        <p class="match">No transaction {isScoped && 'that your grant covers '}has this idempotency key so far.</p>
+        <p class="match">{isRefused ? REFUSED.text : 'No transaction has this idempotency key so far.'}</p>
       )}
       {transactions?.matches.map((match) => (
         <div key={`${match.by} ${match.outcome.partition} ${match.outcome.offset}`}>
@@ -114,12 +120,26 @@ function Match({ outcome, transaction }: TransactionMatch) {
   );
 }
 
+function Refused() {
+  return (
+    <section class="card">
+      <Verdict tone="unsure" title={REFUSED.title}>
+        {REFUSED.text} Only what your grant covers was searched, and nothing there matches.
+      </Verdict>
+      <p class="card-body muted">
+        <strong>Do not pay again under a new key.</strong> You can look up only keys with your key prefix, in partitions where you have a
+        grant. Check the statement of an account that you can read, or ask a user with the role <code>reader</code> to search.
+      </p>
+    </section>
+  );
+}
+
 function NotFound() {
   return (
     <section class="card">
       <Verdict tone="unsure" title="Not found">
         No idempotency key, tag, hold, account or offset matches. Keys, tags and hold ids must match exactly, including case.
-        {useIsScoped() && ' Only what your grant covers was searched: a payment of another caller is not found by its key.'}
+        {useIsScoped() && ' Only what your grant covers was searched.'}
       </Verdict>
       <p class="card-body muted">
         <strong>This is not final:</strong> a payment that is still in flight can commit later, and will then appear here. Do not pay again

@@ -37,6 +37,8 @@ export interface Findings<Match> {
   readonly problem: ProblemDocument | undefined;
   /** The grant of a scoped user covers none of the lookups, so repeating them would only fill the audit log. */
   readonly isForbidden: boolean;
+  /** At least one lookup was refused, so a match may exist that this user cannot see. */
+  readonly hasRefusal: boolean;
 }
 
 export interface Search {
@@ -69,13 +71,13 @@ export async function findTransactions({ text, partitions, isScoped, signal }: S
   const trimmed = text.trim();
   const keys: Parameters[] = variantsOf(text, KEY_BYTES_MAX).map((key) => ({ key }));
   if (/^[0-9a-f]{32}$/.test(trimmed)) keys.push({ generated: trimmed });
-  const { matches, problem, isForbidden } = await collect(isScoped, [
+  const { matches, problem, ...refusals } = await collect(isScoped, [
     ...partitions.flatMap((partition) => keys.map((key) => byKey(partition, key))),
     ...(/^[1-9]\d{0,14}$/.test(trimmed) ? partitions.map((partition) => byOffset(partition, Number(trimmed))) : []),
   ]);
   // The gateway also looks up a key without its outer spaces, so two variants can find one transaction.
   const distinct = new Map(matches.map((match) => [`${match.by} ${match.outcome.partition} ${match.outcome.offset}`, match]));
-  return { matches: [...distinct.values()], problem: problem ?? unreadable, isForbidden };
+  return { matches: [...distinct.values()], problem: problem ?? unreadable, ...refusals };
 }
 
 /** An account whose id is the text itself comes first. */
@@ -137,5 +139,6 @@ async function collect<Match>(isScoped: boolean, lookups: readonly Promise<Match
   const problems = results.flatMap((result) => (result.status === 'rejected' ? [problemOf(result.reason)] : []));
   const failures = problems.filter(({ code }) => !isScoped || code !== 'FORBIDDEN');
   const matches = results.flatMap((result) => (result.status === 'fulfilled' && result.value !== undefined ? [result.value] : []));
-  return { matches, problem: failures[0], isForbidden: problems.length - failures.length === Math.max(1, results.length) };
+  const refusals = problems.length - failures.length;
+  return { matches, problem: failures[0], isForbidden: refusals === Math.max(1, results.length), hasRefusal: refusals > 0 };
 }

@@ -580,7 +580,8 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     }
     assert.deepEqual(await accessibilityViolations(page), []);
     for (const [fragment, text] of [
-      ['?q=secret-1', 'Only what your grant covers was searched'],
+      ['?q=secret-1', 'may have been made. Only what your grant covers was searched'],
+      ['?q=wallets', 'A lookup of this idempotency key was refused'],
       [`transactions/${granted.offset}?partition=3`, 'Your grant covers no transaction'],
       ['accounts/treasury?partition=3', 'lacks the right `read`'],
       ['log', 'may not read the whole log'],
@@ -589,7 +590,20 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     ] as const) {
       await page.goto(`${gateway.http}/#/${fragment}`);
       await page.getByText(text).waitFor();
+      assert.doesNotMatch(String(await page.locator('main').textContent()), /Not found|so far|will then appear/, fragment);
     }
+  });
+
+  test('a list shows the largest leg of a payment with a fee', async () => {
+    const accounts = ledger.accounts({ partition: 3 });
+    await accounts.open(['payer', 'payee', 'commission'].map((id) => ({ id, asset: 'NOK/2', min: null })));
+    const legs = [
+      { from: 'payee', to: 'commission', amount: 95n },
+      { from: 'payer', to: 'payee', amount: 4358n },
+    ];
+    await accounts.transfer({ key: 'with-fee', legs, tags: { fee: 'first' } });
+    await open('?q=fee:first');
+    await shows(rowsOf('Transactions').locator('td:nth-child(n+6)'), ['payer → payee and 1 more leg', '43.58 NOK']);
   });
 
   test('a gateway with tokens asks for one, and the console recovers after the gateway restarts', async (t) => {
