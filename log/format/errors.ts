@@ -42,6 +42,8 @@ export class LogError extends Error {
   readonly code: LogErrorCode;
   /** The problem, without the location and the next step. */
   readonly what: string;
+  /** The next step, with which the message ends. */
+  readonly next: string;
   readonly file: string;
   readonly position: number | undefined;
   readonly index: number | undefined;
@@ -57,6 +59,7 @@ export class LogError extends Error {
     super(`${code}: ${what} (${location.file}${byte}${index}). ${next}`, cause === undefined ? undefined : { cause });
     this.code = code;
     this.what = what;
+    this.next = next;
     this.file = location.file;
     this.position = location.position;
     this.index = location.index;

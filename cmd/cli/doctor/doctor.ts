@@ -1,5 +1,7 @@
 // `ledgerline doctor`: checks a node's machine or a running cluster, and reports each problem with its remedy.
+
 import { parseUrl } from '@ledgerline/client/internal';
+import { LogError } from '../../../log/format/errors.ts';
 import { readChecked } from '../../server/check-config.ts';
 import { serveError } from '../../server/serve-errors.ts';
 import { describeError, EXIT, type ExitCode } from '../../shared/exit.ts';
@@ -117,9 +119,7 @@ function named(check: string, findings: readonly Finding[]): Diagnosis[] {
 
 function failureOf(error: unknown): Finding {
   const { message, hint } = describeError(serveError(error));
-  // The message of a log error has its location in parentheses, followed by the next step.
-  const [, summary, next] = /^(.* \([^()]+\))\. (.+)\.$/s.exec(message) ?? [];
   if (/\bE(?:ACCES|PERM)\b/.test(message)) return fail(message, 'run this as the user of the node, such as sudo -u ledgerline');
-  if (hint === '' && summary !== undefined && next !== undefined) return fail(summary, next);
+  if (error instanceof LogError) return fail(message.replace(`. ${error.next}`, ''), error.next.replace(/\.$/, ''));
   return fail(message, hint === '' ? 'docs/operating/runbook.md explains every error' : hint);
 }
