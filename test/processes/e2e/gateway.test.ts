@@ -92,6 +92,17 @@ test('the API needs credentials, and the probes and the console do not', async (
     assert.equal((await admin.get('/v1/caller', { authorization })).status, 401);
 });
 
+test('without authentication, a caller has the role of the gateway, and every refusal is a 403', async (t) => {
+  await issue(at('certs'), { name: 'sidecar', role: 'scoped', days: 1 }, { isNew: true });
+  const args = Object.entries(tlsFilesOf('sidecar', directory)).flatMap(([flag, file]) => [`--tls-${flag}`, String(file)]);
+  const client = new HttpClient((await startGateway(t, cluster.url, { args })).http);
+  assert.equal((await client.get('/v1/caller')).json.role, 'scoped');
+  assert.equal((await client.get('/metrics')).status, 200);
+  for (const path of ['activity', 'grants', 'keys/k', 'log?from=1', 'log/events', 'state', 'state/k', 'totals', 'transactions/1'])
+    assert.equal((await client.get(`/v1/${path}`)).status, 403, path);
+  assert.equal((await client.send('POST', '/v1/keys/k/resolve', { headers: {} })).status, 403);
+});
+
 test('a caller has the role of its credentials, and both logs name it', async () => {
   const [reader, writer] = [await newToken('support', 'reader'), await newCertificate('billing', 'writer')];
   const pay = (client: HttpClient) =>
