@@ -4,6 +4,7 @@
 import type { ClusterLimits } from '../protocol/types/common.ts';
 import type { LogEntry } from '../protocol/types/storage.ts';
 import { type AccountReaders, accountsPartition, LedgerAccounts } from './accounts/accounts.ts';
+import { ownTransaction } from './accounts/own-transaction.ts';
 import { clusterActivity } from './admin/activity.ts';
 import { transferLeadership } from './admin/leadership.ts';
 import { changeMembers, clusterMembers } from './admin/members.ts';
@@ -90,7 +91,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     this.#submits = new Submits(context, {
       search: (options) => this.#keyResolver.search(options),
       get: (offset, options) => this.get(offset, options),
-      transaction: (key, options) => this.accounts({ partition: options.partition }).transaction(key, options),
+      transaction: (key, options) => ownTransaction(this.#context, key, options),
       lookup: (key, options) => this.lookup(key, { ...options, linearizable: true }),
       limits: () => this.limits,
       checkOpen: () => this.#checkOpen(),

@@ -1,6 +1,6 @@
 // The part of the ledger suite that covers grants, and what the client does for a scoped caller.
 import assert from 'node:assert/strict';
-import { type AccountHold, Ledgerline } from '@ledgerline/client';
+import { type AccountHold, type Decision, Ledgerline } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
 import { listOf } from '../support/account-history.ts';
 import { failureOf } from '../support/sdk-world.ts';
@@ -23,8 +23,51 @@ async function setUp(ledger: Ledgerline, url: string, name: string) {
 
 export function grantTests(on: On): void {
   writeTests(on);
+  retryTests(on);
   readTests(on);
   refusalTests(on);
+}
+
+function retryTests(on: On): void {
+  on('the retry of a scoped `transact` returns the first result, whatever its function does now', async (ledger, { url }) => {
+    await using world = await setUp(ledger, url, 'transact');
+    const { admin, scoped, accounts, bank, from, to } = world;
+    const call = { key: 'transact:1', type: 'checkout.v1', request: { order: 1 } };
+    const pay =
+      (amount: bigint, payer = from) =>
+      (decision: Decision) => {
+        decision.transfer({ from: payer, to, amount });
+        return `paid ${amount}`;
+      };
+    const { value, receipt } = await scoped.transact(call, pay(80n));
+    const retries: ((decision: Decision) => unknown)[] = [
+      ...[pay(80n), pay(20n), pay(1n, bank)],
+      () => 'no funds',
+      () => assert.fail('no funds'),
+      () => accounts.get(bank),
+      (decision) => decision.refuse('no funds'),
+      (decision) => decision.text('state'),
+      (decision) => void decision.put('state', 'failed'),
+    ];
+    for (const decide of retries) {
+      const retry = await scoped.transact(call, decide);
+      assert.deepEqual([retry.value, { ...retry.receipt }], [value, { ...receipt, duplicate: true }], String(decide));
+      await assert.rejects(scoped.transact({ ...call, request: { order: 2 } }, decide), { code: 'KEY_REUSED', outcome: 'none' });
+    }
+    await assert.rejects(
+      scoped.transact({ ...call, key: 'transact:2' }, () => 'no funds'),
+      FORBIDDEN,
+    );
+    const declined = { ...call, key: 'transact:3' };
+    for (const decide of [pay(80n), () => 'no funds']) await assert.rejects(scoped.transact(declined, decide), { code: 'DECLINED' });
+    const ofWriter = { ...call, key: 'transact:4' };
+    await ledger.transact(ofWriter, () => 'no funds');
+    assert.equal((await scoped.transact(ofWriter, pay(1n))).value, 'no funds');
+    await admin.revoke({ key: 'revoke/transact', name: 'transact' });
+    for (const decide of retries)
+      await assert.rejects(scoped.transact(call, decide), { ...FORBIDDEN, hint: /an earlier attempt may have committed/ });
+    assert.equal((await admin.get(to))?.balance, 80n);
+  });
 }
 
 function writeTests(on: On): void {

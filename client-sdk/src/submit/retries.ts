@@ -15,19 +15,22 @@ import type {
   SubmitReceipt,
   TransactionInput,
 } from '../api/api.ts';
-import type { AccountTransaction } from '../api/api-account-reads.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { ACCOUNT_OPERATIONS, ANNOTATIONS, type WithAccountOperations } from '../input/copy-input.ts';
 import { operationOf } from '../input/type-version.ts';
 import type { Payloads } from '../payload/payloads.ts';
 import type { RetryCheck, SubmitCall } from './submit-call.ts';
 
+/** A scoped caller cannot read the term. */
+export type StoredTransaction = Omit<CommittedTransaction, 'term'>;
+type KeyReadOptions = CallOptions & { readonly partition: number };
+
 export interface RetryCalls {
   readonly payloads: Payloads;
   get(offset: number, options: ReadOptions): Promise<CommittedTransaction | undefined>;
   /** A scoped caller may not call `get`, and reads its own transactions with `transaction`. */
   isScoped(): boolean;
-  transaction(key: KeyInput, options: ReadOptions): Promise<AccountTransaction | undefined>;
+  transaction(key: KeyInput, options: KeyReadOptions): Promise<StoredTransaction | undefined>;
   /** Must be linearizable. */
   lookup(key: KeyInput, options: CallOptions): Promise<LookupAnswer>;
   /** Sends the input as it is, without applying a schema. */
@@ -38,32 +41,33 @@ type Content = Pick<CommittedTransaction, 'type' | 'header' | 'data' | 'deltas'>
 
 type FirstAttempt = Pick<SubmitReceipt, 'offset' | 'place' | keyof AccountEffects>;
 
+/** Reads the transaction at `offset`, which holds `key`, with the call that the role of the client allows. */
+export function readStored(
+  calls: RetryCalls,
+  key: KeyInput | undefined,
+  offset: number,
+  options: KeyReadOptions,
+): Promise<StoredTransaction | undefined> {
+  return key !== undefined && calls.isScoped() ? calls.transaction(key, options) : calls.get(offset, options);
+}
+
 /** Returns the transaction at `offset`, which holds the key of `call`, if `call` is a retry of it. */
 export async function firstAttempt(calls: RetryCalls, call: SubmitCall, offset: number): Promise<FirstAttempt | undefined> {
   const { partition, deadlineMs, signal } = call;
   const original = call.retry?.original;
   const sent: Content = call.transaction;
-  const options = { partition, deadlineMs, signal };
-  let stored: CommittedTransaction | undefined;
-  let content: Content | undefined;
+  let stored: StoredTransaction | undefined;
   try {
-    if (calls.isScoped()) {
-      const own = await calls.transaction(call.key, options);
-      // The leader compares the header, which this read does not return.
-      content = own?.data && { type: own.type, data: own.data, header: sent.header, deltas: [] };
-    } else {
-      stored = await calls.get(offset, options);
-      content = stored?.isVoid ? undefined : stored;
-    }
+    stored = await readStored(calls, call.key, offset, { partition, deadlineMs, signal });
   } catch (error) {
     if (!LedgerlineError.is(error) || error.code !== 'COMPACTED') throw error;
     if (original === undefined || isSameContent(sent, withPayload(sent, original))) return undefined;
     return compareAtLeader(calls, call, withPayload(sent, original));
   }
-  if (content === undefined || !isEquivalent(calls, { sent, original }, content)) return undefined;
-  if (!call.usesAccounts) return stored?.balances === undefined ? stored : undefined;
+  if (stored === undefined || stored.isVoid || !isEquivalent(calls, { sent, original }, stored)) return undefined;
+  if (!call.usesAccounts) return stored.balances === undefined ? stored : undefined;
   // The log has the effects of account operations, not the operations. If all else matches, the operations differ.
-  return content.type === sent.type && isSameContent(sent, content) ? undefined : compareAtLeader(calls, call, content);
+  return stored.type === sent.type && isSameContent(sent, stored) ? undefined : compareAtLeader(calls, call, stored);
 }
 
 /** Whether the contents differ at most in the version of the type, and in fields that a schema strips. */

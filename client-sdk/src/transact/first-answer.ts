@@ -36,7 +36,7 @@ export function recordOf({ request, type, value }: FirstAnswer): string {
 }
 
 /** Returns `undefined` unless `transact` committed the transaction with a key. */
-export function maybeAnswerIn({ deltas }: CommittedTransaction): FirstAnswer | undefined {
+export function maybeAnswerIn({ deltas }: Pick<CommittedTransaction, 'deltas'>): FirstAnswer | undefined {
   const last = deltas.at(-1);
   if (last?.kind !== 'record') return undefined;
   const text = Buffer.from(last.data).toString();

@@ -1,0 +1,24 @@
+// Reads the transaction of an idempotency key for a scoped caller, which may not read the log. Unlike
+// `accounts.transaction`, it returns the header and the records, which hold the stored result of `transact`.
+import type { KeyInput } from '../api/api.ts';
+import type { ClientContext } from '../cluster/call-scope.ts';
+import { CursorFormatter } from '../input/cursor.ts';
+import { partitionedKey } from '../input/keys.ts';
+import { committedTransaction } from '../read/committed-transaction.ts';
+import type { StoredTransaction } from '../submit/retries.ts';
+import { type AccountReadOptions, queryAccounts } from './account-read-calls.ts';
+
+/** The key must belong to the caller. Rejects with LedgerlineError. */
+export async function ownTransaction(
+  context: ClientContext,
+  key: KeyInput,
+  options: AccountReadOptions,
+): Promise<StoredTransaction | undefined> {
+  const { partition } = options;
+  const query = { kind: 'transaction', key: partitionedKey(key, partition, partition).wire } as const;
+  const [found] = (await queryAccounts(context, { query, kind: 'transactions' }, options)).answer.transactions;
+  if (found === undefined) return undefined;
+  const { offset, timestamp, entry, transaction, outcome } = found;
+  const place = new CursorFormatter(context.cluster.hello().cluster ?? '', partition).cursorAt(offset, entry) ?? '';
+  return committedTransaction(transaction, { partition, offset, place, timestamp, index: entry.index, term: 0 }, outcome);
+}
