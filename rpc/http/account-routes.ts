@@ -1,6 +1,7 @@
 // The routes that read accounts: balances, lists, holds, statements and totals.
 
 import type { Account, Accounts, CallOptions } from '@ledgerline/client';
+import { boundToCluster, positionInCluster, STATEMENT_OFFSET } from '@ledgerline/client/internal';
 import { z } from 'zod';
 import { ACCOUNT_TREE_CHILDREN_MAX } from '#protocol';
 import { XLSX_TYPE } from '../formats/statement-xlsx.ts';
@@ -35,6 +36,8 @@ const past = {
 const ListQuery = z.strictObject({ prefix, ...pageParameters, partition, ...past });
 /** The position in a past list: a name, and the `offset` and `final` of the first page. */
 const PAST_POSITION = /^(.*)\.(\d{1,15})\.(true|false)$/;
+/** The position in a statement by value date: the cursor of a line, and the offset of the first page. */
+const DATED_POSITION = /^(d1-.*)~(\d{1,15})$/;
 
 interface ReadAt {
   readonly offset: number;
@@ -42,8 +45,9 @@ interface ReadAt {
 }
 
 /** One page of a list that is ordered by name. All pages of a past list are read as of the offset of the first. */
-function listPage(call: Call<unknown, z.infer<typeof ListQuery>>) {
-  const { prefix, cursor, limit, asOf, effectiveBefore } = call.query;
+function listPage(call: Call<unknown, z.infer<typeof ListQuery>>, cluster: string) {
+  const { prefix, limit, asOf, effectiveBefore } = call.query;
+  const cursor = positionInCluster(call.query.cursor, cluster);
   const [, name = cursor, offset, firstFinal] = PAST_POSITION.exec(cursor ?? '') ?? [];
   const after = name === undefined ? undefined : nameOfCursor(name).toString();
   const page = new Page(call.request, limit);
@@ -51,7 +55,7 @@ function listPage(call: Call<unknown, z.infer<typeof ListQuery>>) {
   const readAt = ({ offset, final }: ReadAt): ReadAt => ({ offset, final: final && firstFinal !== 'false' });
   const text = (last: string | undefined, read: ReadAt | undefined): string => {
     const pin = read?.final === undefined ? '' : `.${read.offset}.${read.final}`;
-    return page.text(last === undefined ? undefined : nameCursor(last) + pin, read);
+    return page.text(last === undefined ? undefined : boundToCluster(nameCursor(last) + pin, cluster), read);
   };
   const options = { ...untilDisconnected(call), prefix, after, effectiveBefore, asOf: offset === undefined ? asOf : Number(offset) };
   return { page, options, readAt, text };
@@ -94,7 +98,7 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
     responses: json(schemas.AccountPage),
     handle: async (ledger, call) => {
       const { limit, partition } = call.query;
-      const { page, options, readAt, text } = listPage(call);
+      const { page, options, readAt, text } = listPage(call, ledger.cluster);
       let read: ReadAt | undefined;
       const last = await page.fill(ledger.accounts({ partition }).list({ ...options, limit: limit + 1 }), (account) => {
         if ('final' in account) read = readAt(account);
@@ -161,7 +165,10 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
       const id = segmentOr(params.id, [query.id]);
       const accounts = ledger.accounts({ partition: query.partition });
       const { by, since, until, newestFirst, format = 'json' } = query;
-      const range = { ...options, by, since, until, newestFirst, after: query.cursor };
+      const [, after = query.cursor, pinned] = DATED_POSITION.exec(positionInCluster(query.cursor, ledger.cluster) ?? '') ?? [];
+      // A backdated posting changes the running balances, so all pages are read at the offset of the first.
+      const offset = by && Number(pinned ?? (await existingAccount(accounts, id, options)).offset);
+      const range = { ...options, by, since, until, newestFirst, after, [STATEMENT_OFFSET]: offset };
       if (format !== 'json') {
         return stream(async (out) => {
           const call = { ...range, signal: out.signal };
@@ -175,7 +182,7 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
         jsonText(statementLineFields(line)),
       );
       if (page.isEmpty) await existingAccount(accounts, id, options);
-      return page.text(last?.cursor);
+      return page.text(last && (offset === undefined ? last.cursor : boundToCluster(`${last.cursor}~${offset}`, ledger.cluster)));
     },
   }),
   route({
@@ -207,7 +214,7 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
     responses: json(schemas.TreePage),
     handle: async (ledger, call) => {
       const { delimiters, limit, partition } = call.query;
-      const { page, options, readAt, text } = listPage(call);
+      const { page, options, readAt, text } = listPage(call, ledger.cluster);
       // An extra child shows whether more follow. The largest page has no room for one, and may precede an empty page.
       const asked = Math.min(limit + 1, ACCOUNT_TREE_CHILDREN_MAX);
       const tree = await ledger.accounts({ partition }).tree({ ...options, delimiters, limit: asked });

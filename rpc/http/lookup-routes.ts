@@ -1,5 +1,6 @@
 // The routes that look up an idempotency key, a transaction, its inclusion proof, or the key-value state.
 import type { StateEntry } from '@ledgerline/client';
+import { boundToCluster, positionInCluster } from '@ledgerline/client/internal';
 import { z } from 'zod';
 import { bytesMember } from '../formats/bytes-text.ts';
 import { GRANTED_READ, READER } from '../roles.ts';
@@ -137,10 +138,11 @@ export const LOOKUP_ROUTES: readonly Route[] = [
     query: StateQuery,
     responses: json(schemas.StatePage),
     handle: async (ledger, { query, options, request }) => {
-      const range = ledger.state({ partition: query.partition }).range({ ...options, ...stateBounds(query), limit: query.limit + 1 });
+      const bounds = stateBounds({ ...query, cursor: positionInCluster(query.cursor, ledger.cluster) });
+      const range = ledger.state({ partition: query.partition }).range({ ...options, ...bounds, limit: query.limit + 1 });
       const page = new Page(request, query.limit);
       const last = await page.fill(range, entryText);
-      return page.text(last && nameCursor(last.key));
+      return page.text(last && boundToCluster(nameCursor(last.key), ledger.cluster));
     },
   }),
 ];

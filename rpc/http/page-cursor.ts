@@ -14,6 +14,12 @@ const EXCLUSIVE = [
   ['from', 'after', 'since'],
 ];
 
+/**
+ * A 0.3.0 gateway rejects unknown members, and the part of a position from `~` on. The JSON therefore has `cursor`
+ * twice: first the whole position, and last the part before `~`, which is the one that `JSON.parse` keeps.
+ */
+const WHOLE_POSITION = /^\{"cursor":"([\w.~-]+)",/;
+
 /** `null` stands for a value that was too long to store. */
 const StoredQuery = z.object({ cursor: z.string() }).catchall(z.union([z.string(), z.array(z.string()), z.null()]));
 
@@ -26,8 +32,10 @@ export function nextCursor(request: FastifyRequest, position: string): string {
   const stored = Object.entries(Object(request.query))
     .filter(([name]) => name !== 'cursor')
     .map(([name, value]) => [name, JSON.stringify(value).length > STORED_CHARACTERS_MAX ? null : value]);
-  if (stored.length === 0) return position;
-  return PREFIX + Buffer.from(JSON.stringify({ ...Object.fromEntries(stored), cursor: position })).toString('base64url');
+  const [unbound] = position.split('~');
+  if (stored.length === 0 && unbound === position) return position;
+  const members = JSON.stringify({ ...Object.fromEntries(stored), cursor: unbound });
+  return PREFIX + Buffer.from(unbound === position ? members : `{"cursor":"${position}",${members.slice(1)}`).toString('base64url');
 }
 
 /** Returns the query with the parameters that its cursor stores, and with the position as `cursor`. Throws INVALID. */
@@ -49,7 +57,9 @@ export function resumedQuery({ query, params }: FastifyRequest): unknown {
 
 function storedQuery(cursor: string): z.infer<typeof StoredQuery> {
   try {
-    return StoredQuery.parse(JSON.parse(Buffer.from(cursor.slice(PREFIX.length), 'base64url').toString()));
+    const text = Buffer.from(cursor.slice(PREFIX.length), 'base64url').toString();
+    const stored = StoredQuery.parse(JSON.parse(text));
+    return { ...stored, cursor: WHOLE_POSITION.exec(text)?.[1] ?? stored.cursor };
   } catch {
     throw badCursor();
   }

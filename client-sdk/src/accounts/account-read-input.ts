@@ -23,7 +23,7 @@ import { checkDeadline } from '../cluster/call-scope.ts';
 import { checkAnnotationNames, checkDateBound, checkTags } from '../input/annotations.ts';
 import { checkOptions, shown } from '../input/arguments.ts';
 import { checkAsOfSpelling } from '../input/as-of.ts';
-import { type ParsedCursor, parseCursor as parseLogCursor } from '../input/cursor.ts';
+import { type ParsedCursor, parseCursor as parseLogCursor, STATEMENT_OFFSET } from '../input/cursor.ts';
 import { checkOffset } from '../input/transaction-input.ts';
 import { checkFields } from '../submit/account-input.ts';
 import type { AccountReadOptions } from './account-read-calls.ts';
@@ -32,15 +32,15 @@ const ID_BYTES_MAX = 256;
 /** The maximum total size of the ids of one `get`, which must fit in one request. */
 const IDS_BYTES_MAX = 8 * 1024 * 1024;
 /**
- * Partition, offset, leg, and `-e` for the account's last line of that transaction. Programs store cursors, so another
- * format must begin with something other than `s1`.
+ * Partition, offset, leg, and `-e` for the account's last line of that transaction. Programs store cursors, so these
+ * formats must stay valid. docs/internals/bookkeeping.md defines the part from `~` on.
  */
-const CURSOR = /^s1-([1-9]\d{0,9})-([1-9]\d{0,14})-(\d{1,9})(-e)?$/;
+const CURSOR = /^s1-([1-9]\d{0,9})-([1-9]\d{0,14})-(\d{1,9})(-e)?(?:~[0-9a-f]{16}-\d{1,15}(?:-[0-9a-f]{32})?)?$/;
 /** In the order of value dates: partition, offset, leg, and the value date in milliseconds since `TIME_MIN`. */
-const DATED_CURSOR = /^d1-([1-9]\d{0,9})-([1-9]\d{0,14})-(\d{1,9})-(\d{1,15})$/;
+const DATED_CURSOR = /^d1-([1-9]\d{0,9})-([1-9]\d{0,14})-(\d{1,9})-(\d{1,15})(?:~[0-9a-f]{16}-\d{1,15}(?:-[0-9a-f]{32})?)?$/;
 const LEG_AFTER_ALL = 2 ** 32 - 1;
 /** Partition, offset of the placing transaction, and the hold's id in base64url. */
-const HOLD_CURSOR = /^h1-([1-9]\d{0,9})-([1-9]\d{0,14})-([\w-]{2,})$/;
+const HOLD_CURSOR = /^h1-([1-9]\d{0,9})-([1-9]\d{0,14})-([\w-]{2,})(?:~[0-9a-f]{16})?$/;
 const TREE_DELIMITERS = ':/';
 const TREE_LIMIT = 100;
 const SEARCH_FIELDS = ['tags', 'hold', 'since', 'until', 'after', 'limit', 'newestFirst', 'declined', 'deadlineMs', 'signal'];
@@ -143,12 +143,13 @@ export function checkStatement(id: unknown, options: AccountStatementOptions, pa
     return { kind: 'statement', ...shared, since: checkBound(since, 'since'), until: checkBound(until, 'until'), after: position };
   }
   if (by !== 'effectiveAt') throw invalid(`by is ${shown(by)}: expected 'effectiveAt', or omit it for the order of the log`);
+  const lastOffset: number | undefined = Reflect.get(options, STATEMENT_OFFSET);
   return {
     kind: 'datedStatement',
     ...shared,
     since: checkDateBound(since, "with `by: 'effectiveAt'`, since is a value date, not an offset. It"),
     until: checkDateBound(until, "with `by: 'effectiveAt'`, until is a value date, not an offset. It"),
-    untilOffset: undefined,
+    untilOffset: lastOffset === undefined ? undefined : lastOffset + 1,
     after: after === undefined ? undefined : parseDatedCursor(after, partition),
   };
 }

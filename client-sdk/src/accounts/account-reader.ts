@@ -38,7 +38,7 @@ import { type ClientContext, withScope } from '../cluster/call-scope.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
 import { checkAnnotationNames } from '../input/annotations.ts';
 import { checkNoAsOf } from '../input/as-of.ts';
-import { CursorFormatter } from '../input/cursor.ts';
+import { boundToCluster, CursorFormatter, positionInCluster } from '../input/cursor.ts';
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
 import { namedKey } from '../input/transaction-input.ts';
 import { BatchedReads } from '../read/batched-reads.ts';
@@ -71,6 +71,7 @@ import {
   type StatementQuery,
 } from './account-read-input.ts';
 import { accountOf, assetsOf, grantOf, lineOf, type PageSource, transactionOf } from './account-results.ts';
+import { boundToLine, checkRestored, checkRolledBack, type LineMark, markOfLine } from './line-history.ts';
 
 const UINT32_MAX = 2 ** 32 - 1;
 /** Begins the substitute for a hold id that is hidden from a scoped caller. UTF-8 never contains this byte. */
@@ -126,7 +127,7 @@ export class AccountReader {
     checkAnnotationNames(options, []);
     const account = checkAccountId(id);
     const after = options.after === undefined ? undefined : parseHoldCursor(options.after, this.#partition);
-    const page = { after, limit: checkLimit(options.limit) };
+    const page = { after, cursor: options.after, limit: checkLimit(options.limit) };
     return { [Symbol.asyncIterator]: () => this.#holds(account, page, call) };
   }
 
@@ -147,7 +148,8 @@ export class AccountReader {
     const call = checkReadOptions(options, this.#partition);
     checkNoAsOf(options, 'end the statement with `until`, which is exclusive');
     const query = checkStatement(id, options, this.#partition);
-    return { [Symbol.asyncIterator]: () => this.#statement(query, call) };
+    const mark = markOfLine(options.after);
+    return { [Symbol.asyncIterator]: () => this.#statement(query, mark, call) };
   }
 
   async transaction(key: AccountKey, options: CallOptions = {}): Promise<AccountTransaction | undefined> {
@@ -295,7 +297,12 @@ export class AccountReader {
     }
   }
 
-  async *#holds(account: ByteString, page: Page<HoldPosition | undefined>, call: AccountReadOptions): AsyncGenerator<AccountHold, void> {
+  async *#holds(
+    account: ByteString,
+    page: Page<HoldPosition | undefined> & { readonly cursor: string | undefined },
+    call: AccountReadOptions,
+  ): AsyncGenerator<AccountHold, void> {
+    positionInCluster(page.cursor, this.#context.cluster.id);
     let { after, limit: left = Number.POSITIVE_INFINITY } = page;
     if (left === 0) return;
     // The transaction of the last hold is read again, because it may have placed further holds.
@@ -311,7 +318,7 @@ export class AccountReader {
         checkNotAborted(call);
         after = hold;
         const { id, from, to, amount, expiresAt } = hold;
-        const cursor = holdCursorOf(this.#partition, hold);
+        const cursor = boundToCluster(holdCursorOf(this.#partition, hold), this.#context.cluster.id);
         const fields = { from: textOfBytes(from), to: textOfBytes(to), amount, expiresAt, cursor, offset };
         yield withJson(id.startsWith(HIDDEN_ID) ? (fields as AccountHold) : { id: textOfBytes(id), ...fields });
         if (--left === 0) return;
@@ -319,18 +326,24 @@ export class AccountReader {
     }
   }
 
-  async *#statement(first: StatementQuery, call: AccountReadOptions): AsyncGenerator<AccountStatementLine, void> {
+  async *#statement(
+    first: StatementQuery,
+    mark: LineMark | undefined,
+    call: AccountReadOptions,
+  ): AsyncGenerator<AccountStatementLine, void> {
+    if (mark !== undefined) await checkRestored(this.#context, mark, first.account, call);
     let query = first;
     let node: NodeConnection | undefined;
     const cursorAt = first.kind === 'statement' ? cursorOf : datedCursorOf;
     for (let left = first.limit ?? Number.POSITIVE_INFINITY; left > 0; ) {
       const limit = left > UINT32_MAX ? undefined : left;
       const page: Answered<'statement'> = await queryAccounts(this.#context, { query: { ...query, limit }, kind: 'statement', node }, call);
+      if (query === first && mark !== undefined && page.node !== undefined) await checkRolledBack(this.#context, mark, page.node, call);
       const { lines, more, untilOffset } = page.answer;
       const source = this.#pageSource();
       for (const line of lines) {
         checkNotAborted(call);
-        yield lineOf(line, cursorAt(this.#partition, line), source);
+        yield lineOf(line, boundToLine(cursorAt(this.#partition, line), line, this.#context.cluster.id), source);
       }
       if (!more) return;
       const last = lines.at(-1);

@@ -15,6 +15,9 @@ export interface ParsedCursor {
   readonly digest: string;
 }
 
+/** An internal option of a statement by value date: it ignores the transactions after this offset. */
+export const STATEMENT_OFFSET = Symbol.for('ledgerline.statementOffset');
+
 const CLUSTER_DIGITS = 16;
 /** 128 bits, so that finding two histories with the same digest is infeasible. */
 const DIGEST_DIGITS = 32;
@@ -27,6 +30,19 @@ export function shortenedDigest(digest: Uint8Array): string {
 
 export function isOfCluster(cursor: Pick<ParsedCursor, 'cluster'>, cluster: string): boolean {
   return cluster.startsWith(cursor.cluster);
+}
+
+/** Makes a position in a list valid only in this cluster (docs/internals/bookkeeping.md). */
+export function boundToCluster(position: string, cluster: string): string {
+  return `${position}~${cluster.slice(0, CLUSTER_DIGITS)}`;
+}
+
+/** The inverse of `boundToCluster`. Returns any other cursor unchanged. Throws OTHER_HISTORY. */
+export function positionInCluster(cursor: string | undefined, cluster: string): string | undefined {
+  const [, position = cursor, bound = ''] = /^(.*)~([0-9a-f]{16})\s*$/s.exec(cursor ?? '') ?? [];
+  if (isOfCluster({ cluster: bound }, cluster)) return position;
+  const hint = 'the cluster was restored from a backup, or is a new one: read the list again from its first page';
+  throw new LedgerlineError('OTHER_HISTORY', 'the cursor belongs to another cluster', { hint });
 }
 
 /** Parses a cursor. Throws INVALID. */

@@ -160,8 +160,24 @@ test('holds lists the open holds from and to an account, in the order of placing
   await accounts.release({ key: 'release', hold: 'released' });
   const { offset } = await accounts.capture({ key: 'part', hold: 'z', amount: 100n, keepRest: true });
   assert.deepEqual(await collect(accounts.holds('users:zoë')), [
-    { id: 'z', from: 'users:zoë', to: 'shop', amount: 200n, expiresAt: placed.holds?.[0]?.expiresAt, cursor: 'h1-1-4-eg', offset },
-    { id: 'hóld', from: 'bank', to: 'users:zoë', amount: 7n, expiresAt: undefined, cursor: 'h1-1-6-aMOzbGQ', offset },
+    {
+      id: 'z',
+      from: 'users:zoë',
+      to: 'shop',
+      amount: 200n,
+      expiresAt: placed.holds?.[0]?.expiresAt,
+      cursor: `h1-1-4-eg~${memory.ledger.cluster.slice(0, 16)}`,
+      offset,
+    },
+    {
+      id: 'hóld',
+      from: 'bank',
+      to: 'users:zoë',
+      amount: 7n,
+      expiresAt: undefined,
+      cursor: `h1-1-6-aMOzbGQ~${memory.ledger.cluster.slice(0, 16)}`,
+      offset,
+    },
   ]);
 
   const many = Array.from({ length: 1_300 }, (_, at) => accounts.hold({ key: `h${at}`, from: 'bank', to: 'shop', amount: 1n }));

@@ -228,7 +228,7 @@ function describe(response: unknown): unknown {
 /** Generated keys, the cluster id in a cursor, and the port of a node are random. */
 function show(response: unknown): string {
   return inspect(response, { depth: null, maxArrayLength: null }).replaceAll(
-    /generated: <Buffer [^>]*>|p1-[0-9a-f]{16}|127\.0\.0\.1:\d+/g,
+    /generated: <Buffer [^>]*>|(p1-|~)[0-9a-f]{16}|127\.0\.0\.1:\d+/g,
     'random',
   );
 }
