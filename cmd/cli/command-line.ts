@@ -45,7 +45,8 @@ export async function runCommandLine(args: readonly string[], outer: Context): P
 /** Prints the error that has stopped a command line, and returns the exit code. */
 export function reportFailure(error: unknown, args: readonly string[], context: Context): ExitCode {
   if (context.signal.aborted && !(error instanceof CommandError)) return EXIT.interrupted;
-  const report = describeError(error);
+  const described = describeError(error);
+  const report = described.outcome === 'none' && context.writes?.isPartial ? { ...described, outcome: 'partial' as const } : described;
   new Renderer(outputFormat(flagValue(args, ['-o', '--output']), context.env), context.streams).error(report);
   return report.exit;
 }

@@ -53,8 +53,8 @@ export interface ErrorReport {
   readonly code: string;
   readonly message: string;
   readonly hint: string;
-  /** `none`: nothing was written. `unknown`: the write may be in the log. */
-  readonly outcome: 'none' | 'unknown';
+  /** `none`: nothing was written. `unknown`: the write may be in the log. `partial`: an import committed rows. */
+  readonly outcome: 'none' | 'unknown' | 'partial';
   readonly exit: ExitCode;
   /** As in `LedgerlineError`. */
   readonly offset?: number;

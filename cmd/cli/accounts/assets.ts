@@ -1,6 +1,6 @@
 // Looks up the assets of accounts, which commands need to parse and print decimals. An asset never changes, so it is
 // cached.
-import { type Accounts, LedgerlineError } from '@ledgerline/client';
+import { type AccountStatus, type Accounts, LedgerlineError } from '@ledgerline/client';
 import { EARLIER_ATTEMPT } from '@ledgerline/client/internal';
 import { CommandError, EXIT } from '../../shared/exit.ts';
 
@@ -14,6 +14,7 @@ export class Assets {
   readonly #signal: AbortSignal;
   /** `undefined`: the account did not exist when it was read, or is hidden. */
   readonly #byAccount = new Map<string, string | undefined>();
+  readonly #statuses = new Map<string, AccountStatus>();
   readonly #hidden = new Map<string, LedgerlineError>();
 
   constructor(accounts: Accounts, signal: AbortSignal) {
@@ -32,6 +33,7 @@ export class Assets {
     try {
       const found = await this.#accounts.get(ids, { signal: this.#signal });
       for (const [position, id] of ids.entries()) this.#byAccount.set(id, found[position]?.asset);
+      for (const account of found) if (account !== undefined) this.#statuses.set(account.id, account.status);
     } catch (error) {
       if (!LedgerlineError.is(error) || error.code !== 'FORBIDDEN') throw error;
       const [id = '', other] = ids;
@@ -48,6 +50,16 @@ export class Assets {
   /** Whether the caller may not read a loaded account. It may or may not exist. */
   isHidden(id: string): boolean {
     return this.#hidden.has(id);
+  }
+
+  /** The status that an account had when it was loaded. */
+  statusOf(id: string): AccountStatus | undefined {
+    return this.#statuses.get(id);
+  }
+
+  /** The id of a loaded account that exists. */
+  anyAccount(): string | undefined {
+    return this.#statuses.keys().next().value;
   }
 
   /** Records the asset of an account that the command is going to open. */

@@ -9,6 +9,17 @@ export type NextStep = (key: KeyInput | undefined) => string;
 export class SentWrites {
   #nextStep: NextStep | undefined;
   #key: KeyInput | undefined;
+  #isPartial = false;
+
+  /** Whether a failure of the command leaves some of its writes committed. */
+  get isPartial(): boolean {
+    return this.#isPartial;
+  }
+
+  /** Call this when one of several writes has committed. */
+  markPartial(): void {
+    this.#isPartial = true;
+  }
 
   get isAnySent(): boolean {
     return this.#nextStep !== undefined;

@@ -5,6 +5,7 @@ import { ACCOUNT_METADATA_BYTES_MAX, ASSET_BYTES_MAX } from '#protocol';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { ignoring } from '../accounts/assets.ts';
 import type { Context } from '../common/context.ts';
+import { checkProbe, EXPIRED, isScoped } from './grant-probe.ts';
 import type { BadLine, ImportRecord } from './import-records.ts';
 import { RERUN } from './import-sending.ts';
 import { checkedRows, checkRows, orBadLine, reportDryRun, type ValidRow } from './row-check.ts';
@@ -23,6 +24,8 @@ export interface AccountRow extends ValidRow {
 export async function runAccountImport(args: RowArguments, context: Context): Promise<ExitCode> {
   return await withRowFile(args, context, async (file, client) => {
     const check = await checkRows(file, accountsOf, client);
+    if (await isScoped(file, client))
+      for await (const rows of checkedRows(file, accountsOf)) await probeAccounts(rows, file, client.signal);
     if (args.dryRun) return reportDryRun(check, client);
     const { declined } = await withTotals(file, { client, check }, async (view, totals) => {
       for await (const rows of checkedRows(view, accountsOf)) await openAccounts(rows, file, { client, totals, type: args.type });
@@ -56,6 +59,16 @@ function accountOf(record: ImportRecord, reader: RowReader): AccountRow {
   return { kind: 'row', line: record.line, account: { id, asset, min, max, metadata }, tags: reader.tags([record]) };
 }
 
+/** Throws a `CommandError` if the caller's grant does not allow it to open the missing accounts. It opens none. */
+export async function probeAccounts(rows: readonly AccountRow[], { name, accounts, assets }: RowFile, signal: AbortSignal): Promise<void> {
+  await assets.load(rows.map(({ account }) => account.id));
+  const missing = rows.map(({ account }) => account).filter(({ id }) => assets.statusOf(id) === undefined);
+  for (let at = 0; at < missing.length; at += ACCOUNTS_PER_OPEN)
+    await accounts
+      .open(missing.slice(at, at + ACCOUNTS_PER_OPEN), { ...EXPIRED, signal })
+      .catch((error: unknown) => checkProbe(error, name));
+}
+
 /** Opens the accounts that are missing, and adds every row to the totals. */
 export async function openAccounts(rows: readonly AccountRow[], file: RowFile, options: SenderOptions): Promise<void> {
   for (let at = 0; at < rows.length; at += ACCOUNTS_PER_OPEN) {
@@ -85,6 +98,7 @@ async function openBatch(rows: readonly AccountRow[], { accounts }: RowFile, { c
     const list = rows.map(({ account }) => account);
     const { created = list } = await accounts.open(list, { type, tags: first?.tags, signal: client.signal });
     totals.committed += created.length;
+    if (created.length > 0) client.writes.markPartial();
     totals.duplicates += rows.length - created.length;
   } catch (error) {
     if (first === undefined || rows.length > 1 || !LedgerlineError.is(error) || error.code !== 'DECLINED') throw error;

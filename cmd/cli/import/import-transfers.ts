@@ -2,22 +2,30 @@
 // order. Its id is its idempotency key.
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import type { Context } from '../common/context.ts';
+import { isScoped } from './grant-probe.ts';
 import { checkPositions } from './hledger-positions.ts';
-import { openAccounts } from './import-accounts.ts';
+import { openAccounts, probeAccounts } from './import-accounts.ts';
 import { missingAccounts } from './missing-accounts.ts';
 import { surveyPostings } from './posting-groups.ts';
 import { postedTransfers } from './posting-rows.ts';
+import { PredictedDeclines } from './predicted-declines.ts';
 import { checkedRows, checkRows, reportDryRun } from './row-check.ts';
 import { type RowArguments, type RowFile, withRowFile } from './row-file.ts';
 import { transfersOf } from './transfer-rows.ts';
-import { noTotals, TransferSender, withTotals } from './transfer-sending.ts';
+import { noTotals, probeTransfers, TransferSender, withTotals } from './transfer-sending.ts';
 
 export async function runTransferImport(args: RowArguments, context: Context): Promise<ExitCode> {
   return await withRowFile(args, context, async (file, client) => {
     const groups = args.kind === 'postings' ? await surveyPostings(file) : undefined;
     const pass = groups === undefined ? transfersOf : (view: RowFile) => postedTransfers(view, groups);
     const missing = args.openAccounts ? await missingAccounts(file) : [];
-    const check = await checkRows(file, pass, client);
+    const options = { client, type: args.type, force: args.force };
+    const predicted = new PredictedDeclines(file, options);
+    const check = await checkRows(file, (view) => predicted.check(pass(view)), client);
+    if (await isScoped(file, client)) {
+      await probeAccounts(missing, file, client.signal);
+      await probeTransfers(checkedRows(file, pass), file, options);
+    }
     if (file.origin === 'hledger' && file.keyFields[0]?.name === 'txnidx')
       await checkPositions(file, checkedRows(file, pass), client.signal);
     const assets = [...new Set(missing.map(({ account }) => account.asset))].join(', ');
@@ -26,7 +34,7 @@ export async function runTransferImport(args: RowArguments, context: Context): P
     const { declined } = await withTotals(file, { client, check }, async (view, totals) => {
       await openAccounts(missing, file, { client, totals: { ...noTotals(), declined: totals.declined }, type: undefined });
       if (totals.declined.length > 0) return;
-      await new TransferSender(file, { client, totals, type: args.type, force: args.force }).run(checkedRows(view, pass));
+      await new TransferSender(file, predicted, { ...options, totals }).run(checkedRows(view, pass));
     });
     return declined.length > 0 ? EXIT.declined : EXIT.ok;
   });

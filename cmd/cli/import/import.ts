@@ -107,6 +107,7 @@ async function send(
     const early = notDurable === 0 ? '' : `, ${notDurable} of them ACCEPTED and NOT DURABLE yet when they were acknowledged`;
     return `submitted ${submitted}: ${committed} committed, ${duplicates} duplicates${early}${skipped}${omitted}, ${seconds} s`;
   });
+  if (committed > 0) client.writes.markPartial();
   if (failure !== undefined) throw failure;
   return EXIT.ok;
 }

@@ -127,7 +127,11 @@ function transferOf({ key, line, postings, warning }: ReadGroup, reading: Readin
     if (unconfirmed !== undefined) throw new RangeError(unreadableText([unconfirmed.from, unconfirmed.to]));
     return { ...head, legs, unknownAccount };
   }
-  if (entries.length > 0) return { ...head, legs: [], unknownAccount, mismatch: unknownAccountWarning(unknownAccount) };
+  // These legs are never sent. They show which accounts miss a credit or a debit.
+  const legs = entries.map(({ account, units }) =>
+    units > 0n ? { from: unknownAccount, to: account, amount: units } : { from: account, to: unknownAccount, amount: -units },
+  );
+  if (entries.length > 0) return { ...head, legs, unknownAccount, mismatch: unknownAccountWarning(unknownAccount) };
   const { partition } = reading.file.accounts;
   const hasAssets = moving.every(({ commodity }) => commodity !== undefined);
   const fix = hasAssets

@@ -27,7 +27,7 @@ export interface FileCheck {
   readonly rows: number;
   /** Lines that `--skip-bad` skips. */
   readonly bad: number;
-  /** Rows that the cluster would decline because an account does not exist or the assets differ. */
+  /** Rows that the cluster would decline whatever the balances are. */
   readonly mismatched: number;
 }
 
@@ -84,7 +84,7 @@ export function badLineError({ name }: RowFile, { line, reason }: Omit<BadLine, 
 export function reportDryRun({ rows, bad, mismatched }: FileCheck, { render }: ClientContext, unit = 'rows'): ExitCode {
   render.document({ rows, bad, mismatched }, () => {
     const skipped = bad === 0 ? '' : `, ${bad} bad lines skipped`;
-    return `checked ${rows} ${unit}, sent nothing: ${mismatched} with an unknown account or different assets${skipped}`;
+    return `checked ${rows} ${unit}, sent nothing: ${mismatched} would be declined${skipped}`;
   });
   return mismatched === 0 ? EXIT.ok : EXIT.failed;
 }

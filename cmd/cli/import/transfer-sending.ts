@@ -6,7 +6,10 @@ import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { CommandError, describeError } from '../../shared/exit.ts';
 import { tableOf } from '../accounts/listing.ts';
 import type { ClientContext } from '../common/context.ts';
+import { DependentRows } from './dependent-rows.ts';
+import { checkProbe, EXPIRED } from './grant-probe.ts';
 import { RERUN } from './import-sending.ts';
+import { isUnused, type PredictedDeclines } from './predicted-declines.ts';
 import type { FileCheck } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
 import type { FileTransfer } from './transfer-rows.ts';
@@ -56,6 +59,7 @@ export async function withTotals(
     await file.withProgress((view) => send(view, totals));
     return totals;
   } finally {
+    if (totals.committed > 0) client.writes.markPartial();
     totals.declined.sort((left, right) => left.line - right.line);
     const seconds = Math.round(performance.now() - started) / 1000;
     client.render.jsonDocument(JSON.stringify({ ...totals, seconds }), () => totalsText(totals, seconds));
@@ -75,13 +79,35 @@ function totalsText({ submitted, committed, duplicates, bad, empty, declined }: 
   return `${table}\n${summary}`;
 }
 
+function requestOf({ key, legs, effectiveAt, tags }: FileTransfer, { type, force }: Pick<SenderOptions, 'type' | 'force'>) {
+  return { key, legs, type, tags, force, effectiveAt: effectiveAt === undefined ? undefined : new Date(effectiveAt) };
+}
+
+/** Throws a `CommandError` for the first row that the caller's grant does not allow. It commits nothing. */
+export async function probeTransfers(
+  transfers: AsyncIterable<readonly FileTransfer[]>,
+  file: RowFile,
+  options: Omit<SenderOptions, 'totals'>,
+): Promise<void> {
+  for await (const items of transfers) {
+    const rows = items.filter(({ legs, unknownAccount }) => legs.length > 0 && unknownAccount === undefined);
+    const list = rows.map((row) => ({ ...requestOf(row, options), ...EXPIRED }));
+    const results = await file.accounts.transferMany(list, { signal: options.client.signal });
+    for (const [at, result] of results.entries()) if (!result.ok) checkProbe(result.error, `${file.name}: line ${rows[at]?.line}`);
+  }
+}
+
 export class TransferSender {
   readonly #file: RowFile;
   readonly #options: SenderOptions;
+  readonly #predicted: PredictedDeclines;
+  readonly #dependents: DependentRows;
   /** New rows commit at ascending offsets, so a row at or below this offset is a duplicate. */
   #highestOffset = 0;
 
-  constructor(file: RowFile, options: SenderOptions) {
+  constructor(file: RowFile, predicted: PredictedDeclines, options: SenderOptions) {
+    this.#predicted = predicted;
+    this.#dependents = new DependentRows(file, options.client.signal);
     this.#file = file;
     this.#options = options;
   }
@@ -99,7 +125,7 @@ export class TransferSender {
       // The next chunk is parsed while the previous one is in flight.
       for await (const chunk of this.#chunks(transfers)) {
         await awaitInFlight();
-        inFlight = this.#send(chunk).catch((error: unknown) => error);
+        inFlight = this.#handleChunk(chunk).catch((error: unknown) => error);
       }
     } finally {
       // A failure of the last chunk takes precedence over a read error: its outcome may be unknown.
@@ -114,12 +140,6 @@ export class TransferSender {
     let size = 1;
     for await (const items of transfers) {
       for (const item of items) {
-        if (item.unknownAccount !== undefined) {
-          // The cluster would decline the row in the same way, but that would consume its id.
-          totals.submitted++;
-          totals.declined.push({ line: item.line, id: item.key, reason: 'UNKNOWN_ACCOUNT', account: item.unknownAccount });
-          continue;
-        }
         if (item.legs.length === 0) {
           totals.empty = (totals.empty ?? 0) + 1;
           continue;
@@ -127,20 +147,45 @@ export class TransferSender {
         if (chunk.push(item) < size) continue;
         yield chunk;
         chunk = [];
-        size = this.#file.window;
+        if (this.#predicted.of(item) === undefined) size = this.#file.window;
       }
     }
     if (chunk.length > 0) yield chunk;
   }
 
+  /** Sends the rows, except those whose decline is predicted, and those that cannot commit without them. */
+  async #handleChunk(chunk: readonly FileTransfer[]): Promise<void> {
+    const { client, totals, force } = this.#options;
+    const queued: FileTransfer[] = [];
+    for (const row of chunk) {
+      let cause = this.#predicted.of(row);
+      if (cause === undefined && !force && this.#dependents.mayDepend(row) && (await this.#dependents.causeOf(row, queued))) {
+        await this.#send(queued.splice(0));
+        if (await isUnused(row.key, this.#file, client)) cause = await this.#dependents.causeOf(row, []);
+        if (cause !== undefined)
+          client.render.note(
+            `warning: ${this.#file.name}: line ${row.line}: it is not sent, because it needs an earlier row that was not sent`,
+          );
+      }
+      if (cause === undefined) {
+        queued.push(row);
+        continue;
+      }
+      this.#dependents.addUnsent(row, cause);
+      totals.submitted++;
+      totals.declined.push({ line: row.line, id: row.key, ...cause });
+    }
+    await this.#send(queued);
+  }
+
   async #send(chunk: readonly FileTransfer[]): Promise<void> {
-    const { client, totals, type, force } = this.#options;
+    if (chunk.length === 0) return;
+    const { client, totals } = this.#options;
     client.writes.record(() => RERUN);
     totals.submitted += chunk.length;
-    const list = chunk.map(({ key, legs, effectiveAt, tags }) => {
-      return { key, legs, type, tags, force, effectiveAt: effectiveAt === undefined ? undefined : new Date(effectiveAt) };
-    });
+    const list = chunk.map((row) => requestOf(row, this.#options));
     const results = await this.#file.accounts.transferMany(list, { signal: client.signal });
+    this.#dependents.invalidate();
     const failures = chunk.flatMap((row, at) => this.#count(row, defined(results[at], 'a result for each row')) ?? []);
     const failure = failures.find(({ error }) => error.outcome === 'unknown') ?? failures[0];
     if (failure !== undefined) throw this.#failure(failure.row, failure.error);

@@ -177,6 +177,19 @@ test('the commands work for a scoped certificate, and print nothing in place of 
     assert.match(await out(`import --postings ${await file('postings.csv', rows)}`), /1 committed/);
   });
 
+  await context.test('an import that exceeds the grant fails before its first write, as does its dry run', async () => {
+    const first = 'id,from,to,units\ncard:u1,wallets:1,fees,1\n';
+    const postings = 'id,date,account,units\ncard:u1,2026-02-01,source,-1\ncard:u1,2026-02-01,wallets:1,1\n';
+    for (const [flags, content, refusal] of [
+      ['--transfers', `${first}card:u2,source,fees,1\n`, /FORBIDDEN: .* line 3: .*`debit`/],
+      ['--transfers --dry-run', `${first}u2,wallets:1,fees,1\n`, /FORBIDDEN: .* line 3: .*`keyPrefix`/],
+      ['--postings --dry-run', postings, /FORBIDDEN: .* line 2: .*`debit`/],
+      ['--accounts --dry-run', 'id,asset\nother,EUR/2\n', /FORBIDDEN: .*`manage`/],
+    ] as const)
+      assert.match((await run(`import ${flags} ${await file('refused.csv', content)}`)).err, refusal);
+    assert.match(await out(`import --transfers ${await file('allowed.csv', first)}`), /1 committed/);
+  });
+
   await context.test('everything else is FORBIDDEN, apart from the status', async () => {
     const lines = [
       ...['accounts show network', 'accounts statement network', 'accounts transaction secret-1', 'lookup secret-1', 'resolve secret-9'],
