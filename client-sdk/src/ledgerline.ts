@@ -180,9 +180,9 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   transact<T>(options: TransactOptions, decide: (decision: Decision) => T | Promise<T>): Promise<TransactResult<T>>;
   async transact<T>(options: TransactOptions, decide: Decide<T>): Promise<TransactResult<T>> {
     const plan = this.#planOf(options, decide);
-    const submitter = this.#submits.submitter(plan.partition);
     const calls = this.#transactCallsOf(plan.partition);
-    return submitter.during(() => withScope(this.#context, plan, (scope) => new Transact(calls, plan, decide, scope).run()));
+    const run = () => withScope(this.#context, plan, (scope) => new Transact(calls, plan, decide, scope).run());
+    return this.#submits.submitter(plan.partition).during(() => this.#submits.callbacks.run(run));
   }
 
   #transactCallsOf(partition: number): TransactCalls {
@@ -442,7 +442,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   async close(options: { readonly finish?: boolean | undefined } = {}): Promise<void> {
     this.#context.guards.checkOptions('close', options);
     this.#closing.abort();
-    if (options?.finish === true) await this.#submits.idle();
+    if (options?.finish === true) return this.#submits.callbacks.waitUnlessInside(this.#submits.idle().then(() => this.close()));
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#submits.close();

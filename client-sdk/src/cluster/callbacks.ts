@@ -10,10 +10,13 @@ const FRAMES_MAX = 200;
 
 /** The application callbacks of one consumer, view or client. */
 export class Callbacks {
-  /** Calls `callback`. The unique name of this function identifies the owner in a stack trace. */
-  readonly run = Object.defineProperty(async <T>(callback: () => T | Promise<T>): Promise<T> => await callback(), 'name', {
-    value: `callback_${randomUUID().slice(0, 8)}`,
-  });
+  readonly #name = `callback_${randomUUID().slice(0, 8)}`;
+  readonly run = this.mark(async <T>(callback: () => T | Promise<T>): Promise<T> => await callback());
+
+  /** Renames an async function that awaits the callbacks, so that a stack trace identifies their owner. */
+  mark<Caller extends (...args: never[]) => Promise<unknown>>(caller: Caller): Caller {
+    return Object.defineProperty(caller, 'name', { value: this.#name });
+  }
 
   /** Resolves when `closed` settles, or earlier if one of the callbacks awaits this call. */
   async waitUnlessInside(closed: Promise<unknown>): Promise<void> {
@@ -21,7 +24,7 @@ export class Callbacks {
     const stop = (): void => settled.abort();
     closed.then(stop, stop);
     do await sleep(CHECK_MS, settled.signal);
-    while (!settled.signal.aborted && !stackFunctionNames().includes(this.run.name));
+    while (!settled.signal.aborted && !stackFunctionNames().includes(this.#name));
   }
 }
 

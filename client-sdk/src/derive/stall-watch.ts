@@ -37,19 +37,21 @@ export class StallWatch {
   }
 
   /** Calls `run`, monitors its duration, and returns its result. */
-  async watch<T>(callback: Stall['callback'], transaction: CommittedTransaction | undefined, run: () => T | Promise<T>): Promise<T> {
-    const call = { callback, transaction, startedAt: performance.now() };
-    this.#running.add(call);
-    if (this.#stalled === undefined && this.#timer === undefined) this.#checkAfter(this.#options.slowMs);
-    try {
-      return await this.callbacks.run(run);
-    } finally {
-      // A call that blocks the event loop returns before the timer can fire.
-      if (this.#stalled === undefined && this.#remainingMs(call) <= 0) this.#check();
-      this.#running.delete(call);
-      if (call === this.#stalled) this.#check();
-    }
-  }
+  readonly watch = this.callbacks.mark(
+    async <T>(callback: Stall['callback'], transaction: CommittedTransaction | undefined, run: () => T | Promise<T>): Promise<T> => {
+      const call = { callback, transaction, startedAt: performance.now() };
+      this.#running.add(call);
+      if (this.#stalled === undefined && this.#timer === undefined) this.#checkAfter(this.#options.slowMs);
+      try {
+        return await run();
+      } finally {
+        // A call that blocks the event loop returns before the timer can fire.
+        if (this.#stalled === undefined && this.#remainingMs(call) <= 0) this.#check();
+        this.#running.delete(call);
+        if (call === this.#stalled) this.#check();
+      }
+    },
+  );
 
   #remainingMs({ startedAt }: Call): number {
     return startedAt + this.#options.slowMs - performance.now();

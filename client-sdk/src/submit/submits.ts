@@ -7,6 +7,7 @@ import type { CallOptions, KeyInput, RetryInput, SubmitReceipt, TransactionInput
 import type { TransactOptions } from '../api/api-transact.ts';
 import { asUnknown, LedgerlineError } from '../api/errors.ts';
 import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
+import { Callbacks } from '../cluster/callbacks.ts';
 import { checkOptions, checkSubmitOptions, checkTransactionRecord } from '../input/arguments.ts';
 import { copyInput } from '../input/copy-input.ts';
 import { withText } from '../input/key-forms.ts';
@@ -50,6 +51,8 @@ export interface SubmitsParts extends Pick<RetryCalls, 'get' | 'transaction' | '
 }
 
 export class Submits {
+  /** The transaction functions, for which `idle` waits. */
+  readonly callbacks = new Callbacks();
   readonly calls: RetryCalls;
   readonly #context: ClientContext;
   readonly #parts: SubmitsParts;

@@ -16,6 +16,15 @@ const OWNERS: Record<string, (ledger: Ledgerline, callback: Callback) => { close
   'a concurrent handler with a timeout': (ledger, handle) => ledger.consume({ ...follow(), handle, concurrency: 4, timeoutMs: LONG_MS }),
   '`apply`': (ledger, apply) => ledger.view({ ...follow(), clear: ignore, apply }),
   '`clear`': (ledger, clear) => ledger.view({ ...follow(), clear, apply: ignore }),
+  'a transaction function': (ledger, decide) => {
+    ledger.transact({ type: 'decided', key: 'k', deadlineMs: LONG_MS }, decide).catch(ignore);
+    return { close: () => ledger.close({ finish: true }) };
+  },
+  'a transaction function on a view': (ledger, decide) => {
+    const view = ledger.view({ ...follow(), clear: ignore, apply: ignore });
+    ledger.transact({ type: 'decided', key: 'k', view, deadlineMs: LONG_MS }, decide).catch(ignore);
+    return { close: () => ledger.close({ finish: true }) };
+  },
 };
 
 for (const [name, open] of Object.entries(OWNERS)) {
