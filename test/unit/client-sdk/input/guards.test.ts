@@ -106,7 +106,7 @@ test('strict mode requires a key for exactly the operations that move money', as
     require: { account: 'shop', status: 'open' },
     transfer: PAY,
     hold: { ...PAY, id: 'h' },
-    adjust: { hold: 'h', amount: 2n },
+    adjust: { hold: 'h', by: 2n },
     capture: { hold: 'h' },
     release: { hold: 'h' },
     reverse: { of: 'k' },
