@@ -1,5 +1,5 @@
-// Posts a webhook for every transfer, and retries until it is accepted. The receiver detects redeliveries by the
-// idempotency key. Runs until SIGTERM.
+// Posts a webhook for every payment to the shop, and retries until it is accepted. The receiver detects redeliveries by
+// the idempotency key. Runs until SIGTERM.
 import { Ledgerline } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
 
@@ -9,10 +9,13 @@ const ledger = await Ledgerline.connect(process.env.LEDGERLINE_URL ?? 'ledgerlin
 const consumer = ledger.consume({
   name: 'webhooks',
   store: memoryStore(), // use your database: this store loses the checkpoint when the process exits
-  types: ['transfer.v1'],
-  handle: async ({ offset, timestamp }, { idempotencyKey, signal }) => {
+  accounts: ['shop'],
+  handle: async ({ offset, legs = [] }, { idempotencyKey, signal }) => {
+    const cents = legs.filter(({ to }) => to === 'shop').reduce((sum, { amount }) => sum + amount, 0n);
+    if (cents === 0n) return;
+    const body = JSON.stringify({ offset, cents: `${cents}` });
     const headers = { 'content-type': 'application/json', 'idempotency-key': idempotencyKey };
-    const response = await fetch(url, { method: 'POST', headers, body: JSON.stringify({ offset, timestamp }), signal });
+    const response = await fetch(url, { method: 'POST', headers, body, signal });
     if (!response.ok) throw new Error(`HTTP ${response.status}`);
   },
 });

@@ -1,6 +1,12 @@
 // The code of docs/recipes/between-partitions.md: pays between accounts of two partitions through clearing accounts.
 import { hash } from 'node:crypto';
-import { type Ledgerline, LedgerlineError, type Store } from '@ledgerline/client';
+import {
+  type Accounts,
+  type CommittedTransaction,
+  type Ledgerline,
+  LedgerlineError,
+  type Store,
+} from '@ledgerline/client';
 import { z } from 'zod';
 
 const customer = z.string().regex(/^(?!clearing:)[\w:.-]{1,256}$/);
@@ -11,6 +17,7 @@ type Ledger = Ledgerline<typeof types>;
 type Payment = z.infer<(typeof types)['remittance.v1']> & { fromPartition: number; amount: bigint };
 
 const clearing = (peer: number) => `clearing:${peer}`;
+const partitionsOf = (ledger: Ledger) => Array.from({ length: ledger.partitions }, (_, at) => at + 1);
 const suspenseStep = (attempt: number) => `suspense${attempt || ''}`;
 
 /** Idempotency keys are unique only within a partition, so the digest includes the payer's. */
@@ -19,7 +26,7 @@ function keyOf(step: string, fromPartition: number, id: string) {
 }
 
 export async function openClearing(ledger: Ledger, asset: string) {
-  const all = Array.from({ length: ledger.partitions }, (_, at) => at + 1);
+  const all = partitionsOf(ledger);
   for (const partition of all) {
     const peers = all.filter((peer) => peer !== partition).map((peer) => ({ id: clearing(peer), asset, min: null }));
     await ledger.accounts({ partition }).open([...peers, { id: 'suspense', asset }]);
@@ -39,45 +46,75 @@ export function settle(ledger: Ledger, store: Store<unknown>) {
     name: 'remittances',
     store,
     types: ['remittance.v1'],
+    accounts: partitionsOf(ledger).map(clearing),
     concurrency: 64,
-    handle: async ({ partition, legs = [], payload: { id, from, to, toPartition } }, { signal }) => {
-      const amount = legs[0]?.amount ?? 0n;
-      const post = (step: string, where: number, leg: { from: string; to: string }) => {
-        const key = keyOf(step, partition, id);
-        return declineOf(ledger.accounts({ partition: where }).transfer({ key, ...leg, amount, signal }));
-      };
+    handle: async (transaction, { signal }) => {
+      const { partition, offset } = transaction;
+      const payment = paymentOf(transaction);
+      if (payment === undefined) return console.error(`partition ${partition}, offset ${offset}: not a remittance`);
+      const { id, from, to, toPartition, amount } = payment;
+      const post = (step: string, where: number, leg: { from: string; to: string }) =>
+        postStep(ledger.accounts({ partition: where }), { key: keyOf(step, partition, id), ...leg, amount, signal });
       const back = clearing(toPartition);
       if ((await post('credit', toPartition, { from: clearing(partition), to })) === undefined) return;
       if ((await post('refund', partition, { from: back, to: from })) === undefined) return;
-      // A decline is permanent under its key. Skip the attempts that earlier calls made, and make one more.
+      // A failure is permanent under its key. Skip the attempts that earlier calls made, and make one more.
       for (let attempt = 0; ; attempt++) {
-        const decline = await post(suspenseStep(attempt), partition, { from: back, to: 'suspense' });
-        if (decline === undefined) return;
-        if (!decline.duplicate) throw decline;
+        const failure = await post(suspenseStep(attempt), partition, { from: back, to: 'suspense' });
+        if (failure === undefined) return;
+        if (failure.code === 'DECLINED' && !failure.duplicate) throw failure;
       }
     },
   });
 }
 
-/** Only a decline is final. After any other error the write may have committed, so the consumer must retry it. */
-async function declineOf(write: Promise<unknown>) {
+/** Any caller can write any type and payload. Grants restrict only keys and legs, so these must confirm the payload. */
+function paymentOf({ partition, key, legs = [], data }: CommittedTransaction) {
+  const payload = payloadOf(data);
+  const [leg] = legs;
+  if (payload === undefined || leg === undefined || legs.length > 1) return undefined;
+  if (!('named' in key) || Buffer.from(key.named).toString() !== keyOf('debit', partition, payload.id))
+    return undefined;
+  if (leg.from !== payload.from || leg.to !== clearing(payload.toPartition)) return undefined;
+  return { ...payload, amount: leg.amount };
+}
+
+function payloadOf(data: Uint8Array) {
   try {
-    await write;
+    return types['remittance.v1'].parse(JSON.parse(Buffer.from(data).toString()));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the error if the step can never post. After any other error it may have posted, so the consumer retries. */
+async function postStep(accounts: Accounts, step: Parameters<Accounts['transfer']>[0] & { key: string }) {
+  try {
+    await accounts.transfer(step);
     return undefined;
   } catch (error) {
-    if (LedgerlineError.is(error) && error.code === 'DECLINED') return error;
+    if (!LedgerlineError.is(error)) throw error;
+    if (error.code === 'DECLINED' || error.code === 'VOID') return error;
+    if (error.code === 'KEY_REUSED' && (await hasPosted(accounts, step.key)) === false) return error;
     throw error;
   }
 }
 
+/** Whether money left a clearing account under this key. Returns `undefined` if the key is unused. */
+async function hasPosted(accounts: Accounts, key: string) {
+  const found = await accounts.transaction(key);
+  return found && found.status === 'committed' && found.legs.some(({ from }) => /^clearing:\d+$/.test(from));
+}
+
 export async function statusOf(ledger: Ledger, { id, fromPartition, toPartition }: Payment) {
-  const stateOf = async (step: string, partition: number) =>
-    (await ledger.accounts({ partition }).transaction(keyOf(step, fromPartition, id)))?.status;
-  if ((await stateOf('credit', toPartition)) === 'committed') return 'paid';
-  if ((await stateOf('refund', fromPartition)) === 'committed') return 'refunded';
+  const source = ledger.accounts({ partition: fromPartition });
+  const key = (step: string) => keyOf(step, fromPartition, id);
+  if (await hasPosted(ledger.accounts({ partition: toPartition }), key('credit'))) return 'paid';
+  if (await hasPosted(source, key('refund'))) return 'refunded';
   for (let attempt = 0; ; attempt++) {
-    const state = await stateOf(suspenseStep(attempt), fromPartition);
-    if (state === 'committed') return 'in suspense';
-    if (state === undefined) return (await stateOf('debit', fromPartition)) === 'committed' ? 'in flight' : 'not sent';
+    const isPosted = await hasPosted(source, key(suspenseStep(attempt)));
+    if (isPosted) return 'in suspense';
+    if (isPosted === undefined) break;
   }
+  return (await source.transaction(key('debit')))?.status === 'committed' ? 'in flight' : 'not sent';
 }

@@ -12,7 +12,7 @@ import { until } from '../../support/processes.ts';
 let testing: MemoryLedger<typeof types>;
 
 before(async () => {
-  testing = await memoryLedger({ types, partitions: 2 });
+  testing = await memoryLedger({ types, partitions: 2, strict: true });
   await openClearing(testing.ledger, 'EUR/2');
   for (const partition of [1, 2]) await testing.ledger.accounts({ partition }).open({ id: 'bank', asset: 'EUR/2', min: null });
 });
@@ -22,6 +22,7 @@ async function balanceOf(partition: number, id: string): Promise<bigint> {
   return (await testing.ledger.accounts({ partition }).get(id))?.balance ?? assert.fail(`${id} does not exist`);
 }
 
+const keyOf = (step: string, id: string): string => `${step}:${hash('sha256', `1:${id}`, 'base64url')}`;
 const inFlight = async (): Promise<bigint> => (await balanceOf(1, 'clearing:2')) + (await balanceOf(2, 'clearing:1'));
 
 /** A payment of 30 from a new payer who has 100 to a new payee. */
@@ -118,7 +119,7 @@ test('a payment leaves the clearing account once the accounts that declined ever
     await send(testing.ledger, payment);
     await accounts.update({ key: `restrict-${at}`, ...restriction });
     const consumer = settle(testing.ledger, memoryStore());
-    const key = `suspense:${hash('sha256', `1:${payment.id}`, 'base64url')}`;
+    const key = keyOf('suspense', payment.id);
     await until('the last step is declined', async () => (await testing.ledger.lookup(key, { partition: 1 })).kind === 'committed');
     await consumer.close();
     assert.deepEqual([await statusOf(testing.ledger, payment), await inFlight()], ['in flight', 30n]);
@@ -141,6 +142,61 @@ test('a payment without funds, to an unknown partition or to a clearing account 
   await assert.rejects(send(testing.ledger, { ...payment, id: 'far', toPartition: 3 }), { reason: 'UNKNOWN_ACCOUNT' });
   await assert.rejects(send(testing.ledger, { ...payment, id: 'odd', to: 'clearing:1' }), { code: 'INVALID' });
   assert.deepEqual([await statusOf(testing.ledger, payment), await inFlight()], ['not sent', 0n]);
+});
+
+test('a payload that the key and the leg do not confirm pays nothing, and does not block the payment with its id', async (context) => {
+  const logged = context.mock.method(console, 'error', () => {});
+  await using other = await memoryLedger({ partitions: 2 });
+  await using ledger = await Ledgerline.connect(other.url, { types });
+  await openClearing(ledger, 'EUR/2');
+  const [first, second] = [other.ledger.accounts({ partition: 1 }), other.ledger.accounts({ partition: 2 })];
+  for (const accounts of [first, second]) await accounts.open(['a', 'b', 'c'].map((id) => ({ id, asset: 'EUR/2', min: null })));
+  const [outside, inside] = [
+    { from: 'a', to: 'b', amount: 1000n },
+    { from: 'a', to: 'clearing:2', amount: 1n },
+  ];
+  const claim = (id: string, changes = {}) => ({
+    key: keyOf('debit', id),
+    data: JSON.stringify({ id, from: 'a', to: 'c', toPartition: 2, ...changes }),
+  });
+  for (const forged of [
+    { ...claim('other account'), legs: [outside] },
+    { ...claim('two legs'), legs: [outside, inside] },
+    { ...claim('other payer', { from: 'b' }), legs: [inside] },
+    { ...claim('other partition', { toPartition: 9 }), legs: [inside] },
+    { ...claim('proper'), key: 'other:1', legs: [inside] },
+    ...['{"invoice":7}', 'text', ''].map((data) => ({ key: `data:${data}`, data, legs: [inside] })),
+  ])
+    await first.transfer({ type: 'remittance.v1', ...forged });
+  const payment = { id: 'proper', from: 'a', to: 'b', fromPartition: 1, toPartition: 2, amount: 30n };
+  await send(ledger, payment);
+  const consumer = settle(ledger, memoryStore());
+  await until('the payment arrives', async () => (await statusOf(ledger, payment)) === 'paid');
+  await consumer.close();
+  assert.deepEqual(
+    (await second.get(['b', 'c', 'clearing:1'])).map((account) => account?.balance),
+    [30n, 0n, -30n],
+  );
+  assert.equal(logged.mock.callCount(), 7);
+});
+
+test('a payment is refunded if another caller has taken the key of its credit', async () => {
+  const { ledger } = testing;
+  const accounts = ledger.accounts({ partition: 2 });
+  const uses = {
+    voided: (key: string) => ledger.resolve(key, { partition: 2 }),
+    submitted: (key: string) => ledger.submit({ key, type: 'note', data: '', partition: 2 }),
+    paid: (key: string) => accounts.transfer({ key, from: 'bank', to: 'suspense', amount: 1n }),
+    declined: (key: string) => assert.rejects(accounts.transfer({ key, from: 'bank', to: 'absent', amount: 1n }), { code: 'DECLINED' }),
+  };
+  for (const [id, use] of Object.entries(uses)) {
+    const payment = await prepare(id);
+    await use(keyOf('credit', id));
+    await send(ledger, payment);
+    assert.equal(await statusOf(ledger, payment), 'in flight');
+    await recover();
+    assert.deepEqual([await statusOf(ledger, payment), await balanceOf(1, payment.from)], ['refunded', 100n]);
+  }
 });
 
 test('the page shows the code that is run', () => {

@@ -99,8 +99,11 @@ describe('examples', () => {
     assert.equal(reads, 2);
   });
 
-  test('webhooks posts every transfer until it is accepted, under one idempotency key', async () => {
-    await fillLog();
+  test('webhooks posts only payments to the shop, until they are accepted, under one idempotency key', async () => {
+    await using testing = await memoryLedger();
+    const accounts = testing.ledger.accounts();
+    await accounts.open(['bank', 'points', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: null })));
+    for (const to of ['points', 'shop']) await accounts.transfer({ key: to, type: 'transfer.v1', from: 'bank', to, amount: 5n });
     const posted: { readonly key: unknown; readonly body: string }[] = [];
     const receiver = createServer(async (request, response) => {
       posted.push({ key: request.headers['idempotency-key'], body: Buffer.concat(await request.toArray()).toString() });
@@ -108,7 +111,7 @@ describe('examples', () => {
     });
     await new Promise<void>((resolve) => receiver.listen(0, '127.0.0.1', resolve));
     const { port } = receiver.address() as AddressInfo;
-    const environment = { ...process.env, LEDGERLINE_URL: cluster.url, WEBHOOK_URL: `http://127.0.0.1:${port}/transfers` };
+    const environment = { ...process.env, LEDGERLINE_URL: testing.url, WEBHOOK_URL: `http://127.0.0.1:${port}/transfers` };
     const service = spawn(process.execPath, [join(ROOT, 'build/client-sdk/examples/webhooks.js')], { env: environment, stdio: 'inherit' });
     const ended = once(service, 'exit');
     try {
@@ -117,7 +120,7 @@ describe('examples', () => {
       assert.deepEqual(await ended, [0, null]);
       assert.deepEqual(posted[0], posted[1]);
       assert.match(String(posted[0]?.key), /^[0-9a-f]{32}$/);
-      assert.deepEqual(JSON.parse(posted[0]?.body ?? ''), { offset: 2, timestamp: 1 });
+      assert.deepEqual(JSON.parse(posted[0]?.body ?? ''), { offset: 3, cents: '5' });
     } finally {
       service.kill('SIGKILL');
       receiver.close();

@@ -19,7 +19,7 @@ const DAY_MS = 24 * 3_600_000;
 
 /** A ledger with these accounts and balances. Ids that end in JPY hold yen, and all others euros. */
 async function ledgerWith(context: TestContext, funds: Record<string, bigint>) {
-  const testing = await memoryLedger();
+  const testing = await memoryLedger({ strict: true });
   context.after(() => testing.close());
   const { ledger } = testing;
   const accounts = ledger.accounts();
@@ -385,7 +385,7 @@ describe('recipe: month-end close', () => {
   const onTime = { account: 'merchants:ann', isLate: false };
 
   async function february(context: TestContext) {
-    const testing = await memoryLedger({ startTime: new Date('2026-02-02') });
+    const testing = await memoryLedger({ strict: true, startTime: new Date('2026-02-02') });
     context.after(() => testing.close());
     const accounts = testing.ledger.accounts();
     await accounts.open(['bank', 'suspense', 'merchants:ann'].map((id) => ({ id, asset: 'EUR/2', min: id === 'bank' ? null : 0n })));
