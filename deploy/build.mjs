@@ -1,4 +1,4 @@
-// Builds the contents of the two packages and the image, and with --all also the tests and examples. npm runs it before
+// Builds the contents of the two packages, the image and the examples, and with --all the tests. npm runs it before
 // packing and when installing from a git URL, so it needs neither make nor a shell, and installs missing dependencies.
 // It is plain JavaScript because nothing is compiled yet.
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -26,7 +26,7 @@ if (!existsSync('node_modules/typescript')) {
   const flags = ['--ignore-scripts', '--include=dev', '--no-dry-run', '--no-audit', '--no-fund'];
   execFileSync('npm', ['ci', ...flags], { stdio: 'inherit' });
 }
-run('node_modules/typescript/bin/tsc', '-b', ...(process.argv.includes('--all') ? [] : ['cmd/cli', 'log/journal']));
+run('node_modules/typescript/bin/tsc', '-b', ...(process.argv.includes('--all') ? [] : ['cmd/cli', 'log/journal', 'client-sdk/examples']));
 if (!existsSync(RELEASED_ENTRY)) writeFileSync(RELEASED_ENTRY, "export * from './src/index.js';\n");
 if (!existsSync(FINGERPRINT) || readFileSync(FINGERPRINT, 'utf8') !== fingerprint()) {
   rmSync(FINGERPRINT, { force: true });

@@ -1,7 +1,8 @@
 // The first example of the client's README: a deposit, and a payment with a fee. Running it again moves no money.
 import { Ledgerline } from '@ledgerline/client';
 
-const ledger = await Ledgerline.connect(process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401,127.0.0.1:7402');
+const url = process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401,127.0.0.1:7402';
+const ledger = await Ledgerline.connect(url, { strict: true });
 const accounts = ledger.accounts();
 await accounts.open([
   { id: 'bank', asset: 'EUR/2', min: null }, // no lower limit: money enters the ledger here

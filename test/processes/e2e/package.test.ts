@@ -1,6 +1,5 @@
-// Installs each package into an empty folder with one command, then compiles and runs programs against it, isolated
-// from this repository. `make packages` also packs them in a fresh clone and installs from git, which adds two full
-// builds.
+// Packs both packages in a fresh clone, installs each into an empty folder with one command, then compiles and runs
+// programs against it, isolated from this repository. `make packages` also installs from git, which adds a full build.
 import assert from 'node:assert/strict';
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,9 +15,10 @@ import { Cleanups, firstLine, temporaryDirectory } from '../../support/processes
 
 const ROOT = process.cwd();
 const MANIFEST = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { dependencies: object };
+const TUTORIAL = readFileSync(join(ROOT, 'docs/first-service.md'), 'utf8');
 const IS_LONG = process.env.LEDGERLINE_PACKAGES === 'clone';
 /** Allows for a slow registry. A longer wait is treated as no registry being available. */
-const INSTALL_MS = 300_000;
+const INSTALL_MS = 600_000;
 const execute = promisify(execFile);
 
 const PROGRAM = `
@@ -105,10 +105,9 @@ let trouble: string | undefined;
 
 before(async () => {
   scratch = await temporaryDirectory(cleanups);
-  if (IS_LONG) makeClone();
-  // The existing build is identical to what a clone would build.
-  const scripts = IS_LONG ? [] : ['--ignore-scripts'];
-  await npm(IS_LONG ? clone : ROOT, 'pack', '--workspaces', '--include-workspace-root', '--pack-destination', scratch, ...scripts);
+  makeClone();
+  const [, pack = ''] = /^\$ npm (pack.*?) +#/m.exec(TUTORIAL) ?? assert.fail('the tutorial packs the clone');
+  await npm(clone, ...pack.split(' '), '--pack-destination', scratch);
 });
 after(() => cleanups.run());
 cleanups.after(() => units.run());
@@ -275,15 +274,31 @@ async function startDev(command = join(scratch, 'global/bin/ledgerline')): Promi
 
 /** Runs the program of docs/first-service.md, and checks the documented calls and their responses. */
 async function followFirstSteps(directory: string, url: string): Promise<void> {
-  const page = readFileSync(join(ROOT, 'docs/first-service.md'), 'utf8');
-  const program = /^```js\n(.*?)^```$/ms.exec(page)?.[1] ?? assert.fail('the page has a program');
+  const program = /^```js\n(.*?)^```$/ms.exec(TUTORIAL)?.[1] ?? assert.fail('the page has a program');
+  await compile(directory, { 'pay.mts': program }, { noEmit: true });
   writeFileSync(join(directory, 'pay.mjs'), program);
-  const calls = [...page.matchAll(/^\$ node pay\.js (.*)\n(.*)$/gm)];
+  const calls = [...TUTORIAL.matchAll(/^\$ node pay\.js (.*)\n(.*)$/gm)];
   assert.equal(calls.length, 3);
   for (const [, args = '', answer] of calls) {
     const options = { cwd: directory, env: { ...process.env, LEDGERLINE_URL: url }, timeout: 60_000 };
     const { stdout } = await execute(process.execPath, ['pay.mjs', ...args.split(' ')], options);
     assert.equal(stdout, `${answer}\n`);
+  }
+}
+
+/** Starts the tutorial's service in the clone, in which only `npm pack` has run, and sends the documented requests. */
+async function followServiceStep(url: string): Promise<void> {
+  const [, program = ''] = /^\$ node (build\S+)/m.exec(TUTORIAL) ?? [];
+  const [port] = await freePorts(1);
+  const env = { ...process.env, LEDGERLINE_URL: url, PORT: String(port) };
+  const child = spawn(process.execPath, [program], { cwd: clone, env, stdio: ['ignore', 'pipe', 'inherit'] });
+  cleanups.after(async () => void child.kill('SIGKILL'));
+  assert.match(await firstLine(child), /^listening/);
+  const calls = [...TUTORIAL.matchAll(/^\$ curl 127\.0\.0\.1:8080(\S+)(?: -H 'Idempotency-Key: (\S+)' -d '(.*)')?\n(.*)$/gm)];
+  assert.equal(calls.length, TUTORIAL.split('$ curl').length - 1);
+  for (const [line, path = '', key = '', body, answer] of calls) {
+    const init = body === undefined ? {} : { method: 'POST', headers: { 'idempotency-key': key }, body };
+    assert.equal(await (await fetch(`http://127.0.0.1:${port}${path}`, init)).text(), answer, line);
   }
 }
 
@@ -303,6 +318,7 @@ test('the packed server and client work together when installed in separate fold
   assert.deepEqual(answer, { committed: 100, duplicate: true, code: 'KEY_REUSED none', stored: 100 });
 
   await followFirstSteps(service, url);
+  await followServiceStep(url);
 
   const commonjs = join(service, 'commonjs');
   mkdirSync(commonjs);
