@@ -1,6 +1,6 @@
 // `ledgerline accounts export`: streams every posting of a partition in log order, selected by value date and by tag.
 
-import { EXPORT_FORMATS } from '../../../rpc/formats/posting-export.ts';
+import { descriptionOf, EXPORT_FORMATS } from '../../../rpc/formats/posting-export.ts';
 import { escapedText } from '../../../rpc/formats/printable.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import type { CommandContext } from '../common/context.ts';
@@ -25,19 +25,22 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Comma
     if (isStdoutTerminal) streams.out(escapedText(text.replaceAll('\r\n', '\n')));
     else await (writeBytes === undefined ? streams.out(text) : writeBytes(Buffer.from(text)));
   };
-  return withAccounts({ ...args, output: 'table' }, context, async ({ accounts, signal }) => {
+  return withAccounts({ ...args, output: 'table' }, context, async ({ accounts, render, signal }) => {
     // A posting may be backdated by any amount, so only the start of the range narrows the read.
     const start = since > FUTURE_DATE_MS_MAX ? new Date(since - FUTURE_DATE_MS_MAX) : undefined;
     let text = format.header;
+    let omitted = 0;
     for await (const transaction of accounts.transactions({ tags, since: start, signal })) {
       const { effectiveAt, legs } = transaction;
       if (legs.length === 0 || effectiveAt < since || effectiveAt >= until) continue;
+      if (descriptionOf(transaction) === undefined) omitted++;
       text += format.text(transaction, new Date(effectiveAt + timeZone(effectiveAt)).toISOString().slice(0, 10));
       if (text.length < CHUNK_CHARACTERS) continue;
       await write(text);
       text = '';
     }
     await write(text);
+    if (omitted > 0) render.note(`warning: the data of ${omitted} transactions is not exported, because it is binary or too long`);
   });
 }
 

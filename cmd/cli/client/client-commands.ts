@@ -17,6 +17,7 @@ const IMPORT_FLAGS = {
   tag: texts('NAME=HEADER: tag each transaction with the value of a column; repeatable'),
   force: { type: 'boolean', describe: 'Post regardless of limits and frozen accounts, as for history that has already happened' },
   'open-accounts': { type: 'boolean', describe: 'With --postings: open the accounts that do not exist, without limits' },
+  real: { type: 'boolean', describe: 'With --postings: omit the virtual postings of a file from hledger' },
   'key-prefix': text('Text to put before each id, so that the ids of several files differ'),
   'time-zone': text('Time zone of dates that have none, e.g. Europe/Berlin or +01:00 (default: UTC)'),
   'date-order': text('How to read a date such as 01/02/2026: dmy or mdy'),

@@ -1,5 +1,5 @@
 // A row that is not sent leaves its accounts with other balances than the file expects. This finds the later rows that
-// would exceed a limit as a result, so that their ids also stay unused.
+// would exceed a limit as a result, or that reverse it, so that their ids also stay unused.
 import type { Account } from '@ledgerline/client';
 import type { PredictedDecline } from './predicted-declines.ts';
 import type { RowFile } from './row-file.ts';
@@ -8,17 +8,22 @@ import type { FileTransfer } from './transfer-rows.ts';
 export class DependentRows {
   readonly #file: RowFile;
   readonly #signal: AbortSignal;
+  readonly #force: boolean | undefined;
+  readonly #unsent = new Map<string, PredictedDecline>();
   /** By account: why it has missed a debit (`from`) or a credit (`to`). */
   readonly #missed = { from: new Map<string, PredictedDecline>(), to: new Map<string, PredictedDecline>() };
   /** The accounts that were read since the last write. */
   readonly #accounts = new Map<string, Account | undefined>();
 
-  constructor(file: RowFile, signal: AbortSignal) {
+  constructor(file: RowFile, { signal, force }: { readonly signal: AbortSignal; readonly force: boolean | undefined }) {
+    this.#force = force;
     this.#file = file;
     this.#signal = signal;
   }
 
-  addUnsent({ legs }: FileTransfer, cause: PredictedDecline): void {
+  addUnsent({ key, legs }: FileTransfer, cause: PredictedDecline): void {
+    this.#unsent.set(key, cause);
+    if (this.#force) return;
     for (const leg of legs)
       for (const side of ['from', 'to'] as const) if (!this.#file.assets.isHidden(leg[side])) this.#missed[side].set(leg[side], cause);
   }
@@ -28,12 +33,13 @@ export class DependentRows {
     this.#accounts.clear();
   }
 
-  mayDepend({ legs }: FileTransfer): boolean {
-    return legs.some(({ from, to }) => this.#missed.to.has(from) || this.#missed.from.has(to));
+  mayDepend({ legs, reverses }: FileTransfer): boolean {
+    return reverses !== undefined || legs.some(({ from, to }) => this.#missed.to.has(from) || this.#missed.from.has(to));
   }
 
   /** The cause for which the row may exceed a limit after the rows in `queued`. Without those, the answer is exact. */
-  async causeOf({ legs }: FileTransfer, queued: readonly FileTransfer[]): Promise<PredictedDecline | undefined> {
+  async causeOf({ legs, reverses }: FileTransfer, queued: readonly FileTransfer[]): Promise<PredictedDecline | undefined> {
+    if (reverses !== undefined && this.#unsent.has(reverses)) return this.#unsent.get(reverses);
     for (const [at, leg] of legs.entries()) {
       for (const [side, opposite] of [
         ['from', 'to'],

@@ -3,7 +3,7 @@
 import { LedgerlineError } from '@ledgerline/client';
 import { CommandError, EXIT } from '../../shared/exit.ts';
 import type { RowFile } from './row-file.ts';
-import type { FileTransfer, Leg } from './transfer-rows.ts';
+import { type FileTransfer, legsText } from './transfer-rows.ts';
 
 /** The number of reads in flight. */
 const READS_MAX = 64;
@@ -27,14 +27,10 @@ export async function checkPositions(file: RowFile, entries: AsyncIterable<reado
 async function isConflict({ key, legs, effectiveAt }: FileTransfer, { accounts }: RowFile, signal: AbortSignal): Promise<boolean> {
   try {
     const found = await accounts.transaction(key, { signal });
-    return found?.status === 'committed' && (found.effectiveAt !== effectiveAt || textOf(found.legs) !== textOf(legs));
+    return found?.status === 'committed' && (found.effectiveAt !== effectiveAt || legsText(found.legs) !== legsText(legs));
   } catch (error) {
     // The leader still compares the request when it is sent.
     if (LedgerlineError.is(error) && error.code === 'COMPACTED') return false;
     throw error;
   }
-}
-
-function textOf(legs: readonly Leg[]): string {
-  return JSON.stringify(legs.map(({ from, to, amount }) => [from, to, String(amount)]));
 }

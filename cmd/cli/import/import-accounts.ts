@@ -15,6 +15,9 @@ import { type SenderOptions, withTotals } from './transfer-sending.ts';
 
 /** Accounts per transaction. With ids and metadata of the maximum size, it stays below 512 KiB. */
 const ACCOUNTS_PER_OPEN = 256;
+/** These fields identify an account that Ledgerline printed as JSON, with its limits in the smallest unit. */
+const LISTED_FIELDS = ['heldDebits', 'heldCredits'];
+const LIMIT_FIXES = { 'no-point': ' (limits are decimals, not the smallest unit: write the decimal point)' };
 
 export interface AccountRow extends ValidRow {
   readonly account: { id: string; asset: string; min: bigint | null; max: bigint | null; metadata?: object | undefined };
@@ -43,10 +46,14 @@ async function* accountsOf(file: RowFile): AsyncGenerator<readonly (AccountRow |
 function accountOf(record: ImportRecord, reader: RowReader): AccountRow {
   const id = reader.account(record, 'id');
   const asset = checkSize(reader.text(record, 'asset').trim(), { what: "'asset'", bytesMax: ASSET_BYTES_MAX });
+  const fields: Readonly<Record<string, unknown>> = Object(record.value);
+  const isListed = LISTED_FIELDS.every((name) => name in fields);
   const limit = (name: string, absent: bigint | null): bigint | null => {
     if (reader.value(record, name) === null || reader.text(record, name).toLowerCase() === 'none') return null;
+    const cell = reader.value(record, name);
+    if (isListed && cell === fields[name] && typeof cell === 'string' && /^-?\d+$/.test(cell)) return BigInt(cell);
     const amount = reader.amount(record, name);
-    return amount === undefined ? absent : reader.units(amount, asset);
+    return amount === undefined ? absent : reader.units(amount, asset, LIMIT_FIXES);
   };
   const [min, max] = [limit('min', 0n), limit('max', null)];
   if (min !== null && max !== null && max < min) throw new RangeError("'max' is below 'min'");
@@ -56,7 +63,11 @@ function accountOf(record: ImportRecord, reader: RowReader): AccountRow {
     throw new RangeError("'metadata' has a number above 2^53, which would lose digits (write it as a string)");
   });
   checkSize(json, { what: "'metadata'", bytesMax: ACCOUNT_METADATA_BYTES_MAX });
-  return { kind: 'row', line: record.line, account: { id, asset, min, max, metadata }, tags: reader.tags([record]) };
+  const losses: string[] = [];
+  if (fields.status === 'frozen' || fields.status === 'closed') losses.push('frozen and closed accounts are imported with the status open');
+  if (isListed && fields.heldDebits !== '0') losses.push('holds are not imported, so the money that they reserve becomes available');
+  if ('final' in fields && !('min' in fields)) losses.push('a list of past balances has no limits, so the accounts get the default ones');
+  return { kind: 'row', line: record.line, losses, account: { id, asset, min, max, metadata }, tags: reader.tags([record]) };
 }
 
 /** Throws a `CommandError` if the caller's grant does not allow it to open the missing accounts. It opens none. */

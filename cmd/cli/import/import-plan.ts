@@ -27,6 +27,8 @@ export type ImportArguments = ImportFlags & { readonly type: string };
 export interface ImportPlan {
   readonly keyFields: readonly Field[];
   readonly equalRows: EqualRows | undefined;
+  /** See `SurveyOptions`. */
+  readonly comparesIdPadding?: boolean;
   readonly lockFields: readonly Field[];
   /** The field that holds a record's deltas, which are submitted instead of the record. */
   readonly deltasField: Field | undefined;

@@ -4,7 +4,7 @@
 import { CommandError } from '../../shared/exit.ts';
 import type { Field } from './field-path.ts';
 import { type Fingerprint, Fingerprints } from './fingerprints.ts';
-import { keyOf, keyParts, TruncatedIdError, withoutPadding } from './import-key.ts';
+import { keyOf, keyParts, TruncatedIdError, untrimmedKeyParts, withoutPadding } from './import-key.ts';
 import type { BadLine, ImportLine, ImportRecord } from './import-records.ts';
 
 /**
@@ -55,6 +55,8 @@ export interface SurveyOptions {
   readonly keyFields: readonly Field[];
   readonly equalRows: EqualRows | undefined;
   readonly skipBad: boolean;
+  /** Whether equal rows whose ids differ in padding may be two payments, which `equalRows` must then settle. */
+  readonly comparesIdPadding?: boolean;
 }
 
 /** Maximum number of repeated rows in one file, which bounds memory use. */
@@ -88,7 +90,7 @@ export async function surveyImport(records: () => AsyncIterable<readonly ImportL
       }
       try {
         const key = keyOf(keyParts(item, options.keyFields), 1);
-        const exact = options.equalRows === 'count' ? item.data : undefined;
+        const exact = exactTextOf(item, key, options);
         const content = withoutPadding(item.data);
         fingerprints.add({ key, content, exact, line: item.line, nth: item.nth ?? 0, mayRepeat: mayRepeat(key, options) });
       } catch (error) {
@@ -102,6 +104,13 @@ export async function surveyImport(records: () => AsyncIterable<readonly ImportL
   const { counts, pair } = compare(fingerprints, options);
   if (pair === undefined) return counts;
   throw equalKeys(pair, { key: await keyAt(records(), pair.first, options), ...options });
+}
+
+/** What distinguishes records that are equal without their padding, if anything does. */
+function exactTextOf(record: ImportRecord, key: string, { equalRows, comparesIdPadding, keyFields }: SurveyOptions): string | undefined {
+  if (equalRows === 'count') return record.data;
+  const written = equalRows === undefined && comparesIdPadding ? untrimmedKeyParts(record, keyFields).join() : key;
+  return written === key ? undefined : written;
 }
 
 function mayRepeat(key: string, { equalRows, keyFields }: SurveyOptions): boolean {
@@ -126,7 +135,10 @@ function compare(fingerprints: Fingerprints, options: SurveyOptions): { readonly
       const isEqual = row.content === before.row.content;
       if (isEqual && options.equalRows === 'count') countRepeat(row, before, counts);
       // The cluster rejects a reused key with different content, so this is handled like a bad line.
-      else if ((isEqual ? !row.mayRepeat : !options.skipBad) && (pair === undefined || row.line < pair.second))
+      else if (
+        (isEqual ? !row.mayRepeat || row.exact !== before.row.exact : !options.skipBad) &&
+        (pair === undefined || row.line < pair.second)
+      )
         pair = { first: before.row, second: row.line, isEqual };
     }
     if (counts.size > COUNTED_ROWS_MAX)

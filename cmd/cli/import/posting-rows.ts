@@ -1,9 +1,11 @@
 // Turns the rows of one id in `import --postings` into a transaction: finds the account of each row, and pairs debits
 // with credits.
 import { ACCOUNT_ID_BYTES_MAX } from '#protocol';
+import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { assetCode, decimalText } from '../../../rpc/formats/amounts.ts';
+import { exportedFields } from './exported-postings.ts';
 import { withQuotientsAdded } from './hledger-quotients.ts';
-import { withoutPadding } from './import-key.ts';
+import { untrimmedKeyParts, withoutPadding } from './import-key.ts';
 import type { BadLine, ImportRecord } from './import-records.ts';
 import { termsOf } from './posting-amounts.ts';
 import type { GroupPass, PostingGroup } from './posting-groups.ts';
@@ -11,6 +13,8 @@ import { orBadLine } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
 import { RowReader } from './row-reader.ts';
 import { type FileTransfer, type Leg, unknownAccountWarning, unreadableText } from './transfer-rows.ts';
+
+const VIRTUAL_POSTINGS = 'virtual postings move real money between the accounts in their brackets (pass --real to omit them)';
 
 /** A row without any amount but zero has no `terms`. */
 export type Posting = ReturnType<typeof postingOf>;
@@ -39,13 +43,14 @@ export function postingOf(record: ImportRecord, reader: RowReader, file: RowFile
   const written = reader.account(record, 'account');
   // hledger puts the account of a virtual posting in brackets.
   const account = origin === 'hledger' ? written.replace(/^\[(.+)\]$|^\((.+)\)$/, '$1$2') : written;
-  const terms = termsOf(record, reader, file);
+  const isVirtual = account !== written;
+  const terms = isVirtual && file.omitsVirtual ? [] : termsOf(record, reader, file);
   const declared = reader.assets(record, terms);
   const commodity = declared[0]?.text;
   const code = assetCode(commodity ?? '');
   const spellings = currencies.isCode(code) ? new Set([code, code.toUpperCase(), code.toLowerCase()]) : [code];
   const candidates = [account, ...[...spellings].flatMap((spelling) => subaccountOf(account, spelling) ?? [])];
-  return { record, account, candidates, commodity, declared, date: reader.date(record), terms };
+  return { record, account, isVirtual, candidates, commodity, declared, date: reader.date(record), terms };
 }
 
 /** `broker:USD`, or `undefined` if there is no commodity or the id would be too long. */
@@ -113,14 +118,19 @@ function transferOf({ key, line, postings, warning }: ReadGroup, reading: Readin
   const [effectiveAt, other] = new Set(postings.flatMap(({ date }) => date ?? []));
   if (effectiveAt === undefined) throw new RangeError("'date' is missing");
   if (other !== undefined) throw new RangeError(`the rows of '${key}' have different dates`);
-  const head = { kind: 'row', line, key, warning, effectiveAt, tags: reading.reader.tags(postings.map(({ record }) => record)) } as const;
-  const { assets } = reading.file;
+  const records = postings.map(({ record }) => record);
   const moving = postings.filter(({ terms }) => terms.length > 0);
+  const exported = exportedFields(defined(records[0], 'a row with a date'), reading.file);
+  const losses = [...(exported.losses ?? []), ...(moving.some(({ isVirtual }) => isVirtual) ? [VIRTUAL_POSTINGS] : [])];
+  const [tags, data] = [reading.reader.tags(records), reading.reader.description(records)];
+  const head = { kind: 'row', line, key, warning, effectiveAt, tags, data, ...exported, losses } as const;
+  const { assets } = reading.file;
   const readable = moving.map((posting) => entryOf(posting, reading));
   const found = moving.map((posting, at) => readable[at] ?? hiddenEntryOf(posting, readable, reading) ?? posting.account);
   const entries = found.filter((entry) => typeof entry !== 'string');
   const unknownAccount = found.find((entry) => typeof entry === 'string');
   if (unknownAccount === undefined) {
+    checkNotMerged(moving, entries, reading.file);
     const legs = pair(entries, key, reading.file);
     // The leader confirms the assumed asset of a hidden account only in a leg with a readable one.
     const unconfirmed = legs.find(({ from, to }) => assets.isHidden(from) && assets.isHidden(to));
@@ -138,6 +148,18 @@ function transferOf({ key, line, postings, warning }: ReadGroup, reading: Readin
     ? 'open them, or pass --open-accounts'
     : 'open them: --open-accounts needs the asset of each row, from --column asset=HEADER';
   throw new RangeError(`partition ${partition} has no account of '${key}', such as '${unknownAccount}' (${fix})`);
+}
+
+/** Ids are trimmed. If the rows of one way to write an id balance without the others, they are another transaction. */
+function checkNotMerged(postings: readonly Posting[], entries: readonly Entry[], { keyFields }: RowFile): void {
+  // Two transactions have at least four rows.
+  if (postings.length < 4) return;
+  const ids = postings.map(({ record }) => JSON.stringify(untrimmedKeyParts(record, keyFields)).slice(1, -1));
+  const sums = new Map<string | undefined, bigint>();
+  for (const [at, { units }] of entries.entries()) sums.set(ids[at], (sums.get(ids[at]) ?? 0n) + units);
+  if (sums.size === 1 || ![...sums.values()].includes(0n)) return;
+  const fix = 'rename one, or name another column with --column id=HEADER';
+  throw new RangeError(`the ids ${[...sums.keys()].join(' and ')} differ only in white space, and would become one transaction (${fix})`);
 }
 
 /** Assumes that an account which a scoped caller may not read has the asset of another row. */

@@ -1,4 +1,5 @@
 // Validates the whole file of `import --accounts`, `--transfers` or `--postings` before anything is sent.
+import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import type { ClientContext } from '../common/context.ts';
 import { isAssetField } from './declared-assets.ts';
@@ -18,6 +19,8 @@ export interface ValidRow {
   readonly mismatch?: string | undefined;
   /** Why the row, which would commit, may be a mistake. */
   readonly warning?: string | undefined;
+  /** What the import does not preserve. Each text is reported once, with its first line. */
+  readonly losses?: readonly string[];
 }
 
 /** Makes one pass over a file, in order. */
@@ -46,6 +49,7 @@ export async function checkRows(file: RowFile, pass: RowPass<ValidRow>, { render
   let first: BadLine | undefined;
   let warnings = 0;
   const names = new Set<string>();
+  const losses = new Map<string, number>();
   for await (const items of pass({ ...file, records: () => collectingNames(file.records(), names) })) {
     for (const item of items) {
       if (item.kind === 'bad') {
@@ -54,11 +58,14 @@ export async function checkRows(file: RowFile, pass: RowPass<ValidRow>, { render
         continue;
       }
       found.rows++;
+      for (const loss of item.losses ?? []) losses.set(loss, losses.get(loss) ?? item.line);
       if (item.mismatch !== undefined) found.mismatched++;
       const warning = item.mismatch ?? item.warning;
       if (warning !== undefined && ++warnings <= REPORTED_MAX) render.note(`warning: ${file.name}: line ${item.line}: ${warning}`);
     }
   }
+  for (const [loss, line] of losses) render.note(`warning: ${file.name}: from line ${line}: ${loss}`);
+  if (BASE_POSTING_COLUMNS.every((name) => names.has(name))) names.delete('reverses');
   if (found.rows + found.bad === 0) render.note(`warning: ${file.name} has no rows`);
   const ignored = ignoredFields([...names], file);
   if (ignored.length > 0) render.note(`ignored ${file.isCsv ? 'columns' : 'fields'}: ${ignored.join(', ')}`);

@@ -1,7 +1,7 @@
 // Opens the file of `import --accounts`, `--transfers` or `--postings`: checks the flags, detects the format, and finds
 // the columns.
 import type { Accounts } from '@ledgerline/client';
-import { POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
+import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
 import { originalText } from '../../../rpc/formats/statement-csv.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { Assets } from '../accounts/assets.ts';
@@ -26,12 +26,12 @@ import type { DecimalSeparator } from './written-amounts.ts';
  */
 const COLUMNS = {
   accounts: { required: ['asset'], amounts: [], optional: ['min', 'max', 'metadata'], mapped: ['tags'] },
-  transfers: { required: ['from', 'to'], amounts: ['amount', 'units'], optional: [], mapped: ['date', 'tags', 'asset'] },
+  transfers: { required: ['from', 'to'], amounts: ['amount', 'units'], optional: [], mapped: ['date', 'tags', 'asset', 'description'] },
   postings: {
     required: ['account', 'date'],
     amounts: ['amount', 'units', 'debit', 'credit'],
     optional: ['tags', 'commodity'],
-    mapped: ['direction', 'asset'],
+    mapped: ['direction', 'asset', 'description'],
   },
 } as const;
 export type RowKind = keyof typeof COLUMNS;
@@ -55,6 +55,7 @@ export interface RowFile extends Pick<ImportPlan, 'keyFields' | 'equalRows' | 's
   /** The program that wrote the file, if its header shows it. `export` is `accounts export`. */
   readonly origin: 'hledger' | 'export' | undefined;
   readonly isSigned: boolean;
+  readonly omitsVirtual: boolean;
   readonly counts: RowCounts;
   /** The fields by column name. `undefined`: the user has turned the column off. */
   readonly columns: ReadonlyMap<string, Field | undefined>;
@@ -92,7 +93,11 @@ export async function withRowFile(
     otherFields: [...required, ...headers.values(), ...tagHeaders.values()].filter((header) => header !== ''),
     columnHint: `name the columns '${COLUMNS[kind].required.join("' and '")}' in the header of the file, or pass --column NAME=HEADER`,
   };
-  const requested = { plan: parseImport(common), options, hasUniqueKeys: kind !== 'postings' };
+  const requested = {
+    plan: { ...parseImport(common), comparesIdPadding: kind === 'transfers' },
+    options,
+    hasUniqueKeys: kind !== 'postings',
+  };
   await using source = await openImport(args.file, context.signal);
   const { plan, fileFormat, counts } = await checkImport(source, { ...requested, output: args.output, context });
   const header = fileFormat.format === 'csv' ? fileFormat.layout.header : [];
@@ -111,6 +116,7 @@ export async function withRowFile(
     const file: RowFile = {
       ...{ ...plan, ...values, name: source.name, origin, counts, keyFields, columns, tagColumns, accounts },
       isCsv: fileFormat.format === 'csv',
+      omitsVirtual: args.real === true,
       isSigned: kind !== 'transfers',
       assets: new Assets(accounts, client.signal),
       currencies: new Currencies(),
@@ -150,7 +156,7 @@ function parseValueFlags(args: RowArguments): Pick<RowFile, 'decimalSeparator' |
 
 function originOf(header: readonly string[]): RowFile['origin'] {
   if (header.includes('txnidx')) return 'hledger';
-  return POSTING_COLUMNS.every((name) => header.includes(name)) ? 'export' : undefined;
+  return BASE_POSTING_COLUMNS.every((name) => header.includes(name)) ? 'export' : undefined;
 }
 
 /** A mapped field loses the meaning of its own name, so that `--column units=amount` reads it only once. */

@@ -3,6 +3,7 @@
 import { ACCOUNT_ID_BYTES_MAX, TAG_NAME_BYTES_MAX, TAG_VALUE_BYTES_MAX, TAGS_MAX } from '#protocol';
 import { KEY_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { AmountError, type Decimal, decimalsOf, parseUnits, parseWithNumbersAsText, paymentUnitsOf } from '../../../rpc/formats/amounts.ts';
+import { DESCRIPTION_BYTES_MAX } from '../../../rpc/formats/posting-export.ts';
 import { isJson } from '../../../rpc/formats/transaction-json.ts';
 import { FUTURE_DATE_MS_MAX, parseDate } from '../common/written-dates.ts';
 import { AssetCheck, type DeclaredAsset, declaredAssets } from './declared-assets.ts';
@@ -81,7 +82,7 @@ export class RowReader {
   }
 
   /** The amount in the smallest unit. */
-  units({ what, sign, value, currency }: Amount, asset: string): bigint {
+  units({ what, sign, value, currency }: Amount, asset: string, fixes = FIXES): bigint {
     if (typeof value === 'bigint') return sign * value;
     if (currency !== undefined && !this.assetCheck.denotes(currency.text, asset)) throw new RangeError(`${what} is not in ${asset}`);
     const { isSigned, origin, decimalSeparator } = this.#file;
@@ -93,7 +94,7 @@ export class RowReader {
     let fraction = value.fraction ?? (decimals > 0 && (isConfirmed || hasSymbol || (isSigned && isZero(value))) ? '' : undefined);
     // A NUMERIC column pads with zeros. Three decimals are left alone, because 12.000 may mean twelve thousand.
     if (isSigned && (isConfirmed || fraction?.length !== 3)) fraction = fraction?.replace(/0+$/, '');
-    return sign * withAmountContext(what, () => paymentUnitsOf({ whole: value.whole, fraction }, asset));
+    return sign * withAmountContext(what, () => paymentUnitsOf({ whole: value.whole, fraction }, asset), fixes);
   }
 
   /** The currencies and assets that the record and its amounts name. */
@@ -133,6 +134,13 @@ export class RowReader {
     }
     if (tags.size > TAGS_MAX) throw new RangeError(`it has more than ${TAGS_MAX} tags`);
     return tags.size === 0 ? undefined : Object.fromEntries(tags);
+  }
+
+  /** The distinct descriptions of the records of one transaction, which become its data. */
+  description(records: readonly ImportRecord[]): string | undefined {
+    if (!this.#file.columns.has('description')) return undefined;
+    const text = [...new Set(records.map((record) => this.text(record, 'description')))].filter((one) => one !== '').join('; ');
+    return text === '' ? undefined : checkSize(text, { what: 'the description', bytesMax: DESCRIPTION_BYTES_MAX });
   }
 
   /** A JSON object, nested or as text. */
@@ -181,11 +189,11 @@ export function checkSize(text: string, { what, bytesMax }: { readonly what: str
   return text;
 }
 
-function withAmountContext<T>(what: string, convert: () => T): T {
+function withAmountContext<T>(what: string, convert: () => T, fixes = FIXES): T {
   try {
     return convert();
   } catch (error) {
     if (!(error instanceof AmountError)) throw error;
-    throw new RangeError(`${what} ${error.message}${FIXES[error.problem] ?? ''}`);
+    throw new RangeError(`${what} ${error.message}${fixes[error.problem] ?? ''}`);
   }
 }

@@ -16,6 +16,9 @@ export interface FileTransfer extends ValidRow {
   readonly legs: readonly Leg[];
   readonly effectiveAt: number | undefined;
   readonly tags: Tags | undefined;
+  readonly data: string | undefined;
+  /** The key of the transaction that an exported reversal has reversed. */
+  readonly reverses?: string;
   /** An account that does not exist, if any. Such a transfer is not sent, so its id stays unused. */
   readonly unknownAccount: string | undefined;
 }
@@ -44,7 +47,17 @@ export async function* transfersOf(file: RowFile): AsyncGenerator<readonly (File
     if (effectiveAt === undefined && file.columns.get('date') !== undefined) throw new RangeError("'date' is missing");
     const legs = [{ from, to, amount: reader.units(amount, asset) }];
     const mismatch = unknownAccount === undefined ? differentAssets({ from, to }, assets) : unknownAccountWarning(unknownAccount);
-    return { kind: 'row', line, key, legs, effectiveAt, tags: reader.tags([record]), unknownAccount, mismatch };
+    return {
+      kind: 'row',
+      line,
+      key,
+      legs,
+      effectiveAt,
+      tags: reader.tags([record]),
+      data: reader.description([record]),
+      unknownAccount,
+      mismatch,
+    };
   };
   for await (const items of file.records()) {
     const rows = items.map((item) => (item.kind === 'bad' ? item : orBadLine(item, (record) => rowOf(record, reader))));
@@ -79,4 +92,9 @@ export function unknownAccountWarning(id: string): string {
 function differentAssets({ from, to }: Omit<Leg, 'amount'>, assets: Assets): string | undefined {
   const [debited, credited] = [assets.of(from) ?? assets.of(to), assets.of(to) ?? assets.of(from)];
   return debited === credited ? undefined : `'${from}' holds ${debited}, and '${to}' holds ${credited}`;
+}
+
+/** For comparing legs. */
+export function legsText(legs: readonly Leg[]): string {
+  return JSON.stringify(legs.map(({ from, to, amount }) => [from, to, String(amount)]));
 }

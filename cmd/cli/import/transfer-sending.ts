@@ -1,18 +1,20 @@
 // Sends the transfers of a file in chunks. `transferMany` keeps the order within a chunk, and a chunk is sent only
 // after every row of the previous one has a final result. Rows therefore commit in file order, even across failovers
 // and reruns. Also reports the totals.
-import type { AccountDeclineReason, AccountTransferResult, LedgerlineError } from '@ledgerline/client';
+import { type AccountDeclineReason, type AccountTransferResult, LedgerlineError } from '@ledgerline/client';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { CommandError, describeError } from '../../shared/exit.ts';
+import { ignoring } from '../accounts/assets.ts';
 import { tableOf } from '../accounts/listing.ts';
 import type { ClientContext } from '../common/context.ts';
 import { DependentRows } from './dependent-rows.ts';
+import { UNLINKED_REVERSAL } from './exported-postings.ts';
 import { checkProbe, EXPIRED } from './grant-probe.ts';
 import { RERUN } from './import-sending.ts';
 import { isUnused, type PredictedDeclines } from './predicted-declines.ts';
 import type { FileCheck } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
-import type { FileTransfer } from './transfer-rows.ts';
+import { type FileTransfer, legsText } from './transfer-rows.ts';
 
 /** The error codes for a row whose id was already used by another transaction, or was voided by `resolve`. */
 const TAKEN_ID_CODES = ['KEY_REUSED', 'VOID'];
@@ -79,8 +81,8 @@ function totalsText({ submitted, committed, duplicates, bad, empty, declined }: 
   return `${table}\n${summary}`;
 }
 
-function requestOf({ key, legs, effectiveAt, tags }: FileTransfer, { type, force }: Pick<SenderOptions, 'type' | 'force'>) {
-  return { key, legs, type, tags, force, effectiveAt: effectiveAt === undefined ? undefined : new Date(effectiveAt) };
+function requestOf({ key, legs, effectiveAt, tags, data }: FileTransfer, { type, force }: Pick<SenderOptions, 'type' | 'force'>) {
+  return { key, legs, type, tags, data, force, effectiveAt: effectiveAt === undefined ? undefined : new Date(effectiveAt) };
 }
 
 /** Throws a `CommandError` for the first row that the caller's grant does not allow. It commits nothing. */
@@ -107,7 +109,7 @@ export class TransferSender {
 
   constructor(file: RowFile, predicted: PredictedDeclines, options: SenderOptions) {
     this.#predicted = predicted;
-    this.#dependents = new DependentRows(file, options.client.signal);
+    this.#dependents = new DependentRows(file, { signal: options.client.signal, force: options.force });
     this.#file = file;
     this.#options = options;
   }
@@ -155,11 +157,11 @@ export class TransferSender {
 
   /** Sends the rows, except those whose decline is predicted, and those that cannot commit without them. */
   async #handleChunk(chunk: readonly FileTransfer[]): Promise<void> {
-    const { client, totals, force } = this.#options;
+    const { client, totals } = this.#options;
     const queued: FileTransfer[] = [];
     for (const row of chunk) {
       let cause = this.#predicted.of(row);
-      if (cause === undefined && !force && this.#dependents.mayDepend(row) && (await this.#dependents.causeOf(row, queued))) {
+      if (cause === undefined && this.#dependents.mayDepend(row) && (await this.#dependents.causeOf(row, queued))) {
         await this.#send(queued.splice(0));
         if (await isUnused(row.key, this.#file, client)) cause = await this.#dependents.causeOf(row, []);
         if (cause !== undefined)
@@ -168,7 +170,8 @@ export class TransferSender {
           );
       }
       if (cause === undefined) {
-        queued.push(row);
+        if (row.reverses === undefined) queued.push(row);
+        else for (const rows of [queued.splice(0), [row]]) await this.#send(rows);
         continue;
       }
       this.#dependents.addUnsent(row, cause);
@@ -178,17 +181,43 @@ export class TransferSender {
     await this.#send(queued);
   }
 
+  /** A reversal must be the only row. */
   async #send(chunk: readonly FileTransfer[]): Promise<void> {
-    if (chunk.length === 0) return;
+    const [first] = chunk;
+    if (first === undefined) return;
     const { client, totals } = this.#options;
     client.writes.record(() => RERUN);
     totals.submitted += chunk.length;
     const list = chunk.map((row) => requestOf(row, this.#options));
-    const results = await this.#file.accounts.transferMany(list, { signal: client.signal });
+    const reversal = await this.#maybeReverse(first);
+    if (first.reverses !== undefined && reversal === undefined)
+      client.render.note(`warning: ${this.#file.name}: line ${first.line}: ${UNLINKED_REVERSAL}`);
+    const results = reversal ? [reversal] : await this.#file.accounts.transferMany(list, { signal: client.signal });
     this.#dependents.invalidate();
     const failures = chunk.flatMap((row, at) => this.#count(row, defined(results[at], 'a result for each row')) ?? []);
     const failure = failures.find(({ error }) => error.outcome === 'unknown') ?? failures[0];
     if (failure !== undefined) throw this.#failure(failure.row, failure.error);
+  }
+
+  /** `undefined` if the row must be sent as a transfer: it does not mirror its original, or was imported as one. */
+  async #maybeReverse(row: FileTransfer): Promise<AccountTransferResult | undefined> {
+    if (row.reverses === undefined) return undefined;
+    const { accounts } = this.#file;
+    const { client } = this.#options;
+    const { signal } = client;
+    const { legs, ...request } = requestOf(row, this.#options);
+    const original = await accounts.transaction(row.reverses, { signal }).catch(ignoring('COMPACTED', 'FORBIDDEN', 'INVALID'));
+    const mirrored = original?.legs.toReversed().map(({ from, to, amount }) => ({ from: to, to: from, amount })) ?? [];
+    // A used id may belong to a reversal whose original has been compacted since.
+    if (legsText(mirrored) !== legsText(legs) && (original !== undefined || (await isUnused(row.key, this.#file, client))))
+      return undefined;
+    try {
+      return { ok: true, receipt: await accounts.reverse({ ...request, of: row.reverses, signal }) };
+    } catch (error) {
+      if (!LedgerlineError.is(error)) throw error;
+      const isRefused = ['KEY_REUSED', 'FORBIDDEN', 'INVALID'].includes(error.code) && error.outcome === 'none';
+      return isRefused ? undefined : { ok: false, error };
+    }
   }
 
   /** Adds the row's result to the totals. Returns the failure if it must stop the import. */
@@ -215,7 +244,7 @@ export class TransferSender {
     const { code, message, hint, exit } = describeError(error);
     const rerun = 'run the same command again: it skips the committed rows, and continues in file order';
     const next = TAKEN_ID_CODES.includes(code)
-      ? `${hint}. A rerun needs the same --force, --tag and date flags as the first run. A row that was imported without --transfers has moved no money. Correct the row and run the same command again, or skip such rows with --skip-bad. Another --key-prefix posts every row again, so pass it only if the ids are those of another file`
+      ? `${hint}. A rerun needs the same --force, --tag and date flags as the first run, and the same --column description. A row that was imported without --transfers has moved no money. Correct the row and run the same command again, or skip such rows with --skip-bad. Another --key-prefix posts every row again, so pass it only if the ids are those of another file`
       : error.outcome === 'unknown' || ['DEADLINE', 'ABORTED'].includes(code)
         ? rerun
         : `${hint}. Then ${rerun}`;

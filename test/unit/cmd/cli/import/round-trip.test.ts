@@ -1,0 +1,72 @@
+// What a command exports is imported with the same meaning, or the import names the difference.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { openBank } from '../accounts/bank.ts';
+
+const PAYMENT = { from: 'bank', to: 'shop', amount: 100n, effectiveAt: new Date('2020-01-05') };
+
+test('a list of accounts keeps its limits, and a status that is lost gets a warning', async (context) => {
+  const [source, copy] = [await openBank(context), await openBank(context)];
+  await source.accounts.open({ id: 'card', asset: 'EUR/2', min: -10_000n, max: 500n });
+  await source.accounts.update({ key: 'freeze', id: 'card', status: 'frozen' });
+  for (const [format, flags] of Object.entries({ ndjson: '--accounts --decimal-separator point', json: '--accounts' })) {
+    const { code, err } = await copy.run(`import ${flags}`, await copy.file(await source.out(`accounts list -o ${format}`), 'list'));
+    const card = await copy.accounts.get('card');
+    assert.deepEqual([code, card?.min, card?.max], [0, -10_000n, 500n]);
+    assert.match(err, /warning: .*frozen/);
+  }
+  const { err } = await copy.run('import --accounts', await copy.file('id,asset,min\nother,EUR/2,-10000\n'));
+  assert.match(err, /limits are decimals/);
+  assert.doesNotMatch(err, /column 'units'/);
+});
+
+for (const format of ['csv', 'ndjson']) {
+  test(`reversals and descriptions survive an export as ${format}`, async (context) => {
+    const [source, copy] = [await openBank(context), await openBank(context)];
+    const data = '=Rent, "May";\nsecond line ';
+    await source.accounts.transfer({ key: 'pay', ...PAYMENT, data, tags: { order: '1' } });
+    await source.accounts.reverse({ key: 'refund', of: 'pay', data: Uint8Array.of(0xff) });
+    const exported = await source.run(`accounts export -o ${format}`);
+    assert.match(exported.err, /warning: the data of 1 transactions is not exported/);
+    const path = await copy.file(exported.out, 'export');
+    assert.match((await copy.run('import --postings --dry-run', path)).err, /descriptions are dropped/);
+    for (const duplicates of [0, 2])
+      assert.equal((await copy.json('import --postings --key-prefix a: --column description=description', path)).duplicates, duplicates);
+    assert.equal(Buffer.from((await copy.accounts.transaction('a:pay'))?.data ?? []).toString(), data);
+    await assert.rejects(copy.accounts.reverse({ key: 'again', of: 'a:pay' }), { reason: 'ALREADY_REVERSED' });
+  });
+}
+
+test('a reversal without its original gets a warning, and is not posted again by a later export', async (context) => {
+  const [source, copy] = [await openBank(context), await openBank(context)];
+  await source.accounts.transfer({ key: 'pay', ...PAYMENT });
+  await source.accounts.reverse({ key: 'refund', of: 'pay' });
+  const whole = await source.out('accounts export -o ndjson');
+  for (const content of [await source.out('accounts export --since 2020-02-01'), whole.replace(/,"reverses":\[.*?\]/g, ''), whole]) {
+    const { code, err } = await copy.run('import --postings --force', await copy.file(content, 'export'));
+    assert.equal(code, 0, err);
+    assert.match(err, /warning: .*can be reversed again/);
+  }
+  assert.equal(await copy.balance('shop'), 0n);
+});
+
+test('ids that trimming would merge are refused, but the rows of one transaction may differ in padding', async (context) => {
+  const [source, copy] = [await openBank(context), await openBank(context)];
+  for (const key of ['pay', 'pay  ']) await source.accounts.transfer({ key, ...PAYMENT });
+  const transfers = 'id,from,to,units\npay,bank,shop,1\npay ,bank,shop,1\n';
+  assert.match((await copy.run('import --postings', await copy.file(await source.out('accounts export')))).err, /BAD_LINE: .*white space/);
+  assert.match((await copy.run('import --transfers', await copy.file(transfers))).err, /BAD_LINE: .*\n.*--equal-rows/);
+  assert.equal(await copy.balance('shop'), 0n);
+  await copy.out('import --transfers --equal-rows once', await copy.file(transfers));
+  await copy.out('import --postings', await copy.file('id,date,account,units\na,2020-01-05,bank,-1\na ,2020-01-05,shop,1\n'));
+  assert.equal(await copy.balance('shop'), 2n);
+});
+
+test('--real omits virtual postings, which otherwise get a warning', async (context) => {
+  const { run, out, file, balance } = await openBank(context);
+  const rows = ['bank,-5', 'alice,5', '[alice],-2', '[shop],2'].map((row) => `1,2020-01-05,${row},EUR\n`);
+  const content = `txnidx,date,account,amount,commodity\n${rows.join('')}`;
+  assert.match((await run('import --postings --dry-run', await file(content))).err, /warning: .*virtual postings .*--real/);
+  await out('import --postings --real --open-accounts', await file(`${content}1,2020-01-05,(budget),1,EUR\n`));
+  assert.deepEqual([await balance('alice'), await balance('shop'), await balance('budget')], [500n, 0n, undefined]);
+});
