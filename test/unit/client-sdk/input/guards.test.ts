@@ -34,7 +34,15 @@ test('every method of a strict client and of its handles rejects an unknown opti
   await checkMethods(ledger, { submit: [NOTE], changeMembers, receipt: [''], get: [1], offsetAt: [0], lookup: ['k'], resolve: ['k'] }, [
     'partitionOf',
   ]);
-  await checkMethods(accounts, { get: ['a'], holds: ['a'], getHold: ['h'], statement: ['a'], transaction: ['k'], transferMany: [[]] });
+  await checkMethods(accounts, {
+    get: ['a'],
+    holds: ['a'],
+    getHold: ['h'],
+    statement: ['a'],
+    transaction: ['k'],
+    hold: [{ ...PAY, key: 'k' }],
+    transferMany: [[]],
+  });
   await checkMethods(ledger.state(), { get: ['k'], multiGet: [['k']] });
   await checkMethods(ledger.snapshots(), { fetch: [1] });
   await checkMethods(ledger.begin({ type: 'note.v1' }), {}, ['put', 'delete', 'log', 'lock', 'rollback']);
