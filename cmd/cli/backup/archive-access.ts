@@ -6,16 +6,22 @@ import { pathToFileURL } from 'node:url';
 import { openArchive, readKeyFile } from '../../../log/archive/archive.ts';
 import { type Archive, ArchiveError } from '../../../log/archive/archive-types.ts';
 import { IDENTITY_NAME } from '../../../log/archive/identity-object.ts';
-import { type ObjectStore, StoreError, type StoreSettings } from '../../../log/archive/stores/object-store.ts';
+import { type ObjectStore, type RetryPolicy, StoreError, type StoreSettings } from '../../../log/archive/stores/object-store.ts';
 import { type ArchiveUrl, openStore, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
 import { resolveSettings } from '../../../log/archive/stores/s3-settings.ts';
 import type { ArchiveConfig } from '../../server/archive/archive-config.ts';
 import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
 import { checkLocal, pathOf } from '../../shared/paths.ts';
+import { timeAmount } from '../../shared/units.ts';
 import type { Context } from '../common/context.ts';
+import type { Renderer } from '../common/render.ts';
 import type { ArchiveFlags } from './backup-commands.ts';
 
 const ARCHIVE_URL = /^(?:s3|file):\/\//i;
+/** How long a command retries a request. S3 can throttle a prefix for minutes while it scales. */
+const RETRY_MS = 300_000;
+/** Concurrent requests fail together, so retries are reported at most this often. */
+const RETRY_NOTE_MS = 30_000;
 
 type Configured = Pick<ArchiveConfig, 'settings' | 'keyFile'>;
 type Arguments = ArchiveFlags & { readonly dir: string };
@@ -118,18 +124,37 @@ export function isConfigured(url: string, configured: Configured | undefined): b
   return configured !== undefined && parseUrl(configured.settings.url).url === url;
 }
 
+interface StoreContext extends Pick<Context, 'env' | 'signal'> {
+  readonly render: Renderer;
+  /** Shortens the retries, for an archive without which the command can continue. */
+  readonly retryMs?: number;
+}
+
+function retryPolicyOf({ render, retryMs = RETRY_MS }: StoreContext): RetryPolicy {
+  let notedAt = Number.NEGATIVE_INFINITY;
+  return {
+    timeoutMs: retryMs,
+    onRetry({ message }) {
+      if (performance.now() - notedAt < RETRY_NOTE_MS) return;
+      notedAt = performance.now();
+      render.note(`retrying for up to ${timeAmount(retryMs)}: ${message}`);
+    },
+  };
+}
+
 /** Runs `body` with the store and the key, and converts archive errors to command errors. Ctrl-C aborts requests. */
 export async function withStore<T>(
   { settings, keyFile }: ArchiveAccess,
-  { env, signal, isReadOnly }: Pick<Context, 'env' | 'signal'> & { readonly isReadOnly: boolean },
+  context: StoreContext & { readonly isReadOnly: boolean },
   body: (store: ObjectStore, key: Uint8Array | undefined) => Promise<T>,
 ): Promise<T> {
+  const { env, signal, isReadOnly } = context;
   let store: ObjectStore | undefined;
   const close = (): void => store?.close();
   signal.addEventListener('abort', close);
   try {
     const key = keyFile === undefined ? undefined : await readKeyFile(keyFile);
-    store = await openStore(settings, { env, isReadOnly });
+    store = await openStore(settings, { env, isReadOnly, retry: retryPolicyOf(context) });
     signal.throwIfAborted();
     return await body(store, key);
   } catch (error) {
@@ -142,7 +167,7 @@ export async function withStore<T>(
 }
 
 /** Runs `body` with an existing archive, through a store that cannot write. */
-export function withArchive<T>(access: ArchiveAccess, context: Context, body: (archive: Archive) => Promise<T>): Promise<T> {
+export function withArchive<T>(access: ArchiveAccess, context: StoreContext, body: (archive: Archive) => Promise<T>): Promise<T> {
   return withStore(access, { ...context, isReadOnly: true }, async (store, key) => {
     const archive = await openArchive(store, { key }).catch((error: unknown) => {
       if (key === undefined || !access.isKeyOptional || !(error instanceof ArchiveError) || error.code !== 'KEY') throw error;

@@ -41,7 +41,9 @@ export async function runBackupVerify(args: ArgumentsOf<typeof VERIFY>, context:
   const output = { context, render: rendererOf(args, context), parent: args.scratch };
   const location = locationToRead(args);
   if (location.kind === 'backup') return conclude(await checkBackup(await openBackup(location.directory), output), output);
-  return withArchive(accessOf(location.url, args), context, async (archive) => conclude(await checkArchive(archive, output), output));
+  return withArchive(accessOf(location.url, args), { ...context, render: output.render }, async (archive) =>
+    conclude(await checkArchive(archive, output), output),
+  );
 }
 
 /** Reports the damage. If there is none, tests the restore and reports its verdicts. */

@@ -20,6 +20,9 @@ import { type ArchiveAccess, accessOf, effectiveSettings, isConfigured, withArch
 import type { ArchiveFlags } from './backup-commands.ts';
 import type { OutputContext } from './backup-open.ts';
 
+/** Outlasts brief throttling, but does not delay the restore of a backup for long while the store is down. */
+const LINK_RETRY_MS = 10_000;
+
 interface Target {
   readonly flags: ArchiveFlags;
   readonly config: ServerConfig;
@@ -49,7 +52,7 @@ export async function resolveLink(
   try {
     if (!isListed) await locateLink(url.url, { source: access.settings, configured: target.config.archive?.settings, env: context.env });
     link = { ...link, settings: await effectiveSettings(access.settings, context.env) };
-    await withArchive(access, context, async (archive) => {
+    await withArchive(access, { ...context, render, retryMs: LINK_RETRY_MS }, async (archive) => {
       checkCluster(archive, link, manifest);
       const keyFile = archive.isEncrypted ? access.keyFile : undefined;
       link = { ...link, keyFile, earlier: isInherited(link) ? earlier : mergedLinks(archive.identity, earlier) };
@@ -94,7 +97,7 @@ export async function previousArchives(
     try {
       const settings = listed?.settings ?? (await locateLink(link.url, known));
       const access = { settings, keyFile: listed?.keyFile ?? source.keyFile, isKeyOptional: true };
-      const restoredOffsets = await withArchive(access, context, (previous) => lastOffsets(previous, identity));
+      const restoredOffsets = await withArchive(access, { ...context, render }, (previous) => lastOffsets(previous, identity));
       found.push({ ...link, url: settings.url, restoredOffsets });
     } catch (error) {
       if (!(error instanceof CommandError || error instanceof ArchiveError)) throw error;

@@ -72,7 +72,7 @@ async function restoreFromArchive(url: ArchiveUrl, args: RestoreArguments, outpu
     if (!notes.has(text)) render.note(text);
     notes.add(text);
   };
-  return withArchive(access, context, async (archive) => {
+  return withArchive(access, { ...context, render }, async (archive) => {
     const others = await checkTarget(config, { ...archive.identity, location: archive.url });
     const targets = archiveTargetsOf(args, archive.identity.partitions);
     const source = {

@@ -30,6 +30,16 @@ export interface StoreOptions {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** A read-only store creates nothing, and rejects `create` and `replace`. */
   readonly isReadOnly: boolean;
+  /** For a caller that has no retry loop of its own. By default, a request is retried for a few seconds. */
+  readonly retry?: RetryPolicy | undefined;
+}
+
+/** Applies once the S3 store has responded to any request, so that a wrong endpoint still fails within seconds. */
+export interface RetryPolicy {
+  /** How long each request is retried after transient failures. */
+  readonly timeoutMs: number;
+  /** Called before each retry that exceeds the default number. */
+  readonly onRetry: (error: StoreError) => void;
 }
 
 /**
@@ -59,7 +69,7 @@ export interface StreamedContent {
   open(): AsyncIterable<Uint8Array>;
 }
 
-/** Every method has a timeout, retries briefly, and rejects with `StoreError`. */
+/** Every method has a timeout, retries transient failures, and rejects with `StoreError`. */
 export interface ObjectStore {
   /** The normalized URL. */
   readonly url: string;
@@ -68,7 +78,10 @@ export interface ObjectStore {
    * same call. An error of `content` is passed through. After a rejection, the object may or may not exist.
    */
   create(name: string, content: Uint8Array | StreamedContent): Promise<'created' | 'exists'>;
-  /** Overwrites a corrupt object atomically and durably. After a rejection, the object has either content. */
+  /**
+   * Overwrites a corrupt object atomically and durably. A concurrent writer may win, so the caller reads the object
+   * back. After a rejection, the object has either content.
+   */
   replace(name: string, content: Uint8Array): Promise<void>;
   /** Reads an object, or its first `bytesMax` bytes. Returns `undefined` if it does not exist. */
   get(name: string, bytesMax: number): Promise<Uint8Array | undefined>;

@@ -5,8 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { type Agents, agentsOf } from './http-agents.ts';
-import { StoreError } from './object-store.ts';
-import { type Failure, failureOf, isTransient, nextStepOf, S3Error } from './s3-failures.ts';
+import { type RetryPolicy, StoreError } from './object-store.ts';
+import { type Failure, failureOf, isOutage, isTransient, nextStepOf, S3Error } from './s3-failures.ts';
 import { SILENT_LOGGER } from './s3-logger.ts';
 import type { Credentials, S3Settings } from './s3-settings.ts';
 
@@ -22,6 +22,7 @@ const ATTEMPTS_MAX = 5;
 const TIMEOUTS_MAX = 3;
 /** The longest delay before the first retry. It doubles with each attempt. */
 const BACKOFF_MS = 100;
+const BACKOFF_MS_MAX = 10_000;
 const CREDENTIALS_TIMEOUT_MS = 15_000;
 const SOCKETS_MAX = 64;
 const DETAIL_LENGTH_MAX = 300;
@@ -42,6 +43,7 @@ export interface RequestOptions {
   readonly extraMs?: number;
   /** The size of an upload, which extends its timeout. */
   readonly bodyBytes?: number;
+  /** Also overrides the retry policy. */
   readonly attemptsMax?: number;
   /** Disables the retry after a 409. */
   readonly isConflictFinal?: boolean;
@@ -73,13 +75,16 @@ export class S3Connection {
   readonly #client: S3Client;
   readonly #agents: Agents;
   readonly #closed = new AbortController();
+  readonly #retry: RetryPolicy | undefined;
+  #hasResponded = false;
   #credentials: Credentials | undefined;
   /** The longest wait in recent successful requests. It decays with each one. */
   #slowestMs = 0;
   /** The pace of the last large upload. Socket buffers can take a whole body at once, which hides its progress. */
   #uploadMsPerByte = 0;
 
-  constructor(settings: S3Settings) {
+  constructor(settings: S3Settings, retry: RetryPolicy | undefined) {
+    this.#retry = retry;
     this.#settings = settings;
     setMaxListeners(0, this.#closed.signal);
     this.#agents = agentsOf(settings.proxy, { keepAlive: true, maxSockets: SOCKETS_MAX, ca: settings.ca }, this.#closed.signal);
@@ -114,6 +119,8 @@ export class S3Connection {
   async request<T>(request: RequestOptions, send: (attempt: Attempt) => Promise<T>): Promise<T> {
     const { action, bodyBytes = 0, attemptsMax = ATTEMPTS_MAX } = request;
     const extraMs = (request.extraMs ?? 0) + bodyBytes * Math.max(STORE_MS_PER_BYTE, 2 * this.#uploadMsPerByte);
+    const retry = request.attemptsMax === undefined ? this.#retry : undefined;
+    const retryUntil = performance.now() + (retry?.timeoutMs ?? 0);
     let timeouts = 0;
     for (let attempts = 1; ; attempts += 1) {
       await this.#refreshCredentials(action);
@@ -124,20 +131,25 @@ export class S3Connection {
       };
       try {
         const { result, waitedMs } = await this.#attempt(idleMs, send);
+        this.#hasResponded = true;
         measure();
         this.#slowestMs = Math.max(waitedMs - extraMs, this.#slowestMs / 2);
         return result;
       } catch (error) {
         this.#checkOpen(action);
         const failure = failureOf(error);
+        this.#hasResponded ||= failure.status !== undefined;
         if (failure.code === TIMED_OUT) {
           timeouts += 1;
           measure();
         }
         const isFinal = !isTransient(failure) || (failure.status === 409 && request.isConflictFinal === true);
-        if (isFinal || attempts >= attemptsMax || timeouts >= TIMEOUTS_MAX) throw this.#errorOf(action, failure);
+        const isExhausted = attempts >= attemptsMax || timeouts >= TIMEOUTS_MAX;
+        const isExtended = this.#hasResponded && isOutage(failure) && performance.now() < retryUntil;
+        if (isFinal || (isExhausted && !isExtended)) throw this.#errorOf(action, failure);
+        if (isExhausted) retry?.onRetry(this.#errorOf(action, failure));
       }
-      const delayMs = BACKOFF_MS * 2 ** (attempts - 1) * (0.5 + Math.random() / 2);
+      const delayMs = Math.min(BACKOFF_MS_MAX, BACKOFF_MS * 2 ** (attempts - 1)) * (0.5 + Math.random() / 2);
       await sleep(delayMs, undefined, { signal: this.#closed.signal }).catch(() => undefined);
     }
   }

@@ -75,6 +75,11 @@ export function isTransient({ code, status }: Failure): boolean {
   return (status >= 500 && status !== 501) || [408, 409, 429].includes(status) || TRANSIENT_CODES.test(code);
 }
 
+/** Whether a transient failure may end without an operator, however long it has lasted. */
+export function isOutage({ code }: Failure): boolean {
+  return code !== 'ExpiredToken' && code !== 'RequestTimeTooSkewed';
+}
+
 export function nextStepOf(
   { code, status }: Pick<Failure, 'code' | 'status'>,
   route?: Pick<S3Settings, 'proxy' | 'hasAmbientProxy'>,

@@ -51,7 +51,7 @@ export class S3Store implements ObjectStore {
   private constructor(location: Location, settings: S3Settings, options: StoreOptions) {
     this.url = location.url;
     this.#location = location;
-    this.#connection = new S3Connection(settings);
+    this.#connection = new S3Connection(settings, options.retry);
     this.#encryption = settings.encryption;
     this.#isReadOnly = options.isReadOnly;
   }

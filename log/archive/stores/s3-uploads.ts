@@ -7,6 +7,7 @@ import {
   type CompletedPart,
   CompleteMultipartUploadCommand,
   CreateMultipartUploadCommand,
+  HeadObjectCommand,
   PutObjectCommand,
   UploadPartCommand,
 } from '@aws-sdk/client-s3';
@@ -101,11 +102,25 @@ export function putObject(upload: Upload, bytes: Uint8Array): Promise<'created' 
   return put(upload, bytes, { IfNoneMatch: '*' }).then(() => 'created' as const, existsIfRefused);
 }
 
-export function replaceObject(upload: Upload, bytes: Uint8Array): Promise<void> {
-  return put(upload, bytes, {});
+/** Uses `If-Match`, because a bucket policy may refuse unconditional writes. */
+export async function replaceObject(upload: Upload, bytes: Uint8Array): Promise<void> {
+  const { connection, action, object } = upload;
+  try {
+    const IfMatch = await connection.request({ action }, async ({ client, options }) =>
+      required((await client.send(new HeadObjectCommand(object), options)).ETag, 'ETag'),
+    );
+    await put(upload, bytes, { IfMatch });
+  } catch (error) {
+    const status = error instanceof S3Error ? error.status : undefined;
+    if (status === 404) await putObject(upload, bytes);
+    // Some stores implement only If-None-Match.
+    else if (status === 501) await put(upload, bytes, {});
+    // After a 412, another node has replaced the object, or an attempt whose response was lost.
+    else if (status !== 412) throw error;
+  }
 }
 
-function put(upload: Upload, bytes: Uint8Array, condition: { readonly IfNoneMatch?: '*' }): Promise<void> {
+function put(upload: Upload, bytes: Uint8Array, condition: { readonly IfNoneMatch?: '*'; readonly IfMatch?: string }): Promise<void> {
   return sendBytes(upload, bytes, async ({ client, options }, body) => {
     const { ETag } = await client.send(new PutObjectCommand({ ...upload.object, ...upload.encryption, ...body, ...condition }), options);
     required(ETag, 'ETag');

@@ -12,7 +12,7 @@ import { loadConfig } from '../../../cmd/server/server-config.ts';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { ColdObjectError, type ObjectStore } from '../../../log/archive/stores/object-store.ts';
-import { parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
+import { openStore, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
 import { resolveSettings } from '../../../log/archive/stores/s3-settings.ts';
 import { S3Store } from '../../../log/archive/stores/s3-store.ts';
 import { Authority } from '../../support/certificates.ts';
@@ -81,6 +81,51 @@ s3Test('an upload succeeds after each kind of transient failure', async ({ proxy
     await assertHolds(store, `object-${at}`, bytes);
   }
   assert.equal(proxy.faults, faults.length);
+});
+
+s3Test('a corrupt, empty or deleted object is replaced with a conditional write', async ({ s3, proxy, store, url }) => {
+  const when = ({ method, headers }: S3Request): boolean => method === 'PUT' && !headers['if-match'] && !headers['if-none-match'];
+  proxy.inject({ kind: 'error', status: 403, code: 'AccessDenied' }, { when });
+  await s3.overwrite(`${url}/corrupt`, bytesOf('corrupt'));
+  await s3.overwrite(`${url}/empty`, bytesOf(''));
+  for (const name of ['corrupt', 'empty', 'deleted']) {
+    await store.replace(name, ONE);
+    await assertHolds(store, name, ONE);
+  }
+});
+
+s3Test('a replacement yields to a concurrent one, and works on a store without If-Match', async ({ proxy, store }) => {
+  await store.create('one', ONE);
+  proxy.inject({ kind: 'respond', status: 200, body: '', headers: { etag: `"${'0'.repeat(32)}"` } }, { times: 1 });
+  await store.replace('one', bytesOf('stale'));
+  await assertHolds(store, 'one', ONE);
+  proxy.inject({ kind: 'error', status: 501, code: 'NotImplemented' }, { when: ({ headers }) => 'if-match' in headers });
+  await store.replace('one', bytesOf('two'));
+  await assertHolds(store, 'one', bytesOf('two'));
+});
+
+s3Test('commands outlast throttling, but not a wrong endpoint, an expired token or their timeout', async ({ t, s3, proxy, url }) => {
+  const directory = await temporaryDirectory(t);
+  const file = join(directory, 'node.yaml');
+  const initialMembers = [{ id: 'n1', client: '127.0.0.1:7401', peer: '127.0.0.1:7501' }];
+  await writeFile(file, JSON.stringify({ node: { id: 'n1', data: 'data' }, cluster: { initialMembers } }));
+  const check = async (args: readonly string[], fault: S3Fault, message: RegExp): Promise<void> => {
+    const front = await s3.proxy(t);
+    front.inject(fault, { times: 5 });
+    assert.match((await commandInProcess([...args, '--s3-endpoint', front.endpoint], { env: s3.env })).err, message);
+  };
+  const verify = ['backup', 'verify', url];
+  const commands = [verify, ['restore', url, '--config', file], ['backup', 'save', join(directory, 'left'), '--from-data', url]];
+  const retry = { timeoutMs: 1000, onRetry: () => undefined };
+  const store = await openStore({ url, endpoint: proxy.endpoint }, { env: s3.env, isReadOnly: true, retry });
+  t.after(() => store.close());
+  proxy.inject({ kind: 'error' });
+  await Promise.all([
+    ...commands.map((args) => check(args, { kind: 'error' }, /retrying for up to .*503 SlowDown.*holds no archive/s)),
+    check(verify, { kind: 'drop-response' }, /STORE.*ECONNRESET/),
+    check(verify, { kind: 'error', status: 400, code: 'ExpiredToken' }, /STORE.*ExpiredToken/),
+    assert.rejects(store.list(''), /503 SlowDown/),
+  ]);
 });
 
 s3Test('a read resumes after a broken or stalled response', async ({ proxy, store }) => {
