@@ -79,6 +79,10 @@ export interface ArchivedPartition {
   snapshotInfo(index: number): Promise<SnapshotInfo | undefined>;
   /** Streams the file of a snapshot. Rejects, at the latest instead of ending, if it does not match `info`. */
   snapshotBytes(info: SnapshotInfo): AsyncIterable<Uint8Array>;
+  /** The highest offset that a save has recorded as its goal, or 0. Read it before the chunks that must reach it. */
+  goalOffset(): Promise<number>;
+  /** Records that the archive is incomplete until its chunks reach this committed offset. */
+  createGoal(offset: number): Promise<void>;
 }
 
 export interface Archive {

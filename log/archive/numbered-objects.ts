@@ -1,4 +1,4 @@
-// The names of chunks and snapshots, and listings of them. The directories are prefixes of the zero-padded number,
+// The names of chunks, snapshots and goals, and their listings. The directories are prefixes of the zero-padded number,
 // which keeps every listing short. Names that do not follow the scheme are ignored. See FORMAT.md ("Layout").
 
 import { assert } from '../../consensus/vocabulary/assert.ts';
@@ -23,6 +23,8 @@ export const SNAPSHOTS: Numbering = {
   levels: [5, 3, 3],
   numberMax: Number.MAX_SAFE_INTEGER,
 };
+/** The number of a goal is an offset. */
+export const GOALS: Numbering = { ...SNAPSHOTS, directory: 'goals', suffix: '.goal' };
 
 const DIGITS = /^[0-9]+$/;
 

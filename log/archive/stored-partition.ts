@@ -7,7 +7,7 @@ import { objectDamaged } from './archive-errors.ts';
 import { type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead } from './archive-types.ts';
 import { ByteReader } from './byte-reader.ts';
 import { CHUNK_BYTES_MAX, CHUNK_HEAD_BYTES, decodeChunk, decodeChunkHead, encodeChunk } from './chunk-format.ts';
-import { CHUNKS, listNumbers, type Numbering, objectName, SNAPSHOTS } from './numbered-objects.ts';
+import { CHUNKS, GOALS, listNumbers, type Numbering, objectName, SNAPSHOTS } from './numbered-objects.ts';
 import type { ArchiveObjects } from './objects.ts';
 import { DESCRIPTION_BYTES, decodeDescription, encodeDescription, verifiedSnapshotFile } from './snapshot-object.ts';
 import type { StreamedContent } from './stores/object-store.ts';
@@ -100,6 +100,16 @@ export class StoredPartition implements ArchivedPartition {
     } finally {
       await reader.close();
     }
+  }
+
+  async goalOffset(): Promise<number> {
+    for await (const offset of listNumbers(this.#objects, GOALS, { partition: this.partition, from: 1, to: GOALS.numberMax }))
+      return offset;
+    return 0;
+  }
+
+  async createGoal(offset: number): Promise<void> {
+    await this.#objects.create(this.#locate(GOALS, offset).name, Buffer.from(`${offset}\n`));
   }
 
   #locate(numbering: Numbering, number: number): { cluster: string; partition: number; number: number; name: string; url: string } {

@@ -20,6 +20,7 @@ import type { BackupSource } from './reading.ts';
 import { foreignKeysError, indexedOffset } from './salvaged-keys.ts';
 import { SalvagedLog } from './salvaged-log.ts';
 import { quarantineForeignSnapshots, SalvagedSnapshots } from './salvaged-snapshots.ts';
+import { readGoal } from './save-goal.ts';
 import { BACKUP_NODE } from './saving.ts';
 
 /** One directory's copy of a partition. */
@@ -34,7 +35,8 @@ export interface SalvagedPartition {
 /** The owner of the directory. */
 type Origin =
   | { readonly kind: 'node'; readonly identity: Identity; readonly genesis: Genesis }
-  | { readonly kind: 'backup'; readonly manifest: BackupManifest; readonly dataPath: string };
+  /** `goal` has the committed offset of each partition that a save has recorded, if any. */
+  | { readonly kind: 'backup'; readonly manifest: BackupManifest; readonly dataPath: string; readonly goal: readonly number[] };
 
 export class SalvagedDirectory {
   /** The path as the operator gave it, or the URL of a staged archive. */
@@ -72,7 +74,7 @@ export class SalvagedDirectory {
   /** Never writes to `disk`. Throws `WRONG_NODE` if no cluster member has used the directory, or a recovery error. */
   static async open(disk: Disk, path: string): Promise<SalvagedDirectory> {
     const backup = await findBackup(disk, path);
-    if (backup !== undefined) return SalvagedDirectory.ofBackup(backup, path);
+    if (backup !== undefined) return SalvagedDirectory.ofBackup(backup, path, await readGoal(disk, backup.path));
     const names = await namesIn(disk, path);
     if (!names.includes(IDENTITY_FILE) || !names.includes(GENESIS_FILE)) throw notADataDirectory(path);
     const identity = await loadIdentity(disk, path);
@@ -82,11 +84,11 @@ export class SalvagedDirectory {
   }
 
   /** Never writes to the backup. `name` identifies it in messages. Throws recovery errors. */
-  static async ofBackup({ disk, path, manifest }: BackupSource, name: string): Promise<SalvagedDirectory> {
+  static async ofBackup({ disk, path, manifest }: BackupSource, name: string, goal: readonly number[]): Promise<SalvagedDirectory> {
     const purpose = { kind: 'backup', cluster: manifest.cluster } as const;
     const data = `${path}/${manifest.data}`;
     const directory = await openDataDirectory({ disk: overlayDisk(disk), path: data, nodeId: BACKUP_NODE, newIncarnation, purpose });
-    return new SalvagedDirectory(disk, name, { kind: 'backup', manifest, dataPath: data }, directory);
+    return new SalvagedDirectory(disk, name, { kind: 'backup', manifest, dataPath: data, goal }, directory);
   }
 
   /** Opens and verifies a partition. `onRead` reports bytes read, and may throw to cancel. Throws recovery errors. */

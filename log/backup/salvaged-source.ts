@@ -129,8 +129,10 @@ async function survey(
   const membership = await membershipAtEnd(partition, history, copies);
   const whole = membership === undefined ? [] : coveredVoters(membership, history, { directories: options.directories, copies });
   const committed = committedIndexes({ ...options, progress }, copies);
+  const goals = options.directories.map(({ origin }) => (origin.kind === 'backup' ? (origin.goal[partition - 1] ?? 0) : 0));
   const isLost =
-    committed.some((entry) => isMissing(entry, history)) || copies.some((copy) => copy.indexedOffset >= history.end.nextOffset);
+    committed.some((entry) => isMissing(entry, history)) ||
+    Math.max(...goals, ...copies.map((copy) => copy.indexedOffset)) >= history.end.nextOffset;
   const provenIndex = Math.max(...committed.map(({ owner, index }) => Math.min(index, history.sharedWith(owner))));
   const behind = whole.filter((id) => !copies.some((copy) => isOfNode(copy, id) && mayHaveHeld(copy, history, provenIndex)));
   const stale = membership !== undefined && hasMajorities(membership, behind) ? behind : [];

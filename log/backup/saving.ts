@@ -26,6 +26,7 @@ import {
   writeManifest,
 } from './manifest.ts';
 import { backupDamaged } from './reading.ts';
+import { GOAL_FILE, writeGoal } from './save-goal.ts';
 import { type SnapshotCopy, type SnapshotSource, type WaitingForSnapshot, withStartingSnapshot } from './starting-snapshot.ts';
 
 /** The node id in the data directory of a backup. */
@@ -129,6 +130,7 @@ export async function saveBackup(options: SaveOptions): Promise<BackupManifest> 
       await writeManifest(disk, path, complete);
       // An interrupted save may have closed this generation while the only node with the missing entries was down.
       await removeIfExists(disk, `${path}/${earlierManifestName(data)}`);
+      await removeIfExists(disk, `${path}/${GOAL_FILE}`);
       return complete;
     }
     // This must be durable before the next data directory exists: see `earlierManifestName`.
@@ -186,6 +188,9 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
   try {
     const purpose = { kind: 'backup', cluster: source.cluster } as const;
     directory = await openDataDirectory({ ...options, path: dataPath, nodeId: BACKUP_NODE, purpose });
+    const offsets = goals.map(({ offset }) => offset);
+    // An interrupted first save is recognized by its missing manifest.
+    if (previous !== undefined && offsets.length > 0) await writeGoal(options.disk, path, offsets);
     await recordFormat(directory, source, previous);
     const partitions: BackedUpPartition[] = [];
     const endTimes: number[] = [];

@@ -11,6 +11,7 @@ import {
 import { type PlannedHistory, plannedHistory } from '../../../log/archive/restore/restore-archive.ts';
 import { linksToReach } from '../../../log/backup/archive-link.ts';
 import { historyDigest } from '../../../log/backup/manifest.ts';
+import { unmetGoal } from '../../../log/backup/save-goal.ts';
 import { toHex } from '../../../log/format/bytes.ts';
 import type { CommandError } from '../../shared/exit.ts';
 import { parseInteger } from '../common/client-settings.ts';
@@ -44,10 +45,12 @@ export function archiveTargetsOf({ to = [], until }: CutArguments, partitions: n
   return Array.from({ length: partitions }, (_, at) => ({ point: points?.(at + 1), baseIndex: bases.get(at + 1) }));
 }
 
-/** Throws `NOT_IN_BACKUP` if the archive does not reach a target or a `previous` one, and `ArchiveError`. */
+/** Throws `NOT_IN_BACKUP` if the archive does not reach a target, a goal or a `previous` one, and `ArchiveError`. */
 export async function archivePlan(archive: Archive, targets: readonly PartitionTarget[], options: Options): Promise<RestorePlan> {
   const partitions: PlannedPartition[] = [];
+  const goals: number[] = [];
   for (const [at, target] of targets.entries()) {
+    goals.push(target.point === undefined ? await archive.partition(at + 1).goalOffset() : 0);
     const plan = await planPartition(archive, at + 1, { ...target, ...options });
     if (plan.kind !== 'planned') throw notInArchive(plan, { archive, partition: at + 1 });
     partitions.push(plan);
@@ -58,6 +61,10 @@ export async function archivePlan(archive: Archive, targets: readonly PartitionT
   if (targets.some(({ point }) => point?.kind === 'time')) checkKeepsTransactions(ends, archive.url);
   checkCoversTime(history);
   for (const earlier of [...linksToReach(archive.identity), ...(options.previous ?? [])]) checkCoversEarlier(history, { earlier, targets });
+  const unmet = partitions.flatMap((partition, at) => unmetGoal(partition, goals[at]) ?? []);
+  if (unmet.length > 0) throw incomplete(history, unmet.join('; '));
+  // A save can be interrupted after it has created the archive, and before it has recorded its goal.
+  if (!hasTarget && (await isEmpty(archive, partitions))) throw incomplete(history, 'no partition has an archived log');
   return {
     history,
     marks: partitions.map(({ info }) => info),
@@ -66,6 +73,19 @@ export async function archivePlan(archive: Archive, targets: readonly PartitionT
     json: { ...historyJson(history), ...(hasTarget ? { ends } : {}) },
     text: [historyText(history), ...ends.filter(({ leftOut }) => leftOut !== null).map(endText)].join('\n'),
   };
+}
+
+async function isEmpty(archive: Archive, partitions: readonly PlannedPartition[]): Promise<boolean> {
+  for (const { partition, last } of partitions)
+    if (last.index > 0 || (await archive.partition(partition).lastChunkNumber()) > 0) return false;
+  return true;
+}
+
+function incomplete(history: PlannedHistory, why: string): CommandError {
+  return notInBackup(
+    `${history.location} is incomplete: ${why}`,
+    `if the cluster still runs, let ledgerline backup save finish or run it again; or accept what is archived with ${toFlags(toValues(history))}`,
+  );
 }
 
 function omittedLog(archive: Archive, { partition, base, last }: PlannedPartition): OmittedLog {

@@ -5,6 +5,7 @@ import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { findBackup } from '../../../log/backup/generations.ts';
 import { type BackedUpPartition, type BackupManifest, historyDigest, type PartitionRange } from '../../../log/backup/manifest.ts';
 import type { BackupSource } from '../../../log/backup/reading.ts';
+import { readGoal, unmetGoal } from '../../../log/backup/save-goal.ts';
 import { toHex } from '../../../log/format/bytes.ts';
 import { LogError } from '../../../log/format/errors.ts';
 import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
@@ -57,6 +58,17 @@ export async function openBackup(directory: string): Promise<BackupSource> {
   );
   const why = exists ? `${path} holds no complete backup: there is no manifest` : `there is no directory ${path}`;
   throw usageError(why, 'name a directory written by ledgerline backup save; if that was interrupted, run it again');
+}
+
+/** The manifest still describes a complete earlier save, so this is no reason to refuse the backup. */
+export async function warnAboutUnfinishedSave({ disk, path, manifest }: BackupSource, { render }: OutputContext): Promise<void> {
+  const goal = await readGoal(disk, path);
+  const unmet = manifest.partitions.flatMap((partition, at) => unmetGoal(partition, goal[at]) ?? []);
+  if (unmet.length === 0) return;
+  render.note(
+    `WARNING: the last save into ${path} did not finish, so the backup is that of ${new Date(manifest.savedAt).toISOString()}: ` +
+      `${unmet.join('; ')}. If the cluster still runs, run ledgerline backup save again`,
+  );
 }
 
 /** Opens the key index of a data directory. As in a running node, its lock guards the directory until it is closed. */

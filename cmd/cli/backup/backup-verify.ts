@@ -14,7 +14,7 @@ import { archivePlan, archiveTargetsOf } from './archive-plan.ts';
 import type { VERIFY } from './backup-commands.ts';
 import { backupPlan } from './backup-cut.ts';
 import { gapText, generationsOf } from './backup-generations.ts';
-import { bytesOf, type OutputContext, openBackup, withProgress } from './backup-open.ts';
+import { bytesOf, type OutputContext, openBackup, warnAboutUnfinishedSave, withProgress } from './backup-open.ts';
 import { isSound, type Trial, trialRestore, verdictLines } from './trial-restore.ts';
 
 /** A corruption finding, in its output format. */
@@ -99,6 +99,7 @@ async function checkArchive(archive: Archive, output: OutputContext): Promise<So
 }
 
 async function checkBackup(source: BackupSource, output: OutputContext): Promise<SourceCheck> {
+  await warnAboutUnfinishedSave(source, output);
   const { earlier, json, lines } = await generationsOf(source);
   const findings: BackupFinding[] = [];
   for (const manifest of [...earlier, source.manifest]) findings.push(...(await checkFiles({ ...source, manifest }, output)));

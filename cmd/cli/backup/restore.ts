@@ -16,7 +16,7 @@ import { archivePlan, archiveTargetsOf } from './archive-plan.ts';
 import type { RestoreArguments } from './backup-commands.ts';
 import { backupPlan, cutBackup } from './backup-cut.ts';
 import { unevenPartitionsWarning } from './backup-generations.ts';
-import { bytesOf, type OutputContext, openBackup, RESUME_NOTE, withProgress } from './backup-open.ts';
+import { bytesOf, type OutputContext, openBackup, RESUME_NOTE, warnAboutUnfinishedSave, withProgress } from './backup-open.ts';
 import { previousArchives, resolveLink } from './restore-link.ts';
 import { type RestorePlan, toFlags } from './restore-plan.ts';
 import { checkTarget, nextStepsText, restoreInto, rootWarning } from './restore-target.ts';
@@ -48,6 +48,7 @@ export async function runRestore(args: RestoreArguments, context: Context): Prom
 
 async function restoreFromBackup(directory: string, args: RestoreArguments, output: OutputContext): Promise<Restore> {
   const backup = await openBackup(directory);
+  await warnAboutUnfinishedSave(backup, output);
   const { partitions, limits } = backup.manifest;
   if (backup.manifest.archive === undefined) checkNoArchiveFlags(directory, args);
   const config = await loadConfig(args.config, output.context.env);

@@ -2,6 +2,7 @@
 // snapshots in cold storage.
 import type { LogBase, SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
 import type { HistoryGap } from '../../backup/generations.ts';
+import { unmetGoal } from '../../backup/save-goal.ts';
 import { baseOf, logEndAfter } from '../../format/log-end.ts';
 import type { Archive, Chunk } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
@@ -30,6 +31,7 @@ export interface PartitionCheck {
 
 /** `onProgress` gets the size of what was read, and may throw to cancel. Throws `ArchiveError` if the store fails. */
 export async function checkPartition(archive: Archive, partition: number, onProgress: (bytes: number) => void): Promise<PartitionCheck> {
+  const goalOffset = await archive.partition(partition).goalOffset();
   // A snapshot is uploaded after its chunk, so in this order of listings a growing archive is consistent.
   const indexes = new Set<number>();
   for await (const index of archive.partition(partition).snapshotIndexes()) indexes.add(index);
@@ -42,7 +44,7 @@ export async function checkPartition(archive: Archive, partition: number, onProg
   let newestBytes = 0;
   const [earlier] = archive.identity.earlier;
   const through = earlier?.through[partition - 1];
-  const { findings, positions, tailBytes, start } = await checkChunks(walk, { indexes, onBytes });
+  const { findings, positions, tailBytes, start } = await checkChunks(walk, { partition, goalOffset, indexes, onBytes });
   if (start !== undefined && start.index === through?.index && !isSamePosition(start, through)) {
     const { object, message } = walk.unusable(1, `does not continue the earlier archive ${earlier?.url}`);
     findings.push({ object, what: message });
@@ -68,6 +70,14 @@ export async function checkPartition(archive: Archive, partition: number, onProg
   return { partition, chunks: walk.lastNumber, snapshots: indexes.size, bytes, restoreBytes: newestBytes + tailBytes, findings, gap };
 }
 
+interface ChunksInput {
+  readonly partition: number;
+  readonly goalOffset: number;
+  /** The indexes of the snapshots, newest first. */
+  readonly indexes: ReadonlySet<number>;
+  readonly onBytes: (bytes: number) => void;
+}
+
 interface ChunksCheck {
   readonly findings: ArchiveFinding[];
   /** The state of the log at each requested index that a readable chunk contains. */
@@ -77,10 +87,7 @@ interface ChunksCheck {
   readonly start: LogBase | undefined;
 }
 
-async function checkChunks(
-  walk: ChunkWalk,
-  { indexes, onBytes }: { readonly indexes: ReadonlySet<number>; readonly onBytes: (bytes: number) => void },
-): Promise<ChunksCheck> {
+async function checkChunks(walk: ChunkWalk, { partition, goalOffset, indexes, onBytes }: ChunksInput): Promise<ChunksCheck> {
   const errors: UnusableChunkError[] = [];
   const positions = new Map<number, LogBase>();
   const read = (number: number) =>
@@ -109,8 +116,10 @@ async function checkChunks(
   }
   // Every partition of a cluster has entries, even if it has no transactions.
   if (walk.lastNumber === 0) errors.push(walk.unusable(1, 'is missing: the partition has no archived log'));
+  const unmet = previous && unmetGoal({ partition, last: previous.last }, goalOffset);
   if (previous !== undefined && newestIndex > previous.last.index)
     errors.push(walk.unusable(previous.number + 1, 'is missing: the archive has a later snapshot'));
+  else if (unmet !== undefined) errors.push(walk.unusable(walk.lastNumber + 1, `is missing, so the archive is incomplete: ${unmet}`));
   return { findings: errors.map(({ object, message }) => ({ object, what: message })), positions, tailBytes, start };
 }
 

@@ -32,6 +32,7 @@ export interface SavedPartition {
 export async function saveArchive(archive: Archive, options: ArchiveSaveOptions): Promise<SavedPartition[]> {
   const { source } = options;
   const goals = await Promise.all(Array.from({ length: source.partitions }, (_, at) => source.goal(at + 1)));
+  for (const [at, goal] of goals.entries()) await new PartitionSave(archive.partition(at + 1), options).recordGoal(goal);
   await archive.raiseFormat((await source.format?.()) ?? 1);
   const saved: SavedPartition[] = [];
   const gaps: string[] = [];
@@ -116,6 +117,14 @@ class PartitionSave {
     this.#writer = new ChunkWriter(archived, this.#log);
   }
 
+  /** A goal is never deleted, so none is recorded in an archive that this cluster cannot continue. */
+  async recordGoal({ offset }: SaveGoal): Promise<void> {
+    const end = await this.#writer.findEnd();
+    if (offset < (end?.last.nextOffset ?? 1)) return;
+    if (end !== undefined && (await this.#retryIfCompacted(() => this.#writer.compare(end.last))) === 'gap') return;
+    await this.#archived.createGoal(offset);
+  }
+
   async run(goal: SaveGoal): Promise<SavedPartition | 'gap'> {
     const { partition } = this.#archived;
     const { source, onEvent } = this.#options;
@@ -140,11 +149,7 @@ class PartitionSave {
   async #appendUpTo(goal: SaveGoal): Promise<boolean> {
     const { partition } = this.#archived;
     for (let idleRounds = 0; idleRounds <= BACKUP_IDLE_ROUNDS_MAX; ) {
-      const result = await this.#writer.append().catch((error: unknown) => {
-        if (!(error instanceof CompactedError) || !this.#log.maybeAdvanceFirstIndex(error)) throw error;
-        return undefined;
-      });
-      if (result === undefined) continue;
+      const result = await this.#retryIfCompacted(() => this.#writer.append());
       if (result.kind === 'gap') return false;
       if ('end' in result) this.#advance(result.end.last, { isOwn: result.kind === 'created' });
       const isCompared = result.kind === 'created' || result.kind === 'matches';
@@ -153,6 +158,17 @@ class PartitionSave {
       if (idleRounds > 0) await this.#options.pause();
     }
     throw new Error(`partition ${partition}: no reachable node has applied offset ${Math.max(goal.offset, this.last.nextOffset - 1)}`);
+  }
+
+  /** Repeats a step for as long as its refusal reveals a later first index of the cluster's log. */
+  async #retryIfCompacted<T>(step: () => Promise<T>): Promise<T> {
+    for (;;) {
+      try {
+        return await step();
+      } catch (error) {
+        if (!(error instanceof CompactedError) || !this.#log.maybeAdvanceFirstIndex(error)) throw error;
+      }
+    }
   }
 
   #advance(last: LogBase, { isOwn }: { readonly isOwn: boolean }): void {

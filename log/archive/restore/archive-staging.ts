@@ -51,9 +51,11 @@ export async function stageArchive(archive: Archive, options: StagingOptions): P
   const newIncarnation = (): string => '0'.repeat(32);
   const target = await openDataDirectory({ disk, path: `${path}/${DATA}`, nodeId: BACKUP_NODE, newIncarnation, purpose });
   const partitions: StagedPartition[] = [];
+  const goal: number[] = [];
   try {
     for (let partition = 1; partition <= archive.identity.partitions; partition++) {
       const onProgress = (bytes: number): void => options.onProgress(partition, bytes);
+      goal.push(await archive.partition(partition).goalOffset());
       partitions.push(await stagePartition(archive, { target, partition, onProgress, onNote: options.onNote }));
     }
   } finally {
@@ -62,7 +64,7 @@ export async function stageArchive(archive: Archive, options: StagingOptions): P
   // The manifest is not written, so that a directory left by a killed command cannot be mistaken for a backup.
   const described = partitions.map(({ partition, base, last }) => ({ partition, base, last, files: [], state: undefined }));
   const manifest = { savedAt: 0, clusterFormat: await archive.clusterFormat(), cluster, limits, data: DATA, partitions: described };
-  return { directory: await SalvagedDirectory.ofBackup({ disk, path, manifest }, archive.url), partitions };
+  return { directory: await SalvagedDirectory.ofBackup({ disk, path, manifest }, archive.url, goal), partitions };
 }
 
 interface PartitionStaging extends Pick<StagingOptions, 'onNote'> {

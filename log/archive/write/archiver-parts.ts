@@ -99,7 +99,14 @@ export async function openParts(options: ArchiverOptions, scheduler: Scheduler):
     startIndex: () => startIndexOf(service),
     recordedStart: record.start,
   };
-  const chunks = new ChunkUploader({ ...shared, recordedStart: record.startMax, isUploadDue, onVerified, onUploaded });
+  const chunks = new ChunkUploader({
+    ...shared,
+    recordedStart: record.startMax,
+    earliestStart: record.earliestStart,
+    isUploadDue,
+    onVerified,
+    onUploaded,
+  });
   const onEndChanged = (): void => {
     chunks.isEndUnknown = true;
   };

@@ -2,6 +2,7 @@
 // local log, and uploads the next chunk when that is due. partition-archiver.ts schedules its steps.
 import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
 import type { Timers } from '../../../consensus/ports/timers.ts';
+import { unmetGoal } from '../../backup/save-goal.ts';
 import { ignoreDamage } from '../archive-errors.ts';
 import { ArchiveError } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
@@ -34,6 +35,8 @@ export interface ChunkUploaderOptions {
   readonly startIndex: () => number;
   /** See `PartitionRecord.startMax`. */
   readonly recordedStart: () => number | undefined;
+  /** See `PartitionRecord.earliestStart`. */
+  readonly earliestStart: () => number | undefined;
   /** Whether this node should upload now, given what has been verified so far. */
   readonly isUploadDue: () => boolean;
   /** Called when `verified` has advanced, or with `undefined` when the archive has lost chunks at its end. */
@@ -145,7 +148,7 @@ export class ChunkUploader {
 
   /** Returns whether the local log continues the archive. */
   async #readEnd(): Promise<boolean> {
-    const { archive, writer, peers, startIndex, recordedStart, onVerified } = this.#options;
+    const { archive, writer, peers, startIndex, recordedStart, earliestStart, onVerified } = this.#options;
     const end = await writer.findEnd();
     const { verified } = this;
     this.isEmpty = end === undefined;
@@ -157,6 +160,8 @@ export class ChunkUploader {
       onVerified(undefined);
     }
     this.#isWritersEnd = true;
+    // A save copies the history of a previous archive instead of linking to it, so a later first chunk would omit that.
+    if (startIndex() - 1 > (end?.last.index ?? earliestStart() ?? Number.POSITIVE_INFINITY)) await this.#checkGoal(end);
     if (end !== undefined) return this.#verify(end);
     // New chunks would take the names under which the lost ones have to be put back.
     if (startIndex() - 1 <= (recordedStart() ?? Number.POSITIVE_INFINITY)) return true;
@@ -178,6 +183,17 @@ export class ChunkUploader {
     this.verified = end;
     onVerified(end);
     return true;
+  }
+
+  /** Throws `GAP` if a save did not finish. Called only if the local log starts too late to complete it. */
+  async #checkGoal(end: ChunkEnd | undefined): Promise<void> {
+    const { archive } = this.#options;
+    const unmet = unmetGoal({ partition: archive.partition, last: end?.last }, await archive.goalOffset());
+    if (unmet === undefined) return;
+    throw new ArchiveError('GAP', {
+      what: `the archive is incomplete, and this node has compacted the entries that it lacks: ${unmet}`,
+      next: `Keep any previous archive, and run ledgerline backup save into this one again. Otherwise: ${NEW_URL}`,
+    });
   }
 
   /** Throws `GAP` if the local log does not continue this end, and no other node has done so for some time. */

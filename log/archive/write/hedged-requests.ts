@@ -41,6 +41,8 @@ export function hedgedPartition(archive: Archive, partition: number, timers: Tim
     createSnapshot: inner.createSnapshot.bind(inner),
     snapshotInfo: inner.snapshotInfo.bind(inner),
     snapshotBytes: inner.snapshotBytes.bind(inner),
+    goalOffset: inner.goalOffset.bind(inner),
+    createGoal: inner.createGoal.bind(inner),
   };
 }
 

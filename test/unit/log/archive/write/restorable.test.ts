@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { createArchive } from '../../../../../log/archive/archive.ts';
 import { objectName, SNAPSHOTS } from '../../../../../log/archive/numbered-objects.ts';
-import { World } from './archiver-world.ts';
+import { IDENTITY, World } from './archiver-world.ts';
 
 const snapshotPath = (world: World, number: number): string => join(world.path, objectName(SNAPSHOTS, { partition: 1, number }));
 
@@ -94,4 +95,22 @@ test('a snapshot does not make an archive restorable whose chunks were lost and 
   await world.load(30_000);
   assert.ok(((await archive.chunkHead(1))?.base.index ?? 0) > info.index);
   assert.equal(leader.archiver?.isRestorable, false);
+});
+
+test('a node reports an unfinished save whose entries it has compacted, and completes it once its log continues it', async (t) => {
+  for (const entries of [0, 2]) {
+    const world = await World.open(t);
+    const [node] = world.nodes;
+    await world.load(4_000);
+    const archived = (await createArchive(world.store, IDENTITY)).partition(1);
+    await archived.createGoal(24);
+    if (entries > 0) await archived.createChunk(1, world.log.slice(0, entries));
+    Object.assign(node, { firstIndex: 5, recorded: [{ settings: { url: 'file:///previous' }, starts: [0] }] });
+    world.start(node);
+    await world.pass(2_000);
+    assert.match(node.failure ?? '', /^GAP: the archive is incomplete.*up to offset 24/);
+    await archived.createChunk(entries > 0 ? 2 : 1, world.log.slice(entries, 4));
+    await world.pass(6_000);
+    assert.deepEqual([node.status.offset, node.failure], [24, undefined]);
+  }
 });
