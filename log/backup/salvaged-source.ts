@@ -36,6 +36,8 @@ export interface SalvagedHistory extends FromData {
   readonly whole: readonly NodeId[];
   /** The members of `whole` that lack a committed entry, if they are a majority. No current majority can lack one. */
   readonly stale: readonly NodeId[];
+  /** The directory of a snapshot with which the history ends, if no log confirms it. It may be that of a clone. */
+  readonly unconfirmedIn: string | undefined;
   /** Directories that cannot be used for this partition, each with the reason. */
   readonly unusable: readonly { readonly path: string; readonly why: string }[];
   /** Thin snapshots that are damaged, or that were needed and could not be completed, each with the reason. */
@@ -137,10 +139,32 @@ async function survey(
   const behind = whole.filter((id) => !copies.some((copy) => isOfNode(copy, id) && mayHaveHeld(copy, history, provenIndex)));
   const stale = membership !== undefined && hasMajorities(membership, behind) ? behind : [];
   const isFullyCovered = membership !== undefined && hasMajorities(membership, whole) && !options.directories.some(isAcknowledgedEarly);
-  const missing: Missing = isLost ? 'certainly' : isFullyCovered && stale.length === 0 ? 'nothing' : 'perhaps';
-  const provenOffset = await history.offsetAt(Math.max(provenIndex, history.firstIndex - 1));
+  const unconfirmedIn = (await isEndInLog(partition, history, copies)) ? undefined : history.snapshots[0]?.owner;
+  const missing: Missing = isLost
+    ? 'certainly'
+    : isFullyCovered && stale.length === 0 && unconfirmedIn === undefined
+      ? 'nothing'
+      : 'perhaps';
+  const provenOffset = unconfirmedIn === undefined ? await history.offsetAt(Math.max(provenIndex, history.firstIndex - 1)) : 0;
   const unusableSnapshots = unusableSnapshotsIn(copies);
-  return { result: { partition, history, membership, whole, stale, unusable, unusableSnapshots, provenOffset, missing }, copies };
+  return {
+    result: { partition, history, membership, whole, stale, unconfirmedIn, unusable, unusableSnapshots, provenOffset, missing },
+    copies,
+  };
+}
+
+/**
+ * Whether a log has the last chain digest of the history. Otherwise a snapshot file alone has displaced the logs. That
+ * is right if its node crashed while installing it, and wrong if it was copied from a clone with the same cluster id.
+ */
+async function isEndInLog(partition: number, { end }: ChosenHistory, copies: readonly PartitionCopy[]): Promise<boolean> {
+  for (const { directory, log } of copies) {
+    const fromData = directory.origin.kind === 'backup' ? directory.origin.manifest.partitions[partition - 1]?.fromData : undefined;
+    // A backup that was saved from such a snapshot does not confirm it.
+    if (fromData !== undefined && fromData.provenOffset < log.base.nextOffset - 1) continue;
+    if (await log.hasDigest(end)) return true;
+  }
+  return false;
 }
 
 /** An index that a directory proves to be committed. */

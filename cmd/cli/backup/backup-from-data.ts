@@ -138,7 +138,7 @@ async function bytesIn({ dataPath }: SalvagedDirectory): Promise<number> {
 }
 
 function historyLines(kept: SalvagedHistory, { isAcknowledgedEarly }: Survey): string[] {
-  const { partition, history, unusable, provenOffset } = kept;
+  const { partition, history, unusable, provenOffset, unconfirmedIn } = kept;
   const last = history.end.nextOffset - 1;
   const lines = unusable.map(({ path, why }) => `the log in ${path} cannot be used: ${why}`);
   lines.push(...kept.unusableSnapshots.map(describeUnusable));
@@ -147,6 +147,12 @@ function historyLines(kept: SalvagedHistory, { isAcknowledgedEarly }: Survey): s
     const first = Math.min(to, Math.max(from, history.end.index + 1));
     lines.push(`no good copy of entries ${first} to ${to} is left: these and all later entries, up to entry ${through}, are omitted`);
   }
+  if (unconfirmedIn !== undefined) {
+    lines.push(
+      `WARNING: the snapshot of entry ${history.end.index} in ${unconfirmedIn} replaces the log, but no log confirms that it has the same history. ` +
+        'If it was copied there, for example from a clone of the cluster, move it away and save again into a new directory',
+    );
+  }
   if (provenOffset > 0) lines.push(`everything up to offset ${provenOffset} is proven to be committed`);
   if (last > provenOffset)
     lines.push(`offsets ${provenOffset + 1} to ${last} are also included: they may or may not have been acknowledged`);
@@ -154,9 +160,13 @@ function historyLines(kept: SalvagedHistory, { isAcknowledgedEarly }: Survey): s
   return lines.map((line) => `partition ${partition}: ${line}`);
 }
 
-function missingLine({ provenOffset, missing, membership, whole, stale }: SalvagedHistory, isAcknowledgedEarly: boolean): string {
+function missingLine(
+  { provenOffset, missing, membership, whole, stale, unconfirmedIn }: SalvagedHistory,
+  isAcknowledgedEarly: boolean,
+): string {
   if (missing === 'certainly')
     return `ACKNOWLEDGED TRANSACTIONS AFTER OFFSET ${provenOffset} ARE MISSING: more was committed than these directories contain`;
+  if (unconfirmedIn !== undefined) return 'ACKNOWLEDGED TRANSACTIONS MAY BE MISSING: that snapshot may have another history';
   const voters = membership === undefined ? [] : electorsOf(membership);
   const of = membership !== undefined && isJoint(membership) ? 'of the incoming and of the outgoing voters' : 'of the voters';
   const here = `${whole.length === 0 ? 'none' : whole.join(', ')} ${of} ${voters.join(', ')}`;

@@ -110,6 +110,19 @@ describe('files of another cluster', () => {
     ['ahead of the log', { index: 9, term: 1 }],
     ['within the log, of a later term', { index: 3, term: 7 }],
   ] as const) {
+    test(`a snapshot of a clone ${where} proves nothing, even after it was saved`, async () => {
+      const left = await LeftDisks.of(committedRaft());
+      left.isApplied = false;
+      await left.addSnapshot('n1', otherEntry(position), clusterIdOf(GENESIS));
+      const [first, disk] = [await left.survey(NODES), new MemoryDisk()];
+      await save(disk, first.source);
+      const second = await left.survey(['n2', 'n3'], [await SalvagedDirectory.open(disk.mount(), BACKUP)]);
+      assert.deepEqual(
+        [first, second].map(onlyHistory).map(({ unconfirmedIn, provenOffset, missing }) => [unconfirmedIn, provenOffset, missing]),
+        ['/n1', BACKUP].map((path) => [path, 0, 'perhaps']),
+      );
+    });
+
     test(`a snapshot ${where} is ignored`, async () => {
       const left = await LeftDisks.of(committedRaft());
       await left.addSnapshot('n1', otherEntry(position), OTHER_CLUSTER);
