@@ -39,7 +39,8 @@ storage:
 
 # Uploads the log and its snapshots continuously. Entries that retention drops stay readable: docs/operating/archive.md.
 # archive:
-#   url: s3://acme-ledger/production # or file:///mnt/archive, shared by all nodes
+#   url: s3://acme-ledger/production # or file:///mnt/archive/production, shared by all nodes
+#   mustExist: true # never create the directory of a file:// URL, whose volume may not be mounted
 #   region: eu-west-1
 #   endpoint: https://s3.example.com # only for a store other than AWS
 #   pathStyle: true # the default with an endpoint

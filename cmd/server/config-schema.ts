@@ -191,7 +191,13 @@ const archive = z.strictObject({
   url: archiveUrl.meta({
     title: 'URL',
     description:
-      '`s3://bucket/prefix`, or `file:///path` for a directory that all nodes share. The directory is created if it is missing, and must be outside the data directory.',
+      '`s3://bucket/prefix`, or `file:///path` for a directory that all nodes share. The directory must be outside the data directory.',
+  }),
+  mustExist: z.boolean('expected true or false').optional().meta({
+    title: '`true` | `false`',
+    description:
+      'The node does not create a missing `file://` directory, and does not bootstrap without it. Set it, so that an unmounted volume cannot pass for an unused location. A bucket must always exist.',
+    defaultText: '`false`, with a warning',
   }),
   endpoint: storeUrl(STORE_ENDPOINT).optional().meta({
     title: 'URL',

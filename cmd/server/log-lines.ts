@@ -36,6 +36,10 @@ const PROCESS_LINES = {
     'warn',
     'the archive does not name the `earlier` one, from which this node was restored: use a new, empty archive.url',
   ],
+  'archive-mount-unchecked': [
+    'warn',
+    'archive.mustExist is not set: if the volume is not mounted, empty nodes start a new ledger that pays old keys again',
+  ],
   'archive-snapshot-uploaded': ['info', 'uploaded a snapshot to the archive'],
   'acknowledge-received': [
     'warn',

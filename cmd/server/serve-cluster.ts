@@ -82,7 +82,7 @@ export async function openBootstrapGuard(
 ): Promise<BootstrapGuard | undefined> {
   if (archive === undefined || cluster.kind === 'join' || genesisText !== undefined || restoredFrom !== undefined) return undefined;
   const { BootstrapGuard } = await import('./archive/bootstrap-guard.ts');
-  return new BootstrapGuard(archive.settings, env);
+  return new BootstrapGuard(archive.settings, env, archive);
 }
 
 /** The settings on which all nodes must agree at bootstrap, including the backup that they were restored from. */

@@ -25,6 +25,7 @@ import { CommandError, describeError, EXIT, type ExitCode } from '../shared/exit
 import { tuneGc } from '../shared/gc-tuning.ts';
 import { parentGone } from '../shared/parent-gone.ts';
 import { pathOf } from '../shared/paths.ts';
+import { createsDirectory, SET_MUST_EXIST } from './archive/archive-config.ts';
 import type { NodeArchive, NodeArchiveOptions } from './archive/node-archive.ts';
 import { checkUsableDirectory, openKeyIndex } from './directory-guard.ts';
 import { FreeSpace } from './free-bytes.ts';
@@ -177,6 +178,8 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   audit.begin();
   const files = new PartitionFiles(directory, log);
   let node: Node | undefined;
+  if (config.archive !== undefined && createsDirectory(config.archive))
+    log('archive-mount-unchecked', { url: config.archive.settings.url, next: SET_MUST_EXIST });
   const guard = await openBootstrapGuard(config, directory, context.env);
   opened.push(() => guard?.close());
   const entry = clusterEntryOf(config, directory, { newestMembership: () => node?.newestMembership(), blocker: guard?.blocker });

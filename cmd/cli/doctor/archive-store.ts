@@ -79,6 +79,8 @@ async function ownFinding(
   const archive = isAbsent ? undefined : await inspect(location, { key, env });
   if (archive === undefined && isRecorded)
     return fail(`the archive is missing: this node has used one at ${url}`, `mount its volume, put it back, or see ${RUNBOOK}`);
+  if (isAbsent && config.archive?.mustExist)
+    return fail(`${url} does not exist, and archive.mustExist is set`, 'mount its volume; create the directory only for a new archive');
   if (isAbsent)
     return warn(`${url} does not exist, and the node creates it when it starts`, 'if it belongs on another volume, mount that first');
   // Nothing is written to the archive of another cluster.

@@ -21,12 +21,22 @@ export interface ArchiveConfig {
   readonly keyFile: string | undefined;
   /** The memory for archived chunks, shared by all partitions. */
   readonly cacheBytes: number;
+  /** The node never creates the directory of a `file://` archive. */
+  readonly mustExist?: boolean;
+}
+
+export const SET_MUST_EXIST = 'keep the archive in an existing subdirectory of its volume, and set archive.mustExist: true';
+
+/** Whether a node with an empty data directory would take an unmounted volume for an unused location. */
+export function createsDirectory({ settings, mustExist }: ArchiveConfig): boolean {
+  return mustExist !== true && parseArchiveUrl(settings.url).kind === 'file';
 }
 
 /** The `archive` section, as the schema returns it. */
 interface Section extends StoreSettings {
   readonly keyFile?: string | undefined;
   readonly cache: number;
+  readonly mustExist?: boolean | undefined;
 }
 
 interface Sections {
@@ -46,7 +56,7 @@ interface Surroundings {
 
 /** Throws a `CommandError` if the URL is invalid or inside the data directory. */
 export function archiveConfigOf(section: Section, { data, origin, pathAt, configError }: Surroundings): ArchiveConfig {
-  const { keyFile, cache, ...settings } = section;
+  const { keyFile, cache, mustExist, ...settings } = section;
   const location = locationOf(settings.url, { key: 'archive.url', origin, configError });
   // A node refuses to start if its data directory contains an unknown file.
   if (location.kind === 'file' && `${location.path}${sep}`.startsWith(`${data}${sep}`))
@@ -57,6 +67,7 @@ export function archiveConfigOf(section: Section, { data, origin, pathAt, config
     settings: { ...settings, url: location.url },
     keyFile: keyFile === undefined ? undefined : pathAt('archive.keyFile', keyFile),
     cacheBytes: cache,
+    ...(mustExist && { mustExist }),
   };
 }
 
@@ -69,7 +80,7 @@ export interface HistoryConfig {
 
 /** The `history` section, as the schema returns it. */
 interface HistorySection extends Pick<HistoryConfig, 'lostThrough'> {
-  readonly archives: readonly (Omit<Section, 'cache'> & { readonly movedFrom?: string | undefined })[];
+  readonly archives: readonly (Omit<Section, 'cache' | 'mustExist'> & { readonly movedFrom?: string | undefined })[];
 }
 
 /** Throws a `CommandError` if a URL is invalid. */

@@ -3,7 +3,7 @@
 // that may bootstrap a new ledger with an archive.
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { holdsHistory } from '../../../log/archive/archive.ts';
-import type { ObjectStore, StoreSettings } from '../../../log/archive/stores/object-store.ts';
+import type { ObjectStore, StoreOptions, StoreSettings } from '../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../log/archive/stores/open-store.ts';
 import { shellLine } from '../../shared/shell.ts';
 
@@ -13,16 +13,17 @@ const CHECK_INTERVAL_MS = 2_000;
 /** Checks the location until it is closed. It writes no object, and needs no encryption key. */
 export class BootstrapGuard {
   readonly #settings: StoreSettings;
-  readonly #env: NodeJS.ProcessEnv;
+  readonly #options: StoreOptions;
   /** Kept between checks, so that a volume that is unmounted meanwhile does not pass for an empty location. */
   #store: ObjectStore | undefined;
   #blocker: string | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor(settings: StoreSettings, env: NodeJS.ProcessEnv) {
+  constructor(settings: StoreSettings, env: NodeJS.ProcessEnv, { mustExist }: Pick<StoreOptions, 'mustExist'> = {}) {
     this.#settings = settings;
-    this.#env = env;
+    // A read-only store would not create the directory of a new `file://` archive.
+    this.#options = { env, isReadOnly: false, mustExist };
     this.#blocker = `is checking that ${settings.url} holds no ledger`;
     void this.#poll();
   }
@@ -47,8 +48,7 @@ export class BootstrapGuard {
     const { url } = this.#settings;
     const restore = `\`${shellLine(['ledgerline', 'restore', url, '--config', 'FILE'])}\``;
     try {
-      // A read-only store would not create the directory of a new `file://` archive.
-      this.#store ??= await openStore(this.#settings, { env: this.#env, isReadOnly: false });
+      this.#store ??= await openStore(this.#settings, this.#options);
       if (this.#isClosed) this.#store.close();
       if (!(await holdsHistory(this.#store))) return undefined;
     } catch (error) {

@@ -9,7 +9,7 @@ import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { hasCode, unless } from '../../format/errors.ts';
 import { withoutSystemFiles } from '../../format/system-files.ts';
 import { FileCalls } from './file-calls.ts';
-import { type Listing, type ObjectStore, StoreError, type StreamedContent } from './object-store.ts';
+import { type Listing, type ObjectStore, StoreError, type StoreOptions, type StreamedContent } from './object-store.ts';
 import { checkName, listingOf, piecesOf } from './objects.ts';
 
 const TEMPORARY_DIRECTORY = '.tmp';
@@ -110,16 +110,16 @@ export class FileStore implements ObjectStore {
     this.#calls = new FileCalls(CALL_TIMEOUT_MS, options);
   }
 
-  /** Creates the directory, unless the store is read-only. It is never created again. */
+  /** Creates the directory, unless it must exist or the store is read-only. It is never created again. */
   static async open(
     location: { readonly url: string; readonly path: string },
-    options: { readonly isReadOnly: boolean },
+    options: Pick<StoreOptions, 'isReadOnly' | 'mustExist'>,
   ): Promise<FileStore> {
     const store = new FileStore(location, options);
     if (options.isReadOnly) return store;
     const action = `open ${location.url}`;
     await store.#call(action, async () => {
-      const first = await mkdir(location.path, { recursive: true, mode: 0o700 });
+      const first = options.mustExist ? undefined : await mkdir(location.path, { recursive: true, mode: 0o700 });
       // Another process may have created any ancestor without syncing it yet. One that is unreadable is not that new.
       for (let path = location.path; path !== dirname(path); path = dirname(path)) {
         const synced = syncDirectory(dirname(path));

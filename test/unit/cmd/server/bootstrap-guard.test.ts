@@ -9,14 +9,14 @@ import { BootstrapGuard } from '../../../../cmd/server/archive/bootstrap-guard.t
 import { temporaryDirectory } from '../../../support/processes.ts';
 
 /** Guards the directory `archive`, after creating these files. A name that ends with a slash is a directory. */
-async function guardWith(t: TestContext, names: readonly string[]) {
+async function guardWith(t: TestContext, names: readonly string[], options = { mustExist: false }) {
   const root = await temporaryDirectory(t);
   for (const name of names) {
     await mkdir(join(root, dirname(name)), { recursive: true });
     await (name.endsWith('/') ? mkdir(join(root, name)) : writeFile(join(root, name), 'unreadable'));
   }
   const path = join(root, 'archive');
-  const guard = new BootstrapGuard({ url: pathToFileURL(path).href }, {});
+  const guard = new BootstrapGuard({ url: pathToFileURL(path).href }, {}, options);
   t.after(() => guard.close());
   const nextBlocker = async (): Promise<string | undefined> => {
     for (const before = guard.blocker(); guard.blocker() === before; ) await setImmediate();
@@ -52,4 +52,13 @@ test('an unusable location blocks until it works, and is checked again after tha
   await rm(path, { recursive: true });
   t.mock.timers.tick(2_000);
   assert.match((await nextBlocker()) ?? '', /does not exist/);
+});
+
+test('a directory that must exist blocks until it does, and is not created', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const { path, nextBlocker } = await guardWith(t, [], { mustExist: true });
+  assert.match((await nextBlocker()) ?? '', /does not exist.*the volume is mounted/);
+  await mkdir(path);
+  t.mock.timers.tick(2_000);
+  assert.equal(await nextBlocker(), undefined);
 });
