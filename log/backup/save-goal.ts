@@ -2,7 +2,7 @@
 // history with a goal, and stores the goal of a backup directory. See FORMAT.md ("Backups").
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { LogBase } from '../../consensus/vocabulary/types.ts';
-import { readSmallFile, writeSmallFile } from '../disk/small-file.ts';
+import { readSmallFile, removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
 import { unless } from '../format/errors.ts';
 import { integersAt, recordOf } from '../format/json-fields.ts';
 
@@ -22,8 +22,9 @@ export function unmetGoal(
 }
 
 /** `offsets` has one element for each partition. */
-export function writeGoal(disk: Disk, path: string, offsets: readonly number[]): Promise<void> {
-  return writeSmallFile(disk, { directory: path, name: GOAL_FILE }, Buffer.from(`${JSON.stringify({ goal: offsets })}\n`));
+export async function writeGoal(disk: Disk, path: string, offsets: readonly number[]): Promise<void> {
+  await removeIfExists(disk, `${path}/${GOAL_FILE}${TEMPORARY_SUFFIX}`);
+  await writeSmallFile(disk, { directory: path, name: GOAL_FILE }, Buffer.from(`${JSON.stringify({ goal: offsets })}\n`));
 }
 
 /** Returns no offsets if the file is missing or corrupt, because it must never prevent a restore. */

@@ -223,6 +223,15 @@ class SimArchivedPartition implements ArchivedPartition {
     });
   }
 
+  /** Only `backup save` records goals, and the simulation does not run it. */
+  async goalOffset(): Promise<number> {
+    return 0;
+  }
+
+  async createGoal(): Promise<void> {
+    throw new Error('a node records no goal');
+  }
+
   async *snapshotBytes({ index }: SnapshotInfo): AsyncGenerator<Uint8Array, void, undefined> {
     yield* await this.#request((fault) => {
       const stored = this.#objects(fault).snapshots.get(index);

@@ -28,7 +28,8 @@ export interface SavedArchive {
   /** The names of the objects in cold storage. */
   readonly cold: Set<string>;
   readonly events: SaveEvent[];
-  save(): ReturnType<typeof saveArchive>;
+  /** Without goals, it saves as version 0.3.0 does, with half as many fsyncs. */
+  save(options?: { readonly hasGoals: boolean }): ReturnType<typeof saveArchive>;
   remove(name: string): Promise<void>;
   /** Flips a bit. A negative position counts from the end. */
   flip(name: string, position: number): Promise<void>;
@@ -51,6 +52,7 @@ export async function emptyArchive(
   const files = await openStore({ url: pathToFileURL(path).href }, { env: {}, isReadOnly: false });
   const [requests, failing, events] = [[] as string[], new Set<string>(), [] as SaveEvent[]];
   const cold = new Set<string>();
+  let hasGoals = true;
   const recorded = async <T>(request: string, run: () => Promise<T>): Promise<T> => {
     requests.push(request);
     if (failing.has(request)) throw new StoreError(`${request} failed`);
@@ -59,7 +61,7 @@ export async function emptyArchive(
   };
   const store: ObjectStore = {
     url: files.url,
-    create: (name, content) => files.create(name, content),
+    create: async (name, content) => (hasGoals || !name.endsWith('.goal') ? files.create(name, content) : 'created'),
     replace: (name, content) => files.replace(name, content),
     get: (name, bytesMax) => recorded(`${bytesMax > 1024 * 1024 ? 'get' : 'head'} ${name}`, () => files.get(name, bytesMax)),
     stream: (name) => recorded(`stream ${name}`, () => files.stream(name)),
@@ -71,7 +73,10 @@ export async function emptyArchive(
   const archive = await createArchive(store, { cluster: cluster.cluster, partitions, limits: cluster.limits, earlier }, { key });
   return {
     ...{ directory, archive, cluster, requests, failing, cold, events },
-    save: () => saveArchive(archive, { source: cluster, pause: async () => undefined, onEvent: (event) => events.push(event) }),
+    save(options) {
+      hasGoals = options?.hasGoals ?? true;
+      return saveArchive(archive, { source: cluster, pause: async () => undefined, onEvent: (event) => events.push(event) });
+    },
     remove: (name) => rm(join(path, name)),
     async flip(name, position) {
       const bytes = await readFile(join(path, name));
@@ -97,7 +102,7 @@ export async function regularArchive(
       commit(saved.cluster, { count: 2, second, partition });
       if (snapshots.includes(second)) await saved.cluster.snapshot({ partition });
     }
-    await saved.save();
+    await saved.save({ hasGoals: second === entries });
   }
   saved.requests.length = 0;
   return saved;
