@@ -5,7 +5,7 @@ export type * from '../protocol/types/account-effects.ts';
 export type * from '../protocol/types/activity.ts';
 export type { ArchiveStatus } from '../protocol/types/archive.ts';
 export type { ClockDifference, ClockStatus, TimeAhead } from '../protocol/types/clocks.ts';
-export type { Denial, ClusterLimits, Outcome } from '../protocol/types/common.ts';
+export type { ClusterLimits, Denial, Outcome } from '../protocol/types/common.ts';
 export type { IntendedSet, Member } from '../protocol/types/members.ts';
 export type { LogEntry, Snapshot, SnapshotPosition } from '../protocol/types/storage.ts';
 export type {
