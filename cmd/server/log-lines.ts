@@ -128,6 +128,7 @@ const DRIVER_LINES: Lines<Exclude<NodeEvent['kind'], 'core'>> = {
   'snapshot-skipped': ['info', 'skipped a snapshot'],
   'snapshot-damaged': ['warn', 'found a damaged snapshot and quarantined it: `ledgerline snapshot now` takes a new one'],
   'store-rebuilding': ['warn', 'rebuilding a store that is not known to match the log: the partition is available afterwards'],
+  'key-rebuild-stalled': ['warn', 'cannot rebuild the key index from the archive: see `why`, or start the other nodes'],
   installing: ['info', 'fetching a snapshot: the leader no longer has the entries that this node needs'],
   'install-failed': ['warn', 'failed to fetch a snapshot: will retry'],
   installed: ['info', 'installed a snapshot'],
@@ -159,6 +160,7 @@ export type Log = (event: LogEvent, fields?: LogFields, message?: string) => voi
 export const REPEATED_BY: Partial<Readonly<Record<LogEvent, readonly string[]>>> = {
   'format-not-raised': [],
   'archive-failed': ['partition', 'code'],
+  'key-rebuild-stalled': ['partition', 'code'],
   'append-dropped': ['partition', 'from'],
   'write-queue-full': ['partition'],
   'client-refused': ['remote', 'call', 'code'],

@@ -33,6 +33,7 @@ import type { PeerResponder } from './peer-responder.ts';
 import type { Repairer } from './repair/repairer.ts';
 import type { Replica } from './replica.ts';
 import type { SnapshotPoint } from './snapshots/snapshot-points.ts';
+import type { SnapshotRecovery } from './snapshots/snapshot-recovery.ts';
 import type { StateComparison } from './state/state-comparison.ts';
 
 const SHUTTING_DOWN: Refusal = { kind: 'refused', code: 'SHUTTING_DOWN', outcome: 'none' };
@@ -50,6 +51,7 @@ export interface ServedPartition {
   readonly peerResponder: PeerResponder;
   readonly repairer: Repairer;
   readonly comparison: StateComparison;
+  readonly snapshotRecovery: SnapshotRecovery;
 }
 
 export class ClientRequests implements PartitionService {
@@ -283,6 +285,7 @@ export class ClientRequests implements PartitionService {
     const { base, bytes, damage, claim } = this.#context.storage;
     const { space, archive } = this.#context;
     const scrubber = this.#partition.running?.scrubber;
+    const { rebuildFailure } = this.#partition.snapshotRecovery;
     const archiveStatus = archive?.progress?.status() ?? archive?.sourceStatus?.();
     return {
       firstIndex: base.index + 1,
@@ -298,7 +301,7 @@ export class ClientRequests implements PartitionService {
       diverged: this.#partition.comparison.diverged,
       freeBytes: space.freeBytes,
       isFull: space.isFull,
-      ...(archiveStatus && { archive: archiveStatus }),
+      ...(archiveStatus && { archive: { ...archiveStatus, failure: archiveStatus.failure ?? rebuildFailure } }),
     };
   }
 

@@ -34,8 +34,8 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
   readonly compactor: Compactor;
   readonly usable: UsableLog;
   readonly comparison: StateComparison;
+  readonly snapshotRecovery: SnapshotRecovery;
   readonly #context: PartitionContext;
-  readonly #missingSnapshot: SnapshotRecovery;
   /** The last start attempt, if it failed because a snapshot was missing. */
   #missing: FailedStart | undefined;
   #running: Participation | undefined;
@@ -58,7 +58,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
     this.compactor = new Compactor(context, this.repairer);
     const cover = new CoveringSnapshot(context);
     this.usable = new UsableLog(context, { repairer: this.repairer, compactor: this.compactor, cover }, () => this.#restart());
-    this.#missingSnapshot = new SnapshotRecovery(context, cover, this.repairer);
+    this.snapshotRecovery = new SnapshotRecovery(context, cover, this.repairer);
     this.comparison = new StateComparison(context);
     this.peerResponder = new PeerResponder(context, this.repairer, this.memberships, {
       isMissing: () => this.#missing !== undefined,
@@ -148,7 +148,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
     while (!closableTimers.isClosed && !(await this.#maybeStart())) {
       void this.repairer.repair();
       // A peer may have the missing snapshot, or one that covers unrepaired corruption.
-      if (this.#missing !== undefined) await this.#missingSnapshot.get(this.#missing);
+      if (this.#missing !== undefined) await this.snapshotRecovery.get(this.#missing);
       this.#missing = undefined;
       await this.usable.findCoveringSnapshots();
       await closableTimers.wait(START_RETRY_MS);

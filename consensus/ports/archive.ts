@@ -5,6 +5,13 @@ import type { Entry, LogBase, SnapshotInfo } from '../vocabulary/types.ts';
 /** The object store is unreachable, or an object is missing or corrupt. A later attempt may succeed. */
 export class ArchiveUnavailableError extends Error {
   override readonly name = 'ArchiveUnavailableError';
+  /** By default that of the cause, or `STORE`. */
+  readonly failureCode: ArchiveFailureCode;
+
+  constructor(message: string, options: { readonly cause?: unknown; readonly failureCode?: ArchiveFailureCode } = {}) {
+    super(message, options);
+    this.failureCode = options.failureCode ?? (options.cause instanceof ArchiveUnavailableError ? options.cause.failureCode : 'STORE');
+  }
 }
 
 /** Verified reads of archived entries. A method may take seconds, and rejects only with `ArchiveUnavailableError`. */

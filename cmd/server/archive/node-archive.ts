@@ -117,7 +117,13 @@ export class NodeArchive {
     if (url === undefined) return undefined;
     const lostThrough = config.history?.lostThrough[partition];
     const earlier = new EarlierAudit({ partition, history, now: () => timers.monotonic(), recordedStart: () => undefined, lostThrough });
-    const audit = new SourceAudit({ url, earlier, timers, onFailed: (error) => this.#log({ kind: 'failed', error }, { partition, url }) });
+    const audit = new SourceAudit({
+      url,
+      earlier,
+      failedReads: history.failedReads,
+      timers,
+      onFailed: (error) => this.#log({ kind: 'failed', error }, { partition, url }),
+    });
     this.#sourceAudits.set(partition, audit);
     return audit;
   }

@@ -1,6 +1,7 @@
 // The events that the driver emits to observers (logs, metrics, the simulator), and its fatal errors. Each state change
 // is emitted once, by the component that owns the state.
 import type { CoreEvent } from '../../core/interface.ts';
+import type { ArchiveFailureCode } from '../../ports/archive.ts';
 import type { ClockDifference, LostEntries, TimeAhead } from '../../ports/service.ts';
 import type { DamagedRange, LogPosition, NodeId } from '../../vocabulary/types.ts';
 
@@ -56,6 +57,8 @@ export type NodeEvent =
   | { readonly kind: 'snapshot-damaged'; readonly partition: number; readonly index: number; readonly why: string }
   /** At startup, a store is not known to match the log. It is emptied, and rebuilt from a snapshot and the log. */
   | { readonly kind: 'store-rebuilding'; readonly partition: number; readonly store: 'key-index' | 'state'; readonly why: string }
+  /** The archive cannot be replayed into a lost key index. Emitted again if the cause changes. */
+  | { readonly kind: 'key-rebuild-stalled'; readonly partition: number; readonly code: ArchiveFailureCode; readonly why: string }
   /**
    * The replica restarted with a log that ends at `lastIndex`, either because the corruption was repaired, or because
    * no peer has the entries and only a leader can replace them.

@@ -6,7 +6,7 @@
 // Until then, the index stays behind the offset of that base, so that no startup can use it.
 
 import { Ledger } from '../../ledger/ledger.ts';
-import { type ArchivedHistory, ArchiveUnavailableError } from '../../ports/archive.ts';
+import { type ArchivedHistory, type ArchiveFailureCode, type ArchiveStatus, ArchiveUnavailableError } from '../../ports/archive.ts';
 import { isSameDigest } from '../../ports/binding.ts';
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import { batchRows } from '../../vocabulary/batch.ts';
@@ -29,6 +29,8 @@ interface Replay {
 }
 
 export class KeyRecovery {
+  /** Why the replay is stalled, until it advances. */
+  failure: ArchiveStatus['failure'];
   readonly #context: PartitionContext;
   readonly #history: ArchivedHistory;
   readonly #cover: CoveringSnapshot;
@@ -49,19 +51,37 @@ export class KeyRecovery {
     if (thin === undefined || !isSnapshotInLog(storage, thin)) return false;
     try {
       const replay = await this.#advanceStart();
-      if (replay === undefined) return false;
+      if (replay === undefined) {
+        // The read reveals why the start of the archive is unknown.
+        if (this.#history.startBefore(storage.base) === undefined) await this.#read(1, 1);
+        else this.#reportStall('GAP', 'the archive does not reach from entry 1 to this log');
+        return false;
+      }
       for (const endsAt = timers.monotonic() + STEP_MS; replay.index < thin.index && timers.monotonic() < endsAt; ) {
         const entries = await this.#read(replay.index + 1, thin.index);
         closableTimers.check();
-        if (!this.#maybeApply(replay, entries)) return false;
+        if (!this.#maybeApply(replay, entries)) {
+          this.#reportStall('OTHER_HISTORY', `the archived entries after ${replay.index} do not lead to this log`);
+          return false;
+        }
+        this.failure = undefined;
         if (replay.index >= thin.index || this.#isFlushDue(replay)) await this.#flush(replay);
       }
       return replay.index >= thin.index;
     } catch (error) {
-      // The next step tries again.
-      if ([ArchiveUnavailableError, DamagedEntriesError, UnusableSnapshotError].some((kind) => error instanceof kind)) return false;
-      throw error;
+      if (error instanceof ArchiveUnavailableError) this.#reportStall(error.failureCode, error.message);
+      else if (error instanceof UnusableSnapshotError) this.#reportStall('DAMAGED', `the snapshot of a peer is unusable: ${error.message}`);
+      else if (!(error instanceof DamagedEntriesError)) throw error;
+      // The next step tries again. The repairer reports corrupt entries.
+      return false;
     }
+  }
+
+  #reportStall(code: ArchiveFailureCode, why: string): void {
+    const { partition, observe } = this.#context;
+    const message = `the rebuild of the key index is stalled: ${why.replace(/\.$/, '')}. Starting the other nodes also ends the wait.`;
+    if (message !== this.failure?.message) observe({ kind: 'key-rebuild-stalled', partition, code, why });
+    this.failure = { code, message };
   }
 
   /** Skips to a peer's snapshot if that is ahead of the replay. Returns `undefined` if no replay can start yet. */

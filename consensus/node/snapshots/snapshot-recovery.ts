@@ -2,6 +2,7 @@
 // This happens before the partition participates, so it neither votes nor leads in the meantime. start.ts then restores
 // the snapshot.
 
+import type { ArchiveStatus } from '../../ports/archive.ts';
 import { REPAIR_RETRY_MS } from '../../vocabulary/limits.ts';
 import type { DamagedRange, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { KnownDamage, PartitionContext } from '../background/context.ts';
@@ -33,6 +34,7 @@ export class SnapshotRecovery {
   readonly #repairer: Repairs;
   readonly #fetches: ArchiveFetches;
   #hasReported = false;
+  #keys: KeyRecovery | undefined;
 
   constructor(context: PartitionContext, cover: CoveringSnapshot, repairer: Repairs) {
     this.#context = context;
@@ -41,17 +43,28 @@ export class SnapshotRecovery {
     this.#fetches = new ArchiveFetches(context);
   }
 
+  /** See `KeyRecovery.failure`. */
+  get rebuildFailure(): ArchiveStatus['failure'] {
+    return this.#keys?.failure;
+  }
+
   /**
    * Resolves when the start should be attempted again: the log can be replayed from a local snapshot, or one of its
    * corrupt ranges has changed. Rejects with `error` once all peers have responded and none has a snapshot or the
    * corrupt entries, and with `ClosedError` if the partition closes.
    */
-  async get(failed: FailedStart): Promise<void> {
+  get(failed: FailedStart): Promise<void> {
+    return this.#recover(failed).finally(() => {
+      this.#keys = undefined;
+    });
+  }
+
+  async #recover(failed: FailedStart): Promise<void> {
     const { partition, archive, storage, timers, closableTimers, peers, observe } = this.#context;
     const { error } = failed;
     const damage = this.#canRepairSuffice(error) ? failed.damage : [];
     const canReplay = error instanceof MissingKeysError && archive !== undefined;
-    const keys = canReplay ? new KeyRecovery(this.#context, archive.history, this.#cover, this.#fetches) : undefined;
+    this.#keys = canReplay ? new KeyRecovery(this.#context, archive.history, this.#cover, this.#fetches) : undefined;
     const replayAt = timers.monotonic() + KEY_RECOVERY_DELAY_MS;
     const repairDeadline = timers.monotonic() + REPAIR_WAIT_MS;
     if (!this.#hasReported) observe({ kind: 'waiting-for-snapshot', partition, why: error.message });
@@ -78,7 +91,7 @@ export class SnapshotRecovery {
       if (mayReset && ahead === 'unavailable' && !(await peers.discover()) && this.#areUnrepairable(damage)) throw error;
       // An unresponsive peer may have been removed. Discovery runs in the background and never rejects.
       if (ahead === 'later') void peers.discover();
-      if (timers.monotonic() >= replayAt && (await keys?.step()) === true) return;
+      if (timers.monotonic() >= replayAt && (await this.#keys?.step()) === true) return;
       await closableTimers.wait(REPAIR_RETRY_MS);
     }
   }

@@ -9,7 +9,9 @@ import { hasCode } from '../../format/errors.ts';
 import { isLossAccepted, type LostThrough, needsEarlierHistory } from '../accepted-loss.ts';
 import { type Archive, ArchiveError, type ArchiveIdentity, type EarlierArchive } from '../archive-types.ts';
 import type { ChunkCache } from './chunk-cache.ts';
-import { PartitionReader } from './partition-reader.ts';
+import { FailedReads } from './failed-reads.ts';
+import type { ChunkTarget } from './find-chunk.ts';
+import { DamagedChunkError, PartitionReader } from './partition-reader.ts';
 import { SharedRequests } from './shared-requests.ts';
 
 /** How long the finding that the own archive is another cluster's remains valid. An operator may correct it. */
@@ -52,7 +54,10 @@ interface Span {
   reader: PartitionReader | undefined;
 }
 
+type Range = Parameters<ArchivedHistory['read']>[0];
+
 export class ArchiveHistory implements ArchivedHistory {
+  readonly failedReads: FailedReads;
   readonly #options: ArchiveHistoryOptions;
   readonly #own: Span = { earlier: undefined, through: undefined, after: undefined, reader: undefined };
   readonly #opening: SharedRequests<Span, PartitionReader>;
@@ -64,6 +69,7 @@ export class ArchiveHistory implements ArchivedHistory {
 
   constructor(options: ArchiveHistoryOptions) {
     this.#options = options;
+    this.failedReads = new FailedReads(options.cache.now);
     this.#opening = new SharedRequests(options.cache.now);
     if (options.earlier.length > 0 || options.openOwn === undefined) this.#setEarlier(options.earlier);
   }
@@ -89,14 +95,55 @@ export class ArchiveHistory implements ArchivedHistory {
     return position;
   }
 
-  read({ from, to, bytesMax }: { readonly from: number; readonly to: number; readonly bytesMax: number }): Promise<Entry[]> {
+  read(range: Range): Promise<Entry[]> {
+    return this.#watched({ index: range.from }, () => this.#read(range));
+  }
+
+  indexOfOffset(offset: number): Promise<number> {
+    return this.#watched({ offset }, () => this.#indexOfOffset(offset));
+  }
+
+  /** The number of the chunk, if this error is about a missing or corrupt one in the own archive. */
+  ownChunkOf(error: unknown): number | undefined {
+    return error instanceof DamagedChunkError && error.chunk.url === this.#own.reader?.archive.url ? error.chunk.number : undefined;
+  }
+
+  /** Every read passes through here, so that no failure is known only to a client. */
+  async #watched<T>(target: ChunkTarget, read: () => Promise<T>): Promise<T> {
+    try {
+      return await read();
+    } catch (error) {
+      if (error instanceof AssertionError || error instanceof ArchiveUnavailableError) throw error;
+      // A read beyond the base of the local log only probes how far the archive reaches.
+      if (this.#localBase !== undefined && !isAfter(target, this.#localBase))
+        this.failedReads.add({ error, repeat: async () => (await this.#isExpected(target)) && read() });
+      if (!(error instanceof ArchiveError)) throw new ArchiveUnavailableError(messageOf(error), { cause: error });
+      throw new ArchiveUnavailableError(`${error.message.replace(/\.$/, '')}. ${error.next}`, { cause: error, failureCode: error.code });
+    }
+  }
+
+  /** Whether the target should be readable: it is after the start of the history, and after any accepted loss. */
+  async #isExpected(target: ChunkTarget): Promise<boolean> {
+    const { lostThrough } = this.#options;
+    const base = defined(this.#localBase, 'the base of the local log');
+    const start = this.startBefore(base);
+    if (isLossAccepted(base, lostThrough) || start?.index === base.index) return false;
+    if (lostThrough === undefined || (start !== undefined && start.nextOffset > lostThrough))
+      return start === undefined || 'time' in target || isAfter(target, start);
+    if ('offset' in target) return target.offset > lostThrough;
+    const from = await this.#indexOfOffset(lostThrough + 1);
+    if ('index' in target) return target.index >= from;
+    return (await this.#read({ from, to: from, bytesMax: 0 })).some(({ timestamp }) => timestamp < target.time);
+  }
+
+  #read({ from, to, bytesMax }: Range): Promise<Entry[]> {
     return this.#fromFirst(
       (position) => position.index < from,
       (reader, span) => reader.read({ from, to: Math.min(to, span.through?.index ?? to), bytesMax }),
     );
   }
 
-  indexOfOffset(offset: number): Promise<number> {
+  #indexOfOffset(offset: number): Promise<number> {
     return this.#fromFirst(
       (position) => position.nextOffset <= offset,
       (reader) => reader.indexOfOffset(offset),
@@ -104,7 +151,7 @@ export class ArchiveHistory implements ArchivedHistory {
   }
 
   firstEntryAt({ time, to }: { readonly time: number; readonly to: number }): Promise<Entry | undefined> {
-    return orUnavailable(async () => {
+    return this.#watched({ time }, async () => {
       let found: Entry | undefined;
       // The failure of a newer archive is irrelevant if an older one holds the entry.
       let failure: unknown;
@@ -164,23 +211,21 @@ export class ArchiveHistory implements ArchivedHistory {
   }
 
   /** Reads from the newest archive that can, among those whose span has the target. `precedes` locates the target. */
-  #fromFirst<T>(precedes: (position: LogBase) => boolean, read: (reader: PartitionReader, span: Span) => Promise<T>): Promise<T> {
-    return orUnavailable(async () => {
-      const isAfterStart = ({ after }: Span): boolean => after === undefined || precedes(after);
-      let span = defined((await this.#allSpans()).find(isAfterStart), 'the oldest span, which has no lower bound');
-      for (let failure: unknown; ; ) {
-        try {
-          const reader = await this.#open(span);
-          if (reader.start === undefined || precedes(reader.start) || !this.#hasReplica(span)) return await read(reader, span);
-        } catch (error) {
-          if (error instanceof AssertionError) throw error;
-          if (failure === undefined || hasCode(failure, 'GAP')) failure = error;
-        }
-        if (!this.#hasReplica(span)) throw failure;
-        const spans = await this.#allSpans();
-        span = defined(spans[spans.indexOf(span) + 1], 'an older archive of the same cluster');
+  async #fromFirst<T>(precedes: (position: LogBase) => boolean, read: (reader: PartitionReader, span: Span) => Promise<T>): Promise<T> {
+    const isAfterStart = ({ after }: Span): boolean => after === undefined || precedes(after);
+    let span = defined((await this.#allSpans()).find(isAfterStart), 'the oldest span, which has no lower bound');
+    for (let failure: unknown; ; ) {
+      try {
+        const reader = await this.#open(span);
+        if (reader.start === undefined || precedes(reader.start) || !this.#hasReplica(span)) return await read(reader, span);
+      } catch (error) {
+        if (error instanceof AssertionError) throw error;
+        if (failure === undefined || hasCode(failure, 'GAP')) failure = error;
       }
-    });
+      if (!this.#hasReplica(span)) throw failure;
+      const spans = await this.#allSpans();
+      span = defined(spans[spans.indexOf(span) + 1], 'an older archive of the same cluster');
+    }
   }
 
   #setEarlier(archives: readonly EarlierArchive[]): void {
@@ -294,12 +339,7 @@ function extended(position: LogBase, { start, after }: { readonly start: LogBase
   return after !== undefined && earliest.index <= after.index ? after : earliest;
 }
 
-async function orUnavailable<T>(read: () => Promise<T>): Promise<T> {
-  try {
-    return await read();
-  } catch (error) {
-    if (error instanceof AssertionError || error instanceof ArchiveUnavailableError) throw error;
-    const message = error instanceof ArchiveError ? `${error.message.replace(/\.$/, '')}. ${error.next}` : messageOf(error);
-    throw new ArchiveUnavailableError(message, { cause: error });
-  }
+/** False for a time, because a position has no timestamp. */
+function isAfter(target: ChunkTarget, { index, nextOffset }: LogBase): boolean {
+  return 'index' in target ? target.index > index : 'offset' in target && target.offset >= nextOffset;
 }

@@ -9,6 +9,16 @@ import { type Archive, type ArchivedPartition, ArchiveError, type Chunk } from '
 import type { ChunkCache } from './chunk-cache.ts';
 import { ChunkFinder, type ChunkTarget } from './find-chunk.ts';
 
+/** A chunk that a read needs is missing or corrupt. */
+export class DamagedChunkError extends ArchiveError {
+  readonly chunk: { readonly url: string; readonly number: number };
+
+  constructor({ message, next, cause }: ArchiveError, chunk: DamagedChunkError['chunk']) {
+    super('DAMAGED', { what: message, next, cause });
+    this.chunk = chunk;
+  }
+}
+
 export class PartitionReader {
   readonly archive: Archive;
   #source: ArchivedPartition;
@@ -106,12 +116,22 @@ export class PartitionReader {
   /** Loads chunks from `first` on until one reaches the target. After a search, that is the first or the second. */
   async #scan(first: number, target: ChunkTarget, reaches: (chunk: Chunk) => boolean): Promise<Chunk> {
     for (let number = first; ; number++) {
-      const chunk = await this.#cache.get(this.#source, number);
-      if (chunk === undefined) throw this.#missing(number, target);
+      const chunk = await this.#load(number, target);
       this.#checkAnchors(chunk);
       this.#add(chunk);
       if (number === 1) this.#start = chunk.base;
       if (reaches(chunk)) return chunk;
+    }
+  }
+
+  async #load(number: number, target: ChunkTarget): Promise<Chunk> {
+    try {
+      const chunk = await this.#cache.get(this.#source, number);
+      if (chunk === undefined) throw this.#missing(number, target);
+      return chunk;
+    } catch (error) {
+      if (!(error instanceof ArchiveError) || error.code !== 'DAMAGED') throw error;
+      throw new DamagedChunkError(error, { url: this.archive.url, number });
     }
   }
 

@@ -50,6 +50,8 @@ export class ArchiveAuditor {
   #history: { to: number | undefined; at: number } = { to: undefined, at: Number.NEGATIVE_INFINITY };
   #isFirstPass = true;
   #hasFailed = false;
+  /** The newest chunk that a read has found missing or corrupt, until it is examined. 0 if there is none. */
+  #suspected = 0;
 
   constructor(options: AuditorOptions) {
     this.#options = options;
@@ -69,6 +71,11 @@ export class ArchiveAuditor {
     this.#isFirstPass = true;
   }
 
+  /** Makes the next step examine this chunk, whatever the position of the rotation. */
+  suspect(number: number): void {
+    this.#suspected = Math.max(this.#suspected, number);
+  }
+
   /** Does what is due. Resolves with the pause before the next step, in milliseconds. Calls must not overlap. */
   async step(end: ChunkEnd | undefined, { isLeader }: { readonly isLeader: boolean }): Promise<number> {
     const { peers, repair, record } = this.#options;
@@ -79,6 +86,7 @@ export class ArchiveAuditor {
     if (hasFailed || this.#isAuditDue(end, { isThorough })) await this.#audit(end, { isThorough });
     if (end !== undefined && isThorough && (hasFailed || this.#isFirstPass || this.#now - this.#history.at >= HISTORY_MS))
       await this.#continuePass(end);
+    if (end !== undefined && this.#suspected > 0) await this.#examineSuspected(end);
     if (this.continuousFrom !== undefined)
       await record.saveHole(repair.hole && { chunk: repair.hole.last, index: repair.hole.through.index });
     const failure = repair.hole && repair.failureOf(repair.hole);
@@ -94,6 +102,12 @@ export class ArchiveAuditor {
   /** The first chunk after the newest hole. Older ones are not audited while the hole remains. */
   get #firstNumber(): number {
     return (this.#options.repair.hole?.last ?? 0) + 1;
+  }
+
+  async #examineSuspected(end: ChunkEnd): Promise<void> {
+    const number = this.#suspected;
+    if (this.#firstNumber <= number && number <= end.number) await this.#options.repair.run(number, end);
+    if (this.#suspected === number) this.#suspected = 0;
   }
 
   async #loadStart(end: ChunkEnd): Promise<void> {

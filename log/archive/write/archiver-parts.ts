@@ -43,7 +43,7 @@ export interface ArchiverOptions {
   /** The format of this node. If it is omitted, none is recorded in the archive. */
   readonly clusterFormat?: (() => ClusterFormat) | undefined;
   readonly record: PartitionRecord;
-  readonly history: Pick<ArchiveHistory, 'read' | 'earlierLinks'>;
+  readonly history: Pick<ArchiveHistory, 'read' | 'earlierLinks' | 'failedReads' | 'ownChunkOf'>;
   readonly lostThrough: LostThrough;
   /** The unit in which retention deletes the log. The leader uploads at least once for each. */
   readonly segmentBytes: number;

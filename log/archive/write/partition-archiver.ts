@@ -41,7 +41,7 @@ export class PartitionArchiver implements ArchiveProgress {
   readonly #options: ArchiverOptions;
   readonly #backlog = new Backlog();
   readonly #peers: PeerReports;
-  readonly #lanes: Readonly<Record<'chunks' | 'verification' | 'audit' | 'snapshots', Lane>>;
+  readonly #lanes: Readonly<Record<'chunks' | 'verification' | 'audit' | 'reads' | 'snapshots', Lane>>;
   readonly #listeners: (() => void)[] = [];
   #subscriptions: Cancel[] = [];
   /** `undefined` before `start` and after `close`. */
@@ -69,6 +69,7 @@ export class PartitionArchiver implements ArchiveProgress {
       chunks: lane(BACKOFF_MS_MAX),
       verification: lane(BACKOFF_MS_MAX),
       audit: lane(BACKOFF_MS_MAX),
+      reads: lane(BACKOFF_MS_MAX),
       snapshots: lane(SNAPSHOT_BACKOFF_MS_MAX),
     };
   }
@@ -170,8 +171,8 @@ export class PartitionArchiver implements ArchiveProgress {
   }
 
   get #failure(): ArchiveError | undefined {
-    const { chunks, verification, audit, snapshots } = this.#lanes;
-    return chunks.failure ?? verification.failure ?? audit.failure ?? snapshots.failure ?? this.#unrestorable?.failure;
+    const { chunks, verification, audit, reads, snapshots } = this.#lanes;
+    return chunks.failure ?? verification.failure ?? audit.failure ?? snapshots.failure ?? this.#unrestorable?.failure ?? reads.failure;
   }
 
   /** `offset` is the last uploaded one. */
@@ -217,6 +218,7 @@ export class PartitionArchiver implements ArchiveProgress {
       this.#driveSnapshots({ isLeader, local, pointIndex: snapshotIndex, chunksIndex: this.archivedIndex }),
     ].includes(true);
     this.#driveAudit(isLeader);
+    this.#driveReads();
     this.#checkRestorable(isLeader);
     if (isBusy) this.#scheduleTick();
     if (this.#flush !== undefined && (this.#backlog.oldestAt ?? Number.POSITIVE_INFINITY) > this.#flush.at) this.#flush.finish();
@@ -287,6 +289,33 @@ export class PartitionArchiver implements ArchiveProgress {
       const pauseMs = await auditor.step(end, { isLeader });
       // The first end to be known starts the next step, unless it has become known meanwhile.
       lane.pause(end === undefined && chunks.verified !== undefined ? 0 : pauseMs);
+    });
+  }
+
+  /** Repeats the failed reads. The auditor takes over damage in the own archive, because it affects restorability. */
+  #driveReads(): void {
+    const { history } = this.#options;
+    const { reads, audit } = this.#lanes;
+    if (this.#parts === undefined || !reads.isReady || !history.failedReads.isDue) return;
+    const { archive, auditor, chunks } = this.#parts;
+    if (chunks.verified === undefined && !chunks.isEmpty) return;
+    const maybeHandle = (error: unknown): boolean => {
+      const number = history.ownChunkOf(error);
+      // A chunk after the known end may not be uploaded yet.
+      if (number !== undefined && number <= (chunks.verified?.number ?? 0)) {
+        auditor.suspect(number);
+        audit.pause(0);
+      }
+      return number !== undefined;
+    };
+    reads.run(async () => {
+      try {
+        await history.failedReads.check({ maybeHandle, onTransient: (error) => this.#countFailure(error) });
+      } catch (error) {
+        // An outage of the whole store is reported as such, not as lost history.
+        await archive.checkIdentity();
+        throw error;
+      }
     });
   }
 

@@ -3,6 +3,7 @@ import type { ArchiveStatus } from '../../../consensus/ports/archive.ts';
 import type { Cancel, Timers } from '../../../consensus/ports/timers.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import type { ArchiveError } from '../archive-types.ts';
+import type { FailedReads } from '../read/failed-reads.ts';
 import type { EarlierAudit } from './earlier-audit.ts';
 import { Lane } from './lane.ts';
 
@@ -14,6 +15,7 @@ const BACKOFF_MS_MAX = 5_000;
 export interface SourceAuditOptions {
   readonly url: string;
   readonly earlier: EarlierAudit;
+  readonly failedReads: FailedReads;
   readonly timers: Timers;
   readonly onFailed: (error: ArchiveError) => void;
 }
@@ -24,6 +26,7 @@ export class SourceAudit {
   #failure: ArchiveError | undefined;
   #failures = 0;
   #isFirstPass = true;
+  #auditAt = Number.NEGATIVE_INFINITY;
   #cancel: Cancel | undefined;
 
   constructor(options: SourceAuditOptions) {
@@ -33,7 +36,7 @@ export class SourceAudit {
 
   start(logBase: () => LogBase): void {
     const poll = (): void => {
-      if (this.#lane.isReady) this.#lane.run(() => this.#step(logBase()));
+      if (this.#lane.isReady && (this.#isAuditDue || this.#options.failedReads.isDue)) this.#lane.run(() => this.#step(logBase()));
     };
     this.#cancel = this.#options.timers.every(POLL_MS, poll);
     poll();
@@ -52,9 +55,17 @@ export class SourceAudit {
     this.#cancel = undefined;
   }
 
+  get #isAuditDue(): boolean {
+    return this.#options.timers.monotonic() >= this.#auditAt;
+  }
+
   async #step(base: LogBase): Promise<void> {
-    if (await this.#options.earlier.step(base)) this.#isFirstPass = false;
-    if (!this.#isFirstPass) this.#lane.pause(STEP_MS);
+    const { earlier, failedReads, timers, onFailed } = this.#options;
+    if (this.#isAuditDue) {
+      if (await earlier.step(base)) this.#isFirstPass = false;
+      if (!this.#isFirstPass) this.#auditAt = timers.monotonic() + STEP_MS;
+    }
+    await failedReads.check({ onTransient: onFailed });
   }
 
   #handleSettled(failure: ArchiveError | undefined): void {

@@ -247,6 +247,33 @@ test('a replay starts over if the archive held another history and is then corre
   await site.assertKnowsKeys(host);
 });
 
+test('a stalled replay reports each cause once in the log, and in the status until it ends', async (t) => {
+  const site = await started(t, 3);
+  const { cluster, archive } = site;
+  const { host, peer } = await withoutRecentSnapshots(site);
+  await cluster.stop(peer);
+  const failureAfter = async (ms: number) => {
+    await cluster.time.pass(ms);
+    return cluster.partition(host).storageStatus().archive?.failure?.message ?? '';
+  };
+  const { start } = archive;
+  archive.start = host.log.base;
+  await cluster.start(host);
+  assert.match(await failureAfter(REPLAY_MS), /key index is stalled: the archive does not reach/);
+  archive.store = 'down';
+  for (const known of [undefined, start]) {
+    archive.start = known;
+    assert.match(await failureAfter(3_000), /the store refuses connections/);
+  }
+  const correct = serveOtherHistory(site);
+  archive.recover();
+  assert.match(await failureAfter(3_000), /do not lead to this log/);
+  correct();
+  assert.equal(await failureAfter(3_000), '');
+  const codes = cluster.logged(host, 'key-rebuild-stalled').map(({ code }) => code);
+  assert.deepEqual(codes, ['GAP', 'STORE', 'OTHER_HISTORY']);
+});
+
 // Startup compares the index only with the local log, so it would accept the earlier keys of another history.
 test('the keys of another history never reach the start of the log, even if its entries are larger', async (t) => {
   const site = await started(t, 3);
