@@ -4,7 +4,7 @@
 export * from '../protocol/index.ts';
 export { EARLIER_ATTEMPT, keyReusedHint } from './api/errors.ts';
 export { CHANNEL_OPTIONS, NodeConnection, TransportError } from './cluster/connection.ts';
-export { handshakeOptions } from './cluster/dial-credentials.ts';
+export { handshakeOptions, RAW_SOCKET_OPTION } from './cluster/dial-credentials.ts';
 export { holdOneMessage } from './cluster/hold-one-message.ts';
 export { CERTIFICATE_IDS, readCertificateIds, readOnBehalfOf } from './cluster/on-behalf-of.ts';
 export { certificatesIn, isDer, isInlinePem, pemBlocks } from './cluster/pem.ts';

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import type { ChannelCredentials } from '@grpc/grpc-js';
+import { RAW_SOCKET_OPTION } from '@ledgerline/client/internal';
 import { endpointOf } from '../../consensus/vocabulary/node-id.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 
@@ -11,6 +12,8 @@ export interface PeerTarget {
   /** The node whose certificate the peer must present. */
   readonly to: NodeId;
   readonly credentials: ChannelCredentials;
+  /** The socket carries a pipe, not HTTP/2. */
+  readonly isPipe?: boolean;
   /** The socket connects immediately, but is not used before this resolves. */
   readonly ready?: Promise<void> | undefined;
 }
@@ -57,7 +60,8 @@ export class PeerSocket {
  * Runs the TLS handshake of the credentials, if they have one, so that the peer's certificate is verified exactly as it
  * is for grpc-js. Uses a private method of grpc-js, which test/unit/rpc/private-apis.test.ts checks.
  */
-export async function applyCredentials(tcp: Socket, { address, to, credentials }: PeerTarget): Promise<Socket> {
-  const connector = credentials._createSecureConnector({ scheme: 'dns', path: address }, { 'grpc.ssl_target_name_override': to });
+export async function applyCredentials(tcp: Socket, { address, to, credentials, isPipe }: PeerTarget): Promise<Socket> {
+  const options = { 'grpc.ssl_target_name_override': to, [RAW_SOCKET_OPTION]: isPipe ? 1 : 0 };
+  const connector = credentials._createSecureConnector({ scheme: 'dns', path: address }, options);
   return (await connector.connect(tcp)).socket;
 }

@@ -20,7 +20,10 @@ export class PipeStream implements OutgoingStream {
   constructor(target: StreamTarget, events: StreamEvents) {
     this.#target = target;
     this.#events = events;
-    this.#connection = new PeerSocket(target, { connected: (socket) => this.#open(socket), failed: () => this.#handleLoss() });
+    this.#connection = new PeerSocket(
+      { ...target, isPipe: true },
+      { connected: (socket) => this.#open(socket), failed: () => this.#handleLoss() },
+    );
   }
 
   get isBlocked(): boolean {

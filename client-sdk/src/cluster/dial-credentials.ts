@@ -3,7 +3,8 @@
 import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls, type SecureContext, type TLSSocket } from 'node:tls';
-import { CallCredentials, ChannelCredentials } from '@grpc/grpc-js';
+import { CallCredentials, ChannelCredentials, type ChannelOptions } from '@grpc/grpc-js';
+import { connectTlsForHttp2 } from './socket-relay.ts';
 
 type Dial = ChannelCredentials['_createSecureConnector'];
 
@@ -11,6 +12,9 @@ type Dial = ChannelCredentials['_createSecureConnector'];
 const NOT_TLS = 'ERR_SSL_WRONG_VERSION_NUMBER';
 /** OpenSSL's errors for a chain that leads to no trust anchor. */
 const NO_ISSUER = ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY'];
+
+/** A channel option. 1: the connection carries another protocol than HTTP/2, and does not need socket-relay.ts. */
+export const RAW_SOCKET_OPTION = 'ledgerline.raw_socket';
 
 export interface DialOptions {
   readonly secureContext: SecureContext;
@@ -47,12 +51,11 @@ export class DialCredentials extends ChannelCredentials {
   }
 
   override _createSecureConnector(...[target, channelOptions, callCredentials]: Parameters<Dial>): ReturnType<Dial> {
-    const expected = channelOptions['grpc.ssl_target_name_override'];
     return {
       connect: async (socket) => {
         const { remoteAddress: host, remotePort: port } = socket;
         try {
-          return { socket: await this.#handshake(socket, { address: target.path, expected }), secure: true };
+          return { socket: await this.#handshake(socket, target.path, channelOptions), secure: true };
         } catch (error) {
           if (error instanceof Error && NO_ISSUER.includes(codeOf(error)))
             throw new Error(`${error.message}: tls.ca lacks the CA of the node, or the node omits an intermediate CA`, { cause: error });
@@ -68,10 +71,12 @@ export class DialCredentials extends ChannelCredentials {
     };
   }
 
-  #handshake(socket: Socket, { address, expected }: { readonly address: string; readonly expected: string | undefined }): Promise<Socket> {
+  #handshake(socket: Socket, address: string, channelOptions: ChannelOptions): Promise<Socket> {
+    const expected = channelOptions['grpc.ssl_target_name_override'];
+    const startTls: typeof connectTlsForHttp2 = channelOptions[RAW_SOCKET_OPTION] === 1 ? connectTls : connectTlsForHttp2;
     const { secureContext, refusalOf } = this.#options;
     return new Promise((resolve, reject) => {
-      const secured = connectTls({ ...handshakeOptions(address, secureContext), socket }, () => {
+      const secured = startTls({ ...handshakeOptions(address, secureContext), socket }, () => {
         const refusal = refusalOf(secured, expected);
         if (refusal === undefined) resolve(secured);
         else secured.destroy(new Error(refusal));
