@@ -2,7 +2,7 @@
 // from the code and the fields of the error. The SDK's own hint is used where it names nothing of the SDK.
 import type { AccountDeclineReason, ErrorCode, LedgerlineError } from '@ledgerline/client';
 import { EARLIER_ATTEMPT, keyReusedHint } from '@ledgerline/client/internal';
-import type { HttpCaller } from './api-context.ts';
+import type { Role } from '../roles.ts';
 
 export const RETRY_WRITE =
   'the write may have committed: wait for `Retry-After`, then repeat the same request with the same Idempotency-Key, through any gateway. Do not use a new key';
@@ -17,7 +17,7 @@ export interface FailedRequest {
   /** The partition that the request names. The key of an error takes precedence. */
   readonly partition?: number | undefined;
   readonly hints?: RouteHints | undefined;
-  readonly caller?: HttpCaller | null;
+  readonly caller?: { readonly name: string | undefined; readonly role: Role } | null;
 }
 
 /** For the routes that take a key. An error has the key only if its partition is ambiguous or wrong. */
