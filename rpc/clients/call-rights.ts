@@ -4,7 +4,7 @@ import { type ByteString, byteStringOf, type WireRefusal } from '#protocol';
 import type { EntryRef, Refusal } from '../../consensus/vocabulary/types.ts';
 import type { LogRpc } from '../events.ts';
 import { type Denied, roleRefusal } from '../role-refusal.ts';
-import type { Permission } from '../roles.ts';
+import { hasRole, type Permission } from '../roles.ts';
 import { safeText } from '../safe-status.ts';
 import { type CallerContext, type ClientIdentity, callerOf, contextOf, type IdentifiedCall } from './caller.ts';
 
@@ -27,8 +27,12 @@ export class CallRights {
     this.#log = log;
   }
 
-  /** For a request that needs more than its method does. Returns `undefined` if the caller and its proxy may make it. */
+  /** Checks the roles of the caller and its proxy, for a request that needs more than its method does. */
   refusal(action: string, permission: Permission): (WireRefusal & Denied) | undefined {
+    const { certified, onBehalfOf } = this.#context;
+    const isLimitedByProxy = certified !== undefined && onBehalfOf !== undefined && !hasRole(certified.role, permission.role);
+    // The partition checks every other request of a scoped caller.
+    if (this.scope !== undefined && !isLimitedByProxy) return undefined;
     const denied = roleRefusal(action, permission, this.#context);
     return denied && { kind: 'refused', code: 'FORBIDDEN', outcome: 'none', ...denied };
   }

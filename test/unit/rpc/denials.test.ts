@@ -68,7 +68,7 @@ test('a node reports whose rights are insufficient, in a field and in the phrase
     [writer, as('scoped'), revoke, 'scope', /'ann' has the role scoped$/],
     [writer, as('admin'), grants, 'proxy', /'edge'/],
     [writer, as('scoped'), grants, 'scope', /'ann' has the role scoped$/],
-    [scoped, undefined, grants, 'scope', /'edge'/],
+    [scoped, undefined, (ledger: Ledgerline) => ledger.snapshots().take(), 'scope', /'edge'/],
     [scoped, as('writer'), pay, 'scope', /'edge'/],
     [roleless, undefined, pay, 'certificate', /'edge'/],
     [writer, as('writer', '0201013000'), pay, 'caller-certificate', /'ann'/],
