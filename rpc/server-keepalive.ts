@@ -13,18 +13,25 @@ export function keepAlive(session: Http2Session): void {
   let timer: NodeJS.Timeout | undefined;
   /** Bytes written before the last answered ping. Later ones may still be queued on the link. */
   let deliveredBytes = 0;
+  // `session.socket` is a proxy that forbids `destroy`, but `once` returns the socket itself.
+  const socket = session.socket.once('close', () => clearTimeout(timer));
   const after = (ms: number, run: () => void): void => {
     clearTimeout(timer);
     timer = setTimeout(() => {
-      if (!session.destroyed) run();
+      // A destroyed session waits for its last write. After a reset, TLS before Node.js 26 may never complete that.
+      if (session.destroyed) socket.destroy();
+      else run();
     }, ms).unref();
   };
   const awaitReply = (timeoutMs: number): void => {
-    const { bytesRead } = session.socket;
-    after(timeoutMs, () => (session.socket.bytesRead === bytesRead ? session.destroy() : awaitReply(timeoutMs)));
+    const { bytesRead } = socket;
+    after(timeoutMs, () => {
+      if (socket.bytesRead === bytesRead) session.destroy();
+      awaitReply(timeoutMs);
+    });
   };
   const ping = (): void => {
-    const { bytesWritten } = session.socket;
+    const { bytesWritten } = socket;
     const drainMs = (1000 * (bytesWritten - deliveredBytes)) / SLOW_LINK_BYTES_PER_SECOND;
     awaitReply(Math.min(SERVER_PING_TIMEOUT_MS + drainMs, SERVER_PING_TIMEOUT_MS_MAX));
     session.ping((error) => {
@@ -34,5 +41,4 @@ export function keepAlive(session: Http2Session): void {
     });
   };
   after(SERVER_PING_MS, ping);
-  session.once('close', () => clearTimeout(timer));
 }

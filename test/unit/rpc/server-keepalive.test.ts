@@ -48,3 +48,15 @@ test('a ping behind data gets the time that a slow link needs for that data', as
   t.mock.timers.tick(SERVER_PING_TIMEOUT_MS + 100);
   assert.equal(session.destroyed, true);
 });
+
+test('the socket of a silent connection is closed even if its last write never completes', async (t) => {
+  const { session, link } = await sessionAfter(t, 1);
+  const socket = session.socket.on('error', () => undefined);
+  t.mock.method(socket, '_final', () => undefined);
+  link.stall('forward');
+  t.mock.timers.tick(SERVER_PING_MS);
+  t.mock.timers.tick(SERVER_PING_TIMEOUT_MS + 100);
+  assert.deepEqual([session.destroyed, socket.destroyed], [true, false]);
+  t.mock.timers.tick(SERVER_PING_TIMEOUT_MS + 100);
+  assert.equal(socket.destroyed, true);
+});
