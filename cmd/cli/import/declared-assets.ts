@@ -48,10 +48,11 @@ export class AssetCheck {
     this.#file = file;
   }
 
-  /** Throws a `RangeError` unless every declared asset denotes the asset of the account. */
+  /** Throws a `RangeError` unless every declared asset denotes the asset of the account. `fix` is for the first. */
   check(declared: readonly DeclaredAsset[], { id, asset }: { readonly id: string; readonly asset: string }, fix = ''): void {
     const other = declared.find(({ text }) => !this.denotes(text, asset));
-    if (other !== undefined) throw new RangeError(`'${other.field}' is '${other.text}', but the account '${id}' holds ${asset}${fix}`);
+    if (other === undefined) return;
+    throw new RangeError(`'${other.field}' is '${other.text}', but the account '${id}' holds ${asset}${other === declared[0] ? fix : ''}`);
   }
 
   /** `EUR/2`, `EUR`, `eur` and `€` denote `EUR/2`. `EUR/3` and `Eur` do not. */

@@ -1,5 +1,6 @@
 // `import --postings --open-accounts`: derives the accounts that a file needs, and their assets, from its rows.
 import { ASSET_BYTES_MAX } from '#protocol';
+import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
 import { AssetCheck } from './declared-assets.ts';
 import type { AccountRow } from './import-accounts.ts';
 import { NewAsset } from './new-assets.ts';
@@ -14,8 +15,8 @@ const ASSET_HINT = 'nothing was sent: write the asset with its decimals, such as
 interface Commodity {
   /** As it is written, and in upper case if the file has both spellings. */
   name: string;
-  /** Whether `amount` equals `units` in every row, which is how an export shows an asset without decimals. */
-  isIndivisible: boolean;
+  /** `accounts export` writes the asset itself, so its `HUF` has no decimals. */
+  readonly isExported: boolean;
   readonly amounts: NewAsset;
 }
 
@@ -49,8 +50,8 @@ export async function missingAccounts(file: RowFile): Promise<AccountRow[]> {
     const composed = named.normalize();
     if (composed !== named && (uses.has(composed) || assets.of(composed) !== undefined))
       throw refuse(`'${named}' looks like another account, but is not in Unicode NFC`);
-    const { name, isIndivisible, amounts } = commodity;
-    const asset = chosen.get(commodity) ?? (isIndivisible ? name : orBadLine(use, () => amounts.assetFor(name, file.currencies)));
+    const { name, isExported, amounts } = commodity;
+    const asset = chosen.get(commodity) ?? (isExported ? name : orBadLine(use, () => amounts.assetFor(name, file.currencies)));
     if (typeof asset !== 'string') throw badLineError(file, asset, ASSET_HINT);
     if (Buffer.byteLength(asset) > ASSET_BYTES_MAX) throw refuse(`the asset '${asset}' is longer than ${ASSET_BYTES_MAX} bytes`);
     chosen.set(commodity, asset);
@@ -69,12 +70,11 @@ async function usesIn(file: RowFile): Promise<Map<string, Map<Commodity, Use>>> 
       const posting = item.kind === 'bad' ? item : orBadLine(item, (record) => postingOf(record, reader, file));
       if ('kind' in posting || posting.terms.length === 0 || posting.commodity === undefined) continue;
       const { record, account, candidates, commodity: name, terms } = posting;
-      const key = file.currencies.isCode(name) && file.origin !== 'export' ? name.toUpperCase() : name;
-      const commodity = commodities.get(key) ?? { name, isIndivisible: true, amounts: new NewAsset() };
+      const isExported = BASE_POSTING_COLUMNS.every((column) => Object.hasOwn(Object(record.value), column));
+      const key = file.currencies.isCode(name) && !isExported ? name.toUpperCase() : name;
+      const commodity = commodities.get(key) ?? { name, isExported, amounts: new NewAsset() };
       commodities.set(key, commodity);
       if (name === key) commodity.name = name;
-      const units = String(reader.value(record, 'units'));
-      commodity.isIndivisible &&= /^-?\d+$/.test(units) && reader.text(record, 'amount') === units;
       for (const term of terms) commodity.amounts.add(term);
       const own = uses.get(account) ?? new Map<Commodity, Use>();
       if (!own.has(commodity)) uses.set(account, own.set(commodity, { candidates, line: item.line }));

@@ -94,8 +94,17 @@ test('--open-accounts gives a currency at least the decimals of ISO 4217', async
   for (const asset of assets) assert.equal(await holding(`${asset}:to`), `1250 ${asset}`);
   await imports('--postings --open-accounts', postings(['symbol', '110.7 €', '']));
   assert.equal(await holding('symbol:to'), '11070 €/2');
-  await imports('--postings --open-accounts', deposit('amount;units;asset', ['-7;-7;HUF', '7;7;HUF']));
-  assert.equal(await holding('alice:HUF'), '7 HUF');
+});
+
+test('--open-accounts keeps the assets of an export, whichever column has the amount', async (context) => {
+  const { open, imports, out } = await openBooks(context);
+  for (const asset of ['HUF', 'huf']) await open(asset, asset);
+  await imports('--transfers', transfers(['HUF', '7', ''], ['huf', '7', '']));
+  for (const [format, column] of Object.entries({ csv: 'units', ndjson: 'amount' })) {
+    const copy = await openBooks(context);
+    await copy.imports(`--postings --open-accounts --column ${column}=${column}`, await out(`accounts export -o ${format}`));
+    assert.deepEqual([await copy.holding('HUF:to'), await copy.holding('huf:to')], ['7 HUF', '7 huf']);
+  }
 });
 
 test('--open-accounts refuses a scale that the file leaves in doubt', async (context) => {
