@@ -44,7 +44,7 @@ import { checkChangedMembers, clusterEntryOf, openBootstrapGuard } from './serve
 import { rolledBack, serveError, supervisedError } from './serve-errors.ts';
 import { Peers } from './serve-peers.ts';
 import { listenToSignals } from './serve-signals.ts';
-import { type NodeTls, openTls } from './serve-tls.ts';
+import { connectTls, type NodeTls, openTls } from './serve-tls.ts';
 import { loadConfig, resolvePodNodeId, type ServerConfig } from './server-config.ts';
 import { TraceFile } from './trace-file.ts';
 import type { NodeTracing } from './tracing/node-tracing.ts';
@@ -236,9 +236,9 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
 }
 
 /** How a client in this node reaches the other pods. */
-function accessTo(pod: PodIdentity, { tls }: ServerConfig) {
+function accessTo(pod: PodIdentity, config: ServerConfig) {
   const addresses = otherPods(pod).map(({ client }) => client);
-  return { url: `ledgerline://${addresses.join()}`, tls };
+  return { url: `ledgerline://${addresses.join()}`, ...connectTls(config) };
 }
 
 /**
