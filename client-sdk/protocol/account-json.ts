@@ -3,6 +3,8 @@
 import type { AccountEffects } from './types/account-effects.ts';
 
 const AMOUNTS_AS_JSON: PropertyDescriptor = { value: toJSON, writable: true, configurable: true };
+/** For the legs of every receipt: V8 defines a getter faster than a value. */
+const LEG_AS_JSON: PropertyDescriptor = { get: () => toJSON, configurable: true };
 
 function balancesAsJson(this: AccountEffects['balances']): Record<string, string> {
   return balancesJson(this);
@@ -40,7 +42,7 @@ export function setBalance(balances: Record<string, bigint>, id: string, balance
  * innermost objects, so that every part is serializable. The balances must come from `emptyBalances`. Idempotent.
  */
 export function withJsonAmounts<Owner extends Omit<AccountEffects, 'created'>>(owner: Owner): Owner {
-  for (const leg of owner.legs) withJson(leg);
+  for (const leg of owner.legs) Object.defineProperty(leg, 'toJSON', LEG_AS_JSON);
   for (const hold of owner.holds) withJson(hold);
   const { toJSON } = owner.balances;
   if (typeof toJSON === 'bigint') Object.defineProperty(owner, 'toJSON', OWNER_AS_JSON);

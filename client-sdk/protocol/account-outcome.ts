@@ -173,9 +173,19 @@ function readLeg(reader: WireReader, ids: readonly string[]): AccountLeg {
     else if (fieldTag === F3_BYTES) amountAt = skipBytes(reader);
     else reader.skip(fieldTag);
   }
-  const leg = { from: idAt(ids, from), to: idAt(ids, to), amount: integerAt(reader, amountAt) };
-  // A copy, to avoid pretenuring: see `receiptOf` in submit/receipts.ts.
-  return { ...leg };
+  return legOf({ from: idAt(ids, from), to: idAt(ids, to), amount: integerAt(reader, amountAt) });
+}
+
+/**
+ * Copies a leg, to avoid pretenuring: see `receiptOf` in submit/receipts.ts. It does not use a spread, because adding
+ * `toJSON` to such a copy is slow on Node.js 20.
+ */
+export function legOf({ from, to, amount }: AccountLeg): AccountLeg {
+  const leg = {} as { from: string; to: string; amount: bigint };
+  leg.from = from;
+  leg.to = to;
+  leg.amount = amount;
+  return leg;
 }
 
 function readHold(reader: WireReader, ids: readonly string[]): AccountHoldChange {

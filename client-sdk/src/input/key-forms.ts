@@ -11,7 +11,8 @@ function keyText(this: KeyInput): string {
   return isUtf8(name) ? name.toString() : `base64:${name.toString('base64')}`;
 }
 
-const TO_STRING: PropertyDescriptor = { value: keyText };
+/** V8 defines a getter faster than a value. */
+const TO_STRING: PropertyDescriptor = { get: () => keyText, configurable: true };
 
 /**
  * Adds a non-enumerable `toString` method to a key that the SDK returns. Idempotent. A class would break the programs

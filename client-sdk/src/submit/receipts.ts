@@ -1,7 +1,7 @@
 // Builds the receipt of a committed transaction, with the effects of its account operations if it has any.
 
 import { emptyBalances, setBalance, withJsonAmounts } from '../../protocol/account-json.ts';
-import { bigintOf, decodeAccountOutcome } from '../../protocol/account-outcome.ts';
+import { bigintOf, decodeAccountOutcome, legOf } from '../../protocol/account-outcome.ts';
 import { unzigzag } from '../../protocol/account-tags.ts';
 import { textOfBytes, type WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import type { AccountEffects, AccountLeg } from '../../protocol/types/account-effects.ts';
@@ -29,10 +29,7 @@ export function maybeRunEffects(
   start: number,
 ): AccountEffects | undefined {
   if (!operations.every((operation) => operation.kind === 'leg')) return undefined;
-  const legs = operations.map(({ from, to, amount }) => {
-    const leg = { from: textOfBytes(from), to: textOfBytes(to), amount };
-    return { ...leg };
-  });
+  const legs = operations.map(({ from, to, amount }) => legOf({ from: textOfBytes(from), to: textOfBytes(to), amount }));
   const balances = emptyBalances();
   let unreadable: Set<string> | undefined;
   let at = start;
