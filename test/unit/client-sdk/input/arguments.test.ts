@@ -4,6 +4,9 @@ import { after, before, describe, test } from 'node:test';
 import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { FakeCluster } from '../../../support/fake-server.ts';
 
+// These tests pass hundreds of unknown options. guards.test.ts checks the warnings.
+process.removeAllListeners('warning');
+
 const PAYMENT = { type: 'payment.v1', data: 'ten euros' };
 const PATIENT = { deadlineMs: 10_000 };
 const JUNK: readonly unknown[] = [

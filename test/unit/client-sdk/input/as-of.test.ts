@@ -5,6 +5,9 @@ import { memoryStore } from '@ledgerline/client/memory';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { collect } from '../../../support/account-journal.ts';
 
+// These tests pass hundreds of unknown options. guards.test.ts checks the warnings.
+process.removeAllListeners('warning');
+
 const memory = await memoryLedger();
 after(() => memory.close());
 const { ledger } = memory;

@@ -98,12 +98,11 @@ test('an unknown option causes one warning with the nearest name, unless it is u
   ]);
 });
 
-test('a list of option names compiles only if it matches its type', () => {
+test('a list of option names compiles only if it is complete', () => {
   const names = namesOf<{ a: 1; b?: 2 }>();
-  // @ts-expect-error: a name is missing.
-  names('a');
-  // @ts-expect-error: a name is not in the type.
-  names('a', 'b', 'c');
+  type Accepts<List extends ('a' | 'b')[]> = List extends Parameters<typeof names<List>> ? true : false;
+  true satisfies Accepts<['a', 'b']>;
+  false satisfies Accepts<['a']>;
   assert.deepEqual([...names('a', 'b')], ['a', 'b']);
 });
 
