@@ -24,7 +24,7 @@ const SECTIONS: readonly (readonly [string, RegExp])[] = [
   ['Snapshots and log entries', / (\w*Snapshot\w*|NodeVerdicts|LogEntry|FetchOptions|EntriesOptions)$/],
   ['Cluster administration', /members|upgrade|clocks|activity| (Cluster\w+|NodeStatus|StorageStatus|ArchiveStatus|Leadership\w+)$/],
   ['Metrics and traces', /events|tracing/],
-  ['Errors', /error| (\w+Error|ErrorCode|Outcome)$/],
+  ['Errors', /error| (\w+Error|ErrorCode|Denial|Outcome)$/],
   ['Testing', /testing/],
 ];
 
