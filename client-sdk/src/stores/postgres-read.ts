@@ -1,10 +1,11 @@
 // One read transaction in PostgreSQL, from after BEGIN to ROLLBACK. It keeps the service's statements in the snapshot
 // and on the search path of the view: a transaction that the service begins becomes a savepoint.
 import { IsolationError } from '../api/isolation-error.ts';
+import { catchRejection } from '../input/thenables.ts';
 import { stateOf } from './postgres-errors.ts';
 import { ABORTED, Handle } from './postgres-handle.ts';
 import type { Session } from './postgres-session.ts';
-import { replaceBoundaries } from './sql-statements.ts';
+import { controlOf, replaceBoundaries, statementsOf } from './sql-statements.ts';
 import { lateStatementError, lostSnapshotError } from './write-guard.ts';
 
 /** The store also creates this savepoint, after it has taken the snapshot and set the search path. */
@@ -20,10 +21,16 @@ const SHADOWING_TABLES = `SELECT format('%s.%I', relnamespace::regnamespace, rel
     AND pg_table_is_visible(oid) AND relname IN (SELECT own.relname FROM pg_class AS own
       WHERE own.relnamespace = quote_ident($1)::regnamespace AND own.oid <> pg_class.oid)`;
 
+/** Whether the text may restore the search path or release locks, after which SHADOWING_TABLES finds nothing. */
+function mayRestorePath(text: string): boolean {
+  return MAY_CHANGE_PATH.test(text) || statementsOf(text, 'postgres').some((one) => controlOf(one, 'postgres') !== undefined);
+}
+
 export class PostgresRead {
   readonly handle: Handle;
   readonly #session: Session;
   readonly #space: string;
+  readonly #pathChecks: Promise<void>[] = [];
   #isOpen = true;
   #mayHaveChangedPath = false;
 
@@ -33,6 +40,7 @@ export class PostgresRead {
     this.handle = new Handle(session, {
       admit: (text) => {
         if (!this.#isOpen) throw lateStatementError();
+        if (this.#mayHaveChangedPath && mayRestorePath(text)) this.#startPathCheck();
         this.#mayHaveChangedPath ||= MAY_CHANGE_PATH.test(text);
       },
       rewrite: (text) => replaceBoundaries(text, 'postgres', NESTED),
@@ -48,11 +56,19 @@ export class PostgresRead {
 
   /** Ends the transaction. Rejects with IsolationError if the function may have read other rows than the view's. */
   async end(): Promise<void> {
-    if (this.#mayHaveChangedPath) await this.#checkPath();
+    if (this.#mayHaveChangedPath) this.#startPathCheck();
+    await Promise.all(this.#pathChecks);
     // The savepoint is gone if a statement that could not be rewritten, such as a submittable, ended the transaction.
     await this.#session.query(`${NESTED.end}; ROLLBACK`).catch((error: unknown) => {
       throw ENDED.includes(stateOf(error)) ? lostSnapshotError() : error;
     });
+  }
+
+  /** The connection runs the check before the next statement. `end` reports its failure. */
+  #startPathCheck(): void {
+    const check = this.#checkPath();
+    catchRejection(check);
+    this.#pathChecks.push(check);
   }
 
   async #checkPath(): Promise<void> {

@@ -290,4 +290,17 @@ function readTests(): void {
       await assert.rejects(readAfter(running(text)), { reason: 'external-table' });
     assert.equal(await readAfter(running("SELECT set_config('app.tenant', 'a', true) FROM public.balances")), 300);
   });
+
+  test('a read fails if it left the view under a search path that it has since restored', async () => {
+    await pool.query(CREATE);
+    await using view = open();
+    const readBetween = (first: string, last: string) =>
+      view.read(async (db) => {
+        await db.query(first);
+        return cents(db).finally(() => db.query(last));
+      }, LONG_DEADLINE);
+    for (const last of ['COMMIT', 'ROLLBACK', 'ROLLBACK TO own', "SET search_path = ''"])
+      await assert.rejects(readBetween('BEGIN; SAVEPOINT own; SET LOCAL search_path = public', last), { reason: 'external-table' }, last);
+    assert.equal(await readBetween("BEGIN; SELECT set_config('app.tenant', 'a', true)", 'COMMIT'), 300);
+  });
 }
