@@ -9,10 +9,11 @@ export function withClockAt<T>(time: number, run: () => T): T {
   let isRunning = true;
   // Code that `run` initializes may keep a reference to the replacement.
   const now = (): number => (isRunning ? time : original.now());
-  const fixed: DateConstructor = new Proxy(original, {
-    get: (target, name) => (name === 'now' ? now : Reflect.get(target, name)),
-    construct: (target, args, newTarget) =>
-      Reflect.construct(target, args.length === 0 ? [now()] : args, newTarget === fixed ? target : newTarget),
+  // A proxy cannot replace a property of a frozen target, so its target is a bound copy.
+  const fixed: DateConstructor = new Proxy(original.bind(undefined) as DateConstructor, {
+    get: (_, name) => (name === 'now' ? now : Reflect.get(original, name)),
+    construct: (_, args, newTarget) =>
+      Reflect.construct(original, args.length === 0 ? [now()] : args, newTarget === fixed ? original : newTarget),
   });
   Reflect.set(globalThis, 'Date', fixed);
   try {

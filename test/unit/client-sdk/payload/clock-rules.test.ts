@@ -1,6 +1,7 @@
 // Payloads whose schema compares a field with the clock stay readable after that time has passed.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { runInNewContext } from 'node:vm';
 import { Ledgerline, type PayloadSchema } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { z } from 'zod';
@@ -92,5 +93,20 @@ test('a rule about the time that has a fallback gives the same value a year late
   for (const schema of schemas) {
     const { at, read } = await committed(context, schema, MINUTE_MS);
     assert.equal(read(), at);
+  }
+});
+
+test('a reader sets the clock of a schema even if `Date` is frozen', async () => {
+  await using memory = await memoryLedger({ startTime: new Date('2020-01-01') });
+  const at = memory.clock.now() + MINUTE_MS;
+  const { offset } = await memory.ledger.submit({ type: 't', data: String(at) });
+  await using reader = await Ledgerline.connect(memory.url, { types: { t: future.refine(() => new Date() instanceof Date).catch(0) } });
+  const transaction = await reader.get(offset);
+  const original = Date;
+  Reflect.set(globalThis, 'Date', Object.freeze(runInNewContext('Date')));
+  try {
+    assert.equal(Reflect.get(Object(transaction), 'payload'), at);
+  } finally {
+    Reflect.set(globalThis, 'Date', original);
   }
 });
