@@ -62,3 +62,15 @@ test('the transaction whose handler closes the consumer is the last, and is chec
     assert.deepEqual(handled, expected);
   }
 });
+
+test("a handler can await close() whatever the application's stack trace settings are", async (context) => {
+  await using memory = await memoryLedger();
+  await memory.ledger.submit({ type: 'paid', data: '1' });
+  const settings = () => ({ prepareStackTrace: Error.prepareStackTrace, stackTraceLimit: Error.stackTraceLimit });
+  const [original, custom] = [settings(), { prepareStackTrace: () => '', stackTraceLimit: 0 }];
+  context.after(() => Object.assign(Error, original));
+  Object.assign(Error, custom);
+  const consumer = memory.ledger.consume({ ...follow(), handle: (): Promise<void> => consumer.close() });
+  await consumer.ended;
+  assert.deepEqual(settings(), custom);
+});
