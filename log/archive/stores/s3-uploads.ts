@@ -104,20 +104,24 @@ export function putObject(upload: Upload, bytes: Uint8Array): Promise<'created' 
 
 /** Uses `If-Match`, because a bucket policy may refuse unconditional writes. */
 export async function replaceObject(upload: Upload, bytes: Uint8Array): Promise<void> {
-  const { connection, action, object } = upload;
+  let etag: string | undefined;
   try {
-    const IfMatch = await connection.request({ action }, async ({ client, options }) =>
-      required((await client.send(new HeadObjectCommand(object), options)).ETag, 'ETag'),
-    );
-    await put(upload, bytes, { IfMatch });
+    etag = await etagOf(upload);
+    await put(upload, bytes, { IfMatch: etag });
   } catch (error) {
     const status = error instanceof S3Error ? error.status : undefined;
     if (status === 404) await putObject(upload, bytes);
-    // Some stores implement only If-None-Match.
-    else if (status === 501) await put(upload, bytes, {});
-    // After a 412, another node has replaced the object, or an attempt whose response was lost.
+    // A store need implement only If-None-Match, so it may refuse even an ETag that matches.
+    else if (status === 501 || (status === 412 && (await etagOf(upload)) === etag)) await put(upload, bytes, {});
+    // After any other 412, another node has replaced the object, or an attempt whose response was lost.
     else if (status !== 412) throw error;
   }
+}
+
+function etagOf({ connection, action, object }: Upload): Promise<string> {
+  return connection.request({ action }, async ({ client, options }) =>
+    required((await client.send(new HeadObjectCommand(object), options)).ETag, 'ETag'),
+  );
 }
 
 function put(upload: Upload, bytes: Uint8Array, condition: { readonly IfNoneMatch?: '*'; readonly IfMatch?: string }): Promise<void> {

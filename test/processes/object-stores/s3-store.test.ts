@@ -104,6 +104,13 @@ s3Test('a replacement yields to a concurrent one, and works on a store without I
   await assertHolds(store, 'one', bytesOf('two'));
 });
 
+s3Test('a replacement works on a store that refuses a matching ETag', async ({ proxy, store }) => {
+  await store.create('one', ONE);
+  proxy.inject({ kind: 'error', status: 412, code: 'PreconditionFailed' }, { when: ({ headers }) => 'if-match' in headers });
+  await store.replace('one', bytesOf('two'));
+  await assertHolds(store, 'one', bytesOf('two'));
+});
+
 s3Test('commands outlast throttling, but not a wrong endpoint, an expired token or their timeout', async ({ t, s3, proxy, url }) => {
   const directory = await temporaryDirectory(t);
   const file = join(directory, 'node.yaml');
