@@ -3,7 +3,6 @@
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { LogBase } from '../../consensus/vocabulary/types.ts';
 import { readSmallFile, removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
-import { unless } from '../format/errors.ts';
 import { integersAt, recordOf } from '../format/json-fields.ts';
 
 /** No generation has this number. Versions 0.2.0 and 0.3.0 ignore the file, but refuse to save beside other names. */
@@ -27,11 +26,11 @@ export async function writeGoal(disk: Disk, path: string, offsets: readonly numb
   await writeSmallFile(disk, { directory: path, name: GOAL_FILE }, Buffer.from(`${JSON.stringify({ goal: offsets })}\n`));
 }
 
-/** Returns no offsets if the file is missing or corrupt, because it must never prevent a restore. */
+/** Returns no offsets if the file is missing, unreadable or corrupt, because it must never prevent a restore. */
 export async function readGoal(disk: Disk, path: string): Promise<readonly number[]> {
-  const bytes = await unless('ENOENT', readSmallFile(disk, `${path}/${GOAL_FILE}`, GOAL_BYTES_MAX));
   try {
-    return bytes === undefined ? [] : integersAt(recordOf(JSON.parse(new TextDecoder().decode(bytes))), 'goal');
+    const bytes = await readSmallFile(disk, `${path}/${GOAL_FILE}`, GOAL_BYTES_MAX);
+    return integersAt(recordOf(JSON.parse(new TextDecoder().decode(bytes))), 'goal');
   } catch {
     return [];
   }

@@ -1,5 +1,6 @@
 // Resolves `--to` and `--until` to the history to restore from an archive, and describes that history.
 import type { Archive, EarlierArchive } from '../../../log/archive/archive-types.ts';
+import type { KnownGoals } from '../../../log/archive/restore/archive-check.ts';
 import { ChunkWalk } from '../../../log/archive/restore/chunk-walk.ts';
 import {
   type PartitionPlan,
@@ -31,7 +32,7 @@ import {
 } from './restore-plan.ts';
 import type { OmittedLog } from './undone-grants.ts';
 
-type Options = PlanOptions & { readonly previous?: readonly EarlierArchive[] };
+type Options = PlanOptions & KnownGoals & { readonly previous?: readonly EarlierArchive[] };
 
 /** The target of each partition, in order. A value of `--to` may end with `@INDEX`. Throws a usage error. */
 export function archiveTargetsOf({ to = [], until }: CutArguments, partitions: number): PartitionTarget[] {
@@ -50,7 +51,7 @@ export async function archivePlan(archive: Archive, targets: readonly PartitionT
   const partitions: PlannedPartition[] = [];
   const goals: number[] = [];
   for (const [at, target] of targets.entries()) {
-    goals.push(target.point === undefined ? await archive.partition(at + 1).goalOffset() : 0);
+    goals.push(target.point === undefined ? (options.goals?.[at] ?? (await archive.partition(at + 1).goalOffset())) : 0);
     const plan = await planPartition(archive, at + 1, { ...target, ...options });
     if (plan.kind !== 'planned') throw notInArchive(plan, { archive, partition: at + 1 });
     partitions.push(plan);

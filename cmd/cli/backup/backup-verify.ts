@@ -66,12 +66,15 @@ async function conclude(check: SourceCheck, output: OutputContext & { readonly p
 async function checkArchive(archive: Archive, output: OutputContext): Promise<SourceCheck> {
   const { cluster, partitions, earlier } = archive.identity;
   const onNote = (text: string): void => output.render.note(text);
+  // A verification can take hours, and a save that starts meanwhile must not fail it.
+  const goals = await Promise.all(Array.from({ length: partitions }, (_, at) => archive.partition(at + 1).goalOffset()));
   const checks: PartitionCheck[] = [];
   await withProgress(
     output,
     { label: 'checking', total: partitions, unit: 'partitions', done: () => checks.length },
     async (onProgress) => {
-      for (let partition = 1; partition <= partitions; partition++) checks.push(await checkPartition(archive, partition, onProgress));
+      for (let partition = 1; partition <= partitions; partition++)
+        checks.push(await checkPartition(archive, partition, onProgress, { goals }));
     },
   );
   const checked = checks.map(({ partition, chunks, snapshots, bytes }) => ({ partition, chunks, snapshots, bytes }));
@@ -92,7 +95,7 @@ async function checkArchive(archive: Archive, output: OutputContext): Promise<So
       ...earlier.map(({ url }) => `not checked: the earlier history in ${url}`),
     ],
     planTrial: async () => ({
-      plan: await archivePlan(archive, archiveTargetsOf({}, partitions), { damaged: new Set(), onNote }),
+      plan: await archivePlan(archive, archiveTargetsOf({}, partitions), { damaged: new Set(), onNote, goals }),
       bytes: checks.reduce((sum, { restoreBytes }) => sum + restoreBytes, 0),
     }),
   };

@@ -29,9 +29,19 @@ export interface PartitionCheck {
   readonly gap: HistoryGap | undefined;
 }
 
+export interface KnownGoals {
+  /** The goal offset of each partition, as it was read earlier. By default, the current goals apply. */
+  readonly goals?: readonly number[];
+}
+
 /** `onProgress` gets the size of what was read, and may throw to cancel. Throws `ArchiveError` if the store fails. */
-export async function checkPartition(archive: Archive, partition: number, onProgress: (bytes: number) => void): Promise<PartitionCheck> {
-  const goalOffset = await archive.partition(partition).goalOffset();
+export async function checkPartition(
+  archive: Archive,
+  partition: number,
+  onProgress: (bytes: number) => void,
+  { goals }: KnownGoals = {},
+): Promise<PartitionCheck> {
+  const goalOffset = goals?.[partition - 1] ?? (await archive.partition(partition).goalOffset());
   // A snapshot is uploaded after its chunk, so in this order of listings a growing archive is consistent.
   const indexes = new Set<number>();
   for await (const index of archive.partition(partition).snapshotIndexes()) indexes.add(index);
@@ -119,7 +129,8 @@ async function checkChunks(walk: ChunkWalk, { partition, goalOffset, indexes, on
   const unmet = previous && unmetGoal({ partition, last: previous.last }, goalOffset);
   if (previous !== undefined && newestIndex > previous.last.index)
     errors.push(walk.unusable(previous.number + 1, 'is missing: the archive has a later snapshot'));
-  else if (unmet !== undefined) errors.push(walk.unusable(walk.lastNumber + 1, `is missing, so the archive is incomplete: ${unmet}`));
+  else if (unmet !== undefined)
+    errors.push(walk.unusable(walk.lastNumber + 1, `is missing, so the archive is incomplete: ${unmet}. Let it finish, or run it again`));
   return { findings: errors.map(({ object, message }) => ({ object, what: message })), positions, tailBytes, start };
 }
 

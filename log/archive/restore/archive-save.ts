@@ -32,7 +32,7 @@ export interface SavedPartition {
 export async function saveArchive(archive: Archive, options: ArchiveSaveOptions): Promise<SavedPartition[]> {
   const { source } = options;
   const goals = await Promise.all(Array.from({ length: source.partitions }, (_, at) => source.goal(at + 1)));
-  for (const [at, goal] of goals.entries()) await new PartitionSave(archive.partition(at + 1), options).recordGoal(goal);
+  await recordGoals(archive, goals, options);
   await archive.raiseFormat((await source.format?.()) ?? 1);
   const saved: SavedPartition[] = [];
   const gaps: string[] = [];
@@ -55,6 +55,13 @@ export async function saveArchive(archive: Archive, options: ArchiveSaveOptions)
     what: `${archive.url} cannot be extended: the cluster has compacted the entries after ${gaps.join(' and ')}`,
     next: 'Keep this archive, and save to a new location. Then save more often, raise storage.retention, or configure archive.url.',
   });
+}
+
+/** A goal is never deleted, so all partitions are compared first: any of them may reveal a clone of the cluster. */
+async function recordGoals(archive: Archive, goals: readonly SaveGoal[], options: ArchiveSaveOptions): Promise<void> {
+  const isDue: boolean[] = [];
+  for (const [at, goal] of goals.entries()) isDue.push(await new PartitionSave(archive.partition(at + 1), options).canExtendTo(goal));
+  for (const [at, { offset }] of goals.entries()) if (isDue[at]) await archive.partition(at + 1).createGoal(offset);
 }
 
 async function checkRestorable(archive: Archive, saved: SavedPartition, options: ArchiveSaveOptions): Promise<void> {
@@ -117,12 +124,17 @@ class PartitionSave {
     this.#writer = new ChunkWriter(archived, this.#log);
   }
 
-  /** A goal is never deleted, so none is recorded in an archive that this cluster cannot continue. */
-  async recordGoal({ offset }: SaveGoal): Promise<void> {
+  /** Whether the archive ends before the goal, and the cluster's log is known to continue it. */
+  async canExtendTo({ offset }: SaveGoal): Promise<boolean> {
     const end = await this.#writer.findEnd();
-    if (offset < (end?.last.nextOffset ?? 1)) return;
-    if (end !== undefined && (await this.#retryIfCompacted(() => this.#writer.compare(end.last))) === 'gap') return;
-    await this.#archived.createGoal(offset);
+    if (offset < (end?.last.nextOffset ?? 1)) return false;
+    if (end === undefined) return true;
+    for (let round = 0; round <= BACKUP_IDLE_ROUNDS_MAX; round++) {
+      const comparison = await this.#retryIfCompacted(() => this.#writer.compare(end.last));
+      if (comparison !== 'behind') return comparison === 'matches';
+      await this.#options.pause();
+    }
+    throw new Error(`partition ${this.#archived.partition}: no reachable node has applied the end of the archive`);
   }
 
   async run(goal: SaveGoal): Promise<SavedPartition | 'gap'> {

@@ -1,9 +1,11 @@
 // Every command that reads a backup or an archive notices that its last save did not finish.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { cp, writeFile } from 'node:fs/promises';
+import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { archivePlan, archiveTargetsOf } from '../../../../../cmd/cli/backup/archive-plan.ts';
+import { checkPartition } from '../../../../../log/archive/restore/archive-check.ts';
 import { GOAL_FILE, readGoal } from '../../../../../log/backup/save-goal.ts';
 import { saveBackup } from '../../../../../log/backup/saving.ts';
 import { nodeDisk } from '../../../../../log/disk/node-disk.ts';
@@ -91,6 +93,36 @@ test('a clone of the cluster with another history records no goal in its archive
   commit(saved.cluster, { count: 9, second: 2 });
   await assert.rejects(saved.save(), { code: 'OTHER_HISTORY' });
   assert.equal(await saved.archive.partition(1).goalOffset(), 2);
+});
+
+test('a clone with more transactions in fewer entries records no goal', async (context) => {
+  const saved = await regularArchive(context, { entries: 2 });
+  saved.cluster.log().length = 0;
+  commit(saved.cluster, { count: 9, second: 2 });
+  await assert.rejects(saved.save(), /no reachable node has applied/);
+  assert.equal(await saved.archive.partition(1).goalOffset(), 4);
+});
+
+test('a clone that differs only in a later partition records no goal in an earlier one', async (context) => {
+  const saved = await regularArchive(context, { entries: 1, partitions: 2 });
+  saved.cluster.log(2).pop();
+  for (const partition of [1, 2]) commit(saved.cluster, { count: 9, second: 2, partition });
+  await assert.rejects(saved.save(), { code: 'OTHER_HISTORY' });
+  assert.equal(await saved.archive.partition(1).goalOffset(), 2);
+});
+
+test('an unreadable goal of a backup directory is ignored', async (context) => {
+  const { directory } = await emptyArchive(context);
+  await mkdir(join(directory, GOAL_FILE));
+  assert.deepEqual(await readGoal(nodeDisk(), directory), []);
+});
+
+test('a save that starts during a verification does not fail it', async (context) => {
+  const saved = await regularArchive(context, { entries: 1, partitions: 2 });
+  await interrupt(saved, saved.save);
+  assert.deepEqual((await checkPartition(saved.archive, 2, () => undefined, { goals: [2, 2] })).findings, []);
+  const plan = await archivePlan(saved.archive, archiveTargetsOf({}, 2), { damaged: new Set(), onNote: () => undefined, goals: [2, 2] });
+  assert.deepEqual(plan.to, ['1:2@0', '2:2@0']);
 });
 
 test('the goals of version 1 are readable', async (context) => {
