@@ -1,10 +1,10 @@
 // Makes account effects work with `JSON.stringify`, which throws on a bigint. Amounts are serialized as decimal
 // strings.
+import { hiddenMethod } from './hidden-method.ts';
 import type { AccountEffects } from './types/account-effects.ts';
 
 const AMOUNTS_AS_JSON: PropertyDescriptor = { value: toJSON, writable: true, configurable: true };
-/** For the legs of every receipt: V8 defines a getter faster than a value. */
-const LEG_AS_JSON: PropertyDescriptor = { get: () => toJSON, configurable: true };
+const LEG_AS_JSON = hiddenMethod('toJSON', toJSON);
 
 function balancesAsJson(this: AccountEffects['balances']): Record<string, string> {
   return balancesJson(this);

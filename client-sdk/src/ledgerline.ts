@@ -43,7 +43,7 @@ import { connect } from './connect.ts';
 import { LogConsumer } from './derive/consume/consumer.ts';
 import { LedgerView } from './derive/view/view.ts';
 import { viewPlanOf } from './derive/view/view-plan.ts';
-import { checkOptionalText, checkOptions, checkTransactionRecord } from './input/arguments.ts';
+import { checkOptionalText, checkOptions, checkTransactionRecord, NO_OPTIONS } from './input/arguments.ts';
 import { checkNoAsOf } from './input/as-of.ts';
 import type { CallName } from './input/option-names.ts';
 import { partitionOf } from './input/route.ts';
@@ -148,7 +148,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   submit(input: TypedInput<Types>, options?: CallOptions): Promise<SubmitReceipt>;
   /** Submits a transaction with `data` or `deltas`, or retries one under the `key` of its receipt or error. */
   submit(input: TransactionInput | RetryInput, options?: CallOptions): Promise<SubmitReceipt>;
-  submit(input: object, options: CallOptions = {}): Promise<SubmitReceipt> {
+  submit(input: object, options = NO_OPTIONS): Promise<SubmitReceipt> {
     return this.#submits.submit(input as TransactionInput, options);
   }
 

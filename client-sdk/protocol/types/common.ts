@@ -20,8 +20,9 @@ export interface ClusterLimits {
  * keys of receipts, errors and transactions include their partition. Given a key without a partition, `lookup` and
  * `resolve` cover all partitions.
  *
- * A key that the client returns converts to a string: its name, `base64:…` if the name is not UTF-8, or `generated:…`.
- * That text omits the partition. To store a key, use `JSON.stringify`: every call accepts the parsed JSON.
+ * A key that the client returns converts to a string: its name, `[base64:…]` if the name is not UTF-8, or
+ * `[generated:…]`. That text omits the partition, and calls accept a bracketed form only as part of a longer key. To
+ * store a key, use `JSON.stringify`: every call accepts the parsed JSON.
  */
 export type KeyInput =
   | { readonly named: string | Uint8Array; readonly partition?: number | undefined }

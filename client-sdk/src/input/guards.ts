@@ -1,19 +1,21 @@
 // Detects calls that are probably mistakes: unknown options, payments without an idempotency key, and keys that were
 // built from an object. Existing programs make such calls, so each causes one process warning, and fails with INVALID
-// only in strict mode. Input that is always invalid is left to the other modules of this folder.
+// only in strict mode. The text of a generated or binary key is rejected in every mode.
 import type { OperationKind } from '../../protocol/account-operations.ts';
-import type { KeyInput, RetryInput, TransactionInput } from '../api/api.ts';
-import { invalid } from '../api/errors.ts';
-import { shown } from './arguments.ts';
-import { GENERATED_KEY_TEXT, hasText } from './key-forms.ts';
+import type { CallOptions, KeyInput, RetryInput, TransactionInput } from '../api/api.ts';
+import type { HandlerContext } from '../api/api-derive.ts';
+import { invalid, LedgerlineError } from '../api/errors.ts';
+import { NO_OPTIONS, shown } from './arguments.ts';
+import { ENCODED_KEY_TEXT, hasText } from './key-forms.ts';
 import { isKeyHandle } from './keys.ts';
 import { nearestName } from './nearest-name.ts';
-import { type CallName, OPTION_NAMES, type OptionNames } from './option-names.ts';
+import { type CallName, namesOf, OPTION_NAMES, type OptionNames } from './option-names.ts';
 
 /** Bounds the memory and the output of a client whose option names come from its users. */
 const WARNINGS_MAX = 1_000;
 /** The operations that change a balance or a held amount. */
 const MOVES_MONEY: ReadonlySet<OperationKind> = new Set(['leg', 'hold', 'adjust', 'capture', 'release', 'reverse']);
+const CONTEXT_FIELDS = [...namesOf<HandlerContext>()('attempt', 'idempotencyKey', 'signal')];
 const RETRY_PAYS_TWICE = 'so every retry runs again and may pay twice. Pass an idempotency key as `key`.';
 
 /** The guards of one client, or of one call that has no client. */
@@ -35,8 +37,16 @@ export class Guards {
   /** Like `checkOptions`, for a function with its own list. An option that is `undefined` is absent. */
   checkNames<T>(call: string, options: T, names: OptionNames): T {
     if (typeof options !== 'object' || Array.isArray(options)) return options;
-    for (const name in options) if (!names.has(name) && options[name] !== undefined) this.#reportOption(call, name, names);
+    for (const name in options)
+      if (!names.has(name) && options[name] !== undefined && !isContextField(name, options)) this.#reportOption(call, name, names);
     return options;
+  }
+
+  /** The `idempotencyKey` of a handler context does not become the key of the transaction. */
+  checkSubmitOptions({ key }: TransactionInput | RetryInput, options: CallOptions): CallOptions {
+    if (options === NO_OPTIONS) return options;
+    if (key === undefined && isContextField('idempotencyKey', options)) this.#reportOption('submit', 'idempotencyKey', OPTION_NAMES.submit);
+    return this.checkOptions('submit', options);
   }
 
   /** Checks the field names of a transaction, its locks and its deltas. */
@@ -74,13 +84,16 @@ export class Guards {
 
   #checkKeyName(name: unknown): void {
     const text = name instanceof Uint8Array ? Buffer.from(name).toString() : name;
-    if (typeof text !== 'string') return;
+    if (typeof text !== 'string' || !text.includes('[')) return;
     if (text.includes('[object ')) {
       const problem = 'was built from an object, so different requests share it and only the first takes effect. Build it from an id';
       this.#report('LEDGERLINE_SUSPICIOUS_KEY', 'object', `the idempotency key ${shown(text)} ${problem}`);
-    } else if (text[0] === 'g' && GENERATED_KEY_TEXT.test(text)) {
-      const problem = 'is the text of a generated key, which does not identify its transaction. Pass the key itself, or its parsed JSON';
-      this.#report('LEDGERLINE_SUSPICIOUS_KEY', 'generated', `the idempotency key ${shown(text)} ${problem}`);
+    } else if (ENCODED_KEY_TEXT.test(text)) {
+      // As a name, the text is an unused key: `resolve` would report a void, and a retry would pay again.
+      throw new LedgerlineError('INVALID', `${shown(text)} is only the text of a generated or binary key`, {
+        outcome: 'unknown',
+        unknownHint: 'its transaction may be in the log: pass the key itself, or its parsed JSON. To derive another key, add a prefix',
+      });
     }
   }
 
@@ -102,4 +115,9 @@ export class Guards {
     this.#warned.add(subject);
     process.emitWarning(message, { type: 'LedgerlineWarning', code });
   }
+}
+
+/** A handler may pass its whole context as options, for the sake of `signal`. */
+function isContextField(name: string, options: unknown): boolean {
+  return CONTEXT_FIELDS.includes(name) && CONTEXT_FIELDS.every((field) => field in Object(options));
 }

@@ -1,18 +1,18 @@
 // The text and JSON forms of an idempotency key. Services derive other keys from the text, so it must never change.
 import { isUtf8 } from 'node:buffer';
+import { hiddenMethod } from '../../protocol/hidden-method.ts';
 import type { KeyInput } from '../api/api.ts';
 
-/** Matches the text of a generated key. */
-export const GENERATED_KEY_TEXT = /^generated:[0-9a-f]{32}$/;
+/** Matches the text of a generated or binary key. The brackets distinguish it from the names that services choose. */
+export const ENCODED_KEY_TEXT = /^\[(?:generated:[0-9a-f]{32}|base64:[A-Za-z0-9+/]+=*)\]$/;
 
 function keyText(this: KeyInput): string {
-  if (!('named' in this)) return `generated:${Buffer.from(this.generated).toString('hex')}`;
+  if (!('named' in this)) return `[generated:${Buffer.from(this.generated).toString('hex')}]`;
   const name = Buffer.from(this.named);
-  return isUtf8(name) ? name.toString() : `base64:${name.toString('base64')}`;
+  return isUtf8(name) ? name.toString() : `[base64:${name.toString('base64')}]`;
 }
 
-/** V8 defines a getter faster than a value. */
-const TO_STRING: PropertyDescriptor = { get: () => keyText, configurable: true };
+const TO_STRING = hiddenMethod('toString', keyText);
 
 /**
  * Adds a non-enumerable `toString` method to a key that the SDK returns. Idempotent. A class would break the programs

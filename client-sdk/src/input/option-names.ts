@@ -105,7 +105,13 @@ export const OPTION_NAMES = {
   'view.status': call,
   consume: namesOf<derive.ConsumeOptions>()(...FOLLOW, 'handle', 'from', 'concurrency', 'orderBy', 'timeoutMs', 'attempts'),
   'consumer.status': call,
-  'consumer.moveTo': namesOf<Parameters<derive.Consumer['moveTo']>[0]>()('partition', 'offset'),
+  'consumer.moveTo': namesOf<Parameters<derive.Consumer['moveTo']>[0] | derive.DeadLetter>()(
+    'partition',
+    'offset',
+    'type',
+    'idempotencyKey',
+    'error',
+  ),
 
   status: call,
   activity: namesOf<ActivityOptions>()(...CALL, 'since'),

@@ -32,17 +32,15 @@ export class KeyCalls {
   }
 
   async lookup(key: string | KeyInput, options: LookupOptions): Promise<LookupAnswer> {
-    this.#context.guards.checkOptions('lookup', options);
+    this.#checkGuards('lookup', key, options);
     checkNoAsOf(options, 'compare the `offset` of the result instead');
-    this.#context.guards.checkKey(key);
     const bare = this.#maybeBare(key, options);
     if (bare !== undefined) return lookupEverywhere(bare);
     return this.#inPartition(key, options, (scope, wire) => this.#parts.resolver.lookup(scope, wire, options));
   }
 
   async resolve(key: string | KeyInput, options: PartitionOptions): Promise<ResolveAnswer> {
-    this.#context.guards.checkOptions('resolve', options);
-    this.#context.guards.checkKey(key);
+    this.#checkGuards('resolve', key, options);
     const bare = this.#maybeBare(key, options);
     if (bare !== undefined) return resolveEverywhere(bare);
     return this.#inPartition(key, options, async (scope, wire) => {
@@ -50,6 +48,23 @@ export class KeyCalls {
       this.#parts.inDoubtKeys(scope.partition)?.note(scope.key, 'committed');
       return answer;
     });
+  }
+
+  #checkGuards(call: 'lookup' | 'resolve', given: string | KeyInput, options: PartitionOptions): void {
+    const { guards, cluster } = this.#context;
+    try {
+      guards.checkOptions(call, options);
+      guards.checkKey(given);
+    } catch (error) {
+      if (!LedgerlineError.is(error) || error.outcome === 'unknown' || given instanceof Uint8Array) throw error;
+      const key = this.#maybeBare(given, options)?.key ?? partitionedKey(given, options.partition, cluster.partitions).handle;
+      throw this.#isInDoubt(key) ? asUnknown(error, key) : error;
+    }
+  }
+
+  /** Whether a call under the key is in doubt in any partition. */
+  #isInDoubt(key: KeyInput): boolean {
+    return Array.from({ length: this.#context.cluster.partitions }).some((_, at) => this.#parts.inDoubtKeys(at + 1)?.has(key));
   }
 
   #maybeBare(given: string | KeyInput, options: PartitionOptions): BareKeyCalls | undefined {
@@ -66,7 +81,7 @@ export class KeyCalls {
     return {
       key,
       partitions,
-      isInDoubt: () => Array.from({ length: partitions }).some((_, at) => this.#parts.inDoubtKeys(at + 1)?.has(key)),
+      isInDoubt: () => this.#isInDoubt(key),
       lookup: (partition) => this.lookup(key, { ...to(partition), linearizable: true }),
       resolve: (partition) => this.resolve(key, to(partition)),
       mayBelongTo: async (partition) =>

@@ -80,7 +80,7 @@ export class Submits {
   /** The public `submit`. */
   submit(input: TransactionInput | RetryInput, options: CallOptions): Promise<SubmitReceipt> {
     try {
-      return this.submitPrepared(this.prepare(input), this.#context.guards.checkOptions('submit', options));
+      return this.submitPrepared(this.prepare(input), this.#context.guards.checkSubmitOptions(input, options));
     } catch (error) {
       return Promise.reject(this.unsent(error, input));
     }

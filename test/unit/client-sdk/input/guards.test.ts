@@ -1,7 +1,7 @@
 // Likely mistakes cause one warning, or INVALID in strict mode, through every entry point of the SDK.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { type AccountOperations, Ledgerline, verifyReceipt } from '@ledgerline/client';
+import { type AccountOperations, type DeadLetter, type HandlerContext, Ledgerline, verifyReceipt } from '@ledgerline/client';
 import { namesOf } from '@ledgerline/client/internal';
 import { memoryStore } from '@ledgerline/client/memory';
 import { postgresStore } from '@ledgerline/client/postgres';
@@ -137,10 +137,10 @@ test('payments without a key commit, with one warning', async (context) => {
   assert.match(warnings.join('\n'), /^a transaction \(type pay.v1\) moves money but has no `key`.*$/);
 });
 
-test('every call of a strict client rejects a key that was built from an object', async () => {
-  const generated = String((await ledger.submit(NOTE)).key);
-  const text = `reward:${{}}`;
-  for (const key of [text, Buffer.from(text), { named: text }, `${Promise.resolve()}`, generated] as never[]) {
+/** Passes each form of the key to every call that takes one. */
+async function checkKeyRejected(ledger: Ledgerline, text: string, expected: object): Promise<void> {
+  const accounts = ledger.accounts();
+  for (const key of [text, Buffer.from(text), { named: text }] as never[]) {
     const calls = [
       () => ledger.submit({ ...NOTE, key }),
       () => ledger.begin({ type: 'pay.v1', key }).transfer(PAY).commit(),
@@ -156,9 +156,50 @@ test('every call of a strict client rejects a key that was built from an object'
           if (!result.ok) throw result.error;
       },
     ];
-    for (const call of calls)
-      await assert.rejects(call, { code: 'INVALID', message: /built from an object|text of a generated key/ }, String(call));
+    for (const call of calls) await assert.rejects(call, { code: 'INVALID', ...expected }, String(call));
   }
+}
+
+test('every call of a strict client rejects a key that was built from an object', async () => {
+  for (const text of [`reward:${{}}`, `${Promise.resolve()}`]) await checkKeyRejected(ledger, text, { message: /built from an object/ });
+});
+
+test('every client rejects the text of a generated or binary key, but accepts a key derived from it', async () => {
+  await using lenient = await Ledgerline.connect(url);
+  for (const given of [undefined, Buffer.of(0xff)]) {
+    const { key } = await ledger.submit({ ...NOTE, key: given });
+    await checkKeyRejected(lenient, `${key}`, { outcome: 'unknown', message: /text of a generated or binary key/ });
+    for (const derived of [`reward:${key}`, `${key}:reward`]) await accounts.transfer({ ...PAY, key: derived });
+  }
+  for (const key of [`generated:${'0'.repeat(32)}`, 'base64:/w==']) await accounts.transfer({ ...PAY, key });
+});
+
+test('a strict rejection has an unknown outcome while its key is in doubt', async () => {
+  const key = { named: 'in-doubt', partition: 1 };
+  await assert.rejects(
+    ledger.transact({ type: 'pay.v1', key }, () => assert.fail()),
+    { outcome: 'unknown' },
+  );
+  const calls = [
+    () => ledger.transact({ type: 'pay.v1', key: key.named, ...UNKNOWN }, noop),
+    () => ledger.submit({ ...NOTE, key: key.named }, UNKNOWN),
+    () => ledger.lookup(key.named, UNKNOWN),
+    () => ledger.resolve(key, UNKNOWN),
+  ];
+  for (const call of calls) await assert.rejects(call, { ...REJECTED, outcome: 'unknown', key }, String(call));
+  await assert.rejects(ledger.resolve('unused', UNKNOWN), { ...REJECTED, outcome: 'none' });
+});
+
+test('strict mode accepts a handler context as options, and a dead letter as a position', async () => {
+  const context: HandlerContext = { attempt: 0, idempotencyKey: 'delivery', signal: new AbortController().signal };
+  await accounts.get('shop', context);
+  await ledger.transact({ ...context, type: 'pay.v1', key: context.idempotencyKey }, noop);
+  await ledger.submit({ ...NOTE, key: 'handled' }, context);
+  await assert.rejects(ledger.submit(NOTE, context), { message: /`idempotencyKey`/ });
+  await assert.rejects(ledger.get(1, { ...context, ...UNKNOWN }), REJECTED);
+  await using consumer = ledger.consume({ name: 'moved', store: memoryStore(), handle: noop });
+  const letter: DeadLetter = { partition: 1, offset: 1, type: 'note.v1', idempotencyKey: 'delivery', error: 'failed' };
+  await consumer.moveTo(letter);
 });
 
 test('a key that was built from an object causes one warning, and its receipt can still be looked up', async (context) => {

@@ -1,6 +1,7 @@
 // Every part of a result converts to JSON, every key in it converts to a string, and calls accept the JSON of a key.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { inspect } from 'node:util';
 import type { KeyInput } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 
@@ -63,8 +64,8 @@ test('a key has the same text in its receipt and in the log, and calls accept it
   const keys = [
     ['zoë', /^zoë$/],
     [new TextEncoder().encode('bytes'), /^bytes$/],
-    [Buffer.of(0xfe), /^base64:\/g==$/],
-    [undefined, /^generated:[0-9a-f]{32}$/],
+    [Buffer.of(0xfe), /^\[base64:\/g==\]$/],
+    [undefined, /^\[generated:[0-9a-f]{32}\]$/],
   ] as const;
   for (const [given, text] of keys) {
     const { key, offset } = await ledger.submit({ ...NOTE, key: given, partition: 2 });
@@ -77,6 +78,17 @@ test('a key has the same text in its receipt and in the log, and calls accept it
       assert.equal((await ledger.submit({ ...NOTE, key: parsed })).offset, offset);
     }
   }
+});
+
+test('keys and legs compare, clone and print as plain objects, and a program can replace their methods', async () => {
+  const receipt = await accounts.transfer({ ...PAY, key: 'plain' });
+  const { key, legs } = receipt;
+  assert.deepEqual([key, legs], [{ named: 'plain', partition: 1 }, [PAY]]);
+  assert.deepEqual(structuredClone(receipt), receipt);
+  assert.equal(inspect(structuredClone(receipt)), inspect(receipt));
+  await accounts.transfer({ key: 'same legs', legs });
+  assert.equal(`${Object.assign(key, { toString: () => 'own' })}`, 'own');
+  assert.equal(JSON.stringify(legs.map((leg) => Object.assign(leg, { toJSON: () => 7 }))), '[7]');
 });
 
 test('account calls and transact accept the JSON of a key', async () => {
