@@ -14,6 +14,9 @@ import type { REVOKE, SET } from './grant-commands.ts';
 import { type Column, printListing } from './listing.ts';
 import { parseAnyWrite, receiptJson } from './write.ts';
 
+/** An unavailable partition must not delay a revocation in another one for long. */
+const OTHER_PARTITION_DEADLINE_MS = 3000;
+
 const COLUMNS: readonly Column<AccountGrant>[] = [
   { name: 'name', cell: ({ name }) => name },
   { name: 'key prefix', cell: ({ keyPrefix }) => keyPrefix },
@@ -59,7 +62,20 @@ function change(args: ArgumentsOf<typeof REVOKE>, context: CommandContext, grant
       });
     report(client, receipt, { name, previous, grant });
     if (grant !== undefined) for (const warning of warningsAbout(grant, grants)) render.note(`warning: ${warning}`);
+    else if (!context.omitsPartitions) await warnOfOtherGrants(client, name);
   });
+}
+
+/** The revocation has committed, so a failed read is only a warning. */
+async function warnOfOtherGrants({ ledger, accounts, render, signal }: AccountsContext, name: string): Promise<void> {
+  const others = Array.from({ length: ledger.partitions }, (_, at) => at + 1).filter((partition) => partition !== accounts.partition);
+  const options = { signal, deadlineMs: OTHER_PARTITION_DEADLINE_MS };
+  const results = await Promise.allSettled(others.map((partition) => ledger.accounts({ partition }).grants(options)));
+  for (const [at, result] of results.entries()) {
+    if (result.status === 'rejected') render.note(`warning: partition ${others[at]} could not be checked for a grant of '${name}'`);
+    else if (result.value.some((grant) => grant.name === name))
+      render.note(`warning: '${name}' still has a grant in partition ${others[at]}: revoke it with --partition ${others[at]}`);
+  }
 }
 
 interface Change {

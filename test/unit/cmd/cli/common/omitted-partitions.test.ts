@@ -52,6 +52,15 @@ test('every command that covers only partition 1 by default names the others on 
   assert.match(omittedText(4), /partitions 2 to 4/);
 });
 
+test('a revocation in a chosen partition names the others in which the caller has a grant', async (context) => {
+  const { run } = await openBank(context);
+  for (const partition of [1, 2]) await run(`grants set cards --key-prefix card: --partition ${partition}`);
+  const { code, err } = await run('grants revoke cards --partition 1');
+  assert.equal(code, 0);
+  assert.match(err, /'cards' still has a grant in partition 2/);
+  assert.equal((await run('grants revoke cards --partition 2')).err, '');
+});
+
 test('a chosen partition, a single transaction and a cluster with one partition need no warning', async (context) => {
   const { run } = await openBank(context);
   for (const line of ['accounts totals --partition 1', 'accounts list --partition=2', 'tail --partition 1', 'submit data'])
