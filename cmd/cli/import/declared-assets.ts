@@ -1,7 +1,7 @@
 // Compares the currency or asset that a row of an import declares with the asset of its accounts.
 import { decimalsOf } from '../../../rpc/formats/amounts.ts';
 import { CommandError } from '../../shared/exit.ts';
-import { type Currencies, foldCase } from './currencies.ts';
+import type { Currencies } from './currencies.ts';
 import { trimmed } from './import-key.ts';
 
 /** Matches `currency`, `Currency Code`, `asset` or `ccy`, for example, but not `original currency`. */
@@ -26,7 +26,12 @@ export function declaredAssets(record: unknown): DeclaredAsset[] {
   });
 }
 
+/** What a shared symbol usually means. */
+const USUAL_CODES: Readonly<Record<string, string>> = { $: 'USD', '£': 'GBP', '¥': 'JPY' };
+
 interface AssetFile {
+  /** True if each name is a commodity of its own, as in hledger, or may become the asset of a new account. */
+  readonly definesCommodities: boolean;
   readonly name: string;
   readonly currencies: Currencies;
 }
@@ -55,20 +60,21 @@ export class AssetCheck {
     throw new RangeError(`'${other.field}' is '${other.text}', but the account '${id}' holds ${asset}${other === declared[0] ? fix : ''}`);
   }
 
-  /** `EUR/2`, `EUR`, `eur` and `€` denote `EUR/2`. `EUR/3` and `Eur` do not. */
+  /** `EUR/2`, `EUR`, `eur`, `Eur` and `€` denote `EUR/2`. `EUR/3` and `EUr` do not. */
   denotes(text: string, asset: string): boolean {
     if (text === asset) return true;
     if (SUFFIX.test(text) && decimalsOf(text) !== decimalsOf(asset)) return false;
     const code = codeOf(asset);
-    return foldCase(text.replace(SUFFIX, '')) === code || this.#file.currencies.codesOf(text).includes(code);
+    return canonicalName(text.replace(SUFFIX, '')) === code || this.#file.currencies.codesOf(text).includes(code);
   }
 
   /**
    * Records that a row is posted in `asset`. A symbol such as `$` may stand for one currency, which the file must not
-   * also call by another name. Throws a `CommandError`, because `--skip-bad` cannot know which line is the bad one.
+   * also call by another name, unless it is the usual one. Throws a `CommandError`,
+   * because `--skip-bad` cannot know which line is the bad one.
    */
   checkUnambiguous(declared: readonly DeclaredAsset[], { line, asset }: { readonly line: number; readonly asset: string }): void {
-    const { name, currencies } = this.#file;
+    const { name, currencies, definesCommodities } = this.#file;
     const [text, code] = [declared[0]?.text, codeOf(asset)];
     if (text === undefined) return;
     const isShared = declared.every((each) => currencies.isSharedSymbol(each.text));
@@ -77,7 +83,8 @@ export class AssetCheck {
     const sameSymbol = isShared ? (this.#firstBySharedSymbol.get(text) ?? naming) : naming;
     this.#firstByCode.set(code, sameCode);
     if (isShared) this.#firstBySharedSymbol.set(text, sameSymbol);
-    const hasTwoNames = sameCode.isShared !== isShared && currencies.isCode(code);
+    const isUsual = !definesCommodities && USUAL_CODES[isShared ? text : sameCode.text] === code;
+    const hasTwoNames = sameCode.isShared !== isShared && !isUsual && currencies.isCode(code);
     if (!hasTwoNames && sameSymbol.code === code) return;
     const other = hasTwoNames ? sameCode : sameSymbol;
     const symbol = isShared ? text : other.text;
@@ -87,6 +94,11 @@ export class AssetCheck {
   }
 }
 
+/** Case is ignored in `eur` and `Points`, but not in `GBp`, `mBTC` or `Mb`. */
+function canonicalName(name: string): string {
+  return name === name.toLowerCase() || /^\p{Lu}\p{Ll}{2,}$/u.test(name) ? name.toUpperCase() : name;
+}
+
 function codeOf(asset: string): string {
-  return foldCase(asset.replace(/\/\d+\s*$/, ''));
+  return canonicalName(asset.replace(/\/\d+\s*$/, ''));
 }

@@ -5,7 +5,7 @@ import type { Context } from '../common/context.ts';
 import { isScoped } from './grant-probe.ts';
 import { checkPositions } from './hledger-positions.ts';
 import { openAccounts, probeAccounts } from './import-accounts.ts';
-import { missingAccounts } from './missing-accounts.ts';
+import { checkFirstUses, missingAccounts } from './missing-accounts.ts';
 import { surveyPostings } from './posting-groups.ts';
 import { postedTransfers } from './posting-rows.ts';
 import { PredictedDeclines } from './predicted-declines.ts';
@@ -28,6 +28,7 @@ export async function runTransferImport(args: RowArguments, context: Context): P
     }
     if (file.origin === 'hledger' && file.keyFields[0]?.name === 'txnidx')
       await checkPositions(file, checkedRows(file, pass), client.signal);
+    if (missing.length > 0 && !file.skipBad) await checkFirstUses(missing, checkedRows(file, pass), { file, signal: client.signal });
     const assets = [...new Set(missing.map(({ account }) => account.asset))].join(', ');
     if (missing.length > 0) client.render.note(`${args.dryRun ? 'would open' : 'opening'} ${missing.length} accounts in ${assets}`);
     if (args.dryRun) return reportDryRun(check, client, groups === undefined ? 'rows' : 'transactions');

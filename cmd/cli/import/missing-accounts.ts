@@ -1,6 +1,8 @@
 // `import --postings --open-accounts`: derives the accounts that a file needs, and their assets, from its rows.
 import { ASSET_BYTES_MAX } from '#protocol';
 import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
+import { CommandError, EXIT } from '../../shared/exit.ts';
+import { ignoring } from '../accounts/assets.ts';
 import { AssetCheck } from './declared-assets.ts';
 import type { AccountRow } from './import-accounts.ts';
 import { NewAsset } from './new-assets.ts';
@@ -8,7 +10,9 @@ import { type Posting, postingOf, subaccountOf } from './posting-rows.ts';
 import { badLineError, orBadLine } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
 import { RowReader } from './row-reader.ts';
+import { type FileTransfer, legsText } from './transfer-rows.ts';
 
+const READS_IN_FLIGHT_MAX = 64;
 const ASSET_HINT = 'nothing was sent: write the asset with its decimals, such as EUR/2, or open the accounts with --accounts';
 
 /** `eur` and `EUR` are one commodity. */
@@ -58,6 +62,32 @@ export async function missingAccounts(file: RowFile): Promise<AccountRow[]> {
     assets.assume(id, asset);
     return [{ kind: 'row' as const, line, account: { id, asset, min: null, max: null }, tags: undefined }];
   });
+}
+
+/** Throws if the id of the first transaction of a missing account is committed. An account cannot be deleted. */
+export async function checkFirstUses(
+  missing: readonly AccountRow[],
+  transfers: AsyncIterable<readonly FileTransfer[]>,
+  { file, signal }: { readonly file: RowFile; readonly signal: AbortSignal },
+): Promise<void> {
+  const unchecked = new Set(missing.map(({ account }) => account.id));
+  const read = ({ key }: FileTransfer) => file.accounts.transaction(key, { signal }).catch(ignoring('COMPACTED', 'FORBIDDEN', 'INVALID'));
+  for await (const items of transfers) {
+    const rows = items.filter(({ legs }) => legs.flatMap(({ from, to }) => [unchecked.delete(from), unchecked.delete(to)]).includes(true));
+    while (rows.length > 0) {
+      const page = rows.splice(0, READS_IN_FLIGHT_MAX);
+      const found = await Promise.all(page.map(read));
+      // A concurrent run of the same file may have opened the accounts and committed the row.
+      const row = page.find(({ legs }, at) => found[at]?.status === 'committed' && legsText(found[at].legs) !== legsText(legs));
+      if (row === undefined) continue;
+      throw new CommandError(`${file.name}: line ${row.line}: '${row.key}' is already committed with other accounts`, {
+        exit: EXIT.conflict,
+        code: 'KEY_REUSED',
+        hint: 'nothing was sent: compare it with `ledgerline accounts transaction`, or skip it with --skip-bad. Another --key-prefix posts every row again, so pass it only if the ids are those of another file',
+      });
+    }
+    if (unchecked.size === 0) return;
+  }
 }
 
 /** The commodities of each account. Bad lines are reported later. */

@@ -13,7 +13,8 @@ export function termsOf(record: ImportRecord, reader: RowReader, { columns }: Ro
   const amount = reader.amount(record, 'amount') ?? reader.amount(record, 'units');
   if (amount === undefined) {
     const [credit, debit] = ['credit', 'debit'].map((name) => reader.amount(record, name));
-    if (credit === undefined && debit === undefined) throw new RangeError('the amount is missing');
+    const fix = columns.has('amount') && columns.has('debit') ? '' : ' (if it is in another column, also name that one with --column)';
+    if (credit === undefined && debit === undefined) throw new RangeError(`the amount is missing${fix}`);
     return [credit ?? [], debit === undefined ? [] : { ...debit, sign: -debit.sign }].flat().filter(({ value }) => !isZero(value));
   }
   checkAgreement(amount, record, reader);

@@ -1,5 +1,6 @@
 // Finds the rows that the cluster would decline whatever the balances are. They are not sent, because a decline would
-// use up their ids.
+// use up their ids, unless the cause is an account's status. A status can change, so without a recorded decline, a
+// rerun would pay a row again that has been retried under a new id.
 import type { AccountDeclineReason } from '@ledgerline/client';
 import type { ClientContext } from '../common/context.ts';
 import { ClosedPeriod } from './closed-period.ts';
@@ -8,6 +9,7 @@ import type { RowFile } from './row-file.ts';
 import type { FileTransfer } from './transfer-rows.ts';
 
 const LOOKUPS_IN_FLIGHT_MAX = 64;
+const STATUS_REASONS: readonly AccountDeclineReason[] = ['ACCOUNT_FROZEN', 'ACCOUNT_CLOSED'];
 
 export interface PredictedDecline {
   readonly reason: AccountDeclineReason;
@@ -51,17 +53,17 @@ export class PredictedDeclines {
   /** Why a checked row must not be sent, if there is a reason. */
   of(row: FileTransfer): PredictedDecline | undefined {
     if (row.unknownAccount !== undefined) return { reason: 'UNKNOWN_ACCOUNT', account: row.unknownAccount };
-    return this.#unusedKeys.has(row.key) ? this.#predict(row) : undefined;
+    const decline = this.#unusedKeys.has(row.key) ? this.#predict(row) : undefined;
+    return decline !== undefined && STATUS_REASONS.includes(decline.reason) ? undefined : decline;
   }
 
   #withMismatch(row: FileTransfer): FileTransfer {
-    const decline = row.unknownAccount === undefined ? this.of(row) : undefined;
+    const decline = this.#unusedKeys.has(row.key) ? this.#predict(row) : undefined;
     if (decline === undefined) return row;
-    const { account } = decline;
-    const cause =
-      account === undefined
-        ? 'the date is in a closed period'
-        : (row.mismatch ?? `the account '${account}' is ${this.#file.assets.statusOf(account)}`);
+    const { reason, account = '' } = decline;
+    if (STATUS_REASONS.includes(reason))
+      return { ...row, mismatch: `the account '${account}' is ${this.#file.assets.statusOf(account)}, and a decline uses up the row's id` };
+    const cause = reason === 'PERIOD_CLOSED' ? 'the date is in a closed period' : row.mismatch;
     return { ...row, mismatch: `${cause}, so the row is not sent; correct that, and import the row under the same id` };
   }
 

@@ -56,6 +56,7 @@ export interface RowFile extends Pick<ImportPlan, 'keyFields' | 'equalRows' | 's
   readonly origin: 'hledger' | 'export' | undefined;
   readonly isSigned: boolean;
   readonly omitsVirtual: boolean;
+  readonly definesCommodities: boolean;
   readonly counts: RowCounts;
   /** The fields by column name. `undefined`: the user has turned the column off. */
   readonly columns: ReadonlyMap<string, Field | undefined>;
@@ -116,6 +117,7 @@ export async function withRowFile(
     const file: RowFile = {
       ...{ ...plan, ...values, name: source.name, origin, counts, keyFields, columns, tagColumns, accounts },
       isCsv: fileFormat.format === 'csv',
+      definesCommodities: origin === 'hledger' || args.openAccounts === true,
       omitsVirtual: args.real === true,
       isSigned: kind !== 'transfers',
       assets: new Assets(accounts, client.signal),

@@ -106,6 +106,7 @@ export class TransferSender {
   readonly #dependents: DependentRows;
   /** New rows commit at ascending offsets, so a row at or below this offset is a duplicate. */
   #highestOffset = 0;
+  #unsent = 0;
 
   constructor(file: RowFile, predicted: PredictedDeclines, options: SenderOptions) {
     this.#predicted = predicted;
@@ -133,6 +134,10 @@ export class TransferSender {
       // A failure of the last chunk takes precedence over a read error: its outcome may be unknown.
       await awaitInFlight();
     }
+    if (this.#unsent > 0)
+      client.render.note(
+        `warning: ${this.#unsent} of the declined rows were not sent. Retry UNKNOWN_ACCOUNT, ASSET_MISMATCH and PERIOD_CLOSED under the same ids: a new id pays twice if a later run commits the original row`,
+      );
   }
 
   /** The first row is sent alone, so a file that reuses another file's ids fails before it commits anything. */
@@ -175,6 +180,7 @@ export class TransferSender {
         continue;
       }
       this.#dependents.addUnsent(row, cause);
+      this.#unsent++;
       totals.submitted++;
       totals.declined.push({ line: row.line, id: row.key, ...cause });
     }

@@ -48,7 +48,7 @@ test('a column that --column names wins over every alternative to it', async (co
   const { imports, refuses, balance } = await openBooks(context);
   const table = deposit('Amount;units;debit;credit;net;cents;out;in', ['-1.10;-7;3.00;;-1.00;-100;1.00;', '1.10;7;;3.00;1.00;100;;1.00']);
   await refuses('--postings', table, /'-1.10' differs from the debit or credit '3.00'.*--column/);
-  await refuses('--postings --column amount=in', table, /amount is missing/);
+  await refuses('--postings --column amount=in', table, /amount is missing.*--column/);
   for (const flags of ['debit=out --column credit=in', 'amount=net', 'units=cents']) await imports(`--postings --column ${flags}`, table);
   await imports('--postings --column debit=out', deposit('amount;out;credit', ['-1.10;1.00;', '1.10;;1.00']));
   const foreign = deposit('amount;currency;commodity;base', ['-1.00;USD;USD;EUR', '1.00;USD;USD;EUR']);
@@ -149,6 +149,26 @@ test('no kind of file posts one commodity as another', async (context) => {
   }
   await refuses('--postings --open-accounts', postings(named, dollars, ['new', '1.00', '$']), /'\$' is ambiguous/);
   assert.deepEqual([await holding('CAD:to'), await holding('USD:to')], ['400 CAD/2', '400 USD/2']);
+});
+
+test('existing accounts accept the usual spellings of their currency in one table', async (context) => {
+  const { open, imports, refuses, holding } = await openBooks(context);
+  for (const [code, names] of Object.entries({ USD: ['$', 'USD'], GBP: ['GBP', '£'], EUR: ['Eur', '€'], POINTS: ['Points', 'points'] })) {
+    await open(code, `${code}/2`);
+    const payments = names.map((name): Payment => [code, '1.00', name]);
+    await imports('--postings', postings(...payments));
+    await imports('--transfers', transfers(...payments));
+    assert.equal(await holding(`${code}:to`), `400 ${code}/2`);
+  }
+  const dollars = postings(['USD', '1.00', '$'], ['USD', '1.00', 'USD'], ['new', '1.00', '$']);
+  await refuses('--postings --open-accounts', dollars, /'\$' is ambiguous/);
+  await refuses('--postings --column id=txnidx', dollars.replace('id', 'txnidx'), /'\$' is ambiguous/);
+});
+
+test('--open-accounts opens nothing for a transaction that was posted to other accounts', async (context) => {
+  const { imports, refuses } = await openBooks(context);
+  await imports('--postings --open-accounts', postings(['a', '1.00', 'GBP']));
+  await refuses('--postings --open-accounts', postings(['a', '1.00', 'GBp']), /'a0' is already committed with other accounts/);
 });
 
 test('every command with --time-zone refuses an ambiguous abbreviation', async (context) => {

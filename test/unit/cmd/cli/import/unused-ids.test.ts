@@ -13,14 +13,10 @@ const OPEN = '2020-02-01';
 for (const [flags, contentOf] of Object.entries(KINDS)) {
   test(`import ${flags} sends neither a row that would be declined, nor one that needs its money`, async (context) => {
     const { accounts, run, json, file, balance } = await openBank(context);
-    await accounts.open(['frozen', 'closed'].map((id) => ({ id, asset: 'EUR/2', min: null })));
     await accounts.open({ id: 'dollars', asset: 'USD/2' });
-    for (const status of ['frozen', 'closed'] as const) await accounts.update({ key: status, id: status, status });
     await accounts.closePeriod({ key: 'january', before: new Date(OPEN) });
     const problems = {
       PERIOD_CLOSED: '2020-01-31T23:59:59.999Z,bank',
-      ACCOUNT_FROZEN: `${OPEN},frozen`,
-      ACCOUNT_CLOSED: `${OPEN},closed`,
       ...(flags === '--postings' ? {} : { ASSET_MISMATCH: `${OPEN},dollars` }),
       UNKNOWN_ACCOUNT: `${OPEN},absent`,
     };
@@ -34,6 +30,7 @@ for (const [flags, contentOf] of Object.entries(KINDS)) {
     const first = await run(`import ${flags} -o json`, faulty);
     const reasons = JSON.parse(first.out).declined.map(({ reason }: { reason: string }) => reason);
     assert.deepEqual([first.code, reasons, await balance('shop')], [8, [...Object.keys(problems), 'UNKNOWN_ACCOUNT'], 5n]);
+    assert.match(first.err, new RegExp(`${reasons.length} of the declined rows.*pays twice`));
 
     const corrected = await fileWith(Object.values(problems).map(() => `${OPEN},bank`));
     const { committed, submitted } = await json(`import ${flags}`, corrected);
@@ -41,6 +38,18 @@ for (const [flags, contentOf] of Object.entries(KINDS)) {
     await accounts.closePeriod({ key: 'february', before: new Date('2020-03-01') });
     assert.equal((await json(`import ${flags}`, corrected)).duplicates, submitted);
   });
+
+  for (const status of ['frozen', 'closed'] as const)
+    test(`import ${flags} pays the row of a ${status} account once if it is retried under a new id`, async (context) => {
+      const { accounts, run, json, file, balance } = await openBank(context);
+      await accounts.update({ key: 'block', id: 'bank', status });
+      const path = await file(contentOf(`a,${OPEN},bank,shop,5\n`));
+      assert.equal((await run(`import ${flags} --dry-run`, path)).code, 1);
+      assert.equal((await run(`import ${flags}`, path)).code, 8);
+      await accounts.update({ key: 'unblock', id: 'bank', status: 'open' });
+      await json(`import ${flags} --key-prefix retry:`, path);
+      assert.deepEqual([(await run(`import ${flags}`, path)).code, await balance('shop')], [8, 5n]);
+    });
 }
 
 test('a deposit that would exceed the maximum without an unsent withdrawal keeps its id', async (context) => {
