@@ -1,6 +1,18 @@
-// Defines a global `require` for built-in modules, unless there is one. See load-dependencies.ts, its only importer.
+// Defines a global `require` for built-in modules, but only in an ES module bundle that lacks one. See
+// load-dependencies.ts, its only importer.
 
-const isNeeded = !('require' in globalThis);
+/** A bundler replaces `require` with a function that throws unless there is a global one. */
+function isRequireUnusable(): boolean {
+  if (typeof require !== 'function') return false;
+  try {
+    require('node:process');
+    return false;
+  } catch {
+    return true;
+  }
+}
+
+const isNeeded = !('require' in globalThis) && isRequireUnusable();
 if (isNeeded) Reflect.set(globalThis, 'require', process.getBuiltinModule);
 
 export function removeTemporaryRequire(): void {

@@ -20,3 +20,18 @@ for (const order of [ENTRY_POINTS, [...ENTRY_POINTS].reverse()]) {
     assert.equal(execFileSync(process.execPath, ['--input-type=module'], { input, encoding: 'utf8' }), 'paid false\n');
   });
 }
+
+for (const load of ['await import', 'createRequire(import.meta.url)']) {
+  test(`without a bundle, ${load} never defines a global \`require\``, () => {
+    const input = `import { createRequire, Module } from 'node:module';
+      const observed = new Set();
+      const original = Module.prototype.require;
+      Module.prototype.require = function (name) {
+        observed.add('require' in globalThis);
+        return original.call(this, name);
+      };
+      ${load}('@ledgerline/client');
+      console.log([...observed].join());`;
+    assert.equal(execFileSync(process.execPath, ['--input-type=module'], { input, encoding: 'utf8' }), 'false\n');
+  });
+}
