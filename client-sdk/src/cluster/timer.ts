@@ -13,6 +13,8 @@ export class Timer {
   readonly #kind: 'setTimeout' | 'setInterval';
   /** Under fake timers, the real interval that checks them. */
   #real: NodeJS.Timeout | undefined;
+  /** Some fake timers are numbers. If the client was imported under fake timers, this is in fact the real timer. */
+  #fake: Partial<NodeJS.Timeout> | undefined;
   #stopFake: (() => void) | undefined;
 
   /** Calls back once after `ms`, or with `repeats`, every `ms`. */
@@ -25,16 +27,20 @@ export class Timer {
 
   ref(): void {
     this.#real?.ref();
+    this.#fake?.ref?.();
   }
 
   unref(): this {
     this.#real?.unref();
+    this.#fake?.unref?.();
     return this;
   }
 
   /** Idempotent. */
   stop(): void {
     REAL.clearTimeout(this.#real);
+    this.#fake?.unref?.();
+    this.#fake = undefined;
     this.#stopFake?.();
     this.#stopFake = undefined;
   }
@@ -57,8 +63,7 @@ export class Timer {
       }
       this.#callback();
     }, this.#ms);
-    // Some fake timers are numbers.
-    fake.unref?.();
+    this.#fake = fake;
     const stopFake = (): void => (isInstalled() ? clear(fake) : undefined);
     this.#stopFake = stopFake;
     this.#real = REAL.setInterval(() => isInstalled() || this.#restart(), CHECK_MS);

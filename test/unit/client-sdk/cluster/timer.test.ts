@@ -35,3 +35,18 @@ test('only the timers that are pending when fake timers are removed restart', as
   await sleeping;
   assert.deepEqual(fired, ['due', 'pending']);
 });
+
+test('a timer keeps the process alive even if the client was imported under fake timers', async ({ mock }) => {
+  mock.timers.enable({ apis: ['setTimeout', 'setInterval'] });
+  const copy: { Timer: typeof Timer } = await import(`${import.meta.resolve('#client-sdk/dist/src/cluster/timer.js')}?copy`);
+  mock.timers.reset();
+  const activeTimers = () => process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length;
+  const before = activeTimers();
+  const timer = new copy.Timer(() => undefined, 1_000);
+  const counts = [activeTimers() - before];
+  for (const method of ['unref', 'ref', 'stop'] as const) {
+    timer[method]();
+    counts.push(activeTimers() - before);
+  }
+  assert.deepEqual(counts, [1, 0, 1, 0]);
+});
