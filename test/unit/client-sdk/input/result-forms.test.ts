@@ -82,7 +82,7 @@ test('a key has the same text in its receipt and in the log, and calls accept it
 
 test('keys and legs compare, clone and print as plain objects, and a program can replace their methods', async () => {
   const receipt = await accounts.transfer({ ...PAY, key: 'plain' });
-  const { key, legs } = receipt;
+  const { key, legs = [] } = receipt;
   assert.deepEqual([key, legs], [{ named: 'plain', partition: 1 }, [PAY]]);
   assert.deepEqual(structuredClone(receipt), receipt);
   assert.equal(inspect(structuredClone(receipt)), inspect(receipt));
