@@ -11,6 +11,8 @@ export interface HandleRules {
   admit(text: string): void;
   /** Returns the text to send instead. Not called for a submittable. */
   rewrite?(text: string): string;
+  /** Removes the results of the statements that `rewrite` added. */
+  restoreResult?(result: unknown): unknown;
   /** Awaited before the promise of a disallowed statement rejects. */
   beforeRefusal?(): Promise<void>;
   /** Called when the function tries to release or close the connection. Returns the error to throw. */
@@ -129,7 +131,7 @@ export class Handle {
     try {
       const result = await this.#session.watch(() => this.#send(args));
       this.#abortedBy = undefined;
-      return result;
+      return this.#rules.restoreResult?.(result) ?? result;
     } catch (error) {
       if (isServerError(error) && stateOf(error) !== ABORTED) this.#abortedBy = error;
       // After the driver's timeout the outcome is unknown. While draining, the function cannot have seen the failure.

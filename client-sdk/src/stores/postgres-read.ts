@@ -15,11 +15,18 @@ const NESTED = { begin: READ_SAVEPOINT, end: `ROLLBACK TO ${READ_SAVEPOINT}` };
 /** SQLSTATEs: no active transaction, no such savepoint. */
 const ENDED = ['25P01', '3B001'];
 const MAY_CHANGE_PATH = /search_path|set_config|\bset\s+(\w+\s+)?schema\b|\breset\s+all\b/i;
+const CHECK_COLUMN = 'ledgerline_shadowing_table';
 /** The tables that the transaction has read, and that hide a table of the space on the current search path. */
-const SHADOWING_TABLES = `SELECT format('%s.%I', relnamespace::regnamespace, relname) AS name FROM pg_class
+const SHADOWING_TABLES = `SELECT format('%s.%I', relnamespace::regnamespace, relname) AS ${CHECK_COLUMN} FROM pg_class
   WHERE oid IN (SELECT relation FROM pg_locks WHERE pid = pg_backend_pid()) AND relkind <> 'i'
     AND pg_table_is_visible(oid) AND relname IN (SELECT own.relname FROM pg_class AS own
       WHERE own.relnamespace = quote_ident($1)::regnamespace AND own.oid <> pg_class.oid)`;
+
+/** The result of one statement. A row is an object or, with `rowMode`, an array. */
+interface StatementResult {
+  readonly fields?: readonly { readonly name: string }[];
+  readonly rows: readonly object[];
+}
 
 /** Whether the text may restore the search path or release locks, after which SHADOWING_TABLES finds nothing. */
 function mayRestorePath(text: string): boolean {
@@ -33,6 +40,7 @@ export class PostgresRead {
   readonly #pathChecks: Promise<void>[] = [];
   #isOpen = true;
   #mayHaveChangedPath = false;
+  #shadowingRow: object | undefined;
 
   constructor(session: Session, space: string) {
     this.#session = session;
@@ -43,7 +51,8 @@ export class PostgresRead {
         if (this.#mayHaveChangedPath && mayRestorePath(text)) this.#startPathCheck();
         this.#mayHaveChangedPath ||= MAY_CHANGE_PATH.test(text);
       },
-      rewrite: (text) => replaceBoundaries(text, 'postgres', NESTED),
+      rewrite: (text) => replaceBoundaries(this.#addPathChecks(text), 'postgres', NESTED),
+      restoreResult: (result) => (Array.isArray(result) ? this.#takePathChecks(result) : result),
       refuse: (error) => error,
       isReadOnly: () => true,
     });
@@ -58,10 +67,31 @@ export class PostgresRead {
   async end(): Promise<void> {
     if (this.#mayHaveChangedPath) this.#startPathCheck();
     await Promise.all(this.#pathChecks);
+    if (this.#shadowingRow !== undefined) {
+      const [table] = Object.values(this.#shadowingRow);
+      const message = `the function changed search_path and read ${table} instead of the view's table of that name. Do not change search_path`;
+      throw new IsolationError('external-table', message);
+    }
     // The savepoint is gone if a statement that could not be rewritten, such as a submittable, ended the transaction.
     await this.#session.query(`${NESTED.end}; ROLLBACK`).catch((error: unknown) => {
       throw ENDED.includes(stateOf(error)) ? lostSnapshotError() : error;
     });
+  }
+
+  /** No query can run between the statements of one text, so their checks become part of it. */
+  #addPathChecks(text: string): string {
+    if (!this.#mayHaveChangedPath && !MAY_CHANGE_PATH.test(text)) return text;
+    const statements = statementsOf(text, 'postgres').map((one) => one.text);
+    if (statements.length < 2) return text;
+    const check = SHADOWING_TABLES.replace('$1', `'${this.#space}'`);
+    return statements.map((one, at) => (at > 0 && mayRestorePath(one) ? `${check};${one}` : one)).join('');
+  }
+
+  /** Records the results of the added checks, and returns those of the service's statements. */
+  #takePathChecks(results: readonly StatementResult[]): StatementResult[] {
+    const checks = results.filter(({ fields }) => fields?.[0]?.name === CHECK_COLUMN);
+    for (const { rows } of checks) this.#shadowingRow ??= rows[0];
+    return results.filter((result) => !checks.includes(result));
   }
 
   /** The connection runs the check before the next statement. `end` reports its failure. */
@@ -72,12 +102,10 @@ export class PostgresRead {
   }
 
   async #checkPath(): Promise<void> {
-    const [table] = await this.#session.query<{ name: string }>(SHADOWING_TABLES, [this.#space]).catch((error: unknown) => {
+    const [row] = await this.#session.query<Record<string, string>>(SHADOWING_TABLES, [this.#space]).catch((error: unknown) => {
       if (stateOf(error) === ABORTED) return [];
       throw error;
     });
-    if (table === undefined) return;
-    const message = `the function changed search_path and read ${table.name} instead of the view's table of that name. Do not change search_path`;
-    throw new IsolationError('external-table', message);
+    this.#shadowingRow ??= row;
   }
 }

@@ -291,6 +291,18 @@ function readTests(): void {
     assert.equal(await readAfter(running("SELECT set_config('app.tenant', 'a', true) FROM public.balances")), 300);
   });
 
+  test('statements that are sent as one text read the view or fail', async () => {
+    await pool.query(CREATE);
+    await using view = open();
+    const select = 'SELECT cents FROM balances';
+    const read = (text: string) =>
+      view.read(async (db) => [await db.query({ text, rowMode: 'array' })].flat().map(({ rows }) => rows.flat()), LONG_DEADLINE);
+    for (const last of ['COMMIT', 'ROLLBACK', "SET search_path = ''"])
+      await assert.rejects(read(`BEGIN; SET LOCAL search_path = public; ${select}; ${last}`), { reason: 'external-table' }, last);
+    assert.deepEqual(await read(`COMMIT; ${select}`), [[], [300]]);
+    assert.deepEqual(await read(`BEGIN; SELECT set_config('app.tenant', 'a', true); ${select}; COMMIT`), [[], ['a'], [300], []]);
+  });
+
   test('a read fails if it left the view under a search path that it has since restored', async () => {
     await pool.query(CREATE);
     await using view = open();
