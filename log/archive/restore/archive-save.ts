@@ -126,8 +126,12 @@ class PartitionSave {
 
   /** Whether the archive ends before the goal, and the cluster's log is known to continue it. */
   async canExtendTo({ offset }: SaveGoal): Promise<boolean> {
-    const end = await this.#writer.findEnd();
-    if (offset < (end?.last.nextOffset ?? 1)) return false;
+    const end = await this.#writer.findEnd().catch((error: unknown) => {
+      // `run` reports this error, after the earlier partitions have been saved.
+      if (error instanceof ArchiveError && (error.code === 'DAMAGED' || isCold(error))) return 'unreadable' as const;
+      throw error;
+    });
+    if (end === 'unreadable' || offset < (end?.last.nextOffset ?? 1)) return false;
     if (end === undefined) return true;
     for (let round = 0; round <= BACKUP_IDLE_ROUNDS_MAX; round++) {
       const comparison = await this.#retryIfCompacted(() => this.#writer.compare(end.last));

@@ -11,7 +11,7 @@ import { saveBackup } from '../../../../../log/backup/saving.ts';
 import { nodeDisk } from '../../../../../log/disk/node-disk.ts';
 import { INCARNATION, SIZES } from '../../../../support/log-fixture.ts';
 import { commandInProcess } from '../../../../support/processes.ts';
-import { emptyArchive, regularArchive, type SavedArchive } from '../../../log/archive/restore/saved-archive.ts';
+import { chunkName, emptyArchive, regularArchive, type SavedArchive } from '../../../log/archive/restore/saved-archive.ts';
 import { commit, TIME } from '../../../log/backup/fake-cluster.ts';
 
 const FIXTURE = 'test/fixtures/save-goal-1';
@@ -109,6 +109,14 @@ test('a clone that differs only in a later partition records no goal in an earli
   for (const partition of [1, 2]) commit(saved.cluster, { count: 9, second: 2, partition });
   await assert.rejects(saved.save(), { code: 'OTHER_HISTORY' });
   assert.equal(await saved.archive.partition(1).goalOffset(), 2);
+});
+
+test('a corrupt newest chunk does not prevent the save of an earlier partition', async (context) => {
+  const saved = await regularArchive(context, { entries: 1, partitions: 2 });
+  await saved.flip(chunkName(1, 2), -30);
+  commit(saved.cluster, { count: 2, second: 2 });
+  await assert.rejects(saved.save(), { code: 'DAMAGED' });
+  assert.equal(await saved.archive.partition(1).lastChunkNumber(), 2);
 });
 
 test('an unreadable goal of a backup directory is ignored', async (context) => {
