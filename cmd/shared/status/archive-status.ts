@@ -7,6 +7,8 @@ import { timeAmount } from '../units.ts';
 export const ARCHIVE_LAG_MS_MAX = 30_000;
 
 const INCOMPLETE = 'the archive cannot restore all history';
+/** A stalled rebuild has the same codes as a failed upload. Only the wording of the summary depends on this text. */
+const STALLED_REBUILD = 'the rebuild of the key index is stalled';
 
 export interface ArchiveConcern {
   readonly topic: 'archive-failing' | 'archive-unrestorable' | 'archive-lag' | 'archive-missing';
@@ -65,7 +67,10 @@ function failures({ partitions }: ClusterStatus, topic: 'archive-failing' | 'arc
   for (const id of new Set(failing.map((one) => one.id))) {
     const own = failing.filter((one) => one.id === id);
     const where = own.length === partitions.length ? '' : ` partition ${own.map(({ partition }) => partition).join(', ')}`;
-    const summary = isUploading ? `${INCOMPLETE}${where && ` in${where}`}` : `cannot archive${where}, so the log grows on disk`;
+    const inWhere = where && ` in${where}`;
+    let summary = `cannot archive${where}, so the log grows on disk`;
+    if (isUploading) summary = `${INCOMPLETE}${inWhere}`;
+    else if (own[0]?.message.startsWith(STALLED_REBUILD)) summary = `cannot read the archive${inWhere}`;
     const text = `${summary}: ${own[0]?.message}`;
     nodesByText.set(text, [...(nodesByText.get(text) ?? []), id]);
   }

@@ -114,6 +114,13 @@ test('a failing node is named although the archive is current, and equal causes 
   assert.deepEqual(results(status), ['FAIL', 'FAIL']);
 });
 
+test('a stalled key rebuild is not reported as a failure to archive', () => {
+  const message = 'the rebuild of the key index is stalled: access denied';
+  assert.deepEqual(warningsOf(statusOf([{}], [{ failure: { code: 'STORE', message } }])), [
+    `n1: cannot read the archive in partition 2: ${message}`,
+  ]);
+});
+
 test("doctor adds the runbook entry to a node's message", () => {
   assert.deepEqual(clusterArchiveFindings({ status: statusOf([{ failure: { code: 'KEY', message: 'wrong key. Check it.' } }]) }), [
     {
