@@ -50,12 +50,23 @@ export function LogTable({ log, partition, empty }: Props) {
   );
 }
 
-/** What a decline attempted, or the largest leg, or else the largest hold. The first one wins a tie. */
-function mainMovement({ legs = [], holds = [], attempted }: LogRow) {
+/**
+ * What a decline attempted, or the largest leg, or else the largest hold. The first one wins a tie. Amounts of
+ * different assets are not comparable, so only movements that are known to have the asset of the first one count.
+ */
+function mainMovement({ legs = [], holds = [], attempted, assets }: LogRow) {
   if (attempted !== undefined) return attempted;
   const movements = legs.length > 0 ? legs : holds;
   let main = movements[0];
-  for (const movement of movements) if (BigInt(movement.amount) > BigInt(main?.amount ?? 0)) main = movement;
+  if (main === undefined) return undefined;
+  const asset = assets?.[main.from];
+  const holders = new Set([main.from]);
+  for (const movement of movements) {
+    const { from, to, amount } = movement;
+    if (![from, to].some((id) => holders.has(id) || (asset !== undefined && assets?.[id] === asset))) continue;
+    holders.add(from).add(to);
+    if (BigInt(amount) > BigInt(main.amount)) main = movement;
+  }
   return main;
 }
 

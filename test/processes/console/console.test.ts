@@ -594,16 +594,18 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     }
   });
 
-  test('a list shows the largest leg of a payment with a fee', async () => {
+  test('a list shows the largest leg of a payment with a fee and a reward in another asset', async () => {
     const accounts = ledger.accounts({ partition: 3 });
     await accounts.open(['payer', 'payee', 'commission'].map((id) => ({ id, asset: 'NOK/2', min: null })));
+    await accounts.open(['issuer', 'member'].map((id) => ({ id, asset: 'MILES', min: null })));
     const legs = [
       { from: 'payee', to: 'commission', amount: 95n },
       { from: 'payer', to: 'payee', amount: 4358n },
+      { from: 'issuer', to: 'member', amount: 9000n },
     ];
     await accounts.transfer({ key: 'with-fee', legs, tags: { fee: 'first' } });
     await open('?q=fee:first');
-    await shows(rowsOf('Transactions').locator('td:nth-child(n+6)'), ['payer → payee and 1 more leg', '43.58 NOK']);
+    await shows(rowsOf('Transactions').locator('td:nth-child(n+6)'), ['payer → payee and 2 more legs', '43.58 NOK']);
   });
 
   test('a gateway with tokens asks for one, and the console recovers after the gateway restarts', async (t) => {
