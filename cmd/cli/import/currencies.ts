@@ -4,7 +4,7 @@ import * as iso4217 from 'dinero.js/currencies';
 import { assetCode } from '../../../rpc/formats/amounts.ts';
 
 /** Converts a name that is all in lower case to upper case. Mixed case is significant: `GBp` is pence. */
-function foldCase(name: string): string {
+export function foldCase(name: string): string {
   return name === name.toLowerCase() ? name.toUpperCase() : name;
 }
 

@@ -1,7 +1,7 @@
 // Compares the currency or asset that a row of an import declares with the asset of its accounts.
 import { decimalsOf } from '../../../rpc/formats/amounts.ts';
 import { CommandError } from '../../shared/exit.ts';
-import type { Currencies } from './currencies.ts';
+import { type Currencies, foldCase } from './currencies.ts';
 import { trimmed } from './import-key.ts';
 
 /** Matches `currency`, `Currency Code`, `asset` or `ccy`, for example, but not `original currency`. */
@@ -48,6 +48,7 @@ export class AssetCheck {
   readonly #file: AssetFile;
   readonly #firstByCode = new Map<string, Naming & { readonly isShared: boolean }>();
   readonly #firstBySharedSymbol = new Map<string, Naming>();
+  readonly #firstByAsset = new Map<string, Naming>();
 
   constructor(file: AssetFile) {
     this.#file = file;
@@ -79,6 +80,7 @@ export class AssetCheck {
     if (text === undefined) return;
     const isShared = declared.every((each) => currencies.isSharedSymbol(each.text));
     const naming = { line, text, code, isShared };
+    if (definesCommodities && canonicalName(text) === code) this.#checkCapitalization(naming, asset);
     const sameCode = this.#firstByCode.get(code) ?? naming;
     const sameSymbol = isShared ? (this.#firstBySharedSymbol.get(text) ?? naming) : naming;
     this.#firstByCode.set(code, sameCode);
@@ -91,6 +93,16 @@ export class AssetCheck {
     const reason = `'${symbol}' is ambiguous: this line would post '${text}' as ${code}, and line ${other.line} '${other.text}' as ${other.code}`;
     const hint = `nothing was sent: replace '${symbol}' with its currency code. If every row is in the asset of its account, ignore the currency column with --column asset=`;
     throw new CommandError(`${name}: line ${line}: ${reason}`, { code: 'BAD_LINE', hint });
+  }
+
+  /** `Gbp` and `GBP` both denote `GBP/2`, but are two commodities if one file defines both. */
+  #checkCapitalization(naming: Naming, asset: string): void {
+    const first = this.#firstByAsset.get(asset) ?? naming;
+    this.#firstByAsset.set(asset, first);
+    if (foldCase(first.text) === foldCase(naming.text)) return;
+    const reason = `'${naming.text}' is ambiguous: it would be posted as ${asset}, like '${first.text}' in line ${first.line}`;
+    const hint = 'nothing was sent: if they are one commodity, use one spelling. Otherwise rename one of them';
+    throw new CommandError(`${this.#file.name}: line ${naming.line}: ${reason}`, { code: 'BAD_LINE', hint });
   }
 }
 

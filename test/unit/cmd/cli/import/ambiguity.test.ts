@@ -151,6 +151,15 @@ test('no kind of file posts one commodity as another', async (context) => {
   assert.deepEqual([await holding('CAD:to'), await holding('USD:to')], ['400 CAD/2', '400 USD/2']);
 });
 
+test('commodities that differ in capitalization are not merged in an existing account', async (context) => {
+  const { open, imports, refuses, holding } = await openBooks(context);
+  const flags = '--postings --open-accounts';
+  await open('old', 'GBP/2');
+  await refuses(flags, postings(['old', '5.00', 'GBP'], ['old', '1.00', 'Gbp']), /'Gbp' is ambiguous/);
+  for (let run = 0; run < 2; run++) await imports(flags, postings(['new', '5.00', 'GBP'], ['new', '1.00', 'Gbp']));
+  assert.equal(await holding('new:to:Gbp'), '100 Gbp/2');
+});
+
 test('existing accounts accept the usual spellings of their currency in one table', async (context) => {
   const { open, imports, refuses, holding } = await openBooks(context);
   for (const [code, names] of Object.entries({ USD: ['$', 'USD'], GBP: ['GBP', '£'], EUR: ['Eur', '€'], POINTS: ['Points', 'points'] })) {
