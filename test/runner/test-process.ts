@@ -11,6 +11,7 @@ import { TURN_VARIABLE } from './turn.ts';
 
 const REPORTER = new URL('./reporter.js', import.meta.url).href;
 const PROPERTY_SEED = new URL('../support/property-seed.js', import.meta.url).href;
+const LOAD_BARRIER = new URL('./load-barrier.js', import.meta.url).href;
 const PROMISE_TRACKING = new URL('./promise-tracking.js', import.meta.url).href;
 /** The only test that connects to a server outside this machine, whose certificate may be from a private CA. */
 const USES_REGISTRY = 'processes/e2e/package.test.ts';
@@ -64,7 +65,8 @@ export async function runJob(job: Job, folders: Folders, schedule: Schedule = {}
   mkdirSync(folders.logs, { recursive: true });
   rmSync(files.report, { force: true });
   const imports = [...(job.isSeeded ? [PROPERTY_SEED] : []), ...job.sources.map((one) => pathToFileURL(compiledOf(one, folders)).href)];
-  const entry = imports.map((url) => `import ${JSON.stringify(url)};\n`).join('');
+  const loads = imports.map((url) => `import ${JSON.stringify(url)};\n`).join('');
+  const entry = job.sources.length === 1 ? loads : `import { startTests } from ${JSON.stringify(LOAD_BARRIER)};\n${loads}startTests();\n`;
   const untracked = `import { stopTracking } from ${JSON.stringify(PROMISE_TRACKING)};\n${entry}stopTracking();\n`;
   writeFileSync(files.entry, job.tracksPromises ? entry : untracked);
 
