@@ -125,7 +125,7 @@ services:
       - ./monitoring/grafana-dashboards.yaml:/etc/grafana/provisioning/dashboards/ledgerline.yaml:ro
 
 # Each node's data. A node that loses its volume cannot return, and must be replaced by a node with a new id: see
-# docs/operating/members.md.
+# docs/operating/maintenance.md.
 volumes:
   n1:
   n2:

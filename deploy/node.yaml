@@ -55,7 +55,7 @@ storage:
 # Its other keys are `passphraseFile` and `plain`.
 # tls: { ca: ca.crt, certificate: n1.crt, key: n1.key, revoked: crl.pem }
 
-# Per-client limits on this node: docs/operating/limits.md. The rates are unlimited by default.
+# Per-client limits on this node: docs/operating/sizing.md. The rates are unlimited by default.
 limits:
   connections: 1000
   streams: 10000 # open calls

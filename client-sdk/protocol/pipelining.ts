@@ -1,5 +1,5 @@
 // The codec of `Transaction.pipelining`, which lets a transaction depend on writes that are not committed yet
-// (docs/internals/transact.md). The field is submitted, but neither hashed nor logged.
+// (docs/internals/accounts.md). The field is submitted, but neither hashed nor logged.
 import { bytesField, unknownField, varintBytes, WireError, type WireReader, writeVarint } from './wire.ts';
 
 export const PIPELINING_TAG = 0x5a;

@@ -15,7 +15,7 @@ import { raftSchema } from './raft-schema.ts';
 
 export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
 
-/** `received` acknowledges before fsync: see docs/acknowledge-received.md. */
+/** `received` acknowledges before fsync: see docs/guarantees.md. */
 export const ACKNOWLEDGE = ['durable', 'received'] as const;
 
 /** The environment variables that override individual keys of the file. */

@@ -1,5 +1,5 @@
 // The postings that a report over a past time excludes, summed by account. Subtracting them from a view of the table
-// gives the counters of that time (docs/internals/bookkeeping.md).
+// gives the counters of that time (docs/internals/accounts.md).
 import { assert } from '../vocabulary/assert.ts';
 import { type BatchRow, batchRows } from '../vocabulary/batch.ts';
 import { ByteReader, uint32At } from '../vocabulary/bytes.ts';

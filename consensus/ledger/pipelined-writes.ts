@@ -1,5 +1,5 @@
 // Maps the pipelining ids of the transactions that this leader admitted to their offsets, so that a pipelined
-// transaction can refer to its predecessor (docs/internals/transact.md). The map is cleared when leadership is lost.
+// transaction can refer to its predecessor (docs/internals/accounts.md). The map is cleared when leadership is lost.
 // Evicting an id is safe: at worst, a transaction that refers to it gets a conflict.
 
 /** The capacity of each of the two generations. Filling one takes seconds, and an id is needed for milliseconds. */

@@ -1,4 +1,4 @@
-// The cluster format of a node, and the irreversible upgrade to the next format. See docs/internals/cluster-format.md.
+// The cluster format of a node, and the irreversible upgrade to the next format. See docs/compatibility.md.
 import type { NodeId, Refusal } from '../vocabulary/types.ts';
 
 /**

@@ -1,5 +1,5 @@
 // The last durable indexes of the logs of a node. A node reports them when it opens a stream, which lets peers detect a
-// rolled-back disk (docs/internals/rolled-back-disks.md). node/repair/acknowledged-logs.ts records what each peer
+// rolled-back disk (docs/internals/consensus.md). node/repair/acknowledged-logs.ts records what each peer
 // acknowledged, and rpc compares the two. This file does no I/O.
 import { assert } from '../vocabulary/assert.ts';
 

@@ -1,5 +1,5 @@
 // A node's view of the cluster members, and the rule for accepting a peer that claims to be one ("Accepting peers" in
-// docs/internals/membership.md). The rule is a pure function: rpc applies it to streams and requests, and the simulator
+// docs/internals/consensus.md). The rule is a pure function: rpc applies it to streams and requests, and the simulator
 // to its links.
 
 import type { NodeId } from '../vocabulary/types.ts';

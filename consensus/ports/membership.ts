@@ -1,5 +1,5 @@
 // The membership of a partition: its Raft configuration and the addresses of its members. In partition 1 it also holds
-// the intended set, on which all partitions converge (docs/internals/membership.md). This file has the serialization
+// the intended set, on which all partitions converge (docs/internals/consensus.md). This file has the serialization
 // used in membership entries and snapshots, and the pure rules for the next configuration, which the driver proposes.
 
 import {
@@ -23,7 +23,7 @@ const CLUSTER_LINE_BYTES = 65;
 export interface IntendedSet {
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];
-  /** Ids of removed nodes. See docs/internals/membership.md, "Node ids are never reused". */
+  /** Ids of removed nodes. See docs/internals/consensus.md, "Node ids are never reused". */
   readonly retired: readonly NodeId[];
 }
 

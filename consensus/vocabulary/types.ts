@@ -331,7 +331,7 @@ export interface Genesis {
   readonly limits: ClusterLimits;
   /**
    * The acknowledgement mode. By default, a transaction is acknowledged once it is durable on a quorum. See
-   * docs/acknowledge-received.md.
+   * docs/guarantees.md.
    */
   readonly acknowledge?: 'received';
   /**

@@ -51,7 +51,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }}: {{ $labels.node }} is running, but is cut off from its leader"
-          description: "Check the peer ports, firewalls and certificates, and stop no other node: docs/operating/doctor.md."
+          description: "Check the peer ports, firewalls and certificates, and stop no other node: docs/operating/runbook.md."
       - alert: LedgerlineNotServing
         expr: ledgerline_ready == 0 unless on (job, node) ledgerline_has_leader
         for: 10m
@@ -76,13 +76,13 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }}: no node has an intact copy of some entries of partition {{ $labels.partition }}"
-          description: "Preserve the disks of all nodes: docs/operating/damage.md, lost entries."
+          description: "Preserve the disks of all nodes: docs/operating/recovery.md, lost entries."
       - alert: LedgerlineStatesDiffer
         expr: ledgerline_diverged_nodes > 0
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }}: the state of {{ $labels.node }} differs from that of another node"
-          description: "Find the divergent node: docs/operating/damage.md, divergent states or histories."
+          description: "Find the divergent node: docs/operating/recovery.md, divergent states or histories."
       - alert: LedgerlineEndUnclear
         expr: ledgerline_unclear_end > 0
         for: 1m
@@ -95,7 +95,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }}: the disk of {{ $labels.node }} is full, and the node refuses transactions"
-          description: "Free space, and the node resumes automatically: docs/operating/full-disk.md."
+          description: "Free space, and the node resumes automatically: docs/operating/recovery.md."
       # Followers trail the uploads, so the lag is that of the nodes with the highest archived offset.
       - alert: LedgerlineArchiveLag
         expr: >-
@@ -130,7 +130,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: the disk of {{ $labels.node }} will be full within three days"
-          description: "Free space, or retain less of the log: docs/operating/full-disk.md."
+          description: "Free space, or retain less of the log: docs/operating/recovery.md."
       - alert: LedgerlineAccountMemory
         expr: >-
           sum by (job, node) (ledgerline_account_memory_bytes)
@@ -145,21 +145,21 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: entries on the disk of {{ $labels.node }} were corrupt"
-          description: "Repair is automatic, but the disk may be failing: docs/operating/damage.md."
+          description: "Repair is automatic, but the disk may be failing: docs/operating/recovery.md."
       - alert: LedgerlineFollowerBehind
         expr: ledgerline_follower_lag_entries > 10000 or ledgerline_follower_active == 0
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: {{ $labels.follower }} lags behind the leader of partition {{ $labels.partition }}"
-          description: "Check its disk, network and log, or replace it: docs/operating/lost-disk.md. Do not restart other nodes until it has caught up."
+          description: "Check its disk, network and log, or replace it: docs/operating/recovery.md. Do not restart other nodes until it has caught up."
       - alert: LedgerlineEvenVoters
         expr: max by (job, partition) (ledgerline_voters) % 2 == 0
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: partition {{ $labels.partition }} has {{ $value }} voters, which tolerate no more failures than one fewer"
-          description: "Add a voter, or remove one: docs/operating/members.md."
+          description: "Add a voter, or remove one: docs/operating/maintenance.md."
       - alert: LedgerlineVersionsDiffer
         expr: max by (job) (ledgerline_nodes_of_other_versions) > 0
         for: 1h
@@ -186,7 +186,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: the clock of {{ $labels.about }} is wrong"
-          description: "Set up NTP on that machine: docs/operating/clocks.md."
+          description: "Set up NTP on that machine: docs/operating/recovery.md."
       - alert: LedgerlineAudit
         expr: ledgerline_audit_lines_waiting > 0 or increase(ledgerline_audit_lines_missing_total[1d]) > 0
         for: 5m

@@ -1,5 +1,5 @@
 // Reads one partition's named keys from the key index of a stopped node, without modifying it: the sorted runs, and
-// LevelDB if the migration is unfinished (docs/internals/key-index.md). Every byte is verified as it is read. Memory
+// LevelDB if the migration is unfinished (docs/internals/storage.md). Every byte is verified as it is read. Memory
 // use is one read buffer per run; the Bloom filters are verified but not loaded.
 
 import { mkdtemp, rm } from 'node:fs/promises';

@@ -1,5 +1,5 @@
 // The key index of a node's data directory: LevelDB in cluster format 1, sorted runs from format 2 on, and the
-// online migration between them (docs/internals/key-index.md). LevelDB always stays open, because it holds the
+// online migration between them (docs/internals/storage.md). LevelDB always stays open, because it holds the
 // directory lock and the format version.
 import type { Binding } from '../../consensus/ports/binding.ts';
 import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';

@@ -1,4 +1,4 @@
-// The key index as immutable sorted runs (docs/internals/key-index.md). Opening reads only the manifests. Filters load
+// The key index as immutable sorted runs (docs/internals/storage.md). Opening reads only the manifests. Filters load
 // in the background, and blocks are verified when they are read and by the scrubber.
 import type { Binding } from '../../consensus/ports/binding.ts';
 import type { KeyBatching, KeyIndex, RangeRead, RangeRows } from '../../consensus/ports/key-index.ts';

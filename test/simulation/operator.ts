@@ -117,7 +117,7 @@ export class Operator {
   }
 
   /**
-   * Whether manual intervention is needed (docs/internals/damage-and-repair.md, "Cases that need an operator"). Both
+   * Whether manual intervention is needed (docs/internals/storage.md, "Cases that need an operator"). Both
    * cases involve a node with a claim: it needs a response from another voter whose disk is lost, or it is the only
    * voter and a learner has more entries.
    */

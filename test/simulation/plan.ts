@@ -280,7 +280,7 @@ export function makePlan(random: Random): Plan {
 
 /**
  * Faults that leave a node with a claim or with corruption. Such a node may need the disks of all others, so no disk is
- * lost in the same run (docs/internals/damage-and-repair.md, "Cases that need an operator").
+ * lost in the same run (docs/internals/storage.md, "Cases that need an operator").
  */
 const LEAVES_CLAIMS: ReadonlySet<FaultKind> = new Set(['garbage-tail', 'tail-rot', 'rot', 'helix', 'lost-segment', 'failed-sync']);
 

@@ -20,13 +20,27 @@ export function commandsIn(markdown: string): string[] {
   });
 }
 
+/** Reads a page. With `#anchor` after the path, it returns only that second-level section. */
+export function readPage(location: string): string {
+  const [path = '', anchor] = location.split('#');
+  const markdown = readFileSync(path, 'utf8');
+  if (anchor === undefined) return markdown;
+  const anchorOf = (section: string) =>
+    /^## (.*)/
+      .exec(section)?.[1]
+      ?.toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-');
+  return markdown.split(/^(?=## )/m).find((section) => anchorOf(section) === anchor) ?? assert.fail(`${location} does not exist`);
+}
+
 export class Page {
   readonly #path: string;
   readonly #left: string[];
 
-  /** `path` is relative to the repository root. Two tests can divide a page at a heading, with `before` and `from`. */
+  /** `path` is as in `readPage`. Two tests can divide a page at a heading, with `before` and `from`. */
   constructor(path: string, { before, from }: { readonly before?: string; readonly from?: string } = {}) {
-    const markdown = readFileSync(path, 'utf8');
+    const markdown = readPage(path);
     const positionOf = (heading: string | undefined): number | undefined => {
       if (heading === undefined) return undefined;
       assert.ok(markdown.includes(`\n${heading}\n`), `${path} has the heading ${heading}`);

@@ -33,7 +33,7 @@ const ID_BYTES_MAX = 256;
 const IDS_BYTES_MAX = 8 * 1024 * 1024;
 /**
  * Partition, offset, leg, and `-e` for the account's last line of that transaction. Programs store cursors, so these
- * formats must stay valid. docs/internals/bookkeeping.md defines the part from `~` on.
+ * formats must stay valid. docs/internals/accounts.md defines the part from `~` on.
  */
 const CURSOR = /^s1-([1-9]\d{0,9})-([1-9]\d{0,14})-(\d{1,9})(-e)?(?:~[0-9a-f]{16}-\d{1,15}(?:-[0-9a-f]{32})?)?$/;
 /** In the order of value dates: partition, offset, leg, and the value date in milliseconds since `TIME_MIN`. */

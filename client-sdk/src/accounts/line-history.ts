@@ -1,4 +1,4 @@
-// Binds the cursor of a statement line to its history, and checks that binding (docs/internals/bookkeeping.md).
+// Binds the cursor of a statement line to its history, and checks that binding (docs/internals/accounts.md).
 import type { WireStatementLine } from '../../protocol/codec-account-reads.ts';
 import type { ByteString } from '../../protocol/messages-accounts.ts';
 import { LedgerlineError } from '../api/errors.ts';

@@ -32,7 +32,7 @@ export function isOfCluster(cursor: Pick<ParsedCursor, 'cluster'>, cluster: stri
   return cluster.startsWith(cursor.cluster);
 }
 
-/** Makes a position in a list valid only in this cluster (docs/internals/bookkeeping.md). */
+/** Makes a position in a list valid only in this cluster (docs/internals/accounts.md). */
 export function boundToCluster(position: string, cluster: string): string {
   return `${position}~${cluster.slice(0, CLUSTER_DIGITS)}`;
 }

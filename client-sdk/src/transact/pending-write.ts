@@ -1,5 +1,5 @@
 // A transaction that a transaction function has submitted. Later functions of the same client may read its values
-// before it commits, and then declare it as their predecessor (docs/internals/transact.md).
+// before it commits, and then declare it as their predecessor (docs/internals/accounts.md).
 
 /**
  * `accepted`: acknowledged under `acknowledge: received`, and not committed yet. `failed`: it did not write its values,

@@ -1,6 +1,6 @@
 // The reads of one run of a transaction function, and the submission that depends on them. A value comes from a pending
 // write of this client, from the previous run, or from the leader. Each request to the leader also fetches the keys
-// that were fetched earlier, and the run is abandoned if one has changed. See docs/internals/transact.md.
+// that were fetched earlier, and the run is abandoned if one has changed. See docs/internals/accounts.md.
 
 import type { WirePipelining, WirePredecessor } from '../../protocol/pipelining.ts';
 import type { SubmitReceipt } from '../api/api.ts';

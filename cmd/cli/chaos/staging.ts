@@ -23,7 +23,7 @@ export async function prepareStaging(
   context: Context,
 ): Promise<ChaosSettings & Pick<ChaosOptions, 'openTarget'>> {
   const { url } = flags;
-  if (flags.commands === undefined) throw usageError('--url needs --commands', 'write the file as docs/chaos-staging.md describes');
+  if (flags.commands === undefined) throw usageError('--url needs --commands', 'write the file as docs/chaos.md describes');
   const commandsFile = pathOf(flags.commands);
   const commands = await readCommandsFile(commandsFile);
   selectFaults(settings, externalControls(commands));

@@ -11,7 +11,7 @@ const BY_TOPIC: Readonly<Record<ArchiveConcern['topic'], (message: string) => Fi
   'archive-failing': (message) => fail(message.replace(/\.$/, ''), `${RUNBOOK}#a-node-cannot-archive`),
   'archive-unrestorable': (message) => fail(message.replace(/\.$/, ''), `${RUNBOOK}#the-archive-cannot-be-restored`),
   'archive-lag': (message) => warn(message, `${RUNBOOK}#the-archive-lags`),
-  'archive-missing': (message) => warn(message, 'docs/operating/rolling-restart.md'),
+  'archive-missing': (message) => warn(message, 'docs/operating/maintenance.md'),
 };
 
 export function clusterArchiveFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {

@@ -23,11 +23,11 @@ export function configurationFindings({ config, isNew, hasOtherMembers }: Checke
 
 /** `has` is the start of the sentence, such as "the cluster has". */
 export function voterFindings(voters: number, has: string): readonly Finding[] {
-  if (voters === 1) return [warn(`${has} one voter: if that node fails, no client can write`, 'run three: docs/operating/members.md')];
+  if (voters === 1) return [warn(`${has} one voter: if that node fails, no client can write`, 'run three: docs/operating/maintenance.md')];
   if (voters % 2 === 1) return [];
   const spare = voters / 2 - 1;
   const survives = spare === 0 ? 'tolerates no failure' : `tolerates the loss of ${spare}, the same as with ${voters - 1}`;
-  return [warn(`${has} ${voters} voters, and ${survives}`, 'run an odd number of voters: docs/operating/members.md')];
+  return [warn(`${has} ${voters} voters, and ${survives}`, 'run an odd number of voters: docs/operating/maintenance.md')];
 }
 
 /** `nodeVersion` has the form `v26.1.0`. */

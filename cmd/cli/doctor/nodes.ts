@@ -11,7 +11,7 @@ const LAG_ENTRIES_MAX = 10_000;
 const RUNBOOK = 'docs/operating/runbook.md';
 const PEERS_REMEDY = `check the peer ports, firewalls and certificates; the logs of the nodes name the cause: ${RUNBOOK}`;
 const BLOCKED_REMEDIES = {
-  'no-space': 'free disk space, and start the nodes that are down: docs/operating/full-disk.md',
+  'no-space': 'free disk space, and start the nodes that are down: docs/operating/recovery.md',
   'not-acknowledged': 'check the disks; the `outage` line in the log of the leader names the nodes: docs/operating/logs.md',
 } as const;
 
@@ -30,7 +30,7 @@ function unreachableFinding({ id, refusal }: NodeStatus, leaders: readonly strin
   if (refusal !== undefined)
     return fail(`${id} cannot be queried: ${refusal}`, isStarting(refusal) ? 'read its log' : 'docs/operating/tls.md');
   if (!leaders.includes(id)) return fail(`${id} does not respond`, `start it, and check why it exited: ${RUNBOOK}`);
-  return fail(`${id} leads, but cannot be reached from here`, 'check its client address: docs/operating/load-balancer.md');
+  return fail(`${id} leads, but cannot be reached from here`, 'check its client address: deploy/README.md');
 }
 
 function isStarting(refusal: string): boolean {

@@ -1,5 +1,5 @@
 // The balance of one account at a position in the order of value dates. Undated transactions are in that order in the
-// log, so it is a balance of the log, corrected by the account's date records (docs/internals/bookkeeping.md).
+// log, so it is a balance of the log, corrected by the account's date records (docs/internals/accounts.md).
 import { amountOf, datePrefix, EARLIEST, orderedId } from '../../accounts/ordered-records.ts';
 import { FUTURE_DATE_MS_MAX } from '../../accounts/rules.ts';
 import type { LoggedDecoder } from '../../ports/account-reads.ts';

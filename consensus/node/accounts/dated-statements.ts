@@ -1,5 +1,5 @@
 // Statement pages in the order of value dates. A page merges two streams: the dated transactions of the account, from
-// their date records, and the undated ones, from its chain (docs/internals/bookkeeping.md).
+// their date records, and the undated ones, from its chain (docs/internals/accounts.md).
 import type { AccountBook } from '../../accounts/account-book.ts';
 import { chainHeadOf, datePrefix, EARLIEST, LATEST, linkPrefix, orderedId } from '../../accounts/ordered-records.ts';
 import type { DatedStatementQuery, StatementLine } from '../../ports/account-reads.ts';

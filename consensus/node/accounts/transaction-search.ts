@@ -1,5 +1,5 @@
 // Finds account transactions by their tags, and reads them from the log with their assets and their reversal. The cost
-// of a search follows its rarest tag (docs/internals/bookkeeping.md). A read rejects rather than omit a match.
+// of a search follows its rarest tag (docs/internals/accounts.md). A read rejects rather than omit a match.
 import type { AccountTable } from '../../accounts/account-table.ts';
 import { reversedId } from '../../accounts/derived-records.ts';
 import { holdDigestOf, postingsOf, tagsIn } from '../../accounts/effects.ts';

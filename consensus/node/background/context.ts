@@ -117,7 +117,7 @@ export interface PeerDirectory {
 export interface EntryTime {
   /** The time for a leader's next entry. May be below `last`. */
   next(last: number): number;
-  /** The current time for age-based retention. Never ahead of the majority time (docs/internals/clocks.md). */
+  /** The current time for age-based retention. Never ahead of the majority time (docs/internals/consensus.md). */
   forAge(last: number): number;
 }
 

@@ -1,4 +1,4 @@
-// Estimates the clocks of all nodes and supplies entry timestamps (docs/internals/clocks.md). Clock requests and
+// Estimates the clocks of all nodes and supplies entry timestamps (docs/internals/consensus.md). Clock requests and
 // responses are piggybacked on Raft messages. agreed-time.ts combines the readings, and clock-watch.ts reports skew.
 
 import type { Cancel, Timers } from '../../ports/timers.ts';

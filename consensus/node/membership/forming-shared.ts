@@ -1,5 +1,5 @@
 // Code shared by bootstrap and joining: loading an existing genesis, and handling hellos on a bootstrapped node. The
-// leader of partition 1 decides whether a node may join (docs/internals/membership.md), not the node that responds
+// leader of partition 1 decides whether a node may join (docs/internals/consensus.md), not the node that responds
 // here.
 import type { FormingHello } from '../../ports/forming-protocol.ts';
 import { parseGenesis } from '../../ports/genesis.ts';

@@ -1,4 +1,4 @@
-// Joining an existing cluster (docs/internals/membership.md, "Joining"), as a pure state machine. rpc provides I/O and
+// Joining an existing cluster (docs/internals/consensus.md, "Joining"), as a pure state machine. rpc provides I/O and
 // timers. The node sends hellos to its configured addresses until a peer returns the genesis and a membership that
 // names this incarnation. An operator adds the node through a running member; this machine only waits for that.
 

@@ -1,4 +1,4 @@
-// All members that this node knows, merged from its partitions (docs/internals/membership.md, "Accepting peers").
+// All members that this node knows, merged from its partitions (docs/internals/consensus.md, "Accepting peers").
 // Notifies the transport when they change.
 
 import type { MembershipAt, MembersView } from '../../ports/members-view.ts';

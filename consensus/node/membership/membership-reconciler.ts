@@ -1,5 +1,5 @@
 // Moves one partition toward the intended set, one step at a time, while this node is its leader
-// (docs/internals/membership.md). After a crash, the next leader continues. membership.ts defines the valid
+// (docs/internals/consensus.md). After a crash, the next leader continues. membership.ts defines the valid
 // transitions, and replica-membership.ts decides whether a proposal is currently possible.
 
 import { isQuorum } from '../../core/quorum.ts';

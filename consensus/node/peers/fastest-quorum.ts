@@ -1,5 +1,5 @@
 // Tracks which followers a leader needs for its commits, so that appends to the others can be coalesced. It affects
-// only when messages are sent: the core decides what is committed (docs/internals/driver.md, "Coalesced appends").
+// only when messages are sent: the core decides what is committed (docs/internals/consensus.md, "Coalesced appends").
 import { otherElectors } from '../../core/configurations.ts';
 import { successionRank } from '../../core/election.ts';
 import { quorumValue } from '../../core/quorum.ts';

@@ -1,5 +1,5 @@
 // Tracks the highest committed index that each peer has acknowledged as durable. Committed entries are never truncated,
-// so a peer that returns with a shorter log has lost data (docs/internals/rolled-back-disks.md). This module does no
+// so a peer that returns with a shorter log has lost data (docs/internals/consensus.md). This module does no
 // I/O; acknowledgement-store.ts persists its records.
 import { type LogEnds, type Rollback, rollbackIn } from '../../ports/log-ends.ts';
 

@@ -1,6 +1,6 @@
 // Resolves a claim: if its last write is corrupt and a crash does not explain that, this node may have acknowledged
 // entries that it no longer has. It repeatedly asks all other voters for their log ends, and informs the core once all
-// have responded. The core decides when the claim is resolved. See docs/internals/damage-and-repair.md.
+// have responded. The core decides when the claim is resolved. See docs/internals/storage.md.
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import type { PeerLogEnd } from '../../ports/peer-requests.ts';
 import type { StateProgress } from '../../ports/state-store.ts';

@@ -1,4 +1,4 @@
-// Decides when a periodic snapshot is thin, and when a thin one must be completed (docs/internals/snapshots.md,
+// Decides when a periodic snapshot is thin, and when a thin one must be completed (docs/internals/storage.md,
 // "Thin snapshots"). snapshot-taker.ts and snapshot-completer.ts write the files.
 
 import { allSnapshots } from '../../ports/snapshot-store.ts';

@@ -1,4 +1,4 @@
-// Proposes snapshot-points on the leader (docs/internals/snapshots.md), when the log has grown enough and on request.
+// Proposes snapshot-points on the leader (docs/internals/storage.md), when the log has grown enough and on request.
 // It counts applied bytes, so that replay from the last snapshot after a restart restores the same count.
 // snapshot-taker.ts handles the applied points.
 import { ENTRY_OVERHEAD_BYTES, SNAPSHOT_INTERVALS_MAX, SNAPSHOT_LOG_BYTES_PER_BYTE } from '../../vocabulary/limits.ts';

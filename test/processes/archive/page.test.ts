@@ -51,7 +51,7 @@ test('the documented commands save, verify and restore an archive and a backup',
   page.end();
 
   const saving = new Page('docs/operating/backups.md');
-  const verifying = new Page('docs/operating/data-protection.md');
+  const verifying = new Page('docs/operating/backups.md#choosing-backups-or-the-archive');
   for (const destination of [backup, values]) {
     await shell.run(saving.next('ledgerline backup save'), { values: { ...destination, URL: cluster.url } });
     await shell.run(verifying.next('ledgerline backup verify'), { values: destination });

@@ -43,7 +43,7 @@ test('one address serves every call and command, also across a failover', async 
   for (const command of ['status --check', 'doctor', 'can-stop n1', 'members list', 'snapshot list', 'state get a', 'submit x'])
     await until(`${command} succeeds`, async () => (await run(...command.split(' '))).code === 0);
 
-  const page = new Page('docs/operating/load-balancer.md');
+  const page = new Page('deploy/README.md#load-balancers');
   const [, ...words] = page.next('ledgerline status').replace('ledger.example.com:7401', address).replaceAll("'", '').split(' ');
   assert.equal((await commandInProcess([...words, ...flags])).code, 0);
   page.end();

@@ -81,7 +81,7 @@ test('log-tools.md: corruption on a stopped node is detected and repaired from a
   const dry = await commandInProcess(['log', 'repair', node.data, '--from', others, '--dry-run'], { env: variablesFor(cluster) });
   assert.equal(dry.code, 0, dry.out + dry.err);
   assert.equal(dry.out.match(/can be repaired/g)?.length, 3, dry.out);
-  const page = new Page('docs/operating/log-tools.md');
+  const page = new Page('docs/operating/recovery.md#inspecting-a-data-directory');
   const shell = await OperatorShell.open(context, {
     url: cluster.url,
     env: variablesFor(cluster),

@@ -16,7 +16,7 @@ import { Page } from '../../support/page.ts';
 import { Cleanups, commandInProcess, leaderOf, ready, until } from '../../support/processes.ts';
 
 const PAGE = 'docs/operating/metrics.md';
-const TRACING_PAGE = 'docs/operating/tracing.md';
+const TRACING_PAGE = 'docs/operating/logs.md';
 /** The node address in the documented commands. */
 const WRITTEN = '127.0.0.1:7601';
 /** A minimal curl replacement for the documented commands. */

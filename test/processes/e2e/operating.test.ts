@@ -40,7 +40,7 @@ const AHEAD_MS = 7_200_000;
 
 const cleanups = new Cleanups();
 const exits: NodeExit[] = [];
-const members = new Page('docs/operating/members.md');
+const members = new Page('docs/operating/maintenance.md#membership-changes');
 let cluster: DevCluster;
 let alerts: Alerts;
 let commands: ReturnType<typeof commandsOf>;
@@ -174,7 +174,7 @@ test('a leadership transfer to an unknown or unavailable node fails with the rea
 });
 
 test('rolling-restart.md: all nodes restart without any transaction being resent', async () => {
-  const page = new Page('docs/operating/rolling-restart.md');
+  const page = new Page('docs/operating/maintenance.md#rolling-restart');
   const { duplicates } = load;
   await shell.run(page.next('sudo -u ledgerline ledgerline serve'), {
     values: { '/etc/ledgerline/node.yaml': cluster.configFile('n1') },
@@ -207,7 +207,7 @@ async function concerns(...args: string[]): Promise<string[]> {
 }
 
 test('doctor.md: the cluster and machine checks pass, and one bundle has everything for a bug report', async () => {
-  const page = new Page('docs/operating/doctor.md');
+  const page = new Page('docs/operating/runbook.md#diagnostics');
   const config = { '/etc/ledgerline/node.yaml': cluster.configFile('n1') };
   assert.deepEqual(await concerns(), []);
   await shell.run(page.next('ledgerline doctor'));
@@ -302,7 +302,7 @@ test('members.md: a removed leader transfers leadership and exits cleanly, also 
 });
 
 test('damage.md: a node repairs a corrupt entry, and the repair is reported', async (context) => {
-  const page = new Page('docs/operating/damage.md');
+  const page = new Page('docs/operating/recovery.md#disk-corruption');
   const [{ id } = assert.fail('something was acknowledged')] = load.acknowledged;
   await cluster.kill('n1');
   const [segment = ''] = await filesOf(cluster, 'n1', '.segment');
@@ -323,7 +323,7 @@ test('damage.md: a node repairs a corrupt entry, and the repair is reported', as
 });
 
 test('clocks.md: a leader clock that is hours ahead does not affect the timestamps in the log', async (context) => {
-  const page = new Page('docs/operating/clocks.md');
+  const page = new Page('docs/operating/recovery.md#clock-skew');
   const node = await leaderOf(cluster);
   await cluster.kill(node, 'SIGTERM');
   cluster.setClockSkew(node, AHEAD_MS);
@@ -358,7 +358,7 @@ test('logs.md: the log is readable, and its level changes without a restart', as
 });
 
 test('moving-a-node.md: n2 resumes at a new address with its data', async () => {
-  const page = new Page('docs/operating/moving-a-node.md');
+  const page = new Page('docs/operating/maintenance.md#moving-a-node');
   const data = cluster.dataDirectory('n2');
   await shell.run(page.next('until ledgerline can-stop n2'));
   await shell.run(page.next('ssh n2 sudo systemctl disable --now ledgerline'));
@@ -396,7 +396,7 @@ function byName(address: string): string {
 }
 
 test('lost-disk.md: a node whose disk is lost is replaced by another one', async (context) => {
-  const page = new Page('docs/operating/lost-disk.md');
+  const page = new Page('docs/operating/recovery.md#replace-a-failed-node');
   await cluster.kill('n3');
   await rm(cluster.dataDirectory('n3'), { recursive: true });
   assert.match((await shell.run(page.next('ledgerline status --check'), { exit: 1 })).out, /! n3: unreachable/);

@@ -19,7 +19,7 @@ let count = 0;
 
 before(async () => {
   directory = await temporaryDirectory(cleanups);
-  const [, example = ''] = /```yaml\n([\s\S]*?)```/.exec(await readFile('docs/operating/limits.md', 'utf8')) ?? [];
+  const [, example = ''] = /```yaml\n([\s\S]*?)```/.exec(await readFile('docs/operating/sizing.md', 'utf8')) ?? [];
   cluster = await startCluster(cleanups, { clientLimits: parse(example).limits });
 });
 after(() => cleanups.run());

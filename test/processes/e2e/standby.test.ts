@@ -145,7 +145,7 @@ test('commits do not wait for the standby, it catches up after a cut, and a fail
 test('with the documented election timeout, the cluster moves to the other region and keeps every commit', {
   timeout: 300_000,
 }, async (context) => {
-  const [settings] = /^raft: .*\n/m.exec(await readFile('docs/operating/election-timeouts.md', 'utf8')) ?? assert.fail('no example');
+  const [settings] = /^raft: .*\n/m.exec(await readFile('docs/operating/sizing.md', 'utf8')) ?? assert.fail('no example');
   const { cluster, shell, joinWith } = await twoRegions(context, settings);
   await using ledger = await connect(cluster);
   await order(ledger, 1, 10);

@@ -417,8 +417,8 @@ s3Test('doctor --config fails for a store without conditional writes, and writes
   );
 });
 
-s3Test('the commands of docs/operating/object-store.md check a store through a proxy', async ({ t, s3, url }) => {
-  const page = new Page('docs/operating/object-store.md');
+s3Test('the commands of docs/operating/archive.md check a store through a proxy', async ({ t, s3, url }) => {
+  const page = new Page('docs/operating/archive.md#s3-stores');
   const [doctor, exports] = [page.next('ledgerline doctor --config'), page.next('export ')];
   page.end();
   const authority = await Authority.make(t);

@@ -15,7 +15,7 @@ import { FakeCluster } from '../../support/fake-server.ts';
 import { until } from '../../support/until.ts';
 
 const ROOT = join(import.meta.dirname, '../../../..');
-/** The program of docs/transfers.md, relative to the examples. It uses a deprecated API, so it is not one of them. */
+/** The program of docs/compatibility.md, relative to the examples. It uses a deprecated API, so it is not one of them. */
 const SAGA_PROGRAM = '../../test/unit/client-sdk/transfers/saga-program';
 
 describe('examples', () => {
@@ -145,7 +145,7 @@ describe('examples', () => {
   });
 
   test('the page on transfers shows the example as it is run', () => {
-    const page = readFileSync(join(ROOT, 'docs/transfers.md'), 'utf8');
+    const page = readFileSync(join(ROOT, 'docs/compatibility.md'), 'utf8');
     const example = readFileSync(join(ROOT, 'test/unit/client-sdk/transfers/saga-program.ts'), 'utf8');
     assert.ok(page.includes(example.slice(example.indexOf('const transfers'), example.indexOf('\n\nawait transfers.close'))));
   });
@@ -165,7 +165,7 @@ describe('examples', () => {
   });
 
   test('the page on consumers shows the webhooks example as it is run', () => {
-    const page = readFileSync(join(ROOT, 'docs/consumers.md'), 'utf8');
+    const page = readFileSync(join(ROOT, 'docs/views.md'), 'utf8');
     const example = readFileSync(join(ROOT, 'client-sdk/examples/webhooks.ts'), 'utf8');
     assert.ok(page.includes(example.slice(example.indexOf('const consumer'), example.indexOf('process.once'))));
   });

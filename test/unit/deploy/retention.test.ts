@@ -4,6 +4,6 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 test('no shipped configuration limits the retention', () => {
-  for (const file of ['deploy/node.yaml', 'deploy/compose.yaml', 'deploy/kubernetes/node.yaml', 'docs/operating/members.md'])
+  for (const file of ['deploy/node.yaml', 'deploy/compose.yaml', 'deploy/kubernetes/node.yaml', 'docs/operating/maintenance.md'])
     assert.doesNotMatch(readFileSync(file, 'utf8'), /retention: (?!everything)/i, file);
 });

@@ -490,7 +490,7 @@ for (const [title, add] of Object.entries(VALID)) {
 }
 
 it('the manual lists every anomaly class', () => {
-  const page = readFileSync(new URL('../../../../../docs/chaos-history.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../../../docs/chaos-service.md', import.meta.url), 'utf8');
   assert.deepEqual(
     Object.keys(ANOMALIES).filter((anomaly) => !page.includes(`| \`${anomaly}\``)),
     [],

@@ -105,6 +105,6 @@ test('the examples name the nodes of the deployments that they control', async (
 });
 
 test('the example in the manual is valid', async () => {
-  const [, example = ''] = /```yaml\n(.*?)```/s.exec(readFileSync('docs/chaos-staging.md', 'utf8')) ?? [];
+  const [, example = ''] = /```yaml\n(.*?)```/s.exec(readFileSync('docs/chaos.md', 'utf8')) ?? [];
   assert.deepEqual((await read(example)).nodes, ['n1', 'n2', 'n3']);
 });

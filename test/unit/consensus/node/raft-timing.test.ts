@@ -1,5 +1,5 @@
 // The election timeout and the waits derived from it, on slow networks in virtual time. These are the claims of
-// docs/operating/election-timeouts.md.
+// docs/operating/sizing.md.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CATCH_UP_HEARTBEATS, FOLLOWER_SLEEP_TICKS, OUTAGE_AFTER_MS } from '../../../../consensus/vocabulary/limits.ts';
