@@ -212,7 +212,8 @@ test('every make target that the documents name exists', () => {
 
 test('every page for operators has a test that runs its commands', () => {
   const tests = files('test/processes/*.test.ts').map(read);
-  const missing = (pages: readonly string[]): string[] => pages.filter((page) => !tests.some((text) => text.includes(`'${page}'`)));
+  const missing = (pages: readonly string[]): string[] =>
+    pages.filter((page) => !tests.some((text) => text.includes(`'${page}'`) || text.includes(`'${page}#`)));
   assert.deepEqual(missing(files('docs/operating/*.md')), []);
   assert.deepEqual(missing(['docs/operating/planted.md']), ['docs/operating/planted.md']);
 });

@@ -54,7 +54,7 @@ test('a node without its key index is recovered from its directory and the archi
   const archive = { url: `${url}-next`, keyFile };
   const next = await DevCluster.prepare({ directory: join(directory, 'next'), nodes: 1, partitions: 1, basePort: 0, storage, archive });
   cleanups.after(() => next.stop('SIGKILL'));
-  const page = new Page('docs/operating/restore.md#disaster-recovery-after-quorum-loss', { from: '## Recover with the archive' });
+  const page = new Page('docs/operating/restore.md#disaster-recovery-after-quorum-loss', { from: '### Recover with the archive' });
   const shell = await OperatorShell.open(cleanups, { url: '' });
   const backup = { '/backup/left': join(directory, 'left') };
   const values = { ...backup, '/var/lib/ledgerline': data, 's3://acme-ledger/production': url, '/etc/ledgerline/archive.key': keyFile };

@@ -20,7 +20,7 @@ const RESTORE = 'docs/operating/restore.md';
 test('the documented commands save, verify and restore an archive and a backup', {
   skip: needs('SeaweedFS', 'OpenSSL'),
 }, async (context) => {
-  const page = new Page(PATH);
+  const page = new Page(PATH, { before: '## S3 stores' });
   const example = parse(/^```yaml\n([\s\S]*?)^```$/m.exec(readFileSync(PATH, 'utf8'))?.[1] ?? '');
   const storage = parse(/`(retention: .*?)`/.exec(readFileSync(PATH, 'utf8'))?.[1] ?? assert.fail('no retention'));
   const site = await Site.start(context);
@@ -50,8 +50,8 @@ test('the documented commands save, verify and restore an archive and a backup',
   assert.match((await shell.run(page.next('ledgerline status'))).out, /archive/i);
   page.end();
 
-  const saving = new Page('docs/operating/backups.md');
-  const verifying = new Page('docs/operating/backups.md#choosing-backups-or-the-archive');
+  const saving = new Page('docs/operating/backups.md', { before: '## Verify regularly' });
+  const verifying = new Page('docs/operating/backups.md#verify-regularly');
   for (const destination of [backup, values]) {
     await shell.run(saving.next('ledgerline backup save'), { values: { ...destination, URL: cluster.url } });
     await shell.run(verifying.next('ledgerline backup verify'), { values: destination });
@@ -75,7 +75,7 @@ test('the documented commands save, verify and restore an archive and a backup',
   await restored.stop('SIGKILL');
   steps.end();
 
-  const withTarget = new Page(RESTORE, { from: '## Restoring from an archive' });
+  const withTarget = new Page(RESTORE, { from: '## Restoring from an archive', before: '## Disaster recovery after quorum loss' });
   const targets = [
     [fromArchive, {}, bad.offset],
     [withTarget.next('ledgerline restore'), { '--to 1234': `--to ${first.offset}` }, first.offset],

@@ -121,7 +121,7 @@ test('after two of three machines are lost under load, the documented steps yiel
 
   const next = await DevCluster.prepare({ directory: join(directory, 'next'), nodes: 3, isTls: true, partitions: 1, basePort: 0 });
   context.after(() => next.stop('SIGKILL'));
-  const page = new Page('docs/operating/restore.md#disaster-recovery-after-quorum-loss', { before: '## Recover with the archive' });
+  const page = new Page('docs/operating/restore.md#disaster-recovery-after-quorum-loss', { before: '### Recover with the archive' });
   const shell = await OperatorShell.open(context, {
     url: cluster.url,
     env: variablesFor(cluster),

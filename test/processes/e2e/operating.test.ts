@@ -173,7 +173,7 @@ test('a leadership transfer to an unknown or unavailable node fails with the rea
   await ready(cluster, { everyNode: true });
 });
 
-test('rolling-restart.md: all nodes restart without any transaction being resent', async () => {
+test('maintenance.md: all nodes restart without any transaction being resent', async () => {
   const page = new Page('docs/operating/maintenance.md#rolling-restart');
   const { duplicates } = load;
   await shell.run(page.next('sudo -u ledgerline ledgerline serve'), {
@@ -193,7 +193,7 @@ test('rolling-restart.md: all nodes restart without any transaction being resent
 });
 
 test('runbook.md: the first checks report a healthy cluster', async () => {
-  const page = new Page('docs/operating/runbook.md');
+  const page = new Page('docs/operating/runbook.md', { before: '## Diagnostics' });
   await shell.run(page.next('ledgerline status --check'));
   await shell.run(page.next('ledgerline health'));
   page.end();
@@ -206,7 +206,7 @@ async function concerns(...args: string[]): Promise<string[]> {
   return checks.filter(({ result }) => result !== 'OK').map(({ result, check, says }) => `${result} ${check}: ${says}`);
 }
 
-test('doctor.md: the cluster and machine checks pass, and one bundle has everything for a bug report', async () => {
+test('runbook.md: the cluster and machine checks pass, and one bundle has everything for a bug report', async () => {
   const page = new Page('docs/operating/runbook.md#diagnostics');
   const config = { '/etc/ledgerline/node.yaml': cluster.configFile('n1') };
   assert.deepEqual(await concerns(), []);
@@ -224,7 +224,7 @@ test('doctor.md: the cluster and machine checks pass, and one bundle has everyth
   page.end();
 });
 
-test('members.md: a node joins and is promoted, and each command is idempotent', async (context) => {
+test('maintenance.md: a node joins and is promoted, and each command is idempotent', async (context) => {
   assert.match((await shell.run(members.next('ledgerline members list'))).out, /n3 +voter/);
   await issue(members.next('ledgerline certs issue n4'));
   n4 = await cluster.startJoining('n4');
@@ -290,7 +290,7 @@ test('an invalid membership change is rejected with a code and an exit status, a
   assert.match((await concerns()).join(), /^WARN voters: the cluster has 4 voters, and tolerates the loss of 1, the same as/);
 });
 
-test('members.md: a removed leader transfers leadership and exits cleanly, also after a restart', async () => {
+test('maintenance.md: a removed leader transfers leadership and exits cleanly, also after a restart', async () => {
   await makeLeader(cluster, 'n4');
   await shell.run(members.next('ledgerline members remove n4'));
   await endsRemoved('n4');
@@ -301,7 +301,7 @@ test('members.md: a removed leader transfers leadership and exits cleanly, also 
   await more();
 });
 
-test('damage.md: a node repairs a corrupt entry, and the repair is reported', async (context) => {
+test('recovery.md: a node repairs a corrupt entry, and the repair is reported', async (context) => {
   const page = new Page('docs/operating/recovery.md#disk-corruption');
   const [{ id } = assert.fail('something was acknowledged')] = load.acknowledged;
   await cluster.kill('n1');
@@ -322,7 +322,7 @@ test('damage.md: a node repairs a corrupt entry, and the repair is reported', as
   await more();
 });
 
-test('clocks.md: a leader clock that is hours ahead does not affect the timestamps in the log', async (context) => {
+test('recovery.md: a leader clock that is hours ahead does not affect the timestamps in the log', async (context) => {
   const page = new Page('docs/operating/recovery.md#clock-skew');
   const node = await leaderOf(cluster);
   await cluster.kill(node, 'SIGTERM');
@@ -357,7 +357,7 @@ test('logs.md: the log is readable, and its level changes without a restart', as
   page.end();
 });
 
-test('moving-a-node.md: n2 resumes at a new address with its data', async () => {
+test('maintenance.md: n2 resumes at a new address with its data', async () => {
   const page = new Page('docs/operating/maintenance.md#moving-a-node');
   const data = cluster.dataDirectory('n2');
   await shell.run(page.next('until ledgerline can-stop n2'));
@@ -395,7 +395,7 @@ function byName(address: string): string {
   return address.replace('127.0.0.1', 'localhost');
 }
 
-test('lost-disk.md: a node whose disk is lost is replaced by another one', async (context) => {
+test('recovery.md: a node whose disk is lost is replaced by another one', async (context) => {
   const page = new Page('docs/operating/recovery.md#replace-a-failed-node');
   await cluster.kill('n3');
   await rm(cluster.dataDirectory('n3'), { recursive: true });
@@ -417,7 +417,7 @@ test('lost-disk.md: a node whose disk is lost is replaced by another one', async
   await more();
 });
 
-test('members.md: removing a node that the quorum needs requires force, and completes once the rest form a quorum', async () => {
+test('maintenance.md: removing a node that the quorum needs requires force, and completes once the rest form a quorum', async () => {
   await cluster.kill('n3-b');
   await until('n3-b is missed', async () => {
     const { partitions } = await ledger.members();
