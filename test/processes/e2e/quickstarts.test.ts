@@ -139,10 +139,10 @@ for (const { file, skip } of PROGRAMS) {
   });
 }
 
-test('the commands of curl.md pay once despite a lost response and a rerun, and keep an unknown outcome', {
+test('the curl commands pay once despite a lost response and a rerun, and keep an unknown outcome', {
   skip: needs('curl'),
 }, async (context) => {
-  const script = [...read('curl.md').matchAll(/^```sh\n([\s\S]+?)^```/gm)].map(([, block]) => block).join('');
+  const script = [...read('README.md').matchAll(/^```sh\n([\s\S]+?)^```/gm)].map(([, block]) => block).join('');
   const { first, second } = await exercise(context, script);
   const outcomes = (out: string): unknown[] => {
     const [, topUp, invoice, decline, message, account, payment] = out
