@@ -1,6 +1,5 @@
 // The metrics of a real cluster, queried as documented, under load and after quorum loss. Also its tracing spans.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { appendFile, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,11 +11,11 @@ import { BasicTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-tra
 import { DevCluster, freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { Collector } from '../../support/collector.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
-import { Page } from '../../support/page.ts';
+import { Page, readPage } from '../../support/page.ts';
 import { Cleanups, commandInProcess, leaderOf, ready, until } from '../../support/processes.ts';
 
 const PAGE = 'docs/operating/metrics.md';
-const TRACING_PAGE = 'docs/operating/logs.md';
+const TRACING_PAGE = 'docs/operating/logs.md#tracing';
 /** The node address in the documented commands. */
 const WRITTEN = '127.0.0.1:7601';
 /** A minimal curl replacement for the documented commands. */
@@ -41,7 +40,7 @@ before(async () => {
     await rm(directory, { recursive: true, force: true });
   });
   const ports = await freePorts(3);
-  const [, written = ''] = /```yaml\n([\s\S]*?)```/.exec(readFileSync(TRACING_PAGE, 'utf8')) ?? [];
+  const [, written = ''] = /```yaml\n([\s\S]*?)```/.exec(readPage(TRACING_PAGE)) ?? [];
   const tracing = written.replace(/http:\S+/, collector.endpoint);
   assert.notEqual(tracing, written, 'the page has an endpoint');
   for (const [at, id] of cluster.ids().entries()) {
