@@ -199,8 +199,11 @@ test('a payment is refunded if another caller has taken the key of its credit', 
   }
 });
 
-test('the page shows the code that is run', () => {
+test('the page shows the consumer with its checks', () => {
   const example = readFileSync('client-sdk/examples/recipes/between-partitions.ts', 'utf8');
-  const blocks = [...readFileSync('docs/recipes/between-partitions.md', 'utf8').matchAll(/^```ts\n([\s\S]*?)^```$/gm)];
-  assert.equal(blocks.map(([, code]) => code).join('\n'), example.slice(example.indexOf('const customer')));
+  const page = readFileSync('docs/recipes/between-partitions.md', 'utf8');
+  for (const start of ['const customer', 'function settle', 'function paymentOf', 'function postStep', 'function hasPosted']) {
+    const code = new RegExp(`${start}\\b.*?^}`, 'ms').exec(example)?.[0] ?? assert.fail(`the example lacks ${start}`);
+    assert.ok(page.includes(code), `the page shows ${start}`);
+  }
 });

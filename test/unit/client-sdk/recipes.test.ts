@@ -42,14 +42,18 @@ async function ledgerWith(context: TestContext, funds: Record<string, bigint>) {
 const concurrently = <T>(count: number, call: (at: number) => Promise<T>): Promise<T[]> =>
   Promise.all(Array.from({ length: count }, (_, at) => call(at)));
 
-test('each recipe page shows its code as it is run, and is in the index', () => {
+test('each recipe page shows verbatim parts of its example, links to it, and is in the index', () => {
   const index = readFileSync(join(ROOT, 'docs/recipes/README.md'), 'utf8');
   const pages = readdirSync(join(ROOT, 'docs/recipes')).filter((page) => page !== 'README.md');
-  for (const page of pages) assert.ok(index.includes(`](${page})`), page);
-  // The recipe for payments between partitions has a test file of its own.
-  for (const page of pages.filter((name) => name !== 'between-partitions.md')) {
-    const code = readFileSync(join(ROOT, 'client-sdk/examples/recipes', page.replace(/md$/, 'ts')), 'utf8');
-    assert.ok(readFileSync(join(ROOT, 'docs/recipes', page), 'utf8').includes(code.slice(code.indexOf('import '))), page);
+  for (const page of pages) {
+    assert.ok(index.includes(`](${page})`), page);
+    const markdown = readFileSync(join(ROOT, 'docs/recipes', page), 'utf8');
+    const path = `client-sdk/examples/recipes/${page.replace(/md$/, 'ts')}`;
+    assert.ok(markdown.includes(`](../../${path})`), `${page} links to ${path}`);
+    const example = readFileSync(join(ROOT, path), 'utf8');
+    const blocks = [...markdown.matchAll(/^```ts(\n.+?)^```$/gms)];
+    assert.notEqual(blocks.length, 0, `${page} shows code`);
+    for (const [, code = ''] of blocks) assert.ok(example.includes(code), `${path} contains:${code}`);
   }
 });
 
