@@ -121,7 +121,7 @@ const cluster = z.strictObject({
   places: placesSchema
     .optional()
     .describe(
-      "Stable identities, such as the pods of a StatefulSet. `node.id` is then the pod's name, which ends with its ordinal. A pod that has lost its data directory rejoins: it exits once, and restarts with a new node id. See [Membership changes](../operating/members.md).",
+      "Stable identities, such as the pods of a StatefulSet. `node.id` is then the pod's name, which ends with its ordinal. A pod that has lost its data directory rejoins: it exits once, and restarts with a new node id. See [Membership changes](../operating/maintenance.md#membership-changes).",
     ),
   partitions: count(1, PARTITIONS_MAX)
     .optional()
@@ -129,7 +129,7 @@ const cluster = z.strictObject({
   limits: clusterLimits.prefault({}).describe('The limits of transactions and of deduplication.'),
   acknowledge: oneOf(ACKNOWLEDGE).optional().meta({
     description:
-      'When a transaction is acknowledged. `durable`: once a majority has fsynced it. `received`: once a majority has it in memory. That is faster on slow disks, but [a crash can lose acknowledged transactions](../acknowledge-received.md).',
+      'When a transaction is acknowledged. `durable`: once a majority has fsynced it. `received`: once a majority has it in memory. That is faster on slow disks, but [a crash can lose acknowledged transactions](../guarantees.md#asynchronous-fsync-acknowledge-received).',
     default: 'durable',
   }),
 });
@@ -371,10 +371,10 @@ export const schema = z.strictObject({
   limits: clientLimits
     .prefault({})
     .describe(
-      'The [limits of each client](../operating/limits.md) on this node. A client is identified by the name in its certificate or, without TLS, by its address.',
+      'The [limits of each client](../operating/sizing.md#rate-limits-and-backpressure) on this node. A client is identified by the name in its certificate or, without TLS, by its address.',
     ),
   metrics: metrics.prefault({}).describe('The HTTP port for [metrics and health probes](../operating/metrics.md).'),
-  tracing: tracing.prefault({}).describe('The export of [spans](../operating/tracing.md) for traced transactions.'),
+  tracing: tracing.prefault({}).describe('The export of [spans](../operating/logs.md#tracing) for traced transactions.'),
   accounts: accounts
     .prefault({})
     .describe('The settings of [accounts](../accounts.md). Use the same values on all nodes. Version 0.1.0 rejects this section.'),

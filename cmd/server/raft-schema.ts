@@ -47,5 +47,5 @@ export const raftSchema = z
   })
   .optional()
   .describe(
-    'The [election timeouts](../operating/election-timeouts.md), for voters that are far apart. Use the same values on all nodes; different ones are safe. Version 0.1.0 rejects this section.',
+    'The [election timeouts](../operating/sizing.md#election-timeouts), for voters that are far apart. Use the same values on all nodes; different ones are safe. Version 0.1.0 rejects this section.',
   );

@@ -71,7 +71,7 @@ test('a directory in use is refused, but a copy of it or --live is accepted', as
   assert.equal(copied.code, 0, copied.out + copied.err);
 });
 
-test('log-tools.md: corruption on a stopped node is detected and repaired from a live node', async (context) => {
+test('recovery.md: corruption on a stopped node is detected and repaired from a live node', async (context) => {
   const [node] = cluster.nodes();
   assert.ok(node !== undefined);
   await cluster.kill(node.id);

@@ -15,7 +15,7 @@ import { FakeCluster } from '../../support/fake-server.ts';
 import { until } from '../../support/until.ts';
 
 const ROOT = join(import.meta.dirname, '../../../..');
-/** The program of docs/compatibility.md, relative to the examples. It uses a deprecated API, so it is not one of them. */
+/** The program of docs/compatibility.md, relative to the examples. Its deprecated API excludes it from them. */
 const SAGA_PROGRAM = '../../test/unit/client-sdk/transfers/saga-program';
 
 describe('examples', () => {
