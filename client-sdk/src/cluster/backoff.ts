@@ -31,7 +31,7 @@ export function aborted(signal: AbortSignal): Promise<undefined> {
 }
 
 /** Resolves after `ms`, or as soon as the signal is aborted. Never rejects. */
-export function sleep(ms: number, signal: AbortSignal): Promise<void> {
+export function sleep(ms: number, signal: AbortSignal, { ref = true } = {}): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) return resolve();
     const done = (): void => {
@@ -40,6 +40,7 @@ export function sleep(ms: number, signal: AbortSignal): Promise<void> {
       resolve();
     };
     const timer = new Timer(done, ms);
+    if (!ref) timer.unref();
     signal.addEventListener('abort', done);
   });
 }

@@ -5,6 +5,8 @@ import { sleep } from './backoff.ts';
 
 /** The interval between deadlock checks. A callback may start to await `close()` some time after calling it. */
 const CHECK_MS = 20;
+/** Later checks do not keep the process alive, because `closed` may never settle. */
+const REFERENCED_CHECKS = 25;
 /** The maximum number of async functions between a callback and `close()`. */
 const FRAMES_MAX = 200;
 
@@ -23,8 +25,10 @@ export class Callbacks {
     const settled = new AbortController();
     const stop = (): void => settled.abort();
     closed.then(stop, stop);
-    do await sleep(CHECK_MS, settled.signal);
-    while (!settled.signal.aborted && !stackFunctionNames().includes(this.#name));
+    for (let checks = 0; ; checks++) {
+      await sleep(CHECK_MS, settled.signal, { ref: checks < REFERENCED_CHECKS });
+      if (settled.signal.aborted || stackFunctionNames().includes(this.#name)) return;
+    }
   }
 }
 

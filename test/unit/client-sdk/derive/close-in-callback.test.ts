@@ -1,6 +1,8 @@
 // A callback can await the `close()` that waits for it. Every other caller of `close()` still waits for the callback.
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { test } from 'node:test';
+import { promisify } from 'node:util';
 import type { Ledgerline } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
 import { memoryLedger } from '@ledgerline/client/testing';
@@ -61,6 +63,13 @@ test('the transaction whose handler closes the consumer is the last, and is chec
     await consumer.ended;
     assert.deepEqual(handled, expected);
   }
+});
+
+test('a close() that never completes does not keep the process alive', async () => {
+  const program = `import { Callbacks } from '#client-sdk/dist/src/cluster/callbacks.js';
+    new Callbacks().waitUnlessInside(new Promise(() => {})).then(() => console.log('closed'));`;
+  const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], { timeout: LONG_MS });
+  assert.equal(stdout, '');
 });
 
 test("a handler can await close() whatever the application's stack trace settings are", async (context) => {
