@@ -73,8 +73,8 @@ function paymentOf({ partition, key, legs = [], data }: CommittedTransaction) {
   const payload = payloadOf(data);
   const [leg] = legs;
   if (payload === undefined || leg === undefined || legs.length > 1) return undefined;
-  if (!('named' in key) || Buffer.from(key.named).toString() !== keyOf('debit', partition, payload.id))
-    return undefined;
+  const name = 'named' in key ? Buffer.from(key.named).toString() : undefined;
+  if (name !== keyOf('debit', partition, payload.id)) return undefined;
   if (leg.from !== payload.from || leg.to !== clearing(payload.toPartition)) return undefined;
   return { ...payload, amount: leg.amount };
 }
