@@ -124,14 +124,16 @@ class PartitionSave {
     this.#writer = new ChunkWriter(archived, this.#log);
   }
 
-  /** Whether the archive ends before the goal, and the cluster's log is known to continue it. */
+  /** False if the archive is known to reach the goal, or if the cluster's log cannot continue it. */
   async canExtendTo({ offset }: SaveGoal): Promise<boolean> {
     const end = await this.#writer.findEnd().catch((error: unknown) => {
       // `run` reports this error, after the earlier partitions have been saved.
       if (error instanceof ArchiveError && (error.code === 'DAMAGED' || isCold(error))) return 'unreadable' as const;
       throw error;
     });
-    if (end === 'unreadable' || offset < (end?.last.nextOffset ?? 1)) return false;
+    // Without a goal, the partition would pass for complete once its chunk is readable again.
+    if (end === 'unreadable') return offset > 0;
+    if (offset < (end?.last.nextOffset ?? 1)) return false;
     if (end === undefined) return true;
     for (let round = 0; round <= BACKUP_IDLE_ROUNDS_MAX; round++) {
       const comparison = await this.#retryIfCompacted(() => this.#writer.compare(end.last));

@@ -119,6 +119,15 @@ test('a corrupt newest chunk does not prevent the save of an earlier partition',
   assert.equal(await saved.archive.partition(1).lastChunkNumber(), 2);
 });
 
+test('a partition whose newest chunk is unreadable still gets its goal', async (context) => {
+  const saved = await regularArchive(context, { entries: 1, partitions: 2 });
+  const before = await saved.archive.partition(2).goalOffset();
+  await saved.flip(chunkName(1, 2), -30);
+  commit(saved.cluster, { count: 2, second: 2, partition: 2 });
+  await assert.rejects(saved.save(), { code: 'DAMAGED' });
+  assert.equal(await saved.archive.partition(2).goalOffset(), before + 2);
+});
+
 test('an unreadable goal of a backup directory is ignored', async (context) => {
   const { directory } = await emptyArchive(context);
   await mkdir(join(directory, GOAL_FILE));
