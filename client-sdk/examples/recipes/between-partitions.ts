@@ -55,6 +55,8 @@ export function settle(ledger: Ledger, store: Store<unknown>) {
       const { id, from, to, toPartition, amount } = payment;
       const post = (step: string, where: number, leg: { from: string; to: string }) =>
         postStep(ledger.accounts({ partition: where }), { key: keyOf(step, partition, id), ...leg, amount, signal });
+      // A restore can lose the decline of a credit, and keep the refund that followed it.
+      if ((await returnOf(ledger, partition, id)) !== undefined) return;
       const back = clearing(toPartition);
       if ((await post('credit', toPartition, { from: clearing(partition), to })) === undefined) return;
       if ((await post('refund', partition, { from: back, to: from })) === undefined) return;
@@ -106,15 +108,20 @@ async function hasPosted(accounts: Accounts, key: string) {
   return found && found.status === 'committed' && found.legs.some(({ from }) => /^clearing:\d+$/.test(from));
 }
 
-export async function statusOf(ledger: Ledger, { id, fromPartition, toPartition }: Payment) {
-  const source = ledger.accounts({ partition: fromPartition });
-  const key = (step: string) => keyOf(step, fromPartition, id);
-  if (await hasPosted(ledger.accounts({ partition: toPartition }), key('credit'))) return 'paid';
-  if (await hasPosted(source, key('refund'))) return 'refunded';
+/** Where the money went after a failed credit, or `undefined` if it has not been returned. */
+async function returnOf(ledger: Ledger, partition: number, id: string) {
+  const accounts = ledger.accounts({ partition });
+  if (await hasPosted(accounts, keyOf('refund', partition, id))) return 'refunded';
   for (let attempt = 0; ; attempt++) {
-    const isPosted = await hasPosted(source, key(suspenseStep(attempt)));
+    const isPosted = await hasPosted(accounts, keyOf(suspenseStep(attempt), partition, id));
     if (isPosted) return 'in suspense';
-    if (isPosted === undefined) break;
+    if (isPosted === undefined) return undefined;
   }
-  return (await source.transaction(key('debit')))?.status === 'committed' ? 'in flight' : 'not sent';
+}
+
+export async function statusOf(ledger: Ledger, { id, fromPartition, toPartition }: Payment) {
+  if (await hasPosted(ledger.accounts({ partition: toPartition }), keyOf('credit', fromPartition, id))) return 'paid';
+  const debit = await ledger.accounts({ partition: fromPartition }).transaction(keyOf('debit', fromPartition, id));
+  if (debit?.status !== 'committed') return 'not sent';
+  return (await returnOf(ledger, fromPartition, id)) ?? 'in flight';
 }

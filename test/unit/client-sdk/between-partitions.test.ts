@@ -42,6 +42,7 @@ async function crashAt(point: { readonly write: number; readonly isCommitted: bo
   const [accounts, consume] = [ledger.accounts.bind(ledger), ledger.consume.bind(ledger)];
   let writes = 0;
   const crashing = (options: AccountsOptions) => ({
+    transaction: (key: string) => accounts(options).transaction(key),
     transfer: async (input: Parameters<ReturnType<typeof accounts>['transfer']>[0]) => {
       crashed.signal.throwIfAborted();
       if (++writes < point.write) return accounts(options).transfer(input);
@@ -178,6 +179,18 @@ test('a payload that the key and the leg do not confirm pays nothing, and does n
     [30n, 0n, -30n],
   );
   assert.equal(logged.mock.callCount(), 7);
+});
+
+test('a refunded payment is not credited if a restore has lost the decline of its credit', async () => {
+  const { ledger } = testing;
+  const [refunded, later] = [await prepare('restored'), await prepare('later')];
+  await send(ledger, refunded);
+  await ledger.accounts().transfer({ key: keyOf('refund', refunded.id), from: 'clearing:2', to: refunded.from, amount: 30n });
+  await send(ledger, later);
+  const consumer = settle(ledger, memoryStore());
+  await until('the later payment arrives', async () => (await statusOf(ledger, later)) === 'paid');
+  await consumer.close();
+  assert.deepEqual([await balanceOf(2, refunded.to), await inFlight()], [0n, 0n]);
 });
 
 test('a payment is refunded if another caller has taken the key of its credit', async () => {
