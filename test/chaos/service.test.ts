@@ -83,8 +83,9 @@ test('runChaos rejects invalid options, also in CommonJS', async () => {
 });
 
 test('the manual lists every fault', () => {
-  const pages = ['chaos', 'chaos-service', 'chaos-archive'].map((name) => readFileSync(`docs/${name}.md`, 'utf8'));
+  const pages = ['chaos', 'chaos-service'].map((name) => readFileSync(`docs/${name}.md`, 'utf8'));
   const section = pages.map((page) => /^## Faults\n(.*?)^## /ms.exec(page)?.[1]).join('');
-  const listed = [...section.matchAll(/^\| `([\w-]+)`/gm)].map(([, name]) => name);
+  const entries = section.match(/^\| `[\w-]+`|(?<=^- \*\*.*:\*\* )`[^.]*/gm)?.join() ?? '';
+  const listed = [...entries.matchAll(/`([\w-]+)`/g)].map(([, name]) => name);
   assert.deepEqual(listed.sort(), FAULTS.map(({ name }) => name).sort());
 });
