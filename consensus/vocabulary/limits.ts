@@ -1,5 +1,5 @@
 // The limits of the server, each with its unit and rationale. Limits that must be equal on all nodes are stored in the
-// genesis (`ClusterLimits`). This file exceeds 500 lines so that related limits can be compared side by side.
+// genesis (`ClusterLimits`).
 import type { ClusterLimits } from './types.ts';
 
 const KiB = 1024;

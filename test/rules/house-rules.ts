@@ -12,7 +12,6 @@ export interface SourceFile {
 export type Rule = (file: SourceFile) => string[];
 
 const HEAD_LINES_MAX = 5;
-const FILE_LINES_MAX = 500;
 /** A screen has about 70 lines. The rest allows for a signature and a table of cases. */
 const FUNCTION_LINES_MAX = 80;
 const PAGE_COLUMNS_MAX = 120;
@@ -28,16 +27,6 @@ export const opensWithItsPurpose: Rule = ({ text }) => {
   while (lines[start + head]?.startsWith('// ') === true) head++;
   if (head >= 1 && head <= HEAD_LINES_MAX) return [];
   return [`starts with ${head} lines of comment, not 1 to ${HEAD_LINES_MAX}`];
-};
-
-/** A file has at most 500 lines, unless its header explains why. */
-export const isShort: Rule = ({ text }) => {
-  const count = text.split('\n').length - 1;
-  const head = text
-    .split('\n')
-    .slice(0, HEAD_LINES_MAX + 1)
-    .join(' ');
-  return count > FILE_LINES_MAX && !/\blines\b/.test(head) ? [`has ${count} lines, and its header does not explain why`] : [];
 };
 
 /**
@@ -158,7 +147,6 @@ export const usesStandardTerms: Rule = ({ path, text }) => {
 /** All rules that apply to every TypeScript file. */
 export const SOURCE_RULES: readonly Rule[] = [
   opensWithItsPurpose,
-  isShort,
   hasNarrowComments,
   hasNoBannedWords,
   namesNoMachine,

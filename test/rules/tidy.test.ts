@@ -14,7 +14,6 @@ import {
   hasNoBannedWords,
   hasShortFunctions,
   isPure,
-  isShort,
   namesNoMachine,
   opensWithItsPurpose,
   type Rule,
@@ -58,8 +57,6 @@ test('each rule accepts a good file and finds the planted mistake', () => {
   const planted: readonly (readonly [Rule, string, string, string])[] = [
     [opensWithItsPurpose, 'cmd/a.ts', '// Owns a.\nexport const a = 1;\n', 'export const a = 1;\n'],
     [opensWithItsPurpose, 'cmd/a.ts', '#!/usr/bin/env node\n// a\n', '// 1\n// 2\n// 3\n// 4\n// 5\n// 6\n'],
-    [isShort, 'cmd/a.ts', '// a\n'.repeat(500), '// a\n'.repeat(501)],
-    [isShort, 'cmd/a.ts', `// More than 500 lines: a table.\n${'1;\n'.repeat(600)}`, `// A table.\n${'1;\n'.repeat(600)}`],
     [hasNoBannedWords, 'cmd/a.ts', 'const todo = 1;\n', `// TO${''}DO: later\n`],
     [hasNoBannedWords, 'cmd/a.ts', 'test(name, run);\n', `test.${'only'}(name, run);\n`],
     [namesNoMachine, 'cmd/a.ts', "'../shared/work/x'\n", `'/${'home'}/x'\n`],

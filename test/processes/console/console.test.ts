@@ -1,6 +1,5 @@
 // The console in Chromium, served by `ledgerline dev`. The tests share the cluster and the page. Partition 1 has a
 // sample ledger, partition 2 takes books, unusual and bulk data, and partition 3 starts empty.
-// The file has more than 500 lines because a second file would start another cluster and another browser.
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
