@@ -1,4 +1,4 @@
-// The tags and the value date of a transaction: their limits and their canonical encoding (docs/protocol.md). They have
+// The tags and the value date of a transaction: their limits and their canonical encoding (docs/grpc.md). They have
 // the same field numbers in a `Transaction` and in an `AccountOutcome`, so the leader copies them without decoding.
 import { isUtf8 } from 'node:buffer';
 import { type ByteString, textOfBytes } from './messages-accounts.ts';

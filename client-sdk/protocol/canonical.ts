@@ -1,4 +1,4 @@
-// Converts any valid protobuf encoding of a Transaction to the canonical one (docs/protocol.md). This is the slow path,
+// Converts any valid protobuf encoding of a Transaction to the canonical one (docs/grpc.md). This is the slow path,
 // for bytes that the strict parser in transaction.ts has rejected. That parser validates the result.
 
 import { parseAccountOperation } from './account-operation-parser.ts';

@@ -1,4 +1,4 @@
-// The compact encoding of the legs of a request ("Packed legs" in docs/protocol.md), and its conversion to the
+// The compact encoding of the legs of a request ("Packed legs" in docs/grpc.md), and its conversion to the
 // canonical encoding, which defines the size and the content hash of a transaction.
 import { isUtf8 } from 'node:buffer';
 import { ACCOUNT_ID_BYTES_MAX } from './account-fields.ts';

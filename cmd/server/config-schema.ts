@@ -367,7 +367,9 @@ export const schema = z.strictObject({
       'The [certificates](../operating/tls.md) for both ports. Without this section, any client that can reach a port can read and write the ledger.',
     ),
   log: log.prefault({}).describe('The [node log](../operating/logs.md). On SIGHUP, the node reloads both keys and reopens the file.'),
-  audit: audit.prefault({}).describe('The [audit log](../operating/audit.md) of cluster changes, data exports and denied requests.'),
+  audit: audit
+    .prefault({})
+    .describe('The [audit log](../operating/logs.md#audit-log) of cluster changes, data exports and denied requests.'),
   limits: clientLimits
     .prefault({})
     .describe(

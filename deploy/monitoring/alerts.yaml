@@ -76,13 +76,13 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }}: no node has an intact copy of some entries of partition {{ $labels.partition }}"
-          description: "Preserve the disks of all nodes: docs/operating/recovery.md, lost entries."
+          description: "Preserve the disks of all nodes: docs/operating/runbook.md, lost entries."
       - alert: LedgerlineStatesDiffer
         expr: ledgerline_diverged_nodes > 0
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }}: the state of {{ $labels.node }} differs from that of another node"
-          description: "Find the divergent node: docs/operating/recovery.md, divergent states or histories."
+          description: "Find the divergent node: docs/operating/runbook.md, divergent states or histories."
       - alert: LedgerlineEndUnclear
         expr: ledgerline_unclear_end > 0
         for: 1m
@@ -95,7 +95,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }}: the disk of {{ $labels.node }} is full, and the node refuses transactions"
-          description: "Free space, and the node resumes automatically: docs/operating/recovery.md."
+          description: "Free space, and the node resumes automatically: docs/operating/runbook.md."
       # Followers trail the uploads, so the lag is that of the nodes with the highest archived offset.
       - alert: LedgerlineArchiveLag
         expr: >-
@@ -130,7 +130,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: the disk of {{ $labels.node }} will be full within three days"
-          description: "Free space, or retain less of the log: docs/operating/recovery.md."
+          description: "Free space, or retain less of the log: docs/operating/runbook.md."
       - alert: LedgerlineAccountMemory
         expr: >-
           sum by (job, node) (ledgerline_account_memory_bytes)
@@ -145,14 +145,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: entries on the disk of {{ $labels.node }} were corrupt"
-          description: "Repair is automatic, but the disk may be failing: docs/operating/recovery.md."
+          description: "Repair is automatic, but the disk may be failing: docs/operating/runbook.md."
       - alert: LedgerlineFollowerBehind
         expr: ledgerline_follower_lag_entries > 10000 or ledgerline_follower_active == 0
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: {{ $labels.follower }} lags behind the leader of partition {{ $labels.partition }}"
-          description: "Check its disk, network and log, or replace it: docs/operating/recovery.md. Do not restart other nodes until it has caught up."
+          description: "Check its disk, network and log, or replace it: docs/operating/runbook.md. Do not restart other nodes until it has caught up."
       - alert: LedgerlineEvenVoters
         expr: max by (job, partition) (ledgerline_voters) % 2 == 0
         for: 1h
@@ -186,14 +186,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: the clock of {{ $labels.about }} is wrong"
-          description: "Set up NTP on that machine: docs/operating/recovery.md."
+          description: "Set up NTP on that machine: docs/operating/runbook.md."
       - alert: LedgerlineAudit
         expr: ledgerline_audit_lines_waiting > 0 or increase(ledgerline_audit_lines_missing_total[1d]) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: {{ $labels.node }} cannot write its audit log"
-          description: "Free space on its disk: docs/operating/audit.md, write failures."
+          description: "Free space on its disk: docs/operating/logs.md, write failures."
       - alert: LedgerlineCertificate
         expr: ledgerline_certificate_ends_soon > 0
         for: 5m

@@ -20,18 +20,20 @@ export function commandsIn(markdown: string): string[] {
   });
 }
 
-/** Reads a page. With `#anchor` after the path, it returns only that second-level section. */
+/** Reads a page. With `#anchor` after the path, it returns only that section, with its subsections. */
 export function readPage(location: string): string {
   const [path = '', anchor] = location.split('#');
   const markdown = readFileSync(path, 'utf8');
   if (anchor === undefined) return markdown;
-  const anchorOf = (section: string) =>
-    /^## (.*)/
-      .exec(section)?.[1]
-      ?.toLowerCase()
+  const anchorOf = (title: string) =>
+    title
+      .toLowerCase()
       .replace(/[^\w -]/g, '')
       .replaceAll(' ', '-');
-  return markdown.split(/^(?=## )/m).find((section) => anchorOf(section) === anchor) ?? assert.fail(`${location} does not exist`);
+  const headings = [...markdown.matchAll(/^(##+) (.*)/gm)].map(({ index, 1: marks = '', 2: title = '' }) => ({ index, marks, title }));
+  const first = headings.find(({ title }) => anchorOf(title) === anchor) ?? assert.fail(`${location} does not exist`);
+  const next = headings.find(({ index, marks }) => index > first.index && marks.length <= first.marks.length);
+  return markdown.slice(first.index, next?.index);
 }
 
 export class Page {

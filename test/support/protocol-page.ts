@@ -1,8 +1,8 @@
-// The test vectors and the sample code of docs/protocol.md.
+// The test vectors and the sample code of docs/grpc.md.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readPage } from './page.ts';
 
-const PAGE = readFileSync('docs/protocol.md', 'utf8');
+const PAGE = readPage('docs/grpc.md#encodings-and-hashes');
 
 export const CONTENT_VECTORS = [...PAGE.matchAll(/^submitted (\w+)\ncanonical (\w+)\nhash +(\w+)$/gm)].map(
   ([, submitted = '', canonical = '', hash = '']) => ({ submitted, canonical, hash }),

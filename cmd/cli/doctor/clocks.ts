@@ -8,7 +8,7 @@ import { timeAmount } from '../../shared/units.ts';
 import { type Finding, orOk, warn } from './finding.ts';
 import type { Cluster, Machine } from './subjects.ts';
 
-const REMEDY = 'set up NTP on both machines: docs/operating/recovery.md';
+const REMEDY = 'set up NTP on both machines: docs/operating/runbook.md';
 /** The timeout of a request. */
 const REQUEST_TIMEOUT_MS = 2_000;
 /** The resolution of the `date` header. */
@@ -60,7 +60,7 @@ function skewOf(address: string, credentials: ChannelCredentials, now: () => num
 export function clusterClockFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {
   const warnings = status.clocks === undefined ? [] : clockWarnings(status.clocks);
   return orOk(
-    warnings.map((summary) => warn(summary, 'docs/operating/recovery.md')),
+    warnings.map((summary) => warn(summary, 'docs/operating/runbook.md')),
     'the clocks of the nodes agree',
   );
 }

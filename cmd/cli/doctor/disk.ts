@@ -31,7 +31,7 @@ export async function spaceFindings({ config }: Machine): Promise<readonly Findi
   const { spaceReserveBytes } = config.storage;
   const free = await new FreeSpace(selfOrParent(config.node.data)).bytes();
   const summary = `${bytesAmount(free)} are free for ${config.node.data}`;
-  const remedy = 'free some space, or retain less of the log: docs/operating/recovery.md';
+  const remedy = 'free some space, or retain less of the log: docs/operating/runbook.md';
   if (free < spaceReserveBytes)
     return [fail(`${summary}, and ${bytesAmount(spaceReserveBytes)} must stay free: the node refuses transactions`, remedy)];
   return [free < spaceReserveBytes + HEADROOM_BYTES ? warn(`${summary}: space is low`, remedy) : ok(summary)];

@@ -10,7 +10,7 @@ import { type Concern, concernsOf } from '../../shared/status/concerns.ts';
 import { type Finding, fail, ok, orOk, warn } from './finding.ts';
 import type { Cluster, Machine } from './subjects.ts';
 
-const DAMAGE = 'docs/operating/recovery.md';
+const DAMAGE = 'docs/operating/runbook.md';
 
 /** Maps each problem in the status to a finding. `undefined` means that another check reports it. */
 const BY_TOPIC: Readonly<Record<Concern['topic'], ((message: string) => Finding) | undefined>> = {
@@ -18,7 +18,7 @@ const BY_TOPIC: Readonly<Record<Concern['topic'], ((message: string) => Finding)
   'entries-lost': (message) => fail(message, DAMAGE),
   damage: (message) => warn(message, DAMAGE),
   'unclear-end': (message) => fail(message, 'start all voters'),
-  'disk-full': (message) => fail(message, 'docs/operating/recovery.md'),
+  'disk-full': (message) => fail(message, 'docs/operating/runbook.md'),
   'states-differ': (message) => fail(message, DAMAGE),
   'histories-differ': (message) => fail(message, DAMAGE),
   unreachable: undefined,

@@ -11,7 +11,7 @@ const LAG_ENTRIES_MAX = 10_000;
 const RUNBOOK = 'docs/operating/runbook.md';
 const PEERS_REMEDY = `check the peer ports, firewalls and certificates; the logs of the nodes name the cause: ${RUNBOOK}`;
 const BLOCKED_REMEDIES = {
-  'no-space': 'free disk space, and start the nodes that are down: docs/operating/recovery.md',
+  'no-space': 'free disk space, and start the nodes that are down: docs/operating/runbook.md',
   'not-acknowledged': 'check the disks; the `outage` line in the log of the leader names the nodes: docs/operating/logs.md',
 } as const;
 

@@ -50,8 +50,8 @@ test('the documented commands save, verify and restore an archive and a backup',
   assert.match((await shell.run(page.next('ledgerline status'))).out, /archive/i);
   page.end();
 
-  const saving = new Page('docs/operating/backups.md', { before: '## Verify regularly' });
-  const verifying = new Page('docs/operating/backups.md#verify-regularly');
+  const saving = new Page('docs/operating/archive.md#backups-and-retention', { before: '### Verify regularly' });
+  const verifying = new Page('docs/operating/archive.md#verify-regularly');
   for (const destination of [backup, values]) {
     await shell.run(saving.next('ledgerline backup save'), { values: { ...destination, URL: cluster.url } });
     await shell.run(verifying.next('ledgerline backup verify'), { values: destination });

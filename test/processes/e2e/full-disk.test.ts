@@ -1,5 +1,5 @@
 // Real nodes whose disk fills up. While a majority has free space, clients see no failure, and the commands of
-// docs/operating/recovery.md recover the node. Otherwise nothing is appended and nothing is lost. A node is full when
+// docs/operating/runbook.md recover the node. Otherwise nothing is appended and nothing is lost. A node is full when
 // its free space is below its reserve, so a large reserve lets a modest file fill any disk.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -175,7 +175,7 @@ test("when the leader's disk is full, another node leads, no submit fails, and t
   assert.notEqual(await leaderOf(cluster), first);
   await readsGoOn();
   await new Alerts(cluster).fire(context, 'LedgerlineDiskFull');
-  const page = new Page('docs/operating/recovery.md#full-disk');
+  const page = new Page('docs/operating/runbook.md#full-disk');
   assert.match(await run(page.next('ledgerline status'), first), /! n1: disk full, read-only/);
   await run(page.next('df'), first);
   assert.match(await run(page.next('du'), first), /partition/);

@@ -301,8 +301,8 @@ test('maintenance.md: a removed leader transfers leadership and exits cleanly, a
   await more();
 });
 
-test('recovery.md: a node repairs a corrupt entry, and the repair is reported', async (context) => {
-  const page = new Page('docs/operating/recovery.md#disk-corruption');
+test('runbook.md: a node repairs a corrupt entry, and the repair is reported', async (context) => {
+  const page = new Page('docs/operating/runbook.md#disk-corruption');
   const [{ id } = assert.fail('something was acknowledged')] = load.acknowledged;
   await cluster.kill('n1');
   const [segment = ''] = await filesOf(cluster, 'n1', '.segment');
@@ -322,8 +322,8 @@ test('recovery.md: a node repairs a corrupt entry, and the repair is reported', 
   await more();
 });
 
-test('recovery.md: a leader clock that is hours ahead does not affect the timestamps in the log', async (context) => {
-  const page = new Page('docs/operating/recovery.md#clock-skew');
+test('runbook.md: a leader clock that is hours ahead does not affect the timestamps in the log', async (context) => {
+  const page = new Page('docs/operating/runbook.md#clock-skew');
   const node = await leaderOf(cluster);
   await cluster.kill(node, 'SIGTERM');
   cluster.setClockSkew(node, AHEAD_MS);
@@ -345,7 +345,7 @@ test('recovery.md: a leader clock that is hours ahead does not affect the timest
 });
 
 test('logs.md: the log is readable, and its level changes without a restart', async () => {
-  const page = new Page('docs/operating/logs.md');
+  const page = new Page('docs/operating/logs.md', { before: '## Audit log' });
   const read = page.next('journalctl');
   assert.match((await shell.run(read, { on: 'n1' })).out, /"msg":"serving"/);
   const file = cluster.configFile('n1');
@@ -395,8 +395,8 @@ function byName(address: string): string {
   return address.replace('127.0.0.1', 'localhost');
 }
 
-test('recovery.md: a node whose disk is lost is replaced by another one', async (context) => {
-  const page = new Page('docs/operating/recovery.md#replace-a-failed-node');
+test('runbook.md: a node whose disk is lost is replaced by another one', async (context) => {
+  const page = new Page('docs/operating/runbook.md#replace-a-failed-node');
   await cluster.kill('n3');
   await rm(cluster.dataDirectory('n3'), { recursive: true });
   assert.match((await shell.run(page.next('ledgerline status --check'), { exit: 1 })).out, /! n3: unreachable/);

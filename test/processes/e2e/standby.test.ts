@@ -1,4 +1,4 @@
-// Runs the commands of docs/operating/standby.md, with a proxy that delays and cuts the link between two regions.
+// Runs the commands of docs/operating/restore.md, with a proxy that delays and cuts the link between two regions.
 import assert from 'node:assert/strict';
 import { appendFile, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ const REMOTE = ['n4', 'n5', 'n6'];
 const BETWEEN_REGIONS = linksBetween([...PRIMARY, 'client'], REMOTE);
 const ONE_WAY_MS = 100;
 
-const page = new Page('docs/operating/standby.md');
+const page = new Page('docs/operating/restore.md#standby-in-another-region');
 const commands = {
   add: page.next('ledgerline members add'),
   transaction: page.next('ledgerline get'),

@@ -1,6 +1,6 @@
 // Follows docs/operating/tls.md: creates a CA and certificates, migrates a cluster to TLS while services write, and
 // checks the access of an operator, a service and an unauthenticated client. Also checks the audit log
-// (docs/operating/audit.md).
+// (docs/operating/logs.md).
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { readFile, rename, writeFile } from 'node:fs/promises';
@@ -147,7 +147,7 @@ test('the audit logs identify the operator and the denied service, and pass veri
     assert.ok(told.has(act), `${act} is among ${[...told].join(', ')}`);
   assert.doesNotMatch(texts.join(''), /invoice-4711/);
 
-  const page = new Page('docs/operating/audit.md');
+  const page = new Page('docs/operating/logs.md#audit-log');
   const values = { '/var/log/ledgerline/audit.log': auditFile('n1') };
   await shell.run(page.next('ledgerline audit verify'), { values });
   await shell.run(page.next('journalctl'));

@@ -27,7 +27,7 @@ describe('PostgreSQL', { skip: needs('PostgreSQL') }, () => {
   });
 
   storeSuite('PostgreSQL', async () => {
-    // This user has only the privileges that docs/stores.md requires.
+    // This user has only the privileges that docs/views.md requires.
     const pools = [postgres.pool({ user: 'service' }), postgres.pool({ user: 'service' })] as const;
     const [store, other] = [postgresStore({ pool: pools[0] }), postgresStore({ pool: pools[1] })];
     const port = { store, other, table };

@@ -129,7 +129,7 @@ describe('examples', () => {
 
   test('payloads are read as they were written, and as their page shows', async () => {
     assert.equal(await run('payloads'), 'alice pays bob 9007199254740993\n');
-    const page = readFileSync(join(ROOT, 'docs/payloads.md'), 'utf8');
+    const page = readFileSync(join(ROOT, 'client-sdk/README.md'), 'utf8');
     const example = readFileSync(join(ROOT, 'client-sdk/examples/payloads.ts'), 'utf8');
     assert.ok(page.includes(example.slice(example.indexOf('const types'), example.indexOf('await ledger.close()'))));
   });

@@ -122,7 +122,7 @@ describe('a request', () => {
   });
 });
 
-describe('the test vectors of docs/protocol.md', () => {
+describe('the test vectors of docs/grpc.md', () => {
   test('match the canonical encoding and the content hash', () => {
     for (const { submitted, canonical, hash } of CONTENT_VECTORS) {
       const { bytes, content } = parse(submitted);
