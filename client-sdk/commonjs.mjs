@@ -2,7 +2,7 @@
 // Shared code is duplicated in each bundle, so an entry point must not use `instanceof` on another one's classes. This
 // is plain JavaScript, and runs after tsc from the root of the repository.
 import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
 
 const DIST = join('client-sdk', 'dist');
@@ -10,6 +10,17 @@ const OUT = join(DIST, 'commonjs');
 
 /** The entry points for `require`, relative to `src`. */
 const DOORS = ['index.js', 'stores/memory.js', 'stores/postgres.js', 'stores/sqlite.js'];
+
+/** Importing a protocol module has no side effect. Declaring that keeps the generated codecs out of the stores. */
+const pureProtocol = {
+  name: 'pure-protocol',
+  setup({ onResolve }) {
+    onResolve({ filter: /^\./ }, ({ path, resolveDir }) => {
+      const file = resolve(resolveDir, path);
+      return file.startsWith(resolve(DIST, 'protocol')) ? { path: file, sideEffects: false } : undefined;
+    });
+  },
+};
 
 rmSync(OUT, { recursive: true, force: true });
 mkdirSync(OUT);
@@ -22,6 +33,7 @@ await build({
   platform: 'node',
   target: 'node20',
   packages: 'external',
+  plugins: [pureProtocol],
   // Jest supports only `require`.
   supported: { 'dynamic-import': false },
   legalComments: 'none',

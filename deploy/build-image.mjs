@@ -26,10 +26,20 @@ if (isCheckout) copyLockedDependencies();
 else if (existsSync('node_modules/level')) copy('node_modules');
 else installDependencies();
 copy('package.json');
+describeBundledPackages();
+
+/** Image scanners identify packages by their package.json files, so each bundled package gets one. */
+function describeBundledPackages() {
+  for (const section of readFileSync('build/bin/LICENSES.txt', 'utf8').split(/\n-{80}\n\n/)) {
+    const [name, version] = section.split(/\s/, 2);
+    const folder = join(app, 'bundled', `${name}@${version}`);
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, 'package.json'), `${JSON.stringify({ name, version })}\n`);
+  }
+}
 
 function copyLockedDependencies() {
-  // All runtime dependencies, in the versions of the lock file. The command loads only `level` and `@grpc/reflection`
-  // from them; the others are in its bundle. Image scanners identify packages by their package.json files.
+  // The runtime dependencies of the server and the SDK, in the versions of the lock file.
   const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
   for (const [path, entry] of Object.entries(packages)) {
     if (!path.startsWith('node_modules/') || entry.dev || entry.devOptional || entry.link || !existsSync(path)) continue;

@@ -5,6 +5,8 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { execute, files, ROOT, read, temporaryDirectory } from './repository.ts';
 
+const COMPACTOR = 'client-sdk/compact-generated.mjs';
+
 test('a wrong import does not compile', async () => {
   const copy = temporaryDirectory();
   for (const folder of ['consensus', 'log', 'rpc', 'client-sdk', 'cmd', 'package.json', 'tsconfig.base.json'])
@@ -45,6 +47,7 @@ test('generated code matches the .proto files', async () => {
       recursive: true,
       filter: (source) => !source.includes('node_modules') && !source.endsWith('dist'),
     });
+    cpSync(join(ROOT, COMPACTOR), join(copy, COMPACTOR));
     const generated = files(`${folder}/gen/*`);
     assert.ok(generated.length > 0, `${folder} has generated code`);
     for (const path of generated) rmSync(join(copy, path));

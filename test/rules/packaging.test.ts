@@ -1,35 +1,84 @@
-// The server package declares everything that it runs, and contains every file that its messages refer to.
+// The server package installs only what its bundle loads, and contains every file that its messages refer to.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { createRequire, isBuiltin } from 'node:module';
 import { test } from 'node:test';
 
 interface LockedPackage {
   readonly version?: string;
+  readonly resolved?: string;
+  readonly engines?: { readonly node?: string };
   readonly dev?: boolean;
   readonly devOptional?: boolean;
   readonly hasInstallScript?: boolean;
 }
 
 const read = (path: string): string => readFileSync(path, 'utf8');
-const manifest = JSON.parse(read('package.json')) as { dependencies: object; allowScripts: Record<string, boolean> };
+const manifest = JSON.parse(read('package.json')) as {
+  engines: { node: string };
+  dependencies: object;
+  allowScripts: Record<string, boolean>;
+};
 const locked = Object.entries((JSON.parse(read('package-lock.json')) as { packages: Record<string, LockedPackage> }).packages)
   .filter(([path]) => path.includes('node_modules/'))
   .map(([path, entry]) => ({ ...entry, path, name: path.split('node_modules/').at(-1) ?? '' }));
 const isRuntime = (entry: LockedPackage): boolean => entry.dev !== true && entry.devOptional !== true;
 
-/** Returns the entries of a LICENSES.txt that `npm audit --omit=dev` would not examine. */
-function hiddenFromScanners(licenses: string): string[] {
-  const declared = new Set(locked.filter(isRuntime).map(({ name, version }) => `${name} ${version}`));
-  const bundled = licenses.split(/\n-{80}\n\n/).map((section) => section.split('\n', 1)[0] ?? '');
-  return bundled.filter((entry) => !declared.has(entry));
+const { satisfies } = createRequire(import.meta.url)('semver') as { satisfies(version: string, range: string): boolean };
+const bundle = readdirSync('build/bin').flatMap((name) => (name.endsWith('.js') ? [read(`build/bin/${name}`)] : []));
+/** The packages whose code is in the bundle, which precedes each module with a comment that has its path. */
+const bundledPaths = new Set(bundle.flatMap((text) => text.match(/(?<=^ *\/\/ )(?:node_modules\/(?:@[^/]+\/)?[^/]+\/)+/gm) ?? []));
+const bundled = locked.filter(({ path }) => bundledPaths.has(`${path}/`));
+
+/** The packages that a file of the bundle loads at run time. */
+function loadedBy(text: string): string[] {
+  const imports = text.matchAll(/(?:^import (?:.* from )?|^\} from |\b__require\(|\bimport\()"([^".][^"]*)"/gm);
+  return [...imports].map(([, name = '']) => name).filter((name) => !isBuiltin(name));
 }
 
-test('every bundled package is a declared runtime dependency', () => {
-  assert.deepEqual(hiddenFromScanners(read('build/bin/LICENSES.txt')), []);
-  const planted = `typescript ${locked.find(({ name }) => name === 'typescript')?.version}`;
-  assert.deepEqual(hiddenFromScanners(`${planted}\n\nlicence\n`), [planted]);
-  for (const name of ['@grpc/grpc-js', 'protobufjs', 'level', 'pino', 'yargs']) assert.ok(name in manifest.dependencies, name);
+test('the server depends only on the packages that its bundle loads', () => {
+  assert.deepEqual([...new Set(bundle.flatMap(loadedBy))].sort(), ['@grpc/proto-loader', '@grpc/reflection', 'level']);
+  // @grpc/grpc-js provides the version of @grpc/proto-loader that its bundled copy loads.
+  assert.deepEqual(Object.keys(manifest.dependencies), ['@grpc/grpc-js', '@grpc/reflection', 'level']);
+  const planted = 'import a from "a";\nimport {\n  b\n} from "b";\n__require("c"), __require("fs"), import("d"), import("./e.js");';
+  assert.deepEqual(loadedBy(planted), ['a', 'b', 'c', 'd']);
+});
+
+test('the licence notices cover every bundled package, in its locked version', () => {
+  const sections = read('build/bin/LICENSES.txt').split(/\n-{80}\n\n/);
+  const headings = new Set(sections.map((section) => section.split('\n', 1)[0]));
+  assert.equal(bundled.length, bundledPaths.size, 'every bundled package is in the lock file');
+  assert.deepEqual(
+    bundled.map(({ name, version }) => `${name} ${version}`).filter((heading) => !headings.has(heading)),
+    [],
+  );
+  for (const name of ['@grpc/grpc-js', 'protobufjs', 'pino', 'yargs'])
+    assert.ok(
+      bundled.some((entry) => entry.name === name),
+      name,
+    );
+});
+
+test('every installed or bundled package supports the oldest supported Node.js', () => {
+  const oldest = `${manifest.engines.node.replace('>=', '')}.0`;
+  const unsupported = (entries: readonly LockedPackage[]) => entries.filter(({ engines }) => !satisfies(oldest, engines?.node ?? '*'));
+  assert.deepEqual(unsupported([...locked.filter(isRuntime), ...bundled]), []);
+  assert.equal(unsupported([{ engines: { node: '>=22' } }]).length, 1);
+});
+
+test('the lock file names no registry', () => {
+  assert.deepEqual(
+    locked.filter(({ resolved }) => resolved?.includes('://')),
+    [],
+  );
+});
+
+test('the generated codecs have no comments or factories, and the stores do not contain them', () => {
+  for (const path of ['client-sdk/gen/client', 'rpc/gen/peer'].flatMap((name) => [`${name}.js`, `${name}.d.ts`]))
+    assert.equal(/\/\*\*|\.create = |static create\(|interface I[A-Z]/.exec(read(path))?.[0], undefined, path);
+  const hasCodecs = (name: string): boolean => read(`client-sdk/dist/commonjs/src/${name}.js`).includes('// client-sdk/gen/client.js');
+  assert.deepEqual(['index', 'stores/memory', 'stores/postgres', 'stores/sqlite'].filter(hasCodecs), ['index']);
 });
 
 test('development dependencies that compile native code may not run install scripts', () => {
