@@ -1,5 +1,5 @@
 // Compiles and runs the README's SDK example and shell commands verbatim, then the commands of docs/commands.md, which
-// build on them.
+// build on them. Also runs the HTTP commands of docs/holds.md.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
+import { memoryLedger } from '@ledgerline/client/testing';
 import { startGateway } from '../../support/gateway.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { MAIN, programInProcess, startCluster, temporaryDirectory } from '../../support/processes.ts';
@@ -42,6 +43,23 @@ test('the SDK example compiles under strict types, pays once when it is run twic
     assert.equal(stdout, '5000n 5000n\n-1200n 3800n\n');
   }
   await payTwiceAtOnce(directory, cluster.url);
+});
+
+test('the commands of docs/holds.md show the documented balances, and capture once', { skip: needs('curl') }, async (context) => {
+  const [script = ''] = blocks(readFileSync(join(ROOT, 'docs/holds.md'), 'utf8'), 'sh');
+  await using testing = await memoryLedger();
+  const { http } = await startGateway(context, testing.url);
+  const run = async (): Promise<string[]> => {
+    const { stdout } = await execute('sh', ['-ec', script.replace('http://127.0.0.1:7400', http)], { timeout: 60_000 });
+    assert.doesNotMatch(stdout, /"code":/);
+    return stdout.match(/"balance":"\d+","available":"\d+"/g) ?? [];
+  };
+  const documented = [...script.matchAll(/# ("balance".*)$/gm)].map(([, fields]) => fields);
+  assert.equal(documented.length, 3);
+  assert.deepEqual(await run(), documented);
+  assert.deepEqual(await run(), Array(3).fill(documented[2]), 'a second run moves no money');
+  const hold = await testing.ledger.accounts().getHold('auth-1');
+  assert.deepEqual({ state: hold?.state, captured: hold?.captured }, { state: 'released', captured: 1500n });
 });
 
 /**
