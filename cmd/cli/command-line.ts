@@ -3,7 +3,7 @@
 import yargs, { type Argv } from 'yargs';
 import { VERSION } from '../../rpc/version.ts';
 import { CommandError, describeError, EXIT, type ExitCode, usageError } from '../shared/exit.ts';
-import { addCommands } from './commands.ts';
+import { addCommands, SECTIONS } from './commands.ts';
 import { checkEncoding, checkSwitches, checkValues, usageHint } from './common/argument-checks.ts';
 import { type ClientFlags, outputFormat } from './common/client-settings.ts';
 import type { Context } from './common/context.ts';
@@ -35,7 +35,7 @@ export async function runCommandLine(args: readonly string[], outer: Context): P
       .parseAsync(withLiterals(args), {}, (_error, _argv, output) => {
         help = output;
       });
-    if (help !== '') context.streams.out(`${checkedHelp(args, help)}\n`);
+    if (help !== '') context.streams.out(`${withSections(checkedHelp(args, help))}\n`);
     return exit;
   } catch (error) {
     return reportFailure(writes.failure(error), args, context);
@@ -59,6 +59,17 @@ function checkedHelp(args: readonly string[], help: string): string {
   const takesArgument = /^ledgerline(?: [a-z-]+)+ [<[](?!command>)/.test(help);
   if (!takesArgument || !args.includes('help') || args.some((word) => /^(?:--help|-h)\b/.test(word))) return help;
   throw usageError("'help' is ambiguous here", 'write --help for the help, or put -- before help to use it as a value');
+}
+
+/**
+ * yargs lists all commands under one heading, in the order of their declaration. In the top-level help, this replaces
+ * that heading with those of the sections.
+ */
+function withSections(help: string): string {
+  if (!help.startsWith('ledgerline <command>')) return help;
+  const [introduction = '', ...entries] = help.split(/^(?= {2}ledgerline\b)/m);
+  const sections = SECTIONS.map(({ title, commands }) => `${title}:\n${entries.splice(0, commands.length).join('')}`);
+  return introduction.replace(/.*\n$/, '') + sections.join('\n') + entries.join('');
 }
 
 /** The parser of all commands. It rejects invalid arguments before it calls a handler. */

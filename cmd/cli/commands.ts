@@ -1,4 +1,4 @@
-// The tree of all commands, in the order of the help. Handlers are loaded on demand to keep startup fast.
+// The tree of all commands, in the sections and order of the help. Handlers are loaded on demand to keep startup fast.
 import type { Argv } from 'yargs';
 import * as accounts from './accounts/account-commands.ts';
 import * as grants from './accounts/grant-commands.ts';
@@ -27,7 +27,15 @@ const TOKEN_COMMANDS = group(
   'name a command',
 );
 
-const COMMANDS: readonly AddCommand[] = [
+/** A heading of `ledgerline --help`, and the commands under it. */
+export interface Section {
+  readonly title: string;
+  readonly commands: readonly AddCommand[];
+}
+
+const FIRST_STEPS: readonly AddCommand[] = [
+  route(server.DEMO, async () => (await import('./dev/demo.ts')).runDemo),
+  route(server.DEV, async () => (await import('./dev/dev.ts')).runDev),
   group(
     'accounts',
     'Open, change and read accounts',
@@ -48,27 +56,34 @@ const COMMANDS: readonly AddCommand[] = [
     'name a command: open, update, close-period, show, list, totals, tree, hold, statement, transaction, transactions or export',
   ),
   route(accounts.TRANSFER, async () => (await import('./accounts/transfers.ts')).runTransfer),
-  route(accounts.REVERSE, async () => (await import('./accounts/transfers.ts')).runReverse),
+];
+
+const HOLDS_AND_REVERSALS: readonly AddCommand[] = [
   route(accounts.HOLD, async () => (await import('./accounts/holds.ts')).runHold),
   route(accounts.ADJUST, async () => (await import('./accounts/holds.ts')).runAdjust),
   route(accounts.CAPTURE, async () => (await import('./accounts/holds.ts')).runCapture),
   route(accounts.RELEASE, async () => (await import('./accounts/holds.ts')).runRelease),
-  group('grants', 'Manage the rights of callers with the role scoped', [
-    route(grants.SET, async () => (await import('./accounts/grants.ts')).runSet),
-    route(grants.LIST, async () => (await import('./accounts/grants.ts')).runList),
-    route(grants.REVOKE, async () => (await import('./accounts/grants.ts')).runRevoke),
-    route(grants.CHECK, async () => (await import('./accounts/grant-check.ts')).runCheck),
-  ]),
+  route(accounts.REVERSE, async () => (await import('./accounts/transfers.ts')).runReverse),
+];
+
+const TRANSACTIONS_AND_STATE: readonly AddCommand[] = [
   route(client.SUBMIT, async () => (await import('./client/submit.ts')).runSubmit),
   route(client.IMPORT, async () => (await import('./import/run-import.ts')).runImportOfKind),
   route(client.TAIL, async () => (await import('./client/tail.ts')).runTail),
   route(client.GET, async () => (await import('./client/tail.ts')).runGet),
-  route(client.STATUS, async () => (await import('./client/status.ts')).runStatus),
-  route(client.CAN_STOP, async () => (await import('./client/can-stop.ts')).runCanStop),
-  route(client.TRANSFER_LEADER, async () => (await import('./client/transfer-leader.ts')).runTransferLeader),
-  route(client.HEALTH, async () => (await import('./client/health.ts')).runHealth),
   route(client.LOOKUP, async () => (await import('./client/keys.ts')).runLookup),
   route(client.RESOLVE, async () => (await import('./client/keys.ts')).runResolve),
+  group('state', 'Read the key-value state that results from the log', [
+    route(storage.STATE_GET, async () => (await import('./client/state.ts')).runGet),
+    route(storage.STATE_RANGE, async () => (await import('./client/state.ts')).runRange),
+  ]),
+];
+
+const RUNNING_A_CLUSTER: readonly AddCommand[] = [
+  route(server.SERVE, async () => (await import('./serve/run-serve.ts')).runServe),
+  route(gateway.GATEWAY, async () => (await import('./gateway/run-gateway.ts')).runGateway, TOKEN_COMMANDS),
+  route(client.STATUS, async () => (await import('./client/status.ts')).runStatus),
+  route(client.HEALTH, async () => (await import('./client/health.ts')).runHealth),
   group('members', 'Show and change which nodes belong to the cluster', [
     route(members.LIST, async () => (await import('./members/members.ts')).runList),
     route(members.ADD, async () => (await import('./members/members.ts')).runAdd),
@@ -77,44 +92,14 @@ const COMMANDS: readonly AddCommand[] = [
     route(members.REMOVE, async () => (await import('./members/members.ts')).runRemove),
     route(members.REPLACE, async () => (await import('./members/members.ts')).runReplace),
   ]),
+  route(client.CAN_STOP, async () => (await import('./client/can-stop.ts')).runCanStop),
+  route(client.TRANSFER_LEADER, async () => (await import('./client/transfer-leader.ts')).runTransferLeader),
   group('upgrade', 'Complete the upgrade of a cluster', [
     route(members.FINALIZE, async () => (await import('./members/members.ts')).runFinalize),
   ]),
-  group('state', 'Read the key-value state that results from the log', [
-    route(storage.STATE_GET, async () => (await import('./client/state.ts')).runGet),
-    route(storage.STATE_RANGE, async () => (await import('./client/state.ts')).runRange),
-  ]),
-  group('snapshot', 'Take, list and verify snapshots', [
-    route(storage.SNAPSHOT_NOW, async () => (await import('./client/snapshot.ts')).runNow),
-    route(storage.SNAPSHOT_LIST, async () => (await import('./client/snapshot.ts')).runList),
-    route(storage.SNAPSHOT_VERIFY, async () => (await import('./client/snapshot.ts')).runVerify),
-  ]),
-  group('receipt <command>', 'Save and verify inclusion proofs, for an auditor without access to the cluster', [
-    route(receipt.SAVE, async () => (await import('./client/receipt.ts')).runReceiptSave),
-    route(receipt.VERIFY, async () => (await import('./client/receipt.ts')).runReceiptVerify),
-  ]),
-  group('backup <command>', 'Save and verify backups', [
-    route(
-      backup.SAVE,
-      async () =>
-        async ({ fromData, ...args }, context) =>
-          fromData === undefined
-            ? (await import('./backup/backup-save.ts')).runBackupSave(args, context)
-            : (await import('./backup/backup-from-data.ts')).runBackupSaveFromData({ ...args, fromData }, context),
-    ),
-    route(backup.VERIFY, async () => (await import('./backup/backup-verify.ts')).runBackupVerify),
-  ]),
-  route(backup.RESTORE, async () => (await import('./backup/restore.ts')).runRestore),
-  route(server.SERVE, async () => (await import('./serve/run-serve.ts')).runServe),
-  route(server.DEV, async () => (await import('./dev/dev.ts')).runDev),
-  route(server.DEMO, async () => (await import('./dev/demo.ts')).runDemo),
-  route(gateway.GATEWAY, async () => (await import('./gateway/run-gateway.ts')).runGateway, TOKEN_COMMANDS),
-  group('chaos', 'Inject faults under load, and check that no payment was lost or doubled', [
-    route(chaos.RUN, async () => (await import('./chaos/chaos.ts')).runCommand),
-    route(chaos.CHECK, async () => (await import('./chaos/chaos.ts')).checkCommand),
-    route(chaos.REPLAY, async () => (await import('./chaos/chaos.ts')).replayCommand),
-    route(chaos.FAULTS, async () => (await import('./chaos/chaos.ts')).faultsCommand),
-  ]),
+];
+
+const SECURITY_AND_AUDITING: readonly AddCommand[] = [
   group(
     'certs',
     'Manage the certificates of a cluster with TLS',
@@ -127,12 +112,38 @@ const COMMANDS: readonly AddCommand[] = [
     ],
     'name a command',
   ),
-  route(doctor.DOCTOR, async () => (await import('./doctor/doctor.ts')).runDoctor),
-  group('debug', 'Collect diagnostics for a bug report', [
-    route(doctor.BUNDLE, async () => (await import('./doctor/bundle/bundle.ts')).runBundle),
+  group('grants', 'Manage the rights of callers with the role scoped', [
+    route(grants.SET, async () => (await import('./accounts/grants.ts')).runSet),
+    route(grants.LIST, async () => (await import('./accounts/grants.ts')).runList),
+    route(grants.REVOKE, async () => (await import('./accounts/grants.ts')).runRevoke),
+    route(grants.CHECK, async () => (await import('./accounts/grant-check.ts')).runCheck),
   ]),
   group('audit', 'Check the audit log of a node', [
     route(audit.VERIFY, async () => (await import('./audit/audit-verify.ts')).runAuditVerify),
+  ]),
+  group('receipt <command>', 'Save and verify inclusion proofs, for an auditor without access to the cluster', [
+    route(receipt.SAVE, async () => (await import('./client/receipt.ts')).runReceiptSave),
+    route(receipt.VERIFY, async () => (await import('./client/receipt.ts')).runReceiptVerify),
+  ]),
+];
+
+const BACKUP_AND_RECOVERY: readonly AddCommand[] = [
+  group('backup <command>', 'Save and verify backups', [
+    route(
+      backup.SAVE,
+      async () =>
+        async ({ fromData, ...args }, context) =>
+          fromData === undefined
+            ? (await import('./backup/backup-save.ts')).runBackupSave(args, context)
+            : (await import('./backup/backup-from-data.ts')).runBackupSaveFromData({ ...args, fromData }, context),
+    ),
+    route(backup.VERIFY, async () => (await import('./backup/backup-verify.ts')).runBackupVerify),
+  ]),
+  route(backup.RESTORE, async () => (await import('./backup/restore.ts')).runRestore),
+  group('snapshot', 'Take, list and verify snapshots', [
+    route(storage.SNAPSHOT_NOW, async () => (await import('./client/snapshot.ts')).runNow),
+    route(storage.SNAPSHOT_LIST, async () => (await import('./client/snapshot.ts')).runList),
+    route(storage.SNAPSHOT_VERIFY, async () => (await import('./client/snapshot.ts')).runVerify),
   ]),
   group('log', 'Inspect and repair the log of a stopped node, or of a copy', [
     route(log.LS, async () => (await import('./log/log-ls.ts')).runLogLs),
@@ -143,7 +154,30 @@ const COMMANDS: readonly AddCommand[] = [
   ]),
 ];
 
+const DIAGNOSTICS_AND_TESTING: readonly AddCommand[] = [
+  route(doctor.DOCTOR, async () => (await import('./doctor/doctor.ts')).runDoctor),
+  group('debug', 'Collect diagnostics for a bug report', [
+    route(doctor.BUNDLE, async () => (await import('./doctor/bundle/bundle.ts')).runBundle),
+  ]),
+  group('chaos', 'Inject faults under load, and check that no payment was lost or doubled', [
+    route(chaos.RUN, async () => (await import('./chaos/chaos.ts')).runCommand),
+    route(chaos.CHECK, async () => (await import('./chaos/chaos.ts')).checkCommand),
+    route(chaos.REPLAY, async () => (await import('./chaos/chaos.ts')).replayCommand),
+    route(chaos.FAULTS, async () => (await import('./chaos/chaos.ts')).faultsCommand),
+  ]),
+];
+
+export const SECTIONS: readonly Section[] = [
+  { title: 'First steps', commands: FIRST_STEPS },
+  { title: 'Holds and reversals', commands: HOLDS_AND_REVERSALS },
+  { title: 'Transactions and state', commands: TRANSACTIONS_AND_STATE },
+  { title: 'Running a cluster', commands: RUNNING_A_CLUSTER },
+  { title: 'Security and auditing', commands: SECURITY_AND_AUDITING },
+  { title: 'Backup and recovery', commands: BACKUP_AND_RECOVERY },
+  { title: 'Diagnostics and testing', commands: DIAGNOSTICS_AND_TESTING },
+];
+
 /** Declares all commands. `make pages` also generates docs/reference/cli.md from these declarations. */
 export function addCommands(base: Argv, host: CommandHost): Argv {
-  return COMMANDS.reduce((parser, add) => add(parser, host), base);
+  return SECTIONS.flatMap(({ commands }) => commands).reduce((parser, add) => add(parser, host), base);
 }

@@ -54,7 +54,7 @@ async function commandsOf(version: Version, words: readonly string[]): Promise<s
     names.filter((name) => name !== undefined),
   );
   const lines = [`command ${command}`, ...flags.map((flag) => `command ${command} ${flag}`)];
-  const subcommands = /^Commands:\n(.*?)\n\n/ms.exec(help)?.[1] ?? '';
+  const subcommands = /^(?:Commands|First steps):\n(.*?)\n\n(?:Positionals|Options):/ms.exec(help)?.[1] ?? '';
   for (const [, word = ''] of subcommands.matchAll(new RegExp(`^ {2}${command} ([a-z][\\w-]*)`, 'gm')))
     lines.push(...(await commandsOf(version, [...words, word])));
   return lines;

@@ -15,7 +15,7 @@ export interface ListedCommand {
 
 export async function allCommands(path: readonly string[] = []): Promise<ListedCommand[]> {
   const { out } = await commandInProcess([...path, '--help']);
-  const section = /^Commands:\n([\s\S]*?)\n\n/m.exec(out)?.[1];
+  const section = /^(?:Commands|First steps):\n([\s\S]*?)\n\n(?:Positionals|Options):/m.exec(out)?.[1];
   const found: ListedCommand[] = [];
   if (section !== undefined) {
     const children = [...section.matchAll(/^ {2}ledgerline((?: [a-z-]+)+)/gm)].map(([, words = '']) => words.trim().split(' '));

@@ -1,7 +1,7 @@
 // Generates the CLI reference. The commands declare themselves to a recorder that has the methods of yargs, so the
 // page shows the same definitions as `--help`.
 import type { Argv, Options } from 'yargs';
-import { addCommands } from '../../../cmd/cli/commands.ts';
+import { addCommands, SECTIONS, type Section } from '../../../cmd/cli/commands.ts';
 import type { CommandHost } from '../../../cmd/cli/common/declaration.ts';
 import { SHARED } from '../../../cmd/cli/common/flags.ts';
 import type { ExitCode } from '../../../cmd/shared/exit.ts';
@@ -84,9 +84,7 @@ export function cliReference(): string {
   const groups = commandTree().commands.toSorted((left, right) => (left.name < right.name ? -1 : 1));
   const commands = groups.flatMap(runnable);
   return blocks(
-    commands
-      .map(({ name, summary }) => item(`${link(`\`${name.replace('ledgerline ', '')}\``, name)}: ${summary.split(';')[0]}.`))
-      .join('\n'),
+    ...SECTIONS.map(sectionIndex),
     '## Connection options',
     flagsText(Object.entries(CONNECTION)),
     '## Exit codes',
@@ -96,6 +94,15 @@ export function cliReference(): string {
     '## Commands',
     ...commands.map(commandText),
   );
+}
+
+function sectionIndex({ title, commands }: Section): string {
+  const root = new Command('ledgerline', '');
+  for (const add of commands) add(root as unknown as Argv, {} as CommandHost);
+  const entries = root.commands
+    .flatMap(runnable)
+    .map(({ name, summary }) => item(`${link(`\`${name.replace('ledgerline ', '')}\``, name)}: ${summary.split(';')[0]}.`));
+  return blocks(`## ${title}`, entries.join('\n'));
 }
 
 /** A group of commands is itself a command if it has flags, as `gateway` does. */

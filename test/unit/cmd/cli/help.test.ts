@@ -1,0 +1,42 @@
+// The top-level help groups the commands by task.
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { commandTree } from '../../../rules/pages/cli.ts';
+import { commandInProcess } from '../../../support/processes.ts';
+
+const SECTIONS = [
+  'First steps: demo dev accounts transfer',
+  'Holds and reversals: hold adjust capture release reverse',
+  'Transactions and state: submit import tail get lookup resolve state',
+  'Running a cluster: serve gateway status health members can-stop transfer-leader upgrade',
+  'Security and auditing: certs grants audit receipt',
+  'Backup and recovery: backup restore snapshot log',
+  'Diagnostics and testing: doctor debug chaos',
+];
+
+/** Each heading that has commands, followed by their names. */
+async function sectionsOf(...args: string[]): Promise<string[]> {
+  const { out } = await commandInProcess(args);
+  return out.split('\n\n').flatMap((paragraph) => {
+    const names = paragraph.match(/(?<=^ {2}ledgerline )[\w-]+/gm);
+    return names === null ? [] : [[paragraph.split('\n')[0], ...names].join(' ')];
+  });
+}
+
+describe('ledgerline --help', () => {
+  test('lists the commands by task, with the first steps at the top', async () => {
+    for (const word of ['--help', '-h', 'help']) assert.deepEqual(await sectionsOf(word), SECTIONS, word);
+    assert.match((await commandInProcess(['--help'])).out, /^ledgerline <command>\n\n.*\n\nFirst steps:\n/);
+  });
+
+  test('has a group for every command', () => {
+    assert.deepEqual(
+      commandTree().commands.map(({ name }) => name.replace('ledgerline ', '')),
+      SECTIONS.flatMap((section) => section.replace(/.*: /, '').split(' ')),
+    );
+  });
+
+  test('lists the subcommands of a command under one heading', async () => {
+    assert.deepEqual(await sectionsOf('backup', '--help'), ['Commands: backup backup']);
+  });
+});
