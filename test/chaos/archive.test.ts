@@ -1,5 +1,5 @@
-// Chaos runs with an archive. `make chaos-run ARCHIVE=1` is the long form, and `make chaos-bank` proves with planted
-// bugs that such a run can fail.
+// Chaos runs with an archive. `make chaos-run ARCHIVE=1` is the long form, and `make chaos-planted-bugs` proves with
+// planted bugs that such a run can fail.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runChaos } from '@ledgerline/client/testing';

@@ -1,6 +1,6 @@
 // Repeatedly kills single nodes, the leader and all nodes at once with kill -9 under load. Afterwards, every node's log
-// has each acknowledged transaction exactly once, no voided transaction, and no gap in its offsets. `make crash` runs
-// it longer.
+// has each acknowledged transaction exactly once, no voided transaction, and no gap in its offsets. `make kill-test`
+// runs it longer.
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { test } from 'node:test';

@@ -1,5 +1,5 @@
 // Checks that the simulator detects each of its planted bugs with the recorded seed, and that the unit test named by a
-// bug fails with it. Every fourth bug of each kind is planted. `make bank` plants all.
+// bug fails with it. Every fourth bug of each kind is planted. `make planted-bugs` plants all.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { before, describe, test } from 'node:test';
@@ -30,12 +30,12 @@ describe('the bug bank', { concurrency: 2 }, () => {
   for (const bug of caughtBy('simulator').filter((_, position) => position % SHARE === 0)) {
     test(`${bug.name}: ${bug.story}`, async (context) => {
       const recorded = seeds.get(bug.name);
-      assert.ok(recorded !== undefined, 'no seed is recorded: run `make bank`');
+      assert.ok(recorded !== undefined, 'no seed is recorded: run `make planted-bugs`');
       await withBuggySimulator(bug, async (simulator) => {
         const first = await simulator.run(recorded);
         if (isCaught(bug, first)) return;
         context.diagnostic(
-          `seed ${recorded} no longer catches it, and ends with ${first.violation?.kind ?? 'no violation'}: run \`make bank\``,
+          `seed ${recorded} no longer catches it, and ends with ${first.violation?.kind ?? 'no violation'}: run \`make planted-bugs\``,
         );
         let caught = false;
         for (let count = 0; count < OTHER_SEEDS && !caught; count++) caught = isCaught(bug, await simulator.run(firstSeedOf(bug) + count));

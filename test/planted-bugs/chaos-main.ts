@@ -1,4 +1,5 @@
-// `make chaos-bank`: plants each bug that a chaos run must detect, and prints its anomaly and the time to the verdict.
+// `make chaos-planted-bugs`: plants each bug that a chaos run must detect, and prints its anomaly and the time to the
+// verdict.
 //   node build/test/planted-bugs/chaos-main.js [--only NAME]... [--seed N] [--keep]
 // The files of a run are kept if its bug escaped, or with --keep.
 import { mkdtemp, rm } from 'node:fs/promises';

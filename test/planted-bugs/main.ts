@@ -1,4 +1,4 @@
-// `make bank`: plants each bug, searches 300 seeds for one that detects it, and records that seed.
+// `make planted-bugs`: plants each bug, searches 300 seeds for one that detects it, and records that seed.
 //   node build/test/planted-bugs/main.js [--search] [--only NAME]...
 // Without --search, the recorded seed is tried first, and kept if it still detects the bug.
 import { parseArgs } from 'node:util';

@@ -1,4 +1,5 @@
-// Reads and writes `test/planted-bugs/seeds.json`, in which `make bank` records a seed that detects each planted bug.
+// Reads and writes `test/planted-bugs/seeds.json`, in which `make planted-bugs` records a seed that detects each
+// planted bug.
 import { readFile, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 

@@ -200,7 +200,7 @@ test('logs.md explains every event of the log, under its level', () => {
 
 test('every make target that the documents name exists', () => {
   const targets = [...read('Makefile').matchAll(/^([a-z-]+):/gm)].map((match) => match[1] ?? '');
-  for (const target of 'build demo dev test sim bank crash bench proto verify fix clean'.split(' '))
+  for (const target of 'build demo dev test sim planted-bugs kill-test bench proto verify fix clean'.split(' '))
     assert.ok(targets.includes(target), `make ${target}`);
   for (const path of files('*.md').filter((name) => name !== 'CHANGELOG.md')) {
     for (const match of read(path).matchAll(/`make ([a-z-]+)/g)) assert.ok(targets.includes(match[1] ?? ''), `${path}: make ${match[1]}`);

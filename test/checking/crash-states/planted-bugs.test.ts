@@ -1,5 +1,5 @@
 // Checks that the explorer detects planted bugs within the states that `make test-all` tries for their workloads. Every
-// third bug is planted. `make bank` plants all of them.
+// third bug is planted. `make planted-bugs` plants all of them.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { caughtBy, isWholeBank } from '../../planted-bugs/bank.ts';

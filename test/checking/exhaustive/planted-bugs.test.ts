@@ -1,5 +1,6 @@
 // Checks that the exhaustive search detects planted bugs of the core, each in its scope. The core's assertions are
-// disabled, so the search's own checks must find them. One bug is planted for each property. `make bank` plants all.
+// disabled, so the search's own checks must find them. One bug is planted for each property. `make planted-bugs` plants
+// all.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { describe, test } from 'node:test';

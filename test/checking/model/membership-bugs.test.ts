@@ -1,5 +1,5 @@
 // Checks that the model detects planted membership bugs: with each bug, the golden scenarios violate the thesis, and
-// the model names the rule. One bug is planted for each rule. `make bank` plants all.
+// the model names the rule. One bug is planted for each rule. `make planted-bugs` plants all.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
 // Packs both packages in a fresh clone, installs each into an empty folder with one command, then compiles and runs
-// programs against it, isolated from this repository. `make packages` also installs from git, which adds a full build.
+// programs against it, isolated from this repository. `make package-test` also installs from git, which adds a full
+// build.
 import assert from 'node:assert/strict';
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,9 +10,12 @@ import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
+import { Collector } from '../../support/collector.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
-import { Cleanups, firstLine, temporaryDirectory } from '../../support/processes.ts';
+import { needs } from '../../support/prerequisites.ts';
+import { Cleanups, firstLine, temporaryDirectory, until } from '../../support/processes.ts';
+import { TestS3 } from '../../support/s3.ts';
 
 const ROOT = process.cwd();
 const MANIFEST = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { dependencies: object };
@@ -137,11 +141,11 @@ async function npm(cwd: string, ...args: string[]): Promise<void> {
   }
 }
 
-/** Runs `npm install SPEC` in an empty folder, and returns the folder. */
-async function installed(name: string, spec: string): Promise<string> {
+/** Runs `npm install ARGS` in an empty folder, and returns the folder. */
+async function installed(name: string, ...args: string[]): Promise<string> {
   const directory = join(scratch, name);
   mkdirSync(directory);
-  if (trouble === undefined) await npm(directory, 'install', spec);
+  if (trouble === undefined) await npm(directory, 'install', ...args);
   return directory;
 }
 
@@ -307,6 +311,28 @@ async function checkJournal(server: string): Promise<void> {
   assert.deepEqual(await outputOf(server, 'journal.mjs'), { offset: 1, applied: ['alice'], refused: 'LOCKED' });
 }
 
+/** One node of the installed package, with the given settings. `run` and `start` execute a command against it. */
+async function startNode(name: string, settings: object, variables: NodeJS.ProcessEnv = {}) {
+  const [client, peer] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
+  const command = join(scratch, 'global/bin/ledgerline');
+  const options = { cwd: scratch, env: { ...process.env, ...variables, LEDGERLINE_URL: `ledgerline://${client}` } };
+  const run = async (line: string) => (await execute(command, line.split(' '), { ...options, encoding: 'latin1' })).stdout;
+  const start = (line: string): void => {
+    const child = spawn(command, line.split(' '), { ...options, stdio: 'ignore' });
+    const ended = once(child, 'exit');
+    units.after(async () => {
+      child.kill('SIGKILL');
+      await ended;
+    });
+  };
+  const cluster = { initialMembers: [{ id: 'n1', peer, client }] };
+  const config = { node: { id: 'n1', data: join(scratch, name) }, listen: { client, peer }, cluster, ...settings };
+  writeFileSync(join(scratch, `${name}.yaml`), stringify(config));
+  start(`serve --config ${name}.yaml`);
+  await until('the node is ready', () => run('health').then(Boolean, () => false));
+  return { run, start };
+}
+
 test('the packed server and client work together when installed in separate folders', async (context) => {
   const service = await installed('service', tarball('ledgerline-client-'));
   if (trouble !== undefined) return context.skip(`needs the npm registry: ${trouble}`);
@@ -336,13 +362,55 @@ test('the packed server and client work together when installed in separate fold
   await checkJournal(join(scratch, 'global/lib'));
 });
 
+test('both packages install together without an unsupported engine', async (context) => {
+  const directory = await installed('both', '--engine-strict', tarball('ledgerline-0'), tarball('ledgerline-client-'));
+  if (trouble !== undefined) return context.skip(`needs the npm registry: ${trouble}`);
+  const isInstalled = (name: string): boolean => existsSync(join(directory, 'node_modules', name));
+  assert.deepEqual(['level', 'fastify', 'pino', '@aws-sdk', '@opentelemetry'].filter(isInstalled), ['level']);
+});
+
+test('the installed server imports, exports a workbook, serves the console and sends traces', async (context) => {
+  if (trouble !== undefined) return context.skip(`needs the npm registry: ${trouble}`);
+  context.after(() => units.run());
+  const collector = await Collector.open();
+  context.after(() => collector.close());
+  const { run, start } = await startNode('traced', { tracing: { endpoint: collector.endpoint } });
+
+  await run('accounts open bank shop --asset EUR/2 --min none');
+  writeFileSync(join(scratch, 'transfers.csv'), 'id,from,to,amount\ninvoice-1,bank,shop,12.00\n');
+  await run('import --transfers transfers.csv');
+  assert.match(await run('accounts statement shop -o csv'), /invoice-1.*12\.00/);
+  assert.match(await run('accounts statement shop -o xlsx'), /^PK.*xl\/workbook\.xml/s);
+
+  const gateway = `127.0.0.1:${(await freePorts(1))[0]}`;
+  start(`gateway --listen ${gateway}`);
+  await until('the gateway listens', () => fetch(`http://${gateway}/livez`).then(Boolean, () => false));
+  assert.match(await (await fetch(`http://${gateway}/`)).text(), /console\.js/);
+
+  const traceId = 'a'.repeat(32);
+  const headers = { 'content-type': 'application/json', 'idempotency-key': 'invoice-2', traceparent: `00-${traceId}-${'b'.repeat(16)}-01` };
+  const body = JSON.stringify({ from: 'bank', to: 'shop', amount: '1' });
+  assert.equal((await fetch(`http://${gateway}/v1/transfers`, { method: 'POST', headers, body })).status, 201);
+  await until('the node sends a span', () => collector.spans.some((span) => span.traceId === traceId));
+});
+
+test('the installed server archives to S3', { skip: needs('SeaweedFS') }, async (context) => {
+  if (trouble !== undefined) return context.skip(`needs the npm registry: ${trouble}`);
+  context.after(() => units.run());
+  const s3 = await TestS3.start(units);
+  const url = s3.newUrl();
+  const { run } = await startNode('archived', { archive: { url, credentials: 'static' } }, s3.env);
+  await run('submit hello');
+  await until('the archive has a chunk', async () => (await s3.list(url)).some(({ name }) => name.includes('chunk')));
+});
+
 test('the packages include their licence, omit development files, and depend only on published packages', (context) => {
   if (trouble !== undefined) return context.skip(`needs the npm registry: ${trouble}`);
   const packages = [
-    { path: 'global/lib/node_modules/ledgerline', needs: Object.keys(MANIFEST.dependencies).sort() },
-    { path: 'service/node_modules/@ledgerline/client', needs: ['@grpc/grpc-js', 'protobufjs'] },
+    { path: 'global/lib/node_modules/ledgerline', expected: Object.keys(MANIFEST.dependencies).sort() },
+    { path: 'service/node_modules/@ledgerline/client', expected: ['@grpc/grpc-js', 'protobufjs'] },
   ];
-  for (const { path, needs } of packages) {
+  for (const { path, expected } of packages) {
     const root = join(scratch, path);
     assert.equal(readFileSync(join(root, 'LICENSE'), 'utf8'), readFileSync(join(ROOT, 'LICENSE'), 'utf8'));
     const files = readdirSync(root, { recursive: true, encoding: 'utf8' });
@@ -355,7 +423,7 @@ test('the packages include their licence, omit development files, and depend onl
       [],
     );
     const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { dependencies: object };
-    assert.deepEqual(Object.keys(dependencies).sort(), needs);
+    assert.deepEqual(Object.keys(dependencies).sort(), expected);
   }
 });
 
@@ -369,10 +437,14 @@ test('the package has everything that its Compose file needs to build the image'
   const image = join(scratch, 'image');
   await execute(process.execPath, [script, image], { cwd });
   assert.ok(existsSync(join(image, 'app/health-check.mjs')));
+  const { version } = JSON.parse(readFileSync(join(ROOT, 'node_modules/pino/package.json'), 'utf8')) as { version: string };
+  assert.deepEqual(JSON.parse(readFileSync(join(image, `app/bundled/pino@${version}/package.json`), 'utf8')), { name: 'pino', version });
   await startDev(join(image, 'app/build/bin/ledgerline.js'));
 });
 
-test('the server installs from a git URL without a C compiler', { skip: IS_LONG ? false : 'long form: make packages' }, async (context) => {
+test('the server installs from a git URL without a C compiler', {
+  skip: IS_LONG ? false : 'long form: make package-test',
+}, async (context) => {
   const compiler = join(scratch, 'compiler');
   writeFileSync(compiler, '#!/bin/sh\ntouch "$0.called"\nexit 1\n', { mode: 0o755 });
   Object.assign(NPM_ENVIRONMENT, { CC: compiler, CXX: compiler });

@@ -1,5 +1,5 @@
 // Replaces every node of a real cluster under load while a node is killed every few seconds. No acknowledged
-// transaction is lost or duplicated, and all nodes agree on order, state and digests. `make replacement` runs more
+// transaction is lost or duplicated, and all nodes agree on order, state and digests. `make replacement-test` runs more
 // rounds with a chosen seed.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';

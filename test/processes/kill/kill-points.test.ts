@@ -1,5 +1,5 @@
 // Kills real nodes at random points of background work: writing a snapshot, compaction, snapshot installation and
-// repair. After each round, every node has every acknowledged transaction. `make chaos` runs more rounds.
+// repair. After each round, every node has every acknowledged transaction. `make kill-points-test` runs more rounds.
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';

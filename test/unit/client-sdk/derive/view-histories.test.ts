@@ -1,6 +1,6 @@
 // Random histories of one view with several instances. They are killed at any point, lose connections or responses, or
 // wrongly assume that they hold the lease, while the log grows and is compacted. Every read must equal a replay of the
-// log up to at least the requested offset. `make views` runs more histories.
+// log up to at least the requested offset. `make view-test` runs more histories.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ledgerline, LedgerlineError, type Records, type Store, type View, type ViewOptions } from '@ledgerline/client';
