@@ -14,6 +14,7 @@ const SPAWN = /(?<![.#\w])(?:spawn|spawnSync|execFile|execFileSync|execute|promi
 
 /** The programs that a test may start itself, with their prerequisites. */
 const PROGRAMS: Readonly<Record<string, Prerequisite>> = {
+  actionlint: 'actionlint',
   promtool: 'promtool',
   protoc: 'protoc',
   openssl: 'OpenSSL',

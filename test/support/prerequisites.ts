@@ -39,6 +39,7 @@ const PROBES = {
   OpenSSL: () => areOnPath('openssl'),
   curl: () => /^curl (7\.(7[1-9]|[89]\d)|[89]\.)/.test(outputOf('curl', '--version')),
   grpcurl: () => areOnPath('grpcurl'),
+  actionlint: () => areOnPath('actionlint'),
   promtool: () => areOnPath('promtool'),
   hledger: () => /^hledger (1\.(2[5-9]|[3-9]\d)|[2-9]\.)/.test(outputOf('hledger', '--version')),
   protoc: () => areOnPath('protoc'),

@@ -1,0 +1,58 @@
+# Tests every change, and builds both packages for a release tag. Tests that need a program which the runner lacks are
+# skipped; .ci/run installs them all.
+name: Test
+
+on:
+  push:
+    branches: [main]
+    tags: ["v*"]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        # The oldest version that package.json allows, and the newest release.
+        node: ["20.19.0", latest]
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          # The compatibility tests build the releases from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ matrix.node }}
+      - run: make test
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: test-logs-${{ matrix.node }}
+          path: build/test-logs
+
+  packages:
+    if: github.ref_type == 'tag'
+    needs: test
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: lts/*
+      - run: make pack
+        env:
+          RELEASE_TAG: ${{ github.ref_name }}
+      - uses: actions/upload-artifact@v7
+        with:
+          name: packages
+          path: build/packages/*.tgz
+          if-no-files-found: error
