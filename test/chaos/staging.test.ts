@@ -143,8 +143,11 @@ test('a run passes beside other traffic, and neither changes nor copies the data
 
   assert.match(readFileSync(join(run, 'logs', 'n1.1.ndjson'), 'utf8'), /^\{"offset":\d+,"sha256":/m, 'the logs cover foreign offsets');
   const traces = new RegExp(`${FOREIGN}|${Buffer.from(FOREIGN).toString('base64').slice(0, 8)}`);
-  for (const entry of readdirSync(run, { recursive: true, withFileTypes: true }))
-    if (entry.isFile()) assert.ok(!traces.test(readFileSync(join(entry.parentPath, entry.name), 'utf8')), `${entry.name} has foreign data`);
+  for (const entry of readdirSync(run, { recursive: true, withFileTypes: true })) {
+    if (!entry.isFile()) continue;
+    const text = readFileSync(join(entry.parentPath, entry.name), 'utf8');
+    assert.doesNotMatch(text, traces, `${entry.name} has foreign data: ${traces.exec(text)?.[0]}`);
+  }
 });
 
 test('without the right confirmation and members, a run exits with 2 and does nothing', async () => {

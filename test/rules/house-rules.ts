@@ -1,6 +1,8 @@
 // The house rules that can be checked automatically. Each is a pure function from a source file to its violations.
 // `tidy.test.ts` runs them on the repository, and checks that each detects a planted violation. The linter and the
 // compiler cover formatting, `any`, unused names and the like.
+import { parse } from '@babel/parser';
+import { type Node, traverseFast } from '@babel/types';
 
 export interface SourceFile {
   /** Relative to the repository, with slashes. */
@@ -117,6 +119,34 @@ export const hasShortFunctions: Rule = ({ path, text }) => {
   return found;
 };
 
+/**
+ * No test or example asserts a match as a boolean, because a failure would print `false` instead of the text. A
+ * callback, as in a filter or the validator of `assert.throws`, may use `RegExp.test`.
+ */
+export const assertsMatchesDirectly: Rule = ({ path, text }) => {
+  if (!/^(test|client-sdk\/examples)\//.test(path) || !text.includes('.test(')) return [];
+  const found: string[] = [];
+  const plugins = path.endsWith('.tsx') ? (['typescript', 'jsx'] as const) : (['typescript'] as const);
+  traverseFast(parse(text, { sourceType: 'module', plugins: [...plugins, 'explicitResourceManagement'] }), (node) => {
+    if (node.type !== 'CallExpression') return;
+    const callee = node.callee.type === 'MemberExpression' ? node.callee.object : node.callee;
+    if (callee.type === 'Identifier' && callee.name === 'assert' && node.arguments.some(hasMatchResult))
+      found.push(`line ${node.loc?.start.line}: a match is reduced to a boolean: use assert.match or assert.doesNotMatch`);
+  });
+  return found;
+};
+
+/** Whether an expression is a call of `RegExp.test`, or negates, combines or contains the result of one. */
+function hasMatchResult(node: Node | null): boolean {
+  if (node?.type === 'ArrayExpression') return node.elements.some(hasMatchResult);
+  if (node?.type === 'ObjectExpression') return node.properties.some(hasMatchResult);
+  if (node?.type === 'ObjectProperty') return hasMatchResult(node.value);
+  if (node?.type === 'UnaryExpression') return hasMatchResult(node.argument);
+  if (node?.type === 'LogicalExpression') return hasMatchResult(node.left) || hasMatchResult(node.right);
+  if (node?.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return false;
+  return node.callee.property.type === 'Identifier' && node.callee.property.name === 'test';
+}
+
 /** Retired words and phrases, each with its replacement. */
 const RETIRED: readonly (readonly [RegExp, string])[] = [
   [/\b(nobody|somebody|whoever)\b/i, 'name the component, as in "no client" or "the caller"'],
@@ -153,6 +183,7 @@ export const SOURCE_RULES: readonly Rule[] = [
   citesNothingOutside,
   isPure,
   hasShortFunctions,
+  assertsMatchesDirectly,
 ];
 
 function linesMatching(text: string, banned: readonly (readonly [RegExp, string])[]): string[] {

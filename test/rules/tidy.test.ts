@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { LINE_TABLES, LOG_LINES } from '../../cmd/server/log-lines.ts';
 import { VERSION } from '../../rpc/version.ts';
 import {
+  assertsMatchesDirectly,
   citesNothingOutside,
   hasNarrowComments,
   hasNarrowLines,
@@ -68,6 +69,9 @@ test('each rule accepts a good file and finds the planted mistake', () => {
     [usesStandardTerms, 'cmd/a.ts', '/** The lease holder renews it. */\n', '/** Who has it renews it. */\n'],
     [hasNarrowLines, 'docs/a.md', `${'é'.repeat(120)}\n`, `| ${'a'.repeat(119)}\n`],
     [hasNarrowComments, 'cmd/a.ts', `const a = '${'a'.repeat(120)}';\n`, `  // ${'a'.repeat(116)}\n`],
+    [assertsMatchesDirectly, 'test/a.ts', 'assert.match(err, /x/);\n', 'assert.deepEqual([code, /x/.test(err)], [5, true]);\n'],
+    [assertsMatchesDirectly, 'test/a.ts', 'assert.throws(run, (e) => /x/.test(e));\n', 'assert.ok(isDone && !pattern.test(err));\n'],
+    [assertsMatchesDirectly, 'test/a.ts', 'if (/x/.test(err)) assert.ok(a);\n', 'assert.deepEqual({ a: /x/.test(err) }, b);\n'],
     [isPure, 'consensus/core/a.ts', '// no Date.now() here\n', 'const t = Date.now();\n'],
     [isPure, 'consensus/ledger/a.ts', 'const update = 1;\n', 'const r = Math.random();\n'],
     [isPure, 'consensus/accounts/a.ts', 'const t = entry.timestamp;\n', 'const t = Date.now();\n'],

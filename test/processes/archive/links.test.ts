@@ -122,7 +122,9 @@ describe('a cluster whose archive.url has changed', () => {
     });
     await startNodes(context, original);
     const { code, err } = await commandInProcess(['backup', 'save', urlOf('B'), '--key-file', pathOf('key')], { url: original.url });
-    assert.deepEqual([code, /only a node can create/.test(err), existsSync(pathOf('B/archive.json'))], [1, true, false], err);
+    assert.equal(code, 1, err);
+    assert.match(err, /only a node can create/);
+    assert.equal(existsSync(pathOf('B/archive.json')), false, err);
   });
 
   test('is restored without the location of its archive, and fails status --check until the loss is accepted', async (context) => {
@@ -137,7 +139,8 @@ describe('a cluster whose archive.url has changed', () => {
     const ledger = await startNodes(context, cluster);
     await untilEveryNode(ledger, 'the audit fails', ({ archive }) => archive?.failure !== undefined);
     const { code, out, err } = await check();
-    assert.deepEqual([code, /no S3 endpoint or region.*history\.archives/.test(out + err)], [1, true]);
+    assert.equal(code, 1, out + err);
+    assert.match(out + err, /no S3 endpoint or region.*history\.archives/);
     await cluster.stop();
     await appendFile(cluster.configFile('n1'), '\nhistory: { lostThrough: { 1: 1000000 } }\n');
     await startNodes(context, cluster);

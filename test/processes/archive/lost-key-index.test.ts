@@ -49,7 +49,8 @@ test('a node without its key index is recovered from its directory and the archi
   await rm(join(data, 'key-index'), { recursive: true });
 
   const start = await command(['serve', '--config', cluster.configFile('n1')]);
-  assert.deepEqual([start.code, /MISSING_SNAPSHOT.*next step: keep this directory/s.test(start.err)], [EXIT.damage, true], start.err);
+  assert.equal(start.code, EXIT.damage, start.err);
+  assert.match(start.err, /MISSING_SNAPSHOT.*next step: keep this directory/s);
 
   const archive = { url: `${url}-next`, keyFile };
   const next = await DevCluster.prepare({ directory: join(directory, 'next'), nodes: 1, partitions: 1, basePort: 0, storage, archive });

@@ -6,6 +6,7 @@ import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { EXIT } from '../../../cmd/shared/exit.ts';
 import { listOf } from '../../support/account-history.ts';
 import { startGateway } from '../../support/gateway.ts';
+import { literally } from '../../support/literally.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, until } from '../../support/processes.ts';
 import { type Payment, Payments } from './payments.ts';
@@ -178,7 +179,8 @@ describe('recovery from an archive', { skip: needs('SeaweedFS') }, () => {
       const words = ['restore', url, '--config', cluster.configFile('n1')];
       await withDamage((await site.names(url, '.chunk')).at(-2), kind, async (name) => {
         const { code, out, err } = await site.run(...words);
-        assert.deepEqual([code, err.includes(name)], [EXIT.damage, true], out + err);
+        assert.equal(code, EXIT.damage, out + err);
+        assert.match(err, literally(name), out + err);
       });
       await site.succeeds(...words);
       await payments.checkComplete(await startNodes(context, cluster));

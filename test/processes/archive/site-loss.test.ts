@@ -151,7 +151,7 @@ describe('a cluster with an archive', { skip: needs('SeaweedFS') }, () => {
     const snapshot = (await site.names(url, '.snapshot')).at(-1) ?? assert.fail('the archive has a snapshot');
     for (const name of [...(await site.names(url, '.chunk')).slice(0, 3), snapshot]) {
       const object = Buffer.from(await site.s3.read(`${url}/${name}`));
-      assert.deepEqual([object.includes(SECRET), object.includes('carol')], [false, false], name);
+      for (const text of [SECRET, 'carol']) assert.equal(object.indexOf(text), -1, `${name} contains ${text}`);
     }
   });
 

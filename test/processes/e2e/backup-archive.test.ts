@@ -7,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { startForwardProxy } from '../../support/forward-proxy.ts';
+import { literally } from '../../support/literally.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { command, commandInProcess, ready, startCluster, temporaryDirectory } from '../../support/processes.ts';
 import { TestS3 } from '../../support/s3.ts';
@@ -54,7 +55,8 @@ test('a cluster is saved to an encrypted archive, verified, and restored from it
   await run(['backup', 'save', url], s3.env);
   for (const id of ['n2', 'n3']) await run(['restore', url, '--config', next.configFile(id), ...flags]);
   const source = await readFile(join(next.dataDirectory('n1'), 'archive-source'), 'utf8');
-  assert.deepEqual([source.includes(s3.endpoint), source.includes(String(s3.readOnlyEnv.AWS_SECRET_ACCESS_KEY))], [true, false]);
+  assert.match(source, literally(s3.endpoint));
+  assert.doesNotMatch(source, literally(String(s3.readOnlyEnv.AWS_SECRET_ACCESS_KEY)));
   assert.ok(source.includes(`"proxy":"${proxy.url}"`));
   for (const id of next.ids()) next.startNode(id);
   await ready(next, { everyNode: true });
@@ -63,5 +65,6 @@ test('a cluster is saved to an encrypted archive, verified, and restored from it
   assert.equal((await restored.submit({ type: 'pay', key: 'c', data: 'new' })).offset, 3);
 
   const refused = await commandInProcess(['backup', 'save', url, '--key-file', keyFile], { url: next.url, env: s3.env });
-  assert.deepEqual([refused.code, /OTHER_HISTORY/.test(refused.err)], [1, true], refused.err);
+  assert.equal(refused.code, 1, refused.err);
+  assert.match(refused.err, /OTHER_HISTORY/);
 });

@@ -58,7 +58,8 @@ test('a save after compaction keeps the earlier generation and exits 1 once', {
   const segment = (await readdir(join(earlier, 'partition-0001'))).find((name) => name.endsWith('.segment')) ?? assert.fail();
   await writeFile(join(earlier, 'partition-0001', segment), '');
   const verified = await commandInProcess(['backup', 'verify', join(directory, 'backup-0')]);
-  assert.deepEqual([verified.code, /data-0001/.test(verified.out)], [6, true]);
+  assert.equal(verified.code, 6, verified.out);
+  assert.match(verified.out, /data-0001/);
 });
 
 test('restoring an earlier generation warns that its partitions can end at different times', async (context) => {

@@ -157,7 +157,8 @@ test('a backup saved under load is verified and restored into a new cluster', { 
     const [node] = cluster.nodes();
     assert.ok(node !== undefined);
     const occupied = await commandInProcess(['restore', backup, '--config', cluster.configFile(node.id)]);
-    assert.deepEqual([occupied.code, /NOT_EMPTY/.test(occupied.err)], [1, true], occupied.err);
+    assert.equal(occupied.code, 1, occupied.err);
+    assert.match(occupied.err, /NOT_EMPTY/);
     // The target directory contains only a key index from a different history.
     const [stale, staleConfig] = [join(directory, 'stale'), join(directory, 'stale.yaml')];
     await cp(join(process.cwd(), 'test/fixtures/key-runs-1/migrated'), join(stale, 'key-index'), { recursive: true });
@@ -219,7 +220,9 @@ test('a backup saved under load is verified and restored into a new cluster', { 
     while ((await restored.submit({ type: 't', data: 'another history' })).offset < ahead.offset + 3);
     await assert.rejects(read(ahead.place), { code: 'OTHER_HISTORY', offset: ahead.offset });
     const view = await commandInProcess(['tail', '--after', ahead.place ?? ''], { url: next.url });
-    assert.deepEqual([view.code, view.out, /OTHER_HISTORY/.test(view.err)], [1, '', true], view.err);
+    assert.equal(view.code, 1, view.err);
+    assert.equal(view.out, '', view.err);
+    assert.match(view.err, /OTHER_HISTORY/);
     const saved = await ledger.get(partition.lastOffset);
     assert.equal(await read(saved?.place), ahead.offset + 3 - partition.lastOffset);
   });

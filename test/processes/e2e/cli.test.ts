@@ -289,7 +289,8 @@ async function runWithFullOutput(...args: string[]): Promise<{ readonly code: nu
 
 test('a failed write to standard output is reported with exit code 1', { skip: needs('/dev/full') }, async () => {
   const { code, err } = await runWithFullOutput('--help');
-  assert.deepEqual([code, /^ledgerline: ENOSPC: the output cannot be written/.test(err)], [1, true], err);
+  assert.equal(code, 1, err);
+  assert.match(err, /^ledgerline: ENOSPC: the output cannot be written/);
 });
 
 test('a write whose receipt cannot be saved has an unknown outcome, and names its key', { skip: needs('/dev/full') }, async () => {

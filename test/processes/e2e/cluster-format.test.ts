@@ -308,7 +308,9 @@ test('released programs refuse data of a later format by version, and never repo
   const digestsOfBackup = await digestsIn(backup);
   const refuses = async (main: string, ...args: string[]): Promise<void> => {
     const { code, text } = await runProgram(main, ...args);
-    assert.deepEqual([code, /VERSION: .* has format 3/.test(text), /corrupt|damage/i.test(text)], [1, true, false], `${args}: ${text}`);
+    assert.equal(code, 1, `${args}: ${text}`);
+    assert.match(text, /VERSION: .* has format 3/, `${args}: ${text}`);
+    assert.doesNotMatch(text, /corrupt|damage/i, `${args}: ${text}`);
   };
   for (const main of [first, second, third]) {
     await Promise.all([
@@ -328,7 +330,8 @@ test('released programs refuse data of a later format by version, and never repo
     for (const { code, text } of await Promise.all(
       [data, join(backup, 'data-0001')].map((path) => runProgram(main, 'log', 'verify', path)),
     )) {
-      assert.deepEqual([code, /corrupt|damage/i.test(text)], [0, false], text);
+      assert.equal(code, 0, text);
+      assert.doesNotMatch(text, /corrupt|damage/i);
     }
   }
   await Promise.all([refuses(third, 'log', 'verify', data), refuses(third, 'log', 'repair', data, '--from', cluster.url)]);
@@ -348,7 +351,8 @@ test('released programs refuse data of a later format by version, and never repo
     await using adopted = await restored(inner, byRelease, async (file) => {
       assert.equal((await runProgram(second, 'restore', byRelease, '--config', file)).code, 0);
       const { code, text } = await runProgram(second, 'serve', '--config', file);
-      assert.deepEqual([code, /the rows of a batch end where it says/.test(text)], [1, true], text);
+      assert.equal(code, 1, text);
+      assert.match(text, /the rows of a batch end where it says/);
     });
     await until('the node has format 2', async () => (await adopted.clusterFormat()) === 2, READY_MS);
     const { balances } = await adopted.accounts().transfer({ key: 'again', from: 'bank', to: 'alice', amount: 1n });

@@ -7,6 +7,7 @@ import { pino } from 'pino';
 import { createToken } from '../../../cmd/gateway/token-edits.ts';
 import { hashOf, readTokenFile } from '../../../cmd/gateway/token-file.ts';
 import { TokenStore } from '../../../cmd/gateway/token-store.ts';
+import { literally } from '../../support/literally.ts';
 import { commandInProcess, temporaryDirectory, until } from '../../support/processes.ts';
 
 async function tokenCommands(t: TestContext) {
@@ -21,7 +22,8 @@ test('a token is printed once, and the private file has only its hash', async (t
   const token = (await run('create shop --role writer')).out.trim();
   assert.match(token, /^llt_[\da-f]{64}$/);
   const text = await readFile(file, 'utf8');
-  assert.deepEqual([text.includes(`shop writer sha256:${hashOf(token)}`), text.includes(token.slice(4))], [true, false]);
+  assert.match(text, literally(`shop writer sha256:${hashOf(token)}`));
+  assert.doesNotMatch(text, literally(token.slice(4)));
   assert.equal((await stat(file)).mode & 0o777, 0o600);
   assert.match((await run('list -o json')).out, /^\{"tokens":\[\{"name":"shop","role":"writer","created":"[^"]+"\}\]\}\n$/);
   for (const [line, exit, message] of [
@@ -32,7 +34,8 @@ test('a token is printed once, and the private file has only its hash', async (t
     ['list --listen 0', 2, /Unknown argument/],
   ] as const) {
     const { code, err } = await run(line);
-    assert.deepEqual([code, message.test(err)], [exit, true], `${line}: ${err}`);
+    assert.equal(code, exit, `${line}: ${err}`);
+    assert.match(err, message, `${line}: ${err}`);
   }
   assert.equal((await run('revoke shop')).code, 0);
   assert.deepEqual([await names(), await readdir(dirname(file))], [[], ['tokens.txt']]);

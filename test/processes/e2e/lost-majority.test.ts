@@ -114,9 +114,11 @@ test('after two of three machines are lost under load, the documented steps yiel
 
   await context.test('an ordinary save names the way back, which waits until the last node has stopped', async () => {
     const ordinary = await commandInProcess(['backup', 'save', backup, '--timeout', '2s'], { env: variablesFor(cluster) });
-    assert.deepEqual([ordinary.code, /--from-data DIR/.test(ordinary.err)], [4, true], ordinary.err);
+    assert.equal(ordinary.code, 4, ordinary.err);
+    assert.match(ordinary.err, /--from-data DIR/);
     const running = await commandInProcess(['backup', 'save', backup, '--from-data', data]);
-    assert.deepEqual([running.code, /IN_USE/.test(running.err)], [1, true], running.err);
+    assert.equal(running.code, 1, running.err);
+    assert.match(running.err, /IN_USE/);
   });
 
   const next = await DevCluster.prepare({ directory: join(directory, 'next'), nodes: 3, isTls: true, partitions: 1, basePort: 0 });

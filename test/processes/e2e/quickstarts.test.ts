@@ -111,7 +111,9 @@ async function exercise(scope: CleanupScope, script: string): Promise<{ first: s
   ] as const) {
     const proxy = await startProxy(scope, dev, { [INVOICE]: faults });
     const { isOk, err } = await run(script, { ...dev, http: proxy.http });
-    assert.deepEqual([isOk, /outcome unknown/.test(err)], [false, isUnknown], `${faults}: ${err}`);
+    assert.equal(isOk, false, `${faults}: ${err}`);
+    if (isUnknown) assert.match(err, /outcome unknown/, `${faults}: ${err}`);
+    else assert.doesNotMatch(err, /outcome unknown/, `${faults}: ${err}`);
   }
 
   const rejected = await run(script, { ...dev, token: 'wrong' });

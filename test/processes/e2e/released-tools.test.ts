@@ -25,7 +25,9 @@ function connect(cluster: DevCluster): Promise<Ledgerline> {
 /** Runs a released command, which must have this exit code and output, and report no damage. */
 async function expectRun(main: string, args: readonly string[], code: number, words: RegExp): Promise<void> {
   const result = await runProgram(main, ...args);
-  assert.deepEqual([result.code, words.test(result.text), DAMAGE.test(result.text)], [code, true, false], `${args}: ${result.text}`);
+  assert.equal(result.code, code, `${args}: ${result.text}`);
+  assert.match(result.text, words, `${args}: ${result.text}`);
+  assert.doesNotMatch(result.text, DAMAGE, `${args}: ${result.text}`);
 }
 
 test('released tools neither report damage in a compacted ledger of format 3, nor change it', { skip }, async (context) => {
@@ -62,7 +64,8 @@ test('released tools neither report damage in a compacted ledger of format 3, no
     await Promise.all(['stats', 'dump'].map((command) => expectRun(THIRD, ['log', command, data], 1, /VERSION/)));
     await expectRun(SECOND, ['backup', 'save', join(scratch, 'none'), '--from-data', data], 1, /VERSION/);
     const { text } = await runProgram(SECOND, 'doctor', '--config', config);
-    assert.deepEqual([/the files of 1 partitions are there/.test(text), DAMAGE.test(text)], [true, false], text);
+    assert.match(text, /the files of 1 partitions are there/);
+    assert.doesNotMatch(text, DAMAGE);
     cluster.startNode('n1');
     await ledger.committedOffset();
     for (const main of [FIRST, SECOND]) await expectRun(main, ['log', 'repair', data, '--from', cluster.url], 2, /a later version/);

@@ -121,7 +121,8 @@ test('point-in-time recovery excludes exactly the bad transactions', { timeout: 
     const other = await DevCluster.prepare({ directory: join(directory, 'other'), nodes: 1, partitions: 1, basePort: 0 });
     const words = ['restore', backup, '--config', other.configFile('n1')];
     const refused = await commandInProcess([...words, '--until', 'now']);
-    assert.deepEqual([refused.code, /NOT_IN_BACKUP/.test(refused.err)], [1, true], refused.err);
+    assert.equal(refused.code, 1, refused.err);
+    assert.match(refused.err, /NOT_IN_BACKUP/);
     const { ends } = JSON.parse(await succeeds([...words, '--until', time, '-o', 'json']));
     assert.deepEqual(ends, [{ partition: 1, lastOffset: offset - 1, leftOut: { offset, time } }]);
   });

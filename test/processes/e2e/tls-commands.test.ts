@@ -200,7 +200,8 @@ test('the commands work for a scoped certificate, and print nothing in place of 
     ];
     for (const line of lines) {
       const { code, out, err } = await run(line);
-      assert.deepEqual([code, /FORBIDDEN/.test(out + err)], [1, true], `${line}: ${out}${err}`);
+      assert.equal(code, 1, `${line}: ${out}${err}`);
+      assert.match(out + err, /FORBIDDEN/, `${line}: ${out}${err}`);
     }
     assert.match(await out('status'), /leader/);
     assert.match((await run('doctor')).out, /OK +leaders/);

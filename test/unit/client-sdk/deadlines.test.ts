@@ -57,7 +57,9 @@ describe('at the deadline', () => {
   test('a silent node is not blamed on the function', async () => {
     cluster.node('n1').isSilent = true;
     const { code, outcome, message } = await failureOf(ledger.transact(options, charge));
-    assert.deepEqual([code, outcome, message.startsWith('the cluster was slow')], ['DEADLINE', 'none', true]);
+    assert.equal(code, 'DEADLINE');
+    assert.equal(outcome, 'none');
+    assert.match(message, /^the cluster was slow/);
   });
 
   test('reads that had too little time do not make the leader look lost', async () => {
@@ -93,7 +95,8 @@ describe('at the deadline', () => {
   test('an offset that no node has is named in the hint', async () => {
     cluster.node('n1').stored.stateScript = ({ timeoutMs }) => (timeoutMs < 400 ? BUSY : undefined);
     const { code, hint } = await failureOf(ledger.state().get('a', { at: 9, deadlineMs: 400 }));
-    assert.deepEqual([code, hint.includes('`at`')], ['OVERLOADED', true]);
+    assert.equal(code, 'OVERLOADED');
+    assert.match(hint, /`at`/);
   });
 
   test('an overloaded leader that then stops is UNREACHABLE', async () => {

@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { describe, test } from 'node:test';
 import { Ledgerline, type PayloadSchema } from '@ledgerline/client';
 import { z } from 'zod';
+import { literally } from '../../../support/literally.ts';
 import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';
 
 class Money {
@@ -133,7 +134,9 @@ describe('the payload in the log', () => {
         () => ledger.transact({ type: 't', key: 'k' }, (decision) => void decision.payload(payload)),
       ]) {
         const { code, outcome, message } = await failureOf(call());
-        assert.deepEqual([code, outcome, message.includes(`\`${field}\``)], ['INVALID', 'none', true]);
+        assert.equal(code, 'INVALID');
+        assert.equal(outcome, 'none');
+        assert.match(message, literally(`\`${field}\``));
       }
       assert.equal(await ledger.committedOffset(), 0);
     }

@@ -106,6 +106,7 @@ describe('spans of submits', () => {
   test('an invalid tracer is rejected', async () => {
     const wrong = Object.assign({}, { tracer: 'payments' }) as object;
     const error = await failureOf(Ledgerline.connect(cluster.url, wrong));
-    assert.deepEqual([error.code, error.message.startsWith('tracer: expected')], ['INVALID', true]);
+    assert.equal(error.code, 'INVALID');
+    assert.match(error.message, /^tracer: expected/);
   });
 });

@@ -58,8 +58,12 @@ for (const [counts, expected] of [
     const all = { ...new Traffic().counts, ...counts };
     run.events.push({ kind: 'service', time: run.time, counts: all });
     const { verdict, summary, service } = checkEvidence(run.finish());
-    assert.deepEqual([verdict, service, summary.includes('met no unknown outcome')], [expected, all, expected === 'INCONCLUSIVE']);
-    assert.equal(summary.includes('saw no write of the service'), all.acknowledged === 0);
+    assert.equal(verdict, expected);
+    assert.deepEqual(service, all);
+    if (expected === 'INCONCLUSIVE') assert.match(summary, /met no unknown outcome/);
+    else assert.doesNotMatch(summary, /met no unknown outcome/);
+    if (all.acknowledged === 0) assert.match(summary, /saw no write of the service/);
+    else assert.doesNotMatch(summary, /saw no write of the service/);
   });
 }
 

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { allCommands } from '../../../support/command-list.ts';
 import { FakeCluster } from '../../../support/fake-server.ts';
+import { literally } from '../../../support/literally.ts';
 import { commandInProcess } from '../../../support/processes.ts';
 
 describe('the arguments of commands', () => {
@@ -37,7 +38,8 @@ describe('the arguments of commands', () => {
         const data = name === 'submit' ? ['x'] : [];
         const args = [...name.split(' '), ...data, ...positionals.map(typedFor), ...given.flatMap((flag) => [`--${flag}`, typedFor(flag)])];
         const { code, err } = await run(...args);
-        assert.deepEqual([code, /is empty|INVALID|Invalid values/.test(err)], [2, true], `${args.join(' ')}: ${err}`);
+        assert.equal(code, 2, `${args.join(' ')}: ${err}`);
+        assert.match(err, /is empty|INVALID|Invalid values/, `${args.join(' ')}: ${err}`);
       }
     }
     assert.deepEqual(await readdir(directory), []);
@@ -49,7 +51,8 @@ describe('the arguments of commands', () => {
       assert.ok(switches.includes('help'), name);
       for (const flag of switches) {
         const { code, err } = await run(...name.split(' '), ...required, `--${flag}=1`);
-        assert.deepEqual([code, err.includes(`--${flag} is a switch`)], [2, true], `${name} --${flag}: ${err}`);
+        assert.equal(code, 2, `${name} --${flag}: ${err}`);
+        assert.match(err, literally(`--${flag} is a switch`), `${name} --${flag}: ${err}`);
       }
     }
     for (const word of ['--follow=yes', '--follow=True', '--follow=', '-f=1', '-f1', '--onlyGivenAddresses=on'])
@@ -65,7 +68,9 @@ describe('the arguments of commands', () => {
 
   test('submit commits an empty argument as the releases did, with a note', async () => {
     const { code, out, err } = await run('submit', '', '--key', 'marker');
-    assert.deepEqual([code, /^committed/.test(out), /the data is empty/.test(err)], [0, true, true]);
+    assert.equal(code, 0, err);
+    assert.match(out, /^committed/);
+    assert.match(err, /the data is empty/);
   });
 
   test('get prints the exact bytes of JSON data whose white space it removes', async () => {
@@ -106,7 +111,8 @@ describe('the arguments of commands', () => {
       const urls = takesArchive ? ['gs://bucket/ledger'] : ['s3://bucket/ledger', 'file:///backup'];
       for (const value of ['-', ...urls, 'backup@vault:ledger', 'vault:/ledger']) {
         const { code, err } = await run(...line.split(' ').map((word) => (word === '@' ? value : word)));
-        assert.deepEqual([code, /is not a path|not a local file/.test(err)], [2, true], `${line} with ${value}: ${err}`);
+        assert.equal(code, 2, `${line} with ${value}: ${err}`);
+        assert.match(err, /is not a path|not a local file/, `${line} with ${value}: ${err}`);
       }
     }
     assert.deepEqual(await readdir(directory), []);
@@ -122,7 +128,9 @@ describe('the arguments of commands', () => {
   test('the word help is refused where it could be a value, and shows the help elsewhere', async () => {
     for (const line of ['submit --key k help', 'resolve help', 'state get a help', 'backup save help']) {
       const { code, out, err } = await run(...line.split(' '));
-      assert.deepEqual([code, out, /ambiguous/.test(err)], [2, '', true], line);
+      assert.equal(code, 2, line);
+      assert.equal(out, '', line);
+      assert.match(err, /ambiguous/, `${line}: ${err}`);
     }
     for (const line of ['help', 'members help', 'backup help', 'tail help', 'submit --help', 'submit --key help -h'])
       assert.match((await run(...line.split(' '))).out, /^ledgerline .*Options:/s, line);

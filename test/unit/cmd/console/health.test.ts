@@ -101,7 +101,8 @@ test('the cluster can lose a node exactly if can-stop allows every node to stop,
     const members = { partitions: [{ partition: 1, voters, outgoing: [], progress: [] }] } as unknown as ClusterMembers;
     const canStopAny = partition.nodes.every(({ id }) => stopBlockers({ node: id, members, status, goals: [10] }).length === 0);
     const { summary, problems } = health(status);
-    assert.equal(/can lose \d/.test(summary), canStopAny, `${combination}: ${summary}`);
+    if (canStopAny) assert.match(summary, /can lose \d/, `${combination}: ${summary}`);
+    else assert.doesNotMatch(summary, /can lose \d/, `${combination}: ${summary}`);
     for (const warning of warningsOf(status)) assert.ok(problems.includes(warning), warning);
   }
 });

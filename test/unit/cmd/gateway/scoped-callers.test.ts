@@ -190,7 +190,8 @@ test('a violation is a 403 that names the missing right, whatever the request qu
     assertProblem(refused, FORBIDDEN, /the right `debit` on account.*PUT \/v1\/grants/);
     assert.equal(refused.json.outcome, 'none');
     const { results } = await ok('cards', 'POST /v1/transfer-batches', { body: { transfers: [{ key: 'card:refused', ...body }] } });
-    assert.deepEqual([results[0].error.status, /PUT \/v1\/grants/.test(results[0].error.hint)], [403, true]);
+    assert.equal(results[0].error.status, 403);
+    assert.match(results[0].error.hint, /PUT \/v1\/grants/);
   }
   assert.deepEqual(await ok('cards', 'GET /v1/keys/card:refused?partition=1'), { kind: 'not-yet' });
   assertProblem(await send('cards', 'POST /v1/transactions', { key: 'card:plain', body: { type: 't', data: '' } }), FORBIDDEN);

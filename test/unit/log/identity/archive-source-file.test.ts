@@ -65,7 +65,9 @@ test('the archives of the cluster are recorded where the releases of its format 
     if (format === 2) await directory.raiseFormat(2);
     await directory.saveOwnArchives(own);
     const { archiveSource, ownArchives } = await open();
-    assert.deepEqual([archiveSource, ownArchives, (await disk.list(ROOT)).includes(ARCHIVE_SOURCE_FILE)], [source, own, isAtTop]);
+    assert.deepEqual([archiveSource, ownArchives], [source, own]);
+    const names = await disk.list(ROOT);
+    assert.equal(names.includes(ARCHIVE_SOURCE_FILE), isAtTop, names.join());
     assert.deepEqual((await takeInventory(disk, ROOT)).findings, []);
   }
 });

@@ -146,7 +146,8 @@ test('a malformed tag or value date exits with 2, and writes nothing', async (co
     ['accounts totals --effective-before 2', /not a time/],
   ] as const) {
     const { code, err } = await run(line);
-    assert.deepEqual([code, message.test(err)], [2, true], `${line}: ${err}`);
+    assert.equal(code, 2, `${line}: ${err}`);
+    assert.match(err, message, `${line}: ${err}`);
   }
   assert.equal(await offset(), 1);
 });

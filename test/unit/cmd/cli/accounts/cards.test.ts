@@ -145,7 +145,8 @@ test('malformed differences, times and conditions are usage errors, and write no
     ['accounts close-period --before 2020-01-01 --require alice:balance=0', /require/],
   ] as const) {
     const { code, err } = await run(`${line} --key k`);
-    assert.deepEqual([code, message.test(err)], [2, true], `${line}: ${err}`);
+    assert.equal(code, 2, `${line}: ${err}`);
+    assert.match(err, message, `${line}: ${err}`);
   }
   assert.equal(await offset(), before);
 });

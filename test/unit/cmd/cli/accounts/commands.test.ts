@@ -6,6 +6,7 @@ import { LedgerlineError } from '@ledgerline/client';
 import { parse } from 'csv-parse/sync';
 import { repeatedCommand } from '../../../../../cmd/cli/common/printed-commands.ts';
 import { describeError } from '../../../../../cmd/shared/exit.ts';
+import { literally } from '../../../../support/literally.ts';
 import { commandInProcess } from '../../../../support/processes.ts';
 import { useSteadyTime } from '../../../../support/steady-time.ts';
 import { openBank } from './bank.ts';
@@ -66,7 +67,8 @@ test('a decline exits with 8 and names the reason, the leg and the account, also
   const { code, reason, leg, account, duplicate, exit, outcome } = JSON.parse((await run(`${line} -o json`)).err).error;
   assert.deepEqual([code, reason, leg, account, duplicate, exit, outcome], ['DECLINED', 'INSUFFICIENT_FUNDS', 1, 'alice', true, 8, 'none']);
   const other = await run('transfer --key k --from alice --to shop --amount 1.00');
-  assert.deepEqual([other.code, /it is done/.test(other.err)], [5, false], other.err);
+  assert.equal(other.code, 5, other.err);
+  assert.doesNotMatch(other.err, /it is done/);
   assert.equal(await balance('shop'), 0n);
 });
 
@@ -77,7 +79,8 @@ test('refusals that leave the key unused exit with 1 and name the next step', ()
     ['FORBIDDEN', /ledgerline-admin/],
   ] as const) {
     const report = describeError(new LedgerlineError(code, 'refused'));
-    assert.deepEqual([report.exit, hint.test(report.hint)], [1, true], code);
+    assert.equal(report.exit, 1, code);
+    assert.match(report.hint, hint, `${code}: ${report.hint}`);
   }
 });
 
@@ -115,7 +118,8 @@ test('wrong arguments exit with 2 and write nothing', async (context) => {
   ] as const;
   for (const [line, message] of cases) {
     const { code, err } = await run(line);
-    assert.deepEqual([code, message.test(err)], [2, true], `${line}: ${err}`);
+    assert.equal(code, 2, `${line}: ${err}`);
+    assert.match(err, message, `${line}: ${err}`);
   }
   assert.equal(await offset(), before);
 });
@@ -124,7 +128,8 @@ test('with one unknown account, --amount is declined as --units is', async (cont
   const { run } = await openBank(context);
   for (const line of ['transfer --key a --from x --to alice --amount 1.00', 'transfer --key b --from bank --to x --units 1']) {
     const { code, err } = await run(line);
-    assert.deepEqual([code, /UNKNOWN_ACCOUNT.*--partition/s.test(err)], [8, true], err);
+    assert.equal(code, 8, err);
+    assert.match(err, /UNKNOWN_ACCOUNT.*--partition/s);
   }
 });
 
@@ -161,13 +166,15 @@ test('capture --amount finds the asset of an open hold, and of an ended one on a
   assert.equal(await balance('shop'), 3000n);
   assert.match((await run('capture auth-1 --key late --amount 1.00')).err, /HOLD_CAPTURED/);
   const unknown = await run('capture missing --key unused --amount 1.00');
-  assert.deepEqual([unknown.code, /--units/.test(unknown.err)], [2, true]);
+  assert.equal(unknown.code, 2, unknown.err);
+  assert.match(unknown.err, /--units/);
 });
 
 test('capture --amount of an unknown hold is declined if all assets have the same decimals', async (context) => {
   const { run } = await openBank(context);
   const { code, err } = await run('capture missing --key k --amount 1.00');
-  assert.deepEqual([code, /UNKNOWN_HOLD/.test(err)], [8, true]);
+  assert.equal(code, 8, err);
+  assert.match(err, /UNKNOWN_HOLD/);
 });
 
 test('--as-of is a usage error in a command that cannot print the past, and when it is misspelled', async (context) => {
@@ -248,8 +255,11 @@ test('tables escape control characters', async (context) => {
     await out('accounts list'),
     await out('accounts statement bank'),
   ];
-  for (const text of printed)
-    assert.deepEqual([text.includes('a\\n\\u001b[2Jb'), text.includes('a\n\\u001b'), text.includes('\u001b')], [true, false, false], text);
+  for (const text of printed) {
+    assert.match(text, /a\\n\\u001b\[2Jb/);
+    assert.doesNotMatch(text, /a\n\\u001b/);
+    assert.doesNotMatch(text, literally('\u001b'));
+  }
 });
 
 test('an unknown outcome exits with 7 and prints a command that pays only once', async (context) => {
@@ -285,10 +295,12 @@ test('a decimal amount is refused for an asset whose suffix is not understood', 
     await out(`hold --key h${at} ${leg} --units 20`);
     for (const line of [`transfer ${leg}`, `hold ${leg}`, `capture h${at}`]) {
       const { code, err } = await run(`${line} --key k${at} --amount 12`);
-      assert.deepEqual([code, /not a number of decimals.*--units/s.test(err)], [2, true], `${asset}: ${err}`);
+      assert.equal(code, 2, `${asset}: ${err}`);
+      assert.match(err, /not a number of decimals.*--units/s, `${asset}: ${err}`);
     }
     const { code, err } = await run('import --transfers', await file(`id,from,to,amount\nk${at},a${at},b${at},12\n`));
-    assert.deepEqual([code, /line 2: .*not a number of decimals/.test(err)], [1, true], err);
+    assert.equal(code, 1, err);
+    assert.match(err, /line 2: .*not a number of decimals/);
     await out(`transfer --key k${at} ${leg} --units 12`);
     assert.equal(await balance(`b${at}`), 12n);
   }
@@ -304,7 +316,8 @@ test('open refuses an asset with control characters or outer white space, and wa
     assert.equal((await run('accounts open new --asset', asset)).code, 2, asset);
   assert.equal(await accounts.get('new'), undefined);
   const { code, err } = await run('accounts open --asset EUR/100', 'new\r');
-  assert.deepEqual([code, /warning: the id 'new\\r'.*warning: the suffix of 'EUR\/100'/s.test(err)], [0, true], err);
+  assert.equal(code, 0, err);
+  assert.match(err, /warning: the id 'new\\r'.*warning: the suffix of 'EUR\/100'/s);
   assert.deepEqual((await run('accounts open miles --asset', 'air miles')).err, '');
 });
 

@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { stringify } from 'yaml';
 import { emptyBase } from '../../../../../log/format/log-end.ts';
+import { literally } from '../../../../support/literally.ts';
 import { commandInProcess } from '../../../../support/processes.ts';
 import { chunkName, emptyArchive, regularArchive, type SavedArchive, snapshotName } from '../../../log/archive/restore/saved-archive.ts';
 import { CLUSTER, commit, TIME } from '../../../log/backup/fake-cluster.ts';
@@ -50,7 +51,8 @@ test('a snapshot of another history is skipped, and is a finding', async (contex
     .partition(1)
     .createSnapshot(info, { bytes: info.bytes, open: () => other.cluster.fetch(1, { node: 'n1', index: 2, position: 0 }) });
   const { json, err } = await restore(saved);
-  assert.deepEqual([json.to, /does not match the chain digest/.test(err)], [['1:6@0'], true]);
+  assert.deepEqual(json.to, ['1:6@0']);
+  assert.match(err, /does not match the chain digest/);
   assert.match((await commandInProcess(['backup', 'verify', saved.archive.url])).out, /snapshot does not match the chain digest/);
 });
 
@@ -66,7 +68,9 @@ test('an unusable chunk fails the restore with its name and a target that works 
     await (damage === 'remove' ? saved.remove(chunkName(number)) : saved.flip(chunkName(number), damage === 'head' ? 20 : 5000));
     const { code, err } = await restore(saved, [], { data: 'n1' });
     const last = 2 * (number - 1);
-    assert.deepEqual([code, err.includes(chunkName(number)), /--to 1:(\d+)/.exec(err)?.[1]], [6, true, String(last)], err);
+    assert.equal(code, 6, err);
+    assert.match(err, literally(chunkName(number)));
+    assert.equal(/--to 1:(\d+)/.exec(err)?.[1], String(last), err);
     assert.deepEqual((await restore(saved, ['--to', `1:${last}`], { data: 'n1' })).json?.to, [`1:${last}@2`]);
   }
 });
@@ -129,7 +133,8 @@ test('a partition without chunks is restored empty, with a warning', async (cont
   commit(saved.cluster, { count: 2, second: 1 });
   await saved.save();
   const { json, err } = await restore(saved, [], { from: join(saved.directory, 'archive') });
-  assert.deepEqual([json.to, /WARNING: partition 2 has no archived log/.test(err)], [['1:2@0', '2:0@0'], true]);
+  assert.deepEqual(json.to, ['1:2@0', '2:0@0']);
+  assert.match(err, /WARNING: partition 2 has no archived log/);
 });
 
 test('the key comes from the flag or the configuration, and is recorded only for an encrypted archive', async (context) => {
@@ -142,9 +147,11 @@ test('the key comes from the flag or the configuration, and is recorded only for
   assert.match((await restore(encrypted)).err, /no key was given.*--key-file/);
   assert.equal((await restore(encrypted, ['--key-file', keyFile])).code, 0);
   const same = await restore(encrypted, [], { data: 'n1', archive: { url: `${encrypted.archive.url}/`, keyFile } });
-  assert.deepEqual([same.code, /WARNING: archive.url .* is the archive of the old cluster/.test(same.err)], [0, true]);
+  assert.equal(same.code, 0, same.err);
+  assert.match(same.err, /WARNING: archive.url .* is the archive of the old cluster/);
   const next = await restore(plain, [], { data: 'n1', archive: { url: encrypted.archive.url, keyFile } });
-  assert.deepEqual([next.code, /WARNING/.test(next.err)], [0, false]);
+  assert.equal(next.code, 0, next.err);
+  assert.doesNotMatch(next.err, /WARNING/);
   const isRecorded = async ({ directory }: SavedArchive) =>
     (await readFile(join(directory, 'n1/archive-source'), 'utf8')).includes(keyFile);
   assert.deepEqual([await isRecorded(encrypted), await isRecorded(plain)], [true, false]);
@@ -170,7 +177,9 @@ test('arguments that do not fit the kind of location are refused', async (contex
     [['verify', 's3://user:secret@bucket/x'], /must not contain credentials/],
   ] as const) {
     const { code, err } = await commandInProcess(['backup', ...args]);
-    assert.deepEqual([code, message.test(err), err.includes('secret')], [2, true, false], err);
+    assert.equal(code, 2, err);
+    assert.match(err, message);
+    assert.doesNotMatch(err, /secret/);
   }
 });
 
@@ -206,7 +215,9 @@ test('restore warns about retention without a new archive', async (context) => {
     [{}, false],
   ] as const) {
     const { code, err } = await restore(saved, [], config);
-    assert.deepEqual([code, /WARNING: .* sets storage.retention/.test(err)], [0, isWarned], err);
+    assert.equal(code, 0, err);
+    if (isWarned) assert.match(err, /WARNING: .* sets storage.retention/);
+    else assert.doesNotMatch(err, /WARNING: .* sets storage.retention/);
   }
 });
 
@@ -230,7 +241,8 @@ test('verify reports a partition that has lost all its chunks', async (context) 
     const saved = await regularArchive(context, { entries: 1, snapshots });
     await saved.remove(chunkName(1));
     const { code, out } = await commandInProcess(['backup', 'verify', saved.archive.url]);
-    assert.deepEqual([code, out.includes(`${chunkName(1)} is missing`)], [6, true], out);
+    assert.equal(code, 6, out);
+    assert.match(out, literally(`${chunkName(1)} is missing`));
   }
 });
 
@@ -243,7 +255,8 @@ test('a restore does not end before a previous archive, whatever its link record
   commit(saved.cluster, { count: 2, second: 2 });
   await saved.save();
   const { json, err } = await restore(saved);
-  assert.deepEqual([json?.to, /WARNING/.test(err)], [['1:4@0'], false]);
+  assert.deepEqual(json?.to, ['1:4@0']);
+  assert.doesNotMatch(err, /WARNING/);
 });
 
 test('a restore warns about a previous archive that it cannot compare, unless it has a target', async (context) => {
@@ -254,7 +267,9 @@ test('a restore warns about a previous archive that it cannot compare, unless it
     const earlier = [{ url, cluster: CLUSTER, through: [emptyBase()], restoredOffsets: [0] }];
     const saved = await regularArchive(context, { entries: 1, earlier });
     const { code, err } = await restore(saved);
-    assert.deepEqual([code, /WARNING: .* may hold later transactions/.test(err), why.test(err)], [0, true, true], err);
+    assert.equal(code, 0, err);
+    assert.match(err, /WARNING: .* may hold later transactions/);
+    assert.match(err, why);
     assert.doesNotMatch((await restore(saved, ['--to', '2'])).err, /WARNING/);
   }
 });

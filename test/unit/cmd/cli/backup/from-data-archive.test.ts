@@ -19,6 +19,7 @@ import { emptyBase } from '../../../../../log/format/log-end.ts';
 import { ARCHIVE_SOURCE_FILE, readArchiveSource, writeArchiveRecord } from '../../../../../log/identity/archive-source-file.ts';
 import { clusterIdOf } from '../../../../../log/identity/genesis-file.ts';
 import { listOf } from '../../../../support/account-history.ts';
+import { literally } from '../../../../support/literally.ts';
 import { assertSameEntries, baseAt, INCARNATION, SIZES } from '../../../../support/log-fixture.ts';
 import { commandInProcess } from '../../../../support/processes.ts';
 import { chunkName, emptyArchive, regularArchive, type SavedArchive, snapshotName } from '../../../log/archive/restore/saved-archive.ts';
@@ -152,11 +153,14 @@ test('an unusable chunk is tolerated only if the node has its entries and all la
     const object = `${saved.archive.url}/${chunkName(number)}`;
     await leaveNode(saved, { base: number - 1 });
     const covered = await save(saved);
-    assert.deepEqual([covered.ends, covered.err.includes(object)], [[[2, 8, 'nothing']], true], covered.err);
+    assert.deepEqual(covered.ends, [[2, 8, 'nothing']], covered.err);
+    assert.match(covered.err, literally(object));
     for (const range of [{ base: number }, { base: 3, last: 5 }]) {
       await leaveNode(saved, range);
       const { code, err } = await save(saved);
-      assert.deepEqual([code, err.includes(object), /more was committed.*recover the object/s.test(err)], [6, true, true], err);
+      assert.equal(code, 6, err);
+      assert.match(err, literally(object));
+      assert.match(err, /more was committed.*recover the object/s);
     }
   }
 });
@@ -169,7 +173,8 @@ test('an unusable chunk is not replaced by uncommitted entries that conflict wit
   for (let second = 4; second <= 8; second++) commit(saved.cluster, { count: 1, second });
   await leaveNode(saved, { base: 2 });
   const { code, err } = await save(saved);
-  assert.deepEqual([code, /has a different entry 6 than the archive.*recover the object/s.test(err)], [6, true], err);
+  assert.equal(code, 6, err);
+  assert.match(err, /has a different entry 6 than the archive.*recover the object/s);
 });
 
 test('a damaged snapshot is skipped for an older one', async (context) => {
@@ -203,7 +208,9 @@ test('the backup starts within the archive if it can, and otherwise is not linke
   assert.deepEqual([linked.ends, linked.json.archive], [[[2, 9, 'nothing']], saved.archive.url]);
   await leaveNode(saved, { base: 7, snapshot: 8 });
   const { ends, json, err } = await save(saved);
-  assert.deepEqual([ends, json.archive, /cannot read the archived history/.test(err)], [[[8, 9, 'nothing']], undefined, true]);
+  assert.deepEqual(ends, [[8, 9, 'nothing']]);
+  assert.equal(json.archive, undefined);
+  assert.match(err, /cannot read the archived history/);
 });
 
 test('a backup that is a source passes on its archive, unless the new one starts later', async (context) => {
@@ -294,7 +301,9 @@ test('the source of a restored cluster without an archive is passed on only if i
     const through = [baseAt(defined(saved.cluster.log()[index - 1], 'an entry'))];
     await writeArchiveRecord(nodeDisk(), node, { source: { settings: { url: EARLIER.url }, earlier: [{ ...EARLIER, through }] }, own: [] });
     const { json, err } = await save(saved, { from: [node] });
-    assert.deepEqual([json.archive, /ends before the backup begins/.test(err)], [archive, archive === undefined], err);
+    assert.deepEqual(json.archive, archive, err);
+    if (archive === undefined) assert.match(err, /ends before the backup begins/);
+    else assert.doesNotMatch(err, /ends before the backup begins/);
     // Version 0.2.0 would take this key for an archive of the backup's own cluster.
     assert.doesNotMatch(await readFile(join(saved.directory, 'left', 'manifest.json'), 'utf8'), /"archive"/);
   }
@@ -311,7 +320,8 @@ test('sources that are not the one archive of this cluster are refused', async (
     [[node, 's3://user:secret@bucket/x'], /must not contain credentials/],
   ] as const) {
     const { err } = await save(saved, { from: [...from] });
-    assert.deepEqual([message.test(err), err.includes('secret')], [true, false], err);
+    assert.match(err, message);
+    assert.doesNotMatch(err, /secret/);
   }
   assert.match((await save(saved, { from: [node], flags: ['--key-file', 'key'] })).err, /apply only to archives/);
   const inside = await commandInProcess(['backup', 'save', join(saved.directory, 'archive', 'left'), '--from-data', url]);

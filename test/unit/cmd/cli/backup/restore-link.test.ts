@@ -70,7 +70,8 @@ test('an archive that ends before the backup is linked with a warning, until it 
   const entry = saved.cluster.log().slice(2);
   await saveLinked(saved, { settings: { url: saved.archive.url } });
   const { source, warning } = await restore(saved);
-  assert.deepEqual([source?.settings.url, /lacks the entry after which the backup starts/.test(warning)], [saved.archive.url, true]);
+  assert.equal(source?.settings.url, saved.archive.url);
+  assert.match(warning, /lacks the entry after which the backup starts/);
   await saved.archive.partition(1).createChunk(3, entry);
   assert.equal((await restore(saved)).warning, '');
 });
@@ -80,9 +81,11 @@ test('a moved archive is found through history.archives, and the URL of a lost o
   const { url } = saved.archive;
   await rename(join(saved.directory, 'archive'), join(saved.directory, 'archive-moved'));
   const reused = await restore(saved, { sections: { archive: { url } } });
-  assert.deepEqual([reused.source, /A new archive replaces it/.test(reused.warning)], [undefined, true]);
+  assert.equal(reused.source, undefined);
+  assert.match(reused.warning, /A new archive replaces it/);
   const missing = await restore(saved);
-  assert.deepEqual([missing.source?.settings.url, /not available.*history.archives/.test(missing.warning)], [url, true]);
+  assert.equal(missing.source?.settings.url, url);
+  assert.match(missing.warning, /not available.*history.archives/);
   const moved = await restore(saved, { sections: { history: { archives: [{ url: `${url}-moved`, movedFrom: url }] } } });
   assert.deepEqual([moved.source?.settings.url, moved.warning], [`${url}-moved`, '']);
 });
@@ -112,7 +115,8 @@ test('a backup that starts later and names no archive warns, with a command that
   const saved = await regularArchive(context, { entries: 2 });
   await saveLinked(saved, undefined);
   const { source, warning } = await restore(saved);
-  assert.deepEqual([source, /offsets 1 to 4 of partition 1: .*names no archive/.test(warning)], [undefined, true]);
+  assert.equal(source, undefined);
+  assert.match(warning, /offsets 1 to 4 of partition 1: .*names no archive/);
   const [backup, next] = [join(saved.directory, 'backup'), join(saved.directory, 'next')];
   const command = /run ledgerline (.*), and restore NEW/.exec(warning)?.[1]?.split(' ') ?? [];
   const { code, err } = await commandInProcess(command.map((word) => ({ NEW: next, SOURCE: saved.archive.url })[word] ?? word));

@@ -93,7 +93,8 @@ test('snapshot verify exits with 6 and the location of the corruption', async (t
   const { world, run } = await hostOf(t);
   await world.partition.takeSnapshot();
   const sound = await run(runVerify, { partition: '1' });
-  assert.deepEqual([sound.code, /n1 +1 +sound/.test(sound.out)], [0, true]);
+  assert.equal(sound.code, 0, sound.out);
+  assert.match(sound.out, /n1 +1 +sound/);
   world.partition.snapshotErrors.set(1, 'snapshot-1: chunk 4 at byte 4194304: CRC');
   const damaged = await run(runVerify, { partition: '1', output: 'json' });
   assert.deepEqual([damaged.error?.exit, damaged.error?.code], [6, 'DAMAGED']);
@@ -106,7 +107,8 @@ test('snapshot verify exits with 6 and the location of the corruption', async (t
 test('status describes problems in text, and includes all details in JSON', async (t) => {
   const { world, run } = await hostOf(t);
   const well = await run(runStatus, { check: false });
-  assert.deepEqual([well.code, well.out.includes('!')], [0, false]);
+  assert.equal(well.code, 0, well.out);
+  assert.doesNotMatch(well.out, /!/);
   const range = {
     from: 3,
     to: 4,

@@ -85,6 +85,7 @@ test('long data is truncated on a terminal, but not for a script', async (t) => 
     assert.equal(await runTail({ url, timeout: '5s', output: 'table', follow: false }, context), 0);
     const shown = written.join('');
     assert.equal(shown.match(/☃/g)?.length, isStdoutTerminal ? 500 : 30_000);
-    assert.equal(shown.includes('(29500 more characters: ledgerline get 1)   key '), isStdoutTerminal);
+    if (isStdoutTerminal) assert.match(shown, /\(29500 more characters: ledgerline get 1\) {3}key /);
+    else assert.doesNotMatch(shown, /\(29500 more characters: ledgerline get 1\) {3}key /);
   }
 });

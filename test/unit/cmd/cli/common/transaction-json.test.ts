@@ -29,7 +29,7 @@ function sample(data: Uint8Array): Parameters<typeof transactionJson>[0] {
 
 test('a transaction with JSON data is one line of JSON with that data inside', () => {
   const text = transactionJson(sample(bytes('{"a": 1,\n "b": "x y\\" z"}')));
-  assert.equal(text.includes('\n'), false);
+  assert.doesNotMatch(text, /\n/);
   assert.deepEqual(JSON.parse(text), {
     partition: 1,
     offset: 7,

@@ -51,7 +51,9 @@ test('a bad last line stops the import before any account is opened', async (con
   ] as const;
   for (const [row, message] of cases) {
     const { code, err } = await run('import --accounts', await file(`${HEADER}a,EUR/2,,,\n${row}\n`));
-    assert.deepEqual([code, /line 3|lines 2 and 3/.test(err), message.test(err)], [1, true, true], `${row}: ${err}`);
+    assert.equal(code, 1, `${row}: ${err}`);
+    assert.match(err, /line 3|lines 2 and 3/, `${row}: ${err}`);
+    assert.match(err, message, `${row}: ${err}`);
   }
   assert.equal((await run('import --accounts --dry-run', await file(`${HEADER}a,EUR/2,,,\n`))).code, 0);
   assert.equal(await offset(), before);

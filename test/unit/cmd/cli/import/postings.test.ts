@@ -56,7 +56,8 @@ test('a transaction that the file has twice is refused until --equal-rows settle
   const { file, run, out, balance } = await openBooks(context);
   const path = await file(`${HEADER}${DEPOSIT}b,2020-01-30,bank,0\n${DEPOSIT}`);
   const { code, err } = await run('import --postings', path);
-  assert.deepEqual([code, /line 5: it repeats earlier rows of 'a'.*--equal-rows/.test(err)], [1, true], err);
+  assert.equal(code, 1, err);
+  assert.match(err, /line 5: it repeats earlier rows of 'a'.*--equal-rows/);
   assert.match(await out('import --postings --equal-rows once', path), /1 committed.*1 empty transactions skipped/);
   assert.equal(await balance('alice'), 500n);
   await out('import --postings --equal-rows count --key-prefix again:', path);
@@ -81,7 +82,9 @@ test('a bad last transaction stops the import before anything is sent', async (c
   ] as const;
   for (const [debit, credit, message] of cases) {
     const { code, err } = await run('import --postings', await file(`${HEADER}${DEPOSIT}b,${debit}\nb,${credit}\n`));
-    assert.deepEqual([code, /line 4/.test(err), message.test(err)], [1, true, true], `${debit}: ${err}`);
+    assert.equal(code, 1, `${debit}: ${err}`);
+    assert.match(err, /line 4/, `${debit}: ${err}`);
+    assert.match(err, message, `${debit}: ${err}`);
   }
   for (const header of ['id,account,amount', 'date,account,amount', 'id,date,account,value', 'id,date,account,debit,debit'])
     assert.equal((await run('import --postings', await file(`${header}\n`))).code, 2, header);
@@ -95,7 +98,8 @@ test('a bad last transaction stops the import before anything is sent', async (c
 test('--skip-bad never commits a part of a transaction', async (context) => {
   const { file, run, json, legs } = await openBooks(context);
   const broken = await run('import --postings --skip-bad', await file(`${HEADER}${DEPOSIT}a,bank,-1.00\na,shop,1.00\n`));
-  assert.deepEqual([broken.code, /cannot be skipped/.test(broken.err)], [1, true], broken.err);
+  assert.equal(broken.code, 1, broken.err);
+  assert.match(broken.err, /cannot be skipped/);
   const rows = `${DEPOSIT}a,2020-01-30,bank,-x\na,2020-01-30,shop,x\n${DEPOSIT.replace(/^a/gm, 'b')},,Total,0.00\n`;
   const { committed, bad } = await json('import --postings --skip-bad', await file(HEADER + rows));
   assert.deepEqual([committed, bad, await legs('a')], [1, 2, undefined]);
@@ -160,7 +164,8 @@ test('a transaction that repeats without a gap gets a warning, and posts once wi
   const copies = [DEPOSIT + DEPOSIT, `${debit}${debit}b,2020-01-30,bank,0\n${credit}${credit}`];
   for (const rows of copies) {
     const { code, err } = await run('import --postings --dry-run', await file(HEADER + rows));
-    assert.deepEqual([code, /warning: .* line 2: .* 2 times.*--equal-rows/.test(err)], [0, true], err);
+    assert.equal(code, 0, err);
+    assert.match(err, /warning: .* line 2: .* 2 times.*--equal-rows/);
   }
   for (const rows of [...copies, `${DEPOSIT}${DEPOSIT}b,2020-01-30,bank,0\n${DEPOSIT}`]) {
     await json('import --postings --equal-rows once', await file(HEADER + rows));
@@ -183,7 +188,8 @@ test('an entry inserted into an imported hledger journal stops the import before
     for (const flag of ['--window 1024', '--skip-bad', '--dry-run']) {
       const { code, err } = await run(`import --postings ${flag}`, await journal([1, 2, inserted, 3]));
       assert.equal(await offset(), before, flag);
-      assert.deepEqual([code, /line 6: .*'3'/.test(err)], [5, true], err);
+      assert.equal(code, 5, err);
+      assert.match(err, /line 6: .*'3'/);
     }
   }
   const { committed, duplicates } = await json('import --postings', await journal([1, 2, 3, 9]));
@@ -195,5 +201,7 @@ test('a rerun with other flags is told to restore them, and that a new prefix wo
   const path = await file(HEADER + DEPOSIT);
   await out('import --postings', path);
   const { code, err } = await run('import --postings --force', path);
-  assert.deepEqual([code, /same --force/.test(err), /--key-prefix posts every row again/.test(err)], [5, true, true], err);
+  assert.equal(code, 5, err);
+  assert.match(err, /same --force/);
+  assert.match(err, /--key-prefix posts every row again/);
 });

@@ -23,7 +23,17 @@ const ENTRIES = [
 const ENTRY_LINES = ENTRIES.map((entry) => `${entry.id} ${JSON.stringify(entry)}`);
 
 const linesOf = async (content: string, flags?: ImportFlags): Promise<readonly string[]> => (await imported(content, flags)).lines;
-const isSummary = async (content: string, flags?: ImportFlags) => /^2! a summary row/.test((await linesOf(content, flags))[0] ?? '');
+const SUMMARY = /^2! a summary row/;
+
+async function assertSummary(content: string, flags?: ImportFlags): Promise<void> {
+  const [line = ''] = await linesOf(content, flags);
+  assert.match(line, SUMMARY, `${content}is imported as: ${line}`);
+}
+
+async function assertNoSummary(content: string, flags?: ImportFlags): Promise<void> {
+  const [line = ''] = await linesOf(content, flags);
+  assert.doesNotMatch(line, SUMMARY, `${content}is imported as: ${line}`);
+}
 
 test('totals, balances and counts are summary rows', async () => {
   const rows = [
@@ -48,8 +58,8 @@ test('totals, balances and counts are summary rows', async () => {
     ';;$;-',
     ';;EUR;(EUR)',
   ];
-  for (const row of rows) assert.ok(await isSummary(`${HEADER}${row}\n`, BY_COLUMNS), row);
-  for (const row of ['Total,20.50', 'Closing balance,20.50', ',20.50']) assert.ok(await isSummary(`id,amount\n${row}\n`), row);
+  for (const row of rows) await assertSummary(`${HEADER}${row}\n`, BY_COLUMNS);
+  for (const row of ['Total,20.50', 'Closing balance,20.50', ',20.50']) await assertSummary(`id,amount\n${row}\n`);
 });
 
 test('payments that resemble summary rows are payments', async () => {
@@ -63,9 +73,9 @@ test('payments that resemble summary rows are payments', async () => {
     '02.03.2024;;-3,20;',
     ';ATM;-20,00;',
   ];
-  for (const row of rows) assert.ok(!(await isSummary(`${HEADER}${row}\n`, BY_COLUMNS)), row);
-  assert.ok(!(await isSummary('id,text,amount\n17,Opening balance,100\n')), 'a row with an id of its own');
-  assert.ok(!(await isSummary('id,amount\nTotal,20.50\n', { summaryRows: 'keep' })));
+  for (const row of rows) await assertNoSummary(`${HEADER}${row}\n`, BY_COLUMNS);
+  await assertNoSummary('id,text,amount\n17,Opening balance,100\n');
+  await assertNoSummary('id,amount\nTotal,20.50\n', { summaryRows: 'keep' });
 });
 
 test('a dated payment may have a payee or a memo that reads like a balance', async () => {
@@ -80,9 +90,9 @@ test('a dated payment may have a payee or a memo that reads like a balance', asy
     '02/03/2024;Virement;Solde;-250,00;',
     '02.03.2024;Balance;Refund of order 17;25,00;',
   ];
-  for (const row of rows) assert.ok(!(await isSummary(`${header}${row}\n`, BY_COLUMNS)), row);
+  for (const row of rows) await assertNoSummary(`${header}${row}\n`, BY_COLUMNS);
   for (const row of ['31.03.2024;;New balance;80,00;80,00', '31.03.2024;;Saldo;80,00 EUR;', '31.03.2024;Info;Closing balance;80,00;'])
-    assert.ok(await isSummary(`${header}${row}\n`, BY_COLUMNS), row);
+    await assertSummary(`${header}${row}\n`, BY_COLUMNS);
 });
 
 test('labels of other banks and languages mark summary rows', async () => {
@@ -91,7 +101,7 @@ test('labels of other banks and languages mark summary rows', async () => {
     ...['Closing balance - March 2024', 'Net movement', '3 transactions', 'Records: 3', 'Saldo do dia', 'S A L D O', 'Saldo contabile'],
     ...['Eindtotaal', 'Umsatzsumme', 'Toplam', 'Összesen', 'Исходящий остаток', '期末余额', '小计'],
   ];
-  for (const label of labels) assert.ok(await isSummary(`id,amount\n${label},20.50\n`), label);
+  for (const label of labels) await assertSummary(`id,amount\n${label},20.50\n`);
 });
 
 test('a label in place of the date or the id marks a summary row in any language', async () => {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { WrittenAmounts } from '../../../../../cmd/cli/import/written-amounts.ts';
+import { literally } from '../../../../support/literally.ts';
 import { commandInProcess } from '../../../../support/processes.ts';
 import { useSteadyTime } from '../../../../support/steady-time.ts';
 import { openBank } from '../accounts/bank.ts';
@@ -55,7 +56,9 @@ test('a bad last line stops the import before anything is sent', async (context)
   ] as const;
   for (const [row, message] of cases) {
     const { code, err } = await run('import --transfers', await file(`${HEADER}a,bank,alice,1.00\n${row}\n`));
-    assert.deepEqual([code, /line 3|lines 2 and 3/.test(err), message.test(err)], [1, true, true], `${row}: ${err}`);
+    assert.equal(code, 1, `${row}: ${err}`);
+    assert.match(err, /line 3|lines 2 and 3/, `${row}: ${err}`);
+    assert.match(err, message, `${row}: ${err}`);
   }
   for (const header of ['id,from,to,value', 'id,from,amount', 'id,from,to,amount,amount'])
     assert.equal((await run('import --transfers', await file(`${header}\n`))).code, 2, header);
@@ -98,7 +101,9 @@ test('--dry-run reports unknown accounts and sends nothing', async (context) => 
   const before = await offset();
   assert.equal((await run('import --transfers --dry-run', await file(`${HEADER}a,bank,alice,1.00\n`))).code, 0);
   const { code, err } = await run('import --transfers --dry-run', await file(`${HEADER}a,bank,alcie,1.00\n`));
-  assert.deepEqual([code, /line 2: the account 'alcie' does not exist/.test(err), await offset()], [1, true, before]);
+  assert.equal(code, 1, err);
+  assert.match(err, /line 2: the account 'alcie' does not exist/);
+  assert.equal(await offset(), before);
 });
 
 test('the warning for an unknown account points out decomposed accents, which look like composed ones', async (context) => {
@@ -118,7 +123,9 @@ test('a file that reuses the ids of another file exits with 5 at its first row',
   const { file, out, run, balance } = await openBank(context);
   await out('import --transfers', await file(`${HEADER}1,bank,alice,1.00\n`));
   const { code, err } = await run('import --transfers', await file(`${HEADER}1,bank,shop,7.00\n2,bank,shop,7.00\n`));
-  assert.deepEqual([code, /KEY_REUSED: .*line 2/.test(err), await balance('shop')], [5, true, 0n], err);
+  assert.equal(code, 5, err);
+  assert.match(err, /KEY_REUSED: .*line 2/);
+  assert.equal(await balance('shop'), 0n, err);
 });
 
 test('after an unknown outcome nothing more is sent, and a rerun continues in order', async (context) => {
@@ -126,7 +133,9 @@ test('after an unknown outcome nothing more is sent, and a rerun continues in or
   const { testing, file, run, json, balance } = await openBank(context);
   const path = await file(`${HEADER}a,bank,alice,1.00\nb,alice,shop,1.00\nc,shop,fees,1.00\n`);
   const { code, err } = await testing.loseAnswers(() => run('import --transfers --timeout 1s', path));
-  assert.deepEqual([code, /line 2: .*run the same command again/s.test(err), await balance('alice')], [7, true, 100n], err);
+  assert.equal(code, 7, err);
+  assert.match(err, /line 2: .*run the same command again/s);
+  assert.equal(await balance('alice'), 100n, err);
   const { committed, duplicates } = await json('import --transfers --window 1', path);
   assert.deepEqual([committed, duplicates, await balance('fees')], [2, 1, 100n]);
 });
@@ -139,11 +148,13 @@ test('a currency or asset that contradicts the accounts makes the line bad', asy
   for (const format of [csv, json]) {
     for (const [name, value] of Object.entries({ currency: 'JPY', Currency: '¥', asset: 'EUR/3', CCY: 'usd', currency_code: '392' })) {
       const { code, err } = await run('import --transfers', await file(format(name, value), 'export'));
-      assert.deepEqual([code, err.includes(`'${name}' is '${value}', but the account 'bank' holds EUR/2`)], [1, true], err);
+      assert.equal(code, 1, err);
+      assert.match(err, literally(`'${name}' is '${value}', but the account 'bank' holds EUR/2`));
     }
     for (const value of ['EUR', ' eur ', 'EUR/2', '€', '']) {
       const { code, err } = await run('import --transfers --dry-run', await file(format('currency', value), 'export'));
-      assert.deepEqual([code, /ignored/.test(err)], [0, false], err);
+      assert.equal(code, 0, err);
+      assert.doesNotMatch(err, /ignored/);
     }
   }
   assert.equal(await offset(), before);
@@ -163,7 +174,9 @@ test('a row with an unopened account is not sent, so it commits under its id onc
   const { file, run, json, accounts, balance } = await openBank(context);
   const path = await file(`${HEADER}a,bank,carol,25.00\nb,bank,alice,1.00\nc,carol,shop,5.00\n`);
   const { code, err } = await run('import --transfers', path);
-  assert.deepEqual([code, /line 2: .*'carol'.* not sent/.test(err), await balance('alice')], [8, true, 100n], err);
+  assert.equal(code, 8, err);
+  assert.match(err, /line 2: .*'carol'.* not sent/);
+  assert.equal(await balance('alice'), 100n, err);
   await accounts.open({ id: 'carol', asset: 'EUR/2' });
   const { committed, duplicates } = await json('import --transfers', path);
   assert.deepEqual([committed, duplicates, await balance('carol')], [2, 1, 2000n]);
@@ -184,7 +197,8 @@ test('a file of transfers without --transfers needs a confirmation on a terminal
   assert.deepEqual(await answering('', `${HEADER}b,bank,alice,1.00\n`, '--no-transfers'), { code: 0, questions: 0, sent: 1 });
   assert.deepEqual(await answering('', `${HEADER}c,Paris,Rome,1.00\n`), { code: 0, questions: 0, sent: 1 });
   const { code, err } = await run('import', await file(`${HEADER}d,bank,alice,1.00\n`));
-  assert.deepEqual([code, /warning: .*without --transfers, no money moves/.test(err)], [0, true], err);
+  assert.equal(code, 0, err);
+  assert.match(err, /warning: .*without --transfers, no money moves/);
   assert.doesNotMatch((await run('import', await file('id,from,to\ne,bank,alice\n'))).err, /warning/);
 });
 

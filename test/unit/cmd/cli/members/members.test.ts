@@ -27,8 +27,8 @@ test('add prints the intended set once all partitions have converged, and is ide
   });
   const promoted = await host.run(runPromote, { id: 'n4', wait: true });
   assert.deepEqual([promoted.code, promoted.out.split('\n')[0]], [0, 'changed: voters n1, n4']);
-  assert.equal((await host.run(runAdd, { ...N4, output: 'json' })).out.includes('"changed":false'), true);
-  assert.equal((await host.run(runPromote, { id: 'n4', wait: true, output: 'json' })).out.includes('"changed":false'), true);
+  assert.match((await host.run(runAdd, { ...N4, output: 'json' })).out, /"changed":false/);
+  assert.match((await host.run(runPromote, { id: 'n4', wait: true, output: 'json' })).out, /"changed":false/);
   assert.deepEqual(kinds(host), ['add', 'promote', 'promote']);
 });
 
@@ -177,7 +177,7 @@ test('list shows every member in each format', async (t) => {
 
 test('status shows a joint membership', async (t) => {
   const host = await hostOf(t);
-  assert.equal((await host.run(runStatus, { check: false })).out.includes('joint'), false);
+  assert.doesNotMatch((await host.run(runStatus, { check: false })).out, /joint/);
   host.world.partition.membership = { ...host.world.partition.membership, outgoing: ['n1' as NodeId, 'n2' as NodeId] };
   assert.match((await host.run(runStatus, { check: false })).out, /\njoint membership: from n1, n2 to n1\n/);
   const nodes = [{ id: 'n4', role: 'learner' as const, last: 1, applied: 1, digest: '', storage: undefined }];
