@@ -4,7 +4,7 @@
 import type { OperationKind } from '../../protocol/account-operations.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import { TRANSFER_TYPE } from '../../protocol/transaction.ts';
-import type { CallOptions, RetryInput, TransactionInput } from '../api/api.ts';
+import type { CallOptions, RetryInput, SubmitReceipt, TransactionInput } from '../api/api.ts';
 import type { AnnotationOptions } from '../api/api-account-annotations.ts';
 import type {
   AccountAdjust,
@@ -36,8 +36,9 @@ import { isKeyHandle } from '../input/keys.ts';
 import { routed } from '../input/route.ts';
 import { checkCommitBefore, checkPartition, checkType } from '../input/transaction-input.ts';
 import { checkFields, openOperations, singleOperation, transferOperations } from '../submit/account-input.ts';
+import { type CommitStatus, statusOf } from '../submit/receipts.ts';
 import { OrderedSubmit } from '../submit/submit-in-order.ts';
-import type { Submits } from '../submit/submits.ts';
+import type { Submits, TransferOptions } from '../submit/submits.ts';
 import { AccountReader } from './account-reader.ts';
 
 /** The fields that every write takes in addition to those of its operation. Only postings take `effectiveAt`. */
@@ -49,11 +50,8 @@ interface WriteFields extends CallOptions, AnnotationOptions {
   readonly commitBefore?: TransactionInput['commitBefore'];
 }
 
-type TransferList = readonly (AccountTransfer & WriteFields)[];
-
-interface ListOptions extends CallOptions {
-  readonly receipts?: boolean | undefined;
-}
+type TransferInput = AccountTransfer & WriteFields;
+type TransferList = readonly TransferInput[];
 
 interface Write<Operation> {
   readonly name: string;
@@ -63,6 +61,7 @@ interface Write<Operation> {
 }
 
 const OPTION_FIELDS = ['deadlineMs', 'signal'];
+const TRANSFER_OPTION_FIELDS = [...OPTION_FIELDS, 'receipts'];
 const WRITE_FIELDS = ['key', 'type', 'data', 'payload', 'tags', 'commitBefore', ...OPTION_FIELDS];
 const POSTING_FIELDS = [...WRITE_FIELDS, 'effectiveAt'];
 const NO_DATA = new Uint8Array(0);
@@ -151,15 +150,24 @@ export class LedgerAccounts implements AccountReads {
     return this.#write(UPDATE, input, options);
   }
 
-  transfer(input: AccountTransfer & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
+  transfer(input: TransferInput, options: CallOptions & { readonly receipts: false }): Promise<CommitStatus>;
+  transfer(input: TransferInput, options?: TransferOptions): Promise<AccountReceipt>;
+  transfer(input: TransferInput, options?: TransferOptions): Promise<SubmitReceipt | CommitStatus> {
     try {
-      const checked = options === undefined ? NO_OPTIONS : checkCallOptions(checkFields(options, 'the options', OPTION_FIELDS));
-      const receipt = this.#submits.maybeSubmitTransfer(input, this.partition, checked);
-      if (receipt !== undefined) return receipt as Promise<AccountReceipt>;
+      const checked = options === undefined ? NO_OPTIONS : checkTransferOptions(options, 'transfer');
+      const result = this.#submits.maybeSubmitTransfer(input, this.partition, checked);
+      if (result !== undefined) return result;
     } catch {
       // Nothing was queued. The general path reports the error.
     }
-    return this.#write(TRANSFER, input, options);
+    try {
+      const transaction = this.#keyedTransaction(TRANSFER, input);
+      const checked = options === undefined ? NO_OPTIONS : checkTransferOptions(options, 'transfer');
+      const receipt = this.#submits.submitPrepared(this.#submits.prepareOwn(transaction), callOptions(input, checked));
+      return options?.receipts === false ? receipt.then(statusOf) : receipt;
+    } catch (error) {
+      return Promise.reject(this.#unsent(error, input));
+    }
   }
 
   hold(input: AccountHoldInput & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
@@ -195,12 +203,14 @@ export class LedgerAccounts implements AccountReads {
   }
 
   transferMany(list: TransferList, options: CallOptions & { readonly receipts: false }): Promise<AccountTransferStatus[]>;
-  transferMany(list: TransferList, options?: ListOptions): Promise<AccountTransferResult[]>;
-  async transferMany(list: TransferList, options: ListOptions = NO_OPTIONS): Promise<(AccountTransferResult | AccountTransferStatus)[]> {
+  transferMany(list: TransferList, options?: TransferOptions): Promise<AccountTransferResult[]>;
+  async transferMany(
+    list: TransferList,
+    options: TransferOptions = NO_OPTIONS,
+  ): Promise<(AccountTransferResult | AccountTransferStatus)[]> {
     if (!Array.isArray(list)) throw invalid(`transferMany: expected a list of transfers, found ${shown(list)}`);
-    const shared = checkCallOptions(checkFields(options, 'the options', OPTION_FIELDS, ['receipts']));
-    const { receipts = true } = options;
-    if (typeof receipts !== 'boolean') throw invalid(`transferMany: \`receipts\` is ${shown(receipts)}: expected true or false`);
+    const shared = checkTransferOptions(options, 'transferMany');
+    const { receipts = true } = shared;
     // A getter of an item could modify the list.
     const items = [...list];
     const ordered = new OrderedSubmit(this.#submits, this.#context, { partition: this.partition, length: items.length, receipts });
@@ -209,12 +219,12 @@ export class LedgerAccounts implements AccountReads {
   }
 
   /** `options` are already validated. */
-  #addItem(ordered: OrderedSubmit, position: number, input: TransferList[number], options: CallOptions): void {
+  #addItem(ordered: OrderedSubmit, position: number, input: TransferInput, options: CallOptions): void {
     try {
       if (ordered.maybeAddTransfer(position, input, options)) return;
       const prepared = this.#submits.prepareOwn(this.#keyedTransaction(TRANSFER, input));
       const own = callOptions(input, options);
-      ordered.add(position, prepared, own === options ? own : checkCallOptions(own));
+      ordered.add(position, prepared, own === options ? own : checkTransferOptions(own, 'transferMany'));
     } catch (error) {
       ordered.addInvalid(position, input?.key, error);
     }
@@ -284,7 +294,11 @@ function callOptions(input: CallOptions, options: CallOptions): CallOptions {
 }
 
 /** Validates the options, and returns a copy. */
-function checkCallOptions(options: CallOptions): CallOptions {
-  const { deadlineMs, signal } = checkOptions(options);
-  return { deadlineMs: deadlineMs === undefined ? undefined : checkDeadline(deadlineMs), signal };
+function checkTransferOptions(options: TransferOptions, what: string): TransferOptions {
+  const { deadlineMs, signal, receipts } = checkFields(options, 'the options', TRANSFER_OPTION_FIELDS);
+  if (signal !== undefined) checkOptions({ signal });
+  if (deadlineMs !== undefined) checkDeadline(deadlineMs);
+  if (receipts !== undefined && typeof receipts !== 'boolean')
+    throw invalid(`${what}: \`receipts\` is ${shown(receipts)}: expected true or false`);
+  return { deadlineMs, signal, receipts };
 }

@@ -83,7 +83,7 @@ export type AccountTransferResult =
   | { readonly ok: true; readonly receipt: AccountReceipt }
   | { readonly ok: false; readonly error: LedgerlineError };
 
-/** The result of one item of `transferMany` with `receipts: false`. */
+/** The result of one item of `transferMany` with `receipts: false`. With that option, `transfer` returns a success. */
 export type AccountTransferStatus =
   | { readonly ok: true; readonly offset: number; readonly duplicate: boolean }
   | { readonly ok: false; readonly error: LedgerlineError };
@@ -105,8 +105,16 @@ export interface AccountWrites<Types = NoTypes> {
   open(accounts: AccountOpen | readonly AccountOpen[], options?: AccountContent<Types> & AccountWriteOptions): Promise<AccountReceipt>;
   /** Changes the limits, status or metadata of an account. It commits even if it changes nothing. */
   update(input: AccountWrite<AccountUpdate, Types>, options?: CallOptions): Promise<AccountReceipt>;
+  /** With `receipts: false`, the result has only `offset` and `duplicate`, which takes less CPU time and memory. */
+  transfer(
+    input: AccountWrite<AccountTransfer & AnnotationOptions, Types>,
+    options: CallOptions & { readonly receipts: false },
+  ): Promise<Extract<AccountTransferStatus, { readonly ok: true }>>;
   /** Moves money atomically. The legs apply in order, and each is checked against the result of the earlier ones. */
-  transfer(input: AccountWrite<AccountTransfer & AnnotationOptions, Types>, options?: CallOptions): Promise<AccountReceipt>;
+  transfer(
+    input: AccountWrite<AccountTransfer & AnnotationOptions, Types>,
+    options?: CallOptions & { readonly receipts?: true | undefined },
+  ): Promise<AccountReceipt>;
   /** Reserves an amount on both accounts until it is captured, is released or expires. */
   hold(input: AccountWrite<AccountHoldInput, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /**

@@ -7,6 +7,14 @@ import { textOfBytes, type WireAccountOperation } from '../../protocol/messages-
 import type { AccountEffects, AccountLeg } from '../../protocol/types/account-effects.ts';
 import { WireError } from '../../protocol/wire.ts';
 import type { SubmitReceipt } from '../api/api.ts';
+import type { AccountTransferStatus } from '../api/api-accounts.ts';
+
+/** The result of a committed transfer with `receipts: false`. */
+export type CommitStatus = Extract<AccountTransferStatus, { readonly ok: true }>;
+
+export function statusOf({ offset, duplicate }: Pick<SubmitReceipt, 'offset' | 'duplicate'>): CommitStatus {
+  return { ok: true, offset, duplicate };
+}
 
 /** The effects in the outcome of a committed transaction, or `undefined` if it is malformed or a decline. */
 export function maybeEffects(outcome: Uint8Array, operations: readonly WireAccountOperation[] | undefined): AccountEffects | undefined {

@@ -7,11 +7,11 @@ import type { AccountTransferStatus } from '../api/api-accounts.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import { copyBytes, copyInput } from '../input/copy-input.ts';
-import { withText } from '../input/key-forms.ts';
 import { isKeyHandle, type SubmittedKey, submittedKey } from '../input/keys.ts';
 import { CallSequence, stoppedText, stopsSequence } from './call-sequence.ts';
 import { type BatchItem, EncodedBatch } from './encoded-batch.ts';
 import { TRANSACTIONS_MAX } from './outgoing-message.ts';
+import { type CommitStatus, statusOf } from './receipts.ts';
 import { SubmitCall } from './submit-call.ts';
 import { SubmitSpan } from './submit-span.ts';
 import { NO_PAYLOAD, type PreparedInput, type Submits } from './submits.ts';
@@ -176,6 +176,7 @@ export class OrderedSubmit {
           signal: settings.options.signal,
           span: tracer === undefined ? undefined : new SubmitSpan(tracer, { partition, type: settings.type }),
           retry: settings.retry,
+          wantsReceipt: this.#list.receipts,
           accountOperations: operations,
           sequence,
           position,
@@ -201,7 +202,7 @@ export class OrderedSubmit {
       this.#checkNotStopped(position, input.key);
       const deadlineMs = this.#remainingMs(options, performance.now() - this.#startedAt, input.key);
       await this.#submits.submitPrepared(item, { deadlineMs, signal: options.signal }).then(
-        (receipt) => this.#resolve(receipt, position),
+        (receipt) => this.#resolve(this.#list.receipts ? receipt : statusOf(receipt), position),
         (error: unknown) => this.#reject(error, position),
       );
     } catch (error) {
@@ -209,18 +210,13 @@ export class OrderedSubmit {
     }
   }
 
-  readonly #resolve = (receipt: SubmitReceipt, position: number): void => {
-    // A key gets its text form only when it is returned, which saves the cost for a list without receipts.
-    if (this.#list.receipts) withText(receipt.key);
-    this.#results[position] = this.#list.receipts
-      ? { ok: true, receipt }
-      : { ok: true, offset: receipt.offset, duplicate: receipt.duplicate };
+  readonly #resolve = (result: SubmitReceipt | CommitStatus, position: number): void => {
+    this.#results[position] = 'ok' in result ? result : { ok: true, receipt: result };
     if (--this.#open === 0) this.#onSettled?.();
   };
 
   readonly #reject = (cause: unknown, position: number): void => {
     const error = itemError(cause);
-    if (error.key !== undefined) withText(error.key);
     this.#results[position] = { ok: false, error };
     this.#noteFailure(error, position);
     if (--this.#open === 0) this.#onSettled?.();

@@ -10,15 +10,15 @@ import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
 import { Callbacks } from '../cluster/callbacks.ts';
 import { checkOptions, checkSubmitOptions, checkTransactionRecord } from '../input/arguments.ts';
 import { copyInput } from '../input/copy-input.ts';
-import { withText } from '../input/key-forms.ts';
 import { isKeyHandle, keyOfFailed, submittedKey } from '../input/keys.ts';
 import { type CheckedInput, checkInput, checkPartition, KnownTypes } from '../input/transaction-input.ts';
 import { type EncodedPayload, withPayloadText } from '../payload/payloads.ts';
 import { rejectWithCallerStack } from './caller-stack.ts';
 import type { KeySearch } from './expired-key.ts';
 import type { InDoubtKeys } from './in-doubt-keys.ts';
+import type { CommitStatus } from './receipts.ts';
 import { type RetryCalls, submitIfKeyTaken } from './retries.ts';
-import { type RetryCheck, SubmitCall } from './submit-call.ts';
+import { type RetryCheck, SubmitCall, type SubmitCallOptions } from './submit-call.ts';
 import { SubmitSpan } from './submit-span.ts';
 import { Submitter } from './submitter.ts';
 import { TRANSFER_BYTES_MAX, type TransferTarget, TransferWriter, type WrittenTransfer } from './transfer-writer.ts';
@@ -31,6 +31,10 @@ const RESOLVING_CODES: readonly string[] = ['KEY_REUSED', 'VOID', 'DECLINED'];
 export interface PreparedInput {
   readonly input: TransactionInput | RetryInput;
   readonly payload: EncodedPayload | undefined;
+}
+
+export interface TransferOptions extends CallOptions {
+  readonly receipts?: boolean | undefined;
 }
 
 interface Completion {
@@ -105,12 +109,13 @@ export class Submits {
   }
 
   /** Submits a transfer, unless it needs the general path. `options` are already validated. Throws CLOSED. */
-  maybeSubmitTransfer(input: unknown, partition: number, options: CallOptions): Promise<SubmitReceipt> | undefined {
+  maybeSubmitTransfer(input: unknown, partition: number, options: TransferOptions): Promise<SubmitReceipt | CommitStatus> | undefined {
     const buffer = this.#scratch;
     if (buffer === undefined) return undefined;
     this.#scratch = undefined;
     try {
-      const written = this.maybeWriteTransfer(input, { buffer, start: 0, receipts: true });
+      const { receipts = true } = options;
+      const written = this.maybeWriteTransfer(input, { buffer, start: 0, receipts });
       if (written === undefined) return undefined;
       const { tracer, defaultDeadlineMs } = this.#context;
       const owner = this.submitter(partition);
@@ -118,13 +123,14 @@ export class Submits {
         const call = new SubmitCall({
           owner,
           partition,
-          givenKey: withText({ named: written.key, partition }),
+          givenKey: { named: written.key, partition },
           isInDoubt: false,
           seen: undefined,
           deadlineMs: options.deadlineMs ?? defaultDeadlineMs,
           signal: options.signal,
           span: tracer === undefined ? undefined : new SubmitSpan(tracer, { partition, type: written.type }),
           retry: NO_PAYLOAD,
+          wantsReceipt: receipts,
           accountOperations: written.operations,
           annotations: written.annotations,
           resolve,
@@ -198,7 +204,7 @@ export class Submits {
       retry,
       accountOperations: checked.fields.accountOperations,
       annotations: checked.fields.annotations,
-      resolve: completion.resolve,
+      resolve: completion.resolve as SubmitCallOptions['resolve'],
       reject: completion.reject,
     });
     submitter.submit(call, checked);

@@ -237,6 +237,30 @@ test('transferMany copies its list, keeps its order over several messages, and f
   assert.deepEqual(await ledger.accounts().transferMany([]), []);
 });
 
+for (const [path, extra] of [
+  ['the one-pass writer', {}],
+  ['the general path', { deadlineMs: 60_000 }],
+] as const) {
+  test(`transfer without receipts returns the offset, and rejects as with receipts, on ${path}`, async (t) => {
+    const { accounts } = await bankOf(t);
+    const pay = (input: object, options?: object) =>
+      accounts.transfer({ key: 'k', ...PAY, ...extra, ...input }, { receipts: false, ...options });
+    assert.deepEqual(await pay({}), { ok: true, offset: 3, duplicate: false });
+    assert.deepEqual(await pay({}), { ok: true, offset: 3, duplicate: true });
+    assert.deepEqual((await accounts.transfer({ key: 'k', ...PAY, ...extra }, { receipts: true })).legs, [PAY]);
+    await pay({ key: 'typed', type: 'pay.v1', tags: { order: '7' } });
+    assert.deepEqual(await pay({ key: 'typed', type: 'pay.v2', tags: { order: '7' } }), { ok: true, offset: 4, duplicate: true });
+    const { leg, account, key } = await declineOf(pay({ key: 'no', ...TOO_MUCH }), 'INSUFFICIENT_FUNDS');
+    assert.deepEqual([leg, account, `${key}`], [0, 'alice', 'no']);
+    await assert.rejects(pay({ amount: 1n }), { code: 'KEY_REUSED', outcome: 'none' });
+    await assert.rejects(pay({}, { signal: AbortSignal.abort() }), { code: 'ABORTED' });
+    await assert.rejects(pay({}, { receipts: 0 }), { code: 'INVALID', message: /transfer: `receipts` is 0: expected true or false/ });
+    await assert.rejects(pay({}, { receipt: false }), { code: 'INVALID', message: /unknown field `receipt`/ });
+    await assert.rejects(pay({ receipts: false }), { code: 'INVALID', message: /unknown field `receipts`/ });
+    await assert.rejects(accounts.hold({ key: 'h', ...PAY }, { receipts: false } as object), { code: 'INVALID' });
+  });
+}
+
 test('transferMany without receipts returns the offset of each success, and the same errors', async (t) => {
   const { accounts } = await bankOf(t);
   const { offset } = await accounts.transfer({ key: 'old', ...PAY });

@@ -38,6 +38,8 @@ test('a write that the leader rejects names its caller', async () => {
   await ledger.submit({ type: 't', key: 'taken', data: '' });
   await checkStacks({
     transfer: () => ledger.accounts().transfer({ key: 'transfer', ...PAYMENT }),
+    status: () => ledger.accounts().transfer({ key: 'status', ...PAYMENT }, { receipts: false }),
+    generalStatus: () => ledger.accounts().transfer({ key: 'é', ...PAYMENT }, { receipts: false }),
     hold: () => ledger.accounts().hold({ key: 'hold', ...PAYMENT }),
     submit: () => ledger.submit({ type: 't', key: 'taken', data: 'other' }),
     commit: () => ledger.begin({ type: 't', key: 'commit' }).transfer(PAYMENT).commit(),
