@@ -40,6 +40,7 @@ test('calls behind eight unanswered ones share a message after 20 ms, and later 
 for (const [stuck, count] of [
   [7, 1],
   [8, 8],
+  [1_000, 320],
 ] as const) {
   test(`a message of ${count} is sent at once behind ${stuck} unanswered calls`, async (t) => {
     const { submit, laterMessages } = await withStuckCalls(t, stuck);
