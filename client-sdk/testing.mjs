@@ -20,6 +20,7 @@ const clientAt = (doors) => ({
   name: 'client',
   setup({ onResolve }) {
     onResolve({ filter: /^(@ledgerline\/client|#protocol)/ }, ({ path }) => doors[path] && { path: doors[path], external: true });
+    onResolve({ filter: /^#model\// }, ({ path }) => doors['#protocol'] && { path: `../../${path.slice(1)}`, external: true });
     onResolve({ filter: /^(@grpc\/grpc-js|protobufjs)/ }, () => ({ external: true }));
   },
 });

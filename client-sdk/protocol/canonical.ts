@@ -1,6 +1,7 @@
 // Converts any valid protobuf encoding of a Transaction to the canonical one (docs/grpc.md). This is the slow path,
 // for bytes that the strict parser in transaction.ts has rejected. That parser validates the result.
 
+import { LegColumns } from '../model/leg-columns.ts';
 import { parseAccountOperation } from './account-operation-parser.ts';
 import { ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX, encodeAccountOperations } from './account-operation-writer.ts';
 import { AnnotationsReader, encodeAnnotations, type WireAnnotations } from './account-tags.ts';
@@ -160,7 +161,7 @@ function withPackedLegs(submitted: SubmittedFields, bytes: Uint8Array): Submitte
   if (bytes.length === 0) return submitted;
   if (submitted.operations.length > 0) throw new WireError('a transaction may have `account_operations` or `packed_legs`, not both');
   const fields = submitted.fields.type.length === 0 ? { ...submitted.fields, type: TRANSFER_TYPE_BYTES } : submitted.fields;
-  return { ...submitted, fields, operations: unpackLegs({ bytes, legs: readPackedLegs(new WireReader(bytes)) }) };
+  return { ...submitted, fields, operations: unpackLegs(readPackedLegs(new WireReader(bytes), new LegColumns(bytes))) };
 }
 
 function readLock(reader: WireReader): WireLock {

@@ -1,6 +1,7 @@
 // The compact encoding of the legs of a request ("Packed legs" in docs/grpc.md), and its conversion to the
 // canonical encoding, which defines the size and the content hash of a transaction.
 import { isUtf8 } from 'node:buffer';
+import type { LegColumns, LegRange } from '../model/leg-columns.ts';
 import { ACCOUNT_ID_BYTES_MAX } from './account-fields.ts';
 import { ACCOUNT_OPERATION_TAG } from './account-operation-writer.ts';
 import { isPlainLeg } from './account-operations.ts';
@@ -33,22 +34,6 @@ export const TO_TAG = tag(2, WIRE_BYTES);
 export const AMOUNT_TAG = tag(3, WIRE_BYTES);
 export const UP_TO_TAG = tag(4, WIRE_VARINT);
 
-/** A leg whose ids are ranges of the request. The server's `PackedLeg` has the same shape. */
-export interface PackedLeg {
-  readonly fromAt: number;
-  readonly fromEnd: number;
-  readonly toAt: number;
-  readonly toEnd: number;
-  readonly amount: number;
-  readonly upTo: boolean;
-}
-
-export interface LegRanges {
-  /** The request to which the ranges refer. */
-  readonly bytes: Uint8Array;
-  readonly legs: readonly PackedLeg[];
-}
-
 export function isPackable(operations: readonly WireAccountOperation[]): operations is readonly WireLeg[] {
   if (operations.length === 0 || operations.length > PACKED_LEGS_MAX) return false;
   return operations.every((one) => one.kind === 'leg' && isPlainLeg(one) && one.amount <= PACKED_AMOUNT_MAX);
@@ -80,18 +65,17 @@ export function writePackedLegs(target: Buffer, start: number, legs: readonly Wi
   return at;
 }
 
-/** Validates the content of the field, which must have at least one leg. Throws WireError. */
-export function readPackedLegs(reader: WireReader): PackedLeg[] {
-  // Most transactions have one leg, and `push` would reserve 17 elements.
-  const legs = [readLeg(reader, 0)];
-  while (!reader.isAtEnd) {
-    if (legs.length === PACKED_LEGS_MAX) throw new WireError(`more than ${PACKED_LEGS_MAX} legs need \`account_operations\``);
-    legs.push(readLeg(reader, legs.length));
-  }
-  return legs;
+/** Validates the content of the field, which must have at least one leg, and adds it to `legs`. Throws WireError. */
+export function readPackedLegs(reader: WireReader, legs: LegColumns): LegRange {
+  const firstLeg = legs.count;
+  do {
+    if (legs.count - firstLeg === PACKED_LEGS_MAX) throw new WireError(`more than ${PACKED_LEGS_MAX} legs need \`account_operations\``);
+    readLeg(reader, legs, legs.count - firstLeg);
+  } while (!reader.isAtEnd);
+  return { legs, firstLeg, endLeg: legs.count };
 }
 
-function readLeg(reader: WireReader, position: number): PackedLeg {
+function readLeg(reader: WireReader, legs: LegColumns, position: number): void {
   const fromAt = skipText(reader, ACCOUNT_ID_BYTES_MAX);
   const fromEnd = reader.at;
   const toAt = skipText(reader, ACCOUNT_ID_BYTES_MAX);
@@ -101,9 +85,8 @@ function readLeg(reader: WireReader, position: number): PackedLeg {
   const amount = Math.floor(value / 2);
   if (amount > PACKED_AMOUNT_MAX)
     throw legError(position, `an amount of more than ${PACKED_DIGITS_MAX} digits needs \`account_operations\``);
-  const leg = { fromAt, fromEnd, toAt, toEnd, amount, upTo: value !== 2 * amount };
-  if (hasEqualIds(reader.bytes, leg)) throw legError(position, '`from` and `to` must be different accounts');
-  return leg;
+  legs.add(fromAt, fromEnd, toAt, toEnd, amount, value !== 2 * amount);
+  if (legs.hasEqualIds(legs.count - 1)) throw legError(position, '`from` and `to` must be different accounts');
 }
 
 function legError(position: number, problem: string): WireError {
@@ -121,40 +104,35 @@ export function skipText(reader: WireReader, bytesMax: number): number {
   return bits < 0x80 || isUtf8(bytes.subarray(start, end)) ? start : -1;
 }
 
-/** Compares backwards, because ids tend to share a prefix. */
-export function hasEqualIds(bytes: Uint8Array, { fromAt, fromEnd, toAt, toEnd }: PackedLeg): boolean {
-  if (fromEnd - fromAt !== toEnd - toAt) return false;
-  for (let from = fromEnd - 1, to = toEnd - 1; from >= fromAt; from--, to--) if (bytes[from] !== bytes[to]) return false;
-  return true;
-}
-
-export function unpackLegs({ bytes, legs }: LegRanges): WireLeg[] {
-  return legs.map(({ fromAt, fromEnd, toAt, toEnd, amount, upTo }) => ({
-    kind: 'leg',
-    from: latin1(bytes.subarray(fromAt, fromEnd)),
-    to: latin1(bytes.subarray(toAt, toEnd)),
-    amount: BigInt(amount),
-    upTo,
-  }));
+export function unpackLegs({ legs, firstLeg, endLeg }: LegRange): WireLeg[] {
+  const unpacked: WireLeg[] = [];
+  for (let leg = firstLeg; leg < endLeg; leg++) {
+    const from = latin1(legs.bytes.subarray(legs.fromAt[leg], legs.fromEnd[leg]));
+    const to = latin1(legs.bytes.subarray(legs.toAt[leg], legs.toEnd[leg]));
+    unpacked.push({ kind: 'leg', from, to, amount: BigInt(legs.amounts[leg] as number), upTo: legs.upTo[leg] as boolean });
+  }
+  return unpacked;
 }
 
 /** The size of the legs as `account_operations`, with their tags and lengths. */
-export function canonicalLegsBytes(legs: readonly PackedLeg[]): number {
+export function canonicalLegsBytes({ legs, firstLeg, endLeg }: LegRange): number {
   let bytes = 0;
-  for (const leg of legs) bytes += bytesField(bytesField(legFieldsBytes(leg)));
+  for (let leg = firstLeg; leg < endLeg; leg++) bytes += bytesField(bytesField(legFieldsBytes(legs, leg)));
   return bytes;
 }
 
 /** Writes the legs as `account_operations` at `start`, and returns the position after them. It allocates nothing. */
-export function writeCanonicalLegs(target: Uint8Array, start: number, { bytes, legs }: LegRanges): number {
+export function writeCanonicalLegs(target: Uint8Array, start: number, { legs, firstLeg, endLeg }: LegRange): number {
   let at = start;
-  for (const leg of legs) {
-    const { fromAt, fromEnd, toAt, toEnd, amount, upTo } = leg;
-    const fields = legFieldsBytes(leg);
+  for (let leg = firstLeg; leg < endLeg; leg++) {
+    const fields = legFieldsBytes(legs, leg);
     at = writeTagged(target, at, ACCOUNT_OPERATION_TAG, bytesField(fields));
     at = writeTagged(target, at, LEG_TAG, fields);
-    at = copyRange(bytes, fromAt, fromEnd, target, writeTagged(target, at, FROM_TAG, fromEnd - fromAt));
-    at = copyRange(bytes, toAt, toEnd, target, writeTagged(target, at, TO_TAG, toEnd - toAt));
+    at = writeTagged(target, at, FROM_TAG, legs.fromBytes(leg));
+    at = copyRange(legs.bytes, legs.fromAt[leg] as number, legs.fromEnd[leg] as number, target, at);
+    at = writeTagged(target, at, TO_TAG, legs.toBytes(leg));
+    at = copyRange(legs.bytes, legs.toAt[leg] as number, legs.toEnd[leg] as number, target, at);
+    const amount = legs.amounts[leg] as number;
     const digits = digitCount(amount);
     at = writeTagged(target, at, AMOUNT_TAG, digits) + digits;
     for (let digit = 1, rest = amount; digit <= digits; digit++) {
@@ -163,13 +141,14 @@ export function writeCanonicalLegs(target: Uint8Array, start: number, { bytes, l
       target[at - digit] = 0x30 + rest - 10 * tens;
       rest = tens;
     }
-    if (upTo) at = writeTagged(target, at, UP_TO_TAG, 1);
+    if (legs.upTo[leg]) at = writeTagged(target, at, UP_TO_TAG, 1);
   }
   return at;
 }
 
-function legFieldsBytes({ fromAt, fromEnd, toAt, toEnd, amount, upTo }: PackedLeg): number {
-  return bytesField(fromEnd - fromAt) + bytesField(toEnd - toAt) + bytesField(digitCount(amount)) + (upTo ? 2 : 0);
+function legFieldsBytes(legs: LegColumns, leg: number): number {
+  const amountBytes = bytesField(digitCount(legs.amounts[leg] as number));
+  return bytesField(legs.fromBytes(leg)) + bytesField(legs.toBytes(leg)) + amountBytes + (legs.upTo[leg] ? 2 : 0);
 }
 
 function digitCount(amount: number): number {

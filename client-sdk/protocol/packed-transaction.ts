@@ -1,4 +1,5 @@
 // Converts a transaction to the form with packed legs, and back for a node that does not accept that form.
+import { LegColumns } from '../model/leg-columns.ts';
 import { EFFECTIVE_AT_TAG } from './account-tags.ts';
 import { canonicalLegsBytes, isPackable, PACKED_LEGS_TAG, readPackedLegs, writeCanonicalLegs } from './packed-legs.ts';
 import { allocate, copyRange } from './slab.ts';
@@ -25,14 +26,14 @@ export function unpackTransaction(bytes: Uint8Array): Uint8Array {
   const annotationsAt = skipFieldsBelow(reader, EFFECTIVE_AT_TAG);
   const legsAt = skipFieldsBelow(reader, PACKED_LEGS_TAG);
   if (!maybeSkipTag(reader, PACKED_LEGS_TAG)) return bytes;
-  const legs = readPackedLegs(reader.field());
+  const legs = readPackedLegs(reader.field(), new LegColumns(bytes));
   const type = bytes[bodyAt] === TYPE_TAG ? NO_BYTES : TRANSFER_TYPE_FIELD;
   const body = type.length + (legsAt - bodyAt) + canonicalLegsBytes(legs);
   const target = allocate(bytesField(body));
   target[0] = TRANSACTION_TAG;
   let at = copyRange(type, 0, type.length, target, writeVarint(target, 1, body));
   at = copyRange(bytes, bodyAt, annotationsAt, target, at);
-  at = writeCanonicalLegs(target, at, { bytes, legs });
+  at = writeCanonicalLegs(target, at, legs);
   copyRange(bytes, annotationsAt, legsAt, target, at);
   return target;
 }

@@ -28,6 +28,8 @@ export interface DraftAccount extends AccountState {
 
 /** The state before the transaction, including all applied and pending transactions. */
 export interface DraftBase {
+  /** Whether postings with this value date are declined. */
+  isClosed(effectiveAt: number): boolean;
   readonly accountCount: number;
   readonly closedBefore: number;
   account(id: ByteString): AccountState | undefined;
@@ -137,7 +139,7 @@ export class Draft {
 
   /** Whether earlier transactions have closed the period of this value date. */
   isClosed(effectiveAt: number): boolean {
-    return effectiveAt < this.#base.closedBefore;
+    return this.#base.isClosed(effectiveAt);
   }
 
   close(before: number): void {

@@ -1,7 +1,8 @@
 // What a scoped caller may write. `checkRequest` checks what a request names, before its key is looked up.
 // `checkEffects` then checks the accounts behind its holds and reversals, and `checkOutcome` does so for a duplicate.
 // Each returns the first violation as a message. A message names no account, key or hold that the request does not.
-import { type AccountOperation, type ByteString, isForced, type PackedLegs, type Right, setsLimits } from '../vocabulary/accounts.ts';
+import type { TransferRequest } from '#model/request-columns.js';
+import { type AccountOperation, type ByteString, isForced, type Right, setsLimits } from '../vocabulary/accounts.ts';
 import { textOf } from '../vocabulary/bytes.ts';
 import type { Refusal, Submission } from '../vocabulary/types.ts';
 import { legsIn } from './effects.ts';
@@ -62,22 +63,22 @@ export function checkRequest(grant: Grant, submission: Submission): Violation {
   if (submission.isVoid && keyBytes !== undefined) return checkKey(grant, { kind: key.kind, bytes: keyBytes });
   if (submission.locks.length > 0 || submission.hasDeltas || submission.pipelining !== undefined)
     return 'locks and the key-value state need the role writer';
-  const isAllowed = accounts?.packed !== undefined && allowsPlainLegs(grant, accounts.packed);
-  if (accounts === undefined || (!isAllowed && accounts.operations.length === 0))
-    return 'a transaction without account operations needs the role writer';
+  if (accounts === undefined || accounts.operations.length === 0) return 'a transaction without account operations needs the role writer';
   const isExempt = key.kind === 'generated' && accounts.operations.every(({ kind }) => kind === 'open');
   let violation = isExempt ? undefined : checkKey(grant, { kind: key.kind, bytes: accounts.keyBytes });
-  if (isAllowed) return violation;
   for (const operation of accounts.operations) violation ??= SCOPED_OPERATIONS[operation.kind](operation as never, grant);
   return violation;
 }
 
-/** The fast path, which does not unpack the legs. */
-function allowsPlainLegs(grant: Grant, { bytes, legs }: PackedLegs): boolean {
-  return legs.every(
-    (leg) =>
-      !leg.upTo && grant.allowsRange('debit', bytes, leg.fromAt, leg.fromEnd) && grant.allowsRange('credit', bytes, leg.toAt, leg.toEnd),
-  );
+/** Whether a transfer in columns passes both checks. It does not accept `upTo`, which needs `checkEffects`. */
+export function allowsTransfer(grant: Grant, { pipelining }: Submission, transfer: TransferRequest): boolean {
+  const { bytes, fromAt, fromEnd, toAt, toEnd, upTo } = transfer.legs;
+  if (pipelining !== undefined || !grant.ownsRange(bytes, transfer.keyAt, transfer.keyEnd)) return false;
+  for (let leg = transfer.firstLeg; leg < transfer.endLeg; leg++) {
+    if (upTo[leg] || !grant.allowsRange('debit', bytes, fromAt[leg] as number, fromEnd[leg] as number)) return false;
+    if (!grant.allowsRange('credit', bytes, toAt[leg] as number, toEnd[leg] as number)) return false;
+  }
+  return true;
 }
 
 /**

@@ -25,20 +25,23 @@ export class Grant {
 
   /** Like `allows`, for the id in this range. It creates no string if a prefix matches. */
   allowsRange(right: Right, bytes: Uint8Array, start: number, end: number): boolean {
-    for (const prefix of this.#prefixes[RIGHTS.indexOf(right)] ?? []) {
-      let at = prefix.length - 1;
-      if (at >= end - start) continue;
-      while (at >= 0 && bytes[start + at] === prefix.charCodeAt(at)) at--;
-      if (at < 0) return true;
-    }
+    for (const prefix of this.#prefixes[RIGHTS.indexOf(right)] ?? []) if (hasPrefix(bytes, start, end, prefix)) return true;
     return this.allows(right, byteString(bytes, start, end));
   }
 
   /** Whether a named key or a hold id belongs to the caller. */
   owns(id: ByteString | Uint8Array): boolean {
-    const { keyPrefix } = this.fields;
-    if (typeof id === 'string') return id.startsWith(keyPrefix);
-    for (let at = 0; at < keyPrefix.length; at++) if (id[at] !== keyPrefix.charCodeAt(at)) return false;
-    return true;
+    return typeof id === 'string' ? id.startsWith(this.fields.keyPrefix) : this.ownsRange(id, 0, id.length);
   }
+
+  /** Like `owns`, for the key in this range. */
+  ownsRange(bytes: Uint8Array, start: number, end: number): boolean {
+    return hasPrefix(bytes, start, end, this.fields.keyPrefix);
+  }
+}
+
+function hasPrefix(bytes: Uint8Array, start: number, end: number, prefix: ByteString): boolean {
+  if (prefix.length > end - start) return false;
+  for (let at = prefix.length - 1; at >= 0; at--) if (bytes[start + at] !== prefix.charCodeAt(at)) return false;
+  return true;
 }

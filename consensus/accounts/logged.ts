@@ -5,7 +5,7 @@ import { defined } from '../vocabulary/assert.ts';
 import { ByteWriter, bytesOf } from '../vocabulary/bytes.ts';
 import { beginEffects, EFFECTS_HEADER_BYTES, endEffects } from '../vocabulary/posting-layout.ts';
 import { writeHeader } from '../vocabulary/protobuf-fields.ts';
-import type { Annotations, TransferRow } from '../vocabulary/transfer-row.ts';
+import type { Annotations } from '../vocabulary/transfer-row.ts';
 import type { Key, Submission } from '../vocabulary/types.ts';
 import { NO_CONTENT } from './derived-records.ts';
 import type { Attempt, Draft } from './draft.ts';
@@ -42,16 +42,8 @@ export function acceptedTransaction(submission: Submission, draft: Draft, annota
   annotationBytes += annotate(annotations, draft);
   // A batch with an empty outcome is invalid. An unauthenticated change of a grant therefore gets an empty `caller`.
   if (writer.length === outcomeAt) writeHeader(writer, 5, 0);
-  return withEffects(submission, annotationBytes, takeEffects(outcomeAt));
-}
-
-/** The general row of a transfer that cannot be logged as a transfer row. */
-export function expandedTransaction(submission: Submission, row: TransferRow): Decided {
-  return withEffects(submission, 0, row.effects);
-}
-
-function withEffects({ key, content, seen, locks, hasDeltas, bytes }: Submission, annotationBytes: number, effects: Uint8Array): Decided {
-  return { key, content, seen, locks, isVoid: false, hasDeltas, bytes, effects, annotationBytes };
+  const { key, content, seen, locks, hasDeltas, bytes } = submission;
+  return { key, content, seen, locks, isVoid: false, hasDeltas, bytes, effects: takeEffects(outcomeAt), annotationBytes };
 }
 
 /** Builds the void for a decline. It has no type, payload or legs, so no reader mistakes it for a payment. */

@@ -18,6 +18,10 @@ export const FUTURE_DATE_MS_MAX = 60_000;
 
 const POSTING_KINDS: readonly AccountOperation['kind'][] = ['leg', 'capture', 'reverse'];
 
+export function isFutureDate(effectiveAt: number, timestamp: number): boolean {
+  return effectiveAt > timestamp + FUTURE_DATE_MS_MAX;
+}
+
 /** Runs the operations on the draft, in order. Unless the result is `undefined`, the draft must be discarded. */
 export function runOperations(operations: readonly AccountOperation[], context: RuleContext): Failure | undefined {
   const { draft, timestamp, effectiveAt = timestamp } = context;

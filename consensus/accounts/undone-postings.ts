@@ -1,11 +1,10 @@
 // The postings that a report over a past time excludes, summed by account. Subtracting them from a view of the table
 // gives the counters of that time (docs/internals/accounts.md).
 import { assert } from '../vocabulary/assert.ts';
-import { type BatchRow, batchRows } from '../vocabulary/batch.ts';
+import { RowCursor } from '../vocabulary/batch.ts';
 import { ByteReader, uint32At } from '../vocabulary/bytes.ts';
-import type { PostedTransfer } from '../vocabulary/posted-transfer.ts';
+import { PostedColumns } from '../vocabulary/posted-columns.ts';
 import { EFFECTS_HEADER_BYTES, KIND_LEG, KIND_REVERSAL_LEG, KIND_TAGS, LEG_AT, LEG_BYTES } from '../vocabulary/posting-layout.ts';
-import { TransferRow } from '../vocabulary/transfer-row.ts';
 import type { Entry } from '../vocabulary/types.ts';
 import { readPosting } from './effects.ts';
 
@@ -61,11 +60,17 @@ export class UndonePostings {
       larger.set(this.#sums);
       this.#sums = larger;
     }
-    const rows = batchRows(payload, count);
-    for (const end = Math.min(firstOffset + count, lastOffset + 1); this.nextOffset < end; this.nextOffset++) {
-      const row = rows[this.nextOffset - firstOffset] as BatchRow;
-      if (row instanceof TransferRow) this.#listTransfer(row.decode(), timestamp);
-      else if (row.hasEffects) this.#listExcluded(payload, row.effectsAt, timestamp);
+    const cursor = new RowCursor(payload);
+    const end = Math.min(firstOffset + count, lastOffset + 1);
+    for (let skipped = firstOffset; skipped < Math.min(this.nextOffset, end); skipped++) cursor.advance();
+    while (this.nextOffset < end) {
+      const rows = cursor.takeGroup(end - this.nextOffset);
+      if (rows instanceof PostedColumns)
+        for (let row = 0; row < rows.count; row++, this.nextOffset++) this.#listTransfer(rows, row, timestamp);
+      else {
+        if (rows.hasEffects) this.#listExcluded(payload, rows.effectsAt, timestamp);
+        this.nextOffset++;
+      }
     }
     this.#addPending();
   }
@@ -81,13 +86,11 @@ export class UndonePostings {
     return !(this.nextOffset <= asOf && effectiveAt < effectiveBefore);
   }
 
-  #listTransfer(transfer: PostedTransfer, timestamp: number): void {
-    if (!this.#isExcluded(transfer.effectiveAt ?? timestamp)) return;
+  #listTransfer(posted: PostedColumns, row: number, timestamp: number): void {
+    if (!this.#isExcluded(posted.effectiveAt(row) ?? timestamp)) return;
     this.#isEmpty = false;
-    for (let position = 0; position < transfer.legCount; position++) {
-      const { from, to, amount } = transfer.leg(position);
-      this.#push(2 * transfer.account(from).number, 2 * transfer.account(to).number + 1, amount);
-    }
+    for (let leg = posted.firstLeg[row] as number; leg < (posted.firstLeg[row + 1] as number); leg++)
+      this.#push(2 * posted.payerOf(leg), 2 * posted.payeeOf(leg) + 1, posted.amounts[leg] as number);
   }
 
   /** Adds the legs of a general row to `#pending` if they are excluded. Its value date precedes them. */

@@ -1,13 +1,16 @@
 // The results of admission for submissions that are not appended: refusals, and the responses for a key that is used.
+import type { AccountTable } from '../accounts/account-table.ts';
 import { GRANTS_MAX } from '../accounts/grant.ts';
-import type { PlainBase } from '../accounts/plain-transfer.ts';
 import type { Undecided } from '../accounts/rule-context.ts';
 import { LOGGED_TAGS_MAX } from '../accounts/tags.ts';
-import { loggedBytesOf } from '../vocabulary/batch.ts';
-import { plainContent } from '../vocabulary/transfer-row.ts';
+import { ID_BYTES, loggedBytesOf } from '../vocabulary/batch.ts';
+import { writePlainContent } from '../vocabulary/posted-columns.ts';
 import type { ClusterLimits, Refusal, Submission } from '../vocabulary/types.ts';
 import type { AdmissionDecision } from './admission.ts';
 import type { KeyHolder } from './overlay.ts';
+
+const plainContent = new Uint8Array(ID_BYTES);
+const plainView = new DataView(plainContent.buffer);
 
 export const LATE = { kind: 'late' } as const;
 export const LOOKUP_NEEDED = { kind: 'lookup-needed' } as const;
@@ -50,14 +53,14 @@ export const ACCOUNTS_FULL = answered(
 );
 
 /** The response when an applied transaction holds the key. */
-export function answerFromCommitted(submission: Submission, holder: KeyHolder, accounts: PlainBase): AdmissionDecision {
+export function answerFromCommitted(submission: Submission, holder: KeyHolder, accounts: AccountTable): AdmissionDecision {
   const refusal = refusalByHolder(submission, holder, accounts);
   if (refusal !== undefined) return answered(refusal);
   return { kind: 'answered', result: { kind: 'committed', offset: holder.offset, duplicate: true }, isVoid: holder.isVoid };
 }
 
 /** The response when a pending transaction holds the key. It is sent after that transaction is applied. */
-export function answerFromPending(submission: Submission, holder: KeyHolder, accounts: PlainBase): AdmissionDecision {
+export function answerFromPending(submission: Submission, holder: KeyHolder, accounts: AccountTable): AdmissionDecision {
   const { offset, isVoid } = holder;
   const refusal = refusalByHolder(submission, holder, accounts);
   if (refusal !== undefined) return waits({ offset, result: refusal, isVoid: false, ifLost: notLeaderRefusal() });
@@ -66,7 +69,7 @@ export function answerFromPending(submission: Submission, holder: KeyHolder, acc
 }
 
 /** Returns a refusal unless the submission is a duplicate of the key's holder. A void matches any holder. */
-function refusalByHolder(submission: Submission, holder: KeyHolder, accounts: PlainBase): Refusal | undefined {
+function refusalByHolder(submission: Submission, holder: KeyHolder, accounts: AccountTable): Refusal | undefined {
   if (submission.isVoid) return undefined;
   const isSame =
     holder.content === undefined || isSamePlain(holder.content, submission, accounts) || isEqual(holder.content, submission.content);
@@ -80,13 +83,14 @@ function refusalByHolder(submission: Submission, holder: KeyHolder, accounts: Pl
  * A plain transfer in a transfer row is identified by its accounts and its amount. In a general row, the same request
  * has a content digest instead, so a retry must be compared with both.
  */
-function isSamePlain(content: Uint8Array, submission: Submission, accounts: PlainBase): boolean {
-  const packed = submission.accounts?.packed;
-  const leg = packed?.legs[0];
-  if (packed?.isPlain !== true || leg === undefined) return false;
-  const from = accounts.numberOf(packed.bytes, leg.fromAt, leg.fromEnd);
-  const to = accounts.numberOf(packed.bytes, leg.toAt, leg.toEnd);
-  return from !== undefined && to !== undefined && isEqual(content, plainContent(from, to, leg.amount));
+function isSamePlain(content: Uint8Array, submission: Submission, accounts: AccountTable): boolean {
+  const leg = submission.accounts?.isPlain === true ? submission.accounts.operations[0] : undefined;
+  if (leg?.kind !== 'leg') return false;
+  const from = accounts.find(leg.from);
+  const to = accounts.find(leg.to);
+  if (from === undefined || to === undefined) return false;
+  writePlainContent(plainView, 0, from, to, Number(leg.amount));
+  return isEqual(content, plainContent);
 }
 
 function isEqual(left: Uint8Array, right: Uint8Array): boolean {

@@ -1,5 +1,6 @@
 // The server's types for account operations and declines. The operations are generated from their description in the
 // protocol, whose parser has validated them.
+import { TRANSFER_FLAGS, type TransferRequest } from '#model/request-columns.js';
 import { ACCOUNT_STATUSES, DECLINE_REASONS, HOLD_STATES } from './account-codes.gen.ts';
 import type { AccountStatus, SubmittedOperation } from './account-operations.gen.ts';
 
@@ -51,37 +52,14 @@ export type Right = (typeof RIGHTS)[number];
 
 export type GrantFields = Omit<Extract<AccountOperation, { readonly kind: 'grant' }>, 'kind'>;
 
-/** A leg whose ids are ranges of `PackedLegs.bytes`. The amount is a safe integer. */
-export interface PackedLeg {
-  readonly fromAt: number;
-  readonly fromEnd: number;
-  readonly toAt: number;
-  readonly toEnd: number;
-  readonly amount: number;
-  readonly upTo: boolean;
-}
-
-/** A transaction whose operations are all simple legs, as ranges of its request. */
-export interface PackedLegs {
-  readonly bytes: Uint8Array;
-  readonly legs: readonly PackedLeg[];
-  /** The type is `ledgerline.account.transfer`. */
-  readonly hasDefaultType: boolean;
-  /** The range of the fields of the logged transaction. It omits the default type. */
-  readonly fieldsAt: number;
-  readonly fieldsEnd: number;
-  /** The length of `Submission.bytes`. */
-  readonly loggedBytes: number;
-  /** All that the content digest covers is the default type and one leg without `upTo`. */
-  readonly isPlain: boolean;
-}
-
 export interface AccountRequest {
   /**
-   * The same operations, if all are simple legs, in whichever encoding they were sent. Prefer this field, because
-   * `operations` and the submission's `bytes` and `content` are then computed on first use.
+   * Set if a transfer row can record the transaction. Prefer this field, because the other fields of the request and of
+   * its submission are then computed on use.
    */
-  readonly packed?: PackedLegs;
+  readonly transfer?: TransferRequest;
+  /** All that the content digest covers is the default type and one packable leg without `upTo`. */
+  readonly isPlain?: boolean;
   /** At least one, unless there are annotations. */
   readonly operations: readonly AccountOperation[];
   /** The value date and the tags, if the request has either. */
@@ -95,8 +73,8 @@ export interface AccountRequest {
 /** The lowest cluster format in which a transaction with this request, or without one, can be logged. */
 export function requiredFormat(request: AccountRequest | undefined): 1 | 2 | 3 {
   if (request === undefined) return 1;
-  if (request.annotations !== undefined) return 3;
-  return request.packed === undefined && request.operations.some(needsFormat3) ? 3 : 2;
+  if (request.transfer !== undefined) return (request.transfer.flags & (TRANSFER_FLAGS.date | TRANSFER_FLAGS.tags)) === 0 ? 2 : 3;
+  return request.annotations !== undefined || request.operations.some(needsFormat3) ? 3 : 2;
 }
 
 function needsFormat3(operation: AccountOperation): boolean {

@@ -42,7 +42,7 @@ type Outcome = ActionDetails & Pick<ClientAction, 'outcome' | 'reason'>;
 
 /** Returns the privileged operations of a transaction, or `undefined` if it has none. */
 export function privilegedOperationsOf({ accounts }: Submission): readonly PrivilegedOperation[] | undefined {
-  if (accounts === undefined || accounts.packed !== undefined) return undefined;
+  if (accounts === undefined || accounts.transfer !== undefined) return undefined;
   return accounts.operations.some(isPrivileged) ? accounts.operations.filter(isPrivileged) : undefined;
 }
 

@@ -1,12 +1,13 @@
 // The digests of keys, locks and transaction content that a node stores in its tables. A leader
-// computes two for every transfer, so short inputs are assembled in one buffer, without allocating.
+// computes them for every transaction, so short inputs are assembled in one buffer, without allocating.
 import { createHash, hash } from 'node:crypto';
+import type { LegRange } from '#model/leg-columns.js';
 import {
   allocate,
   canonicalLegsBytes,
   copyRange,
-  type LegRanges,
   type ParsedTransaction,
+  type ScannedTransaction,
   TYPE_BYTES_MAX,
   writeCanonicalLegs,
 } from '#protocol';
@@ -17,7 +18,8 @@ const COPY_BYTES_MAX = 8192;
 /** Three 32-bit integers. */
 const CONTENT_HEAD_BYTES = 12;
 const CACHED_PREFIXES = 256;
-const NO_OPERATIONS: HashedOperations = { bytes: new Uint8Array(0), legs: [], restAt: 0, restEnd: 0 };
+const NO_BYTES = new Uint8Array(0);
+const NO_OPERATIONS: HashedOperations = { bytes: NO_BYTES, legs: undefined, restAt: 0, restEnd: 0 };
 
 /** A buffer for the input of a hash. */
 class HashInput {
@@ -58,8 +60,16 @@ function digestPrefix(characters: string): Uint8Array {
 /** The fields that must be identical in a retry and in the first transaction under its key. */
 export type Content = Pick<ParsedTransaction, 'type' | 'header' | 'data' | 'deltaBytes'>;
 
+/** `fields` were scanned from `bytes`. */
+export function contentOf({ type, header, dataFrom, dataTo, deltasFrom, loggedTo }: ScannedTransaction, bytes: Uint8Array): Content {
+  const data = dataFrom === dataTo ? NO_BYTES : bytes.subarray(dataFrom, dataTo);
+  return { type, header, data, deltaBytes: deltasFrom === loggedTo ? NO_BYTES : bytes.subarray(deltasFrom, loggedTo) };
+}
+
 /** The account operations and annotations of a request: the legs of `packed_legs`, followed by a range of its bytes. */
-export interface HashedOperations extends LegRanges {
+export interface HashedOperations {
+  readonly bytes: Uint8Array;
+  readonly legs: LegRange | undefined;
   /** The range of what is already in the canonical encoding. */
   readonly restAt: number;
   readonly restEnd: number;
@@ -71,23 +81,24 @@ export interface HashedOperations extends LegRanges {
  * Integers are little-endian. The last three are in their canonical encoding, each with its tag and length.
  */
 export function contentDigest({ type, header, data, deltaBytes }: Content, request: HashedOperations = NO_OPERATIONS): Uint8Array {
-  const { restAt, restEnd } = request;
+  const { legs, restAt, restEnd } = request;
   const { bytes, view } = contentInput;
   const typeBytes = writeType(type);
   view.setUint32(4 + typeBytes, header, true);
   view.setUint32(8 + typeBytes, data.length, true);
   const dataAt = CONTENT_HEAD_BYTES + typeBytes;
-  const legsBytes = canonicalLegsBytes(request.legs);
+  const legsBytes = legs === undefined ? 0 : canonicalLegsBytes(legs);
   if (data.length + deltaBytes.length + legsBytes + restEnd - restAt > COPY_BYTES_MAX) {
-    const legs = allocate(legsBytes);
-    writeCanonicalLegs(legs, 0, request);
-    const head = createHash('sha256').update(bytes.subarray(0, dataAt));
-    return digestPrefix(head.update(data).update(deltaBytes).update(legs).update(request.bytes.subarray(restAt, restEnd)).digest('binary'));
+    const encodedLegs = allocate(legsBytes);
+    if (legs !== undefined) writeCanonicalLegs(encodedLegs, 0, legs);
+    const head = createHash('sha256').update(bytes.subarray(0, dataAt)).update(data).update(deltaBytes);
+    return digestPrefix(head.update(encodedLegs).update(request.bytes.subarray(restAt, restEnd)).digest('binary'));
   }
   if (data.length > 0) bytes.set(data, dataAt);
   if (deltaBytes.length > 0) bytes.set(deltaBytes, dataAt + data.length);
-  const legsEnd = writeCanonicalLegs(bytes, dataAt + data.length + deltaBytes.length, request);
-  return contentInput.digest(copyRange(request.bytes, restAt, restEnd, bytes, legsEnd));
+  const legsAt = dataAt + data.length + deltaBytes.length;
+  if (legs !== undefined) writeCanonicalLegs(bytes, legsAt, legs);
+  return contentInput.digest(copyRange(request.bytes, restAt, restEnd, bytes, legsAt + legsBytes));
 }
 
 /** Writes the type and its size to `contentInput`, unless they are already there. Returns the size of the type. */

@@ -2,8 +2,8 @@
 // by which its key and locks are looked up. The payload is hashed, never interpreted. Input that is already canonical
 // is not copied, unless account operations must be removed from it.
 import { isUtf8 } from 'node:buffer';
+import { RequestColumns, TRANSFER_LEGS_MAX } from '#model/request-columns.js';
 import {
-  ACCOUNT_OPERATION_TAG,
   ACCOUNT_WRITE_TYPES,
   type ByteString,
   bytesField,
@@ -13,103 +13,56 @@ import {
   copyLoggedFields,
   creationOffsetOf,
   encodeTransaction,
+  isPackable,
   latin1,
   loggedBodyBytes,
   maybeSkipTag,
   OPERATION_FIELDS,
-  PACKED_LEGS_TAG,
   PIPELINING_TAG,
   PipeliningReader,
   RESERVED_TYPE_PREFIX,
-  readPackedLegs,
   type ScannedDelta,
   type ScannedTransaction,
-  type SubmittedOperation,
   scanLoggedFields,
   scanTransaction,
   TooLargeError,
   TooManyLocksError,
   TRANSFER_TYPE,
   type TransactionLimits,
+  unpackLegs,
   VOID_TYPE,
   type WireAccountOperation,
   type WireAnnotations,
   WireError,
   type WireKey,
   type WireLock,
-  type WireLockMode,
   type WirePipelining,
   WireReader,
 } from '#protocol';
-import { type Content, contentDigest, type HashedOperations, ID_BYTES, keyDigest, shortDigest } from './digests.ts';
-import { maybeScanAnnotations } from './packed-annotations.ts';
-import { maybeScanLegs, PackedAccounts } from './packed-legs.ts';
+import type { AccountOperation, HoldId, OtherKey } from '../../consensus/vocabulary/accounts.ts';
+import type { Key, Lock, Submission } from '../../consensus/vocabulary/types.ts';
+import { contentDigest, contentOf, type HashedOperations, ID_BYTES, keyDigest, shortDigest } from './digests.ts';
+import { maybeScanLegs } from './leg-scanner.ts';
+import { addTransfer, hasOnlyOperations } from './transfer-envelope.ts';
 
 /** A linear search is used while the number of deltas times the number of locks is at most this. */
 const COMPARISONS_MAX = 64;
 
-export type EnvelopeKey =
-  | { readonly kind: 'generated'; readonly id: Uint8Array; readonly creationOffset: number }
-  | { readonly kind: 'named'; readonly id: Uint8Array };
-
-export interface EnvelopeLock {
-  readonly mode: WireLockMode;
-  /** The first 16 bytes of the SHA-256 of the name. */
-  readonly id: Uint8Array;
-  readonly name: Uint8Array;
-}
-
-/** A hold's id, and the first 16 bytes of its SHA-256. */
-export interface EnvelopeHold {
-  readonly id: ByteString;
-  readonly digest: Uint8Array;
-}
-
-/** The key of another transaction. `bytes` is the key as the client sent it. */
-export type EnvelopeReference = EnvelopeKey & { readonly bytes: Uint8Array };
-
-export type EnvelopeOperation = SubmittedOperation<EnvelopeHold, EnvelopeReference>;
-
-/** The names of the caller and of its proxy. Either may be empty. */
-export interface EnvelopeCaller {
-  readonly name: ByteString;
-  readonly via: ByteString;
-}
-
-/** The server's `AccountRequest` has the same shape. */
-export interface EnvelopeAccounts {
-  /** At least one, unless there are annotations. */
-  readonly operations: readonly EnvelopeOperation[];
-  readonly annotations?: WireAnnotations | undefined;
-  /** Set by the receiver of the transaction. */
-  caller?: EnvelopeCaller | undefined;
-  /** The transaction's key as the client sent it. */
-  readonly keyBytes: Uint8Array;
-  /** The same operations, if all are legs that the fast parser accepts. */
-  readonly packed?: PackedAccounts['packed'];
-}
-
 /**
- * A transaction parsed for admission. The server's `Submission` has the same shape. Each byte array is a digest, or a
- * subarray of `bytes` or of the submitted bytes. Some fields are getters, so a spread does not copy an envelope.
+ * A transaction parsed for admission. Its receiver sets `scope` and `accounts.caller`. Each byte array is a digest, or
+ * a subarray of `bytes` or of the submitted bytes.
  */
-export interface Envelope {
-  readonly type: string;
-  readonly key: EnvelopeKey;
-  readonly content: Uint8Array;
-  readonly seen: number | undefined;
-  readonly locks: readonly EnvelopeLock[];
-  readonly isVoid: boolean;
-  /** Whether the transaction puts or deletes state keys. */
-  readonly hasDeltas: boolean;
-  commitBefore?: number;
-  pipelining?: WirePipelining;
-  /** Set by the receiver of the transaction, if its caller is scoped. */
-  scope?: ByteString;
-  /** Included in `content`, but not in `bytes`. */
-  readonly accounts?: EnvelopeAccounts;
-  /** Canonical, with tag and length. */
-  readonly bytes: Uint8Array;
+export interface Envelope extends Submission {
+  commitBefore?: number | undefined;
+  pipelining?: WirePipelining | undefined;
+  scope?: ByteString | undefined;
+}
+
+/** The account operations and annotations of a request, and the form in which they are hashed. */
+interface ParsedAccounts {
+  readonly operations: readonly WireAccountOperation[];
+  readonly annotations: WireAnnotations | undefined;
+  readonly hashed: HashedOperations;
 }
 
 export type EnvelopeLimits = TransactionLimits;
@@ -125,23 +78,21 @@ export class EnvelopeError extends Error {
   }
 }
 
-const NO_BYTES = new Uint8Array(0);
-const NO_LEGS: HashedOperations['legs'] = [];
-const NO_LOCKS: readonly EnvelopeLock[] = [];
+const NO_LOCKS: readonly Lock[] = [];
 
 /** The placeholder content digest for a generated key. It is never compared: the key alone identifies a retry. */
 const NO_CONTENT = new Uint8Array(ID_BYTES);
 
-export function envelopeReference(key: WireKey): EnvelopeReference {
+export function envelopeReference(key: WireKey): OtherKey {
   return { ...envelopeKey(key), bytes: key.bytes };
 }
 
-export function envelopeHold(id: ByteString): EnvelopeHold {
+export function envelopeHold(id: ByteString): HoldId {
   return { id, digest: shortDigest(Buffer.from(id, 'latin1')) };
 }
 
 /** Converts a key to the id by which a node looks it up. Throws EnvelopeError on a malformed generated key. */
-export function envelopeKey(key: WireKey): EnvelopeKey {
+export function envelopeKey(key: WireKey): Key {
   if (key.kind === 'named') return { kind: 'named', id: shortDigest(key.bytes) };
   const creationOffset = creationOffsetOf(key.bytes);
   if (creationOffset === undefined)
@@ -149,77 +100,108 @@ export function envelopeKey(key: WireKey): EnvelopeKey {
   return { kind: 'generated', id: key.bytes, creationOffset };
 }
 
-/**
- * Parses what a client submitted: one transaction with its tag and length, in any valid protobuf encoding. Throws
- * EnvelopeError, and nothing else, if it is malformed, exceeds the limits or has a reserved type.
- */
-export function parseEnvelope(submitted: Uint8Array, limits: EnvelopeLimits): Envelope {
-  try {
-    return maybeParseCanonical(submitted, limits) ?? parseAnyEncoding(submitted, limits);
-  } catch (cause) {
-    if (cause instanceof TooLargeError) throw new EnvelopeError('TOO_LARGE', cause.message);
-    if (cause instanceof TooManyLocksError) throw new EnvelopeError('TOO_MANY_LOCKS', cause.message);
-    if (cause instanceof WireError) throw new EnvelopeError('INVALID', cause.message);
-    throw cause;
+/** Parses the transactions of one message. Its transfers share one set of columns. */
+export class MessageParser {
+  readonly #bytes: Uint8Array;
+  readonly #count: number;
+  readonly #limits: EnvelopeLimits;
+  /** Allocated for the first transaction with legs. */
+  #columns: RequestColumns | undefined;
+
+  /** `bytes` has at most `count` transactions. */
+  constructor(bytes: Uint8Array, count: number, limits: EnvelopeLimits) {
+    this.#bytes = bytes;
+    this.#count = count;
+    this.#limits = limits;
+  }
+
+  /**
+   * Parses the transaction in this range, with its tag and length, in any valid protobuf encoding. Throws
+   * EnvelopeError, and nothing else, if it is malformed, exceeds the limits or has a reserved type.
+   */
+  parse(start: number, end: number): Envelope {
+    try {
+      return this.#maybeParseCanonical(start, end) ?? parseAnyEncoding(this.#bytes.subarray(start, end), this.#limits);
+    } catch (cause) {
+      if (cause instanceof TooLargeError) throw new EnvelopeError('TOO_LARGE', cause.message);
+      if (cause instanceof TooManyLocksError) throw new EnvelopeError('TOO_MANY_LOCKS', cause.message);
+      if (cause instanceof WireError) throw new EnvelopeError('INVALID', cause.message);
+      throw cause;
+    }
+  }
+
+  /**
+   * `undefined` unless the range is a canonical transaction within the limits, whose account operations, if any, are
+   * simple legs. It may have annotations only with such legs.
+   */
+  #maybeParseCanonical(start: number, end: number): Envelope | undefined {
+    const [bytes, limits] = [this.#bytes, this.#limits];
+    if (end - start > limits.transactionBytesMax) return undefined;
+    try {
+      const reader = new WireReader(bytes, start, end);
+      const fields = scanLoggedFields(reader, limits.locksMax, TRANSFER_TYPE);
+      if (reader.isAtEnd && !fields.isTypeOmitted)
+        return checkedEnvelope(fields, bytes, end - start === bytes.length ? bytes : bytes.subarray(start, end));
+      const pipelining = maybeSkipTag(reader, PIPELINING_TAG)
+        ? new PipeliningReader().read(reader.field(), limits.locksMax).finish(fields.locks, fields.seen)
+        : undefined;
+      const commitBefore = maybeSkipTag(reader, COMMIT_BEFORE_TAG) ? reader.minimalVarint() : undefined;
+      if (reader.isAtEnd && !fields.isTypeOmitted)
+        return withConditions(checkedEnvelope(fields, bytes, copyLoggedFields(bytes, fields)), commitBefore, pipelining);
+      this.#columns ??= new RequestColumns(bytes, this.#count);
+      const envelope = maybeParseLegs(fields, reader, this.#columns, limits);
+      return envelope && withConditions(envelope, commitBefore, pipelining);
+    } catch (cause) {
+      if (cause instanceof WireError) return undefined;
+      throw cause;
+    }
   }
 }
 
-/**
- * The fast path. `undefined` unless the bytes are a canonical transaction within the limits, whose account operations,
- * if any, are plain or packed legs. It may have annotations only with such legs.
- */
-function maybeParseCanonical(submitted: Uint8Array, limits: EnvelopeLimits): Envelope | undefined {
-  if (submitted.length > limits.transactionBytesMax) return undefined;
-  try {
-    const reader = new WireReader(submitted);
-    const fields = scanLoggedFields(reader, limits.locksMax, TRANSFER_TYPE);
-    if (reader.isAtEnd && !fields.isTypeOmitted) return checkedEnvelope(fields, submitted);
-    const pipelining = maybeSkipTag(reader, PIPELINING_TAG)
-      ? new PipeliningReader().read(reader.field(), limits.locksMax).finish(fields.locks, fields.seen)
-      : undefined;
-    const commitBefore = maybeSkipTag(reader, COMMIT_BEFORE_TAG) ? reader.minimalVarint() : undefined;
-    const envelope =
-      reader.isAtEnd && !fields.isTypeOmitted
-        ? checkedEnvelope(fields, submitted, copyLoggedFields(submitted, fields))
-        : maybePacked(fields, reader, limits);
-    return envelope && withConditions(envelope, commitBefore, pipelining);
-  } catch (cause) {
-    if (cause instanceof WireError) return undefined;
-    throw cause;
-  }
+/** Like `MessageParser.parse`, for a single transaction. */
+export function parseEnvelope(submitted: Uint8Array, limits: EnvelopeLimits): Envelope {
+  return new MessageParser(submitted, 1, limits).parse(0, submitted.length);
 }
 
 /** `fields` were scanned from the bytes of the reader, which is after `commit_before`. Throws WireError. */
-function maybePacked(fields: ScannedTransaction, reader: WireReader, limits: EnvelopeLimits): Envelope | undefined {
-  const { bytes, at: restAt } = reader;
-  // In the order of their numbers, `account_operations` precede the annotations, and `packed_legs` follow them.
-  const isPacked = bytes[restAt] !== ACCOUNT_OPERATION_TAG;
-  let legs = isPacked ? undefined : maybeScanLegs(reader);
-  if (!isPacked && (legs === undefined || fields.isTypeOmitted)) return undefined;
-  const isAnnotated = !reader.isAtEnd && bytes[reader.at] !== PACKED_LEGS_TAG;
-  const annotations = isAnnotated ? maybeScanAnnotations(reader) : undefined;
-  if (isAnnotated && annotations === undefined) return undefined;
-  const restEnd = reader.at;
-  if (isPacked && maybeSkipTag(reader, PACKED_LEGS_TAG)) legs = readPackedLegs(reader.field());
-  if (legs === undefined || !reader.isAtEnd) return undefined;
-  const source = { bytes, legs: isPacked ? legs : NO_LEGS, restAt, restEnd };
-  if (bytesField(loggedBodyBytes(fields) + canonicalLegsBytes(source.legs) + restEnd - restAt) > limits.transactionBytesMax)
-    return undefined;
-  return new AccountEnvelope(fields, source, new PackedAccounts(bytes, fields, legs, annotations));
+function maybeParseLegs(
+  fields: ScannedTransaction,
+  reader: WireReader,
+  columns: RequestColumns,
+  limits: EnvelopeLimits,
+): Envelope | undefined {
+  // The previous transaction may have added legs without being a transfer.
+  columns.legs.count = columns.firstLeg[columns.count] as number;
+  const scanned = maybeScanLegs(reader, columns.legs);
+  if (scanned === undefined || (fields.isTypeOmitted && scanned.legs === undefined)) return undefined;
+  const { bytes, legs, range, restAt, restEnd, effectiveAt, tagsAt } = scanned;
+  const canonicalBytes = bytesField(loggedBodyBytes(fields) + (legs === undefined ? 0 : canonicalLegsBytes(legs)) + restEnd - restAt);
+  if (canonicalBytes > limits.transactionBytesMax) return undefined;
+  const isTransfer =
+    fields.keyKind === 'named' &&
+    fields.locks.length === 0 &&
+    !changesState(fields.deltas) &&
+    range.endLeg - range.firstLeg <= TRANSFER_LEGS_MAX;
+  if (isTransfer) {
+    checkAccountType(fields.type);
+    return addTransfer(columns, fields, scanned);
+  }
+  const tags = latin1(bytes.subarray(tagsAt, restEnd));
+  const annotations = effectiveAt === undefined && tags === '' ? undefined : { effectiveAt, tags };
+  return accountEnvelope(fields, { operations: unpackLegs(range), annotations, hashed: scanned });
 }
 
 function parseAnyEncoding(submitted: Uint8Array, limits: EnvelopeLimits): Envelope {
   const { bytes, commitBefore, pipelining, operations, annotations, operationBytes } = canonicalSubmission(submitted, limits);
   const fields = scanTransaction(bytes, limits.locksMax);
   if (operations.length === 0 && fields.type.startsWith(RESERVED_TYPE_PREFIX)) throw reservedType();
-  if (operationBytes.length === 0) return withConditions(checkedEnvelope(fields, bytes), commitBefore, pipelining);
+  if (operationBytes.length === 0) return withConditions(checkedEnvelope(fields, bytes, bytes), commitBefore, pipelining);
   const whole = Buffer.concat([bytes, operationBytes]);
-  const accounts = { operations: operations.map(envelopeOperation), annotations, keyBytes: whole.subarray(fields.keyFrom, fields.keyTo) };
-  // The ledger recognizes the retry of a plain transfer by its packed legs, so every encoding must yield them.
-  const envelope =
-    maybePacked(fields, new WireReader(whole, bytes.length), limits) ??
-    new AccountEnvelope(fields, { bytes: whole, legs: NO_LEGS, restAt: bytes.length, restEnd: whole.length }, accounts);
-  return withConditions(envelope, commitBefore, pipelining);
+  const hashed = { bytes: whole, legs: undefined, restAt: bytes.length, restEnd: whole.length };
+  // A transfer is logged in the same row, whichever encoding its client has used.
+  const transfer =
+    isPackable(operations) && maybeParseLegs(fields, new WireReader(whole, bytes.length), new RequestColumns(whole, 1), limits);
+  return withConditions(transfer || accountEnvelope(fields, { operations, annotations, hashed }), commitBefore, pipelining);
 }
 
 /** Assigns the fields, because a spread of the envelope is several times slower. */
@@ -230,7 +212,7 @@ function withConditions(envelope: Envelope, commitBefore: number | undefined, pi
 }
 
 /** `fields` were scanned from `bytes`. */
-function checkedEnvelope(fields: ScannedTransaction, bytes: Uint8Array, logged = bytes): Envelope {
+function checkedEnvelope(fields: ScannedTransaction, bytes: Uint8Array, logged: Uint8Array): Envelope {
   if (fields.type.startsWith(RESERVED_TYPE_PREFIX)) throw reservedType();
   checkCovered(fields, bytes);
   return envelopeOf(fields, bytes, logged);
@@ -240,55 +222,34 @@ function reservedType(): EnvelopeError {
   return new EnvelopeError('INVALID', `types that begin with ${RESERVED_TYPE_PREFIX} are reserved`);
 }
 
-/** A transaction with account operations. A transfer row needs no `bytes`, and often no `content`, so both are lazy. */
-class AccountEnvelope implements Envelope {
-  readonly type: string;
-  readonly key: EnvelopeKey;
-  readonly seen: number | undefined;
-  readonly locks: readonly EnvelopeLock[];
-  readonly isVoid = false;
-  readonly hasDeltas: boolean;
-  readonly accounts: EnvelopeAccounts;
-  readonly #fields: ScannedTransaction;
-  readonly #source: HashedOperations;
-  #content: Uint8Array | undefined;
-  #bytes: Uint8Array | undefined;
-
-  /** `fields` were scanned from `source.bytes`. */
-  constructor(fields: ScannedTransaction, source: HashedOperations, accounts: EnvelopeAccounts) {
-    const { type, locks } = fields;
-    if (!ACCOUNT_WRITE_TYPES.has(type) && type.startsWith(RESERVED_TYPE_PREFIX)) throw reservedType();
-    checkCovered(fields, source.bytes);
-    this.type = type;
-    this.key = scannedKey(fields, source.bytes);
-    this.seen = fields.seen;
-    this.locks = locks.length === 0 ? NO_LOCKS : locks.map(envelopeLock);
-    this.hasDeltas = changesState(fields.deltas);
-    this.accounts = accounts;
-    this.#fields = fields;
-    this.#source = source;
-  }
-
-  get content(): Uint8Array {
-    if (this.key.kind === 'generated') return NO_CONTENT;
-    this.#content ??= contentDigest(contentOf(this.#fields, this.#source.bytes), this.#source);
-    return this.#content;
-  }
-
-  get bytes(): Uint8Array {
-    this.#bytes ??= copyLoggedFields(this.#source.bytes, this.#fields);
-    return this.#bytes;
-  }
+function checkAccountType(type: string): void {
+  if (type !== TRANSFER_TYPE && type.startsWith(RESERVED_TYPE_PREFIX) && !ACCOUNT_WRITE_TYPES.has(type)) throw reservedType();
 }
 
-function envelopeOperation(operation: WireAccountOperation): EnvelopeOperation {
+/** A transaction for the general account rules. `fields` were scanned from `hashed.bytes`. */
+function accountEnvelope(fields: ScannedTransaction, { operations, annotations, hashed }: ParsedAccounts): Envelope {
+  const { bytes } = hashed;
+  checkAccountType(fields.type);
+  checkCovered(fields, bytes);
+  const isOneLeg = operations.length === 1 && isPackable(operations) && operations[0]?.upTo !== true;
+  const accounts = {
+    operations: operations.map(envelopeOperation),
+    annotations,
+    keyBytes: bytes.subarray(fields.keyFrom, fields.keyTo),
+    isPlain: isOneLeg && annotations === undefined && hasOnlyOperations(fields),
+  };
+  return Object.assign(envelopeOf(fields, bytes, copyLoggedFields(bytes, fields), hashed), { accounts });
+}
+
+function envelopeOperation(operation: WireAccountOperation): AccountOperation {
+  if (operation.kind === 'leg') return operation;
   const converted: Record<string, unknown> = { ...operation };
   for (const { type, property } of OPERATION_FIELDS[operation.kind]) {
     const value = converted[property];
     if (type === 'key' && value !== undefined) converted[property] = envelopeReference(value as WireKey);
     if (type === 'holdId' && typeof value === 'string') converted[property] = envelopeHold(value);
   }
-  return converted as EnvelopeOperation;
+  return converted as AccountOperation;
 }
 
 /**
@@ -335,12 +296,11 @@ function printableKey(key: Uint8Array): string {
   return isUtf8(key) ? JSON.stringify(Buffer.from(key).toString('utf8')) : `0x${Buffer.from(key).toString('hex')}`;
 }
 
-function envelopeOf(fields: ScannedTransaction, bytes: Uint8Array, logged = bytes): Envelope {
+function envelopeOf(fields: ScannedTransaction, bytes: Uint8Array, logged: Uint8Array, hashed?: HashedOperations): Envelope {
   const { type, keyKind, seen, locks, deltas } = fields;
   return {
-    type,
     key: scannedKey(fields, bytes),
-    content: keyKind === 'generated' ? NO_CONTENT : contentDigest(contentOf(fields, bytes)),
+    content: keyKind === 'generated' ? NO_CONTENT : contentDigest(contentOf(fields, bytes), hashed),
     seen,
     locks: locks.length === 0 ? NO_LOCKS : locks.map(envelopeLock),
     isVoid: type === VOID_TYPE,
@@ -349,21 +309,16 @@ function envelopeOf(fields: ScannedTransaction, bytes: Uint8Array, logged = byte
   };
 }
 
-function scannedKey({ keyKind: kind, keyFrom, keyTo }: ScannedTransaction, bytes: Uint8Array): EnvelopeKey {
+function scannedKey({ keyKind: kind, keyFrom, keyTo }: ScannedTransaction, bytes: Uint8Array): Key {
   return kind === 'named' ? { kind, id: keyDigest(bytes, keyFrom, keyTo) } : envelopeKey({ kind, bytes: bytes.subarray(keyFrom, keyTo) });
 }
 
-function contentOf({ type, header, dataFrom, dataTo, deltasFrom, loggedTo }: ScannedTransaction, bytes: Uint8Array): Content {
-  const data = dataFrom === dataTo ? NO_BYTES : bytes.subarray(dataFrom, dataTo);
-  return { type, header, data, deltaBytes: deltasFrom === loggedTo ? NO_BYTES : bytes.subarray(deltasFrom, loggedTo) };
-}
-
-function envelopeLock({ mode, name }: WireLock): EnvelopeLock {
+function envelopeLock({ mode, name }: WireLock): Lock {
   return { mode, name, id: shortDigest(name) };
 }
 
 /** The tombstone for `key`, which a node proposes for Resolve. Throws EnvelopeError on a malformed generated key. */
 export function voidEnvelope(key: WireKey): Envelope {
   const bytes = encodeTransaction({ type: VOID_TYPE, header: 0, locks: [], key, seen: undefined, data: new Uint8Array(0) });
-  return envelopeOf(scanTransaction(bytes, 0), bytes);
+  return envelopeOf(scanTransaction(bytes, 0), bytes, bytes);
 }

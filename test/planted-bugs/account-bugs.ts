@@ -6,12 +6,12 @@ const RULES = 'consensus/accounts/rules.js';
 const HOLD_RULES = 'consensus/accounts/hold-rules.js';
 const CHECKS = 'consensus/accounts/movement-checks.js';
 const PENDING = 'consensus/accounts/pending-accounts.js';
-const PLAIN = 'consensus/accounts/plain-transfer.js';
+const PLAIN = 'consensus/accounts/transfer-group.js';
 const LEDGER = 'consensus/ledger/ledger.js';
 const ADMISSION = 'consensus/node/clients/admission.js';
 export const LOADING = 'consensus/node/snapshots/snapshot-loading.js';
 export const LOAD_KEYS = "namedKeys(sections.take('named-keys')), offset);";
-const FAST_PATH = 'unit/consensus/accounts/plain-transfer';
+const FAST_PATH = 'unit/consensus/accounts/transfer-group';
 const PACKED_LEGS = 'unit/client-sdk/codec/packed-legs';
 const SCAN_MODEL = 'unit/consensus/node/accounts/scan-steps: the list, totals and the tree match the model at their offset (3 assets)';
 const TRIAL_BALANCE = 'unit/consensus/accounts/trial-balance';
@@ -28,15 +28,15 @@ export const ACCOUNT_BUGS = {
   'pending-accounts-outlive-leadership': {
     story: 'A re-elected leader still counts the effects of transactions that were lost in its earlier term.',
     file: LEDGER,
-    find: 'this.#pendingAccounts = new PendingAccounts(this.#accounts);\n    }\n    /**\n     * Applies',
-    replace: '}\n    /**\n     * Applies',
+    find: 'this.#pipelined.clear();\n        this.#pendingAccounts = new PendingAccounts(this.#accounts, this.#seed);',
+    replace: 'this.#pipelined.clear();',
     simulator: ['accounts', 'node-failed'],
   },
   'pending-debits-not-counted': {
     story: 'A transfer is checked against applied balances only, so two transfers spend the same money.',
-    file: PENDING,
-    find: 'return this.#accounts.find(account);',
-    replace: 'return account < this.#book.table.count ? undefined : this.#accounts.find(account);',
+    file: 'consensus/accounts/pending-counters.js',
+    find: 'if (slots[at + OFFSET] <= target.lastOffset)',
+    replace: 'if (true)',
     simulator: ['accounts', 'node-failed'],
     chaos: { anomalies: ['limit-exceeded'], hasAssertions: false },
   },
@@ -142,37 +142,37 @@ export const ACCOUNT_BUGS = {
   },
   'packed-legs-are-not-hashed': {
     story: 'A request with other legs under a used key is reported as a duplicate.',
-    file: 'rpc/protocol/envelope.js',
-    find: 'isPacked ? legs :',
-    replace: '',
+    file: 'rpc/protocol/leg-scanner.js',
+    find: 'legs: packed, restAt',
+    replace: 'legs: undefined, restAt',
     unit: `${PACKED_LEGS}: have the content hash that earlier releases stored`,
   },
   'packed-legs-evade-the-size-limit': {
     story: 'A transfer commits with packed legs, and its retry in the canonical encoding is refused as too large.',
     file: 'rpc/protocol/envelope.js',
-    find: '+ canonicalLegsBytes(source.legs)',
-    replace: '',
+    find: '(legs === undefined ? 0 : canonicalLegsBytes(legs))',
+    replace: '0',
     unit: `${PACKED_LEGS}: count toward the size limit as in the canonical encoding`,
   },
   'other-encoding-is-not-packed': {
     story: 'A retry from another protobuf library does not match its plain transfer.',
     file: 'rpc/protocol/envelope.js',
-    find: 'maybePacked(fields, new WireReader(whole, bytes.length), limits) ??',
-    replace: '',
+    find: 'transfer || accountEnvelope',
+    replace: 'accountEnvelope',
     unit: `${FAST_PATH}: matches every retry and nothing else, after the canonical request in format 3`,
   },
   'transfer-row-before-finalize': {
     story: 'A cluster that can still be rolled back writes transfer rows.',
     file: 'consensus/ledger/ledger.js',
-    find: '&& this.#clusterFormat() >= 3;',
-    replace: ';',
+    find: 'this.#clusterFormat() < 3 || ',
+    replace: '',
     unit: `${FAST_PATH}: has the effects of the rules in cluster format 2, whatever is pending`,
   },
   'transfer-row-drops-locks': {
     story: 'A transfer with a lock is logged without it.',
-    file: 'consensus/ledger/ledger.js',
-    find: 'submission.locks.length === 0 && !submission.hasDeltas',
-    replace: '!submission.hasDeltas',
+    file: 'rpc/protocol/envelope.js',
+    find: "fields.locks.length === 0 &&",
+    replace: "",
     unit: `${FAST_PATH}: has the effects of the rules in cluster format 3, whatever is pending`,
   },
   'overflow-ignores-holds': {

@@ -22,15 +22,15 @@ export const BOOKKEEPING_BUGS = {
   'fast-path-ignores-the-close': {
     story: 'The fast path of admission accepts a transfer that is dated in a closed period.',
     file: LEDGER,
-    find: 'annotations.effectiveAt < this.#pendingAccounts.closedBefore',
-    replace: 'false',
+    find: ' && !this.#pendingAccounts.isClosed(effectiveAt)',
+    replace: '',
     simulator: ['accounts'],
   },
   'close-includes-its-end': {
     story: 'A posting that is dated exactly at the end of a closed period is declined.',
-    file: 'consensus/accounts/draft.js',
-    find: 'return effectiveAt < this.#base.closedBefore;',
-    replace: 'return effectiveAt <= this.#base.closedBefore;',
+    file: 'consensus/accounts/pending-accounts.js',
+    find: 'return effectiveAt < this.closedBefore;',
+    replace: 'return effectiveAt <= this.closedBefore;',
     simulator: ['accounts'],
   },
   'future-period-closed': {

@@ -32,15 +32,15 @@ export const GRANT_BUGS = {
   'key-prefix-matches-anywhere': {
     story: 'A hold id that merely contains the prefix belongs to the caller.',
     file: GRANT,
-    find: 'id.startsWith(keyPrefix)',
-    replace: 'id.includes(keyPrefix)',
+    find: 'id.startsWith(this.fields.keyPrefix)',
+    replace: 'id.includes(this.fields.keyPrefix)',
     unit: MODEL,
   },
   'key-prefix-one-byte-short': {
     story: 'The last byte of the prefix is not compared, so `card:` covers the keys of `cards:`.',
     file: GRANT,
-    find: 'at < keyPrefix.length;',
-    replace: 'at < keyPrefix.length - 1;',
+    find: 'hasPrefix(bytes, start, end, this.fields.keyPrefix)',
+    replace: 'hasPrefix(bytes, start, end, this.fields.keyPrefix.slice(0, -1))',
     unit: MODEL,
   },
   'caller-without-grant-writes': {
@@ -148,13 +148,6 @@ export const GRANT_BUGS = {
     replace: 'false',
     unit: MODEL,
   },
-  'fast-path-skips-up-to-check': {
-    story: 'The fast path of admission accepts `upTo` to an unreadable payee with a `max`.',
-    file: LEDGER,
-    find: 'accounts.packed?.legs.some(({ upTo }) => upTo) ?? true',
-    replace: 'accounts.packed === undefined',
-    unit: MODEL,
-  },
   'foreign-key-taken': {
     story: 'A caller commits under the key of another, whose own request is then refused.',
     file: CHECKS,
@@ -172,21 +165,21 @@ export const GRANT_BUGS = {
   'plain-leg-skips-debit': {
     story: 'The fast path does not check the right to debit.',
     file: CHECKS,
-    find: "grant.allowsRange('debit', bytes, leg.fromAt, leg.fromEnd)",
+    find: "grant.allowsRange('debit', bytes, fromAt[leg], fromEnd[leg])",
     replace: 'true',
     unit: MODEL,
   },
   'plain-leg-skips-credit': {
     story: 'The fast path does not check the right to credit.',
     file: CHECKS,
-    find: "grant.allowsRange('credit', bytes, leg.toAt, leg.toEnd)",
+    find: "grant.allowsRange('credit', bytes, toAt[leg], toEnd[leg])",
     replace: 'true',
     unit: MODEL,
   },
   'plain-leg-allows-up-to': {
     story: 'The fast path allows `upTo` without the right to read.',
     file: CHECKS,
-    find: '!leg.upTo &&',
+    find: 'upTo[leg] || ',
     replace: '',
     unit: MODEL,
   },

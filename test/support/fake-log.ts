@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { ResolveAnswer, StorageDescription, WireKey, WireResult } from '@ledgerline/client/internal';
 import { Ledger } from '../../consensus/ledger/ledger.ts';
-import { batchRows, encodeBatch } from '../../consensus/vocabulary/batch.ts';
+import { encodeBatch } from '../../consensus/vocabulary/batch.ts';
 import type { LookupResult, Submission } from '../../consensus/vocabulary/types.ts';
 import { envelopeKey, parseEnvelope, voidEnvelope } from '../../rpc/protocol/envelope.ts';
 
@@ -47,7 +47,7 @@ export class FakeLog {
     const decision = this.#ledger.admit(submission, { record: undefined, appliedOffset: this.#ledger.appliedOffset });
     if (decision.kind === 'answered') return decision.result;
     assert.equal(decision.kind, 'admitted');
-    this.#ledger.apply({ firstOffset: this.#ledger.lastOffset, rows: batchRows(encodeBatch([submission]), 1) });
+    this.#ledger.apply({ firstOffset: this.#ledger.lastOffset, payload: encodeBatch([submission]), count: 1 });
     this.transactions.push(submission.bytes);
     for (const listener of this.#listeners) listener();
     return { kind: 'committed', offset: this.transactions.length, duplicate: false };

@@ -31,3 +31,8 @@ export function encodePacked(fields: RequestFields): Buffer {
     field15(packLegs(accountOperations)),
   );
 }
+
+/** Whether `part` is a subarray of `whole`, which shows that a parser has not copied it. */
+export function isSubarray(part: Uint8Array | undefined, whole: Uint8Array): boolean {
+  return part?.buffer === whole.buffer && part.byteOffset >= whole.byteOffset && part.byteOffset < whole.byteOffset + whole.length;
+}

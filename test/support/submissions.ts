@@ -1,5 +1,5 @@
 // Small, readable submissions for the tests of batches and of the ledger.
-import { type BatchRow, batchRows, encodeBatch } from '../../consensus/vocabulary/batch.ts';
+import { encodeBatch } from '../../consensus/vocabulary/batch.ts';
 import type { ClusterLimits, Key, Lock, LockMode, Submission } from '../../consensus/vocabulary/types.ts';
 
 /** Generous limits. A test of one limit overrides it. */
@@ -37,9 +37,9 @@ export function voidOf(key: Key): Submission {
   return submission({ key, isVoid: true });
 }
 
-/** The rows with which followers apply these submissions. */
-export function rowsOf(...submissions: readonly Submission[]): BatchRow[] {
-  return batchRows(encodeBatch(submissions), submissions.length);
+/** The batch with which followers apply these submissions. */
+export function batchOf(...submissions: readonly Submission[]): { payload: Uint8Array; count: number } {
+  return { payload: encodeBatch(submissions), count: submissions.length };
 }
 
 /** A blind write of these bytes, whose generated key and content digest are both `id`. */

@@ -128,7 +128,7 @@ export class ScanSteps {
       for (const batch of this.#book.table.order.batches(readable)) {
         this.#examined += batch.length;
         const accounts = numbersBelow(batch, count);
-        this.#book.table.prefetch(accounts);
+        this.#book.table.preload(accounts, accounts.length);
         yield accounts;
       }
     }

@@ -9,7 +9,6 @@ import { Ledger } from '../../ledger/ledger.ts';
 import { type ArchivedHistory, type ArchiveFailureCode, type ArchiveStatus, ArchiveUnavailableError } from '../../ports/archive.ts';
 import { isSameDigest } from '../../ports/binding.ts';
 import { DamagedEntriesError } from '../../ports/errors.ts';
-import { batchRows } from '../../vocabulary/batch.ts';
 import { READ_BYTES_MAX } from '../../vocabulary/limits.ts';
 import { type Entry, type SnapshotInfo, ZERO_DIGEST } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
@@ -137,7 +136,7 @@ export class KeyRecovery {
     if (last.index < base.index && last.firstOffset + last.count > base.nextOffset) return false;
     if (last.index === base.index && !isSameDigest(last.digest, base.digest)) return false;
     for (const { type, firstOffset, payload, count } of entries) {
-      if (type === 'batch') replay.ledger.apply({ firstOffset, rows: batchRows(payload, count) });
+      if (type === 'batch') replay.ledger.apply({ firstOffset, payload, count });
     }
     replay.index = last.index;
     replay.digest = last.digest;

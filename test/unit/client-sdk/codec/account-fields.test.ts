@@ -80,9 +80,9 @@ for (const kind of Object.keys(codec.OPERATIONS) as codec.OperationKind[]) {
       const bytes = submitted(kind, sample(0));
       const transaction = { type: 't', namedKey: Buffer.from('k'), accountOperations: [{ [kind]: sample(1) }] };
       assert.deepEqual(bytes, Buffer.from(SubmitRequest.encode({ transactions: [transaction] }).finish()));
-      const { operations, packed } = parseEnvelope(bytes, LIMITS).accounts ?? assert.fail();
+      const { operations, transfer } = parseEnvelope(bytes, LIMITS).accounts ?? assert.fail();
       assert.deepEqual(Reflect.get(operations[0] ?? assert.fail(), field.property ?? name), parsed);
-      assert.equal(packed !== undefined, kind === 'leg' && PLAIN_LEG_FIELDS.includes(name));
+      assert.equal(transfer !== undefined, kind === 'leg' && PLAIN_LEG_FIELDS.includes(name));
     });
   }
 }
@@ -92,7 +92,7 @@ test('the fast parser declines a leg with any other field', () => {
   const parse = (rest: readonly number[]) => {
     const size = leg.length + rest.length;
     const head = [0x7a, size + 10, ...Buffer.from('0a01742a016b', 'hex'), 0x52, size + 2, 0x0a, size];
-    return parseEnvelope(Buffer.from([...head, ...leg, ...rest]), LIMITS).accounts?.packed;
+    return parseEnvelope(Buffer.from([...head, ...leg, ...rest]), LIMITS).accounts?.transfer;
   };
   for (const upTo of [[], [0x20, 1]]) {
     assert.notEqual(parse(upTo), undefined);

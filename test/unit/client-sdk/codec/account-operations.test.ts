@@ -248,7 +248,7 @@ describe('account operations', () => {
     const reserved = { code: 'INVALID', message: /reserved/ };
     for (const call of ['open', 'update', 'transfer', 'hold', 'adjust', 'capture', 'release', 'reverse']) {
       const type = `ledgerline.account.${call}`;
-      assert.equal(parseEnvelope(transactionOf([LEG], type), LIMITS).type, type);
+      assert.equal(codec.parseTransaction(parseEnvelope(transactionOf([LEG], type), LIMITS).bytes).type, type);
       assert.throws(() => parseEnvelope(transactionOf([], type), LIMITS), reserved);
     }
     for (const type of ['ledgerline.account.expire', 'ledgerline.void', 'ledgerline.account.transfer.v2']) {

@@ -51,7 +51,6 @@ describe('envelope', () => {
       Buffer.from('data'),
     ]);
     assert.deepEqual(parseEnvelope(bytes, LIMITS), {
-      type: 'transfer.v1',
       key: { kind: 'named', id: sha('invoice-7') },
       content: sha(content),
       seen: 300,

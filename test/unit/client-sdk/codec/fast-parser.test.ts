@@ -4,7 +4,9 @@ import { test } from 'node:test';
 import { ledgerline } from '#client-sdk/gen/client.js';
 import { canonicalSubmission, TIME_MAX, TIME_MIN } from '#protocol';
 import { Random } from '../../../../cmd/shared/random.ts';
+import { loggedBytesOf } from '../../../../consensus/vocabulary/batch.ts';
 import { type Envelope, EnvelopeError, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { isSubarray } from '../../../support/packed-request.ts';
 
 const { SubmitRequest } = ledgerline.client.v1;
 const LIMITS = { transactionBytesMax: 4096, locksMax: 8 };
@@ -58,7 +60,7 @@ function parsed(bytes: Uint8Array): Envelope | undefined {
 
 /** What determines whether a retry matches. */
 function identityOf(envelope: Envelope | undefined): unknown {
-  return envelope && [hex(envelope.key.id), hex(envelope.content), envelope.accounts?.packed?.isPlain];
+  return envelope && [hex(envelope.key.id), hex(envelope.content), envelope.accounts?.isPlain];
 }
 
 test('the fast parser accepts only what the general parser accepts, and returns the same values', () => {
@@ -72,17 +74,25 @@ test('the fast parser accepts only what the general parser accepts, and returns 
     const overlong = Buffer.concat([Buffer.of(0xfa, 0), bytes.subarray(1)]);
     assert.deepEqual(identityOf(envelope), identityOf(parsed(overlong)), hex(bytes));
     if (envelope === undefined) counts.refused++;
-    if (envelope?.accounts?.packed === undefined) continue;
-    const { operations, annotations, packed } = envelope.accounts;
-    assert.notEqual(parsed(overlong)?.accounts?.packed?.bytes, overlong);
+    if (envelope?.accounts === undefined) continue;
+    const { operations, annotations, transfer, isPlain, keyBytes } = envelope.accounts;
+    assert.equal(parsed(overlong)?.accounts?.transfer?.flags, transfer?.flags);
+    // Only the fast parser leaves the request in place.
+    assert.ok(!isSubarray(parsed(overlong)?.accounts?.keyBytes, overlong));
+    if (!isSubarray(keyBytes, bytes)) continue;
     const general = canonicalSubmission(bytes, LIMITS);
     assert.deepEqual(
-      [operations.map((leg) => ({ force: false, ...leg })), annotations, envelope.commitBefore, hex(envelope.bytes), packed.loggedBytes],
+      [
+        operations.map((leg) => ({ force: false, ...leg })),
+        annotations,
+        envelope.commitBefore,
+        hex(envelope.bytes),
+        loggedBytesOf(envelope),
+      ],
       [general.operations, general.annotations, general.commitBefore, hex(general.bytes), general.bytes.length],
       hex(bytes),
     );
-    if (packed.bytes !== bytes) continue;
-    if (packed.isPlain) counts.plain++;
+    if (isPlain) counts.plain++;
     if (annotations?.tags) counts.tagged++;
     if (annotations?.effectiveAt !== undefined) counts.dated++;
   }

@@ -18,7 +18,7 @@ import {
 } from '#protocol';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { EnvelopeError, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
-import { encodePacked, field15, packLegs, type RequestFields } from '../../../support/packed-request.ts';
+import { encodePacked, field15, isSubarray, packLegs, type RequestFields } from '../../../support/packed-request.ts';
 
 const LIMITS = { transactionBytesMax: 1024 * 1024, locksMax: 8 };
 const IDS = ['a', 'b', 'shop:1', byteStringOf('é'), ...[117, 127, 128, 256].map((length) => 'x'.repeat(length))];
@@ -62,16 +62,19 @@ function randomRequests(count: number, seed: number): RequestFields[] {
 /** Everything that admission reads, or the code of the refusal. */
 function meaningOf(request: Uint8Array, limits = LIMITS): object | string {
   try {
-    const { type, key, content, seen, locks, bytes, accounts, commitBefore } = parseEnvelope(request, limits);
-    const packed = accounts?.packed;
-    const row = packed && [
-      packed.isPlain,
-      packed.hasDefaultType,
-      packed.loggedBytes,
-      hex(packed.bytes.subarray(packed.fieldsAt, packed.fieldsEnd)),
-    ];
+    const { key, content, seen, locks, bytes, accounts, commitBefore } = parseEnvelope(request, limits);
+    const transfer = accounts?.transfer;
+    const row = transfer && [transfer.flags, hex(transfer.columns.bytes.subarray(transfer.fieldsAt, transfer.fieldsEnd))];
     const ranges = [key.id, content, bytes, accounts?.keyBytes ?? bytes, ...locks.map(({ id }) => id)].map(hex);
-    return { type, seen, commitBefore, ranges, row, operations: accounts?.operations, annotations: accounts?.annotations };
+    return {
+      isPlain: accounts?.isPlain,
+      seen,
+      commitBefore,
+      ranges,
+      row,
+      operations: accounts?.operations,
+      annotations: accounts?.annotations,
+    };
   } catch (error) {
     assert.ok(error instanceof EnvelopeError, `${hex(request)}: ${error}`);
     return error.code;
@@ -97,7 +100,7 @@ describe('packed legs', () => {
     for (const request of randomRequests(500, 43_102)) {
       const packed = encodePacked(request);
       const expected = meaningOf(encodeTransaction(request));
-      assert.equal(parseEnvelope(packed, LIMITS).accounts?.packed?.bytes, packed);
+      assert.ok(isSubarray(parseEnvelope(packed, LIMITS).accounts?.keyBytes, packed));
       assert.deepEqual([meaningOf(packed), meaningOf(overlong(packed))], [expected, expected]);
     }
   });
@@ -158,7 +161,7 @@ describe('packed legs', () => {
     for (const [fields, message] of cases)
       assert.throws(() => parseEnvelope(field15(KEY_FIELD, ...fields), LIMITS), { code: 'INVALID', message });
     const longest = field15(KEY_FIELD, field15(packLegs(new Array(64).fill(PAY))));
-    assert.equal(parseEnvelope(longest, LIMITS).accounts?.packed?.legs.length, 64);
+    assert.equal(parseEnvelope(longest, LIMITS).accounts?.transfer?.endLeg, 64);
   });
 
   test('do not make the type optional in the log', () => {

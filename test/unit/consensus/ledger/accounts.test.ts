@@ -21,7 +21,7 @@ import {
 import { byteString } from '../../../../consensus/vocabulary/bytes.ts';
 import type { Submission } from '../../../../consensus/vocabulary/types.ts';
 import { unpackKeys } from '../../../support/key-rows.ts';
-import { GENEROUS_LIMITS, generated, idOf, lock, rowsOf, submission } from '../../../support/submissions.ts';
+import { batchOf, GENEROUS_LIMITS, generated, idOf, lock, submission } from '../../../support/submissions.ts';
 
 const HOLD = { id: 'hold', digest: idOf(99) };
 
@@ -67,7 +67,7 @@ class Leader {
   }
 
   commit(count = this.pending.length): void {
-    this.ledger.apply({ firstOffset: this.ledger.appliedOffset + 1, rows: rowsOf(...this.pending.splice(0, count)) });
+    this.ledger.apply({ firstOffset: this.ledger.appliedOffset + 1, ...batchOf(...this.pending.splice(0, count)) });
   }
 
   balanceOf(id: string): bigint {
@@ -101,7 +101,7 @@ test('a decline is a void without the locks, deltas and earlier legs of its requ
   const leader = new Leader();
   const declined = request(2, [leg('alice', 'shop', 100n), leg('alice', 'shop', 1n)], { locks: [lock('write', 1)], hasDeltas: true });
   assert.equal(leader.admit(declined), 'INSUFFICIENT_FUNDS');
-  const [row] = rowsOf(...leader.pending);
+  const [row] = batchRows(encodeBatch(leader.pending), leader.pending.length);
   assert.deepEqual([row?.isVoid, row?.hasDeltas, row?.lockIds, legsIn(postingsOf(row?.effects))], [true, false, [], []]);
   assert.equal(leader.admit(request(3, [leg('alice', 'shop', 100n)], { locks: [lock('write', 1)], seen: 1 })), 'accepted');
   assert.equal(leader.admit(declined), 'waits');
@@ -227,7 +227,7 @@ test('a node halts if its balance differs from the one that the leader computed'
   leader.admit(request(2, [leg('alice', 'shop', 1n)]));
   leader.commit();
   leader.admit(request(3, [leg('alice', 'shop', 1n)]));
-  assert.throws(() => other.ledger.apply({ firstOffset: 3, rows: rowsOf(...leader.pending) }), /same balances as the leader/);
+  assert.throws(() => other.ledger.apply({ firstOffset: 3, ...batchOf(...leader.pending) }), /same balances as the leader/);
 });
 
 test('a batch keeps locks and effects apart, also when it is cut', () => {

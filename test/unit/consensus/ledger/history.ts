@@ -8,7 +8,7 @@ import { type AdmissionDecision, Ledger, type NamedKeyLookup } from '../../../..
 import { type RestoredTables, TablesReader } from '../../../../consensus/ledger/tables.ts';
 import type { ClusterLimits, Key, Lock, NamedKeyRecord, Submission } from '../../../../consensus/vocabulary/types.ts';
 import { type NamedKey, unpackKeys } from '../../../support/key-rows.ts';
-import { generated, idOf, lock, named, rowsOf, submission, voidOf } from '../../../support/submissions.ts';
+import { batchOf, generated, idOf, lock, named, submission, voidOf } from '../../../support/submissions.ts';
 import { tableRecords } from '../../../support/table-records.ts';
 import { keyText, Model, recordOf } from './model.ts';
 
@@ -195,7 +195,7 @@ export class History {
 
   #apply(committed: readonly Submission[]): void {
     if (committed.length === 0) return;
-    this.#ledger.apply({ firstOffset: this.#model.appliedOffset + 1, rows: rowsOf(...committed) });
+    this.#ledger.apply({ firstOffset: this.#model.appliedOffset + 1, ...batchOf(...committed) });
     this.#model.applied = [...this.#model.applied, ...committed];
     this.#model.pending = this.#model.pending.slice(committed.length);
   }
@@ -276,7 +276,7 @@ export class History {
     const records = tableRecords(tables);
     const plainLedger = new Ledger({ limits: this.#limits, namedKeysIndexedThrough: 0 });
     const { applied } = this.#model;
-    if (applied.length > 0) plainLedger.apply({ firstOffset: 1, rows: rowsOf(...applied) });
+    if (applied.length > 0) plainLedger.apply({ firstOffset: 1, ...batchOf(...applied) });
     assert.deepEqual(records, tableRecords(plainLedger.dumpTables()));
     this.#snapshot = { records, offset: applied.length };
   }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type AdmissionDecision, Ledger } from '../../../../consensus/ledger/ledger.ts';
 import type { ClusterLimits, Refusal, Submission } from '../../../../consensus/vocabulary/types.ts';
-import { GENEROUS_LIMITS, generated, idOf, lock, named, rowsOf, submission, voidOf } from '../../../support/submissions.ts';
+import { batchOf, GENEROUS_LIMITS, generated, idOf, lock, named, submission, voidOf } from '../../../support/submissions.ts';
 
 const NEVER_INDEXED = { record: undefined, appliedOffset: Number.MAX_SAFE_INTEGER };
 
@@ -14,7 +14,7 @@ function ledgerWith(limits: Partial<ClusterLimits> = {}): Ledger {
 
 /** Applies these as the next transactions, as a follower does. */
 function commit(ledger: Ledger, ...submissions: readonly Submission[]): void {
-  ledger.apply({ firstOffset: ledger.appliedOffset + 1, rows: rowsOf(...submissions) });
+  ledger.apply({ firstOffset: ledger.appliedOffset + 1, ...batchOf(...submissions) });
 }
 
 function admit(ledger: Ledger, submitted: Submission): AdmissionDecision {
@@ -334,8 +334,8 @@ test('losing leadership frees the locks of pending transactions', () => {
 test('offsets are applied without gaps', () => {
   const ledger = ledgerWith();
   for (const firstOffset of [0, 2])
-    assert.throws(() => ledger.apply({ firstOffset, rows: rowsOf(...writes(1)) }), { name: 'AssertionError' });
-  ledger.apply({ firstOffset: 1, rows: rowsOf(...writes(1)) });
+    assert.throws(() => ledger.apply({ firstOffset, ...batchOf(...writes(1)) }), { name: 'AssertionError' });
+  ledger.apply({ firstOffset: 1, ...batchOf(...writes(1)) });
   assert.equal(ledger.appliedOffset, 1);
 });
 

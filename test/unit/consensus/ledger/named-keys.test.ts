@@ -8,14 +8,14 @@ import { NamedKeys } from '../../../../consensus/ledger/named-keys.ts';
 import type { Submission } from '../../../../consensus/vocabulary/types.ts';
 import { packKeys } from '../../../support/key-rows.ts';
 import { hashedKeys } from '../../../support/key-runs.ts';
-import { GENEROUS_LIMITS, generated, idOf, named, rowsOf, submission, voidOf } from '../../../support/submissions.ts';
+import { batchOf, GENEROUS_LIMITS, generated, idOf, named, submission, voidOf } from '../../../support/submissions.ts';
 
 function ledgerIndexedThrough(offset: number): Ledger {
   return new Ledger({ limits: GENEROUS_LIMITS, namedKeysIndexedThrough: offset });
 }
 
 function commit(ledger: Ledger, ...submissions: readonly Submission[]): void {
-  ledger.apply({ firstOffset: ledger.appliedOffset + 1, rows: rowsOf(...submissions) });
+  ledger.apply({ firstOffset: ledger.appliedOffset + 1, ...batchOf(...submissions) });
 }
 
 const payment = (number: number): Submission => submission({ key: named(number), content: idOf(number) });
@@ -146,12 +146,9 @@ test('the index cannot be ahead of the applied offset', () => {
 
 test('the memtable copies its keys, so an applied batch may be overwritten', () => {
   const ledger = ledgerIndexedThrough(0);
-  const rows = rowsOf(payment(1));
-  ledger.apply({ firstOffset: 1, rows });
-  for (const row of rows) {
-    row.keyId.fill(0xff);
-    row.content.fill(0xff);
-  }
+  const batch = batchOf(payment(1));
+  ledger.apply({ firstOffset: 1, ...batch });
+  batch.payload.fill(0xff);
   assert.deepEqual(ledger.namedKeysToIndex(1), { rows: packKeys([{ id: idOf(1), record: record(1, 1) }]), appliedOffset: 1 });
 });
 
@@ -171,6 +168,6 @@ test('the memtable finds every key while it grows and shrinks, and rows that are
       keys.map(({ id }) => memtable.get(id)),
       expected,
     );
-    assert.equal(keys.filter(({ id }) => memtable.has(id)).length, more);
+    assert.equal(keys.filter(({ id }) => memtable.get(id) !== undefined).length, more);
   }
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ledger } from '../../../../consensus/ledger/ledger.ts';
 import type { Submission } from '../../../../consensus/vocabulary/types.ts';
-import { GENEROUS_LIMITS, generated, lock, rowsOf, submission } from '../../../support/submissions.ts';
+import { batchOf, GENEROUS_LIMITS, generated, lock, submission } from '../../../support/submissions.ts';
 
 function write(number: number, predecessor?: number): Submission {
   const predecessors = predecessor === undefined ? [] : [{ id: `${predecessor}`, lock: 1 }];
@@ -27,7 +27,7 @@ function admit(ledger: Ledger, ...submissions: readonly Submission[]): string[] 
 test('a successor is admitted after its predecessor, pending or applied', () => {
   const ledger = newLedger();
   assert.deepEqual(admit(ledger, write(1), write(2, 1)), ['admitted', 'admitted']);
-  ledger.apply({ firstOffset: 1, rows: rowsOf(write(1), write(2, 1)) });
+  ledger.apply({ firstOffset: 1, ...batchOf(write(1), write(2, 1)) });
   assert.deepEqual(admit(ledger, write(3, 2)), ['admitted']);
 });
 
@@ -51,6 +51,6 @@ test('a successor conflicts if another leader has replaced its predecessor', () 
   const ledger = newLedger();
   admit(ledger, write(1));
   ledger.dropPending();
-  ledger.apply({ firstOffset: 1, rows: rowsOf(blind(7, 1)) });
+  ledger.apply({ firstOffset: 1, ...batchOf(blind(7, 1)) });
   assert.deepEqual(admit(ledger, write(2, 1)), ['CONFLICT']);
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ledger } from '../../../../consensus/ledger/ledger.ts';
 import { type RestoredTables, TablesReader } from '../../../../consensus/ledger/tables.ts';
-import { GENEROUS_LIMITS, generated, idOf, lock, named, rowsOf, submission, voidOf } from '../../../support/submissions.ts';
+import { batchOf, GENEROUS_LIMITS, generated, idOf, lock, named, submission, voidOf } from '../../../support/submissions.ts';
 import { tableRecords } from '../../../support/table-records.ts';
 
 function read(records: readonly Uint8Array[], limits = GENEROUS_LIMITS): RestoredTables {
@@ -15,7 +15,7 @@ function read(records: readonly Uint8Array[], limits = GENEROUS_LIMITS): Restore
 function ledgerOf(count: number, limits = GENEROUS_LIMITS): Ledger {
   const ledger = new Ledger({ limits, namedKeysIndexedThrough: 0 });
   for (let number = 1; number <= count; number++) {
-    ledger.apply({ firstOffset: number, rows: rowsOf(submission({ key: generated(number, number - 1), locks: [lock('write', number)] })) });
+    ledger.apply({ firstOffset: number, ...batchOf(submission({ key: generated(number, number - 1), locks: [lock('write', number)] })) });
   }
   return ledger;
 }
@@ -24,7 +24,7 @@ const written = () => {
   const ledger = new Ledger({ limits: GENEROUS_LIMITS, namedKeysIndexedThrough: 0 });
   ledger.apply({
     firstOffset: 1,
-    rows: rowsOf(submission({ key: generated(1), locks: [lock('write', 7)] }), voidOf(generated(2)), submission({ key: named(3) })),
+    ...batchOf(submission({ key: generated(1), locks: [lock('write', 7)] }), voidOf(generated(2)), submission({ key: named(3) })),
   });
   return tableRecords(ledger.dumpTables());
 };
@@ -45,7 +45,7 @@ test('a copy is unaffected by later changes to the ledger', () => {
   const tables = ledger.dumpTables();
   const before = tableRecords(tables);
   for (let number = 6; number <= 100; number++) {
-    ledger.apply({ firstOffset: number, rows: rowsOf(submission({ key: generated(number), locks: [lock('write', number)] })) });
+    ledger.apply({ firstOffset: number, ...batchOf(submission({ key: generated(number), locks: [lock('write', number)] })) });
   }
   assert.deepEqual(tableRecords(tables), before);
 });
@@ -54,7 +54,7 @@ test('the buffer of a released copy is reused, even if the ledger has gained or 
   const ledger = ledgerOf(5, { ...GENEROUS_LIMITS, lockRows: 20 });
   for (const upTo of [10, 11, 40, 41]) {
     for (let number = ledger.appliedOffset + 1; number <= upTo; number++) {
-      ledger.apply({ firstOffset: number, rows: rowsOf(submission({ key: generated(number), locks: [lock('write', number)] })) });
+      ledger.apply({ firstOffset: number, ...batchOf(submission({ key: generated(number), locks: [lock('write', number)] })) });
     }
     const tables = ledger.dumpTables();
     const fresh = Ledger.restored({

@@ -17,7 +17,7 @@ const CASES = [
 
 for (const { name, method, hashOf } of CASES) {
   test(`finds the newest queued value of ${name} while the queue grows, wraps and drains`, () => {
-    const queue = new HashedQueue<Value>(2);
+    const queue = new HashedQueue<Value>();
     const model: Value[] = [];
     let state = 1;
     const below = (limit: number): number => {
@@ -28,16 +28,14 @@ for (const { name, method, hashOf } of CASES) {
       const pushPercent = Math.floor(step / 2000) % 2 === 0 ? 60 : 35;
       if (below(100) < pushPercent) {
         const value = { key: below(200), offset: step };
-        const slot = queue[method](hashOf(value.key), value, step);
-        queue.numbers.set([value.key, step], 2 * slot);
+        queue[method](hashOf(value.key), value, step);
         model.push(value);
       } else assert.equal(queue.maybeShift(model[0]?.offset ?? step), model.shift());
       const key = below(200);
       const newest = model.findLast((value) => value.key === key);
       const slot = queue.find(hashOf(key), key, hasKey);
-      const found =
-        slot === undefined ? undefined : [queue.valueAt(slot), queue.offsetAt(slot), ...queue.numbers.subarray(2 * slot, 2 * slot + 2)];
-      assert.deepEqual(found, newest && [newest, newest.offset, key, newest.offset]);
+      const found = slot === undefined ? undefined : [queue.valueAt(slot), queue.offsetAt(slot)];
+      assert.deepEqual(found, newest && [newest, newest.offset]);
     }
   });
 }

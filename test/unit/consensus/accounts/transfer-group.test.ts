@@ -1,5 +1,5 @@
-// The fast path of admission must decide exactly as the rules do. Two leaders get the same submissions, one of them
-// without their packed legs, and their logs must read the same. All random tests have fixed seeds.
+// Admission from columns must decide exactly as the rules do. Two leaders get the same submissions, one of them
+// without their columns, and their logs must read the same. All random tests have fixed seeds.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, test } from 'node:test';
@@ -44,11 +44,11 @@ class Leader {
   readonly ledger = new Ledger({ limits: LIMITS, namedKeysIndexedThrough: 0, clusterFormat: () => this.format });
   readonly #pending: BatchItem[] = [];
 
-  admit(submission: Submission, probed = submission.accounts ?? assert.fail('it has operations')): AdmissionDecision {
+  admit(submission: Submission): AdmissionDecision {
     const absent = { record: undefined, appliedOffset: this.ledger.appliedOffset };
     const lookup = new AccountLookup();
     const wanted: RequiredLookups = { ids: new Map(), offsets: new Set() };
-    this.ledger.listRequiredLookups(probed, lookup, wanted);
+    this.ledger.listRequiredLookups(submission.accounts ?? assert.fail('it has operations'), lookup, wanted);
     for (const id of wanted.ids.keys()) lookup.records.set(id, absent);
     const decision = this.ledger.admit(submission, absent, 1000, lookup);
     if (decision.kind === 'decided') this.#pending.push(decision.logged);
@@ -59,7 +59,7 @@ class Leader {
   commit(countMax: number): { payload: Uint8Array; count: number } {
     const items = this.#pending.splice(0, countMax);
     const payload = encodeBatch(items);
-    this.ledger.apply({ firstOffset: this.ledger.appliedOffset + 1, rows: batchRows(payload, items.length) });
+    this.ledger.apply({ firstOffset: this.ledger.appliedOffset + 1, payload, count: items.length });
     return { payload, count: items.length };
   }
 
@@ -108,7 +108,6 @@ function encoded(
 class Leaders {
   readonly fast = new Leader();
   readonly general = new Leader();
-  transferRows = 0;
   #keys = 0;
 
   constructor(format = 3) {
@@ -120,27 +119,27 @@ class Leaders {
     this.commit(2);
   }
 
-  /** Asserts that both decide the same. Returns whether the fast path has accepted it, without reading `operations`. */
+  /** Asserts that both decide the same. Returns whether the columns have accepted it. */
   admit(accountOperations: readonly WireAccountOperation[], extras: Extras = {}): boolean {
-    const parsed: Submission = parseEnvelope(encoded(`key-${this.#keys++}`, accountOperations, extras), LIMITS);
-    const submission = { ...parsed, bytes: parsed.bytes, content: parsed.content };
-    const { operations, keyBytes, annotations, packed } = submission.accounts ?? assert.fail('it has operations');
-    const general = { operations, keyBytes, annotations, caller: extras.caller };
-    let isFast = true;
-    const watched = {
-      ...general,
-      ...(packed === undefined ? {} : { packed }),
-      get operations() {
-        isFast = false;
-        return operations;
-      },
-    };
-    const decision = this.fast.admit({ ...submission, accounts: watched }, general);
-    const expected = this.general.admit({ ...submission, accounts: general });
+    const submission: Submission = parseEnvelope(encoded(`key-${this.#keys++}`, accountOperations, extras), LIMITS);
+    const accounts = submission.accounts ?? assert.fail('it has operations');
+    accounts.caller = extras.caller;
+    const { key, content, seen, locks, isVoid, hasDeltas, bytes } = submission;
+    const { operations, keyBytes, annotations, caller } = accounts;
+    const decision = this.fast.admit(submission);
+    const expected = this.general.admit({
+      key,
+      content,
+      seen,
+      locks,
+      isVoid,
+      hasDeltas,
+      bytes,
+      accounts: { operations, keyBytes, annotations, caller },
+    });
     const shown = (one: AdmissionDecision): unknown => (one.kind === 'decided' ? hex(one.logged.effects) : one);
     assert.deepEqual(shown(decision), shown(expected));
-    if (decision.kind === 'decided' && decision.logged instanceof TransferRow) this.transferRows++;
-    return isFast;
+    return decision.kind === 'decided' && decision.logged instanceof TransferRow;
   }
 
   commit(count: number): void {
@@ -222,25 +221,22 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.nat(8) },
 );
 
-describe('the fast path of admission', () => {
+describe('admission from columns', () => {
   for (const format of [2, 3]) {
     test(`has the effects of the rules in cluster format ${format}, whatever is pending`, () => {
-      let fast = 0;
       let transferRows = 0;
       fc.assert(
         fc.property(fc.array(fc.tuple(step, extras), { minLength: 20, maxLength: 60 }), (steps) => {
           const leaders = new Leaders(format);
           for (const [one, more] of steps) {
             if (typeof one === 'number') leaders.commit(one);
-            else if (leaders.admit(one, format === 3 ? more : { ...more, annotations: undefined })) fast++;
+            else if (leaders.admit(one, format === 3 ? more : { ...more, annotations: undefined })) transferRows++;
           }
           leaders.commit(Number.POSITIVE_INFINITY);
           assert.deepEqual(leaders.fast.state, leaders.general.state);
-          transferRows += leaders.transferRows;
         }),
         RUNS,
       );
-      assert.ok(fast > 3 * RUNS.numRuns, `only ${fast} transactions took the fast path`);
       assert.ok(format === 3 ? transferRows > 3 * RUNS.numRuns : transferRows === 0, `${transferRows} transfer rows`);
     });
   }
@@ -338,11 +334,11 @@ describe('a transfer row', () => {
     ] as const) {
       const payload = logged();
       payload[at] = 1;
-      assert.throws(() => new Leaders().fast.ledger.apply({ firstOffset: 3, rows: batchRows(payload, 1) }), message);
+      assert.throws(() => new Leaders().fast.ledger.apply({ firstOffset: 3, payload, count: 1 }), message);
     }
   });
 
-  test('is applied to a table that is large enough for prefetching', () => {
+  test('is applied to a table of many pages', () => {
     const { fast: leader } = new Leaders();
     const admit = (key: string, operations: WireAccountOperation[]) => leader.admit(parseEnvelope(encoded(key, operations), LIMITS));
     for (let page = 0; page < 32; page++)
@@ -361,7 +357,7 @@ describe('a transfer row', () => {
 
   test('is data of format 3 on a node that has not adopted it', () => {
     const { ledger } = new Leaders(2).fast;
-    ledger.apply({ firstOffset: 3, rows: batchRows(logged(), 1) });
+    ledger.apply({ firstOffset: 3, payload: logged(), count: 1 });
     assert.equal(ledger.accounts.hasFormat3Data, true);
   });
 

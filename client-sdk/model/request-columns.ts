@@ -1,0 +1,114 @@
+// The transfers of one submit message, as columns. They are the transactions that a transfer row can record: a named
+// key and simple legs, without locks or changes of the state. A leader looks up their keys and accounts in groups.
+import { LegColumns, type LegRange } from './leg-columns.ts';
+
+export const DIGEST_BYTES = 16;
+/** The maximum number of legs of a transfer. Its accounts are found by a linear search. */
+export const TRANSFER_LEGS_MAX = 64;
+
+/** Flags of a transfer, with the same values in a request and in its row. */
+export const TRANSFER_FLAGS = {
+  /** The default type, one leg without `upTo`, and no other content. Such a transfer needs no content digest. */
+  plain: 1,
+  /** The type is `ledgerline.account.transfer`, and the logged fields omit it. */
+  defaultType: 2,
+  date: 4,
+  tags: 8,
+  /** Only in a row. */
+  caller: 16,
+} as const;
+
+/** Each column is indexed by transfer. All ranges refer to `bytes`, and exclude their end. */
+export class RequestColumns {
+  readonly bytes: Uint8Array;
+  readonly view: DataView;
+  readonly legs: LegColumns;
+  count = 0;
+  readonly flags: number[] = [];
+  /** The key as the client sent it. */
+  readonly keyAt: number[] = [];
+  readonly keyEnd: number[] = [];
+  /** The fields that are logged, without a default type. */
+  readonly fieldsAt: number[] = [];
+  readonly fieldsEnd: number[] = [];
+  /** The encoded tags. */
+  readonly tagsAt: number[] = [];
+  readonly tagsEnd: number[] = [];
+  /** Set only with the flag `date`. */
+  readonly effectiveAt: number[] = [];
+  /** The legs of a transfer end where those of the next one begin. */
+  readonly firstLeg: number[] = [0];
+  /** `DIGEST_BYTES` for each transfer. The content digest of a plain transfer is not set. */
+  readonly keyIds: DataView;
+  readonly contents: DataView;
+
+  /** `capacity` is the maximum number of transfers. */
+  constructor(bytes: Uint8Array, capacity: number) {
+    this.bytes = bytes;
+    this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.legs = new LegColumns(bytes);
+    const digests = new ArrayBuffer(2 * DIGEST_BYTES * capacity);
+    this.keyIds = new DataView(digests, 0, DIGEST_BYTES * capacity);
+    this.contents = new DataView(digests, DIGEST_BYTES * capacity);
+  }
+}
+
+/** One transfer in the columns of its message. */
+export class TransferRequest implements LegRange {
+  declare readonly columns: RequestColumns;
+  declare readonly index: number;
+
+  constructor(columns: RequestColumns, index: number) {
+    this.columns = columns;
+    this.index = index;
+  }
+
+  get flags(): number {
+    return this.columns.flags[this.index] as number;
+  }
+
+  get legs(): LegColumns {
+    return this.columns.legs;
+  }
+
+  get firstLeg(): number {
+    return this.columns.firstLeg[this.index] as number;
+  }
+
+  get endLeg(): number {
+    return this.columns.firstLeg[this.index + 1] as number;
+  }
+
+  /** The position of its digests in `keyIds` and `contents`. */
+  get digestAt(): number {
+    return DIGEST_BYTES * this.index;
+  }
+
+  get keyAt(): number {
+    return this.columns.keyAt[this.index] as number;
+  }
+
+  get keyEnd(): number {
+    return this.columns.keyEnd[this.index] as number;
+  }
+
+  get fieldsAt(): number {
+    return this.columns.fieldsAt[this.index] as number;
+  }
+
+  get fieldsEnd(): number {
+    return this.columns.fieldsEnd[this.index] as number;
+  }
+
+  get tagsAt(): number {
+    return this.columns.tagsAt[this.index] as number;
+  }
+
+  get tagsEnd(): number {
+    return this.columns.tagsEnd[this.index] as number;
+  }
+
+  get effectiveAt(): number | undefined {
+    return (this.flags & TRANSFER_FLAGS.date) === 0 ? undefined : this.columns.effectiveAt[this.index];
+  }
+}
