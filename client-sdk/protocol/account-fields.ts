@@ -1,8 +1,9 @@
 // How an account operation and its fields are described, and the limits of each type of field. account-operations.ts
 // has the descriptions.
+
+import type { AmountBounds } from '../model/account-operations.gen.ts';
 import type { WireKey } from './messages.ts';
 import type { ByteString } from './messages-accounts.ts';
-import type { AmountBounds } from './types/account-operations.gen.ts';
 
 /** The maximum size of an account id or a hold id. */
 export const ACCOUNT_ID_BYTES_MAX = 256;

@@ -1,6 +1,7 @@
 // Parses and validates an account operation (client.proto, `AccountOperation`) in any valid encoding, from its
 // description. rpc/protocol/packed-legs.ts has the fast parser.
 import { isUtf8 } from 'node:buffer';
+import type { AmountBounds } from '../model/account-operations.gen.ts';
 import {
   ACCOUNT_AMOUNT_MAX,
   ACCOUNT_ID_BYTES_MAX,
@@ -25,7 +26,6 @@ import { checkedTime, unzigzag } from './account-tags.ts';
 import { GENERATED_KEY_BYTES, KEY_BYTES_MAX } from './codec-parts.ts';
 import type { WireKey } from './messages.ts';
 import { type ByteString, textOfBytes, type WireAccountOperation } from './messages-accounts.ts';
-import type { AmountBounds } from './types/account-operations.gen.ts';
 import { latin1, tag, unknownField, WIRE_BYTES, WIRE_VARINT, WireError, type WireReader } from './wire.ts';
 
 const GENERATED_TAG = tag(1, WIRE_BYTES);

@@ -1,11 +1,12 @@
 // Writes the canonical encoding of account operations (client.proto, `AccountOperation`), from their description. Plain
 // legs have a hand-written writer, because nearly every operation is one.
+
+import type { AmountBounds } from '../model/account-operations.gen.ts';
 import { BOUND_NAMES, type Field, type FieldValue, NO_LIMIT, numberedValues } from './account-fields.ts';
 import { isPlainLeg, OPERATION_FIELDS, OPERATIONS } from './account-operations.ts';
 import { zigzag } from './account-tags.ts';
 import type { WireKey } from './messages.ts';
 import type { ByteString, WireAccountOperation, WireLeg } from './messages-accounts.ts';
-import type { AmountBounds } from './types/account-operations.gen.ts';
 import { bytesField, latin1, tag, varintBytes, WIRE_BYTES, WIRE_VARINT, writeLatin1, writeVarint } from './wire.ts';
 
 /** Field 10 of a Transaction. */

@@ -1,6 +1,8 @@
 // The one description of the account operations. The SDK's validation, the writer, the parser and the HTTP schemas read
 // it at run time. `make proto` generates their part of client.proto and their types from it: run it after a change.
 // docs/internals/accounts.md has the steps for a new field.
+
+import type { AccountCaptureExcess, AccountStatus } from '../model/account-operations.gen.ts';
 import {
   type Enumeration,
   type Field,
@@ -11,7 +13,6 @@ import {
   isSet,
   type OperationDescription,
 } from './account-fields.ts';
-import type { AccountCaptureExcess, AccountStatus } from './types/account-operations.gen.ts';
 
 export const ACCOUNT_STATUS: Enumeration<AccountStatus> = {
   name: 'AccountStatus',

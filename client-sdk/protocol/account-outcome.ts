@@ -1,36 +1,12 @@
 // Decodes an `AccountOutcome` and an `AccountDecline` (client.proto). Hand-written for speed: every transfer has one.
 
+import { DECLINE_REASONS, HOLD_STATES } from '../model/account-codes.ts';
 import { emptyBalances, setBalance } from './account-json.ts';
 import { textOfBytes, type WireAccountOperation, type WireDecline } from './messages-accounts.ts';
 import type { AccountDecline, AccountEffects, AccountHoldChange, AccountLeg } from './types/account-effects.ts';
 import { latin1, tag, WIRE_BYTES, WIRE_VARINT, WireError, WireReader } from './wire.ts';
 
-/**
- * An item's index in these lists is its numeric code on the wire and on disk, so only append to them. `make proto`
- * generates their enums in client.proto and their copies in consensus.
- */
-export const DECLINE_REASONS = [
-  undefined,
-  'UNKNOWN_ACCOUNT',
-  'ASSET_MISMATCH',
-  'ACCOUNT_CLOSED',
-  'ACCOUNT_FROZEN',
-  'OVERFLOW',
-  'INSUFFICIENT_FUNDS',
-  'LIMIT_EXCEEDED',
-  'ACCOUNT_EXISTS',
-  'HOLD_EXISTS',
-  'UNKNOWN_HOLD',
-  'HOLD_CAPTURED',
-  'HOLD_RELEASED',
-  'HOLD_EXPIRED',
-  'EXCEEDS_HOLD',
-  'UNKNOWN_TRANSFER',
-  'ALREADY_REVERSED',
-  'PERIOD_CLOSED',
-  'CONDITION_FAILED',
-] as const;
-export const HOLD_STATES = [undefined, 'open', 'captured', 'released', 'expired'] as const;
+export { DECLINE_REASONS, HOLD_STATES };
 
 const F1_VARINT = tag(1, WIRE_VARINT);
 const F1_BYTES = tag(1, WIRE_BYTES);

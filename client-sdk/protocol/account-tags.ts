@@ -1,8 +1,13 @@
 // The tags and the value date of a transaction: their limits and their canonical encoding (docs/grpc.md). They have
 // the same field numbers in a `Transaction` and in an `AccountOutcome`, so the leader copies them without decoding.
 import { isUtf8 } from 'node:buffer';
+import type { EncodedTags } from '../model/annotations.ts';
+import { unzigzag, zigzag } from '../model/bytes.ts';
 import { type ByteString, textOfBytes } from './messages-accounts.ts';
 import { latin1, tag, unknownField, WIRE_BYTES, WIRE_VARINT, WireError, WireReader } from './wire.ts';
+
+export type { EncodedTags };
+export { unzigzag, zigzag };
 
 /** The maximum number of tags in a request, a search or a filter. */
 export const TAGS_MAX = 8;
@@ -22,9 +27,6 @@ export interface WireTag {
   readonly name: ByteString;
   readonly value: ByteString;
 }
-
-/** The occurrences of field 13, sorted by name, each with its protobuf tag and length. Empty if there are no tags. */
-export type EncodedTags = ByteString;
 
 /** What a caller adds to the operations of a transaction. At least one of the two is set. */
 export interface WireAnnotations {
@@ -129,15 +131,6 @@ export class AnnotationsReader {
 export function checkedTime(time: number, what: string): number {
   if (time >= TIME_MIN && time <= TIME_MAX) return time;
   throw new WireError(`${what} is ${time}: expected milliseconds since 1970, in the years 1 to 9999`);
-}
-
-/** The varint that encodes a `sint64`. */
-export function zigzag(value: number): number {
-  return value < 0 ? -2 * value - 1 : 2 * value;
-}
-
-export function unzigzag(varint: number): number {
-  return varint % 2 === 0 ? varint / 2 : -(varint + 1) / 2;
 }
 
 function fieldOf(fieldTag: number, content: ByteString): ByteString {

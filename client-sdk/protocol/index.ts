@@ -1,6 +1,7 @@
 // The entry point of the protocol for the server in this repository, which imports it as `#protocol`: the codec of
 // client.proto, the service definition, and the wire primitives on which rpc/protocol builds the node's side.
 
+export type { SubmittedOperation } from '../model/account-operations.gen.ts';
 export { accountChangeCodec, attemptedLegCodec, decodeAnnotations, transactionRefCodec } from './account-annotations.ts';
 export {
   ACCOUNT_ID_BYTES_MAX,
@@ -48,6 +49,5 @@ export { allocate, copyRange } from './slab.ts';
 export { decodeSubmitResponse, encodeSubmitRequest, splitTransactions, TRANSACTION_TAG } from './stream-codec.ts';
 export { decodeTailMessage, encodeTailRequest } from './tail-codec.ts';
 export * from './transaction.ts';
-export type { SubmittedOperation } from './types/account-operations.gen.ts';
 export type { Denial } from './types/common.ts';
 export * from './wire.ts';

@@ -1,18 +1,10 @@
 // Account operations and declines of the client protocol as domain types. Field meanings are in client.proto.
-import type { AccountDeclineReason } from './types/account-effects.ts';
-import type { SubmittedOperation } from './types/account-operations.gen.ts';
 
-/** UTF-8 bytes as a string with one character for each byte. For ASCII this is the text itself. */
-export type ByteString = string;
+import type { SubmittedOperation } from '../model/account-operations.gen.ts';
+import type { ByteString } from '../model/bytes.ts';
 
-export interface WireDecline {
-  readonly reason: AccountDeclineReason;
-  readonly leg: number;
-  /** Empty if the reason applies to a hold or to the transaction to be reversed. */
-  readonly account: ByteString;
-  /** The index of the failing operation. Absent before cluster format 3. */
-  readonly operation?: number;
-}
+export type { Decline as WireDecline } from '../model/account-codes.ts';
+export type { ByteString };
 
 /** An operation as a client sends it. A node converts hold ids and keys to the digests by which it looks them up. */
 export type WireAccountOperation = SubmittedOperation<ByteString, { readonly kind: 'generated' | 'named'; readonly bytes: Uint8Array }>;

@@ -1,6 +1,8 @@
 // Hand-written protobuf primitives for the messages on the hot path: varints that are safe integers, and
 // length-delimited fields. The codecs and transaction.ts define the fields. Generated code encodes all other messages.
 
+export { bytesField, numberField, varintBytes } from '../model/protobuf-fields.ts';
+
 /** Received bytes that violate the protocol. */
 export class WireError extends Error {
   override readonly name = 'WireError';
@@ -26,14 +28,6 @@ const LOOP_BYTES_MAX = 40;
 /** Nesting depth of unknown groups: the recursion limit of the reference implementation. */
 const GROUP_DEPTH_MAX = 100;
 
-/** The size of `value` as a varint. `value` is a non-negative safe integer. */
-export function varintBytes(value: number): number {
-  if (value < 0x80) return 1;
-  let bytes = 1;
-  for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 0x80)) bytes++;
-  return bytes;
-}
-
 /** Writes `value` at `at` in the shortest form; returns the position after it. */
 export function writeVarint(target: Uint8Array, at: number, value: number): number {
   let rest = value;
@@ -52,16 +46,6 @@ export function writeVarint(target: Uint8Array, at: number, value: number): numb
 /** The tag of a field. It fits in one byte for field numbers below 16. */
 export function tag(field: number, wireType: number): number {
   return field * 8 + wireType;
-}
-
-/** The encoded size of an integer field with its tag. The value 0 is omitted. */
-export function numberField(value: number): number {
-  return value === 0 ? 0 : 1 + varintBytes(value);
-}
-
-/** The encoded size of a length-delimited field with its tag. */
-export function bytesField(length: number): number {
-  return 1 + varintBytes(length) + length;
 }
 
 /** A string with its UTF-8 size. It is encoded directly into the target, without an intermediate Buffer. */

@@ -1,6 +1,6 @@
 // The layout of an account's fixed-width fields: sixteen 32-bit words. Wider numbers are little-endian. The table, its
 // views and snapshots all work on these words, so that none of them needs an object for each account.
-import { bigintOf } from '../vocabulary/bytes.ts';
+import { bigintOf } from '#model/bytes.js';
 
 export const PAGE_BITS = 12;
 export const PAGE_ROWS = 2 ** PAGE_BITS;

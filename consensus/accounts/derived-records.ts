@@ -1,10 +1,10 @@
 // The ids and contents of the records that account effects add to the key index (log/FORMAT.md, "Account effects").
 // Each is written once. No client can choose a named key whose digest equals one of these ids.
 
+import { ByteReader, ByteWriter, bytesOf } from '#model/bytes.js';
 import { type ByteString, type Decline, HOLD_STATES, type HoldState } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { ID_BYTES } from '../vocabulary/batch.ts';
-import { ByteReader, ByteWriter, bytesOf } from '../vocabulary/bytes.ts';
 import { KIND_OPERATION_DECLINE, readPosting, writePosting } from './effects.ts';
 import type { EndedHold } from './holds.ts';
 

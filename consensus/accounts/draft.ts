@@ -1,8 +1,9 @@
 // The working copy of what one transaction changes. The rules modify only the draft, so discarding it undoes all
 // operations of the transaction.
+
+import type { LegPosting } from '#model/posting-layout.js';
 import type { ByteString, EncodedTags, GrantFields, HoldState, OtherKey } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
-import type { LegPosting } from '../vocabulary/posting-layout.ts';
 import type { Posting } from './effects.ts';
 import { Grant } from './grant.ts';
 import type { EndedHold, Hold } from './holds.ts';

@@ -1,5 +1,17 @@
 // The postings in the effects of a transaction, which specify the changes that every node applies to its accounts.
 // log/FORMAT.md ("Account effects") has the layout. outcome.ts writes the other part of the effects.
+
+import { ByteReader, type ByteWriter, uint32At } from '#model/bytes.js';
+import {
+  EFFECTS_HEADER_BYTES,
+  KIND_DATE,
+  KIND_LEG,
+  KIND_REVERSAL_LEG,
+  KIND_TAGS,
+  LEG_AT,
+  type LegPosting,
+  writeLeg,
+} from '#model/posting-layout.js';
 import {
   type ByteString,
   DECLINE_REASONS,
@@ -12,17 +24,6 @@ import {
 } from '../vocabulary/accounts.ts';
 import { assert, defined, unreachable } from '../vocabulary/assert.ts';
 import { ID_BYTES } from '../vocabulary/batch.ts';
-import { ByteReader, type ByteWriter, uint32At } from '../vocabulary/bytes.ts';
-import {
-  EFFECTS_HEADER_BYTES,
-  KIND_DATE,
-  KIND_LEG,
-  KIND_REVERSAL_LEG,
-  KIND_TAGS,
-  LEG_AT,
-  type LegPosting,
-  writeLeg,
-} from '../vocabulary/posting-layout.ts';
 import type { Hold } from './holds.ts';
 
 const KIND_OPEN = 3;

@@ -1,9 +1,10 @@
 // What a scoped caller may write. `checkRequest` checks what a request names, before its key is looked up.
 // `checkEffects` then checks the accounts behind its holds and reversals, and `checkOutcome` does so for a duplicate.
 // Each returns the first violation as a message. A message names no account, key or hold that the request does not.
+
+import { textOf } from '#model/bytes.js';
 import type { TransferRequest } from '#model/request-columns.js';
 import { type AccountOperation, type ByteString, isForced, type Right, setsLimits } from '../vocabulary/accounts.ts';
-import { textOf } from '../vocabulary/bytes.ts';
 import type { Refusal, Submission } from '../vocabulary/types.ts';
 import { legsIn } from './effects.ts';
 import type { Grant } from './grant.ts';

@@ -1,6 +1,7 @@
 // The rights of one scoped caller. grant-checks.ts applies them to writes, and visible-outcome.ts to results.
+
+import { byteString } from '#model/bytes.js';
 import { type ByteString, type GrantFields, RIGHTS, type Right } from '../vocabulary/accounts.ts';
-import { byteString } from '../vocabulary/bytes.ts';
 
 /** The maximum number of grants in a partition. */
 export const GRANTS_MAX = 1_000;

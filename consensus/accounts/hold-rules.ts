@@ -1,7 +1,8 @@
 // The rules of the operations on holds. docs/internals/accounts.md has their states.
+
+import { byteString } from '#model/bytes.js';
 import type { ByteString, HoldId } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
-import { byteString } from '../vocabulary/bytes.ts';
 import { type Posting, placementIn, tagsIn } from './effects.ts';
 import { type EndedHold, type Hold, isDue } from './holds.ts';
 import { checkMovement, checkNotClosed, largestAllowed } from './movement-checks.ts';

@@ -1,11 +1,12 @@
 // Builds the transactions that a leader appends for account operations: an accepted request with its effects, the void
 // that records a decline, and the request that expires a hold.
+
+import type { Annotations } from '#model/annotations.js';
+import { ByteWriter, bytesOf } from '#model/bytes.js';
+import { beginEffects, EFFECTS_HEADER_BYTES, endEffects } from '#model/posting-layout.js';
+import { writeHeader } from '#model/protobuf-fields.js';
 import type { Decline } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
-import { ByteWriter, bytesOf } from '../vocabulary/bytes.ts';
-import { beginEffects, EFFECTS_HEADER_BYTES, endEffects } from '../vocabulary/posting-layout.ts';
-import { writeHeader } from '../vocabulary/protobuf-fields.ts';
-import type { Annotations } from '../vocabulary/transfer-row.ts';
 import type { Key, Submission } from '../vocabulary/types.ts';
 import { NO_CONTENT } from './derived-records.ts';
 import type { Attempt, Draft } from './draft.ts';

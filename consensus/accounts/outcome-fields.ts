@@ -1,6 +1,7 @@
 // Splits an `AccountOutcome` that outcome.ts has written into its fields. They are all varints or length-delimited.
+
+import { ByteReader, byteString } from '#model/bytes.js';
 import type { ByteString } from '../vocabulary/accounts.ts';
-import { ByteReader, byteString } from '../vocabulary/bytes.ts';
 
 /** The numbers of the fields, as in client.proto. */
 export const OUTCOME = { account: 1, leg: 2, hold: 3, caller: 5, change: 7, reverses: 8, effectiveAt: 12 } as const;

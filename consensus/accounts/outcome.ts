@@ -1,9 +1,10 @@
 // Writes the protobuf messages of client.proto that a leader creates itself: the outcome of account operations, and the
 // transactions that record a decline or an expiry. All are in the canonical encoding.
-import { ACCOUNT_STATUSES, type ByteString, DECLINE_REASONS, type Decline, HOLD_STATES } from '../vocabulary/accounts.ts';
-import { type ByteWriter, byteString } from '../vocabulary/bytes.ts';
+
+import type { Annotations } from '#model/annotations.js';
+import { type ByteWriter, byteString } from '#model/bytes.js';
 import {
-  numberBytes,
+  numberField,
   textBytes,
   varintBytes,
   writeHeader,
@@ -11,8 +12,8 @@ import {
   writeOptionalNumber,
   writeText,
   writeTime,
-} from '../vocabulary/protobuf-fields.ts';
-import type { Annotations } from '../vocabulary/transfer-row.ts';
+} from '#model/protobuf-fields.js';
+import { ACCOUNT_STATUSES, type ByteString, DECLINE_REASONS, type Decline, HOLD_STATES } from '../vocabulary/accounts.ts';
 import type { Key } from '../vocabulary/types.ts';
 import type { Attempt, Draft } from './draft.ts';
 
@@ -34,7 +35,7 @@ export function writeOutcome(writer: ByteWriter, { accounts, postings, holdChang
     const digits = amount.toString();
     const code = HOLD_STATES.indexOf(state);
     const expiryBytes = expiresAt === undefined ? 0 : 1 + varintBytes(expiresAt);
-    writeHeader(writer, 3, textBytes(id) + numberBytes(from) + numberBytes(to) + numberBytes(code) + textBytes(digits) + expiryBytes);
+    writeHeader(writer, 3, textBytes(id) + numberField(from) + numberField(to) + numberField(code) + textBytes(digits) + expiryBytes);
     writeText(writer, 1, id);
     writeNumber(writer, 2, from);
     writeNumber(writer, 3, to);
@@ -51,7 +52,7 @@ export function writeDeclineOutcome(writer: ByteWriter, { reason, leg, account, 
   const code = DECLINE_REASONS.indexOf(isReleased ? reason : 'LIMIT_EXCEEDED');
   const exactCode = isReleased ? 0 : DECLINE_REASONS.indexOf(reason);
   const operationBytes = operation === undefined ? 0 : 1 + varintBytes(operation);
-  writeHeader(writer, 4, numberBytes(code) + numberBytes(leg) + textBytes(account) + numberBytes(exactCode) + operationBytes);
+  writeHeader(writer, 4, numberField(code) + numberField(leg) + textBytes(account) + numberField(exactCode) + operationBytes);
   writeNumber(writer, 1, code);
   writeNumber(writer, 2, leg);
   writeText(writer, 3, account);
@@ -90,7 +91,7 @@ export interface OutcomeDetails extends Partial<Pick<Draft, 'changes' | 'reverse
 /** Writes a message whose fields are numbered from 1. */
 function writeMessage(writer: ByteWriter, field: number, values: readonly (ByteString | number)[]): void {
   let length = 0;
-  for (const value of values) length += typeof value === 'string' ? textBytes(value) : numberBytes(value);
+  for (const value of values) length += typeof value === 'string' ? textBytes(value) : numberField(value);
   writeHeader(writer, field, length);
   for (const [at, value] of values.entries()) {
     if (typeof value === 'string') writeText(writer, at + 1, value);

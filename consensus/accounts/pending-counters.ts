@@ -1,6 +1,6 @@
 // The counters of accounts after the leader's pending transfer rows, in a hash table without objects. Applying a
 // transfer removes nothing: a slot is outdated once the account's own last offset has reached that of the slot.
-import { keepLoads } from '../vocabulary/groups.ts';
+import { keepLoads } from '#model/groups.js';
 import { hashWord } from '../vocabulary/key-rows.ts';
 import type { NumericAccount } from './numeric-account.ts';
 

@@ -1,11 +1,11 @@
 // The rules of accounts: what each operation does, and in which order its reasons for a decline are checked. A pure
 // function of the operations, the earlier state and the timestamp. Only the leader runs it.
 // hold-rules.ts has the operations on holds.
-import type { AmountBounds } from '../vocabulary/account-operations.gen.ts';
+import type { AmountBounds } from '#model/account-operations.gen.js';
+import { LEG_BYTES } from '#model/posting-layout.js';
 import type { AccountOperation } from '../vocabulary/accounts.ts';
 import { unreachable } from '../vocabulary/assert.ts';
 import { EFFECTS_BYTES_MAX } from '../vocabulary/batch.ts';
-import { LEG_BYTES } from '../vocabulary/posting-layout.ts';
 import type { Draft } from './draft.ts';
 import { legsIn, tagsIn } from './effects.ts';
 import { adjust, capture, expire, hold, release } from './hold-rules.ts';

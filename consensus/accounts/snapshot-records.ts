@@ -1,9 +1,10 @@
 // Encodes and decodes the accounts, open holds and grants in a snapshot's tables (log/FORMAT.md, "Account effects").
 // Both the encoder and the decoder verify that debits equal credits in every asset. Neither allocates memory per
 // account when accounts share their settings.
+
+import { ByteReader, ByteWriter } from '#model/bytes.js';
 import type { ByteString, GrantFields } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
-import { ByteReader, ByteWriter } from '../vocabulary/bytes.ts';
 import { AccountBook } from './account-book.ts';
 import { COUNTER_WORDS, CREDITS, DEBITS, LAST_OFFSET, numberAt, OPENED_AT, ROW_WORDS, setNumber, TRANSACTIONS } from './account-row.ts';
 import type { AccountTable, NewRow } from './account-table.ts';

@@ -1,9 +1,10 @@
 // Posts the transfers of a request from its columns. It resolves the accounts of a whole group first, and then decides
 // one transfer after another. It accepts legs between open accounts that are within their limits, with counters that a
 // `number` holds exactly, and leaves all else to rules.ts. Both produce the same effects (docs/internals/accounts.md).
+
+import { GROUP_MAX } from '#model/groups.js';
 import { type RequestColumns, TRANSFER_LEGS_MAX, type TransferRequest } from '#model/request-columns.js';
-import { GROUP_MAX } from '../vocabulary/groups.ts';
-import type { PostedAccount, PostedTransfer } from '../vocabulary/transfer-row.ts';
+import type { PostedAccount, PostedTransfer } from '#model/transfer-row.js';
 import { NO_ACCOUNT } from './id-index.ts';
 import type { NumericAccount } from './numeric-account.ts';
 import type { PendingAccounts } from './pending-accounts.ts';

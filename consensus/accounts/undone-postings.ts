@@ -1,10 +1,11 @@
 // The postings that a report over a past time excludes, summed by account. Subtracting them from a view of the table
 // gives the counters of that time (docs/internals/accounts.md).
+
+import { ByteReader, uint32At } from '#model/bytes.js';
+import { PostedColumns } from '#model/posted-columns.js';
+import { EFFECTS_HEADER_BYTES, KIND_LEG, KIND_REVERSAL_LEG, KIND_TAGS, LEG_AT, LEG_BYTES } from '#model/posting-layout.js';
 import { assert } from '../vocabulary/assert.ts';
 import { RowCursor } from '../vocabulary/batch.ts';
-import { ByteReader, uint32At } from '../vocabulary/bytes.ts';
-import { PostedColumns } from '../vocabulary/posted-columns.ts';
-import { EFFECTS_HEADER_BYTES, KIND_LEG, KIND_REVERSAL_LEG, KIND_TAGS, LEG_AT, LEG_BYTES } from '../vocabulary/posting-layout.ts';
 import type { Entry } from '../vocabulary/types.ts';
 import { readPosting } from './effects.ts';
 

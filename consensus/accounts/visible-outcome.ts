@@ -1,9 +1,10 @@
 // What a scoped caller may see of an `AccountOutcome` (client.proto, "Scoped callers"). It copies only the fields that
 // it knows, so a new field is hidden by default.
+
+import { ByteWriter } from '#model/bytes.js';
+import { varintBytes, writeHeader } from '#model/protobuf-fields.js';
+import type { TransferOutcome, TransferRow } from '#model/transfer-row.js';
 import type { ByteString } from '../vocabulary/accounts.ts';
-import { ByteWriter } from '../vocabulary/bytes.ts';
-import { varintBytes, writeHeader } from '../vocabulary/protobuf-fields.ts';
-import type { TransferOutcome, TransferRow } from '../vocabulary/transfer-row.ts';
 import type { Grant } from './grant.ts';
 import { EXPIRY_TYPE } from './outcome.ts';
 import { accountIdsIn, fieldsIn, messagesIn, OUTCOME, type OutcomeField, positionsIn, textIn } from './outcome-fields.ts';

@@ -1,6 +1,7 @@
 // The input and result types of the leader's admission check.
+
+import type { TransferRow } from '#model/transfer-row.js';
 import type { Decline } from '../vocabulary/accounts.ts';
-import type { TransferRow } from '../vocabulary/transfer-row.ts';
 import type { NamedKeyRecord, Refusal, Submission, SubmitResult } from '../vocabulary/types.ts';
 
 /**

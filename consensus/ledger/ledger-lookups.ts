@@ -1,6 +1,7 @@
 // Serves the lookups that the account rules need, from the ledger's memory and from what the leader has read from disk.
 // It can also list the lookups that a request still requires, so that they can run in one batch.
 
+import { byteString } from '#model/bytes.js';
 import { clearedHoldId, endedHoldId, endedHoldOf, reversedId } from '../accounts/derived-records.ts';
 import type { Posting } from '../accounts/effects.ts';
 import type { EndedHold } from '../accounts/holds.ts';
@@ -8,7 +9,6 @@ import type { PendingAccounts } from '../accounts/pending-accounts.ts';
 import type { ReportedHolds } from '../accounts/reported-holds.ts';
 import { LOOKUP_NEEDED, type LookupOutcome, type RuleLookups, type UnreadableLegs } from '../accounts/rule-context.ts';
 import type { AccountOperation, ByteString } from '../vocabulary/accounts.ts';
-import { byteString } from '../vocabulary/bytes.ts';
 import type { Key } from '../vocabulary/types.ts';
 import type { AccountLookup, RequiredLookups } from './account-lookup.ts';
 import type { NamedKeyLookup } from './admission.ts';

@@ -1,10 +1,11 @@
 // The results of admission for submissions that are not appended: refusals, and the responses for a key that is used.
+
+import { writePlainContent } from '#model/posted-columns.js';
 import type { AccountTable } from '../accounts/account-table.ts';
 import { GRANTS_MAX } from '../accounts/grant.ts';
 import type { Undecided } from '../accounts/rule-context.ts';
 import { LOGGED_TAGS_MAX } from '../accounts/tags.ts';
 import { ID_BYTES, loggedBytesOf } from '../vocabulary/batch.ts';
-import { writePlainContent } from '../vocabulary/posted-columns.ts';
 import type { ClusterLimits, Refusal, Submission } from '../vocabulary/types.ts';
 import type { AdmissionDecision } from './admission.ts';
 import type { KeyHolder } from './overlay.ts';

@@ -1,8 +1,8 @@
 // The interface that a running node offers to rpc and cmd. The driver implements it.
 
+import type { ReplyOutcome } from '#model/transfer-row.js';
 import type { DeclineReason } from '../vocabulary/accounts.ts';
 import { STATE_READ_VALUES_BYTES_MAX } from '../vocabulary/limits.ts';
-import type { ReplyOutcome } from '../vocabulary/transfer-row.ts';
 import type {
   Committed,
   DamagedRange,

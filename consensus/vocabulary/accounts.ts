@@ -1,32 +1,16 @@
 // The server's types for account operations and declines. The operations are generated from their description in the
 // protocol, whose parser has validated them.
+import type { SubmittedOperation } from '#model/account-operations.gen.js';
+import type { Caller, EncodedTags } from '#model/annotations.js';
+import type { ByteString } from '#model/bytes.js';
 import { TRANSFER_FLAGS, type TransferRequest } from '#model/request-columns.js';
-import { ACCOUNT_STATUSES, DECLINE_REASONS, HOLD_STATES } from './account-codes.gen.ts';
-import type { AccountStatus, SubmittedOperation } from './account-operations.gen.ts';
 
-export type { AccountStatus };
-export { ACCOUNT_STATUSES, DECLINE_REASONS, HOLD_STATES };
-
-/** Bytes as a string with one character for each byte. Such strings compare like their bytes, and can key a `Map`. */
-export type ByteString = string;
-
-/** See accounts/tags.ts. Empty if there are none. */
-export type EncodedTags = ByteString;
+export { DECLINE_REASONS, type Decline, type DeclineReason, HOLD_STATES, type HoldState } from '#model/account-codes.js';
+export { ACCOUNT_STATUSES, type AccountStatus } from '#model/account-operations.gen.js';
+export type { ByteString, EncodedTags };
 
 /** The largest amount and the largest counter. */
 export const AMOUNT_MAX = 2n ** 128n - 1n;
-
-export type HoldState = NonNullable<(typeof HOLD_STATES)[number]>;
-export type DeclineReason = NonNullable<(typeof DECLINE_REASONS)[number]>;
-
-export interface Decline {
-  readonly reason: DeclineReason;
-  readonly leg: number;
-  /** Empty if the reason applies to a hold or to the transaction to be reversed. */
-  readonly account: ByteString;
-  /** The index of the failing operation. Absent before cluster format 3. */
-  readonly operation?: number;
-}
 
 export interface HoldId {
   readonly id: ByteString;
@@ -64,8 +48,7 @@ export interface AccountRequest {
   readonly operations: readonly AccountOperation[];
   /** The value date and the tags, if the request has either. */
   readonly annotations?: { readonly effectiveAt: number | undefined; readonly tags: EncodedTags } | undefined;
-  /** The names of the caller and of its proxy. Either may be empty. */
-  caller?: { readonly name: ByteString; readonly via: ByteString } | undefined;
+  caller?: Caller | undefined;
   /** The key as the client sent it, for the void that records a decline. */
   readonly keyBytes: Uint8Array;
 }

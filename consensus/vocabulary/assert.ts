@@ -1,8 +1,7 @@
 // Assertions that stay enabled in production. A failed assertion is a programming error and terminates the process.
+import { AssertionError } from '#model/assertion.js';
 
-export class AssertionError extends Error {
-  override readonly name = 'AssertionError';
-}
+export { AssertionError };
 
 /** Throws unless `condition` holds. Use one assertion for each condition. */
 export function assert(condition: boolean, message: string): asserts condition {

@@ -3,11 +3,11 @@
 // them. In every format, LevelDB's file lock on this directory protects the whole data directory. The lock is released
 // even by kill -9.
 
+import { uint32At } from '#model/bytes.js';
 import { type ClusterFormat, highestFormat, NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { KeyStore, NamedKeysView } from '../../consensus/ports/key-index.ts';
 import { assert, checkInteger } from '../../consensus/vocabulary/assert.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
-import { uint32At } from '../../consensus/vocabulary/bytes.ts';
 import { isAscending, KEY_ROW_BYTES, type KeyRows, keyCountOf, keyOffsetAt, lastRowOf } from '../../consensus/vocabulary/key-rows.ts';
 import { KEY_INDEX_WRITE_MS, STORE_LOAD_PAIRS, STORE_READ_PAIRS } from '../../consensus/vocabulary/limits.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';

@@ -1,6 +1,9 @@
 // Adds a transfer to the columns of its message, and presents it as a `Submission`. Admission reads the columns. The
 // getters derive the general form, which only a retry, a refusal or a decline needs.
+
+import { ByteWriter } from '#model/bytes.js';
 import { DIGEST_BYTES, type RequestColumns, TRANSFER_FLAGS, TransferRequest } from '#model/request-columns.js';
+import { writeTransaction } from '#model/transfer-expansion.js';
 import {
   type ByteString,
   latin1,
@@ -11,8 +14,6 @@ import {
   type WirePipelining,
 } from '#protocol';
 import type { AccountOperation, AccountRequest } from '../../consensus/vocabulary/accounts.ts';
-import { ByteWriter } from '../../consensus/vocabulary/bytes.ts';
-import { writeTransaction } from '../../consensus/vocabulary/transfer-expansion.ts';
 import type { Key, Lock, Submission } from '../../consensus/vocabulary/types.ts';
 import { contentDigest, contentOf, keyDigest } from './digests.ts';
 import type { ScannedLegs } from './leg-scanner.ts';

@@ -129,6 +129,7 @@ test('no files and no folders import from each other, not even types', () => {
     'rpc/*.ts',
     'client-sdk/src/*.ts',
     'client-sdk/protocol/*.ts',
+    'client-sdk/model/*.ts',
   );
   const sources = product.map((path) => ({ path, text: read(path) }));
   assert.deepEqual(importsInCycles(sources, 'files'), []);

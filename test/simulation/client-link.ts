@@ -2,9 +2,9 @@
 // unknown outcome. Submits to one node in the same instant are batched into one message of one stream. The stream
 // preserves their order, and ends when the server process exits.
 
+import { encodedOutcome } from '#model/transfer-row.js';
 import type { Random } from '../../cmd/shared/random.ts';
 import type { PartitionService, SubmitReply, SubmitStream } from '../../consensus/ports/service.ts';
-import { encodedOutcome } from '../../consensus/vocabulary/transfer-row.ts';
 import type { NodeId, SubmitResult } from '../../consensus/vocabulary/types.ts';
 import type { Attempt, Oracle } from './oracle.ts';
 import type { SimProcess } from './process.ts';

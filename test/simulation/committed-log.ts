@@ -2,8 +2,8 @@
 // Each entry is checked when it is added: offsets have no gaps, each key occurs at most once, no conflict was missed,
 // and the index of each batch is correct.
 import { decodeAccountOutcome, encodeTransaction, parseTransaction, VOID_TYPE } from '@ledgerline/client/internal';
+import { TransferRow } from '#model/transfer-row.js';
 import { type BatchRow, batchRows, batchTransactions, outcomeOf } from '../../consensus/vocabulary/batch.ts';
-import { TransferRow } from '../../consensus/vocabulary/transfer-row.ts';
 import type { ClusterLimits, Entry } from '../../consensus/vocabulary/types.ts';
 import { shortDigest } from '../../rpc/protocol/digests.ts';
 import { parseEnvelope } from '../../rpc/protocol/envelope.ts';

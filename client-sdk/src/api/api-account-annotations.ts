@@ -1,5 +1,5 @@
 // The public types of tags and value dates, and of what the log records about an account transaction.
-import type { AccountStatus } from '../../protocol/types/account-operations.gen.ts';
+import type { AccountStatus } from '../../model/account-operations.gen.ts';
 import type { KeyInput } from '../../protocol/types/common.ts';
 
 /**

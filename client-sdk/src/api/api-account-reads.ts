@@ -1,7 +1,7 @@
 // The public types of account reads: balances, listings, open holds, statements, transactions, totals and the tree.
 
+import type { AccountStatus } from '../../model/account-operations.gen.ts';
 import type { AccountDecline, AccountEffects, AccountHoldChange } from '../../protocol/types/account-effects.ts';
-import type { AccountStatus } from '../../protocol/types/account-operations.gen.ts';
 import type { CallOptions, KeyInput } from './api.ts';
 import type { AccountAnnotations, Tags, TransactionRef } from './api-account-annotations.ts';
 import type { AccountKey } from './api-account-inputs.gen.ts';

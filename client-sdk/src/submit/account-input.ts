@@ -1,6 +1,7 @@
 // Validates the arguments of account writes against their description, and copies them into operations. Unlike
 // `submit`, it rejects unknown fields: ignoring a misspelled `amount` would capture a whole hold. It throws INVALID.
 import { isUtf8 } from 'node:buffer';
+import type { AmountBounds } from '../../model/account-operations.gen.ts';
 import {
   ACCOUNT_AMOUNT_MAX,
   ACCOUNT_ID_BYTES_MAX,
@@ -20,7 +21,6 @@ import {
 import { byOperation, isPlainLeg, OPERATION_FIELDS, OPERATIONS, type OperationKind } from '../../protocol/account-operations.ts';
 import type { WireKey } from '../../protocol/messages.ts';
 import { type ByteString, byteStringOf, type WireAccountOperation } from '../../protocol/messages-accounts.ts';
-import type { AmountBounds } from '../../protocol/types/account-operations.gen.ts';
 import { latin1 } from '../../protocol/wire.ts';
 import type { AccountKey, AccountLegInput, AccountOpen } from '../api/api-account-inputs.gen.ts';
 import type { AccountTransfer } from '../api/api-accounts.ts';

@@ -1,9 +1,9 @@
 // Finds the changes of grants that a restore to an earlier point undoes. A lost revocation gives a leaked credential
 // its rights back, so the operator is warned unless the omitted log was read in full and has no such change.
 
+import { textOf } from '#model/bytes.js';
 import { postingsOf } from '../../../consensus/accounts/effects.ts';
 import { batchRows } from '../../../consensus/vocabulary/batch.ts';
-import { textOf } from '../../../consensus/vocabulary/bytes.ts';
 import type { Entry } from '../../../consensus/vocabulary/types.ts';
 
 /** Bounds the time that the search adds to a restore. An archive can have years of log after the target. */

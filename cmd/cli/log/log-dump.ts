@@ -3,11 +3,11 @@
 
 import type { CommittedTransaction } from '@ledgerline/client';
 import { committedTransaction } from '@ledgerline/client/internal';
+import { textOf } from '#model/bytes.js';
 import { splitTransactions, WireError } from '#protocol';
 import { postingsOf } from '../../../consensus/accounts/effects.ts';
 import { type Membership, MembershipError, membershipTextOf, readMembership } from '../../../consensus/ports/membership.ts';
 import { batchOutcomes, batchRows, batchTransactions, isBatch } from '../../../consensus/vocabulary/batch.ts';
-import { textOf } from '../../../consensus/vocabulary/bytes.ts';
 import { toHex } from '../../../log/format/bytes.ts';
 import { chainDigest } from '../../../log/format/chain-digest.ts';
 import type { SegmentInventory } from '../../../log/inspect/partition-inventory.ts';

@@ -1,9 +1,9 @@
 // Finds the transaction that placed a hold which ended before cluster format 3, because no record has its offset.
 
+import { bytesOf } from '#model/bytes.js';
 import { placementIn, postingsOf } from '../../accounts/effects.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
 import { batchRows } from '../../vocabulary/batch.ts';
-import { bytesOf } from '../../vocabulary/bytes.ts';
 import { type AccountHistory, UNAVAILABLE } from './account-history.ts';
 import { HistoryError } from './leg-chain.ts';
 import { entriesFrom } from './log-scan.ts';

@@ -1,4 +1,6 @@
 // Reads one hold, open or ended, and finds its transactions (docs/internals/accounts.md, "Reading a hold").
+
+import { byteString } from '#model/bytes.js';
 import type { AccountBook } from '../../accounts/account-book.ts';
 import { endedHoldId, endedHoldOf } from '../../accounts/derived-records.ts';
 import { placementIn, postingsOf } from '../../accounts/effects.ts';
@@ -9,7 +11,6 @@ import type { FoundHold, OffsetRange } from '../../ports/account-reads.ts';
 import type { ByteString, HoldId } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import { outcomeOf } from '../../vocabulary/batch.ts';
-import { byteString } from '../../vocabulary/bytes.ts';
 import { UNAVAILABLE } from './account-history.ts';
 import type { HoldPlacements, PlacementSource } from './hold-placements.ts';
 import { HistoryError, LegChain } from './leg-chain.ts';

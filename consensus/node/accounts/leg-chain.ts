@@ -1,15 +1,15 @@
 // The transactions with legs on one account. Each links to the previous one, and every 32nd is a checkpoint in the key
 // index, so any offset is reached by a binary search and at most 32 reads of the log (docs/internals/accounts.md).
 
+import { uint32At } from '#model/bytes.js';
+import { KIND_LEG, KIND_REVERSAL_LEG, LEG_AT, LEG_BYTES } from '#model/posting-layout.js';
 import { CHECKPOINT_TRANSACTIONS, checkpointId } from '../../accounts/derived-records.ts';
 import { postingsReader, readPosting } from '../../accounts/effects.ts';
 import type { ChainHead } from '../../accounts/ordered-records.ts';
 import type { Account } from '../../accounts/table-view.ts';
 import type { OffsetRange } from '../../ports/account-reads.ts';
 import { assert, defined } from '../../vocabulary/assert.ts';
-import { uint32At } from '../../vocabulary/bytes.ts';
 import { BATCH_TRANSACTIONS_MAX } from '../../vocabulary/limits.ts';
-import { KIND_LEG, KIND_REVERSAL_LEG, LEG_AT, LEG_BYTES } from '../../vocabulary/posting-layout.ts';
 import type { ArchiveWait } from '../log/archive-fetches.ts';
 import { type AccountHistory, type LoggedTransaction, UNAVAILABLE } from './account-history.ts';
 import type { ReadPacer } from './read-pacer.ts';

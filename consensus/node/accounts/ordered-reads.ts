@@ -1,9 +1,9 @@
 // Reads ranges of the ordered records in the key index, a slice at a time. A read rejects with `HistoryError`.
 
+import { byteString, bytesOf } from '#model/bytes.js';
 import type { OrderedRecord } from '../../accounts/ordered-records.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
 import { ID_BYTES } from '../../vocabulary/batch.ts';
-import { byteString, bytesOf } from '../../vocabulary/bytes.ts';
 import { KEY_CONTENT_AT, KEY_FLAG_VOID, KEY_FLAGS_AT, KEY_ROW_BYTES, type KeyRows, keyOffsetAt } from '../../vocabulary/key-rows.ts';
 import { type AccountHistory, UNAVAILABLE } from './account-history.ts';
 import { HistoryError } from './leg-chain.ts';

@@ -1,5 +1,7 @@
 // What a scoped caller may read (client.proto, "Scoped callers"): the check of each query, and what is removed from its
 // result. Reports scan only the ranges of ids that the caller may read.
+
+import { ByteWriter } from '#model/bytes.js';
 import type { Grant } from '../../accounts/grant.ts';
 import { checkHoldId, checkKey, checkMovement, checkRight, type Violation } from '../../accounts/grant-checks.ts';
 import { type IdRange, prefixRange, successorOf } from '../../accounts/ordered-ids.ts';
@@ -15,7 +17,6 @@ import type {
 } from '../../ports/account-reads.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
-import { ByteWriter } from '../../vocabulary/bytes.ts';
 
 type Query = AccountQuery | AccountScanQuery;
 type QueryOf<One, Kind> = One extends { readonly kind: infer Kinds } ? (Kind extends Kinds ? One : never) : never;

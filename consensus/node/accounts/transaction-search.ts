@@ -1,5 +1,7 @@
 // Finds account transactions by their tags, and reads them from the log with their assets and their reversal. The cost
 // of a search follows its rarest tag (docs/internals/accounts.md). A read rejects rather than omit a match.
+
+import { byteString } from '#model/bytes.js';
 import type { AccountTable } from '../../accounts/account-table.ts';
 import { reversedId } from '../../accounts/derived-records.ts';
 import { holdDigestOf, postingsOf, tagsIn } from '../../accounts/effects.ts';
@@ -10,7 +12,6 @@ import type { AnswerOf, FoundTransaction, LoggedDecoder, OffsetRange, SearchQuer
 import type { ByteString } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import { outcomeOf } from '../../vocabulary/batch.ts';
-import { byteString } from '../../vocabulary/bytes.ts';
 import { ACCOUNT_PAGE_BYTES_MAX, STATEMENT_PAGE_LINES_MAX } from '../../vocabulary/limits.ts';
 import type { ArchiveWait } from '../log/archive-fetches.ts';
 import { type AccountHistory, type LoggedTransaction, UNAVAILABLE } from './account-history.ts';

@@ -1,7 +1,8 @@
 // Rules out the keys of a message's transfers by the Bloom filters of the key index, in groups.
+
+import { GROUP_MAX } from '#model/groups.js';
 import { DIGEST_BYTES, type TransferRequest } from '#model/request-columns.js';
 import type { KeyStore } from '../../ports/key-index.ts';
-import { GROUP_MAX } from '../../vocabulary/groups.ts';
 import type { Submission } from '../../vocabulary/types.ts';
 
 const isAbsent = new Uint8Array(GROUP_MAX);

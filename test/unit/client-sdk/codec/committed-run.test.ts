@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { ledgerline } from '#client-sdk/gen/client.js';
-import { ByteWriter } from '../../../../consensus/vocabulary/bytes.ts';
+import { ByteWriter } from '#model/bytes.js';
 import { decodeSubmitRequest, encodeSubmitResponse, type ResultRun } from '../../../../rpc/protocol/submit-codec.ts';
 
 const { SubmitRequest, SubmitResponse } = ledgerline.client.v1;

@@ -1,9 +1,9 @@
 // The ids of derived and ordered records are part of the disk format.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { byteString, bytesOf } from '#model/bytes.js';
 import { declinePartId } from '../../../../consensus/accounts/derived-records.ts';
 import { orderedId, TagIndexer, tagPrefix } from '../../../../consensus/accounts/ordered-records.ts';
-import { byteString, bytesOf } from '../../../../consensus/vocabulary/bytes.ts';
 import { toHex } from '../../../../log/format/bytes.ts';
 
 const OFFSET = 0x1234_f678_9abc;

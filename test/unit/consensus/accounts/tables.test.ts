@@ -2,6 +2,7 @@
 // and their records in a snapshot.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ByteReader, ByteWriter } from '#model/bytes.js';
 import { AccountBook } from '../../../../consensus/accounts/account-book.ts';
 import { PAGE_ROWS } from '../../../../consensus/accounts/account-row.ts';
 import { declineOfParts, declinePartCount, declineParts } from '../../../../consensus/accounts/derived-records.ts';
@@ -10,7 +11,6 @@ import { IdIndex } from '../../../../consensus/accounts/id-index.ts';
 import { decodeSettings, settingsOf } from '../../../../consensus/accounts/settings.ts';
 import { AccountsReader, copyAccounts, encodeAccounts } from '../../../../consensus/accounts/snapshot-records.ts';
 import { AMOUNT_MAX } from '../../../../consensus/vocabulary/accounts.ts';
-import { ByteReader, ByteWriter } from '../../../../consensus/vocabulary/bytes.ts';
 
 const EURO = settingsOf({ asset: 'EUR/2', status: 'open', min: 0n, max: null, minAtOpening: 0n, maxAtOpening: null, metadata: '' });
 

@@ -6,6 +6,8 @@ import { describe, test } from 'node:test';
 import { encodeTags, encodeTransaction, type WireAccountOperation } from '@ledgerline/client/internal';
 import fc from 'fast-check';
 import { readBatch } from '#client-sdk/dist/src/read/batch-payload.js';
+import { ByteWriter, byteString, decimalLength } from '#model/bytes.js';
+import { TransferRow } from '#model/transfer-row.js';
 import { AccountLookup, type RequiredLookups } from '../../../../consensus/ledger/account-lookup.ts';
 import { type AdmissionDecision, Ledger } from '../../../../consensus/ledger/ledger.ts';
 import { encodeTables } from '../../../../consensus/ledger/tables.ts';
@@ -20,9 +22,7 @@ import {
   encodeBatch,
   isBatch,
 } from '../../../../consensus/vocabulary/batch.ts';
-import { ByteWriter, byteString, decimalLength } from '../../../../consensus/vocabulary/bytes.ts';
 import { KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
-import { TransferRow } from '../../../../consensus/vocabulary/transfer-row.ts';
 import type { Submission } from '../../../../consensus/vocabulary/types.ts';
 import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { encodePacked } from '../../../support/packed-request.ts';

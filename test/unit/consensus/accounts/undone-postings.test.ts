@@ -1,10 +1,10 @@
 // The sums of a past report: exact beyond 2^53, within their memory, and without a gap in the offsets.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ByteWriter } from '#model/bytes.js';
+import { LEG_BYTES, writeLeg } from '#model/posting-layout.js';
 import { UndonePostings } from '../../../../consensus/accounts/undone-postings.ts';
 import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
-import { ByteWriter } from '../../../../consensus/vocabulary/bytes.ts';
-import { LEG_BYTES, writeLeg } from '../../../../consensus/vocabulary/posting-layout.ts';
 import type { Entry } from '../../../../consensus/vocabulary/types.ts';
 import { named, submission } from '../../../support/submissions.ts';
 

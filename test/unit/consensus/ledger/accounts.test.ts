@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { byteString } from '#model/bytes.js';
 import { decodeAnnotations, decodeTags, encodeTags } from '#protocol';
 import { endedHoldId } from '../../../../consensus/accounts/derived-records.ts';
 import { legsIn, postingsOf } from '../../../../consensus/accounts/effects.ts';
@@ -18,7 +19,6 @@ import {
   isBatch,
   outcomeOf,
 } from '../../../../consensus/vocabulary/batch.ts';
-import { byteString } from '../../../../consensus/vocabulary/bytes.ts';
 import type { Submission } from '../../../../consensus/vocabulary/types.ts';
 import { unpackKeys } from '../../../support/key-rows.ts';
 import { batchOf, GENEROUS_LIMITS, generated, idOf, lock, submission } from '../../../support/submissions.ts';

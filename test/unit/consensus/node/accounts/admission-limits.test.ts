@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
+import { LEG_BYTES } from '#model/posting-layout.js';
 import { encodeTags } from '#protocol';
 import { PendingAccounts } from '../../../../../consensus/accounts/pending-accounts.ts';
 import { Ledger } from '../../../../../consensus/ledger/ledger.ts';
 import { ReplicaCore } from '../../../../../consensus/node/core/replica-core.ts';
 import type { AccountOperation, AccountRequest, HoldId } from '../../../../../consensus/vocabulary/accounts.ts';
 import { DEFAULT_CLUSTER_LIMITS, ITERATION_BYTES_MAX, PENDING_BYTES_MAX } from '../../../../../consensus/vocabulary/limits.ts';
-import { LEG_BYTES } from '../../../../../consensus/vocabulary/posting-layout.ts';
 import type { Submission, SubmitResult } from '../../../../../consensus/vocabulary/types.ts';
 import { TestCluster } from '../../../../support/node-cluster.ts';
 

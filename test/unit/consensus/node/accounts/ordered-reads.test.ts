@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
+import { byteString } from '#model/bytes.js';
 import { datePrefix, dateRecord, EARLIEST, LATEST, orderedId } from '../../../../../consensus/accounts/ordered-records.ts';
 import { NamedKeys } from '../../../../../consensus/ledger/named-keys.ts';
 import { AccountHistory, type AccountHistoryParts } from '../../../../../consensus/node/accounts/account-history.ts';
 import { recordsIn } from '../../../../../consensus/node/accounts/ordered-reads.ts';
 import type { PartitionContext } from '../../../../../consensus/node/background/context.ts';
-import { byteString } from '../../../../../consensus/vocabulary/bytes.ts';
 import type { IdBounds } from '../../../../../consensus/vocabulary/key-rows.ts';
 import { memoryKeyIndex } from '../../../../../log/memory/memory-key-index.ts';
 

@@ -1,10 +1,11 @@
 // Expands a transfer row to the transaction, the effects and the outcome of a general row, for readers. A property test
 // shows that these are the bytes which the account rules would have logged.
-import { TRANSFER_FLAGS } from '#model/request-columns.js';
+
 import { ByteReader, type ByteWriter, decimalLength } from './bytes.ts';
 import type { PostedColumns } from './posted-columns.ts';
 import { beginEffects, endEffects, KIND_DATE, KIND_TAGS, writeLeg } from './posting-layout.ts';
-import { fieldBytes, numberBytes, textBytes, writeHeader, writeNumber, writeText, writeTime } from './protobuf-fields.ts';
+import { bytesField, numberField, textBytes, writeHeader, writeNumber, writeText, writeTime } from './protobuf-fields.ts';
+import { TRANSFER_FLAGS } from './request-columns.ts';
 
 const DEFAULT_TYPE = 'ledgerline.account.transfer';
 
@@ -21,7 +22,7 @@ function typeOf({ flags }: LoggedFields): string {
 
 /** The size of the `Transaction`, with its tag and length. */
 export function transactionBytes(fields: LoggedFields): number {
-  return fieldBytes(textBytes(typeOf(fields)) + fields.fieldsEnd - fields.fieldsAt);
+  return bytesField(textBytes(typeOf(fields)) + fields.fieldsEnd - fields.fieldsAt);
 }
 
 /** Writes the `Transaction`, preceded by its tag and length. */
@@ -90,7 +91,7 @@ export function writeTransferOutcome(writer: ByteWriter, posted: PostedColumns, 
     const idAt = posted.idAt[account] as number;
     const idEnd = posted.idEnd[account] as number;
     const length = decimalLength(balance);
-    writeHeader(writer, 1, fieldBytes(idEnd - idAt) + fieldBytes(length));
+    writeHeader(writer, 1, bytesField(idEnd - idAt) + bytesField(length));
     writeHeader(writer, 1, idEnd - idAt);
     writer.copy(bytes, idAt, idEnd);
     writeHeader(writer, 2, length);
@@ -101,7 +102,7 @@ export function writeTransferOutcome(writer: ByteWriter, posted: PostedColumns, 
     const to = (posted.to[leg] as number) - firstAccount;
     const amount = posted.amounts[leg] as number;
     const length = decimalLength(amount);
-    writeHeader(writer, 2, numberBytes(from) + numberBytes(to) + fieldBytes(length));
+    writeHeader(writer, 2, numberField(from) + numberField(to) + bytesField(length));
     writeNumber(writer, 1, from);
     writeNumber(writer, 2, to);
     writeHeader(writer, 3, length);

@@ -1,9 +1,10 @@
 // The compact row of a transfer in a batch ("Transfer rows" in log/FORMAT.md): its writer, and a handle to one row. It
 // stores once what a general row repeats in its postings, its outcome and its transaction.
-import { DIGEST_BYTES, TRANSFER_FLAGS, type TransferRequest } from '#model/request-columns.js';
-import type { AccountRequest, EncodedTags } from './accounts.ts';
+
+import type { Caller } from './annotations.ts';
 import { ByteWriter, uint16At } from './bytes.ts';
 import { CONTENT_AT, FLAGS_AT, KEY_AT, PostedColumns } from './posted-columns.ts';
+import { DIGEST_BYTES, TRANSFER_FLAGS, type TransferRequest } from './request-columns.ts';
 import { writeEffects, writePostedTransaction, writeTransferOutcome } from './transfer-expansion.ts';
 
 /** A row begins with its size as u16. */
@@ -14,13 +15,6 @@ const rowWriter = new ByteWriter();
 const expansionWriter = new ByteWriter();
 /** The row that was decoded last. */
 const last = { row: undefined as TransferRow | undefined, posted: new PostedColumns() };
-
-/** What cluster format 3 adds to the outcome of a transaction. */
-export interface Annotations extends Pick<AccountRequest, 'caller'> {
-  readonly effectiveAt: number | undefined;
-  /** Including the inherited ones. */
-  readonly tags: EncodedTags;
-}
 
 /** What the sender of a transfer receives, in the form that its client accepts. */
 export interface TransferOutcome {
@@ -156,11 +150,7 @@ export interface PostedTransfer {
 }
 
 /** Returns `undefined` if the row would be too long. */
-export function maybeTransferRow(
-  request: TransferRequest,
-  posted: PostedTransfer,
-  caller: AccountRequest['caller'],
-): TransferRow | undefined {
+export function maybeTransferRow(request: TransferRequest, posted: PostedTransfer, caller: Caller | undefined): TransferRow | undefined {
   const { columns, flags, digestAt, firstLeg, endLeg, fieldsAt, fieldsEnd, effectiveAt } = request;
   if (fieldsEnd - fieldsAt > ROW_BYTES_MAX) return undefined;
   const writer = rowWriter;

@@ -1,9 +1,10 @@
 // Decodes a group of transfer rows ("Transfer rows" in log/FORMAT.md) into columns, which nodes apply and read.
 // The columns are reused, so decoding allocates nothing. transfer-row.ts writes the rows.
-import { DIGEST_BYTES, TRANSFER_FLAGS } from '#model/request-columns.js';
-import { assert } from './assert.ts';
+
+import { assert } from './assertion.ts';
 import { uint16At } from './bytes.ts';
 import { GROUP_MAX } from './groups.ts';
+import { DIGEST_BYTES, TRANSFER_FLAGS } from './request-columns.ts';
 
 /** Positions in a row, which begins with its size as u16. */
 export const FLAGS_AT = 2;

@@ -1,6 +1,8 @@
 // Writes and reads the little-endian fields of effects and snapshot records.
-import type { ByteString } from './accounts.ts';
-import { assert } from './assert.ts';
+import { assert } from './assertion.ts';
+
+/** Bytes as a string with one character for each byte. Such strings compare like their bytes, and can key a `Map`. */
+export type ByteString = string;
 
 const TWO_32 = 2 ** 32;
 const MINUS = 0x2d;
@@ -108,7 +110,7 @@ export class ByteWriter {
 
   /** A signed varint, like `sint64` in protobuf. The magnitude is below 2^52. */
   zigzag(value: number): void {
-    this.varint(value < 0 ? -2 * value - 1 : 2 * value);
+    this.varint(zigzag(value));
   }
 
   /** Writes a safe integer in decimal. `length` is its `decimalLength`. */
@@ -244,8 +246,7 @@ export class ByteReader {
   }
 
   zigzag(): number {
-    const value = this.varint();
-    return (value & 1) === 0 ? value / 2 : -(value + 1) / 2;
+    return unzigzag(this.varint());
   }
 
   /** Returns the position of the skipped bytes. */
@@ -268,6 +269,15 @@ export class ByteReader {
     this.at += count;
     return this.at - count;
   }
+}
+
+/** The varint that encodes a `sint64`. */
+export function zigzag(value: number): number {
+  return value < 0 ? -2 * value - 1 : 2 * value;
+}
+
+export function unzigzag(varint: number): number {
+  return (varint & 1) === 0 ? varint / 2 : -(varint + 1) / 2;
 }
 
 export function uint16At(bytes: Uint8Array, at: number): number {

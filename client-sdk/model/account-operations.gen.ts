@@ -105,3 +105,6 @@ export type SubmittedOperation<Hold, Key> =
       readonly kind: 'revoke';
       readonly name: string;
     };
+
+/** The index of a status is its numeric code on the wire and on disk. */
+export const ACCOUNT_STATUSES = [undefined, 'open', 'frozen', 'closed'] as const;
