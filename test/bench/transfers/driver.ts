@@ -1,12 +1,16 @@
 // Runs rounds of payments against one system. After each round it compares every balance with the acknowledged
 // payments, and throws if one differs.
 import assert from 'node:assert/strict';
+import { setImmediate } from 'node:timers/promises';
+import { callWhile } from '../measure.ts';
 import { cpuMicroseconds, untilIdle } from '../server-usage.ts';
 import { steadyState, type Timing } from '../steady-state.ts';
 import { ACCOUNTS, type Answer, book, FUNDS, type Leg, type PaymentSystem, picker, WORKLOADS, type Workload } from './workloads.ts';
 
 /** How long a system may finish its background work after a round, so that it does not slow down the next system. */
 const SETTLE_MS_MAX = 1500;
+/** Differs from the seed of every round. */
+const FILL_SEED = -2;
 
 export interface Load {
   readonly workload: Workload;
@@ -29,6 +33,33 @@ export interface Round {
   readonly busiestMicroseconds: number;
 }
 
+export interface RoundTiming extends Timing {
+  /** Default: `SETTLE_MS_MAX`. */
+  readonly settleMsMax?: number;
+}
+
+/** Measures one round of `call`, which resolves to the number of operations that it completed. */
+export async function measureCalls(
+  call: () => Promise<number>,
+  pids: readonly number[],
+  options: RoundTiming & { readonly inFlight: number },
+): Promise<Round> {
+  const serversBefore = pids.map((pid) => cpuMicroseconds([pid]));
+  const clientBefore = process.cpuUsage();
+  const { perSecond, p99Ms, completed } = await steadyState(call, options);
+  const client = process.cpuUsage(clientBefore);
+  await untilIdle(pids, options.settleMsMax ?? SETTLE_MS_MAX);
+  const servers = pids.map((pid, at) => (cpuMicroseconds([pid]) - (serversBefore[at] as number)) / completed);
+  return {
+    perSecond,
+    p99Ms,
+    failed: 0,
+    serversMicroseconds: servers.reduce((sum, one) => sum + one, 0),
+    busiestMicroseconds: Math.max(0, ...servers),
+    clientMicroseconds: (client.user + client.system) / completed,
+  };
+}
+
 export class Driver {
   readonly system: PaymentSystem;
   readonly #expected: number[];
@@ -39,7 +70,7 @@ export class Driver {
   /** Pass `sharing` if another driver pays between the same accounts. The two systems must use distinct keys. */
   constructor(system: PaymentSystem, sharing?: Driver) {
     this.system = system;
-    this.#expected = sharing === undefined ? new Array<number>(ACCOUNTS).fill(FUNDS) : sharing.#expected;
+    this.#expected = sharing === undefined ? new Array<number>(system.accounts ?? ACCOUNTS).fill(FUNDS) : sharing.#expected;
   }
 
   /** The work is comparable only if the system declines an overdraft, and pays once for each key. */
@@ -59,33 +90,44 @@ export class Driver {
     for (let made = 0; made < count; made++) await call();
   }
 
+  /** Makes at least `count` payments. The next round reports their failures, and checks their effects. */
+  async fill(load: Load, count: number): Promise<void> {
+    const end = this.#keys + count;
+    const pay = this.#callOf(load, FILL_SEED);
+    // The calls of a closed client fail without I/O, and would block the event loop until the end.
+    const call = () => pay().then(() => setImmediate());
+    await callWhile({ outstanding: load.inFlight, condition: () => this.#keys < end, call });
+  }
+
   /** The same seed gives every system the same payments. */
   async round(load: Load, timing: Timing, seed: number): Promise<Round> {
-    const { pids, name } = this.system;
-    const serversBefore = pids.map((pid) => cpuMicroseconds([pid]));
-    const clientBefore = process.cpuUsage();
-    const { perSecond, p99Ms, completed } = await steadyState(this.#callOf(load, seed), { ...timing, inFlight: load.inFlight });
-    const client = process.cpuUsage(clientBefore);
-    await untilIdle(pids, SETTLE_MS_MAX);
-    const servers = pids.map((pid, at) => (cpuMicroseconds([pid]) - (serversBefore[at] as number)) / completed);
+    const round = await this.uncheckedRound(load, timing, seed);
+    await this.checkBalances();
+    return round;
+  }
 
+  /** As `round`, but the caller must call `checkBalances` after its last round. */
+  async uncheckedRound(load: Load, timing: RoundTiming, seed: number): Promise<Round> {
+    const measured = await measureCalls(this.#callOf(load, seed), this.system.pids, { ...timing, inFlight: load.inFlight });
+    return { ...measured, failed: await this.resolveFailed() };
+  }
+
+  /** Books the failed calls that paid nevertheless, and returns the number of all failed calls. */
+  async resolveFailed(): Promise<number> {
     const failed = this.#failed.size;
     await Promise.all([...this.#failed].map(async ([key, legs]) => (await this.system.hasPaid?.(key)) && book(this.#expected, legs)));
     this.#failed.clear();
-    assert.deepEqual(await this.system.balances(), this.#expected, `the balances of ${name} differ from the acknowledged payments`);
-    return {
-      perSecond,
-      p99Ms,
-      failed,
-      serversMicroseconds: servers.reduce((sum, one) => sum + one, 0),
-      busiestMicroseconds: Math.max(0, ...servers),
-      clientMicroseconds: (client.user + client.system) / completed,
-    };
+    return failed;
+  }
+
+  async checkBalances(): Promise<void> {
+    const message = `the balances of ${this.system.name} differ from the acknowledged payments`;
+    assert.deepEqual(await this.system.balances(), this.#expected, message);
   }
 
   #callOf({ workload, listLength, receipts = true }: Load, seed: number): () => Promise<number> {
     const { system } = this;
-    const pick = picker(seed);
+    const pick = picker(seed, system.accounts);
     const legsOf = WORKLOADS[workload];
     if (listLength === undefined) {
       return () => {

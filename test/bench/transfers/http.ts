@@ -30,7 +30,8 @@ export async function withGateway(scope: CleanupScope, url: string, direct: Paym
   const tokens = join(await temporaryDirectory(scope), 'tokens.txt');
   const create = ['gateway', 'token', 'create', 'bench', '--role', 'writer', '--tokens', tokens];
   const authorization = `Bearer ${execFileSync(process.execPath, [MAIN, ...create], { encoding: 'utf8', stdio: 'pipe' }).trim()}`;
-  const gateway = await startGateway(scope, url, { args: ['--tokens', tokens, '--max-rate', `${REQUESTS_PER_SECOND_MAX}`] });
+  const args = ['--tokens', tokens, '--max-rate', `${REQUESTS_PER_SECOND_MAX}`];
+  const gateway = await startGateway(scope, url, { args, env: { NODE_OPTIONS: process.env.NODE_OPTIONS ?? '' } });
   const clients = Array.from({ length: HTTP_CONNECTIONS }, () => new Client(gateway.http));
   scope.after(async () => void (await Promise.all(clients.map((client) => client.destroy()))));
   // Undici's own pool searches all of its connections for each request.

@@ -7,20 +7,34 @@ export const LIST_LENGTH = 8189;
 export const LISTS_IN_FLIGHT = 2;
 
 const IDS = Array.from({ length: ACCOUNTS }, (_, number) => `account/${number}`);
-const CHUNKS = Array.from({ length: Math.ceil(ACCOUNTS / 250) }, (_, at) => IDS.slice(250 * at, 250 * (at + 1)));
+const CHUNK_LENGTH = 250;
+const CHUNKS = chunksOf(ACCOUNTS);
+/** Bounds the reads in flight when a large ledger is checked. */
+const CHUNKS_IN_FLIGHT = 64;
+const NO_RECEIPT = { receipts: false } as const;
+
+/** The ids of the first `count` accounts. */
+function chunksOf(count: number): string[][] {
+  const chunkAt = (first: number) => Array.from({ length: Math.min(CHUNK_LENGTH, count - first) }, (_, at) => idOf(first + at));
+  return Array.from({ length: Math.ceil(count / CHUNK_LENGTH) }, (_, at) => chunkAt(CHUNK_LENGTH * at));
+}
 
 /** Opens and funds the accounts. It is idempotent. */
-export async function openAccounts(accounts: Accounts): Promise<void> {
+export async function openAccounts(accounts: Accounts, count = ACCOUNTS): Promise<void> {
   await accounts.open({ id: 'bank', asset: 'EUR/2', min: null });
-  for (const [at, ids] of CHUNKS.entries()) {
+  for (const [at, ids] of chunksOf(count).entries()) {
     await accounts.open(ids.map((id) => ({ id, asset: 'EUR/2' })));
     await accounts.transfer({ key: `fund-${at}`, legs: ids.map((to) => ({ from: 'bank', to, amount: FUNDS })) });
   }
 }
 
-export async function balancesOf(accounts: Accounts): Promise<number[]> {
-  const found = await Promise.all(CHUNKS.map((ids) => accounts.get(ids)));
-  return found.flat().map((account) => Number(account?.balance));
+export async function balancesOf(accounts: Accounts, count = ACCOUNTS): Promise<number[]> {
+  const balances: number[] = [];
+  for (const chunks = chunksOf(count); chunks.length > 0; ) {
+    const found = await Promise.all(chunks.splice(0, CHUNKS_IN_FLIGHT).map((ids) => accounts.get(ids)));
+    for (const account of found.flat()) balances.push(Number(account?.balance));
+  }
+  return balances;
 }
 
 /** The argument of `accounts.transfer`. */
@@ -30,9 +44,18 @@ export function transferOf(key: string, legs: readonly Leg[]) {
   return { key, from: idOf(leg[0]), to: idOf(leg[1]), amount: BigInt(leg[2]) };
 }
 
-export async function withAccounts(ledger: Ledgerline, pids: readonly number[]): Promise<PaymentSystem> {
-  await openAccounts(ledger.accounts());
-  return accountPayments(ledger, pids);
+export async function withAccounts(ledger: Ledgerline, pids: readonly number[], count?: number): Promise<PaymentSystem> {
+  const accounts = ledger.accounts();
+  await openAccounts(accounts, count);
+  return { ...accountPayments(ledger, pids), accounts: count, balances: () => balancesOf(accounts, count) };
+}
+
+/** Makes `pay` pass `receipts: false`. Returns `undefined` if the SDK's `transfer` has no such option. */
+export async function withoutReceipts(ledger: Ledgerline, system: PaymentSystem): Promise<PaymentSystem | undefined> {
+  const accounts = ledger.accounts();
+  const overdraft = accounts.transfer(transferOf('probe', [[0, 1, 2 * FUNDS]]), NO_RECEIPT);
+  if ((await overdraft.then(answerOfReceipt, answerOfError)) !== 'declined') return undefined;
+  return { ...system, pay: (key, legs) => accounts.transfer(transferOf(key, legs), NO_RECEIPT).then(answerOfReceipt, answerOfError) };
 }
 
 /** Pays between accounts that are already open. `keyPrefix` precedes every idempotency key. */
@@ -77,7 +100,7 @@ export function annotatedPayments(ledger: Ledgerline, pids: readonly number[], k
 /** Opens every account in every partition. The sequence number in a payment's key selects its partition. */
 export async function withPartitions(ledger: Ledgerline, pids: readonly number[]): Promise<PaymentSystem> {
   const partitions = Array.from({ length: ledger.partitions }, (_, at) => ledger.accounts({ partition: at + 1 }));
-  await Promise.all(partitions.map(openAccounts));
+  await Promise.all(partitions.map((accounts) => openAccounts(accounts)));
   const accountsOf = (key: string) => partitions[(Number(key.slice(key.indexOf('-') + 1)) || 0) % partitions.length] as Accounts;
   return {
     name: `Ledgerline, ${partitions.length} partitions`,
@@ -86,7 +109,7 @@ export async function withPartitions(ledger: Ledgerline, pids: readonly number[]
     pay: (key, legs) => accountsOf(key).transfer(transferOf(key, legs)).then(answerOfReceipt, answerOfError),
     hasPaid: async (key) => (await ledger.resolve(key, { partition: accountsOf(key).partition })).kind === 'committed',
     async balances() {
-      const found = await Promise.all(partitions.map(balancesOf));
+      const found = await Promise.all(partitions.map((accounts) => balancesOf(accounts)));
       return IDS.map((_, account) => found.reduce((sum, balances) => sum + (balances[account] as number) - FUNDS, FUNDS));
     },
   };
@@ -124,7 +147,7 @@ function legOf(leg: Leg) {
 }
 
 export function idOf(account: number): string {
-  return IDS[account] as string;
+  return IDS[account] ?? `account/${account}`;
 }
 
 async function isCommitted(ledger: Ledgerline, key: string): Promise<boolean> {

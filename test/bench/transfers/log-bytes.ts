@@ -12,7 +12,6 @@ import { startConnected } from './systems.ts';
 import { picker, WORKLOADS } from './workloads.ts';
 
 const KEY_BYTES = 20;
-const BYTES_GOAL = 100;
 const IN_FLIGHT = 1024;
 const TRANSFERS = 50_000;
 const SETTLE_MS_MAX = 3000;
@@ -46,6 +45,6 @@ export async function measureLogBytes(scope: CleanupScope, findings: Findings): 
   const bytes = ((await logBytes()) - before) / TRANSFERS;
   assert(bytes > 0, 'the log must grow');
   const what = `Log for each transfer with a ${KEY_BYTES}-byte key, ${whole(IN_FLIGHT)} in flight`;
-  console.log(`${what}: ${figure(bytes)} bytes; the goal of at most ${BYTES_GOAL} is ${bytes <= BYTES_GOAL ? 'met' : 'not met'}\n`);
+  console.log(`${what}: ${figure(bytes)} bytes\n`);
   findings.add(what, bytes, 'bytes');
 }

@@ -1,6 +1,6 @@
 // `make bench-transfers`: runs the same payments on Ledgerline and replicated PostgreSQL, in alternating rounds, and
 // then measures the cost of partitions, the size of the log and the cost of a grant. A wrong balance or a failed call
-// makes it exit with 1. A missed goal does not, because machines differ.
+// makes it exit with 1.
 import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { Cleanups } from '../../support/processes.ts';
 import { Findings } from '../findings.ts';
@@ -9,7 +9,7 @@ import { median, whole } from '../measure.ts';
 import { machineText } from '../server-usage.ts';
 import type { Driver, Load, Round } from './driver.ts';
 import { measureLogBytes } from './log-bytes.ts';
-import { type RateRow, type Run, selectRows } from './rows.ts';
+import { type RateRow, ROWS, type Run, selectRows } from './rows.ts';
 import { compareScoped } from './scoped.ts';
 import { PARTITIONS, Systems } from './systems.ts';
 
@@ -75,10 +75,9 @@ function ratesTable(comparisons: readonly Comparison[], headings: Headings): str
   const rows = comparisons.map(({ row, own, baseline }) => {
     const rates = [own, baseline].map((cell) => cell.median('perSecond'));
     const ratio = own.median('perSecond') / baseline.median('perSecond');
-    const isMet = ratio >= row.goal && own.failed === 0;
-    return [row.title, inFlightText(row.load), ...rates.map(whole), figure(ratio), `${row.goal}`, isMet ? 'yes' : 'no', whole(own.failed)];
+    return [row.title, inFlightText(row.load), ...rates.map(whole), figure(ratio), whole(own.failed)];
   });
-  return markdownTable([['transfers a second', 'in flight', ...headings, 'ratio', 'goal', 'met', 'failed'], ...rows]);
+  return markdownTable([['transfers a second', 'in flight', ...headings, 'ratio', 'failed'], ...rows]);
 }
 
 function costsTable(comparisons: readonly Comparison[], headings: Headings): string {
@@ -139,7 +138,7 @@ async function measureAlone(cleanups: Cleanups, rows: readonly RateRow[], findin
   return failedCalls(cells);
 }
 
-const selected = selectRows(values.only);
+const selected = selectRows(ROWS, values.only);
 const rateRows = selected.filter((row) => row.kind === 'rate');
 const postgresRows = rateRows.filter(({ baseline }) => baseline.system === 'postgres');
 const partitionRows = rateRows.filter(({ system }) => system === 'partitions');

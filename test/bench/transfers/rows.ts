@@ -1,4 +1,4 @@
-// The rows of the transfer benchmark: what Ledgerline runs, the run that it is compared with, and the goal.
+// The rows of the transfer benchmark: what Ledgerline runs, and the run that it is compared with.
 import type { Load } from './driver.ts';
 import { HTTP_BATCHES, HTTP_CONNECTIONS } from './http.ts';
 import { LIST_LENGTH, LISTS_IN_FLIGHT } from './ledgerline.ts';
@@ -15,8 +15,6 @@ export interface RateRow extends Run {
   readonly name: string;
   readonly title: string;
   readonly baseline: Run;
-  /** The rate divided by that of the baseline. */
-  readonly goal: number;
 }
 
 export type Row =
@@ -25,8 +23,8 @@ export type Row =
   | { readonly kind: 'scoped'; readonly name: string; readonly load: Load }
   | { readonly kind: 'log'; readonly name: string };
 
-const PAIRS: Load = { workload: 'random pairs', inFlight: 1024 };
-const FULL_LISTS: Load = { ...PAIRS, inFlight: LISTS_IN_FLIGHT, listLength: LIST_LENGTH };
+export const PAIRS: Load = { workload: 'random pairs', inFlight: 1024 };
+export const FULL_LISTS: Load = { ...PAIRS, inFlight: LISTS_IN_FLIGHT, listLength: LIST_LENGTH };
 
 const CALLS = {
   accounts: '`transfer`',
@@ -37,9 +35,9 @@ const CALLS = {
 };
 
 /** PostgreSQL runs the same load, but always without tags, data and TLS. */
-function row(system: keyof typeof CALLS, name: string, load: Load, goal: number): RateRow {
+function row(system: keyof typeof CALLS, name: string, load: Load): RateRow {
   const title = `${CALLS[system]}, ${load.workload}`;
-  return { kind: 'rate', name: `${name}-${load.inFlight}`, title, system, load, baseline: { system: 'postgres', load }, goal };
+  return { kind: 'rate', name: `${name}-${load.inFlight}`, title, system, load, baseline: { system: 'postgres', load } };
 }
 
 /** PostgreSQL does not batch: it still commits each payment separately. */
@@ -47,48 +45,46 @@ function listRow(fields: Omit<RateRow, 'kind' | 'baseline'>): RateRow {
   return { kind: 'rate', ...fields, baseline: { system: 'postgres', load: PAIRS } };
 }
 
-const ROWS: readonly Row[] = [
+export const ROWS: readonly Row[] = [
   listRow({
     name: 'many',
     title: '`transferMany` without receipts, random pairs',
     system: 'accounts',
     load: { ...FULL_LISTS, receipts: false },
-    goal: 50,
   }),
-  listRow({ name: 'receipts', title: '`transferMany`, random pairs', system: 'accounts', load: FULL_LISTS, goal: 30 }),
-  row('accounts', 'pairs', { workload: 'random pairs', inFlight: 1 }, 1),
-  row('accounts', 'pairs', { workload: 'random pairs', inFlight: 64 }, 10),
-  row('accounts', 'pairs', { workload: 'random pairs', inFlight: 1024 }, 24),
-  row('accounts', 'merchant', { workload: 'one merchant', inFlight: 64 }, 5),
-  row('accounts', 'merchant', { workload: 'one merchant', inFlight: 1024 }, 50),
-  row('accounts', 'treasury', { workload: 'one treasury', inFlight: 64 }, 5),
-  row('accounts', 'treasury', { workload: 'one treasury', inFlight: 1024 }, 5),
-  row('accounts', 'checkout', { workload: 'checkout, three legs', inFlight: 64 }, 5),
-  row('accounts', 'checkout', { workload: 'checkout, three legs', inFlight: 1024 }, 60),
-  row('annotated', 'annotated', { workload: 'checkout, three legs', inFlight: 1024 }, 35),
-  row('transact', 'transact-pairs', { workload: 'random pairs', inFlight: 1024 }, 3),
-  row('transact', 'transact-merchant', { workload: 'one merchant', inFlight: 1024 }, 1),
-  row('http', 'http', { workload: 'random pairs', inFlight: HTTP_CONNECTIONS }, 3),
+  listRow({ name: 'receipts', title: '`transferMany`, random pairs', system: 'accounts', load: FULL_LISTS }),
+  row('accounts', 'pairs', { workload: 'random pairs', inFlight: 1 }),
+  row('accounts', 'pairs', { workload: 'random pairs', inFlight: 64 }),
+  row('accounts', 'pairs', { workload: 'random pairs', inFlight: 1024 }),
+  row('accounts', 'merchant', { workload: 'one merchant', inFlight: 64 }),
+  row('accounts', 'merchant', { workload: 'one merchant', inFlight: 1024 }),
+  row('accounts', 'treasury', { workload: 'one treasury', inFlight: 64 }),
+  row('accounts', 'treasury', { workload: 'one treasury', inFlight: 1024 }),
+  row('accounts', 'checkout', { workload: 'checkout, three legs', inFlight: 64 }),
+  row('accounts', 'checkout', { workload: 'checkout, three legs', inFlight: 1024 }),
+  row('annotated', 'annotated', { workload: 'checkout, three legs', inFlight: 1024 }),
+  row('transact', 'transact-pairs', { workload: 'random pairs', inFlight: 1024 }),
+  row('transact', 'transact-merchant', { workload: 'one merchant', inFlight: 1024 }),
+  row('http', 'http', { workload: 'random pairs', inFlight: HTTP_CONNECTIONS }),
   listRow({
     name: 'http-batches',
     title: '`POST /v1/transfer-batches`, random pairs',
     system: 'http',
     load: { ...PAIRS, ...HTTP_BATCHES },
-    goal: 12,
   }),
-  { ...row('partitions', 'partitions', PAIRS, 0.5), name: `partitions-${PARTITIONS}`, baseline: { system: 'accounts', load: PAIRS } },
+  { ...row('partitions', 'partitions', PAIRS), name: `partitions-${PARTITIONS}`, baseline: { system: 'accounts', load: PAIRS } },
   { kind: 'log', name: 'log-bytes' },
   { kind: 'scoped', name: 'scoped-64', load: { ...PAIRS, inFlight: 64 } },
   { kind: 'scoped', name: 'scoped-1024', load: PAIRS },
 ];
 
 /** `only` is a comma-separated list of names, or of their parts before a hyphen. Without it, all rows are selected. */
-export function selectRows(only: string | undefined): readonly Row[] {
-  if (only === undefined) return ROWS;
+export function selectRows<T extends { readonly name: string }>(rows: readonly T[], only: string | undefined): readonly T[] {
+  if (only === undefined) return rows;
   const selected = only.split(',').flatMap((prefix) => {
-    const found = ROWS.filter(({ name }) => `${name}-`.startsWith(`${prefix}-`));
-    if (found.length === 0) throw new Error(`no row matches '${prefix}'; the rows are ${ROWS.map(({ name }) => name).join(', ')}`);
+    const found = rows.filter(({ name }) => `${name}-`.startsWith(`${prefix}-`));
+    if (found.length === 0) throw new Error(`no row matches '${prefix}'; the rows are ${rows.map(({ name }) => name).join(', ')}`);
     return found;
   });
-  return ROWS.filter((one) => selected.includes(one));
+  return rows.filter((one) => selected.includes(one));
 }

@@ -5,15 +5,13 @@ import { join } from 'node:path';
 import { Ledgerline } from '@ledgerline/client';
 import { issue } from '../../../cmd/shared/authority.ts';
 import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
-import { type CleanupScope, startCluster, temporaryDirectory } from '../../support/processes.ts';
+import { type CleanupScope, MAIN, startCluster, temporaryDirectory } from '../../support/processes.ts';
 import type { Findings } from '../findings.ts';
 import { figure, markdownTable } from '../markdown-table.ts';
 import { median, whole } from '../measure.ts';
 import { Driver, type Load, type Round } from './driver.ts';
 import { accountPayments, openAccounts } from './ledgerline.ts';
 
-/** The scoped caller's rate divided by the writer's. */
-const RATIO_GOAL = 0.9;
 /** The accounts of the benchmark match only the last pattern. */
 const PATTERNS = ['network', 'fees', 'cards/*', 'loans/*', 'payouts/*', 'account/*'];
 const FULL = { rounds: 11, warmUpSeconds: 3, timing: { leadInSeconds: 0.3, seconds: 1 } };
@@ -30,7 +28,7 @@ export async function compareScoped(
 ): Promise<number> {
   const { rounds, warmUpSeconds, timing } = isShort ? SHORT : FULL;
   const drivers = await startDrivers(scope);
-  const table = [['in flight', 'scoped', 'writer', 'ratio', 'single rounds', 'goal', 'met', 'server CPU, µs']];
+  const table = [['in flight', 'scoped', 'writer', 'ratio', 'single rounds', 'server CPU, µs']];
   let failed = 0;
   for (const load of loads) {
     const pairs: Pair[] = [];
@@ -60,15 +58,15 @@ interface ClusterWithGrant {
 }
 
 /** Starts a cluster with TLS, opens the accounts, and grants them to the caller `scoped`. */
-export async function startWithGrant(scope: CleanupScope): Promise<ClusterWithGrant> {
+export async function startWithGrant(scope: CleanupScope, sdk = Ledgerline): Promise<ClusterWithGrant> {
   const directory = await temporaryDirectory(scope);
-  const cluster = await startCluster(scope, { directory, isTls: true });
-  await using admin = await Ledgerline.connect(cluster.url, cluster.connectTls);
+  const cluster = await startCluster(scope, { directory, isTls: true, program: () => MAIN });
+  await using admin = await sdk.connect(cluster.url, cluster.connectTls);
   await openAccounts(admin.accounts());
   await admin.accounts().grant({ key: 'grant', name: 'scoped', keyPrefix: 'scoped:', debit: PATTERNS, credit: PATTERNS, read: PATTERNS });
   const connect = async (caller: Caller) => {
     await issue(join(directory, 'certs'), { name: caller, role: caller, days: 1 }, { isNew: true });
-    const ledger = await Ledgerline.connect(cluster.url, { tls: tlsFilesOf(caller, directory) });
+    const ledger = await sdk.connect(cluster.url, { tls: tlsFilesOf(caller, directory) });
     scope.after(() => ledger.close());
     const outsideGrant = { key: 'scoped:mint', from: 'bank', to: 'account/0', amount: 1n };
     if (caller === 'scoped') await assert.rejects(ledger.accounts().transfer(outsideGrant), { code: 'FORBIDDEN' });
@@ -96,8 +94,6 @@ function summarize({ inFlight }: Load, pairs: readonly Pair[], findings: Finding
     ...medians('perSecond').map(whole),
     ratio.toFixed(2),
     `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`,
-    `${RATIO_GOAL}`,
-    ratio >= RATIO_GOAL ? 'yes' : 'no',
     medians('serversMicroseconds').map(figure).join(' / '),
   ];
 }

@@ -1,7 +1,8 @@
-// Starts the systems of the transfer benchmark, each when a row first needs it.
+// Starts the systems of the transfer benchmark, each when a row first needs it. Nodes and gateways run the build
+// in the working directory.
 import { Ledgerline } from '@ledgerline/client';
 import { has } from '../../support/prerequisites.ts';
-import { type CleanupScope, type ClusterOptions, startCluster } from '../../support/processes.ts';
+import { type CleanupScope, type ClusterOptions, MAIN, startCluster } from '../../support/processes.ts';
 import { Driver } from './driver.ts';
 import { withGateway } from './http.ts';
 import { annotatedPayments, withAccounts, withPartitions, withTransact } from './ledgerline.ts';
@@ -18,22 +19,36 @@ interface ConnectedCluster {
   readonly pids: readonly number[];
 }
 
-export async function startConnected(scope: CleanupScope, options: ClusterOptions = {}): Promise<ConnectedCluster> {
-  const cluster = await startCluster(scope, options);
+export async function startConnected(scope: CleanupScope, options: ClusterOptions = {}, sdk = Ledgerline): Promise<ConnectedCluster> {
+  const cluster = await startCluster(scope, { ...options, program: () => MAIN });
   // The default deadline applies, so a call that starves counts as failed.
-  const ledger = await Ledgerline.connect(cluster.url);
+  const ledger = await sdk.connect(cluster.url);
   scope.after(() => ledger.close());
   return { url: cluster.url, ledger, pids: cluster.nodes().map(({ pid }) => pid) };
 }
 
+interface SystemsOptions {
+  /** The client class of another build. */
+  readonly sdk?: typeof Ledgerline;
+  /** The number of accounts of the system `accounts`. Default: `ACCOUNTS`. */
+  readonly accounts?: number | undefined;
+}
+
 export class Systems {
   readonly #scope: CleanupScope;
+  readonly #options: SystemsOptions;
   readonly #drivers = new Map<SystemName, Driver>();
-  /** Shared by `accounts`, `transact` and `http`. */
   #cluster: ConnectedCluster | undefined;
 
-  constructor(scope: CleanupScope) {
+  constructor(scope: CleanupScope, options: SystemsOptions = {}) {
     this.#scope = scope;
+    this.#options = options;
+  }
+
+  /** The cluster that `accounts`, `transact` and `http` share. Calls must not overlap. */
+  async cluster(): Promise<ConnectedCluster> {
+    this.#cluster ??= await startConnected(this.#scope, {}, this.#options.sdk);
+    return this.#cluster;
   }
 
   /** Calls must not overlap. */
@@ -53,16 +68,15 @@ export class Systems {
       return new Driver(await startPostgres(this.#scope));
     }
     if (name === 'annotated') {
-      const { connect, pids } = await startWithGrant(this.#scope);
+      const { connect, pids } = await startWithGrant(this.#scope, this.#options.sdk);
       return new Driver(annotatedPayments(await connect('scoped'), pids, 'scoped:'));
     }
     if (name === 'partitions') {
-      const { ledger, pids } = await startConnected(this.#scope, { partitions: PARTITIONS });
+      const { ledger, pids } = await startConnected(this.#scope, { partitions: PARTITIONS }, this.#options.sdk);
       return new Driver(await withPartitions(ledger, pids));
     }
-    this.#cluster ??= await startConnected(this.#scope);
-    const { url, ledger, pids } = this.#cluster;
-    if (name === 'accounts') return new Driver(await withAccounts(ledger, pids));
+    const { url, ledger, pids } = await this.cluster();
+    if (name === 'accounts') return new Driver(await withAccounts(ledger, pids, this.#options.accounts));
     if (name === 'transact') return new Driver(await withTransact(ledger, pids));
     const direct = await this.driver('accounts');
     return new Driver(await withGateway(this.#scope, url, direct.system), direct);

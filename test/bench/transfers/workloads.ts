@@ -33,14 +33,14 @@ export const WORKLOADS = {
 export type Workload = keyof typeof WORKLOADS;
 
 /** The same seed gives every system the same payments (xorshift). */
-export function picker(seed: number): Pick {
+export function picker(seed: number, customers = CUSTOMERS): Pick {
   let state = Math.imul(seed + 1, 0x9e3779b1) | 1;
   return (not, nor) => {
     for (;;) {
       state ^= state << 13;
       state ^= state >>> 17;
       state ^= state << 5;
-      const account = (state >>> 0) % CUSTOMERS;
+      const account = (state >>> 0) % customers;
       if (account !== not && account !== nor) return account;
     }
   };
@@ -59,6 +59,8 @@ export interface PaymentSystem {
   readonly description: string;
   /** The server processes. */
   readonly pids: readonly number[];
+  /** The number of accounts, if it is not `ACCOUNTS`. Payments then pick among all of them. */
+  readonly accounts?: number | undefined;
   /** Applies all legs or none, at most once for each key. */
   pay(key: string, legs: readonly Leg[]): Promise<Answer>;
   /** Sends many payments in one call, and returns an answer for each. */

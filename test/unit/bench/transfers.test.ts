@@ -2,10 +2,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryLedger } from '@ledgerline/client/testing';
+import { Findings } from '../../bench/findings.ts';
 import { markdownTable } from '../../bench/markdown-table.ts';
-import { Driver } from '../../bench/transfers/driver.ts';
-import { withAccounts, withPartitions } from '../../bench/transfers/ledgerline.ts';
-import { selectRows } from '../../bench/transfers/rows.ts';
+import { statementCall, tailCall } from '../../bench/transfers/builds/reads.ts';
+import { summarize } from '../../bench/transfers/builds/report.ts';
+import { Driver, type Round } from '../../bench/transfers/driver.ts';
+import { withAccounts, withoutReceipts, withPartitions } from '../../bench/transfers/ledgerline.ts';
+import { ROWS, selectRows } from '../../bench/transfers/rows.ts';
+import { CUSTOMERS, picker } from '../../bench/transfers/workloads.ts';
 
 test('a round counts failed calls, and detects an acknowledged payment that was not made', async () => {
   await using memory = await memoryLedger();
@@ -38,12 +42,57 @@ test('payments go to the partitions in turn, and the balances of all partitions 
   await assert.rejects(driver.round(load, timing, 2), /balances of Ledgerline, 2 partitions differ/);
 });
 
+test('a larger ledger is filled among all its accounts, and a later check finds a wrong balance in the last one', async () => {
+  await using memory = await memoryLedger();
+  const accounts = 10_300;
+  const driver = new Driver(await withAccounts(memory.ledger, [], accounts));
+  await driver.fill({ workload: 'random pairs', inFlight: 2, listLength: 100, receipts: false }, 400);
+  const balances = await driver.system.balances();
+  assert.equal(balances.length, accounts);
+  assert.ok(new Set(balances.slice(-250)).size > 1, 'the additional accounts take part in payments');
+  await driver.checkBalances();
+  await memory.ledger.accounts().transfer({ key: 'extra', from: 'bank', to: `account/${accounts - 1}`, amount: 1n });
+  await assert.rejects(driver.checkBalances(), /balances of Ledgerline differ/);
+});
+
+test('the reads count the transfers that were paid without receipts, and a tail detects a transaction without a leg', async () => {
+  await using memory = await memoryLedger();
+  const { ledger } = memory;
+  const system = await withoutReceipts(ledger, await withAccounts(ledger, []));
+  assert.ok(system !== undefined);
+  const from = await ledger.committedOffset();
+  const customer = picker(0)();
+  const answers = [];
+  for (const key of ['a', 'b', 'c', 'c']) answers.push(await system.pay(key, [[customer, CUSTOMERS, 100]]));
+  assert.deepEqual(answers, ['paid', 'paid', 'paid', 'repeat']);
+  const transfers = { from, to: await ledger.committedOffset() };
+  const tail = tailCall(ledger, transfers);
+  assert.deepEqual([await statementCall(ledger, transfers)(), await tail(), await tail()], [3, 3, 3]);
+  await ledger.submit({ type: 'note.v1', data: new Uint8Array(1) });
+  await assert.rejects(tailCall(ledger, { from, to: transfers.to + 1 })(), /the leg of every transfer/);
+});
+
+test('two builds are compared by the median of the ratios of their rounds', () => {
+  const side = (rates: readonly number[], cpu: number, residentMiB: number) => {
+    const costs = { p99Ms: 1, failed: 0, serversMicroseconds: 2 * cpu, busiestMicroseconds: cpu, clientMicroseconds: cpu };
+    return { rounds: rates.map((perSecond): Round => ({ ...costs, perSecond })), residentMiB };
+  };
+  assert.deepEqual(summarize('many', { own: side([100, 600, 300], 3, 500), other: side([50, 200, 400], 4, 400) }, new Findings()), [
+    ...['many', '300', '200', '2.00', '0.75 to 3.00'],
+    ...['6.0 / 8.0', '3.0 / 4.0', '500 / 400'],
+  ]);
+  assert.deepEqual(summarize('memory', { own: side([], 0, 500), other: side([], 0, 400) }, new Findings()), [
+    ...['memory', '-', '-', '1.25', '-'],
+    ...['-', '-', '500 / 400'],
+  ]);
+});
+
 test('rows are selected by name or prefix, and an unknown name is refused', () => {
   assert.deepEqual(
-    selectRows('transact,pairs-1').map(({ name }) => name),
+    selectRows(ROWS, 'transact,pairs-1').map(({ name }) => name),
     ['pairs-1', 'transact-pairs-1024', 'transact-merchant-1024'],
   );
-  assert.throws(() => selectRows('pair'), /no row matches 'pair'; the rows are .*pairs-1, /);
+  assert.throws(() => selectRows(ROWS, 'pair'), /no row matches 'pair'; the rows are .*pairs-1, /);
 });
 
 test('a Markdown table aligns figures right and fills missing cells', () => {

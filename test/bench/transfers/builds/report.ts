@@ -1,0 +1,41 @@
+// Summarizes the rounds of two builds as a row of a table.
+import type { Findings } from '../../findings.ts';
+import { figure } from '../../markdown-table.ts';
+import { median, whole } from '../../measure.ts';
+import type { Round } from '../driver.ts';
+
+export const HEADINGS = ['row', 'own, a second', 'other', 'ratio', 'single rounds', 'server CPU, µs', 'client CPU, µs', 'nodes, MiB'];
+
+export interface Measured {
+  readonly rounds: readonly Round[];
+  readonly residentMiB: number;
+}
+
+/**
+ * Each ratio compares two adjacent rounds, so a slow change of the machine's speed cancels out. A row without rounds
+ * has the ratio of the resident memory.
+ */
+export function summarize(name: string, { own, other }: Readonly<Record<'own' | 'other', Measured>>, findings: Findings): string[] {
+  const both = (what: string, unit: string, of: (side: Measured) => number): number[] => {
+    findings.add(`${name}: ${what}, own build`, of(own), unit);
+    findings.add(`${name}: ${what}, other build`, of(other), unit);
+    return [of(own), of(other)];
+  };
+  const medianOf = (field: keyof Round) => (side: Measured) => median(side.rounds.map((round) => round[field]));
+  const memory = both('resident memory', 'MiB', (side) => side.residentMiB)
+    .map(whole)
+    .join(' / ');
+  const ratios = own.rounds.map((round, at) => round.perSecond / (other.rounds[at] as Round).perSecond);
+  const ratio = ratios.length === 0 ? own.residentMiB / other.residentMiB : median(ratios);
+  findings.add(name, ratio, 'ratio');
+  if (ratios.length === 0) return [name, '-', '-', ratio.toFixed(2), '-', '-', '-', memory];
+  return [
+    name,
+    ...both('rate', '1/s', medianOf('perSecond')).map(whole),
+    ratio.toFixed(2),
+    `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`,
+    both('server CPU', 'µs', medianOf('serversMicroseconds')).map(figure).join(' / '),
+    both('client CPU', 'µs', medianOf('clientMicroseconds')).map(figure).join(' / '),
+    memory,
+  ];
+}
