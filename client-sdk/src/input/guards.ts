@@ -37,6 +37,8 @@ export class Guards {
   /** Like `checkOptions`, for a function with its own list. An option that is `undefined` is absent. */
   checkNames<T>(call: string, options: T, names: OptionNames): T {
     if (typeof options !== 'object' || Array.isArray(options)) return options;
+    // These have no fields to check, so `totals(date)` would pass for a call without options.
+    if (options instanceof Date || options instanceof Map || options instanceof Promise) this.#reportInstance(call, options);
     for (const name in options)
       if (!names.has(name) && options[name] !== undefined && !isContextField(name, options)) this.#reportOption(call, name, names);
     return options;
@@ -103,6 +105,11 @@ export class Guards {
     const nearest = nearestName(name, names);
     const advice = nearest === undefined ? `The options are ${[...names].join(', ')}` : `Did you mean \`${nearest}\`?`;
     this.#report('LEDGERLINE_UNKNOWN_OPTION', subject, `${subject}. ${advice}`);
+  }
+
+  #reportInstance(call: string, options: object): void {
+    const subject = `${call}: a ${options.constructor.name} was passed as the options`;
+    this.#report('LEDGERLINE_UNKNOWN_OPTION', subject, `${subject}, and is ignored. Pass an object with named fields`);
   }
 
   #isNew(subject: string): boolean {
