@@ -26,7 +26,7 @@ export interface AccountRow extends ValidRow {
 
 export async function runAccountImport(args: RowArguments, context: Context): Promise<ExitCode> {
   return await withRowFile(args, context, async (file, client) => {
-    const check = await checkRows(file, accountsOf, client);
+    const check = await checkRows(file, args.dryRun ? accountsWithConflicts : accountsOf, client);
     if (await isScoped(file, client))
       for await (const rows of checkedRows(file, accountsOf)) await probeAccounts(rows, file, client.signal);
     if (args.dryRun) return reportDryRun(check, client);
@@ -41,6 +41,19 @@ async function* accountsOf(file: RowFile): AsyncGenerator<readonly (AccountRow |
   const reader = new RowReader({ ...file, columns: new Map([...file.columns, ['id', file.keyFields[0]]]) });
   for await (const items of file.records())
     yield items.map((item) => (item.kind === 'bad' ? item : orBadLine(item, (record) => accountOf(record, reader))));
+}
+
+/** Only another asset predicts a decline: an account with other limits may have been opened like the row. */
+async function* accountsWithConflicts(file: RowFile): AsyncGenerator<readonly (AccountRow | BadLine)[]> {
+  for await (const items of accountsOf(file)) {
+    await file.assets.load(items.flatMap((item) => (item.kind === 'row' ? item.account.id : [])));
+    yield items.map((item) => {
+      if (item.kind === 'bad') return item;
+      const { id, asset } = item.account;
+      const held = file.assets.of(id) ?? asset;
+      return held === asset ? item : { ...item, mismatch: `the account '${id}' exists, and holds ${held}` };
+    });
+  }
 }
 
 function accountOf(record: ImportRecord, reader: RowReader): AccountRow {

@@ -2,6 +2,7 @@
 import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import type { ClientContext } from '../common/context.ts';
+import { AbsentFields } from './absent-fields.ts';
 import { isAssetField } from './declared-assets.ts';
 import { positionsOf } from './field-path.ts';
 import type { BadLine, ImportLine } from './import-records.ts';
@@ -49,8 +50,9 @@ export async function checkRows(file: RowFile, pass: RowPass<ValidRow>, { render
   let first: BadLine | undefined;
   let warnings = 0;
   const names = new Set<string>();
+  const absent = new AbsentFields(file);
   const losses = new Map<string, number>();
-  for await (const items of pass({ ...file, records: () => collectingNames(file.records(), names) })) {
+  for await (const items of pass({ ...file, records: () => collectingNames(file.records(), names, absent) })) {
     for (const item of items) {
       if (item.kind === 'bad') {
         first ??= item;
@@ -67,6 +69,7 @@ export async function checkRows(file: RowFile, pass: RowPass<ValidRow>, { render
   for (const [loss, line] of losses) render.note(`warning: ${file.name}: from line ${line}: ${loss}`);
   if (BASE_POSTING_COLUMNS.every((name) => names.has(name))) names.delete('reverses');
   if (found.rows + found.bad === 0) render.note(`warning: ${file.name} has no rows`);
+  else for (const warning of absent.warnings([...names])) render.note(`warning: ${warning}`);
   const ignored = ignoredFields([...names], file);
   if (ignored.length > 0) render.note(`ignored ${file.isCsv ? 'columns' : 'fields'}: ${ignored.join(', ')}`);
   if (first === undefined || file.skipBad) return found;
@@ -96,11 +99,16 @@ export function reportDryRun({ rows, bad, mismatched }: FileCheck, { render }: C
   return mismatched === 0 ? EXIT.ok : EXIT.failed;
 }
 
-/** Passes the records on, and adds the names of their fields to `names`. */
-async function* collectingNames(records: AsyncIterable<readonly ImportLine[]>, names: Set<string>): AsyncGenerator<readonly ImportLine[]> {
+/** Passes the records on, and notes their fields in `names` and `absent`. */
+async function* collectingNames(
+  records: AsyncIterable<readonly ImportLine[]>,
+  names: Set<string>,
+  absent: AbsentFields,
+): AsyncGenerator<readonly ImportLine[]> {
   for await (const items of records) {
     for (const item of items) {
       if (item.kind === 'bad') continue;
+      absent.add(item);
       for (const name of Object.keys(item.value ?? {})) if (names.size < FIELD_NAMES_MAX) names.add(name);
     }
     yield items;

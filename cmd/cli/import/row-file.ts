@@ -61,6 +61,8 @@ export interface RowFile extends Pick<ImportPlan, 'keyFields' | 'equalRows' | 's
   /** The fields by column name. `undefined`: the user has turned the column off. */
   readonly columns: ReadonlyMap<string, Field | undefined>;
   readonly tagColumns: ReadonlyMap<string, Field>;
+  /** The fields that the user has named, by flag, such as `--column date`. */
+  readonly fieldsByFlag: ReadonlyMap<string, Field>;
   readonly keyPrefix: string;
   readonly decimalSeparator: DecimalSeparator | undefined;
   readonly dates: DateOptions;
@@ -108,6 +110,10 @@ export async function withRowFile(
   const columns = columnsOf(kind, headers, field);
   checkHeader(fileFormat, { kind, columns, keyFields, file: source.name });
   const tagColumns = new Map([...tagHeaders].map(([name, text]) => [name, field(text)]));
+  const fieldsByFlag = new Map([
+    ...[...headers].flatMap(([name, text]) => (text === '' ? [] : [[`--column ${name}`, field(text)] as const])),
+    ...[...tagColumns].map(([name, tag]) => [`--tag ${name}`, tag] as const),
+  ]);
   const recordsIn = (input: Pick<ImportSource, 'read'>) => () => {
     const records = importRecords(input.read(), fileFormat);
     return origin === 'export' ? unescaped(records) : records;
@@ -115,7 +121,7 @@ export async function withRowFile(
   return await withClient(context, args, (client) => {
     const accounts = client.ledger.accounts({ partition: plan.partition });
     const file: RowFile = {
-      ...{ ...plan, ...values, name: source.name, origin, counts, keyFields, columns, tagColumns, accounts },
+      ...{ ...plan, ...values, name: source.name, origin, counts, keyFields, columns, tagColumns, fieldsByFlag, accounts },
       isCsv: fileFormat.format === 'csv',
       definesCommodities: origin === 'hledger' || args.openAccounts === true,
       omitsVirtual: args.real === true,

@@ -10,8 +10,9 @@ import { AssetCheck, type DeclaredAsset, declaredAssets } from './declared-asset
 import { type Field, fieldValues } from './field-path.ts';
 import { keyOf, keyParts, trimmed } from './import-key.ts';
 import type { ImportRecord } from './import-records.ts';
+import { badLineError } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
-import { hasAmbiguousPoint, splitCurrency, WrittenAmounts } from './written-amounts.ts';
+import { DoubtfulPointError, hasAmbiguousPoint, splitCurrency, WrittenAmounts } from './written-amounts.ts';
 
 /** `-12`, `12-` and `(12)`. */
 const NEGATIVE = /^[-−] ?(.+)$|^(.+)-$|^\((.+)\)$/;
@@ -70,7 +71,9 @@ export class RowReader {
     if (isSigned && /^[-−(]/.test(digits)) throw new RangeError(`${what} is not a number`);
     // hledger writes no thousands separators, and each commodity has its own decimal mark.
     if (origin === 'hledger' && decimalSeparator === undefined) digits = digits.replace(/^(\d+),(\d+)$/, '$1.$2');
-    const value = withAmountContext(what, () => (name === 'units' ? parseUnits(digits) : this.#amounts.parse(digits, record.line)));
+    const value = withAmountContext(what, () =>
+      name === 'units' ? parseUnits(digits) : this.#decimal(digits, { what, line: record.line }),
+    );
     const isSettled = decimalSeparator !== undefined || origin === 'hledger' || typeof this.value(record, name) === 'number';
     return {
       what,
@@ -160,6 +163,17 @@ export class RowReader {
   text(record: ImportRecord, name: string): string {
     const field = this.#file.columns.get(name);
     return field === undefined ? '' : this.#textOf(record, field);
+  }
+
+  /** Throws a `CommandError` if `--skip-bad` cannot know which line is the bad one. */
+  #decimal(text: string, { what, line }: { readonly what: string; readonly line: number }): Decimal {
+    try {
+      return this.#amounts.parse(text, line);
+    } catch (error) {
+      if (!(error instanceof DoubtfulPointError) || !this.#file.skipBad) throw error;
+      const hint = 'nothing was sent: the line cannot be skipped, because the earlier points may be thousands separators';
+      throw badLineError(this.#file, { line, reason: `${what} ${error.message}` }, hint);
+    }
   }
 
   #valueOf(record: ImportRecord, field: Field | undefined): unknown {

@@ -214,15 +214,17 @@ export class TransferSender {
     const { legs, ...request } = requestOf(row, this.#options);
     const original = await accounts.transaction(row.reverses, { signal }).catch(ignoring('COMPACTED', 'FORBIDDEN', 'INVALID'));
     const mirrored = original?.legs.toReversed().map(({ from, to, amount }) => ({ from: to, to: from, amount })) ?? [];
+    // A transfer would refund money that was never paid, whereas the reversal is declined.
+    const isUnpaid = original !== undefined && original.status !== 'committed';
     // A used id may belong to a reversal whose original has been compacted since.
-    if (legsText(mirrored) !== legsText(legs) && (original !== undefined || (await isUnused(row.key, this.#file, client))))
+    if (!isUnpaid && legsText(mirrored) !== legsText(legs) && (original !== undefined || (await isUnused(row.key, this.#file, client))))
       return undefined;
     try {
       return { ok: true, receipt: await accounts.reverse({ ...request, of: row.reverses, signal }) };
     } catch (error) {
       if (!LedgerlineError.is(error)) throw error;
-      const isRefused = ['KEY_REUSED', 'FORBIDDEN', 'INVALID'].includes(error.code) && error.outcome === 'none';
-      return isRefused ? undefined : { ok: false, error };
+      const isRefused = error.code === 'KEY_REUSED' || (!isUnpaid && ['FORBIDDEN', 'INVALID'].includes(error.code));
+      return isRefused && error.outcome === 'none' ? undefined : { ok: false, error };
     }
   }
 

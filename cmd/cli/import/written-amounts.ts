@@ -31,10 +31,14 @@ export function hasAmbiguousPoint(text: string): boolean {
   return /^[1-9]\d{0,2}\.\d{3}$/.test(text);
 }
 
+/** A decimal comma contradicts only points that could be thousands separators, so either line may be the bad one. */
+export class DoubtfulPointError extends AmountError {}
+
 /** The amounts of one file, which must agree on the decimal separator. */
 export class WrittenAmounts {
   readonly #declared: DecimalSeparator | undefined;
   #first: { readonly separator: DecimalSeparator; readonly line: number } | undefined;
+  #hasCertainSeparator = false;
 
   constructor(declared: DecimalSeparator | undefined) {
     this.#declared = declared;
@@ -50,9 +54,13 @@ export class WrittenAmounts {
     if (!/[.,]/.test(text)) return decimal;
     const separator = point === undefined ? 'comma' : 'point';
     this.#first ??= { separator, line };
-    if (this.#first.separator === separator) return decimal;
+    if (this.#first.separator === separator) {
+      this.#hasCertainSeparator ||= !hasAmbiguousPoint(text);
+      return decimal;
+    }
     const other = `line ${this.#first.line} has a decimal ${this.#first.separator}`;
-    throw new AmountError('syntax', `has a decimal ${separator}, but ${other} (${DECLARE})`);
+    const message = `has a decimal ${separator}, but ${other} (${DECLARE})`;
+    throw this.#hasCertainSeparator ? new AmountError('syntax', message) : new DoubtfulPointError('syntax', message);
   }
 }
 
