@@ -60,6 +60,7 @@ test('the reads count the transfers that were paid without receipts, and a tail 
   const { ledger } = memory;
   const system = await withoutReceipts(ledger, await withAccounts(ledger, []));
   assert.ok(system !== undefined);
+  await system.pay('earlier', [[0, 1, 100]]);
   const from = await ledger.committedOffset();
   const customer = picker(0)();
   const answers = [];

@@ -38,7 +38,8 @@ export function tailCall(ledger: Ledgerline, transfers: Transfers): () => Promis
     next = to === transfers.to ? transfers.from : to;
     let legs = 0;
     // The legs are read, so that an SDK cannot gain by deferring their decoding.
-    for await (const batch of ledger.tail({ from, to }).batches()) for (const transaction of batch) legs += transaction.legs?.length ?? 0;
+    for await (const batch of ledger.tail({ from: from + 1, to }).batches())
+      for (const transaction of batch) legs += transaction.legs?.length ?? 0;
     assert.equal(legs, to - from, 'the tail must deliver the leg of every transfer');
     return legs;
   };
