@@ -1,12 +1,11 @@
 // A submit call whose result is ignored.
 
 import { InDoubtKeys } from '#client-sdk/dist/src/submit/in-doubt-keys.js';
-import { ResultSlices } from '#client-sdk/dist/src/submit/result-slices.js';
 import { SubmitCall } from '#client-sdk/dist/src/submit/submit-call.js';
 
 export function someCall(): SubmitCall {
   return new SubmitCall({
-    owner: { inDoubtKeys: new InDoubtKeys(), slices: new ResultSlices(), expire: () => {}, abort: () => {}, cancel: () => {} },
+    owner: { inDoubtKeys: new InDoubtKeys(), expire: () => {}, abort: () => {}, cancel: () => {} },
     partition: 1,
     givenKey: undefined,
     isInDoubt: false,

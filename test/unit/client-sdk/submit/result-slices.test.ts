@@ -1,9 +1,10 @@
 // The results of a large response reach their callers in slices. Whatever happens between two slices, a call whose
 // result has arrived keeps that result.
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { describe, type TestContext, test } from 'node:test';
 import type { CallOptions, Ledgerline, LedgerlineError } from '@ledgerline/client';
-import { SLICE_CALLS } from '#client-sdk/dist/src/submit/result-slices.js';
+import { SLICE_CALLS } from '#client-sdk/dist/src/submit/submit-stream.js';
+import { ledgerline } from '#client-sdk/gen/client.js';
 import type { FakeCluster } from '../../../support/fake-server.ts';
 import { eachWithCluster } from '../../../support/sdk-world.ts';
 
@@ -36,6 +37,15 @@ describe('the results of a large response', () => {
     return { rest: Promise.all(calls) };
   }
 
+  /** Prevents the next slice of the stream, so that only the event under test can deliver the remaining results. */
+  function stayPaused(t: TestContext): void {
+    const { setImmediate } = globalThis;
+    const callerInSdk = () => /dist.src.submit.([a-z-]+)/.exec(String(new Error().stack))?.[1];
+    t.mock.method(globalThis, 'setImmediate', (...args: Parameters<typeof setImmediate>) =>
+      callerInSdk() === 'submit-stream' ? undefined : setImmediate(...args),
+    );
+  }
+
   test('let the callers of each slice send their next calls in a separate message', async () => {
     const twice = () => submit().then(() => submit());
     await Promise.all(Array.from({ length: 3 * SLICE_CALLS }, twice));
@@ -50,40 +60,62 @@ describe('the results of a large response', () => {
     assert.deepEqual(results, [...COMMITTED.slice(0, -2), 'TOO_LARGE none', ...COMMITTED.slice(-2)]);
   });
 
-  test('are not affected by a signal', async () => {
+  test('are not affected by a signal, which still ends a queued call unsent', async () => {
     const controller = new AbortController();
     const { rest } = await firstSlice({ signal: controller.signal });
+    const queued = submit({ signal: controller.signal });
     controller.abort();
-    await rest;
-    assert.deepEqual(results, COMMITTED);
+    await Promise.all([rest, queued]);
+    assert.deepEqual(results, [...COMMITTED, 'ABORTED none']);
   });
 
   test('are not affected by a deadline, which still ends a call without a result', async (t) => {
     const node = cluster.node('n1');
     node.submitScript = () => (node.submits > COUNT ? 'lost' : undefined);
-    const calls = Array.from({ length: COUNT + 1 }, () => submit({ deadlineMs: 1_000 }));
-    // The next slice starts only after the deadline.
-    const { setImmediate } = globalThis;
+    // Shorter than the timeouts of the stream, which would also deliver the results.
+    const calls = Array.from({ length: COUNT + 1 }, () => submit({ deadlineMs: 700 }));
     await calls[0];
-    const held: (() => void)[] = [];
-    const mock = t.mock.method(globalThis, 'setImmediate', (callback: () => void) => void held.push(callback));
-    await ledger.transact({ type: 't', deadlineMs: 1_100 }, () => new Promise(() => {})).catch(() => {});
-    assert.equal(results.length, SLICE_CALLS);
-    mock.mock.restore();
-    for (const callback of held) setImmediate(callback);
+    stayPaused(t);
     await Promise.all(calls);
     assert.deepEqual(results, [...COMMITTED, 'DEADLINE unknown']);
   });
 
-  test('are not retried after a failover, unlike a call without a result', async () => {
+  test('are not retried after a failover, unlike a call without a result', async (t) => {
     const node = cluster.node('n1');
     node.submitScript = () => (node.submits === COUNT ? 'lost' : undefined);
     const { rest } = await firstSlice();
+    stayPaused(t);
     cluster.elect('n2');
     node.breakStreams();
     await rest;
     assert.deepEqual(results, COMMITTED);
     assert.equal(cluster.node('n2').submits, 1);
+  });
+
+  test('end at an invalid result, after which the other calls are retried', async () => {
+    const node = cluster.node('n1');
+    node.reorder = (all) => (all.length === COUNT ? [...all.slice(0, -1), ...all.slice(0, 1), ...all.slice(-1)] : all);
+    await (await firstSlice()).rest;
+    assert.deepEqual(results, [...COMMITTED.slice(0, -1), `duplicate ${COUNT}`]);
+  });
+
+  test('of a run keep their offsets and balances', async () => {
+    const node = cluster.node('n1');
+    const balances = COMMITTED.flatMap((_, at) => [2, 1, 2 * at + 1]);
+    node.submitScript = () => ({ kind: 'committed', offset: 1, duplicate: false });
+    node.responseScript = () =>
+      Buffer.from(ledgerline.client.v1.SubmitResponse.encode({ runs: [{ firstId: 1, firstOffset: 1, count: COUNT, balances }] }).finish());
+    const calls = COMMITTED.map(async (_, at) => {
+      const receipt = await ledger.accounts().transfer({ key: `k${at}`, from: 'a', to: 'b', amount: 1n });
+      results.push(`${receipt.offset} ${receipt.balances?.b}`);
+    });
+    await calls[SLICE_CALLS - 1];
+    assert.equal(results.length, SLICE_CALLS);
+    await Promise.all(calls);
+    assert.deepEqual(
+      results,
+      COMMITTED.map((_, at) => `${at + 1} ${at}`),
+    );
   });
 
   test('are delivered before close() resolves, and a call without a result is unknown', async () => {
