@@ -1,9 +1,7 @@
-// Writes the canonical encoding of account operations (client.proto, `AccountOperation`), from their description. Plain
-// legs have a hand-written writer, because nearly every operation is one.
-
+// Writes the canonical encoding of account operations (client.proto, `AccountOperation`), from their description.
 import type { AmountBounds } from '../model/account-operations.gen.ts';
 import { BOUND_NAMES, type Field, type FieldValue, NO_LIMIT, numberedValues } from './account-fields.ts';
-import { isPlainLeg, OPERATION_FIELDS, OPERATIONS } from './account-operations.ts';
+import { hasOnlyPackedFields, OPERATION_FIELDS, OPERATIONS } from './account-operations.ts';
 import { zigzag } from './account-tags.ts';
 import type { WireKey } from './messages.ts';
 import type { ByteString, WireAccountOperation, WireLeg } from './messages-accounts.ts';
@@ -14,15 +12,11 @@ export const ACCOUNT_OPERATION_TAG = 0x52;
 /** The maximum number of operations in one transaction. */
 export const ACCOUNT_OPERATIONS_MAX = 65_535;
 
-const F1_BYTES = tag(1, WIRE_BYTES);
-const F2_BYTES = tag(2, WIRE_BYTES);
-const F3_BYTES = tag(3, WIRE_BYTES);
-
 /** A length-delimited field, which may be repeated, or a varint. `undefined` and the empty string are not written. */
 type Encoded = ByteString | readonly ByteString[] | number | undefined;
 
 function encoded(field: Field, operation: WireAccountOperation): Encoded {
-  const given: FieldValue = Reflect.get(operation, field.property);
+  const given: FieldValue = (operation as Readonly<Record<string, FieldValue>>)[field.property];
   // Empty metadata stands for `{}`. Unwritten, it would leave the metadata unchanged in an update.
   const value = field.type === 'metadata' && given === '' ? '{}' : given;
   if (value === undefined || value === field.default) return undefined;
@@ -32,9 +26,10 @@ function encoded(field: Field, operation: WireAccountOperation): Encoded {
     case 'asset':
     case 'name':
     case 'metadata':
+      return value as ByteString;
     case 'amount':
     case 'signedAmount':
-      return String(value);
+      return amountText(value as bigint);
     case 'patterns':
       return value as readonly ByteString[];
     case 'bounds':
@@ -90,8 +85,7 @@ function writeOperation(target: Buffer, start: number, operation: WireAccountOpe
 export function accountOperationsBytes(operations: readonly WireAccountOperation[]): number {
   let bytes = 0;
   for (const operation of operations) {
-    const fields =
-      operation.kind === 'leg' && isPlainLeg(operation) ? legBytes(operation, amountText(operation.amount)) : fieldsBytes(operation);
+    const fields = operation.kind === 'leg' && hasOnlyPackedFields(operation) ? legBytes(operation) : fieldsBytes(operation);
     bytes += bytesField(bytesField(fields));
   }
   return bytes;
@@ -100,8 +94,7 @@ export function accountOperationsBytes(operations: readonly WireAccountOperation
 /** Writes the operations at `start`, and returns the position after them. It does not validate them. */
 export function writeAccountOperations(target: Buffer, start: number, operations: readonly WireAccountOperation[]): number {
   let at = start;
-  for (const operation of operations)
-    at = operation.kind === 'leg' && isPlainLeg(operation) ? writeLeg(target, at, operation) : writeOperation(target, at, operation);
+  for (const operation of operations) at = writeOperation(target, at, operation);
   return at;
 }
 
@@ -118,23 +111,13 @@ function amountText(amount: bigint): string {
   return Number.isSafeInteger(number) ? String(number) : amount.toString();
 }
 
-function legBytes({ from, to, upTo }: WireLeg, amount: string): number {
-  return textBytes(from) + textBytes(to) + textBytes(amount) + (upTo ? 2 : 0);
+/** A faster `fieldsBytes`. The size limit applies to this encoding, so even a leg that is sent packed is measured. */
+function legBytes({ from, to, amount, upTo }: WireLeg): number {
+  return textBytes(from) + textBytes(to) + textBytes(amountText(amount)) + (upTo ? 2 : 0);
 }
 
 function textBytes(text: ByteString): number {
   return text === '' ? 0 : bytesField(text.length);
-}
-
-function writeLeg(target: Buffer, start: number, leg: WireLeg): number {
-  const amount = amountText(leg.amount);
-  let at = writeHead(target, start, F1_BYTES, legBytes(leg, amount));
-  at = writeText(target, at, F1_BYTES, leg.from);
-  at = writeText(target, at, F2_BYTES, leg.to);
-  at = writeText(target, at, F3_BYTES, amount);
-  if (!leg.upTo) return at;
-  target[at] = tag(4, WIRE_VARINT);
-  return writeVarint(target, at + 1, 1);
 }
 
 /** Writes the tags and lengths that precede the fields of an operation. `bytes` is the size of those fields. */

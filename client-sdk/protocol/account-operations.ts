@@ -370,10 +370,7 @@ export function byOperation<T>(derive: (operation: OperationDescription, kind: O
 
 export const OPERATION_FIELDS: Readonly<Record<OperationKind, readonly Field[]>> = byOperation(fieldsOf);
 
-/**
- * Whether the hand-written fast paths can handle this leg, which is either the SDK's input or an operation. It must
- * test every field of `LEG` other than `from`, `to`, `amount` and `upTo`.
- */
-export function isPlainLeg(leg: { readonly force?: boolean | undefined }): boolean {
+/** Whether the leg sets no field of `LEG` other than `from`, `to`, `amount` and `upTo`. It must test all the others. */
+export function hasOnlyPackedFields(leg: { readonly force?: boolean | undefined }): boolean {
   return !isSet(leg.force);
 }

@@ -4,21 +4,10 @@ import { isUtf8 } from 'node:buffer';
 import type { LegColumns, LegRange } from '../model/leg-columns.ts';
 import { ACCOUNT_ID_BYTES_MAX } from './account-fields.ts';
 import { ACCOUNT_OPERATION_TAG } from './account-operation-writer.ts';
-import { isPlainLeg } from './account-operations.ts';
+import { hasOnlyPackedFields } from './account-operations.ts';
 import type { WireAccountOperation, WireLeg } from './messages-accounts.ts';
 import { copyRange } from './slab.ts';
-import {
-  bytesField,
-  latin1,
-  tag,
-  varintBytes,
-  WIRE_BYTES,
-  WIRE_VARINT,
-  WireError,
-  type WireReader,
-  writeLatin1,
-  writeVarint,
-} from './wire.ts';
+import { bytesField, latin1, tag, varintBytes, WIRE_BYTES, WIRE_VARINT, WireError, type WireReader, writeVarint } from './wire.ts';
 
 export const PACKED_LEGS_TAG = tag(15, WIRE_BYTES);
 /** As many as a transfer row has. A node budgets parsing by bytes and transactions, and a packed leg has few bytes. */
@@ -34,13 +23,15 @@ export const TO_TAG = tag(2, WIRE_BYTES);
 export const AMOUNT_TAG = tag(3, WIRE_BYTES);
 export const UP_TO_TAG = tag(4, WIRE_VARINT);
 
+type PackableLeg = Pick<WireLeg, 'from' | 'to' | 'upTo'> & { readonly amount: number };
+
 export function isPackable(operations: readonly WireAccountOperation[]): operations is readonly WireLeg[] {
   if (operations.length === 0 || operations.length > PACKED_LEGS_MAX) return false;
-  return operations.every((one) => one.kind === 'leg' && isPlainLeg(one) && one.amount <= PACKED_AMOUNT_MAX);
+  return operations.every((one) => one.kind === 'leg' && hasOnlyPackedFields(one) && one.amount <= PACKED_AMOUNT_MAX);
 }
 
-export function packedAmount(amount: number, { upTo }: { readonly upTo?: unknown }): number {
-  return 2 * amount + (upTo === true ? 1 : 0);
+function packedAmount(amount: number, { upTo }: Pick<WireLeg, 'upTo'>): number {
+  return 2 * amount + (upTo ? 1 : 0);
 }
 
 /** The size of the field, without its tag and length. */
@@ -53,16 +44,27 @@ export function packedLegsBytes(legs: readonly WireLeg[]): number {
   return bytes;
 }
 
-/** Writes the field at `start`, and returns the position after it. */
-export function writePackedLegs(target: Buffer, start: number, legs: readonly WireLeg[]): number {
-  target[start] = PACKED_LEGS_TAG;
-  let at = writeVarint(target, start + 1, packedLegsBytes(legs));
-  for (const leg of legs) {
-    at = writeLatin1(target, writeVarint(target, at, leg.from.length), leg.from);
-    at = writeLatin1(target, writeVarint(target, at, leg.to.length), leg.to);
-    at = writeVarint(target, at, packedAmount(Number(leg.amount), leg));
+/**
+ * Writes one leg of the field at `start`, and returns the position after it. The ids are byte strings, or text if
+ * `charset` is ASCII. It returns -1 for other text: a separate check would read each id twice.
+ */
+export function writePackedLeg(target: Buffer, start: number, leg: PackableLeg, charset: 'ascii' | 'latin1'): number {
+  const codeMax = charset === 'ascii' ? 0x7f : 0xff;
+  const toAt = writeId(target, start, leg.from, codeMax);
+  const amountAt = toAt < 0 ? -1 : writeId(target, toAt, leg.to, codeMax);
+  return amountAt < 0 ? -1 : writeVarint(target, amountAt, packedAmount(leg.amount, leg));
+}
+
+function writeId(target: Buffer, start: number, id: string, codeMax: number): number {
+  const { length } = id;
+  const at = writeVarint(target, start, length);
+  let bits = 0;
+  for (let position = 0; position < length; position++) {
+    const code = id.charCodeAt(position);
+    bits |= code;
+    target[at + position] = code;
   }
-  return at;
+  return bits <= codeMax ? at + length : -1;
 }
 
 /** Validates the content of the field, which must have at least one leg, and adds it to `legs`. Throws WireError. */

@@ -7,7 +7,7 @@ import { GENERATED_KEY_BYTES, KEY_BYTES_MAX } from './codec-parts.ts';
 import { DELTA_TAG, DELTAS_MAX, deltasAt, deltasBytes, type ScannedDelta, scanDelta, type WireDelta, writeDeltas } from './deltas.ts';
 import type { WireKey } from './messages.ts';
 import type { WireAccountOperation, WireLeg } from './messages-accounts.ts';
-import { packedLegsBytes, writePackedLegs } from './packed-legs.ts';
+import { PACKED_LEGS_TAG, packedLegsBytes, writePackedLeg } from './packed-legs.ts';
 import { pipeliningBytes, type WirePipelining, writePipelining } from './pipelining.ts';
 import { allocate, copyRange } from './slab.ts';
 import { TRANSACTION_TAG } from './stream-codec.ts';
@@ -188,7 +188,12 @@ export function writeTransaction(
   const { accountOperations, packedLegs } = fields;
   if (accountOperations !== undefined && packedLegs === undefined) at = writeAccountOperations(target, at, accountOperations);
   if (fields.annotations !== undefined) at += target.write(encodeAnnotations(fields.annotations), at, 'latin1');
-  if (packedLegs !== undefined) at = writePackedLegs(target, at, packedLegs);
+  if (packedLegs !== undefined) {
+    target[at] = PACKED_LEGS_TAG;
+    at = writeVarint(target, at + 1, packedLegsBytes(packedLegs));
+    for (const { from, to, amount, upTo } of packedLegs)
+      at = writePackedLeg(target, at, { from, to, amount: Number(amount), upTo }, 'latin1');
+  }
   if (at !== bodyAt + body) throw new RangeError(`the encoded transaction has ${at - bodyAt} bytes, expected ${body}`);
   return keyAt;
 }

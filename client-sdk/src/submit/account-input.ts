@@ -18,7 +18,7 @@ import {
   NAME_BYTES_MAX,
   withTypesFirst,
 } from '../../protocol/account-fields.ts';
-import { byOperation, isPlainLeg, OPERATION_FIELDS, OPERATIONS, type OperationKind } from '../../protocol/account-operations.ts';
+import { byOperation, OPERATION_FIELDS, OPERATIONS, type OperationKind } from '../../protocol/account-operations.ts';
 import type { WireKey } from '../../protocol/messages.ts';
 import { type ByteString, byteStringOf, type WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import { latin1 } from '../../protocol/wire.ts';
@@ -47,6 +47,8 @@ export interface OperationContext {
 
 const FIELD_NAMES = byOperation(({ fields }) => Object.keys(fields));
 const CHECKED_FIELDS = byOperation((_, kind) => withTypesFirst(OPERATION_FIELDS[kind], ['enum', 'duration']));
+/** The fields whose description refers to another field. */
+const RELATED_FIELDS = byOperation((_, kind) => CHECKED_FIELDS[kind].filter((one) => one.excludes ?? one.differsFrom ?? one.notBelow));
 const TRANSFER_FIELDS = [...FIELD_NAMES.leg, 'legs'];
 /** Bounds the cost of parsing. The largest amount has 39 digits; the rest allows for leading zeros. */
 const DIGITS_MAX = 128;
@@ -75,7 +77,7 @@ export function openOperations(input: AccountOpen | readonly AccountOpen[], othe
 
 export function transferOperations(input: AccountTransfer, others = NO_OTHER_FIELDS): WireAccountOperation[] {
   const { legs } = checkFields(input, 'transfer', TRANSFER_FIELDS, others);
-  return legs === undefined ? [legOperation(input as AccountLegInput, 'transfer')] : legOperations(input, legs);
+  return legs === undefined ? [operationOf('leg', input, 'transfer')] : legOperations(input, legs);
 }
 
 function legOperations(input: AccountTransfer, legs: readonly AccountLegInput[]): WireAccountOperation[] {
@@ -86,35 +88,20 @@ function legOperations(input: AccountTransfer, legs: readonly AccountLegInput[])
   const force = checkFlag(input.force, 'transfer', 'force');
   return legs.map((leg, at) => {
     const what = `transfer: legs[${at}]`;
-    const operation = legOperation(checkFields(leg, what, FIELD_NAMES.leg), what);
+    const operation = operationOf('leg', checkFields(leg, what, FIELD_NAMES.leg), what);
     if (force && leg.upTo) throw invalid(`${what}: \`force\` cannot be combined with \`upTo\``);
     return force && operation.kind === 'leg' ? { ...operation, force } : operation;
   });
-}
-
-/** Plain legs have a hand-written fast path, because nearly every operation is one. */
-function legOperation(input: AccountLegInput, what: string): WireAccountOperation {
-  if (!isPlainLeg(input)) return operationOf('leg', input, what);
-  const { from, to, amount, upTo } = input;
-  const leg = {
-    kind: 'leg',
-    from: checkId(from, what, 'from'),
-    to: checkId(to, what, 'to'),
-    amount: checkAmount(amount, what, 'amount'),
-    upTo: checkFlag(upTo, what, 'upTo'),
-  } as const;
-  if (from === to) throw sameAccount(from, what, ['from', 'to']);
-  return leg;
 }
 
 /** `input` has no unknown fields. */
 function operationOf(kind: OperationKind, input: object, what: string, context: OperationContext = {}): WireAccountOperation {
   const operation: Record<string, FieldValue> = { kind };
   for (const field of CHECKED_FIELDS[kind]) {
-    const given: unknown = Reflect.get(input, field.name);
+    const given = (input as Readonly<Record<string, unknown>>)[field.name];
     operation[field.property] = given === undefined && !isRequired(field) ? absentValue(field) : checkValue(given, field, what, context);
   }
-  for (const { name, property, differsFrom, notBelow, excludes } of CHECKED_FIELDS[kind]) {
+  for (const { name, property, differsFrom, notBelow, excludes } of RELATED_FIELDS[kind]) {
     const value = operation[property];
     if (excludes !== undefined && isSet(value) && isSet(operation[excludes]))
       throw invalid(`${what}: \`${name}\` cannot be combined with \`${excludes}\``);

@@ -13,17 +13,20 @@ import type { BufferLocation, RetryCheck } from './submit-call.ts';
 /** The most transactions that a node accepts in one message. */
 const ITEMS_MAX = 4_096;
 
+/**
+ * What an item needs from the cluster and the caller. Each level includes those below it. A leader that rejects an item
+ * for its requirement still admits later items with a lower one, so those wait until it has succeeded.
+ */
+export const REQUIRES = { nothing: 0, format3: 1, forceRole: 2 } as const;
+export type Requirement = (typeof REQUIRES)[keyof typeof REQUIRES];
+
 /** The fields that rarely differ within a list. Consecutive items with equal settings share one object. */
 export interface ItemSettings {
   readonly type: string;
   readonly commitBefore: number | undefined;
   readonly options: CallOptions;
   readonly retry: RetryCheck;
-  /**
-   * 1 if the item needs cluster format 3, and 2 if it also needs the role for `force`. A leader that rejects it for
-   * that reason still admits later items with a lower requirement, so those wait until it has succeeded.
-   */
-  readonly requirement: number;
+  readonly requirement: Requirement;
 }
 
 export interface BatchItem {

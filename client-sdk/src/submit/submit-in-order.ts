@@ -9,7 +9,7 @@ import type { ClientContext } from '../cluster/call-scope.ts';
 import { copyBytes, copyInput } from '../input/copy-input.ts';
 import { isKeyHandle, type SubmittedKey, submittedKey } from '../input/keys.ts';
 import { CallSequence, stoppedText, stopsSequence } from './call-sequence.ts';
-import { type BatchItem, EncodedBatch } from './encoded-batch.ts';
+import { type BatchItem, EncodedBatch, REQUIRES, type Requirement } from './encoded-batch.ts';
 import { TRANSACTIONS_MAX } from './outgoing-message.ts';
 import { type CommitStatus, statusOf } from './receipts.ts';
 import { SubmitCall } from './submit-call.ts';
@@ -55,7 +55,7 @@ export class OrderedSubmit {
   /** The first failure that stops the list, and its position. */
   #failure: { readonly error: LedgerlineError; readonly position: number } | undefined;
   /** The highest requirement of an item that has committed. */
-  #metRequirement = 0;
+  #metRequirement: Requirement = REQUIRES.nothing;
   /** The number of started items without a result, and the callback for when none is left. */
   #open = 0;
   #onSettled: (() => void) | undefined;
@@ -100,7 +100,7 @@ export class OrderedSubmit {
     const written = this.#submits.maybeWriteTransfer(input, { buffer: batch.buffer, start: batch.bytes, receipts: this.#list.receipts });
     if (written === undefined) return false;
     const { end, key, type, operations, annotations } = written;
-    const settings = { type, commitBefore: undefined, options, retry: NO_PAYLOAD, requirement: annotations === undefined ? 0 : 1 };
+    const settings = { type, commitBefore: undefined, options, retry: NO_PAYLOAD, requirement: requirementOf({ annotations }) };
     batch.addWritten(end, { position, key, settings, operations });
     return true;
   }
@@ -153,14 +153,14 @@ export class OrderedSubmit {
     const { partition } = this.#list;
     const sequence = new CallSequence();
     const elapsedMs = performance.now() - this.#startedAt;
-    let requirement = 0;
+    let requirement: Requirement = REQUIRES.nothing;
     const end = this.#isFast && defaultDeadlineMs >= FAST_DEADLINE_MS_MIN ? batch.length : Math.min(batch.length, first + TRANSACTIONS_MAX);
     for (let at = first; at < end; at++) {
       const { position, key, settings, operations } = batch.item(at);
       if (settings.requirement < requirement && requirement > this.#metRequirement) return at;
       // The outcome of an unsent item depends on the results of earlier items with the same key.
       if (this.#open > 0 && this.#isStoppedAt(position)) return at;
-      requirement = Math.max(requirement, settings.requirement);
+      if (settings.requirement > requirement) requirement = settings.requirement;
       this.#open++;
       try {
         this.#checkNotStopped(position, key);
@@ -253,9 +253,9 @@ export class OrderedSubmit {
   }
 }
 
-function requirementOf({ accountOperations, annotations }: Writable): number {
-  if (accountOperations?.some((one) => one.kind === 'leg' && one.force)) return 2;
-  return annotations === undefined ? 0 : 1;
+function requirementOf({ accountOperations, annotations }: Pick<Writable, 'accountOperations' | 'annotations'>): Requirement {
+  if (accountOperations?.some((one) => one.kind === 'leg' && one.force)) return REQUIRES.forceRole;
+  return annotations === undefined ? REQUIRES.nothing : REQUIRES.format3;
 }
 
 /** Any error other than a LedgerlineError comes from the caller's objects, such as a getter that throws. */

@@ -1,17 +1,18 @@
-// Validates and encodes a typical transfer in one pass: plain legs with ASCII ids and an ASCII key, and any type, data,
+// Validates and encodes a typical transfer in one pass: legs without flags, ASCII ids and an ASCII key, and any type, data,
 // tags and value date. It reports no errors. Any other input takes the general path, which starts in account-input.ts
 // and produces the same bytes.
 
+import { ACCOUNT_ID_BYTES_MAX } from '../../protocol/account-fields.ts';
 import { encodeAnnotations, type WireAnnotations } from '../../protocol/account-tags.ts';
 import { KEY_BYTES_MAX } from '../../protocol/codec-parts.ts';
 import type { WireLeg } from '../../protocol/messages-accounts.ts';
-import { PACKED_AMOUNT_MAX, PACKED_LEGS_MAX, PACKED_LEGS_TAG, packedAmount } from '../../protocol/packed-legs.ts';
+import { PACKED_AMOUNT_MAX, PACKED_LEGS_MAX, PACKED_LEGS_TAG, writePackedLeg } from '../../protocol/packed-legs.ts';
 import { TRANSACTION_TAG } from '../../protocol/stream-codec.ts';
 import { DATA_TAG, NAMED_KEY_TAG, TRANSFER_TYPE, TYPE_TAG } from '../../protocol/transaction.ts';
-import { bytesField, type MeasuredText, varintBytes, writeContent, writeLatin1, writeVarint } from '../../protocol/wire.ts';
+import { bytesField, type MeasuredText, writeContent, writeLatin1, writeVarint } from '../../protocol/wire.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import { checkAnnotations } from '../input/annotations.ts';
-import { dataOf, type KnownTypes } from '../input/transaction-input.ts';
+import { dataOf, isAscii, type KnownTypes } from '../input/transaction-input.ts';
 
 /** The largest transaction that is written here. Its length has at most two bytes. */
 export const TRANSFER_BYTES_MAX = 8 * 1024;
@@ -19,6 +20,8 @@ export const TRANSFER_BYTES_MAX = 8 * 1024;
 /** Upper bounds of what the canonical encoding adds to a transaction, and to each of its packed legs. */
 const CANONICAL_EXTRA_BYTES = 32;
 const CANONICAL_LEG_EXTRA_BYTES = 20;
+/** The most that a packed leg adds to its ids: their lengths, and the amount. */
+const PACKED_LEG_EXTRA_BYTES = 2 + 2 + 8;
 /** A position beyond every limit. A step returns it for input that it cannot write, and the later steps pass it on. */
 const UNSUPPORTED = 2 ** 29;
 
@@ -81,13 +84,11 @@ export class TransferWriter {
 
   #write(input: Fields, { buffer, start, receipts }: TransferTarget): WrittenTransfer | undefined {
     const { key, type = TRANSFER_TYPE, data, legs } = input;
-    if (typeof key !== 'string' || key.length > KEY_BYTES_MAX) return undefined;
+    if (!isText(key, KEY_BYTES_MAX) || !isAscii(key)) return undefined;
     this.#context.guards.checkKey(key);
     if (typeof type !== 'string' || this.#context.payloads.has(type)) return undefined;
     let at = type === TRANSFER_TYPE ? start + 2 : writeBytes(buffer, start + 2, TYPE_TAG, this.#types.bytesOf(type));
-    if (at >= buffer.length) return undefined;
-    buffer[at] = NAMED_KEY_TAG;
-    at = writeAscii(buffer, at + 1, key);
+    at = writeBytes(buffer, at, NAMED_KEY_TAG, { text: key, length: key.length });
     if (data !== undefined) at = writeBytes(buffer, at, DATA_TAG, dataOf(data as string));
     if (legs !== undefined && !isLegList(legs, input)) return undefined;
     const count = legs === undefined ? 1 : legs.length;
@@ -101,9 +102,11 @@ export class TransferWriter {
       const given = legs === undefined ? input : legs[position];
       if (legs !== undefined && !hasOnlyLegFields(given)) return undefined;
       const { from, to, amount, upTo, force } = given as Fields;
-      if (typeof from !== 'string' || typeof to !== 'string' || from === to || !isOff(upTo) || !isOff(force)) return undefined;
-      at = writeLeg(buffer, at, { from, to, amount: amountOf(amount), upTo: false });
-      if (at === UNSUPPORTED) return undefined;
+      if (!isText(from, ACCOUNT_ID_BYTES_MAX) || !isText(to, ACCOUNT_ID_BYTES_MAX) || from === to) return undefined;
+      if (!isOff(upTo) || !isOff(force) || at + from.length + to.length + PACKED_LEG_EXTRA_BYTES > buffer.length) return undefined;
+      const packed = { from, to, amount: amountOf(amount), upTo: false };
+      at = packed.amount < 0 ? -1 : writePackedLeg(buffer, at, packed, 'ascii');
+      if (at < 0) return undefined;
       if (operations === undefined) continue;
       const leg = { kind: 'leg', from, to, amount: typeof amount === 'bigint' ? amount : BigInt(amount as number), upTo: false } as const;
       // A copy, to avoid pretenuring: see `receiptOf` in receipts.ts.
@@ -120,6 +123,10 @@ export class TransferWriter {
 
 function isRecord(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function isText(text: unknown, lengthMax: number): text is string {
+  return typeof text === 'string' && text.length > 0 && text.length <= lengthMax;
 }
 
 function isOff(flag: unknown): boolean {
@@ -157,12 +164,6 @@ function amountOf(given: unknown): number {
   return typeof given !== 'string' || given === `${amount}` ? amount : -1;
 }
 
-function writeLeg(buffer: Buffer, start: number, leg: Pick<WireLeg, 'from' | 'to' | 'upTo'> & { readonly amount: number }): number {
-  const at = writeAscii(buffer, writeAscii(buffer, start, leg.from), leg.to);
-  const value = packedAmount(leg.amount, leg);
-  return leg.amount < 0 || at + varintBytes(value) > buffer.length ? UNSUPPORTED : writeVarint(buffer, at, value);
-}
-
 /** Writes the tag and the length of a field, for which two bytes were reserved at `start`. Returns its new end. */
 function endField(buffer: Buffer, { fieldTag, start, end }: Readonly<Record<'fieldTag' | 'start' | 'end', number>>): number {
   const length = end - (start + 2);
@@ -172,21 +173,6 @@ function endField(buffer: Buffer, { fieldTag, start, end }: Readonly<Record<'fie
   buffer[start] = fieldTag;
   writeVarint(buffer, start + 1, length);
   return start + bytes;
-}
-
-/** Writes the length and the text, which must have 1 to 127 ASCII characters. That is within the limit of an id. */
-function writeAscii(buffer: Buffer, start: number, text: string): number {
-  const { length } = text;
-  const at = start + 1;
-  if (length === 0 || length >= 0x80 || at + length > buffer.length) return UNSUPPORTED;
-  buffer[start] = length;
-  let bits = 0;
-  for (let position = 0; position < length; position++) {
-    const code = text.charCodeAt(position);
-    bits |= code;
-    buffer[at + position] = code;
-  }
-  return bits < 0x80 ? at + length : UNSUPPORTED;
 }
 
 function writeBytes(buffer: Buffer, start: number, fieldTag: number, content: Uint8Array | MeasuredText): number {

@@ -17,7 +17,7 @@ const TEXTS = [
   '\x80',
   'Ā',
   '\ud800',
-  ...[64, 65, 117, 118, 124, 125, 127, 128, 257].map((length) => 'x'.repeat(length)),
+  ...[64, 65, 117, 118, 124, 125, 127, 128, 256, 257].map((length) => 'x'.repeat(length)),
 ];
 const FLAGS = [undefined, null, 0, false, true];
 const LEG_CHANGES = changesOf({
