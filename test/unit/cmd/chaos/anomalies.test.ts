@@ -491,8 +491,9 @@ for (const [title, add] of Object.entries(VALID)) {
 
 it('the manual lists every anomaly class', () => {
   const page = readFileSync(new URL('../../../../../docs/chaos-service.md', import.meta.url), 'utf8');
+  const rows = page.match(/^\| .*/gm)?.join('') ?? '';
   assert.deepEqual(
-    Object.keys(ANOMALIES).filter((anomaly) => !page.includes(`| \`${anomaly}\``)),
+    Object.keys(ANOMALIES).filter((anomaly) => !rows.includes(`\`${anomaly}\``)),
     [],
   );
 });
