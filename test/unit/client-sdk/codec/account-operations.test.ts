@@ -157,14 +157,18 @@ function messageOf(one: Operation): Message {
   return { [one.kind]: fields() };
 }
 
+function fieldsOf({ key, content, seen, locks, isVoid, hasDeltas, bytes, commitBefore, pipelining, accounts }: Envelope): Envelope {
+  const request = accounts && { accounts: { operations: accounts.operations, keyBytes: accounts.keyBytes } };
+  return { key, content, seen, locks, isVoid, hasDeltas, bytes, commitBefore, pipelining, ...request };
+}
+
 /** An envelope as text, in which a Buffer equals a Uint8Array and the order of properties does not matter. */
 function shown(value: unknown): unknown {
   if (value instanceof Uint8Array) return hex(value);
   if (Array.isArray(value)) return value.map(shown);
   if (typeof value !== 'object' || value === null) return value;
-  // The parser creates these fields on demand.
-  if ('content' in value && 'bytes' in value && !Object.hasOwn(value, 'bytes'))
-    return shown({ ...value, content: value.content, bytes: value.bytes });
+  // The envelope of a transfer computes its fields from columns.
+  if ('transfer' in value) return shown(fieldsOf(value as unknown as Envelope));
   const fields = 'operations' in value && 'keyBytes' in value ? { operations: value.operations, keyBytes: value.keyBytes } : value;
   // In an operation, an absent field equals `undefined`, and an absent flag equals false.
   const isAbsent = (inner: unknown) => 'kind' in fields && (inner === undefined || inner === false);
@@ -189,8 +193,8 @@ describe('account operations', () => {
       fc.property(admissibleTransaction, operations, (logged, list) => {
         const submitted = withOperations(logged, list);
         const before = hex(submitted);
-        const { accounts, content, bytes, ...rest } = parseEnvelope(submitted, LIMITS);
-        const { content: plainContent, ...plain } = parseEnvelope(logged, LIMITS);
+        const { accounts, content, bytes, ...rest } = fieldsOf(parseEnvelope(submitted, LIMITS));
+        const { content: plainContent, ...plain } = fieldsOf(parseEnvelope(logged, LIMITS));
         assert.deepEqual(shown({ ...rest, bytes }), shown(plain));
         assert.deepEqual(shown(accounts), shown({ operations: list.map(parsedOf), keyBytes: codec.parseTransaction(logged).key.bytes }));
         assert.equal(hex(content) === hex(plainContent), rest.key.kind === 'generated');
