@@ -180,7 +180,11 @@ export class Submits {
   /** Validates and measures a prepared transaction. */
   check(input: TransactionInput | RetryInput, key: WritableKey | undefined): CheckedInput {
     const checked = checkInput(input, key, { limits: this.#context.cluster.limits ?? this.#parts.limits(), types: this.#types });
-    if (key === undefined) this.#context.guards.checkKeyless(input.type, checked.fields.accountOperations);
+    const { guards } = this.#context;
+    const operations = checked.fields.accountOperations;
+    if (key === undefined) guards.checkKeyless(input.type, operations);
+    for (const operation of operations ?? [])
+      if (operation.kind === 'reverse' && operation.of.kind === 'named') guards.checkKey(operation.of.bytes);
     return checked;
   }
 

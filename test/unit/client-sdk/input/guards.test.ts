@@ -211,3 +211,19 @@ test('a key that was built from an object causes one warning, and its receipt ca
   }
   assert.match(warnings.join('\n'), /^the idempotency key 'a:\[object Object\]' was built from an object.*$/);
 });
+
+test('the original of a reversal is checked like a key, and the key of the refund stays unused', async () => {
+  const { key: generated } = await ledger.submit(NOTE);
+  for (const [of, message] of [
+    [`order:${{}}`, /was built from an object/],
+    [`${generated}`, /only the text of a generated or binary key/],
+  ] as const) {
+    const calls = [
+      () => accounts.reverse({ key: 'refund', of }),
+      () => ledger.begin({ type: 'refund.v1', key: 'refund' }).reverse({ of }).commit(),
+      () => ledger.transact({ type: 'refund.v1', key: 'refund' }, (decision) => void decision.reverse({ of })),
+    ];
+    for (const call of calls) await assert.rejects(call, { code: 'INVALID', message }, String(call));
+  }
+  assert.equal((await ledger.lookup('refund')).kind, 'not-yet');
+});
