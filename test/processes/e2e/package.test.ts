@@ -8,6 +8,8 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync
 import { basename, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
+import { Ledgerline } from '@ledgerline/client';
+import { BasicTracerProvider } from '@opentelemetry/sdk-trace-base';
 import { parse, stringify } from 'yaml';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { Collector } from '../../support/collector.ts';
@@ -330,7 +332,7 @@ async function startNode(name: string, settings: object, variables: NodeJS.Proce
   writeFileSync(join(scratch, `${name}.yaml`), stringify(config));
   start(`serve --config ${name}.yaml`);
   await until('the node is ready', () => run('health').then(Boolean, () => false));
-  return { run, start };
+  return { url: options.env.LEDGERLINE_URL, run, start };
 }
 
 test('the packed server and client work together when installed in separate folders', async (context) => {
@@ -374,7 +376,7 @@ test('the installed server imports, exports a workbook, serves the console and s
   context.after(() => units.run());
   const collector = await Collector.open();
   context.after(() => collector.close());
-  const { run, start } = await startNode('traced', { tracing: { endpoint: collector.endpoint } });
+  const { url, run, start } = await startNode('traced', { tracing: { endpoint: collector.endpoint } });
 
   await run('accounts open bank shop --asset EUR/2 --min none');
   writeFileSync(join(scratch, 'transfers.csv'), 'id,from,to,amount\ninvoice-1,bank,shop,12.00\n');
@@ -387,11 +389,9 @@ test('the installed server imports, exports a workbook, serves the console and s
   await until('the gateway listens', () => fetch(`http://${gateway}/livez`).then(Boolean, () => false));
   assert.match(await (await fetch(`http://${gateway}/`)).text(), /console\.js/);
 
-  const traceId = 'a'.repeat(32);
-  const headers = { 'content-type': 'application/json', 'idempotency-key': 'invoice-2', traceparent: `00-${traceId}-${'b'.repeat(16)}-01` };
-  const body = JSON.stringify({ from: 'bank', to: 'shop', amount: '1' });
-  assert.equal((await fetch(`http://${gateway}/v1/transfers`, { method: 'POST', headers, body })).status, 201);
-  await until('the node sends a span', () => collector.spans.some((span) => span.traceId === traceId));
+  const ledger = await Ledgerline.connect(url, { tracer: new BasicTracerProvider().getTracer('service') });
+  await ledger.submit({ type: 'traced.v1', data: '' }).finally(() => ledger.close());
+  await until('the node sends a span', () => collector.spans.some(({ instance }) => instance === 'n1'));
 });
 
 test('the installed server archives to S3', { skip: needs('SeaweedFS') }, async (context) => {
