@@ -1,6 +1,6 @@
-// Validates and encodes a typical transfer in one pass: legs without flags, ASCII ids and an ASCII key, and any type, data,
-// tags and value date. It reports no errors. Any other input takes the general path, which starts in account-input.ts
-// and produces the same bytes.
+// Validates and encodes a typical transfer in one pass: legs without flags, ASCII ids and an ASCII key, and any type,
+// data, tags and value date. It reports no errors. Any other input takes the general path, which starts in
+// account-input.ts and produces the same bytes.
 
 import { ACCOUNT_ID_BYTES_MAX } from '../../protocol/account-fields.ts';
 import { encodeAnnotations, type WireAnnotations } from '../../protocol/account-tags.ts';
