@@ -1,7 +1,7 @@
 // The bug bank: every planted bug, with the checkers that must detect it. Each suite selects its bugs from this list,
 // so a bug's entry also shows which checkers do not cover it.
 
-import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_GRANTS_SEED } from '../simulation/plan.ts';
+import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_GRANTS_SEED, FIRST_KEY_RUNS_SEED } from '../simulation/plan.ts';
 import { ACCOUNT_BUGS } from './account-bugs.ts';
 import { ARCHIVE_LOSS_BUGS } from './archive-loss-bugs.ts';
 import { ARCHIVER_BUGS } from './archiver-bugs.ts';
@@ -12,6 +12,7 @@ import { CLUSTER_BUGS } from './cluster-bugs.ts';
 import { COMPACTION_BUGS } from './compaction-bugs.ts';
 import { GATEWAY_BUGS } from './gateway-bugs.ts';
 import { GRANT_BUGS } from './grant-bugs.ts';
+import { GROUP_BUGS } from './group-bugs.ts';
 import { KEY_INDEX_BUGS } from './key-index-bugs.ts';
 import { LOG_BUGS } from './log-bugs.ts';
 import { NODE_BUGS } from './node-bugs.ts';
@@ -41,6 +42,7 @@ export const BANK: readonly PlantedBug[] = [
   CARD_BUGS,
   GRANT_BUGS,
   SCOPED_READ_BUGS,
+  GROUP_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** Whether each suite plants all of its bugs, instead of the sample of `make test-all`. */
@@ -50,6 +52,8 @@ export const isWholeBank = process.env.BANK === 'all';
 export function firstSeedOf({ name }: PlantedBug): number {
   if (name in CARD_BUGS) return FIRST_CARDS_SEED;
   if (name in GRANT_BUGS) return FIRST_GRANTS_SEED;
+  // These seeds send the most groups, and have a key index that screens keys.
+  if (name in GROUP_BUGS) return FIRST_KEY_RUNS_SEED;
   if (name in COMPACTION_BUGS || name in ARCHIVE_LOSS_BUGS) return FIRST_ARCHIVE_SEED;
   return name in ACCOUNT_BUGS || name in BOOKKEEPING_BUGS ? FIRST_ACCOUNTS_SEED : 1;
 }

@@ -17,6 +17,8 @@ type WireKey = TransactionFields['key'];
 const EXPIRIES_MS = [0, 1, 2, 5, 20, 100, 400, 2_000, 86_400_000];
 /** The fraction of the admin's requests that set or revoke a grant. */
 const GRANT_CHANGES_SHARE = 0.45;
+/** The fraction of retries among the transfers of a group. */
+const GROUP_RETRIES_SHARE = 0.3;
 const NO_BOUNDS = { eq: undefined, gte: undefined, lte: undefined };
 
 /** What the ordinary workload contributes. */
@@ -25,6 +27,8 @@ export interface OrdinaryParts {
   readonly fields: TransactionFields;
   /** The scoped caller that will submit it, if any. */
   readonly caller: string | undefined;
+  /** Asks for a transfer that admission can take from the columns, or for the retry of one. */
+  readonly isInGroup: boolean;
   readonly prepare: (fields: TransactionFields) => PreparedTransaction;
 }
 
@@ -35,6 +39,7 @@ export class AccountWorkload {
   /** Wire keys, by the key name in the request. */
   readonly #keys = new Map<string, WireKey>();
   readonly #composed: PreparedTransaction[] = [];
+  readonly #grouped: PreparedTransaction[] = [];
 
   constructor(committed: CommittedLog, random: Random, { hasCards, hasGrants }: Pick<Plan, 'hasCards' | 'hasGrants'>) {
     const checker = committed.accounts;
@@ -51,10 +56,14 @@ export class AccountWorkload {
   }
 
   /** Returns a new request, or a retry of any earlier one, whose entry may have been compacted since. */
-  compose({ fields, caller, prepare }: OrdinaryParts): PreparedTransaction {
+  compose({ fields, caller, isInGroup, prepare }: OrdinaryParts): PreparedTransaction {
     const random = this.#random;
     if (this.#composed.length > 0 && random.chance(0.1)) return random.pick(this.#composed);
-    const { key: name, call, operations, tags = {}, effectiveAt, commitBefore } = this.#next(caller);
+    // A recent key is pending or in the memtable, and an old one is in the key index.
+    if (isInGroup && this.#grouped.length > 0 && random.chance(GROUP_RETRIES_SHARE))
+      return random.pick(random.chance(0.5) ? this.#grouped.slice(-8) : this.#grouped);
+    const transfer = isInGroup ? this.#maybeTransfer() : undefined;
+    const { key: name, call, operations, tags = {}, effectiveAt, commitBefore } = transfer ?? this.#next(caller);
     // The ordinary workload's key is either generated, or a named key that other transactions compete for.
     const key = random.chance(0.15) ? fields.key : namedKey(name);
     const type = `ledgerline.account.${call === 'closePeriod' ? 'close-period' : call}`;
@@ -79,7 +88,22 @@ export class AccountWorkload {
     );
     this.#keys.set(name, key);
     this.#composed.push(transaction);
+    if (transfer !== undefined) this.#grouped.push(transaction);
     return transaction;
+  }
+
+  /** Small legs between open accounts of one asset, so that most succeed. `undefined` until there are such accounts. */
+  #maybeTransfer(): AccountRequest | undefined {
+    const random = this.#random;
+    const { accounts } = this.#checker.model.books;
+    const asset = accounts.get('bank')?.asset;
+    const ids = [...accounts].filter(([, account]) => account.asset === asset && account.status === 'open').map(([id]) => id);
+    if (ids.length < 2) return undefined;
+    const operations = Array.from({ length: random.pick([1, 1, 1, 2]) }, (): Operation => {
+      const [from = '', to = ''] = random.shuffle(ids);
+      return { kind: 'leg', from, to, amount: BigInt(random.integer(0, 3)) };
+    });
+    return { key: `grouped-${this.#grouped.length}`, call: 'transfer', operations };
   }
 
   #next(caller: string | undefined): AccountRequest {

@@ -6,11 +6,12 @@ import { encodedOutcome } from '#model/transfer-row.js';
 import type { Random } from '../../cmd/shared/random.ts';
 import type { PartitionService, SubmitReply, SubmitStream } from '../../consensus/ports/service.ts';
 import type { NodeId, SubmitResult } from '../../consensus/vocabulary/types.ts';
+import { type Coverage, GROUP_RECEIVED } from './coverage.ts';
 import type { Attempt, Oracle } from './oracle.ts';
 import type { SimProcess } from './process.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { Report } from './violation.ts';
-import type { PreparedTransaction } from './workload.ts';
+import type { PreparedTransaction, Workload } from './workload.ts';
 
 /** A partition of a running node, and its process. */
 export interface Door {
@@ -29,6 +30,8 @@ export interface ClientLinkOptions {
   readonly conditions: LinkConditions;
   readonly oracle: Oracle;
   readonly report: Report;
+  readonly coverage: Coverage;
+  readonly workload: Pick<Workload, 'parseMessage'>;
   /** `undefined` while the node is down. */
   readonly door: (node: NodeId) => Door | undefined;
 }
@@ -129,7 +132,7 @@ export class ClientLink {
   }
 
   #arrive(node: NodeId, door: Door, messages: readonly Outgoing[]): void {
-    const { oracle } = this.#options;
+    const { oracle, workload, coverage } = this.#options;
     let open = this.#streams.get(node);
     if (open?.process !== door.process) {
       open = { process: door.process, stream: door.service.openSubmitStream(), history: oracle.openStream() };
@@ -145,20 +148,15 @@ export class ClientLink {
       oracle.submitAnswered(attempt, { result, isVoid, status: door.service.status(), firstOffset: door.service.firstOffset() });
       messages[position]?.answer(result, isVoid);
     };
-    open.stream.submit(
-      messages.map(({ transaction }) => transaction.submission),
-      answer,
-      (position, first, count, outcomes) => {
-        for (let at = 0; at < count; at++) {
-          const outcome = outcomes?.[at];
-          answer(
-            position + at,
-            { ...first, offset: first.offset + at, ...(outcome && { accountOutcome: encodedOutcome(outcome) }) },
-            false,
-          );
-        }
-      },
-    );
+    const submissions = workload.parseMessage(messages.map(({ transaction }) => transaction));
+    const hasGroup = submissions.some(({ accounts }) => (accounts?.transfer?.index ?? 0) > 0);
+    if (hasGroup && door.service.status().role === 'leader') coverage.hit(GROUP_RECEIVED);
+    open.stream.submit(submissions, answer, (position, first, count, outcomes) => {
+      for (let at = 0; at < count; at++) {
+        const outcome = outcomes?.[at];
+        answer(position + at, { ...first, offset: first.offset + at, ...(outcome && { accountOutcome: encodedOutcome(outcome) }) }, false);
+      }
+    });
   }
 
   #within<T>(timeoutMs: number, start: (settle: (value: T | CallFailure) => void) => void): Promise<T | CallFailure> {

@@ -99,7 +99,7 @@ export class Client {
     const choice = this.#options.random.integer(1, 100);
     if (choice <= 65) {
       const count = this.#options.random.chance(0.2) ? this.#options.random.integer(2, 6) : 1;
-      await Promise.all(Array.from({ length: count }, () => this.#submit()));
+      await Promise.all(Array.from({ length: count }, () => this.#submit({ isInBurst: count > 1 })));
     } else if (choice <= 82) await this.#readLog();
     else if (choice <= 90) await this.#readState();
     else if (choice <= 95) await this.#lookup();
@@ -108,10 +108,11 @@ export class Client {
     else if (!this.#options.hasArchive || this.#options.random.chance(0.1)) await this.#takeSnapshot();
   }
 
-  async #submit(): Promise<void> {
+  async #submit({ isInBurst }: { readonly isInBurst: boolean }): Promise<void> {
     const { random, workload, link, caller } = this.#options;
     let transaction = workload.compose({
       caller,
+      isInBurst,
       seen: this.#seen,
       creationOffset: Math.max(0, this.#seen - (random.chance(0.1) ? random.integer(0, 30) : 0)),
     });

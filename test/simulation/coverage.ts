@@ -232,6 +232,9 @@ const MUST_HAPPEN: readonly string[] = [
   'submit: duplicate',
 ];
 
+/** A message with several transfers in one set of columns. */
+export const GROUP_RECEIVED = 'accounts: a leader receives a group of transfers';
+
 /** Events that must occur at least once in the account workloads. */
 export const MUST_HAPPEN_TO_ACCOUNTS: readonly string[] = [
   ...['open', 'update', 'leg', 'hold', 'capture', 'release', 'reverse', 'expire', 'closePeriod'].map((kind) => `accounts: ${kind}`),
@@ -239,6 +242,7 @@ export const MUST_HAPPEN_TO_ACCOUNTS: readonly string[] = [
   ...REASONS.filter((reason) => reason !== 'CONDITION_FAILED').map((reason) => `accounts: declined ${reason}`),
   ...['get', 'asOf', 'statement', 'holds', 'totals', 'below retention'].map((kind) => `accounts: read ${kind}`),
   ...['dated balances', 'dated statement', 'later page', 'past report', 'search', 'transaction'].map((kind) => `accounts: read ${kind}`),
+  GROUP_RECEIVED,
   'accounts: repeat',
   'accounts: repeat after retention',
   'accounts: repeat of a decline',

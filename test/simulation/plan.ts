@@ -95,6 +95,8 @@ export interface Plan {
   readonly finalizesAtMs?: number;
   /** Uses the real key index (sorted runs) on the simulated disk, instead of a model of LevelDB. */
   readonly hasKeyRuns?: true;
+  /** The transactions that a client submits together are all transfers, so that leaders often admit groups. */
+  readonly hasTransferGroups?: true;
   /** If absent, the nodes have no archive. */
   readonly archive?: ArchivePlan;
 }
@@ -126,7 +128,7 @@ export interface MembershipPlan {
 
 /** Seeds from this one on have an account workload. Lower seeds have none, and keep their recorded histories. */
 export const FIRST_ACCOUNTS_SEED = 1_000_000;
-/** Seeds from this one on also use the real key index. */
+/** Seeds from this one on also use the real key index. Those below the next range send many groups of transfers. */
 export const FIRST_KEY_RUNS_SEED = 2_000_000;
 /** Seeds from this one on have an archive. Only some of them have accounts or the real key index. */
 export const FIRST_ARCHIVE_SEED = 3_000_000;
@@ -145,7 +147,8 @@ export function planOf(seed: number, random: Random): Plan {
   const hasAccounts = archive?.chance(0.15) ?? seed >= FIRST_ACCOUNTS_SEED;
   const indexed: Plan = { ...usual, ...(hasKeyRuns && { hasKeyRuns }) };
   const plan = hasAccounts ? withAccounts(indexed, random.fork('accounts')) : indexed;
-  return archive === undefined ? plan : withArchive(plan, archive);
+  if (archive !== undefined) return withArchive(plan, archive);
+  return hasKeyRuns ? { ...plan, hasTransferGroups: true } : plan;
 }
 
 /** The clients are fast, so that their requests race with each other and with expiries. */

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { runsOf } from '../support/property-runs.ts';
 import {
   addCounts,
+  GROUP_RECEIVED,
   MESSAGE_KINDS,
   MUST_HAPPEN_TO_ACCOUNTS,
   MUST_HAPPEN_TO_CARDS,
@@ -77,10 +78,14 @@ test(`${SEEDS} random histories violate no guarantee, and the cluster recovers w
 
 test(`${KEY_RUNS_SEEDS} random histories violate no guarantee with the key index in sorted runs`, async () => {
   const failed: SimulationResult[] = [];
+  const counts = new Map<string, { hits: number; runs: number }>();
   await runSeeds({ first: FIRST_KEY_RUNS_SEED, count: KEY_RUNS_SEEDS, jobs: availableParallelism() }, (result) => {
+    addCounts(counts, result.counts);
     if (result.violation !== undefined) failed.push(result);
   });
   assert.equal(failed.map(describeResult).join('\n\n'), '');
+  const groups = counts.get(GROUP_RECEIVED)?.hits ?? 0;
+  assert.ok(groups >= 5 * KEY_RUNS_SEEDS, `leaders received only ${groups} groups of transfers`);
 });
 
 test(`${ACCOUNT_SEEDS} random histories with accounts agree with the model at every offset`, async (context) => {

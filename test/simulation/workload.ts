@@ -3,8 +3,9 @@
 
 import { byteStringOf, encodeTransaction, type WireDelta } from '@ledgerline/client/internal';
 import type { Random } from '../../cmd/shared/random.ts';
+import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { ClusterLimits, LockMode, Submission } from '../../consensus/vocabulary/types.ts';
-import { envelopeKey, parseEnvelope, voidEnvelope } from '../../rpc/protocol/envelope.ts';
+import { type Envelope, envelopeKey, MessageParser, parseEnvelope, voidEnvelope } from '../../rpc/protocol/envelope.ts';
 import { encodePacked } from '../support/packed-request.ts';
 import type { AccountWorkload } from './account-workload.ts';
 import { keyText, textOf } from './committed-log.ts';
@@ -13,7 +14,10 @@ export type TransactionFields = Parameters<typeof encodeTransaction>[0] & { read
 type WireKey = TransactionFields['key'];
 
 export interface PreparedTransaction {
+  /** Parsed alone, for the checkers. A node gets the result of `parseMessage` instead. */
   readonly submission: Submission;
+  /** What the client sends. A void has none, because a node creates it. */
+  readonly request?: { readonly encoded: Uint8Array; readonly caller: string | undefined };
   /** As in `CommittedTransaction`. */
   readonly key: string;
   readonly bytes: string;
@@ -31,6 +35,8 @@ export interface WorkloadOptions {
   readonly dataBytesMax: number;
   /** The fraction of transactions that change the state. */
   readonly deltaShare: number;
+  /** See `Plan`. */
+  readonly hasTransferGroups?: true;
 }
 
 const CREATION_OFFSET_BYTES = 7;
@@ -58,14 +64,16 @@ export class Workload {
   /**
    * Creates a transaction for a client that has read up to `seen` and knows that `creationOffset` is committed.
    * Occasionally returns one that another client has just sent, as after a failover between service instances.
+   * `isInBurst` means that the client submits other transactions in the same instant.
    */
-  compose(known: { seen: number; creationOffset: number; caller?: string | undefined }): PreparedTransaction {
+  compose(known: { seen: number; creationOffset: number; caller?: string | undefined; isInBurst?: boolean }): PreparedTransaction {
     const random = this.#random;
     if (this.#recent.length > 0 && random.chance(0.12)) return random.pick(this.#recent);
     const fields = this.#newFields(known);
     const prepare = (complete: TransactionFields) => this.prepare(complete);
     const hasOperations = this.#accounts !== undefined && random.chance(ACCOUNTS_SHARE);
-    const composed = hasOperations ? this.#accounts.compose({ fields, caller: known.caller, prepare }) : prepare(fields);
+    const isInGroup = known.isInBurst === true && this.options.hasTransferGroups === true;
+    const composed = hasOperations ? this.#accounts.compose({ fields, caller: known.caller, isInGroup, prepare }) : prepare(fields);
     this.#recent.push(composed);
     if (this.#recent.length > RECENT) this.#recent.shift();
     return composed;
@@ -114,11 +122,21 @@ export class Workload {
   /** With a scoped `caller`, it adds what the client port adds. */
   prepare(fields: TransactionFields, caller?: string): PreparedTransaction {
     const encode = this.#prepared++ % 2 === 0 ? encodePacked : encodeTransaction;
-    const submission = parseEnvelope(encode(fields), this.options.limits);
-    if (caller !== undefined) submission.scope = byteStringOf(caller);
-    if (caller !== undefined && submission.accounts !== undefined) submission.accounts.caller = { name: byteStringOf(caller), via: '' };
+    const encoded = encode(fields);
+    const submission = withCaller(parseEnvelope(encoded, this.options.limits), caller);
     const id = envelopeKey(fields.key);
-    return { submission, key: keyText(id.kind, id.id), bytes: textOf(submission.bytes), fields };
+    return { submission, request: { encoded, caller }, key: keyText(id.kind, id.id), bytes: textOf(submission.bytes), fields };
+  }
+
+  /** Parses the transactions as one message, as the client port does, so that its transfers share their columns. */
+  parseMessage(transactions: readonly PreparedTransaction[]): Submission[] {
+    const requests = transactions.map(({ request }) => defined(request, 'the request of a submitted transaction'));
+    const parser = new MessageParser(Buffer.concat(requests.map(({ encoded }) => encoded)), requests.length, this.options.limits);
+    let end = 0;
+    return requests.map(({ encoded, caller }) => {
+      end += encoded.length;
+      return withCaller(parser.parse(end - encoded.length, end), caller);
+    });
   }
 
   #seen(known: number): number | undefined {
@@ -161,6 +179,13 @@ export class Workload {
     for (let at = CREATION_OFFSET_BYTES - 1, rest = creationOffset; at >= 0; at--, rest = Math.floor(rest / 256)) bytes[at] = rest % 256;
     return { kind: 'generated', bytes };
   }
+}
+
+function withCaller(envelope: Envelope, caller: string | undefined): Envelope {
+  if (caller === undefined) return envelope;
+  envelope.scope = byteStringOf(caller);
+  if (envelope.accounts !== undefined) envelope.accounts.caller = { name: byteStringOf(caller), via: '' };
+  return envelope;
 }
 
 /** Turns read locks into write locks, so that they cover the deltas. */

@@ -252,6 +252,8 @@ export class World {
         conditions: this.clientLinks,
         oracle,
         report,
+        coverage,
+        workload,
         door: (id) => this.cluster.node(id)?.door(number),
       });
       links.push(link);

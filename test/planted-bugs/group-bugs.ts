@@ -1,0 +1,51 @@
+// Planted bugs in the code that admits and applies transfers in groups. The first three have no effect on a message
+// with one transfer, so they prove that the simulator sends real groups.
+import type { Bug } from './bug.ts';
+
+const LEDGER = 'consensus/ledger/ledger.js';
+const MESSAGES = 'unit/consensus/accounts/transfer-messages: whole messages get the decisions and the rows of the general rules';
+
+export const GROUP_BUGS = {
+  'group-debits-its-first-payer': {
+    story: 'Every transfer of a group debits the payer of the first one.',
+    file: 'consensus/accounts/transfer-group.js',
+    find: 'this.#payers[leg - this.#firstLeg]',
+    replace: 'this.#payers[leg - firstLeg]',
+    simulator: ['accounts'],
+  },
+  'group-uses-its-first-key-hash': {
+    story: 'Every transfer of a group is checked and recorded under the hash of the first key, so its retry commits again.',
+    file: LEDGER,
+    find: 'this.#keyHashes[transfer.index - group.first]',
+    replace: 'this.#keyHashes[0]',
+    simulator: ['exactly-once', 'node-failed'],
+  },
+  'group-shares-its-first-screen': {
+    story: 'If the key index lacks the first key of a group, the other keys count as unused too.',
+    file: 'consensus/node/clients/key-screen.js',
+    find: 'isAbsent[key] === 1',
+    replace: 'isAbsent[0] === 1',
+    simulator: ['exactly-once', 'node-failed'],
+  },
+  'screened-key-skips-the-overlay': {
+    story: 'A transfer whose key the index lacks is admitted although a pending transaction has that key.',
+    file: LEDGER,
+    find: ' && !this.#overlay.mayHave(keyHash)',
+    replace: '',
+    simulator: ['exactly-once', 'node-failed'],
+  },
+  'screen-outlives-a-flush': {
+    story: 'A key is screened while it is in the memtable, and still counts as unused after the memtable is flushed.',
+    file: LEDGER,
+    find: 'appliedOffset: this.#namedKeys.indexedThrough',
+    replace: 'appliedOffset: this.#appliedOffset',
+    unit: MESSAGES,
+  },
+  'group-outlives-an-apply': {
+    story: 'The rest of a message is admitted with a group that was loaded before an entry was applied.',
+    file: LEDGER,
+    find: 'this.#group.clear();\n        const cursor',
+    replace: 'const cursor',
+    unit: MESSAGES,
+  },
+} as const satisfies Readonly<Record<string, Bug>>;
