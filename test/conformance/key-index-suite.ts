@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
+import { GROUP_MAX } from '#model/groups.js';
 import type { KeyStore } from '../../consensus/ports/key-index.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { chunksOf, keysOf, packKeys } from '../support/key-rows.ts';
@@ -20,7 +21,7 @@ export function keyRecord(offset: number, isVoid = false): NamedKeyRecord {
 }
 
 /** Registers the tests of one implementation. */
-export const keyIndexSuite = suiteOf<KeyStore>('key index', putTests, readAllTests, loadTests);
+export const keyIndexSuite = suiteOf<KeyStore>('key index', putTests, screenTests, readAllTests, loadTests);
 
 function putTests(on: On<KeyStore>): void {
   describe('putting', () => {
@@ -85,6 +86,36 @@ function putTests(on: On<KeyStore>): void {
       );
       await Promise.all([...puts, index.getMany(1, [keyId(0)])]);
       assert.deepEqual(await index.getMany(20, [keyId(19)]), [keyRecord(20)]);
+    });
+  });
+}
+
+function screenTests(on: On<KeyStore>): void {
+  describe('screening', () => {
+    on('screen rules out only ids that mayContain rules out, after loads, puts and a restart', async (index, reopen) => {
+      const keys = Array.from({ length: 600 }, (_, at) => ({ id: keyId(2 * at), record: keyRecord(at + 1) }));
+      const check = (store: KeyStore, stored: number): void => {
+        for (const count of [1, 7, GROUP_MAX]) {
+          for (let first = 0; first < 2 * keys.length; first += count) {
+            const ids = Array.from({ length: count }, (_, at) => keyId(first + at));
+            const isAbsent = new Uint8Array(GROUP_MAX);
+            // The ids do not begin at the start of their buffer.
+            store.screen?.(1, Buffer.concat([Uint8Array.of(0), ...ids]).subarray(1), isAbsent);
+            const isStored = (at: number) => (first + at) % 2 === 0 && first + at < 2 * stored;
+            const isWrong = (id: Uint8Array, at: number) => isAbsent[at] === 1 && (isStored(at) || store.mayContain(1, id));
+            assert.deepEqual([ids.filter(isWrong), isAbsent.includes(1, count)], [[], false]);
+          }
+        }
+      };
+      check(index, 0);
+      await index.load(1, chunksOf(keys.slice(0, 200)), 200);
+      // Enough puts for merges, which may still be running during a check.
+      for (let stored = 200; stored < keys.length; stored += 50) {
+        check(index, stored);
+        await index.put(1, packKeys(keys.slice(stored, stored + 50)), stored + 50);
+      }
+      check(index, keys.length);
+      check(await reopen(), keys.length);
     });
   });
 }

@@ -6,12 +6,12 @@ const RULES = 'consensus/accounts/rules.js';
 const HOLD_RULES = 'consensus/accounts/hold-rules.js';
 const CHECKS = 'consensus/accounts/movement-checks.js';
 const PENDING = 'consensus/accounts/pending-accounts.js';
-const PLAIN = 'consensus/accounts/transfer-group.js';
+const GROUP = 'consensus/accounts/transfer-group.js';
 const LEDGER = 'consensus/ledger/ledger.js';
 const ADMISSION = 'consensus/node/clients/admission.js';
 export const LOADING = 'consensus/node/snapshots/snapshot-loading.js';
 export const LOAD_KEYS = "namedKeys(sections.take('named-keys')), offset);";
-const FAST_PATH = 'unit/consensus/accounts/transfer-group';
+const GROUP_TESTS = 'unit/consensus/accounts/transfer-group';
 const PACKED_LEGS = 'unit/client-sdk/codec/packed-legs';
 const SCAN_MODEL = 'unit/consensus/node/accounts/scan-steps: the list, totals and the tree match the model at their offset (3 assets)';
 const TRIAL_BALANCE = 'unit/consensus/accounts/trial-balance';
@@ -33,7 +33,7 @@ export const ACCOUNT_BUGS = {
     simulator: ['accounts', 'node-failed'],
   },
   'pending-debits-not-counted': {
-    story: 'A transfer is checked against applied balances only, so two transfers spend the same money.',
+    story: 'Pending transfer rows do not count toward balances, so two transfers spend the same money.',
     file: 'consensus/accounts/pending-counters.js',
     find: 'if (slots[at + OFFSET] <= target.lastOffset)',
     replace: 'if (true)',
@@ -113,32 +113,32 @@ export const ACCOUNT_BUGS = {
     simulator: ['accounts'],
   },
   'fast-path-spends-held-debits': {
-    story: 'The fast path of admission accepts a transfer of money that a hold has reserved.',
-    file: PLAIN,
+    story: 'Admission from columns accepts a transfer of money that a hold has reserved.',
+    file: GROUP,
     find: ' - from.heldDebits - amount',
     replace: ' - amount',
-    unit: `${FAST_PATH}: has the effects of the rules in cluster format 3, whatever is pending`,
+    unit: `${GROUP_TESTS}: has the effects of the rules in cluster format 3, whatever is pending`,
   },
   'fast-path-rounds-counters': {
-    story: 'The fast path of admission uses a counter that a number does not hold exactly.',
-    file: PLAIN,
+    story: 'Admission from columns uses a counter that a number does not hold exactly.',
+    file: GROUP,
     find: 'amount <= COUNTERS_MAX',
     replace: 'amount <= Number.MAX_VALUE',
-    unit: `${FAST_PATH}: has the effects of the rules in cluster format 3, whatever is pending`,
+    unit: `${GROUP_TESTS}: has the effects of the rules in cluster format 3, whatever is pending`,
   },
   'plain-retry-is-key-reused': {
     story: 'The retry of a plain transfer is compared only by its content digest.',
     file: 'consensus/ledger/responses.js',
     find: 'isSamePlain(holder.content, submission, accounts) ||',
     replace: '',
-    unit: `${FAST_PATH}: matches every retry and nothing else, after the canonical request in format 3`,
+    unit: `${GROUP_TESTS}: matches every retry and nothing else, after the canonical request in format 3`,
   },
   'plain-transfer-matches-other-content': {
     story: 'A request with the same leg, but other data or tags, is reported as a duplicate.',
-    file: 'rpc/protocol/packed-legs.js',
-    find: '!hasContent &&',
+    file: 'rpc/protocol/transfer-envelope.js',
+    find: 'annotations === 0 && hasOnlyOperations(fields) &&',
     replace: '',
-    unit: `${FAST_PATH}: matches every retry and nothing else, after the canonical request in format 3`,
+    unit: `${GROUP_TESTS}: matches every retry and nothing else, after the canonical request in format 3`,
   },
   'packed-legs-are-not-hashed': {
     story: 'A request with other legs under a used key is reported as a duplicate.',
@@ -155,25 +155,25 @@ export const ACCOUNT_BUGS = {
     unit: `${PACKED_LEGS}: count toward the size limit as in the canonical encoding`,
   },
   'other-encoding-is-not-packed': {
-    story: 'A retry from another protobuf library does not match its plain transfer.',
+    story: 'A plain transfer from another protobuf library is logged in a general row.',
     file: 'rpc/protocol/envelope.js',
     find: 'transfer || accountEnvelope',
     replace: 'accountEnvelope',
-    unit: `${FAST_PATH}: matches every retry and nothing else, after the canonical request in format 3`,
+    unit: 'unit/client-sdk/codec/fast-parser: the fast parser accepts only what the general parser accepts, and returns the same values',
   },
   'transfer-row-before-finalize': {
     story: 'A cluster that can still be rolled back writes transfer rows.',
     file: 'consensus/ledger/ledger.js',
     find: 'this.#clusterFormat() < 3 || ',
     replace: '',
-    unit: `${FAST_PATH}: has the effects of the rules in cluster format 2, whatever is pending`,
+    unit: `${GROUP_TESTS}: has the effects of the rules in cluster format 2, whatever is pending`,
   },
   'transfer-row-drops-locks': {
     story: 'A transfer with a lock is logged without it.',
     file: 'rpc/protocol/envelope.js',
-    find: "fields.locks.length === 0 &&",
-    replace: "",
-    unit: `${FAST_PATH}: has the effects of the rules in cluster format 3, whatever is pending`,
+    find: 'fields.locks.length === 0 &&',
+    replace: '',
+    unit: `${GROUP_TESTS}: leaves a transfer with a lock, a state change or a generated key to the rules, which log them`,
   },
   'overflow-ignores-holds': {
     story: 'Overflow is checked without held amounts, so a later capture exceeds 128 bits.',

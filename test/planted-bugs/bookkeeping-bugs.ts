@@ -20,7 +20,7 @@ export const BOOKKEEPING_BUGS = {
     simulator: ['accounts'],
   },
   'fast-path-ignores-the-close': {
-    story: 'The fast path of admission accepts a transfer that is dated in a closed period.',
+    story: 'Admission from columns accepts a transfer that is dated in a closed period.',
     file: LEDGER,
     find: ' && !this.#pendingAccounts.isClosed(effectiveAt)',
     replace: '',

@@ -1,6 +1,7 @@
 // Planted bugs of grants: what a scoped caller may write, and when a change of its grant takes effect. The model
 // comparison detects those in the rules, and the simulator most of those in races. scoped-read-bugs.ts has reads.
 import type { Bug } from './bug.ts';
+import { WHOLE_MESSAGES } from './group-bugs.ts';
 
 const GRANT = 'consensus/accounts/grant.js';
 const CHECKS = 'consensus/accounts/grant-checks.js';
@@ -163,28 +164,28 @@ export const GRANT_BUGS = {
     simulator: ['grants'],
   },
   'plain-leg-skips-debit': {
-    story: 'The fast path does not check the right to debit.',
+    story: 'Admission from columns does not check the right to debit.',
     file: CHECKS,
     find: "grant.allowsRange('debit', bytes, fromAt[leg], fromEnd[leg])",
     replace: 'true',
-    unit: MODEL,
+    unit: WHOLE_MESSAGES,
   },
   'plain-leg-skips-credit': {
-    story: 'The fast path does not check the right to credit.',
+    story: 'Admission from columns does not check the right to credit.',
     file: CHECKS,
     find: "grant.allowsRange('credit', bytes, toAt[leg], toEnd[leg])",
     replace: 'true',
     unit: MODEL,
   },
   'plain-leg-allows-up-to': {
-    story: 'The fast path allows `upTo` without the right to read.',
+    story: 'Admission from columns allows `upTo` without the right to read.',
     file: CHECKS,
     find: 'upTo[leg] || ',
     replace: '',
     unit: MODEL,
   },
   'plain-outcome-shows-all': {
-    story: 'The fast path returns the balances of unreadable accounts.',
+    story: 'The outcome of a transfer row shows the balances of unreadable accounts.',
     file: 'consensus/accounts/visible-outcome.js',
     find: "this.#grant.allowsRange('read', bytes, start, end)",
     replace: 'true',

@@ -3,7 +3,8 @@
 import type { Bug } from './bug.ts';
 
 const LEDGER = 'consensus/ledger/ledger.js';
-const MESSAGES = 'unit/consensus/accounts/transfer-messages: whole messages get the decisions and the rows of the general rules';
+const MESSAGES = 'unit/consensus/accounts/transfer-messages';
+export const WHOLE_MESSAGES = `${MESSAGES}: whole messages get the decisions and the rows of the general rules`;
 
 export const GROUP_BUGS = {
   'group-debits-its-first-payer': {
@@ -39,13 +40,13 @@ export const GROUP_BUGS = {
     file: LEDGER,
     find: 'appliedOffset: this.#namedKeys.indexedThrough',
     replace: 'appliedOffset: this.#appliedOffset',
-    unit: MESSAGES,
+    unit: WHOLE_MESSAGES,
   },
   'group-outlives-an-apply': {
     story: 'The rest of a message is admitted with a group that was loaded before an entry was applied.',
     file: LEDGER,
     find: 'this.#group.clear();\n        const cursor',
     replace: 'const cursor',
-    unit: MESSAGES,
+    unit: `${MESSAGES}: a key twice in a group commits once, although an entry is applied in the middle of the group`,
   },
 } as const satisfies Readonly<Record<string, Bug>>;

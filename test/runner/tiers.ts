@@ -68,6 +68,7 @@ const SLOW = [
   'unit/cmd/server/tracing/node-tracing.test.ts',
   'unit/consensus/accounts/grant-model.test.ts',
   'unit/consensus/accounts/grant-secrets.test.ts',
+  'unit/consensus/accounts/released-rows.test.ts',
   'unit/consensus/ledger/model.test.ts',
   'unit/consensus/node/accounts/account-reads.test.ts',
   'unit/consensus/node/accounts/admission-limits.test.ts',

@@ -65,6 +65,20 @@ async function bundleProtocol(work: string): Promise<void> {
   await build({ ...optionsFor(source), stdin, outfile: join(work, 'internal.js'), packages: 'external' });
 }
 
+/** The transaction parser, the ledger and the batch codec of a release from 0.3.0 on. */
+export async function releasedLedger(commit: Release): Promise<object> {
+  const directory = join(BUILD, `release-ledger-${commit}`);
+  if (!existsSync(directory)) await buildRelease(commit, directory, bundleLedger);
+  return (await import(pathToFileURL(join(directory, 'ledger.js')).href)) as object;
+}
+
+async function bundleLedger(work: string): Promise<void> {
+  const source = join(work, 'source');
+  const modules = ['rpc/protocol/envelope.ts', 'consensus/ledger/ledger.ts', 'consensus/vocabulary/batch.ts'];
+  const stdin = { contents: modules.map((path) => `export * from './${path}';`).join('\n'), resolveDir: source };
+  await build({ ...optionsFor(source), stdin, outfile: join(work, 'ledger.js'), packages: 'external' });
+}
+
 /** Resolves the imports that refer to the output of the release's compiler to its sources. */
 export function optionsFor(source: string): BuildOptions {
   const alias = {

@@ -254,11 +254,52 @@ describe('admission from columns', () => {
     leaders.commit(Number.POSITIVE_INFINITY);
   });
 
+  // Both leaders share the parser, so their comparison cannot show that it drops a field.
+  test('leaves a transfer with a lock, a state change or a generated key to the rules, which log them', () => {
+    const leaders = new Leaders();
+    const name = Buffer.from('lock');
+    const locks = [{ mode: 'write', name }] as const;
+    const all: Extras[] = [
+      { locks },
+      { locks, deltas: [{ kind: 'delete', key: name }] },
+      { key: { kind: 'generated', bytes: Buffer.alloc(16) } },
+    ];
+    for (const more of all) assert.equal(leaders.admit([leg('bank', 'a', 1n)], more), false);
+    assert.deepEqual(
+      batchRows(leaders.fast.commit(3).payload, 3).map(({ keyKind, lockIds, hasDeltas }) => [keyKind, lockIds.length, hasDeltas]),
+      [
+        ['named', 1, false],
+        ['named', 1, true],
+        ['generated', 0, false],
+      ],
+    );
+  });
+
   test('accepts up to each limit, and counts held amounts', () => {
     const leaders = new Leaders();
     leaders.admit([update('b', { max: 30n }), { kind: 'hold', hold: 'h', from: 'a', to: 'b', amount: 5n, expiresInMs: undefined }]);
     assert.deepEqual([leaders.admit([leg('a', 'bank', 16n)]), leaders.admit([leg('a', 'bank', 15n)])], [false, true]);
     assert.deepEqual([leaders.admit([leg('bank', 'b', 6n)]), leaders.admit([leg('bank', 'b', 5n)])], [false, true]);
+  });
+
+  test('tells apart the accounts whose ids have the same hash', () => {
+    const leaders = new Leaders();
+    const { table } = leaders.fast.ledger.accounts;
+    // The hash takes two bytes at a time, and pads an odd length with 0.
+    const ids = ['same', 'sam', 'sam\0'];
+    leaders.admit([open('same', 0n), open('sam', 0n)]);
+    leaders.commit(1);
+    assert.equal(leaders.admit([leg('bank', 'sam\0', 1n)]), false);
+    leaders.admit([open('sam\0', 0n)]);
+    leaders.commit(2);
+    assert.equal(table.hashOf(table.count - 1), table.hashOf(table.count - 2));
+    assert.ok(leaders.admit(ids.map((one, at) => leg('bank', one, BigInt(at + 1)))));
+    assert.ok(leaders.admit([leg('sam\0', 'sam', 3n)]));
+    leaders.commit(2);
+    assert.deepEqual(
+      ids.map((one) => table.read(table.find(one) ?? -1).credits),
+      [1n, 5n, 3n],
+    );
   });
 
   test('leaves counters above 2^52 - 1 to the rules', () => {

@@ -36,6 +36,10 @@ async function open(name: string, disk: Disk = nodeDisk()) {
 async function checkedOffset(index: NodeKeyIndex): Promise<number> {
   const offset = await index.appliedOffset(1);
   assert.ok(KEYS.slice(0, offset).every(({ id }) => index.mayContain(1, id)));
+  const screened = KEYS.slice(0, offset).filter((_, at) => at % 12 === 0);
+  const isAbsent = new Uint8Array(screened.length);
+  index.screen(1, Buffer.concat(screened.map(({ id }) => id)), isAbsent);
+  assert.ok(!isAbsent.includes(1));
   const sample = KEYS.filter((_, at) => at % 11 === 0);
   assert.deepEqual(
     await index.getMany(

@@ -1,0 +1,117 @@
+// Two leaders play the same random histories of whole messages. One admits transfers from the columns, in groups. The
+// other parses each transaction alone, and leaves all of them to the general rules.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { TransferRow } from '#model/transfer-row.js';
+import { Random } from '../../../../cmd/shared/random.ts';
+import type { AdmissionDecision } from '../../../../consensus/ledger/ledger.ts';
+import { encodeTables } from '../../../../consensus/ledger/tables.ts';
+import { batchOutcomes, batchRows, batchTransactions } from '../../../../consensus/vocabulary/batch.ts';
+import { KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
+import { type Envelope, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { encodePacked } from '../../../support/packed-request.ts';
+import { runsOf } from '../../../support/property-runs.ts';
+import {
+  COLUMNS,
+  type CommittedBatch,
+  decisionText,
+  hex,
+  type Implementation,
+  MESSAGE_LIMITS,
+  MessageLeader,
+  RandomRequests,
+  randomHistory,
+} from '../../../support/transfer-messages.ts';
+
+const HISTORIES = runsOf(10);
+const MESSAGES = 10;
+const MUST_HAPPEN = [
+  ...['transfer row', 'general row', 'late'],
+  ...['INSUFFICIENT_FUNDS', 'LIMIT_EXCEEDED', 'ACCOUNT_FROZEN', 'UNKNOWN_ACCOUNT', 'PERIOD_CLOSED'].map((reason) => `declined ${reason}`),
+  ...['duplicate', 'KEY_REUSED', 'FORBIDDEN'].flatMap((result) => [`answered ${result}`, `waits ${result}`]),
+  ...['SEEN_AHEAD', 'STALE', 'INVALID'].map((code) => `answered ${code}`),
+];
+
+const GENERAL_RULES: Implementation = {
+  ...COLUMNS,
+  parsersOf: (transactions) => transactions.map((bytes) => () => withoutColumns(parseEnvelope(bytes, MESSAGE_LIMITS))),
+  screensKeys: false,
+};
+
+function withoutColumns({ key, content, seen, locks, isVoid, hasDeltas, bytes, commitBefore, accounts }: Envelope): Envelope {
+  const { operations, keyBytes, annotations } = accounts ?? assert.fail('it has operations');
+  return { key, content, seen, locks, isVoid, hasDeltas, bytes, commitBefore, accounts: { operations, keyBytes, annotations } };
+}
+
+/** What the readers of a batch get from it. */
+function readingsOf(batch: CommittedBatch | undefined): unknown {
+  if (batch === undefined) return undefined;
+  const { payload, count } = batch;
+  return {
+    rows: batchRows(payload, count).map(({ keyId, effects, lockIds }) => [keyId, effects, ...lockIds].map(hex)),
+    tail: [batchTransactions(payload), ...(batchOutcomes(payload, count) ?? [])].map(hex),
+  };
+}
+
+/** The snapshot and the memtable. The content of a key is omitted, because a plain transfer row has no digest. */
+function stateOf({ ledger }: MessageLeader): unknown {
+  const { rows } = ledger.namedKeysToIndex(Number.POSITIVE_INFINITY);
+  const records: string[] = [];
+  for (let at = 0; at < rows.length; at += KEY_ROW_BYTES)
+    records.push(hex(rows.subarray(at, at + (rows[at + KEY_ROW_BYTES - 1] === 0 ? 24 : KEY_ROW_BYTES))));
+  const tables = ledger.dumpTables();
+  const snapshot = Array.from(encodeTables(tables), hex);
+  tables.release();
+  return { snapshot, records };
+}
+
+function kindOf(decision: AdmissionDecision | string): string {
+  if (typeof decision === 'string') return 'not parsed';
+  if ('result' in decision) return `${decision.kind} ${decision.result.kind === 'refused' ? decision.result.code : 'duplicate'}`;
+  if (decision.kind !== 'decided') return decision.kind;
+  if (decision.decline !== undefined) return `declined ${decision.decline.reason}`;
+  return decision.logged instanceof TransferRow ? 'transfer row' : 'general row';
+}
+
+test('whole messages get the decisions and the rows of the general rules', () => {
+  const counts = new Map<string, number>();
+  for (let seed = 1; seed <= HISTORIES; seed++) {
+    const random = new Random(seed);
+    const hashSeed = random.next();
+    const [columns, rules] = [new MessageLeader(COLUMNS, hashSeed), new MessageLeader(GENERAL_RULES, hashSeed)];
+    for (const event of randomHistory(random, MESSAGES)) {
+      if (event.kind === 'flush') assert.deepEqual(stateOf(columns), stateOf(rules), `the state with seed ${seed}`);
+      const [played, expected] = [columns.play(event), rules.play(event)];
+      assert.deepEqual([seed, ...played.decisions.map(decisionText)], [seed, ...expected.decisions.map(decisionText)]);
+      assert.deepEqual(readingsOf(played.batch), readingsOf(expected.batch), `a batch with seed ${seed}`);
+      for (const kind of played.decisions.map(kindOf)) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+    }
+    assert.deepEqual(stateOf(columns), stateOf(rules), `the last state with seed ${seed}`);
+  }
+  const missing = MUST_HAPPEN.filter((kind) => !counts.has(kind));
+  assert.deepEqual(missing, [], JSON.stringify([...counts]));
+  assert.ok((counts.get('transfer row') ?? 0) > 200 * HISTORIES, JSON.stringify([...counts]));
+});
+
+function payment(key: string, to: string): Uint8Array {
+  const fields = { type: 'ledgerline.account.transfer', header: 0, locks: [], seen: undefined, data: new Uint8Array(0) };
+  const accountOperations = [{ kind: 'leg', from: 'bank', to, amount: 1n, upTo: false }] as const;
+  return encodePacked({ ...fields, key: { kind: 'named', bytes: Buffer.from(key) }, accountOperations });
+}
+
+test('a key twice in a group commits once, although an entry is applied in the middle of the group', () => {
+  const leader = new MessageLeader(COLUMNS, 0);
+  const requests = new RandomRequests(new Random(1));
+  const receive = (transactions: Uint8Array[]) => leader.play({ kind: 'receive', stream: 0, message: { transactions } });
+  const admit = (count: number) => leader.play({ kind: 'admit', stream: 0, count, timestamp: requests.timestamp }).decisions.map(kindOf);
+  const commit = () => leader.play({ kind: 'commit', count: Number.POSITIVE_INFINITY });
+  leader.play({ kind: 'finalize' });
+  receive(requests.setup());
+  admit(Number.POSITIVE_INFINITY);
+  commit();
+  receive(['a', 'b', 'c'].map((key) => payment(key, 'shop:1')));
+  receive(['d', 'e', 'e', 'd'].map((key) => payment(key, 'shop:2')));
+  assert.deepEqual(new Set(admit(4)), new Set(['transfer row']));
+  commit();
+  assert.deepEqual(admit(3), ['transfer row', 'waits duplicate', 'answered duplicate']);
+});
