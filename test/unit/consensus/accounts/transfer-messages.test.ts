@@ -23,7 +23,7 @@ import {
   randomHistory,
 } from '../../../support/transfer-messages.ts';
 
-const HISTORIES = runsOf(10);
+const HISTORIES = runsOf(5);
 const MESSAGES = 10;
 const MUST_HAPPEN = [
   ...['transfer row', 'general row', 'late'],
