@@ -16,3 +16,20 @@ export interface Annotations {
   /** Including the inherited ones. */
   readonly tags: EncodedTags;
 }
+
+/** The size of an encoded tag, given its second byte. */
+export function tagBytes(length: number): number {
+  // A tag has fewer than 256 bytes. If its length takes two bytes, the first is therefore the length itself.
+  return (length < 0x80 ? 2 : 3) + length;
+}
+
+/** The encoding of each tag. */
+export function splitTags(tags: EncodedTags): ByteString[] {
+  const parts: ByteString[] = [];
+  for (let at = 0; at < tags.length; ) {
+    const end = at + tagBytes(tags.charCodeAt(at + 1));
+    parts.push(tags.slice(at, end));
+    at = end;
+  }
+  return parts;
+}

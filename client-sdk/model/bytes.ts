@@ -10,6 +10,8 @@ const ZERO = 0x30;
 const VARINT_BYTES_MAX = 8;
 /** Up to this length, a loop copies faster than `subarray` and `set`. */
 const LOOP_BYTES_MAX = 64;
+/** Many more arguments in one call could overflow the stack. */
+const ARGUMENTS_MAX = 4096;
 const SAFE_MAX = BigInt(Number.MAX_SAFE_INTEGER);
 /** Records share slabs of this size, because allocating a small buffer costs more than filling it. */
 const SLAB_BYTES = 64 * 1024;
@@ -189,13 +191,13 @@ export function decimalLength(value: number): number {
 
 /** Reads fields in sequence. Throws if a field extends beyond the end of the record. */
 export class ByteReader {
-  readonly #bytes: Uint8Array;
+  readonly bytes: Uint8Array;
   readonly #end: number;
   at: number;
 
   constructor(bytes: Uint8Array, at = 0, end = bytes.length) {
     assert(end <= bytes.length, 'an account record lies within its buffer');
-    this.#bytes = bytes;
+    this.bytes = bytes;
     this.at = at;
     this.#end = end;
   }
@@ -205,15 +207,15 @@ export class ByteReader {
   }
 
   u8(): number {
-    return this.#bytes[this.#advance(1)] as number;
+    return this.bytes[this.advance(1)] as number;
   }
 
   u16(): number {
-    return uint16At(this.#bytes, this.#advance(2));
+    return uint16At(this.bytes, this.advance(2));
   }
 
   u32(): number {
-    return uint32At(this.#bytes, this.#advance(4));
+    return uint32At(this.bytes, this.advance(4));
   }
 
   u48(): number {
@@ -233,7 +235,7 @@ export class ByteReader {
   }
 
   varint(): number {
-    const bytes = this.#bytes;
+    const { bytes } = this;
     let { at } = this;
     let byte = bytes[at++] as number;
     let value = byte & 0x7f;
@@ -241,7 +243,7 @@ export class ByteReader {
       byte = bytes[at++] as number;
       value += (byte & 0x7f) * scale;
     }
-    this.#advance(at - this.at);
+    this.advance(at - this.at);
     return value;
   }
 
@@ -249,14 +251,32 @@ export class ByteReader {
     return unzigzag(this.varint());
   }
 
-  /** Returns the position of the skipped bytes. */
-  skip(count: number): number {
-    return this.#advance(count);
+  /** Reads the length of a protobuf field, and returns the position after the field. */
+  fieldEnd(): number {
+    const length = this.varint();
+    assert(this.at + length <= this.#end, 'a field lies within its message');
+    return this.at + length;
+  }
+
+  /** A reader of the next length-delimited protobuf field. Moves this one to the end of the field. */
+  field(): ByteReader {
+    const length = this.varint();
+    return new ByteReader(this.bytes, this.advance(length), this.at);
+  }
+
+  /** Skips the value of the protobuf field whose tag was just read. Nodes write only varints and strings. */
+  skip(tag: number): void {
+    const value = this.varint();
+    if ((tag & 7) !== 0) this.advance(value);
+  }
+
+  fail(problem: string): never {
+    assert(false, `a stored message is well-formed, but ${problem}`);
   }
 
   raw(length: number): ByteString {
-    const at = this.#advance(length);
-    return byteString(this.#bytes, at, at + length);
+    const at = this.advance(length);
+    return byteString(this.bytes, at, at + length);
   }
 
   /** Reads a string that is preceded by its length as u16. */
@@ -264,7 +284,8 @@ export class ByteReader {
     return this.raw(this.u16());
   }
 
-  #advance(count: number): number {
+  /** Skips `count` bytes, and returns their position. */
+  advance(count: number): number {
     assert(this.at + count <= this.#end, 'an account record is complete');
     this.at += count;
     return this.at - count;
@@ -302,11 +323,21 @@ export function bigintOf(first: number, second: number, third: number, fourth: n
   return (BigInt(fourth) << 96n) | (BigInt(third) << 64n) | (BigInt(second) << 32n) | BigInt(first);
 }
 
-/** Converts bytes to a `ByteString`. Suitable for at most a few thousand bytes. */
+/** V8 inlines 64-bit arithmetic and the conversion of 32-bit integers. Any other `BigInt(value)` is a runtime call. */
+export function safeBigint(value: number): bigint {
+  const high = Math.trunc(value / 1e9);
+  return BigInt.asIntN(64, BigInt(high | 0) * 1_000_000_000n + BigInt((value - high * 1e9) | 0));
+}
+
+/** Converts bytes to a `ByteString`. */
 export function byteString(bytes: Uint8Array, from = 0, to = bytes.length): ByteString {
+  if (to - from > ARGUMENTS_MAX) {
+    const middle = (from + to) >>> 1;
+    return byteString(bytes, from, middle) + byteString(bytes, middle, to);
+  }
   const codes = new Array<number>(to - from);
   for (let at = from; at < to; at++) codes[at - from] = bytes[at] as number;
-  return String.fromCharCode(...codes);
+  return String.fromCharCode.apply(null, codes);
 }
 
 /** Decodes valid UTF-8. */

@@ -1,5 +1,5 @@
-// Writes and measures protobuf fields in the canonical encoding. Field numbers are below 16.
-import { type ByteString, type ByteWriter, zigzag } from './bytes.ts';
+// Writes, measures and reads protobuf fields in the canonical encoding. Field numbers are below 16.
+import { type ByteString, type ByteWriter, byteString, zigzag } from './bytes.ts';
 
 export function writeHeader(writer: ByteWriter, field: number, length: number): void {
   writer.u8((field << 3) | 2);
@@ -49,4 +49,43 @@ export function writeOptionalNumber(writer: ByteWriter, field: number, value: nu
   if (value === undefined) return;
   writer.u8(field << 3);
   writer.varint(value);
+}
+
+/** Writes a message whose fields are numbered from 1. It omits those that are `undefined` or empty. */
+export function writeMessage(writer: ByteWriter, field: number, values: readonly (ByteString | number | undefined)[]): void {
+  let length = 0;
+  for (const value of values) if (value !== undefined) length += typeof value === 'string' ? textBytes(value) : 1 + varintBytes(value);
+  writeHeader(writer, field, length);
+  for (let at = 0; at < values.length; at++) {
+    const value = values[at];
+    if (typeof value === 'string') writeText(writer, at + 1, value);
+    else writeOptionalNumber(writer, at + 1, value);
+  }
+}
+
+export function varintTag(field: number): number {
+  return field << 3;
+}
+
+export function bytesTag(field: number): number {
+  return (field << 3) | 2;
+}
+
+/** Reads the fields of one message. `WireReader` implements it for received bytes, and `ByteReader` for stored ones. */
+export interface FieldReader {
+  readonly bytes: Uint8Array;
+  at: number;
+  readonly isAtEnd: boolean;
+  varint(): number;
+  fieldEnd(): number;
+  field(): FieldReader;
+  skip(tag: number): void;
+  fail(problem: string): never;
+}
+
+export function readText(reader: FieldReader): ByteString {
+  const end = reader.fieldEnd();
+  const text = byteString(reader.bytes, reader.at, end);
+  reader.at = end;
+  return text;
 }

@@ -1,13 +1,21 @@
-// Expands a transfer row to the transaction, the effects and the outcome of a general row, for readers. A property test
-// shows that these are the bytes which the account rules would have logged.
+// What readers get from a transfer row: the transaction, the postings and the outcome of a general row. A property test
+// shows that they equal what the account rules would have logged.
 
-import { ByteReader, type ByteWriter, decimalLength } from './bytes.ts';
+import type { Caller, EncodedTags } from './annotations.ts';
+import { ByteReader, type ByteWriter, byteString, decimalLength, safeBigint } from './bytes.ts';
+import { emptyOutcome, type Outcome, type OutcomeAccount, type OutcomeLeg } from './outcome.ts';
 import type { PostedColumns } from './posted-columns.ts';
-import { beginEffects, endEffects, KIND_DATE, KIND_TAGS, writeLeg } from './posting-layout.ts';
+import type { LegPosting } from './posting-layout.ts';
 import { bytesField, numberField, textBytes, writeHeader, writeNumber, writeText, writeTime } from './protobuf-fields.ts';
 import { TRANSFER_FLAGS } from './request-columns.ts';
 
-const DEFAULT_TYPE = 'ledgerline.account.transfer';
+/** The default type of a transfer. */
+export const TRANSFER_TYPE = 'ledgerline.account.transfer';
+
+type TransferPosting =
+  | LegPosting
+  | { readonly kind: 'date'; readonly time: number }
+  | { readonly kind: 'tags'; readonly tags: EncodedTags };
 
 /** The logged fields of a transfer, in a request or in a row. */
 export interface LoggedFields {
@@ -17,7 +25,7 @@ export interface LoggedFields {
 }
 
 function typeOf({ flags }: LoggedFields): string {
-  return (flags & TRANSFER_FLAGS.defaultType) === 0 ? '' : DEFAULT_TYPE;
+  return (flags & TRANSFER_FLAGS.defaultType) === 0 ? '' : TRANSFER_TYPE;
 }
 
 /** The size of the `Transaction`, with its tag and length. */
@@ -38,38 +46,28 @@ export function writePostedTransaction(writer: ByteWriter, { bytes, flags, field
   writeTransaction(writer, { bytes, flags: flags[row] as number, fieldsAt: fieldsAt[row] as number, fieldsEnd: fieldsEnd[row] as number });
 }
 
-export function writeEffects(writer: ByteWriter, posted: PostedColumns, row: number): void {
-  const effectiveAt = posted.effectiveAt(row);
-  const tagsAt = posted.tagsAt[row] as number;
-  const tagsEnd = posted.tagsEnd[row] as number;
-  beginEffects(writer);
-  if (effectiveAt !== undefined) {
-    writer.u8(KIND_DATE);
-    writer.i64(effectiveAt);
-  }
-  if (tagsEnd > tagsAt) {
-    writer.u8(KIND_TAGS);
-    writer.u16(tagsEnd - tagsAt);
-    writer.copy(posted.bytes, tagsAt, tagsEnd);
-  }
+export function transferPostings(posted: PostedColumns, row: number): TransferPosting[] {
+  const time = posted.effectiveAt(row);
+  const tags = tagsOf(posted, row);
+  const postings: TransferPosting[] = time === undefined ? [] : [{ kind: 'date', time }];
+  if (tags !== '') postings.push({ kind: 'tags', tags });
   const endLeg = posted.firstLeg[row + 1] as number;
   for (let leg = posted.firstLeg[row] as number; leg < endLeg; leg++) {
     const from = posted.from[leg] as number;
     const to = posted.to[leg] as number;
-    writeLeg(writer, {
+    postings.push({
+      kind: 'leg',
       isReversal: false,
       from: posted.payerOf(leg),
       to: posted.payeeOf(leg),
-      amount: posted.amounts[leg] as number,
+      amount: BigInt(posted.amounts[leg] as number),
       previousOfFrom: posted.previousOffsets[from] as number,
       previousOfTo: posted.previousOffsets[to] as number,
-      checkOfFrom: balanceAfter(posted, { leg, endLeg, account: from }) | 0,
-      checkOfTo: balanceAfter(posted, { leg, endLeg, account: to }) | 0,
+      checkOfFrom: balanceAfter(posted, { leg, endLeg, account: from }) >>> 0,
+      checkOfTo: balanceAfter(posted, { leg, endLeg, account: to }) >>> 0,
     });
   }
-  const outcomeAt = writer.length;
-  writeTransferOutcome(writer, posted, row);
-  endEffects(writer, outcomeAt);
+  return postings;
 }
 
 /** The balance of an account after a leg. It undoes the later legs of the row. */
@@ -82,7 +80,41 @@ function balanceAfter(posted: PostedColumns, { leg, endLeg, account }: { leg: nu
   return balance;
 }
 
-/** Writes the body of the `AccountOutcome`. */
+export function transferOutcome(posted: PostedColumns, row: number): Outcome {
+  const firstAccount = posted.firstAccount[row] as number;
+  const accounts: OutcomeAccount[] = [];
+  for (let account = firstAccount; account < (posted.firstAccount[row + 1] as number); account++) {
+    const id = byteString(posted.bytes, posted.idAt[account], posted.idEnd[account]);
+    accounts.push({ id, balance: safeBigint(posted.balances[account] as number), createdWithAsset: '' });
+  }
+  const legs: OutcomeLeg[] = [];
+  for (let leg = posted.firstLeg[row] as number; leg < (posted.firstLeg[row + 1] as number); leg++) {
+    const from = (posted.from[leg] as number) - firstAccount;
+    const to = (posted.to[leg] as number) - firstAccount;
+    legs.push({ from, to, amount: safeBigint(posted.amounts[leg] as number), isForced: false });
+  }
+  const caller = callerOf(posted, row);
+  const outcome = emptyOutcome();
+  outcome.accounts = accounts;
+  outcome.legs = legs;
+  outcome.caller = caller?.name || undefined;
+  outcome.via = caller?.via || undefined;
+  outcome.effectiveAt = posted.effectiveAt(row);
+  outcome.tags = tagsOf(posted, row);
+  return outcome;
+}
+
+function tagsOf({ bytes, tagsAt, tagsEnd }: PostedColumns, row: number): EncodedTags {
+  return tagsAt[row] === tagsEnd[row] ? '' : byteString(bytes, tagsAt[row], tagsEnd[row]);
+}
+
+function callerOf({ bytes, flags, tagsEnd, fieldsAt }: PostedColumns, row: number): Caller | undefined {
+  if (((flags[row] as number) & TRANSFER_FLAGS.caller) === 0) return undefined;
+  const names = new ByteReader(bytes, tagsEnd[row], fieldsAt[row]);
+  return { name: names.raw(names.varint()), via: names.raw(names.varint()) };
+}
+
+/** Writes the encoding of `transferOutcome` directly from the columns, because a tail needs it for every row. */
 export function writeTransferOutcome(writer: ByteWriter, posted: PostedColumns, row: number): void {
   const { bytes } = posted;
   const firstAccount = posted.firstAccount[row] as number;
@@ -108,12 +140,11 @@ export function writeTransferOutcome(writer: ByteWriter, posted: PostedColumns, 
     writeHeader(writer, 3, length);
     writer.decimal(amount, length);
   }
-  const tagsEnd = posted.tagsEnd[row] as number;
-  if (((posted.flags[row] as number) & TRANSFER_FLAGS.caller) !== 0) {
-    const names = new ByteReader(bytes, tagsEnd, posted.fieldsAt[row]);
-    writeText(writer, 5, names.raw(names.varint()));
-    writeText(writer, 6, names.raw(names.varint()));
+  const caller = callerOf(posted, row);
+  if (caller !== undefined) {
+    writeText(writer, 5, caller.name);
+    writeText(writer, 6, caller.via);
   }
   writeTime(writer, 12, posted.effectiveAt(row));
-  writer.copy(bytes, posted.tagsAt[row] as number, tagsEnd);
+  writer.copy(bytes, posted.tagsAt[row] as number, posted.tagsEnd[row] as number);
 }

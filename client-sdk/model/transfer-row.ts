@@ -3,9 +3,10 @@
 
 import type { Caller } from './annotations.ts';
 import { ByteWriter, uint16At } from './bytes.ts';
+import type { Outcome } from './outcome.ts';
 import { CONTENT_AT, FLAGS_AT, KEY_AT, PostedColumns } from './posted-columns.ts';
 import { DIGEST_BYTES, TRANSFER_FLAGS, type TransferRequest } from './request-columns.ts';
-import { writeEffects, writePostedTransaction, writeTransferOutcome } from './transfer-expansion.ts';
+import { transferOutcome, writePostedTransaction, writeTransferOutcome } from './transfer-expansion.ts';
 
 /** A row begins with its size as u16. */
 const ROW_BYTES_MAX = 0xffff;
@@ -89,14 +90,13 @@ export class TransferRow implements TransferOutcome {
     return expansionWriter.take();
   }
 
-  get effects(): Uint8Array {
-    writeEffects(expansionWriter, this.decode(), 0);
-    return expansionWriter.take();
-  }
-
   get outcome(): Uint8Array {
     writeTransferOutcome(expansionWriter, this.decode(), 0);
     return expansionWriter.take();
+  }
+
+  decodeOutcome(): Outcome {
+    return transferOutcome(this.decode(), 0);
   }
 
   /** `isVisible` receives the range of an account's id. */

@@ -1,13 +1,16 @@
 // The filter of a tail: its encoder, and its predicate. The predicate reads only the leading fields of a transaction
 // and the account ids and tags of its outcome, so a node can scan a long log cheaply.
+
 import { ledgerline } from '#gen/client.js';
+import { splitTags } from '../model/annotations.ts';
+import type { Outcome } from '../model/outcome.ts';
 import { requestedTags } from './account-annotations.ts';
-import { decodeTags, type EncodedTags, encodeTags, TAGS_TAG } from './account-tags.ts';
+import { decodeTags, encodeTags } from './account-tags.ts';
 import type { WireFilter } from './messages.ts';
-import { type ByteString, byteStringOf } from './messages-accounts.ts';
+import { byteStringOf } from './messages-accounts.ts';
 import { TRANSACTION_TAG } from './stream-codec.ts';
 import { ANSWER_TYPE, HEADER_TAG, LOCK_TAG, TYPE_TAG } from './transaction.ts';
-import { asBuffer, latin1, tag, WIRE_BYTES, WireError, WireReader } from './wire.ts';
+import { asBuffer, latin1, WireError, WireReader } from './wire.ts';
 
 const v1 = ledgerline.client.v1;
 
@@ -18,13 +21,8 @@ export const FILTER_VALUES_MAX = 256;
 const LOCK_MODE_BYTES = 2;
 const READ_MODE = 2;
 
-/** The tags of `AccountOutcome.accounts`, and of the `id` field in each of its elements. */
-const OUTCOME_ACCOUNT_TAG = tag(1, WIRE_BYTES);
-const ACCOUNT_ID_TAG = tag(1, WIRE_BYTES);
-const OUTCOME_DECLINE_TAG = tag(4, WIRE_BYTES);
-
-/** Takes a transaction with its tag and length, and its encoded `AccountOutcome`. Throws WireError. */
-export type FilterPredicate = (transaction: Uint8Array, outcome?: Uint8Array) => boolean;
+/** Takes a transaction with its tag and length. It calls `outcome` only for a condition on accounts or tags. */
+export type FilterPredicate = (transaction: Uint8Array, outcome: () => Outcome | undefined) => boolean;
 
 export function encodeFilter({ types, headers, lockPrefixes, accounts = [], tags = '' }: WireFilter): Buffer {
   const lists = { types: [...types], headers: [...headers], lockPrefixes: [...lockPrefixes], accounts: [...accounts] };
@@ -38,49 +36,21 @@ export function filterPredicate(filter: WireFilter): FilterPredicate {
   const tags = decodeTags(filter.tags ?? '').map((one) => encodeTags([one]));
   if (accounts.size === 0 && tags.length === 0) return hasFields;
   const isAnswer = fieldsPredicate({ types: [ANSWER_TYPE], headers: [], lockPrefixes: [] });
-  return (transaction, outcome) =>
-    outcome !== undefined &&
-    (accounts.size === 0 || touchesAny(outcome, accounts)) &&
-    (tags.length === 0 || (hasAllTags(outcome, tags) && (filter.types.length > 0 || !isAnswer(transaction)))) &&
-    hasFields(transaction);
-}
-
-/** A decline never matches, so that a reader cannot mistake it for the payment. Nor does an unlisted answer. */
-function hasAllTags(outcome: Uint8Array, tags: readonly EncodedTags[]): boolean {
-  let found = 0;
-  for (const reader = new WireReader(outcome); !reader.isAtEnd; ) {
-    const { at } = reader;
-    const fieldTag = reader.varint();
-    if (fieldTag === OUTCOME_DECLINE_TAG) return false;
-    reader.skip(fieldTag);
-    if (fieldTag === TAGS_TAG && tags.includes(latin1(outcome.subarray(at, reader.at)))) found++;
-  }
-  return found === tags.length;
-}
-
-function touchesAny(outcome: Uint8Array, accounts: ReadonlySet<ByteString>): boolean {
-  for (const reader = new WireReader(outcome); !reader.isAtEnd; ) {
-    const fieldTag = reader.varint();
-    if (fieldTag !== OUTCOME_ACCOUNT_TAG) reader.skip(fieldTag);
-    else if (accounts.has(accountIdIn(reader.field()))) return true;
-  }
-  return false;
-}
-
-/** The id in an element of `AccountOutcome.accounts`. */
-export function accountIdIn(account: WireReader): ByteString {
-  while (!account.isAtEnd) {
-    const fieldTag = account.varint();
-    if (fieldTag === ACCOUNT_ID_TAG) return latin1(account.view());
-    account.skip(fieldTag);
-  }
-  return '';
+  return (transaction, outcomeOf) => {
+    const outcome = hasFields(transaction) ? outcomeOf() : undefined;
+    if (outcome === undefined || (accounts.size > 0 && !outcome.accounts.some(({ id }) => accounts.has(id)))) return false;
+    if (tags.length === 0) return true;
+    const own = splitTags(outcome.tags);
+    // A decline never matches, so that a reader cannot mistake it for the payment. Nor does an unlisted answer.
+    return outcome.decline === undefined && tags.every((one) => own.includes(one)) && (filter.types.length > 0 || !isAnswer(transaction));
+  };
 }
 
 function fieldsPredicate(filter: WireFilter): (transaction: Uint8Array) => boolean {
   const types = new Set(filter.types.map((type) => latin1(Buffer.from(type))));
   const headers = new Set(filter.headers);
   const prefixes = filter.lockPrefixes.map(latin1);
+  if (types.size + headers.size + prefixes.length === 0) return () => true;
   return (transaction) => {
     const reader = new WireReader(transaction);
     if (reader.varint() !== TRANSACTION_TAG || reader.fieldEnd() !== reader.end || reader.varint() !== TYPE_TAG)

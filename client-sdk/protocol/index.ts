@@ -2,7 +2,7 @@
 // client.proto, the service definition, and the wire primitives on which rpc/protocol builds the node's side.
 
 export type { SubmittedOperation } from '../model/account-operations.gen.ts';
-export { accountChangeCodec, attemptedLegCodec, decodeAnnotations, transactionRefCodec } from './account-annotations.ts';
+export { decodeAnnotations } from './account-annotations.ts';
 export {
   ACCOUNT_ID_BYTES_MAX,
   ACCOUNT_METADATA_BYTES_MAX,
@@ -36,7 +36,7 @@ export { DELTA_TAG, DELTAS_MAX, type ScannedDelta, STATE_VALUE_BYTES_MAX, type W
 export type { Codec, Field, Shape, ValueOf } from './description.ts';
 export * as description from './description.ts';
 export * as scalars from './fields.ts';
-export { accountIdIn, FILTER_VALUES_MAX, type FilterPredicate, filterPredicate } from './filter.ts';
+export { FILTER_VALUES_MAX, type FilterPredicate, filterPredicate } from './filter.ts';
 export { v1 } from './generated.ts';
 export { creationOffsetOf } from './generated-key.ts';
 export * from './hello.ts';

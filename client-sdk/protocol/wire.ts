@@ -256,6 +256,10 @@ export class WireReader {
       throw new WireError(wireType === WIRE_GROUP_END ? 'an end-group tag has no matching start' : `wire type ${wireType} does not exist`);
   }
 
+  fail(problem: string): never {
+    throw new WireError(problem);
+  }
+
   #skipVarint(): void {
     for (let count = 0; count < 10; count++) {
       if (this.at >= this.end) throw new WireError('the message ends inside a number');

@@ -1,7 +1,7 @@
 // The postings in the effects of a transaction, which specify the changes that every node applies to its accounts.
 // log/FORMAT.md ("Account effects") has the layout. outcome.ts writes the other part of the effects.
 
-import { ByteReader, type ByteWriter, uint32At } from '#model/bytes.js';
+import { ByteReader, type ByteWriter, uint16At, uint32At } from '#model/bytes.js';
 import {
   EFFECTS_HEADER_BYTES,
   KIND_DATE,
@@ -9,6 +9,7 @@ import {
   KIND_REVERSAL_LEG,
   KIND_TAGS,
   LEG_AT,
+  LEG_BYTES,
   type LegPosting,
   writeLeg,
 } from '#model/posting-layout.js';
@@ -204,9 +205,53 @@ export function readPosting(reader: ByteReader): Posting {
 }
 
 /** Returns a reader for the postings in the effects at `bytes[at]`. */
-export function postingsReader(bytes: Uint8Array, at = 0): ByteReader {
+function postingsReader(bytes: Uint8Array, at: number): ByteReader {
   const start = at + EFFECTS_HEADER_BYTES;
   return new ByteReader(bytes, start, start + uint32At(bytes, at));
+}
+
+/** Walks the legs in the effects at `bytes[at]`, without decoding them. */
+export class LegCursor {
+  /** The position of the current leg. */
+  at = 0;
+  /** The value date, which precedes the legs. */
+  effectiveAt: number | undefined;
+  readonly #bytes: Uint8Array;
+  readonly #reader: ByteReader;
+
+  constructor(bytes: Uint8Array, at: number) {
+    this.#bytes = bytes;
+    this.#reader = postingsReader(bytes, at);
+  }
+
+  get from(): number {
+    return uint32At(this.#bytes, this.at + LEG_AT.from);
+  }
+
+  get to(): number {
+    return uint32At(this.#bytes, this.at + LEG_AT.to);
+  }
+
+  /** Moves to the next leg. Returns false if there is none. */
+  next(): boolean {
+    for (const reader = this.#reader; !reader.isAtEnd; ) {
+      const kind = this.#bytes[reader.at];
+      if (kind === KIND_LEG || kind === KIND_REVERSAL_LEG) {
+        this.at = reader.advance(LEG_BYTES);
+        return true;
+      }
+      if (kind === KIND_TAGS) reader.advance(3 + uint16At(this.#bytes, reader.at + 1));
+      else {
+        const posting = readPosting(reader);
+        if (posting.kind === 'date') this.effectiveAt = posting.time;
+      }
+    }
+    return false;
+  }
+
+  posting(): LegPosting {
+    return readPosting(new ByteReader(this.#bytes, this.at)) as LegPosting;
+  }
 }
 
 /** The postings in the effects at `bytes[at]`, in order. A transaction without account operations has no effects. */

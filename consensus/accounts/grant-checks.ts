@@ -3,15 +3,14 @@
 // Each returns the first violation as a message. A message names no account, key or hold that the request does not.
 
 import { textOf } from '#model/bytes.js';
+import type { Outcome, TransactionKey } from '#model/outcome.js';
 import type { TransferRequest } from '#model/request-columns.js';
 import { type AccountOperation, type ByteString, isForced, type Right, setsLimits } from '../vocabulary/accounts.ts';
 import type { Refusal, Submission } from '../vocabulary/types.ts';
 import { legsIn } from './effects.ts';
 import type { Grant } from './grant.ts';
 import { lastKnownState } from './hold-rules.ts';
-import { accountIdsIn, fieldsIn, messagesIn, OUTCOME, positionsIn, varintIn } from './outcome-fields.ts';
 import { LOOKUP_NEEDED, type OperationOf, type RuleContext, type Undecided } from './rule-context.ts';
-import type { SentKey } from './visible-outcome.ts';
 
 export type Violation = string | undefined;
 
@@ -144,16 +143,12 @@ function movementsBehind(
 }
 
 /** Whether the caller could post the legs and change the holds of a committed transaction now. */
-export function checkOutcome(grant: Grant, outcome: Uint8Array): Violation {
-  const fields = fieldsIn(outcome);
-  const ids = accountIdsIn(outcome, fields);
+export function checkOutcome(grant: Grant, { accounts, legs, holds }: Outcome): Violation {
   let violation: Violation;
-  for (const number of [OUTCOME.leg, OUTCOME.hold]) {
-    for (const message of messagesIn(outcome, fields, number)) {
-      const [from = '', to = ''] = positionsIn(message, number).map((position) => ids[position]);
-      const force = number === OUTCOME.leg && varintIn(message, 4) === 1;
-      violation ??= checkMovement(grant, { from, to, force }, 'the committed transaction with this key');
-    }
+  for (const movement of [...legs, ...holds]) {
+    const [from = '', to = ''] = [accounts[movement.from]?.id, accounts[movement.to]?.id];
+    const force = 'isForced' in movement && movement.isForced;
+    violation ??= checkMovement(grant, { from, to, force }, 'the committed transaction with this key');
   }
   return violation;
 }
@@ -172,7 +167,7 @@ export function checkRight(grant: Grant, right: Right, account: ByteString, desc
   return grant.allows(right, account) ? undefined : `it lacks the right \`${right}\` on ${described ?? `account ${quoted(account)}`}`;
 }
 
-export function checkKey(grant: Grant, { kind, bytes }: SentKey, name = 'the idempotency key'): Violation {
+export function checkKey(grant: Grant, { kind, bytes }: TransactionKey, name = 'the idempotency key'): Violation {
   return kind === 'named' && grant.owns(bytes) ? undefined : withoutPrefix(grant, name);
 }
 

@@ -3,6 +3,8 @@
 
 import type { Annotations } from '#model/annotations.js';
 import { ByteWriter, bytesOf } from '#model/bytes.js';
+import { format2Posting } from '#model/compat.js';
+import { emptyOutcome, type Outcome, writeAnnotations, writeMovements } from '#model/outcome.js';
 import { beginEffects, EFFECTS_HEADER_BYTES, endEffects } from '#model/posting-layout.js';
 import { writeHeader } from '#model/protobuf-fields.js';
 import type { Decline } from '../vocabulary/accounts.ts';
@@ -10,37 +12,31 @@ import { defined } from '../vocabulary/assert.ts';
 import type { Key, Submission } from '../vocabulary/types.ts';
 import { NO_CONTENT } from './derived-records.ts';
 import type { Attempt, Draft } from './draft.ts';
-import { REVISION_EXTRA_BYTES, writePosting } from './effects.ts';
+import { type Posting, REVISION_EXTRA_BYTES, writePosting } from './effects.ts';
 import type { Hold } from './holds.ts';
-import {
-  EXPIRY_TYPE,
-  type OutcomeDetails,
-  VOID_TYPE,
-  writeAnnotations,
-  writeBareTransaction,
-  writeDeclineOutcome,
-  writeOutcome,
-} from './outcome.ts';
+import { draftOutcome, EXPIRY_TYPE, VOID_TYPE, writeBareTransaction } from './outcome.ts';
 
 export interface Decided extends Submission {
   readonly effects: Uint8Array;
 }
 
+/** The cluster format in which a transaction is logged. Format 2 does not record the annotations. */
+export interface Recording extends Annotations {
+  readonly format: 2 | 3;
+}
+
 const writer = new ByteWriter();
 
-/** In each of these functions, `annotations` is `undefined` before cluster format 3. */
-export function acceptedTransaction(submission: Submission, draft: Draft, annotations: Annotations | undefined): Decided {
-  let annotationBytes = beginAnnotated(annotations);
-  const isFormat3 = annotations !== undefined;
-  for (const posting of draft.postings) {
-    if (posting.kind === 'hold') writePosting(writer, { ...posting, isIndexed: isFormat3 });
-    else if (posting.kind === 'revision' && !isFormat3) writePosting(writer, { ...posting, kind: 'change' });
-    else writePosting(writer, posting);
-    if (posting.kind === 'revision' && isFormat3) annotationBytes += REVISION_EXTRA_BYTES;
+export function acceptedTransaction(submission: Submission, draft: Draft, recording: Recording): Decided {
+  let annotationBytes = beginAnnotated(recording);
+  for (const drafted of draft.postings) {
+    const current: Posting = drafted.kind === 'hold' ? { ...drafted, isIndexed: true } : drafted;
+    const posting = recording.format === 2 ? format2Posting<Posting>(current) : current;
+    writePosting(writer, posting);
+    if (posting.kind === 'revision') annotationBytes += REVISION_EXTRA_BYTES;
   }
   const outcomeAt = writer.length;
-  writeOutcome(writer, draft);
-  annotationBytes += annotate(annotations, draft);
+  annotationBytes += writeOutcome(draftOutcome(draft), recording);
   // A batch with an empty outcome is invalid. An unauthenticated change of a grant therefore gets an empty `caller`.
   if (writer.length === outcomeAt) writeHeader(writer, 5, 0);
   const { key, content, seen, locks, hasDeltas, bytes } = submission;
@@ -51,15 +47,17 @@ export function acceptedTransaction(submission: Submission, draft: Draft, annota
 export function declinedTransaction(
   { key, content, accounts }: Submission,
   { decline, attempt }: { readonly decline: Decline; readonly attempt: Attempt | undefined },
-  annotations: Annotations | undefined,
+  recording: Recording,
 ): Decided {
   writeBareTransaction(writer, VOID_TYPE, key.kind, defined(accounts, 'the account operations of a decline').keyBytes);
   const bytes = writer.take();
-  beginAnnotated(annotations);
+  beginAnnotated(recording);
   writePosting(writer, { kind: 'decline', decline });
   const outcomeAt = writer.length;
-  writeDeclineOutcome(writer, decline);
-  annotate(annotations, { attempt });
+  const outcome = emptyOutcome();
+  outcome.decline = decline;
+  outcome.attempted = attempt && { from: attempt.from ?? '', to: attempt.to ?? '', amount: `${attempt.amount ?? ''}` };
+  writeOutcome(outcome, recording);
   return { key, content, seen: undefined, locks: [], isVoid: true, hasDeltas: false, bytes, effects: takeEffects(outcomeAt) };
 }
 
@@ -70,17 +68,24 @@ export function expiryRequest({ id, digest }: Hold, key: Key & { readonly kind: 
 }
 
 /** Returns the size of the postings that it writes. */
-function beginAnnotated(annotations: Annotations | undefined): number {
+function beginAnnotated({ format, effectiveAt, tags }: Recording): number {
   beginEffects(writer);
-  if (annotations?.effectiveAt !== undefined) writePosting(writer, { kind: 'date', time: annotations.effectiveAt });
-  if (annotations?.tags) writePosting(writer, { kind: 'tags', tags: annotations.tags });
+  if (format === 2) return 0;
+  if (effectiveAt !== undefined) writePosting(writer, { kind: 'date', time: effectiveAt });
+  if (tags !== '') writePosting(writer, { kind: 'tags', tags });
   return writer.length - EFFECTS_HEADER_BYTES;
 }
 
-/** Returns the size of the fields that it appends to the outcome. */
-function annotate(annotations: Annotations | undefined, details: OutcomeDetails): number {
+/** Completes the outcome with the annotations, and returns their size. */
+function writeOutcome(outcome: Outcome, { format, caller, effectiveAt, tags }: Recording): number {
+  writeMovements(writer, outcome);
+  if (format === 2) return 0;
   const { length } = writer;
-  if (annotations !== undefined) writeAnnotations(writer, annotations, details);
+  outcome.caller = caller?.name || undefined;
+  outcome.via = caller?.via;
+  outcome.effectiveAt = effectiveAt;
+  outcome.tags = tags;
+  writeAnnotations(writer, outcome);
   return writer.length - length;
 }
 

@@ -1,12 +1,12 @@
 // The ids and contents of the ordered records in the key index, which index transactions by tag, by hold and by
 // value date (log/FORMAT.md, "Account effects"). Their numbers are big-endian, so that ids sort by date and offset.
 
+import { tagBytes } from '#model/annotations.js';
 import { ByteReader, ByteWriter, byteString, bytesOf, int32At } from '#model/bytes.js';
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { ID_BYTES } from '../vocabulary/batch.ts';
 import { hashWord } from '../vocabulary/key-rows.ts';
 import { NO_CONTENT } from './derived-records.ts';
-import { tagBytes } from './tags.ts';
 
 /** Added to a value date, which makes it positive. */
 const DATE_BIAS = 2 ** 47;

@@ -1,7 +1,7 @@
-// Reads the holds in an `AccountOutcome` that outcome.ts has written. The postings that end a hold do not name its
+// The holds in the outcome of a transaction. The postings that end a hold do not name its
 // accounts, but the outcome does in every cluster format.
+import type { Outcome } from '#model/outcome.js';
 import type { ByteString } from '../vocabulary/accounts.ts';
-import { accountIdsIn, fieldsIn, messagesIn, OUTCOME, positionsIn, textIn, varintIn } from './outcome-fields.ts';
 
 interface ReportedHold {
   readonly id: ByteString;
@@ -15,14 +15,7 @@ interface ReportedHold {
 /** The last entry of each hold, by its id. */
 export type ReportedHolds = ReadonlyMap<ByteString, ReportedHold>;
 
-export function reportedHolds(outcome: Uint8Array): ReportedHolds {
-  const fields = fieldsIn(outcome);
-  const ids = accountIdsIn(outcome, fields);
-  const holds = new Map<ByteString, ReportedHold>();
-  for (const hold of messagesIn(outcome, fields, OUTCOME.hold)) {
-    const id = textIn(outcome, hold, 1);
-    const [from = '', to = ''] = positionsIn(hold, OUTCOME.hold).map((position) => ids[position]);
-    holds.set(id, { id, from, to, amount: BigInt(textIn(outcome, hold, 5)), expiresAt: varintIn(hold, 6) });
-  }
-  return holds;
+export function reportedHolds({ accounts, holds }: Outcome): ReportedHolds {
+  const idAt = (position: number): ByteString => accounts[position]?.id ?? '';
+  return new Map(holds.map(({ id, from, to, amount, expiresAt }) => [id, { id, from: idAt(from), to: idAt(to), amount, expiresAt }]));
 }

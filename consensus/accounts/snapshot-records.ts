@@ -166,7 +166,7 @@ export class AccountsReader {
       setNumber(words, OPENED_AT, numberAt(words, OPENED_AT) + reader.varint());
       const idLength = reader.varint();
       row.idStart = reader.at;
-      reader.skip(idLength);
+      reader.advance(idLength);
       row.idEnd = reader.at;
       const position = reader.varint();
       if (position === groups.length) groups.push(new SettingsGroup(reader.text(), position));

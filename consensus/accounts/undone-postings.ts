@@ -1,13 +1,13 @@
 // The postings that a report over a past time excludes, summed by account. Subtracting them from a view of the table
 // gives the counters of that time (docs/internals/accounts.md).
 
-import { ByteReader, uint32At } from '#model/bytes.js';
+import { uint32At } from '#model/bytes.js';
 import { PostedColumns } from '#model/posted-columns.js';
-import { EFFECTS_HEADER_BYTES, KIND_LEG, KIND_REVERSAL_LEG, KIND_TAGS, LEG_AT, LEG_BYTES } from '#model/posting-layout.js';
+import { LEG_AT } from '#model/posting-layout.js';
 import { assert } from '../vocabulary/assert.ts';
 import { RowCursor } from '../vocabulary/batch.ts';
 import type { Entry } from '../vocabulary/types.ts';
-import { readPosting } from './effects.ts';
+import { LegCursor } from './effects.ts';
 
 /** A posting is excluded if it is after the offset `asOf`, or has no value date before `effectiveBefore`. */
 export interface PastBounds {
@@ -94,38 +94,18 @@ export class UndonePostings {
       this.#push(2 * posted.payerOf(leg), 2 * posted.payeeOf(leg) + 1, posted.amounts[leg] as number);
   }
 
-  /** Adds the legs of a general row to `#pending` if they are excluded. Its value date precedes them. */
+  /** Adds the legs of a general row to `#pending` if they are excluded. A very large amount is added at once. */
   #listExcluded(bytes: Uint8Array, effectsAt: number, timestamp: number): void {
-    let effectiveAt = timestamp;
-    const end = effectsAt + EFFECTS_HEADER_BYTES + uint32At(bytes, effectsAt);
-    for (let at = effectsAt + EFFECTS_HEADER_BYTES; at < end; ) {
-      if (bytes[at] === KIND_TAGS) {
-        at += 3 + ((uint32At(bytes, at) >>> 8) % 2 ** 16);
-        continue;
-      }
-      if (bytes[at] !== KIND_LEG && bytes[at] !== KIND_REVERSAL_LEG) {
-        const reader = new ByteReader(bytes, at, end);
-        const posting = readPosting(reader);
-        if (posting.kind === 'date') effectiveAt = posting.time;
-        at = reader.at;
-        continue;
-      }
-      if (!this.#isExcluded(effectiveAt)) return;
+    for (const leg = new LegCursor(bytes, effectsAt); leg.next() && this.#isExcluded(leg.effectiveAt ?? timestamp); ) {
       this.#isEmpty = false;
-      this.#listLeg(bytes, at);
-      at += LEG_BYTES;
+      const debits = 2 * leg.from;
+      const credits = 2 * leg.to + 1;
+      const amountAt = leg.at + LEG_AT.amount;
+      const amount = uint32At(bytes, amountAt) + uint32At(bytes, amountAt + 4) * 2 ** 32;
+      const isShort = uint32At(bytes, amountAt + 8) + uint32At(bytes, amountAt + 12) === 0;
+      if (isShort && amount <= Number.MAX_SAFE_INTEGER) this.#push(debits, credits, amount);
+      else for (const counter of [debits, credits]) this.#addExactly(counter, leg.posting().amount);
     }
-  }
-
-  /** An amount that is too large for `#pending` is added at once. */
-  #listLeg(bytes: Uint8Array, at: number): void {
-    const debits = 2 * uint32At(bytes, at + LEG_AT.from);
-    const credits = 2 * uint32At(bytes, at + LEG_AT.to) + 1;
-    const amountAt = at + LEG_AT.amount;
-    const amount = uint32At(bytes, amountAt) + uint32At(bytes, amountAt + 4) * 2 ** 32;
-    const isShort = uint32At(bytes, amountAt + 8) + uint32At(bytes, amountAt + 12) === 0;
-    if (isShort && amount <= Number.MAX_SAFE_INTEGER) this.#push(debits, credits, amount);
-    else for (const counter of [debits, credits]) this.#addExactly(counter, new ByteReader(bytes, amountAt).u128());
   }
 
   #push(debits: number, credits: number, amount: number): void {

@@ -1,5 +1,6 @@
 // The account reads that a partition offers to the client port. client.proto documents each request and response.
 
+import type { TransactionRef } from '#model/outcome.js';
 import type { AccountStatus, ByteString, EncodedTags, GrantFields, HoldId, HoldState, OtherKey } from '../vocabulary/accounts.ts';
 import type { EntryRef, Refusal } from '../vocabulary/types.ts';
 
@@ -76,12 +77,6 @@ export type AccountQuery =
   | { readonly kind: 'keyAccess'; readonly key: OtherKey }
   | HistoryQuery;
 
-export interface TransactionRef {
-  /** `undefined` if it is hidden from a scoped caller. */
-  readonly key: { readonly kind: 'generated' | 'named'; readonly bytes: Uint8Array } | undefined;
-  readonly offset: number;
-}
-
 /** The fields of a statement line that come from the encoded transaction and its outcome. */
 export interface TransactionLabel extends Pick<TransactionRef, 'key'> {
   readonly type: string;
@@ -129,14 +124,6 @@ export type AccountAnswer =
   | { readonly kind: 'statement'; readonly untilOffset: number; readonly lines: readonly StatementLine[]; readonly more: boolean };
 
 export type AnswerOf<Kind> = Extract<AccountAnswer, { readonly kind: Kind }>;
-
-/** Decodes the parts of a logged transaction that the client protocol defines. Results must not retain the input. */
-export interface LoggedDecoder {
-  labelOf(transaction: Uint8Array, outcome: Uint8Array): TransactionLabel;
-  accountsOf(outcome: Uint8Array): ByteString[];
-  /** The balance of one of the accounts of an `AccountOutcome`. */
-  balanceOf(outcome: Uint8Array, account: ByteString): bigint;
-}
 
 export interface TreeQuery {
   readonly kind: 'tree';

@@ -21,7 +21,7 @@ import type {
   Submission,
   SubmitResult,
 } from '../vocabulary/types.ts';
-import type { AccountAnswer, AccountQuery, AccountScan, AccountScanQuery, LoggedDecoder } from './account-reads.ts';
+import type { AccountAnswer, AccountQuery, AccountScan, AccountScanQuery } from './account-reads.ts';
 import type { ArchiveStatus } from './archive.ts';
 import type { IntendedSet, Membership } from './membership.ts';
 import type { StatePair } from './state-store.ts';
@@ -76,7 +76,6 @@ export interface AccountReadOptions {
   readonly timeoutMs: number;
   /** Runs the read as soon as there is memory for one log entry. The wait for the leader happens before this call. */
   readonly schedule: <T>(read: (release?: ReleaseBudget) => Promise<T>) => Promise<T>;
-  readonly decoder: LoggedDecoder;
 }
 
 export type StateQuery =

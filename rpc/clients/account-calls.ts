@@ -1,17 +1,14 @@
 // The calls that a grant can allow, except submits. Each decodes its request, queries the partition, and encodes the
 // response. Each throws `CallFailure` or `WireError` if it cannot respond.
 import * as client from '@ledgerline/client/internal';
-import type { AccountAnswer, AccountQuery, AccountScan, LoggedDecoder } from '../../consensus/ports/account-reads.ts';
+import type { AccountAnswer, AccountQuery, AccountScan } from '../../consensus/ports/account-reads.ts';
 import type { NodeService, PartitionService, ReadScheduler } from '../../consensus/ports/service.ts';
 import type { Refusal } from '../../consensus/vocabulary/types.ts';
 import { envelopeHold, envelopeKey, envelopeReference, voidEnvelope } from '../protocol/envelope.ts';
-import { accountsOf, balanceOf, labelOf } from '../protocol/statement-fields.ts';
 import { ADMIN } from '../roles.ts';
 import type { CallRights } from './call-rights.ts';
 import { logReadBytes, negotiateProtocol, partitionOf } from './client-session.ts';
 import type { ReadSource } from './read-handler.ts';
-
-const DECODER: LoggedDecoder = { labelOf, balanceOf, accountsOf };
 
 export async function lookUp(node: NodeService, request: Buffer, rights: CallRights): Promise<Buffer> {
   const { hello, partition, key } = client.decodeLookupRequest(request);
@@ -39,7 +36,7 @@ export async function resolve(node: NodeService, request: Buffer, rights: CallRi
 /** Refuses the key of another caller. The transaction of a generated key records its owner, and is returned. */
 function checkKey(service: PartitionService, key: client.WireKey, scope: string): Promise<AccountAnswer | Refusal> {
   const query = { kind: key.kind === 'named' ? 'keyAccess' : 'transaction', key: envelopeReference(key) } as const;
-  return service.readAccounts(query, { timeoutMs: client.STATE_WAIT_MS_MAX, schedule: (read) => read(), decoder: DECODER, scope });
+  return service.readAccounts(query, { timeoutMs: client.STATE_WAIT_MS_MAX, schedule: (read) => read(), scope });
 }
 
 export async function readAccounts(node: NodeService, request: Buffer, schedule: ReadScheduler, rights: CallRights): Promise<Buffer> {
@@ -51,7 +48,6 @@ export async function readAccounts(node: NodeService, request: Buffer, schedule:
   const answer = await partitionOf(node, partition).readAccounts(withDigests(query), {
     timeoutMs: Math.min(timeoutMs, client.STATE_WAIT_MS_MAX),
     schedule: (read) => schedule(logReadBytes(node), read),
-    decoder: DECODER,
     scope,
   });
   return client.encodeReadAccountsResponse({ hello: serverHello, answer: rights.audited(visibleAnswer(answer, rights)) });

@@ -11,7 +11,7 @@ import { CallFailure, failureOf, newestSnapshot, statusOf } from './call-failure
 import { logReadBytes, negotiateProtocol, partitionOf, type StreamOptions } from './client-session.ts';
 import { tailBatchOf } from './shared-messages.ts';
 import type { TailFeed } from './tail-feed.ts';
-import { TailSelection, withoutData } from './tail-selection.ts';
+import { scannedEntryOf, TailSelection, withoutData } from './tail-selection.ts';
 
 export interface TailCallOptions extends StreamOptions {
   readonly feed: (partition: PartitionService) => TailFeed;
@@ -150,7 +150,7 @@ export class TailHandler {
     // The read may have revealed where the archive starts, which wakes no reader.
     if (last === undefined) this.#checkRetained(partition);
     if (last === undefined || this.#hasEnded) return false;
-    if (this.#selection !== undefined) this.#sendSelected(this.#selection.select(entries.map(tailBatchOf)));
+    if (this.#selection !== undefined) this.#sendSelected(this.#selection.select(entries.map(scannedEntryOf)));
     else if (this.#omitData) this.#writeBatches(entries.map(tailBatchOf));
     else this.#write(feed.encode(entries));
     this.#nextOffset = last.firstOffset + last.count;

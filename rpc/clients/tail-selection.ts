@@ -5,13 +5,23 @@ import {
   DELTA_TAG,
   type FilterPredicate,
   filterPredicate,
-  splitTransactions,
   type TailBatch,
   TRANSACTION_TAG,
   type WireFilter,
   WireReader,
   WireWriter,
 } from '#protocol';
+import { type BatchRow, batchRows } from '../../consensus/vocabulary/batch.ts';
+import type { Entry } from '../../consensus/vocabulary/types.ts';
+
+/** An entry whose outcomes are encoded only for the transactions that match. */
+export interface ScannedEntry extends Omit<TailBatch, 'selection' | 'transactions' | 'outcomes'> {
+  readonly rows: readonly Pick<BatchRow, 'transaction' | 'outcome' | 'decodeOutcome'>[];
+}
+
+export function scannedEntryOf({ firstOffset, index, term, timestamp, count, digest, payload }: Entry): ScannedEntry {
+  return { firstOffset, index, term, timestamp, count, digest, rows: batchRows(payload, count) };
+}
 
 export class TailSelection {
   readonly #matches: FilterPredicate;
@@ -28,24 +38,28 @@ export class TailSelection {
   }
 
   /** Returns the batches to send: the entries with matching transactions, and always the first entry of the stream. */
-  select(entries: readonly TailBatch[]): readonly TailBatch[] {
+  select(entries: readonly ScannedEntry[]): readonly TailBatch[] {
     const batches: TailBatch[] = [];
-    for (const entry of entries) {
+    for (const { rows, ...entry } of entries) {
       // The last cursor that the reader receives must be that of the last requested offset.
       if (entry.firstOffset > this.#toOffset) break;
       const positions: number[] = [];
       const matching: Uint8Array[] = [];
-      for (const [position, transaction] of splitTransactions(entry.transactions).entries()) {
-        if (!this.#matches(transaction, entry.outcomes?.[position])) continue;
+      const encoded: Uint8Array[] = [];
+      for (const [position, row] of rows.entries()) {
+        const { transaction } = row;
+        if (!this.#matches(transaction, () => row.decodeOutcome())) continue;
         positions.push(position);
         matching.push(transaction);
+        encoded.push(row.outcome);
       }
+      const outcomes = encoded.some(({ length }) => length > 0) ? encoded : undefined;
       const isFirst = this.#fromOffset === 0;
       // A gap must not be reported as scanned, or the reader could not detect it.
       if (entry.firstOffset !== this.#nextOffset) this.#fromOffset = entry.firstOffset;
       this.#nextOffset = entry.firstOffset + entry.count;
       const selection = { fromOffset: this.#fromOffset, positions };
-      this.#unreported = { ...entry, selection, outcomes: selectedOutcomes(entry, positions), transactions: Buffer.concat(matching) };
+      this.#unreported = { ...entry, selection, outcomes, transactions: Buffer.concat(matching) };
       if (isFirst || positions.length > 0) batches.push(...this.takeUnreported());
     }
     return batches;
@@ -75,11 +89,4 @@ export function withoutData(batch: TailBatch): TailBatch {
     reader.at = end;
   }
   return { ...batch, transactions: writer.buffer.subarray(0, writer.at) };
-}
-
-/** `undefined` if no transaction at these positions has an outcome. */
-function selectedOutcomes({ outcomes }: TailBatch, positions: readonly number[]): readonly Uint8Array[] | undefined {
-  if (outcomes === undefined) return undefined;
-  const selected = positions.flatMap((position) => outcomes[position] ?? []);
-  return selected.some((outcome) => outcome.length > 0) ? selected : undefined;
 }

@@ -8,6 +8,7 @@ const REPLIES = 'consensus/node/accounts/scoped-replies.js';
 const READS = 'consensus/node/accounts/account-reads.js';
 const SCANS = 'consensus/node/accounts/scan-steps.js';
 const SEARCH = 'consensus/node/accounts/transaction-search.js';
+const STATEMENTS = 'consensus/node/accounts/statements.js';
 const ROLES = 'rpc/roles.js';
 const SECRETS = 'unit/consensus/accounts/grant-secrets: no response to a scoped caller depends on what it may not read';
 
@@ -106,14 +107,14 @@ export const SCOPED_READ_BUGS = {
   'generated-keys-belong-to-all': {
     story: 'A caller sees the key and the caller of every `open`.',
     file: VISIBLE,
-    find: 'textIn(outcome, fields, OUTCOME.caller) === grant.fields.name',
+    find: 'caller === grant.fields.name',
     replace: 'true',
     unit: MODEL,
   },
   'expiries-belong-to-all': {
     story: 'A caller sees the tags of every expiry.',
     file: VISIBLE,
-    find: 'grant.owns(textIn(outcome, hold, 1))',
+    find: 'holds.some((hold) => grant.owns(hold.id))',
     replace: 'true',
     unit: SECRETS,
   },
@@ -176,64 +177,71 @@ export const SCOPED_READ_BUGS = {
   'foreign-transaction-has-balances': {
     story: 'A foreign transaction has the balance of its counterparty.',
     file: VISIBLE,
-    find: '[BALANCE, CREATED]',
-    replace: '[CREATED]',
+    find: 'balance: isReadable[at] ?',
+    replace: 'balance: !isOwn || isReadable[at] ?',
     unit: SECRETS,
   },
   'changed-values-shown': {
     story: 'A transaction has the limits and metadata of an unreadable account.',
     file: VISIBLE,
-    find: "return 'all';",
-    replace: 'return [];',
+    find: "grant.allows('read', change.id)",
+    replace: 'true',
     unit: SECRETS,
   },
   'unrelated-transaction-shown': {
     story: 'A search returns transactions that touch no readable account.',
     file: VISIBLE,
-    find: 'if (!isReadable.includes(true))',
-    replace: 'if (false)',
+    find: 'isOwn || outcome.accounts.some(',
+    replace: 'true || outcome.accounts.some(',
     unit: MODEL,
   },
   'readable-balance-omitted': {
     story: 'A foreign transaction lacks the balance of a readable account that it only updates.',
     file: VISIBLE,
-    find: '[...isReadable]',
-    replace: 'isReadable.map(() => false)',
+    find: 'isOwn || readable',
+    replace: 'isOwn',
     unit: MODEL,
   },
   'legs-between-others-shown': {
     story: 'A foreign transaction has its legs and holds between other accounts.',
     file: VISIBLE,
-    find: 'if (!isReadable[from] && !isReadable[to])',
-    replace: 'if (false)',
+    find: 'isOwn || isReadable[from] === true',
+    replace: 'true',
     unit: SECRETS,
   },
   'foreign-key-and-data-shown': {
     story: 'A foreign transaction has its key and data.',
     file: QUERIES,
-    find: '{ transaction: writer.take(), outcome: visible,',
-    replace: '{ transaction: (writer.take(), transaction), outcome: visible,',
+    find: 'isOwn ? row.transaction : onlyType(label.type)',
+    replace: 'row.transaction',
     unit: SECRETS,
   },
   'foreign-caller-shown': {
     story: 'A foreign transaction has its caller.',
     file: VISIBLE,
-    find: 'if (number === OUTCOME.effectiveAt)',
-    replace: 'if (number === OUTCOME.effectiveAt || (positions && number === OUTCOME.caller))',
+    find: 'if (isOwn) {',
+    replace: 'visible.caller = outcome.caller;\nif (isOwn) {',
     unit: SECRETS,
   },
   'foreign-tags-shown': {
     story: 'A foreign transaction has its tags.',
     file: VISIBLE,
-    find: 'if (number === OUTCOME.effectiveAt)',
-    replace: 'if (number === OUTCOME.effectiveAt || (positions && number === 13))',
+    find: 'if (isOwn) {',
+    replace: 'visible.tags = outcome.tags;\nif (isOwn) {',
     unit: SECRETS,
   },
   'foreign-hold-id-shown': {
-    story: 'A transaction has the ids of foreign holds, and the keys of foreign originals.',
+    story: 'A transaction has the ids of foreign holds.',
     file: VISIBLE,
-    find: 'grant.owns(id) ? [] : [1]',
-    replace: '[]',
+    find: "grant.owns(hold.id) ? hold.id : ''",
+    replace: 'hold.id',
+    unit: SECRETS,
+  },
+  'foreign-original-key-shown': {
+    story: 'A reversal has the keys of foreign originals.',
+    file: VISIBLE,
+    find: 'visibleReference(grant, original)',
+    replace: 'original',
     unit: SECRETS,
   },
   'foreign-hold-id-listed': {
@@ -245,16 +253,16 @@ export const SCOPED_READ_BUGS = {
   },
   'statement-has-foreign-keys': {
     story: 'A statement has the keys of other callers.',
-    file: QUERIES,
-    find: '{ key: undefined, type: label.type,',
-    replace: '{ key: label.key, type: label.type,',
+    file: STATEMENTS,
+    find: 'visible?.isOwn === false ? undefined : label.key',
+    replace: 'label.key',
     unit: SECRETS,
   },
   'statement-has-foreign-tags': {
     story: 'A statement has the tags of other callers.',
-    file: QUERIES,
-    find: "tags: '', reverses",
-    replace: 'tags: label.tags, reverses',
+    file: STATEMENTS,
+    find: 'visible?.outcome ?? outcome',
+    replace: '{ ...(visible?.outcome ?? outcome), tags: outcome.tags }',
     unit: SECRETS,
   },
   'foreign-reversal-key-shown': {

@@ -2,14 +2,12 @@
 import type { AccountAnswer, AccountQuery, AccountScanQuery, ScanPart } from '../../consensus/ports/account-reads.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
 import type { Refusal } from '../../consensus/vocabulary/types.ts';
-import { accountsOf, balanceOf, labelOf } from '../../rpc/protocol/statement-fields.ts';
 import type { AccountModel } from '../support/account-model.ts';
 import { show } from './account-checker.ts';
 import type { Coverage } from './coverage.ts';
 import type { Report } from './violation.ts';
 
 const READ_MS = 300;
-const DECODER = { accountsOf, labelOf, balanceOf };
 
 /** A node's response, and the model's value at the same offset. */
 export interface Read {
@@ -58,7 +56,7 @@ export class AccountQueries {
   async query(query: AccountQuery, firstNeeded?: FirstNeeded): Promise<AccountAnswer | undefined> {
     this.asked = query;
     const { service, scope } = this.#options;
-    const answer = await service.readAccounts(query, { timeoutMs: READ_MS, schedule: (read) => read(), decoder: DECODER, scope });
+    const answer = await service.readAccounts(query, { timeoutMs: READ_MS, schedule: (read) => read(), scope });
     return answer.kind === 'refused' ? this.#check(answer, firstNeeded) : answer;
   }
 

@@ -3,7 +3,7 @@
 // and the index of each batch is correct.
 import { decodeAccountOutcome, encodeTransaction, parseTransaction, VOID_TYPE } from '@ledgerline/client/internal';
 import { TransferRow } from '#model/transfer-row.js';
-import { type BatchRow, batchRows, batchTransactions, outcomeOf } from '../../consensus/vocabulary/batch.ts';
+import { type BatchRow, batchRows, batchTransactions } from '../../consensus/vocabulary/batch.ts';
 import type { ClusterLimits, Entry } from '../../consensus/vocabulary/types.ts';
 import { shortDigest } from '../../rpc/protocol/digests.ts';
 import { parseEnvelope } from '../../rpc/protocol/envelope.ts';
@@ -159,7 +159,7 @@ export class CommittedLog {
       isVoid,
       hasContent: fields.data.length + fields.deltas.length + fields.locks.length > 0,
       usesState: fields.deltas.length + fields.locks.length > 0,
-      outcome: row.effects === undefined ? undefined : outcomeOf(row.effects),
+      outcome: row.hasEffects ? row.outcome : undefined,
     });
     const committed = { offset, index, key, content, isVoid, bytes: textOf(bytes), recorded, outcome };
     this.transactions.push(committed);

@@ -1,4 +1,5 @@
 // The tail streams of a fake node: its log in batches of three, with scripted faults.
+
 import { Metadata, type ServerWritableStream, status } from '@grpc/grpc-js';
 import type { SnapshotPosition } from '@ledgerline/client';
 import {
@@ -6,9 +7,11 @@ import {
   SNAPSHOT_INDEX_TRAILER,
   SNAPSHOT_OFFSET_TRAILER,
   type StatusCode,
+  splitTransactions,
   type TailBatch,
 } from '@ledgerline/client/internal';
-import { TailSelection } from '../../rpc/clients/tail-selection.ts';
+import { storedOutcome } from '#model/outcome-reader.js';
+import { type ScannedEntry, TailSelection } from '../../rpc/clients/tail-selection.ts';
 import { decodeTailRequest, encodeTailMessage } from '../../rpc/protocol/tail-codec.ts';
 import type { FakeNode } from './fake-server.ts';
 
@@ -77,7 +80,7 @@ export function serveTail(node: FakeNode, call: ServerWritableStream<Buffer, Buf
         batches.push(node.tailScript?.(batch) ?? batch);
         next = batch.firstOffset + batch.count;
       }
-      const selected = selection?.select(batches) ?? batches;
+      const selected = selection?.select(batches.map(scanned)) ?? batches;
       if (selected.length === 0) continue;
       if (messages !== node.tailLost) send(selected);
       messages++;
@@ -105,6 +108,14 @@ export function serveTail(node: FakeNode, call: ServerWritableStream<Buffer, Buf
   const stop = node.cluster.logOf(partition).onAppend(pump);
   for (const event of ['cancelled', 'error', 'close', 'finish']) call.on(event, stop);
   pump();
+}
+
+function scanned({ transactions, outcomes, ...entry }: TailBatch): ScannedEntry {
+  const rows = splitTransactions(transactions).map((transaction, position) => {
+    const outcome = outcomes?.[position] ?? new Uint8Array(0);
+    return { transaction, outcome, decodeOutcome: () => storedOutcome(outcome) };
+  });
+  return { ...entry, rows };
 }
 
 /** Batches are aligned to three transactions, so the first batch of a stream may start before the requested offset. */

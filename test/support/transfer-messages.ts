@@ -1,7 +1,13 @@
 // Random histories of whole submit messages, and a leader that plays them. Most transactions are transfers, and the
 // others change what the transfers may do. Two implementations that play one history can be compared step by step.
+
 import { encodeTags, encodeTransaction, type WireAccountOperation } from '@ledgerline/client/internal';
+import { ByteWriter } from '#model/bytes.js';
+import { beginEffects, endEffects } from '#model/posting-layout.js';
+import { TransferRow } from '#model/transfer-row.js';
 import type { Random } from '../../cmd/shared/random.ts';
+import { writePosting } from '../../consensus/accounts/effects.ts';
+import { postedOf } from '../../consensus/accounts/posted.ts';
 import { AccountLookup, type RequiredLookups } from '../../consensus/ledger/account-lookup.ts';
 import { type AdmissionDecision, Ledger, type LedgerOptions, type NamedKeyLookup } from '../../consensus/ledger/ledger.ts';
 import type { AccountRequest } from '../../consensus/vocabulary/accounts.ts';
@@ -10,6 +16,8 @@ import { isOrderedRow, KEY_ROW_BYTES, keyRecordAt } from '../../consensus/vocabu
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { type Envelope, MessageParser } from '../../rpc/protocol/envelope.ts';
 import { encodePacked, field15, type RequestFields } from './packed-request.ts';
+
+const effectsWriter = new ByteWriter();
 
 /** Few lock rows, so that an old `seen` becomes stale. */
 export const MESSAGE_LIMITS = { transactionBytesMax: 2048, locksMax: 8, lockRows: 4, recentKeys: 64 };
@@ -383,10 +391,21 @@ export class MessageLeader {
   }
 }
 
+/** For a transfer row, encodes the effects of a general row from what its readers get. */
+export function effectsOf(logged: TransferRow | { readonly effects: Uint8Array | undefined }): Uint8Array | undefined {
+  if (!(logged instanceof TransferRow)) return logged.effects;
+  beginEffects(effectsWriter);
+  for (const posting of postedOf(logged).postings()) writePosting(effectsWriter, posting);
+  const outcomeAt = effectsWriter.length;
+  effectsWriter.copy(logged.outcome, 0, logged.outcome.length);
+  endEffects(effectsWriter, outcomeAt);
+  return effectsWriter.take();
+}
+
 /** What a client and the log learn from a decision, as text. It does not depend on the kind of row. */
 export function decisionText(decision: AdmissionDecision | string): string {
   if (typeof decision === 'string') return decision;
-  const logged = decision.kind === 'decided' ? hex(decision.logged.effects) : undefined;
+  const logged = decision.kind === 'decided' ? hex(effectsOf(decision.logged)) : undefined;
   return JSON.stringify({ ...decision, logged }, function (this: Record<string, unknown>, name, value) {
     // The refusals of 0.3.0 lack this field.
     if (name === 'denial') return undefined;

@@ -1,7 +1,7 @@
 // Converts the responses of account reads to the public types.
-import { decodeAnnotations } from '../../protocol/account-annotations.ts';
+import { annotationsOf } from '../../protocol/account-annotations.ts';
 import { emptyBalances, withJson, withJsonAmounts } from '../../protocol/account-json.ts';
-import { decodeAccountOutcome } from '../../protocol/account-outcome.ts';
+import { effectsOf, receivedOutcome } from '../../protocol/account-outcome.ts';
 import type {
   WireAccountState,
   WireAssetTotal,
@@ -14,7 +14,7 @@ import { type ParsedTransaction, parseTransaction, VOID_TYPE } from '../../proto
 import { WireReader } from '../../protocol/wire.ts';
 import type { Account, AccountAssetTotals, AccountGrant, AccountStatementLine, AccountTransaction } from '../api/api-account-reads.ts';
 import type { CursorFormatter } from '../input/cursor.ts';
-import { publicAnnotations, publicKey, publicRef, publicTags } from '../read/account-annotations.ts';
+import { publicKey, publicRef, publicTags, withAnnotations } from '../read/account-annotations.ts';
 
 /** The partition of a page, and the formatter of its cursors. */
 export interface PageSource {
@@ -61,29 +61,32 @@ export function grantOf({ name, keyPrefix, debit, credit, read, manage, force }:
 }
 
 export function lineOf(line: WireStatementLine, cursor: string, { partition, cursors }: PageSource): AccountStatementLine {
-  const { offset, timestamp, effectiveAt = timestamp, type, amount, balance } = line;
-  return withJson({
-    offset,
-    place: cursors.cursorAt(offset, line.entry) ?? '',
-    cursor,
-    timestamp,
-    effectiveAt,
-    ...(line.key && { key: publicKey(line.key, partition), tags: publicTags(line.tags) }),
-    type,
-    reverses: line.reverses.map((original) => publicRef(original, partition)),
-    counterparty: textOfBytes(line.counterparty),
-    amount,
-    balance,
-  } as AccountStatementLine);
+  const { offset, timestamp, effectiveAt = timestamp } = line;
+  // Assignments keep the order of the fields, and are much faster than a spread within the literal.
+  const place = cursors.cursorAt(offset, line.entry) ?? '';
+  const result = { offset, place, cursor, timestamp, effectiveAt } as {
+    -readonly [Name in keyof AccountStatementLine]: AccountStatementLine[Name];
+  };
+  if (line.key !== undefined) {
+    result.key = publicKey(line.key, partition);
+    result.tags = publicTags(line.tags);
+  }
+  result.type = line.type;
+  result.reverses = line.reverses.map((original) => publicRef(original, partition));
+  result.counterparty = textOfBytes(line.counterparty);
+  result.amount = line.amount;
+  result.balance = line.balance;
+  return withJson(result);
 }
 
 /** Throws WireError. */
 export function transactionOf(logged: WireLoggedTransaction, { partition, cursors }: PageSource): AccountTransaction {
   const { offset, timestamp, entry, outcome, reversedBy } = logged;
   const { key, type, data } = parseVisible(logged.transaction);
-  const decoded = decodeAccountOutcome(outcome);
-  const annotations = decodeAnnotations(outcome);
-  const { tags, ...recorded } = publicAnnotations(annotations, { partition, timestamp });
+  const received = receivedOutcome(outcome);
+  const decoded = effectsOf(received);
+  const annotations = annotationsOf(received);
+  const { tags, ...recorded } = withAnnotations({}, annotations, { partition, timestamp });
   const { from, to, amount } = annotations.attempted ?? {};
   const { legs, holds, balances } = 'declined' in decoded ? { legs: [], holds: [], balances: emptyBalances() } : decoded;
   const used = new Set([...legs, ...holds].flatMap((item) => [item.from, item.to]));

@@ -10,17 +10,22 @@ import type { CommittedTransaction, KeyInput } from '../api/api.ts';
 import type { AccountAnnotations, Tags, TransactionRef } from '../api/api-account-annotations.ts';
 import { withText } from '../input/key-forms.ts';
 
-export function publicAnnotations(
-  found: OutcomeAnnotations,
+/** Adds the annotations to `target`. Assignments are several times as fast as `Object.assign`. */
+export function withAnnotations<Target extends object>(
+  target: Target,
+  { effectiveAt, tags, changed, reverses, caller, via, forcedLegs, closedBefore }: OutcomeAnnotations,
   { partition, timestamp }: Pick<CommittedTransaction, 'partition' | 'timestamp'>,
-): AccountAnnotations {
-  const { effectiveAt = timestamp, caller, via, closedBefore, forcedLegs } = found;
-  const changed = found.changed.map((change) => withJson({ ...change, metadata: JSON.parse(change.metadata || '{}') }));
-  const reverses = found.reverses.map((original) => publicRef(original, partition));
-  const annotations = { effectiveAt, tags: publicTags(found.tags), changed, reverses };
-  if (caller) Object.assign(annotations, via ? { caller, via } : { caller });
-  if (forcedLegs.length > 0) Object.assign(annotations, { forcedLegs });
-  return closedBefore === undefined ? annotations : { ...annotations, closedBefore };
+): Target & AccountAnnotations {
+  const result = target as { -readonly [Name in keyof AccountAnnotations]: AccountAnnotations[Name] };
+  result.effectiveAt = effectiveAt ?? timestamp;
+  result.tags = publicTags(tags);
+  result.changed = changed.map((change) => withJson({ ...change, metadata: JSON.parse(change.metadata || '{}') }));
+  result.reverses = reverses.map((original) => publicRef(original, partition));
+  if (caller) result.caller = caller;
+  if (caller && via) result.via = via;
+  if (forcedLegs.length > 0) result.forcedLegs = forcedLegs;
+  if (closedBefore !== undefined) result.closedBefore = closedBefore;
+  return result as Target & AccountAnnotations;
 }
 
 /** Unlike an assignment, `Object.fromEntries` can define a tag that is named `__proto__`. */

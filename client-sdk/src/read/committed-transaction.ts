@@ -2,16 +2,17 @@
 // derives its id and size.
 
 import { hash } from 'node:crypto';
-import { decodeAnnotations } from '../../protocol/account-annotations.ts';
+import { annotationsOf } from '../../protocol/account-annotations.ts';
 import { withJsonAmounts } from '../../protocol/account-json.ts';
-import { decodeAccountOutcome } from '../../protocol/account-outcome.ts';
+import { effectsOf, receivedOutcome } from '../../protocol/account-outcome.ts';
 import { deltasAt } from '../../protocol/deltas.ts';
 import { scanRange, VOID_TYPE } from '../../protocol/transaction.ts';
+import type { AccountEffects } from '../../protocol/types/account-effects.ts';
 import { WireError, WireReader } from '../../protocol/wire.ts';
 import type { CommittedTransaction, KeyInput } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { withText } from '../input/key-forms.ts';
-import { publicAnnotations } from './account-annotations.ts';
+import { withAnnotations } from './account-annotations.ts';
 
 /** 128 bits, so ids are unique within a cluster. */
 const ID_DIGITS = 32;
@@ -55,10 +56,18 @@ export function committedWithoutData(reader: WireReader, where: TransactionPosit
 
 function withOutcome(transaction: CommittedTransaction, where: TransactionPosition, outcome?: Uint8Array): CommittedTransaction {
   if (outcome === undefined || outcome.length === 0) return transaction;
-  const decoded = decodeAccountOutcome(outcome);
+  const received = receivedOutcome(outcome);
+  const decoded = effectsOf(received);
   if ('declined' in decoded !== transaction.isVoid) throw new WireError('an account outcome belongs to another transaction');
-  Object.assign(transaction, publicAnnotations(decodeAnnotations(outcome), where));
-  return 'declined' in decoded ? Object.assign(transaction, decoded) : withJsonAmounts(Object.assign(transaction, decoded));
+  withAnnotations(transaction, annotationsOf(received), where);
+  if ('declined' in decoded) return Object.assign(transaction, decoded);
+  const effects = transaction as { -readonly [Name in keyof AccountEffects]: AccountEffects[Name] };
+  effects.legs = decoded.legs;
+  effects.balances = decoded.balances;
+  effects.holds = decoded.holds;
+  effects.created = decoded.created;
+  withJsonAmounts(effects);
+  return transaction;
 }
 
 function withoutOutcome(reader: WireReader, where: TransactionPosition): CommittedTransaction {

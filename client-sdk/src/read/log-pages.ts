@@ -1,6 +1,7 @@
 // Decodes the batches of one partition into pages of transactions, and applies the tail's filter and `data: false`.
 // Nodes apply them too, but those of an earlier version send everything.
 
+import { receivedOutcome } from '../../protocol/account-outcome.ts';
 import { canonicalTransaction } from '../../protocol/canonical.ts';
 import { type FilterPredicate, filterPredicate } from '../../protocol/filter.ts';
 import type { TailBatch, WireFilter } from '../../protocol/messages.ts';
@@ -144,6 +145,8 @@ export class LogPages implements PageSource {
       canonical = canonicalTransaction(bytes.subarray(at, end)).bytes;
       transaction = decode(new WireReader(canonical), where, outcome);
     }
-    return this.#isWanted?.(canonical ?? bytes.subarray(at, end), outcome) === false ? undefined : transaction;
+    return this.#isWanted?.(canonical ?? bytes.subarray(at, end), () => outcome && receivedOutcome(outcome)) === false
+      ? undefined
+      : transaction;
   }
 }

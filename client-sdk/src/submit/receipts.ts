@@ -17,9 +17,9 @@ export function statusOf({ offset, duplicate }: Pick<SubmitReceipt, 'offset' | '
 }
 
 /** The effects in the outcome of a committed transaction, or `undefined` if it is malformed or a decline. */
-export function maybeEffects(outcome: Uint8Array, operations: readonly WireAccountOperation[] | undefined): AccountEffects | undefined {
+export function maybeEffects(outcome: Uint8Array): AccountEffects | undefined {
   try {
-    const decoded = decodeAccountOutcome(outcome, operations);
+    const decoded = decodeAccountOutcome(outcome);
     return 'declined' in decoded ? undefined : decoded;
   } catch (error) {
     if (error instanceof WireError) return undefined;

@@ -2,7 +2,7 @@
 // its rights back, so the operator is warned unless the omitted log was read in full and has no such change.
 
 import { textOf } from '#model/bytes.js';
-import { postingsOf } from '../../../consensus/accounts/effects.ts';
+import { postedOf } from '../../../consensus/accounts/posted.ts';
 import { batchRows } from '../../../consensus/vocabulary/batch.ts';
 import type { Entry } from '../../../consensus/vocabulary/types.ts';
 
@@ -41,7 +41,7 @@ async function search({ from, entries }: OmittedLog, last: Map<string, 'revoked'
     bytes += payload.length;
     const rows = type === 'batch' ? batchRows(payload, count).slice(next - firstOffset) : [];
     next = Math.max(next, firstOffset + count);
-    for (const posting of rows.flatMap(({ effects }) => postingsOf(effects))) {
+    for (const posting of rows.flatMap((row) => postedOf(row).postings())) {
       if (posting.kind === 'grant') last.set(textOf(posting.grant.name), 'set');
       if (posting.kind === 'revoke') last.set(textOf(posting.name), 'revoked');
     }

@@ -5,8 +5,9 @@ import type { CommittedTransaction } from '@ledgerline/client';
 import { committedTransaction } from '@ledgerline/client/internal';
 import { textOf } from '#model/bytes.js';
 import { splitTransactions, WireError } from '#protocol';
-import { postingsOf } from '../../../consensus/accounts/effects.ts';
+import { postedOf } from '../../../consensus/accounts/posted.ts';
 import { type Membership, MembershipError, membershipTextOf, readMembership } from '../../../consensus/ports/membership.ts';
+import type { BatchRow } from '../../../consensus/vocabulary/batch.ts';
 import { batchOutcomes, batchRows, batchTransactions, isBatch } from '../../../consensus/vocabulary/batch.ts';
 import { toHex } from '../../../log/format/bytes.ts';
 import { chainDigest } from '../../../log/format/chain-digest.ts';
@@ -204,13 +205,13 @@ function payloadLines(decoded: DecodedPayload | undefined, payload: Uint8Array):
   const rows = batchRows(payload, decoded.transactions.length);
   return decoded.transactions.flatMap((transaction, at) => [
     `                ${transactionLine(transaction)}`,
-    ...grantChanges(rows[at]?.effects).map((words) => `                          ${shellLine(words.map(textOf))}`),
+    ...grantChanges(rows[at]).map((words) => `                          ${shellLine(words.map(textOf))}`),
   ]);
 }
 
 /** Each change as the words of a command. Only the postings record it, so a tail cannot print it. */
-function grantChanges(effects: Uint8Array | undefined): string[][] {
-  return postingsOf(effects).flatMap((posting) => {
+function grantChanges(row: BatchRow | undefined): string[][] {
+  return (row === undefined ? [] : postedOf(row).postings()).flatMap((posting) => {
     if (posting.kind === 'grant') return [['grants', 'set', posting.grant.name, ...grantFlags(posting.grant)]];
     return posting.kind === 'revoke' ? [['grants', 'revoke', posting.name]] : [];
   });

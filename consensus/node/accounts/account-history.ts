@@ -2,6 +2,7 @@
 // key index. It serves duplicate submissions, reversals and statements, on any node.
 
 import { declineOfParts, declinePartCount, declinePartId } from '../../accounts/derived-records.ts';
+import { type Posted, postedOf } from '../../accounts/posted.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import type { RangeRead, RangeRows } from '../../ports/key-index.ts';
@@ -24,11 +25,7 @@ export type Available<T> = T | typeof UNAVAILABLE;
 export interface LoggedTransaction {
   readonly offset: number;
   readonly entry: Entry;
-  /** The encoded transaction with its tag and length. */
-  readonly bytes: Uint8Array;
-  readonly isVoid: boolean;
-  /** `undefined` for a transaction without account operations. */
-  readonly effects: Uint8Array | undefined;
+  readonly posted: Posted;
 }
 
 export interface AccountHistoryParts {
@@ -92,8 +89,7 @@ export class AccountHistory {
       this.#parsed.find(({ entry }) => holds(entry, offset)) ?? (await this.#readIfAvailable(() => this.#readEntry(offset, wait)));
     if (typeof parsed !== 'object') return offset < this.firstOffset ? 'compacted' : UNAVAILABLE;
     const { entry, read } = parsed;
-    const { row, transaction } = read(offset - entry.firstOffset);
-    return { offset, entry, bytes: transaction, isVoid: row.isVoid, effects: row.effects };
+    return { offset, entry, posted: postedOf(read(offset - entry.firstOffset)) };
   }
 
   /** Reads derived records by id. It finds the records of all transactions that were applied before the call. */

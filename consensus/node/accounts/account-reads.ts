@@ -86,7 +86,7 @@ export class AccountReads {
   }
 
   /** See `PartitionService.readAccounts`. */
-  async read(query: AccountQuery, { timeoutMs, schedule, decoder, scope }: AccountReadOptions): Promise<AccountAnswer | Refusal> {
+  async read(query: AccountQuery, { timeoutMs, schedule, scope }: AccountReadOptions): Promise<AccountAnswer | Refusal> {
     const grant = (await this.#catchUp(query.kind, timeoutMs)) ?? this.#authorize(query, scope);
     if (grant !== undefined && !(grant instanceof Grant)) return grant;
     if (query.kind === 'keyAccess') return NO_TRANSACTIONS;
@@ -99,7 +99,7 @@ export class AccountReads {
     const isThrottled = query.kind !== 'transaction' && query.kind !== 'hold';
     if (isThrottled) await this.#pacer.throttle();
     try {
-      const answer = await schedule(async (release) => this.#interruption(grant) ?? this.#readHistory(query, { decoder, grant }, release));
+      const answer = await schedule(async (release) => this.#interruption(grant) ?? this.#readHistory(query, grant, release));
       if (isThrottled) this.#charge(answer);
       return answer;
     } catch (error) {
@@ -228,11 +228,7 @@ export class AccountReads {
    * If the archive takes too long, the call is rejected, but the read continues to its first line or balance. The links
    * that it has followed are remembered, so the client's retries make progress.
    */
-  #readHistory(
-    query: HistoryQuery,
-    caller: Pick<QueryParts, 'decoder' | 'grant'>,
-    release?: ReleaseBudget,
-  ): Promise<AccountAnswer | Refusal> {
+  #readHistory(query: HistoryQuery, grant: QueryParts['grant'], release?: ReleaseBudget): Promise<AccountAnswer | Refusal> {
     return new Promise((resolve, reject) => {
       let cancel: Cancel | undefined;
       const onWait = (): void => {
@@ -242,7 +238,7 @@ export class AccountReads {
       const log = this.#appliedLog({ ms: ARCHIVE_REQUEST_MS, onWait });
       const { ledger, history } = this.#replica;
       const parts = { ledger, history, pacer: this.#pacer, datedStatements: this.#datedStatements, placements: this.#placements };
-      const read = new HistoryQueries({ ...parts, ...caller, log, isTimeUp: this.#startTimeBudget() }).run(query);
+      const read = new HistoryQueries({ ...parts, grant, log, isTimeUp: this.#startTimeBudget() }).run(query);
       void read.then(resolve, reject).then(() => cancel?.());
     });
   }

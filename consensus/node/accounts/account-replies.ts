@@ -4,7 +4,6 @@ import { ArchiveUnavailableError } from '../../ports/archive.ts';
 import type { SubmitReply } from '../../ports/service.ts';
 import type { Decline } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
-import { outcomeOf } from '../../vocabulary/batch.ts';
 import type { Committed, Refusal, SubmitResult } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import { type ArchiveWait, sharedWait } from '../log/archive-fetches.ts';
@@ -84,9 +83,9 @@ export class AccountReplies {
       throw error;
     });
     if (logged === UNAVAILABLE) return TRY_AGAIN;
-    if (logged === 'compacted' || logged.effects === undefined) return result;
+    if (logged === 'compacted' || !logged.posted.row.hasEffects) return result;
     const { index, digest } = logged.entry;
-    const outcome = outcomeOf(logged.effects);
+    const { outcome } = logged.posted.row;
     // A subarray retains the whole entry until the response is sent, which is worthwhile only for a large outcome.
     return { ...result, entry: { index, digest }, accountOutcome: outcome.length > COPY_BYTES_MAX ? outcome : new Uint8Array(outcome) };
   }

@@ -2,7 +2,6 @@
 // log, so it is a balance of the log, corrected by the account's date records (docs/internals/accounts.md).
 import { amountOf, datePrefix, EARLIEST, orderedId } from '../../accounts/ordered-records.ts';
 import { FUTURE_DATE_MS_MAX } from '../../accounts/rules.ts';
-import type { LoggedDecoder } from '../../ports/account-reads.ts';
 import { HistoryError, type LegChain } from './leg-chain.ts';
 import { type AppliedLog, firstOffsetAt } from './offset-at-time.ts';
 import { recordsIn } from './ordered-reads.ts';
@@ -31,15 +30,11 @@ export async function cutAt(log: AppliedLog, { effectiveAt, offset }: DatePositi
 }
 
 /** Its cost is proportional to the account's dated transactions before the cut. Rejects as `LegChain` does. */
-export async function balanceAtCut(
-  chain: LegChain,
-  cut: DateCut,
-  decoder: LoggedDecoder,
-): Promise<{ balance: bigint; undatedEnd: number }> {
+export async function balanceAtCut(chain: LegChain, cut: DateCut): Promise<{ balance: bigint; undatedEnd: number }> {
   const { history, account } = chain;
   const { undatedEnd = history.firstOffset } = cut;
   if (cut.undatedEnd === undefined && (await chain.lastBefore(undatedEnd)) > 0) throw new HistoryError('compacted');
-  let balance = await balanceAt(chain, undatedEnd - 1, decoder);
+  let balance = await balanceAt(chain, undatedEnd - 1);
   const position = orderedId(datePrefix(account.number, cut.effectiveAt), cut.offset);
   // A transaction before `undatedEnd` can be dated after the position, but only slightly.
   const to = orderedId(datePrefix(account.number, cut.effectiveAt + FUTURE_DATE_MS_MAX + 1), 0);

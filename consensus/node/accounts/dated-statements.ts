@@ -69,11 +69,10 @@ export class DatedStatements {
   }
 }
 
-async function startAt({ chain, decoder, log, end }: DatedSource, position: DatePosition): Promise<ResumePoint> {
+async function startAt({ chain, log, end }: DatedSource, position: DatePosition): Promise<ResumePoint> {
   if (position.effectiveAt === EARLIEST) return { end, balance: 0n, undatedEdge: 1, undatedTime: undefined };
-  if (position.effectiveAt >= LATEST)
-    return { end, balance: await balanceAt(chain, end - 1, decoder), undatedEdge: end, undatedTime: undefined };
-  const { balance, undatedEnd } = await balanceAtCut(chain, await cutAt(log, position, end), decoder);
+  if (position.effectiveAt >= LATEST) return { end, balance: await balanceAt(chain, end - 1), undatedEdge: end, undatedTime: undefined };
+  const { balance, undatedEnd } = await balanceAtCut(chain, await cutAt(log, position, end));
   return { end, balance, undatedEdge: undatedEnd, undatedTime: undefined };
 }
 

@@ -11,7 +11,6 @@ import type {
   DatedStatementQuery,
   HistoryQuery,
   LogBound,
-  LoggedDecoder,
   OffsetRange,
   PastBalance,
   SearchQuery,
@@ -30,7 +29,7 @@ import { HoldReader } from './hold-reader.ts';
 import { HistoryError, LegChain } from './leg-chain.ts';
 import { type AppliedLog, firstOffsetAt, hasPassed } from './offset-at-time.ts';
 import type { ReadPacer } from './read-pacer.ts';
-import { checkFoundHold, scopedDecoder } from './scoped-reads.ts';
+import { checkFoundHold } from './scoped-reads.ts';
 import { balanceAt, EMPTY_PAGE, type Page, type StatementSource, statementPage } from './statements.ts';
 import { TransactionSearch } from './transaction-search.ts';
 
@@ -45,7 +44,6 @@ export interface QueryParts {
   readonly pacer: ReadPacer;
   readonly datedStatements: DatedStatements;
   readonly placements: HoldPlacements;
-  readonly decoder: LoggedDecoder;
   /** The rights of the caller, if it is scoped. The query has been checked against them. */
   readonly grant?: Grant | undefined;
   /** Read in the synchronous step that creates the query. */
@@ -82,14 +80,14 @@ export class HistoryQueries {
   }
 
   async #balances({ ids, asOf, effectiveBefore }: BalancesQuery): Promise<AccountAnswer | Refusal> {
-    const { log, pacer, decoder, isTimeUp } = this.#parts;
+    const { log, pacer, isTimeUp } = this.#parts;
     const isClosed = effectiveBefore !== undefined && effectiveBefore <= this.#book.closedBefore;
     const resolved = await resolveAsOf(asOf, log);
     if ('kind' in resolved) return resolved;
     const { offset, isFinal } = resolved;
     const cut = effectiveBefore === undefined ? undefined : await cutAt(log, { effectiveAt: effectiveBefore, offset: 0 }, offset + 1);
     const balanceOf = async (chain: LegChain): Promise<bigint> =>
-      cut === undefined ? balanceAt(chain, offset, decoder) : (await balanceAtCut(chain, cut, decoder)).balance;
+      cut === undefined ? balanceAt(chain, offset) : (await balanceAtCut(chain, cut)).balance;
     const balances: (PastBalance | undefined)[] = [];
     for (const id of ids) {
       const account = await pacer.run(() => this.#book.find(id));
@@ -168,9 +166,8 @@ export class HistoryQueries {
 
   #sourceOf(id: ByteString): StatementSource | undefined {
     const { grant, isTimeUp } = this.#parts;
-    const decoder = grant === undefined ? this.#parts.decoder : scopedDecoder(grant, this.#parts.decoder);
     const account = this.#book.find(id);
-    return account && { chain: this.#chainOf(account), table: this.#book.table, decoder, isTimeUp };
+    return account && { chain: this.#chainOf(account), table: this.#book.table, grant, isTimeUp };
   }
 
   #chainOf(account: Account): LegChain {
@@ -183,8 +180,8 @@ export class HistoryQueries {
   }
 
   #search(): TransactionSearch {
-    const { history, decoder, pacer, log, grant } = this.#parts;
-    return new TransactionSearch({ history, table: this.#book.table, decoder, pacer, grant, wait: log.wait, lastOffset: log.lastOffset });
+    const { history, pacer, log, grant } = this.#parts;
+    return new TransactionSearch({ history, table: this.#book.table, pacer, grant, wait: log.wait, lastOffset: log.lastOffset });
   }
 }
 

@@ -1,7 +1,8 @@
 // Finds the transaction that placed a hold which ended before cluster format 3, because no record has its offset.
 
 import { bytesOf } from '#model/bytes.js';
-import { placementIn, postingsOf } from '../../accounts/effects.ts';
+import { placementIn } from '../../accounts/effects.ts';
+import { postedOf } from '../../accounts/posted.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
 import { batchRows } from '../../vocabulary/batch.ts';
 import { type AccountHistory, UNAVAILABLE } from './account-history.ts';
@@ -57,7 +58,7 @@ async function placementWithin(
     for (const { payload, count, firstOffset } of await entriesFrom(log, next)) {
       if (count === 0 || next > to) continue;
       const found = await pacer.run(() =>
-        batchRows(payload, count).findIndex(({ effects }, row) => firstOffset + row <= to && placementIn(postingsOf(effects), digest)),
+        batchRows(payload, count).findIndex((row, at) => firstOffset + at <= to && placementIn(postedOf(row).postings(), digest)),
       );
       if (found >= 0 && firstOffset + found >= from) return firstOffset + found;
       next = firstOffset + count;

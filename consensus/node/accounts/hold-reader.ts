@@ -3,14 +3,14 @@
 import { byteString } from '#model/bytes.js';
 import type { AccountBook } from '../../accounts/account-book.ts';
 import { endedHoldId, endedHoldOf } from '../../accounts/derived-records.ts';
-import { placementIn, postingsOf } from '../../accounts/effects.ts';
+import { placementIn } from '../../accounts/effects.ts';
 import { amountOf, holdPrefix, orderedId } from '../../accounts/ordered-records.ts';
+import type { Posted } from '../../accounts/posted.ts';
 import { reportedHolds } from '../../accounts/reported-holds.ts';
 import type { Account } from '../../accounts/table-view.ts';
 import type { FoundHold, OffsetRange } from '../../ports/account-reads.ts';
 import type { ByteString, HoldId } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
-import { outcomeOf } from '../../vocabulary/batch.ts';
 import { UNAVAILABLE } from './account-history.ts';
 import type { HoldPlacements, PlacementSource } from './hold-placements.ts';
 import { HistoryError, LegChain } from './leg-chain.ts';
@@ -58,7 +58,7 @@ export class HoldReader {
     if (indexed[0] === hold.placedAt) return { ...hold, captured: total - hold.amount };
     if (this.#accountsOf(hold).some(({ lastOffset }) => lastOffset < hold.placedAt)) return { ...hold, captured: 0n };
     if (hold.state === 'open' && hold.placedAt < this.#source.history.firstOffset) return { ...hold, captured: undefined };
-    const placed = defined(placementIn(postingsOf(await this.#effectsAt(hold.placedAt)), this.#digest), 'the placement of a hold');
+    const placed = defined(placementIn((await this.#postedAt(hold.placedAt)).postings(), this.#digest), 'the placement of a hold');
     return { ...hold, captured: placed.amount + total - hold.amount };
   }
 
@@ -97,7 +97,7 @@ export class HoldReader {
     if (record === undefined || record.offset >= end) return undefined;
     const endedAt = record.offset;
     const { state, placedAt: recorded } = endedHoldOf(record.content);
-    const reported = reportedHolds(outcomeOf(await this.#effectsAt(endedAt))).get(this.#id);
+    const reported = reportedHolds((await this.#postedAt(endedAt)).row.decodeOutcome()).get(this.#id);
     const last = defined(reported, 'the end of a hold');
     const placedAt = recorded === 0 ? await placements.find(this.#digest, endedAt, this.#source) : recorded;
     return { hold: { ...last, state, amount: 0n, placedAt }, indexed, total: recorded === 0 ? total - last.amount : total, endedAt };
@@ -108,10 +108,10 @@ export class HoldReader {
     return [defined(book.find(from), 'an account of a hold'), defined(book.find(to), 'an account of a hold')];
   }
 
-  async #effectsAt(offset: number): Promise<Uint8Array> {
+  async #postedAt(offset: number): Promise<Posted> {
     const { history, pacer, log } = this.#source;
     const logged = await pacer.run(() => history.transactionAt(offset, log.wait));
     if (typeof logged === 'string') throw new HistoryError(logged);
-    return defined(logged.effects, 'the effects of a transaction of a hold');
+    return logged.posted;
   }
 }

@@ -1,11 +1,9 @@
 // The transactions with legs on one account. Each links to the previous one, and every 32nd is a checkpoint in the key
 // index, so any offset is reached by a binary search and at most 32 reads of the log (docs/internals/accounts.md).
 
-import { uint32At } from '#model/bytes.js';
-import { KIND_LEG, KIND_REVERSAL_LEG, LEG_AT, LEG_BYTES } from '#model/posting-layout.js';
 import { CHECKPOINT_TRANSACTIONS, checkpointId } from '../../accounts/derived-records.ts';
-import { postingsReader, readPosting } from '../../accounts/effects.ts';
 import type { ChainHead } from '../../accounts/ordered-records.ts';
+import type { OwnLegs } from '../../accounts/posted.ts';
 import type { Account } from '../../accounts/table-view.ts';
 import type { OffsetRange } from '../../ports/account-reads.ts';
 import { assert, defined } from '../../vocabulary/assert.ts';
@@ -28,23 +26,9 @@ export class HistoryError extends Error {
   }
 }
 
-/** A leg from the perspective of one of its accounts. */
-export interface OwnLeg {
-  /** The position among all legs of the transaction. */
-  readonly leg: number;
-  readonly counterparty: number;
-  /** Negative for a debit. */
-  readonly amount: bigint;
-}
-
 /** One transaction of a chain. It keeps a whole log entry in memory, so readers must not accumulate links. */
-export interface Link {
+export interface Link extends OwnLegs {
   readonly transaction: LoggedTransaction;
-  readonly effects: Uint8Array;
-  /** At least one. */
-  readonly legs: readonly OwnLeg[];
-  /** The offset of the previous link, or 0. */
-  readonly previous: number;
 }
 
 /** The links from the offset `from` to the link at `to`. It is empty if `to` is below `from`. */
@@ -180,12 +164,11 @@ export class LegChain {
   async linkAt(offset: number): Promise<Link> {
     const transaction = await this.#pacer.run(() => this.history.transactionAt(offset, this.#wait));
     if (typeof transaction === 'string') throw new HistoryError(transaction);
-    const effects = defined(transaction.effects, 'the effects of a linked transaction');
-    const { legs, previous } = ownLegs(effects, this.account.number);
+    const { legs, previous } = transaction.posted.legsOf(this.account.number);
     assert(legs.length > 0, 'a linked transaction has a leg on its account');
     assert(previous < offset, 'a link points to an earlier offset');
     this.history.rememberLink({ account: this.account.number, offset, previous });
-    return { transaction, effects, legs, previous };
+    return { transaction, legs, previous };
   }
 
   /** The links at these offsets, in order. It reads ahead, but not beyond the `wanted` number of further links. */
@@ -236,27 +219,4 @@ export class LegChain {
 
 function rangeCountFor(links: number): number {
   return Math.min(Math.ceil(links / CHECKPOINT_TRANSACTIONS), CONCURRENT_READS_MAX);
-}
-
-/** Skips the legs of other accounts without decoding them: a transaction can have tens of thousands. */
-function ownLegs(effects: Uint8Array, account: number): Pick<Link, 'legs' | 'previous'> {
-  const legs: OwnLeg[] = [];
-  let previous: number | undefined;
-  let leg = -1;
-  for (const reader = postingsReader(effects); !reader.isAtEnd; ) {
-    const { at } = reader;
-    if (effects[at] === KIND_LEG || effects[at] === KIND_REVERSAL_LEG) {
-      leg++;
-      if (uint32At(effects, at + LEG_AT.from) !== account && uint32At(effects, at + LEG_AT.to) !== account) {
-        reader.at += LEG_BYTES;
-        continue;
-      }
-    }
-    const posting = readPosting(reader);
-    if (posting.kind !== 'leg') continue;
-    const isDebit = posting.from === account;
-    previous ??= isDebit ? posting.previousOfFrom : posting.previousOfTo;
-    legs.push({ leg, counterparty: isDebit ? posting.to : posting.from, amount: isDebit ? -posting.amount : posting.amount });
-  }
-  return { legs, previous: previous ?? 0 };
 }

@@ -1,9 +1,7 @@
 // Reads the key index records and log entries that the leader needs to decide reversals and operations on holds.
-import { postingsOf } from '../../accounts/effects.ts';
 import { reportedHolds } from '../../accounts/reported-holds.ts';
 import type { AccountLookup, RequiredLookups } from '../../ledger/account-lookup.ts';
 import { ArchiveUnavailableError } from '../../ports/archive.ts';
-import { outcomeOf } from '../../vocabulary/batch.ts';
 import type { PartitionContext } from '../background/context.ts';
 import { sharedWait } from '../log/archive-fetches.ts';
 import type { AccountHistory } from './account-history.ts';
@@ -38,11 +36,10 @@ export async function runAccountLookups(context: PartitionContext, history: Acco
       throw error;
     });
     // The rules do not read settings, which may be large.
-    const postings = typeof logged === 'string' ? logged : postingsOf(logged.effects).filter((posting) => !('settings' in posting));
+    const postings = typeof logged === 'string' ? logged : logged.posted.postings().filter((posting) => !('settings' in posting));
     into.postings.set(offset, postings);
     if (typeof logged === 'string' || typeof postings === 'string') continue;
-    if (logged.effects !== undefined && postings.some((posting) => 'digest' in posting))
-      into.holds.set(offset, reportedHolds(outcomeOf(logged.effects)));
+    if (postings.some((posting) => 'digest' in posting)) into.holds.set(offset, reportedHolds(logged.posted.row.decodeOutcome()));
     cached += postings.length;
     if (cached >= CACHED_POSTINGS_MAX) return;
   }

@@ -2,21 +2,15 @@
 // result. Reports scan only the ranges of ids that the caller may read.
 
 import { ByteWriter } from '#model/bytes.js';
+import type { Outcome } from '#model/outcome.js';
 import type { Grant } from '../../accounts/grant.ts';
 import { checkHoldId, checkKey, checkMovement, checkRight, type Violation } from '../../accounts/grant-checks.ts';
 import { type IdRange, prefixRange, successorOf } from '../../accounts/ordered-ids.ts';
 import { writeBareTransaction } from '../../accounts/outcome.ts';
-import { isOwnTransaction, visibleForeignOutcome, visibleOwnOutcome } from '../../accounts/visible-outcome.ts';
-import type {
-  AccountQuery,
-  AccountScanQuery,
-  FoundHold,
-  LoggedDecoder,
-  TransactionLabel,
-  TransactionRef,
-} from '../../ports/account-reads.ts';
+import type { Posted } from '../../accounts/posted.ts';
+import { encodeVisible, visibleTo } from '../../accounts/visible-outcome.ts';
+import type { AccountQuery, AccountScanQuery, FoundHold } from '../../ports/account-reads.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
-import { defined } from '../../vocabulary/assert.ts';
 
 type Query = AccountQuery | AccountScanQuery;
 type QueryOf<One, Kind> = One extends { readonly kind: infer Kinds } ? (Kind extends Kinds ? One : never) : never;
@@ -24,6 +18,7 @@ type QueryOf<One, Kind> = One extends { readonly kind: infer Kinds } ? (Kind ext
 export interface VisibleTransaction {
   readonly transaction: Uint8Array;
   readonly outcome: Uint8Array;
+  readonly accounts: Outcome['accounts'];
   readonly isOwn: boolean;
 }
 
@@ -81,37 +76,20 @@ export function checkFoundHold(grant: Grant, hold: FoundHold): Violation {
   return grant.allows('read', hold.from) || grant.allows('read', hold.to) ? undefined : checkMovement(grant, hold, 'the hold');
 }
 
-/** `undefined` if the caller may not see the transaction at all. */
-export function visibleTransaction(
-  grant: Grant,
-  decoder: LoggedDecoder,
-  transaction: Uint8Array,
-  outcome: Uint8Array,
-): VisibleTransaction | undefined {
-  const label = decoder.labelOf(transaction, outcome);
-  if (isOwn(grant, label, outcome)) return { transaction, outcome: visibleOwnOutcome(grant, outcome), isOwn: true };
-  const visible = visibleForeignOutcome(grant, outcome);
+/** The encoded transaction and outcome for a caller. `undefined` if it may not see the transaction at all. */
+export function visibleTransaction(grant: Grant | undefined, posted: Posted): VisibleTransaction | undefined {
+  const { row } = posted;
+  if (grant === undefined)
+    return { transaction: row.transaction, outcome: row.outcome, accounts: posted.row.decodeOutcome().accounts, isOwn: true };
+  const label = posted.label();
+  const visible = visibleTo(grant, label, posted.row.decodeOutcome());
   if (visible === undefined) return undefined;
-  writeBareTransaction(writer, label.type, 'named', new Uint8Array(0));
-  return { transaction: writer.take(), outcome: visible, isOwn: false };
+  const { isOwn, outcome } = visible;
+  const transaction = isOwn ? row.transaction : onlyType(label.type);
+  return { transaction, outcome: encodeVisible(visible), accounts: outcome.accounts, isOwn };
 }
 
-/** A decoder for the statements of a scoped caller. */
-export function scopedDecoder(grant: Grant, decoder: LoggedDecoder): LoggedDecoder {
-  const labelOf = (transaction: Uint8Array, outcome: Uint8Array): TransactionLabel => {
-    const label = decoder.labelOf(transaction, outcome);
-    const reverses = label.reverses.map((original) => visibleReference(grant, original));
-    return isOwn(grant, label, outcome)
-      ? { ...label, reverses }
-      : { key: undefined, type: label.type, effectiveAt: label.effectiveAt, tags: '', reverses };
-  };
-  return { ...decoder, labelOf };
-}
-
-export function visibleReference(grant: Grant, { key, offset }: TransactionRef): TransactionRef {
-  return { key: key?.kind === 'named' && grant.owns(key.bytes) ? key : undefined, offset };
-}
-
-function isOwn(grant: Grant, { key, type }: TransactionLabel, outcome: Uint8Array): boolean {
-  return isOwnTransaction(grant, { key: defined(key, 'the key of a logged transaction'), type }, outcome);
+function onlyType(type: string): Uint8Array {
+  writeBareTransaction(writer, type, 'named', new Uint8Array(0));
+  return writer.take();
 }

@@ -1,5 +1,7 @@
 // The replies to a scoped caller for submissions that are not appended. A deposed leader may not know of a newer grant
 // or revocation, so FORBIDDEN and the result for a used key wait until a quorum has confirmed the leader.
+
+import { storedOutcome } from '#model/outcome-reader.js';
 import { checkKey, checkOutcome, checkRequest, forbidden, noGrant } from '../../accounts/grant-checks.ts';
 import { isOwnTransaction, visibleOwnOutcome } from '../../accounts/visible-outcome.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
@@ -57,7 +59,7 @@ export class ScopedReplies {
     const grant = this.#parts.ledger.accounts.grants.get(scope);
     if (grant === undefined) return noGrant(scope, this.#context.partition);
     if (result.kind === 'refused' && result.code === 'FORBIDDEN') return result;
-    const outcome = result.kind === 'committed' ? result.accountOutcome : undefined;
+    const outcome = result.kind === 'committed' ? result.accountOutcome && storedOutcome(result.accountOutcome) : undefined;
     const key = { kind: submission.key.kind, bytes: submission.accounts?.keyBytes ?? submission.keyBytes ?? submission.key.id };
     const violation =
       checkRequest(grant, submission) ??

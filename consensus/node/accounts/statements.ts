@@ -1,15 +1,19 @@
 // Statement pages and past balances, read from the chain of an account's legs. A read either returns a complete result
 // or rejects: neither compaction nor an unavailable archive silently truncates a result.
+
 import type { AccountTable } from '../../accounts/account-table.ts';
-import { LEG_AFTER_ALL, type LoggedDecoder, type StatementLine, type StatementQuery } from '../../ports/account-reads.ts';
-import { outcomeOf } from '../../vocabulary/batch.ts';
+import type { Grant } from '../../accounts/grant.ts';
+import { balanceIn } from '../../accounts/posted.ts';
+import { visibleTo } from '../../accounts/visible-outcome.ts';
+import { LEG_AFTER_ALL, type StatementLine, type StatementQuery } from '../../ports/account-reads.ts';
+import { defined } from '../../vocabulary/assert.ts';
 import { STATEMENT_PAGE_LINES_MAX } from '../../vocabulary/limits.ts';
 import { type Bounds, HistoryError, type LegChain, type Link, type LinkRange } from './leg-chain.ts';
 
 export interface StatementSource {
   readonly chain: LegChain;
   readonly table: AccountTable;
-  readonly decoder: LoggedDecoder;
+  readonly grant: Grant | undefined;
   /** Whether the call has used up its time budget. A page then ends as soon as it has a line. */
   readonly isTimeUp: () => boolean;
 }
@@ -39,11 +43,11 @@ export async function statementPage(source: StatementSource, query: PageQuery): 
 }
 
 /** The balance right after the transaction at `offset`. The log after it must be retained. */
-export async function balanceAt(chain: LegChain, offset: number, decoder: LoggedDecoder): Promise<bigint> {
+export async function balanceAt(chain: LegChain, offset: number): Promise<bigint> {
   const { id, credits, debits } = chain.account;
   const later = await chain.firstFrom(offset + 1);
   if (later === undefined) return credits - debits;
-  return later.legs.reduce((balance, { amount }) => balance - amount, decoder.balanceOf(outcomeOf(later.effects), id));
+  return later.legs.reduce((balance, { amount }) => balance - amount, balanceIn(later.transaction.posted.row.decodeOutcome(id), id));
 }
 
 /** Each link leads only to the previous one, so a page reads several ranges between checkpoints concurrently. */
@@ -108,18 +112,21 @@ async function oldestLinesIn(source: StatementSource, query: PageQuery, range: L
 
 /** The first `linesMax` lines of one transaction that follow the cursor, in the direction of the statement. */
 export function linesOf(
-  { chain, table, decoder }: StatementSource,
+  { chain, table, grant }: StatementSource,
   link: Link,
   query: Pick<PageQuery, 'after' | 'newestFirst'>,
   linesMax: number,
 ): StatementLine[] {
   const { after, newestFirst } = query;
-  const { offset, entry, bytes } = link.transaction;
-  const outcome = outcomeOf(link.effects);
-  const { key, type, effectiveAt, tags, reverses } = decoder.labelOf(bytes, outcome);
+  const { offset, entry, posted } = link.transaction;
+  const label = posted.label();
+  const outcome = posted.row.decodeOutcome(chain.account.id);
+  const visible = grant && defined(visibleTo(grant, label, outcome), 'a transaction of a readable account');
+  const key = visible?.isOwn === false ? undefined : label.key;
+  const { effectiveAt, tags, reverses } = visible?.outcome ?? outcome;
   // A copy, because the digest may be a subarray of a large buffer.
   const entryPosition = { index: entry.index, digest: new Uint8Array(entry.digest) };
-  let running = decoder.balanceOf(outcome, chain.account.id);
+  let running = balanceIn(outcome, chain.account.id);
   if (!newestFirst) for (const { amount } of link.legs) running -= amount;
   const lines: StatementLine[] = [];
   for (const { leg, counterparty, amount } of newestFirst ? [...link.legs].reverse() : link.legs) {
@@ -129,7 +136,7 @@ export function linesOf(
     const isLastOfTransaction = leg === link.legs.at(-1)?.leg;
     lines.push({
       key,
-      type,
+      type: label.type,
       effectiveAt,
       tags,
       reverses,

@@ -1,33 +1,31 @@
 // Finds account transactions by their tags, and reads them from the log with their assets and their reversal. The cost
 // of a search follows its rarest tag (docs/internals/accounts.md). A read rejects rather than omit a match.
 
+import { splitTags } from '#model/annotations.js';
 import { byteString } from '#model/bytes.js';
 import type { AccountTable } from '../../accounts/account-table.ts';
 import { reversedId } from '../../accounts/derived-records.ts';
-import { holdDigestOf, postingsOf, tagsIn } from '../../accounts/effects.ts';
+import { holdDigestOf, tagsIn } from '../../accounts/effects.ts';
 import type { Grant } from '../../accounts/grant.ts';
 import { offsetInId, orderedId, tagPrefix } from '../../accounts/ordered-records.ts';
-import { splitTags } from '../../accounts/tags.ts';
-import type { AnswerOf, FoundTransaction, LoggedDecoder, OffsetRange, SearchQuery } from '../../ports/account-reads.ts';
+import { visibleReference } from '../../accounts/visible-outcome.ts';
+import type { AnswerOf, FoundTransaction, OffsetRange, SearchQuery } from '../../ports/account-reads.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
-import { outcomeOf } from '../../vocabulary/batch.ts';
 import { ACCOUNT_PAGE_BYTES_MAX, STATEMENT_PAGE_LINES_MAX } from '../../vocabulary/limits.ts';
 import type { ArchiveWait } from '../log/archive-fetches.ts';
 import { type AccountHistory, type LoggedTransaction, UNAVAILABLE } from './account-history.ts';
 import { HistoryError } from './leg-chain.ts';
 import { readSlice, recordsOf, type Slice } from './ordered-reads.ts';
 import type { ReadPacer } from './read-pacer.ts';
-import { type VisibleTransaction, visibleReference, visibleTransaction } from './scoped-reads.ts';
+import { type VisibleTransaction, visibleTransaction } from './scoped-reads.ts';
 
 /** A search without tags takes this many consecutive offsets as its candidates. */
 const CONSECUTIVE_CANDIDATES = 1_024;
-const NO_OUTCOME = new Uint8Array(0);
 
 export interface SearchParts {
   readonly history: AccountHistory;
   readonly table: AccountTable;
-  readonly decoder: LoggedDecoder;
   readonly pacer: ReadPacer;
   readonly wait: ArchiveWait;
   readonly grant: Grant | undefined;
@@ -56,7 +54,7 @@ export class TransactionSearch {
   /** `undefined` if the transaction does not belong to the scoped caller. */
   async transactionAt(offset: number): Promise<FoundTransaction | undefined> {
     const logged = await this.#read(offset);
-    const visible = this.#visible(logged);
+    const visible = visibleTransaction(this.#parts.grant, logged.posted);
     return visible?.isOwn ? this.#found(logged, visible) : undefined;
   }
 
@@ -77,10 +75,11 @@ export class TransactionSearch {
         tags.length === 0 || query.candidates ? await untaggedOffsets(rest, query) : await this.#taggedOffsets(prefixes, rest, query);
       for (const offset of candidates.offsets) {
         const logged = (await this.#mayMatch(prefixes, offset)) ? await this.#read(offset) : undefined;
-        const visible = logged !== undefined && isMatch(logged, tags, query) ? this.#visible(logged) : undefined;
+        const visible =
+          logged !== undefined && isMatch(logged, tags, query) ? visibleTransaction(this.#parts.grant, logged.posted) : undefined;
         if (logged !== undefined && visible !== undefined && (visible.isOwn || tags.length === 0)) {
           transactions.push(await this.#found(logged, visible));
-          bytes += logged.bytes.length + (logged.effects?.length ?? 0);
+          bytes += visible.transaction.length + visible.outcome.length;
         }
         skip({ since: offset, until: offset + 1 });
         if (transactions.length === countMax || bytes >= ACCOUNT_PAGE_BYTES_MAX || isTimeUp()) return answer();
@@ -119,15 +118,9 @@ export class TransactionSearch {
     return logged;
   }
 
-  #visible({ bytes, effects }: LoggedTransaction): VisibleTransaction | undefined {
-    const { grant, decoder } = this.#parts;
-    const outcome = effects === undefined ? NO_OUTCOME : outcomeOf(effects);
-    return grant === undefined ? { transaction: bytes, outcome, isOwn: true } : visibleTransaction(grant, decoder, bytes, outcome);
-  }
-
   /** Copies the bytes, so that a page does not keep its log entries in memory. */
-  async #found({ offset, entry }: LoggedTransaction, { transaction, outcome }: VisibleTransaction): Promise<FoundTransaction> {
-    const { table, decoder } = this.#parts;
+  async #found({ offset, entry }: LoggedTransaction, { transaction, outcome, accounts }: VisibleTransaction): Promise<FoundTransaction> {
+    const { table } = this.#parts;
     const assetOf = (id: ByteString) => table.read(defined(table.find(id), 'an account of an outcome'), id).settings.asset;
     return {
       offset,
@@ -135,18 +128,18 @@ export class TransactionSearch {
       timestamp: entry.timestamp,
       transaction: new Uint8Array(transaction),
       outcome: new Uint8Array(outcome),
-      assets: decoder.accountsOf(outcome).map((id) => ({ id, asset: assetOf(id) })),
+      assets: accounts.map(({ id }) => ({ id, asset: assetOf(id) })),
       reversedBy: await this.#reversalOf(offset),
     };
   }
 
   async #reversalOf(original: number): Promise<FoundTransaction['reversedBy']> {
-    const { history, decoder, lastOffset, grant } = this.#parts;
+    const { history, lastOffset, grant } = this.#parts;
     const records = await history.records([reversedId(original)]);
     if (records === UNAVAILABLE) throw new HistoryError(records);
     const offset = records[0]?.offset;
     if (offset === undefined || offset > lastOffset) return undefined;
-    const reversal = { key: decoder.labelOf((await this.#read(offset)).bytes, NO_OUTCOME).key, offset };
+    const reversal = { key: (await this.#read(offset)).posted.label().key, offset };
     return grant === undefined ? reversal : visibleReference(grant, reversal);
   }
 }
@@ -162,10 +155,10 @@ async function untaggedOffsets({ since, until }: OffsetRange, { newestFirst, can
   return newestFirst ? { since: until - length, until, offsets } : { since, until: since + length, offsets };
 }
 
-function isMatch({ effects, isVoid }: LoggedTransaction, tags: readonly ByteString[], { declined, hold }: SearchQuery): boolean {
-  if (effects === undefined || (isVoid && !declined)) return false;
-  if (hold !== undefined && !postingsOf(effects).map(holdDigestOf).includes(byteString(hold.digest))) return false;
-  const own = tags.length === 0 ? [] : splitTags(tagsIn(postingsOf(effects)));
+function isMatch({ posted }: LoggedTransaction, tags: readonly ByteString[], { declined, hold }: SearchQuery): boolean {
+  if (!posted.row.hasEffects || (posted.row.isVoid && !declined)) return false;
+  if (hold !== undefined && !posted.postings().map(holdDigestOf).includes(byteString(hold.digest))) return false;
+  const own = tags.length === 0 ? [] : splitTags(tagsIn(posted.postings()));
   return tags.every((tag) => own.includes(tag));
 }
 

@@ -381,15 +381,12 @@ describe('account outcomes in a response', () => {
     }
   });
 
-  test('are the same whatever operations are passed with them', () => {
+  test('have a balance for any id, in the order of the accounts', () => {
     // The byte string of 'é' is the text 'Ã©'.
     const ids = ['a', 'b', 'ab', 'é', 'Ã©', 'toJSON', '__proto__', 'constructor', 'x'.repeat(127), 'x'.repeat(128)];
-    const id = fc.constantFrom(...ids);
-    const property = fc.property(fc.shuffledSubarray(ids), fc.array(fc.tuple(id, id)), (touched, pairs) => {
+    const property = fc.property(fc.shuffledSubarray(ids), (touched) => {
       const bytes = v1.AccountOutcome.encode({ accounts: touched.map((name) => ({ id: name, balance: '1' })) }).finish();
-      const byteString = (name: string): string => Buffer.from(name).toString('latin1');
-      const operations = pairs.map(([from, to]) => ({ ...LEG, from: byteString(from), to: byteString(to) }));
-      const decoded = codec.decodeAccountOutcome(bytes, operations);
+      const decoded = codec.decodeAccountOutcome(bytes);
       assert.ok('balances' in decoded);
       assert.deepEqual(decoded.balances, Object.fromEntries(touched.map((name) => [name, 1n])));
       assert.deepEqual(Object.keys(decoded.balances), touched);

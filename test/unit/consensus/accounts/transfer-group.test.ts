@@ -1,5 +1,6 @@
 // Admission from columns must decide exactly as the rules do. Two leaders get the same submissions, one of them
 // without their columns, and their logs must read the same. All random tests have fixed seeds.
+
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, test } from 'node:test';
@@ -8,12 +9,15 @@ import fc from 'fast-check';
 import { readBatch } from '#client-sdk/dist/src/read/batch-payload.js';
 import { ByteWriter, byteString, decimalLength } from '#model/bytes.js';
 import { TransferRow } from '#model/transfer-row.js';
+import { legsIn } from '../../../../consensus/accounts/effects.ts';
+import { postedOf } from '../../../../consensus/accounts/posted.ts';
 import { AccountLookup, type RequiredLookups } from '../../../../consensus/ledger/account-lookup.ts';
 import { type AdmissionDecision, Ledger } from '../../../../consensus/ledger/ledger.ts';
 import { encodeTables } from '../../../../consensus/ledger/tables.ts';
 import type { AccountRequest } from '../../../../consensus/vocabulary/accounts.ts';
 import {
   type BatchItem,
+  type BatchRow,
   batchOutcomes,
   batchPrefix,
   batchReader,
@@ -73,13 +77,21 @@ class Leader {
   }
 }
 
+function viewOf(row: BatchRow): unknown {
+  const posted = postedOf(row);
+  const postings = posted.postings();
+  const legs = legsIn(postings).flatMap(({ from, to }) => [posted.legsOf(from), posted.legsOf(to)]);
+  return { label: posted.label(), outcome: posted.row.decodeOutcome(), postings, legs };
+}
+
 /** All that the readers of a batch get from it. */
 function readingsOf({ payload, count }: ReturnType<Leader['commit']>): unknown {
   if (count === 0) return [];
   assert.ok(isBatch(payload, count) && !isBatch(payload, count + 1) && !isBatch(payload.subarray(0, -1), count));
   const read = batchReader(payload, count);
   return {
-    rows: batchRows(payload, count).map((row, at) => [row.keyId, row.effects, read(at).transaction, ...row.lockIds].map(hex)),
+    rows: batchRows(payload, count).map((row, at) => [row.keyId, read(at).transaction, ...row.lockIds].map(hex)),
+    posted: batchRows(payload, count).map(viewOf),
     tail: [batchTransactions(payload), ...(batchOutcomes(payload, count) ?? [])].map(hex),
     receipts: readBatch(payload, count)?.map(({ transaction, outcome }) => [hex(transaction), hex(outcome)]) ?? assert.fail('unreadable'),
     prefix: readingsOf({ payload: batchPrefix(payload, count >> 1), count: count >> 1 }),
@@ -137,7 +149,8 @@ class Leaders {
       bytes,
       accounts: { operations, keyBytes, annotations, caller },
     });
-    const shown = (one: AdmissionDecision): unknown => (one.kind === 'decided' ? hex(one.logged.effects) : one);
+    const shown = (one: AdmissionDecision): unknown =>
+      one.kind === 'decided' ? batchRows(encodeBatch([one.logged]), 1).map((row) => [viewOf(row), hex(row.outcome)]) : one;
     assert.deepEqual(shown(decision), shown(expected));
     return decision.kind === 'decided' && decision.logged instanceof TransferRow;
   }

@@ -15,6 +15,7 @@ import {
   COLUMNS,
   type CommittedBatch,
   decisionText,
+  effectsOf,
   hex,
   type Implementation,
   MESSAGE_LIMITS,
@@ -48,7 +49,7 @@ function readingsOf(batch: CommittedBatch | undefined): unknown {
   if (batch === undefined) return undefined;
   const { payload, count } = batch;
   return {
-    rows: batchRows(payload, count).map(({ keyId, effects, lockIds }) => [keyId, effects, ...lockIds].map(hex)),
+    rows: batchRows(payload, count).map((row) => [row.keyId, effectsOf(row), ...row.lockIds].map(hex)),
     tail: [batchTransactions(payload), ...(batchOutcomes(payload, count) ?? [])].map(hex),
   };
 }

@@ -102,7 +102,7 @@ test('a decline is a void without the locks, deltas and earlier legs of its requ
   const declined = request(2, [leg('alice', 'shop', 100n), leg('alice', 'shop', 1n)], { locks: [lock('write', 1)], hasDeltas: true });
   assert.equal(leader.admit(declined), 'INSUFFICIENT_FUNDS');
   const [row] = batchRows(encodeBatch(leader.pending), leader.pending.length);
-  assert.deepEqual([row?.isVoid, row?.hasDeltas, row?.lockIds, legsIn(postingsOf(row?.effects))], [true, false, [], []]);
+  assert.deepEqual([row?.isVoid, row?.hasDeltas, row?.lockIds, legsIn(postingsOf((row as GeneralRow).effects))], [true, false, [], []]);
   assert.equal(leader.admit(request(3, [leg('alice', 'shop', 100n)], { locks: [lock('write', 1)], seen: 1 })), 'accepted');
   assert.equal(leader.admit(declined), 'waits');
 });

@@ -64,7 +64,7 @@ test('a batch returns its rows, transactions and size at any position in a buffe
       assert.deepEqual(plain(batchTransactions(payload)), plain(Buffer.concat(submissions.map((one) => one.bytes))));
       const read = batchReader(payload, submissions.length);
       for (const [at, one] of submissions.entries())
-        assert.deepEqual([plain(fieldsOf(read(at).row)), plain(read(at).transaction)], [plain(expectedRow(one)), plain(one.bytes)]);
+        assert.deepEqual([plain(fieldsOf(read(at))), plain(read(at).transaction)], [plain(expectedRow(one)), plain(one.bytes)]);
       assert.equal(
         payload.length,
         submissions.reduce((bytes, one) => bytes + batchBytesOf(one), 4),

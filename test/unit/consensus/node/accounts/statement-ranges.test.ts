@@ -25,6 +25,7 @@ function world({ links = 200, legsEach = 1, unreadable = 0, readsInTime = Number
   const account = { number: 0, openedAt: 1, transactions: links, lastOffset: links * GAP } as Account;
   const chain = new LegChain(account, history, {} as ReadPacer, { ms: 0 });
   const legs = Array.from({ length: legsEach }, (_, leg) => ({ leg, counterparty: 1, amount: 1n }));
+  const posted = { label: () => ({}), row: { decodeOutcome: () => ({ accounts: [{ id: account.id, balance: 0n }] }) } };
   const reads = { started: 0, running: 0, runningMax: 0 };
   chain.linkAt = async (offset) => {
     reads.started++;
@@ -32,10 +33,9 @@ function world({ links = 200, legsEach = 1, unreadable = 0, readsInTime = Number
     await setImmediate();
     reads.running--;
     if (offset === unreadable) throw new HistoryError('unavailable');
-    return { transaction: { offset, entry: {} }, effects: new Uint8Array(8), legs, previous: offset - GAP } as unknown as Link;
+    return { transaction: { offset, entry: {}, posted }, legs, previous: offset - GAP } as unknown as Link;
   };
-  const decoder = { labelOf: () => ({}), balanceOf: () => 0n };
-  const source = { chain, decoder, table: { idOf: () => '' }, isTimeUp: () => reads.started > readsInTime } as unknown as StatementSource;
+  const source = { chain, table: { idOf: () => '' }, isTimeUp: () => reads.started > readsInTime } as unknown as StatementSource;
   const page = async (query: Partial<PageQuery>) => {
     const { lines, more } = await statementPage(source, { ...WHOLE, ...query });
     return { offsets: lines.map(({ offset }) => offset), more };

@@ -220,9 +220,9 @@ for (const store of ['down', 'hung'] as const) {
     await run(ledger.accounts().transfer({ key: 'meanwhile', legs: [{ from: 'late', to: 'dormant', amount: 1n }] }));
     const partition = cluster.partition(leader);
     await assert.rejects(run(partition.digestAt(3)), cause);
-    const decoder = { accountsOf: () => [], labelOf: () => assert.fail('no line'), balanceOf: () => assert.fail('no line') };
+
     const query = { kind: 'balances', ids: ['a'], asOf: { kind: 'offset', offset: 5 } } as Parameters<typeof partition.readAccounts>[0];
-    const refusal = await run(partition.readAccounts(query, { timeoutMs: 800, schedule: (read) => read(), decoder }));
+    const refusal = await run(partition.readAccounts(query, { timeoutMs: 800, schedule: (read) => read() }));
     assert.ok(refusal.kind === 'refused' && refusal.code === 'OVERLOADED');
     assert.match(refusal.detail ?? '', cause);
     archive.recover();

@@ -1,0 +1,119 @@
+// An `AccountOutcome` (client.proto, which documents the fields) as named fields, and its canonical encoding.
+// outcome-reader.ts decodes it.
+import { type Decline, HOLD_STATES, type HoldState } from './account-codes.ts';
+import type { EncodedTags } from './annotations.ts';
+import type { ByteString, ByteWriter } from './bytes.ts';
+import { declineCodesOf } from './compat.ts';
+import { writeHeader, writeMessage, writeText, writeTime } from './protobuf-fields.ts';
+
+export interface OutcomeAccount {
+  readonly id: ByteString;
+  /** After the transaction. `undefined` if it is hidden from a scoped caller. */
+  readonly balance: bigint | undefined;
+  /** Empty unless the transaction opened the account. */
+  readonly createdWithAsset: ByteString;
+}
+
+/** `from` and `to` are positions in `Outcome.accounts`. */
+export interface Movement {
+  readonly from: number;
+  readonly to: number;
+  readonly amount: bigint;
+}
+
+export interface OutcomeLeg extends Movement {
+  readonly isForced: boolean;
+}
+
+export interface OutcomeHold extends Movement {
+  /** Empty if it is hidden from a scoped caller. */
+  readonly id: ByteString;
+  readonly state: HoldState;
+  readonly expiresAt: number | undefined;
+}
+
+/** The limits are decimal, or empty. `status` is the numeric code. */
+export type OutcomeChange = Readonly<Record<'id' | 'asset' | 'min' | 'max' | 'metadata', ByteString> & { status: number }>;
+
+export interface TransactionKey {
+  readonly kind: 'generated' | 'named';
+  readonly bytes: Uint8Array;
+}
+
+export interface TransactionRef {
+  /** `undefined` if it is hidden from a scoped caller. */
+  readonly key: TransactionKey | undefined;
+  readonly offset: number;
+}
+
+export interface Outcome {
+  accounts: readonly OutcomeAccount[];
+  legs: readonly OutcomeLeg[];
+  holds: readonly OutcomeHold[];
+  decline: Decline | undefined;
+  // The remaining fields are the annotations of cluster format 3.
+  caller: ByteString | undefined;
+  via: ByteString | undefined;
+  changed: readonly OutcomeChange[];
+  reverses: readonly TransactionRef[];
+  /** A value that is unknown is empty. */
+  attempted: Readonly<Record<'from' | 'to' | 'amount', ByteString>> | undefined;
+  closedBefore: number | undefined;
+  effectiveAt: number | undefined;
+  tags: EncodedTags;
+}
+
+const NONE: readonly never[] = [];
+
+export function emptyOutcome(): Outcome {
+  return {
+    accounts: NONE,
+    legs: NONE,
+    holds: NONE,
+    decline: undefined,
+    caller: undefined,
+    via: undefined,
+    changed: NONE,
+    reverses: NONE,
+    attempted: undefined,
+    closedBefore: undefined,
+    effectiveAt: undefined,
+    tags: '',
+  };
+}
+
+/** Writes the fields of every cluster format. With `hasExplicitZeros`, it does not omit the account position 0. */
+export function writeMovements(writer: ByteWriter, { accounts, legs, holds, decline }: Outcome, hasExplicitZeros = false): void {
+  const position = hasExplicitZeros ? (value: number) => value : unlessZero;
+  for (const { id, balance, createdWithAsset } of accounts) writeMessage(writer, 1, [id, balance?.toString(), createdWithAsset]);
+  for (const { from, to, amount, isForced } of legs)
+    writeMessage(writer, 2, [position(from), position(to), amount.toString(), isForced ? 1 : undefined]);
+  for (const { id, from, to, state, amount, expiresAt } of holds)
+    writeMessage(writer, 3, [id, position(from), position(to), HOLD_STATES.indexOf(state), amount.toString(), expiresAt]);
+  if (decline === undefined) return;
+  const { code, exactCode } = declineCodesOf(decline.reason);
+  writeMessage(writer, 4, [code, unlessZero(decline.leg), decline.account, unlessZero(exactCode), decline.operation]);
+}
+
+/** Appends the fields of cluster format 3. */
+export function writeAnnotations(writer: ByteWriter, outcome: Outcome): void {
+  const { caller, via = '', attempted } = outcome;
+  if (caller === '') writeHeader(writer, 5, 0);
+  else writeText(writer, 5, caller ?? '');
+  writeText(writer, 6, via);
+  for (const { id, asset, min, max, status, metadata } of outcome.changed)
+    writeMessage(writer, 7, [id, asset, min, max, unlessZero(status), metadata]);
+  for (const { key, offset } of outcome.reverses) {
+    // A key has at most 64 bytes, so its length is one byte.
+    const encodedKey = key && String.fromCharCode(key.kind === 'generated' ? 0x0a : 0x12, key.bytes.length, ...key.bytes);
+    writeMessage(writer, 8, [encodedKey, unlessZero(offset)]);
+  }
+  if (attempted !== undefined) writeMessage(writer, 9, [attempted.from, attempted.to, attempted.amount]);
+  writeTime(writer, 10, outcome.closedBefore);
+  writeTime(writer, 12, outcome.effectiveAt);
+  writer.raw(outcome.tags);
+}
+
+function unlessZero(value: number): number | undefined {
+  return value === 0 ? undefined : value;
+}
