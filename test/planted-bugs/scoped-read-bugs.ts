@@ -171,7 +171,7 @@ export const SCOPED_READ_BUGS = {
     story: 'The receipt of a duplicate has the balance of the payee.',
     file: REPLIES,
     find: 'visibleOwnOutcome(grant, outcome)',
-    replace: 'outcome',
+    replace: 'result.accountOutcome',
     unit: SECRETS,
   },
   'foreign-transaction-has-balances': {
