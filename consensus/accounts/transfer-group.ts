@@ -10,6 +10,7 @@ import type { NumericAccount } from './numeric-account.ts';
 import type { PendingAccounts } from './pending-accounts.ts';
 import { type Settings, settingsOf } from './settings.ts';
 
+const GROUP_MIN = 8;
 /** A group ends early if its transfers have more legs than this. */
 const GROUP_LEGS_MAX = 2 * GROUP_MAX;
 /** The zigzag encoding of a balance, plus one, must be a safe integer. */
@@ -39,6 +40,8 @@ export class TransferGroup implements PostedTransfer {
   count = 0;
   #columns: RequestColumns | undefined;
   #firstLeg = 0;
+  /** How much of the group was used. It bounds the next one, so that abandoned groups waste little work. */
+  #posted = 0;
   /** The account numbers of the group's legs. */
   readonly #payers = new Int32Array(GROUP_LEGS_MAX);
   readonly #payees = new Int32Array(GROUP_LEGS_MAX);
@@ -55,11 +58,12 @@ export class TransferGroup implements PostedTransfer {
   /** Begins a group with this transfer. An account whose opening is still pending counts as unknown. */
   load({ columns, index, firstLeg }: TransferRequest, pending: PendingAccounts): void {
     const { bytes, fromAt, fromEnd, toAt, toEnd } = columns.legs;
-    let end = Math.min(columns.count, index + GROUP_MAX);
+    let end = Math.min(columns.count, index + GROUP_MAX, index + GROUP_MIN + 2 * this.#posted);
     while ((columns.firstLeg[end] as number) - firstLeg > GROUP_LEGS_MAX) end--;
     const count = (columns.firstLeg[end] as number) - firstLeg;
     pending.resolveGroup({ bytes, idAt: fromAt, idEnd: fromEnd, first: firstLeg, count }, this.#payers);
     pending.resolveGroup({ bytes, idAt: toAt, idEnd: toEnd, first: firstLeg, count }, this.#payees);
+    this.#posted = 0;
     this.#columns = columns;
     this.#firstLeg = firstLeg;
     this.first = index;
@@ -68,6 +72,7 @@ export class TransferGroup implements PostedTransfer {
 
   /** Posts the legs of a transfer of the group to copies of their accounts. Returns false if the rules must decide. */
   maybePost({ legs, firstLeg, endLeg }: TransferRequest, pending: PendingAccounts): boolean {
+    this.#posted++;
     this.accountCount = 0;
     for (let leg = firstLeg; leg < endLeg; leg++) {
       const payerNumber = this.#payers[leg - this.#firstLeg] as number;

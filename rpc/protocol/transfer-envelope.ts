@@ -58,8 +58,9 @@ function setDigest(column: DataView, { digestAt }: TransferRequest, digest: Uint
   for (let byte = 0; byte < DIGEST_BYTES; byte++) column.setUint8(digestAt + byte, digest[byte] as number);
 }
 
+/** Copies, so that a pending decline does not keep the digests of its whole message in memory. */
 function digestIn(column: DataView, { digestAt }: TransferRequest): Uint8Array {
-  return new Uint8Array(column.buffer, column.byteOffset + digestAt, DIGEST_BYTES);
+  return new Uint8Array(column.buffer, column.byteOffset + digestAt, DIGEST_BYTES).slice();
 }
 
 /** A spread does not copy it, because most fields are getters. */
