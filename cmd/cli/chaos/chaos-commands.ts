@@ -17,7 +17,7 @@ const COMMON = {
 } as const;
 
 const RUN_FLAGS = {
-  duration: { ...text('Duration of the load, e.g. 90s or 1h'), default: '60s' },
+  duration: { ...text('Minimum duration of the load, e.g. 90s or 1h'), default: '60s' },
   seed: text('Seed of the fault schedule and the workloads (default random)'),
   faults: text('Comma-separated faults, or none (default all that work without root)'),
   workload: { ...text('Comma-separated workloads: bank, list-append, log'), default: 'bank' },
