@@ -1,7 +1,9 @@
 // Detects calls that are probably mistakes: unknown options, payments without an idempotency key, and keys that were
 // built from an object. Existing programs make such calls, so each causes one process warning, and fails with INVALID
 // only in strict mode. The text of a generated or binary key is rejected in every mode.
+
 import type { OperationKind } from '../../protocol/account-operations.ts';
+import type { WireKey } from '../../protocol/messages.ts';
 import type { CallOptions, KeyInput, RetryInput, TransactionInput } from '../api/api.ts';
 import type { HandlerContext } from '../api/api-derive.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
@@ -17,6 +19,9 @@ const WARNINGS_MAX = 1_000;
 const MOVES_MONEY: ReadonlySet<OperationKind> = new Set(['leg', 'hold', 'adjust', 'capture', 'release', 'reverse']);
 const CONTEXT_FIELDS = [...namesOf<HandlerContext>()('attempt', 'idempotencyKey', 'signal')];
 const RETRY_PAYS_TWICE = 'so every retry runs again and may pay twice. Pass an idempotency key as `key`.';
+
+/** The key of a transaction to reverse. `isReturned` is set if the SDK has returned it. */
+export type OriginalKey = WireKey & { readonly isReturned?: boolean };
 
 /** The guards of one client, or of one call that has no client. */
 export class Guards {
@@ -63,6 +68,15 @@ export class Guards {
   checkKey(key: string | Uint8Array | KeyInput | undefined): void {
     if (!isKeyHandle(key)) this.#checkKeyName(key);
     else if (!hasText(key)) this.#checkKeyName(Reflect.get(this.checkOptions('the key', key), 'named'));
+  }
+
+  /** Like `checkKey`, for the `of` of a reversal. It is not the key of this call, so nothing is in doubt. */
+  checkOriginal({ kind, bytes, isReturned }: OriginalKey): void {
+    if (kind === 'generated' || isReturned === true) return;
+    const text = Buffer.from(bytes).toString();
+    if (ENCODED_KEY_TEXT.test(text))
+      throw invalid(`\`of\`: ${shown(text)} is only the text of a generated or binary key: pass the key itself, or its parsed JSON`);
+    this.#checkKeyName(text);
   }
 
   /** Reports a transaction without an idempotency key if it moves money. */

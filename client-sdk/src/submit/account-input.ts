@@ -1,5 +1,6 @@
 // Validates the arguments of account writes against their description, and copies them into operations. Unlike
 // `submit`, it rejects unknown fields: ignoring a misspelled `amount` would capture a whole hold. It throws INVALID.
+
 import { isUtf8 } from 'node:buffer';
 import type { AmountBounds } from '../../model/account-operations.gen.ts';
 import {
@@ -19,7 +20,6 @@ import {
   withTypesFirst,
 } from '../../protocol/account-fields.ts';
 import { byOperation, OPERATION_FIELDS, OPERATIONS, type OperationKind } from '../../protocol/account-operations.ts';
-import type { WireKey } from '../../protocol/messages.ts';
 import { type ByteString, byteStringOf, type WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import { latin1 } from '../../protocol/wire.ts';
 import type { AccountKey, AccountLegInput, AccountOpen } from '../api/api-account-inputs.gen.ts';
@@ -27,6 +27,8 @@ import type { AccountTransfer } from '../api/api-accounts.ts';
 import { invalid } from '../api/errors.ts';
 import { checkTime } from '../input/annotations.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
+import type { OriginalKey } from '../input/guards.ts';
+import { hasText } from '../input/key-forms.ts';
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
 import { bytesOf, isAscii, namedKey } from '../input/transaction-input.ts';
 import { canonicalJson, hasBigint } from '../payload/json.ts';
@@ -165,12 +167,12 @@ function holdIdOf(key: AccountKey): ByteString {
   return latin1(bytes);
 }
 
-function checkOriginalKey(key: AccountKey | undefined, name: string, partition: number): WireKey {
+function checkOriginalKey(key: AccountKey | undefined, name: string, partition: number): OriginalKey {
   if (key === undefined) throw invalid(`${name} is missing: pass the key of the transaction to reverse`);
   if (!isKeyHandle(key)) return namedKey(key, name);
   if (key.partition !== undefined && key.partition !== partition)
     throw invalid(`${name} is a key of partition ${shown(key.partition)}, so it cannot be reversed in partition ${partition}`);
-  return partitionedKey(key, partition, partition).wire;
+  return { ...partitionedKey(key, partition, partition).wire, isReturned: hasText(key) };
 }
 
 function checkId(id: unknown, what: string, name: string): ByteString {

@@ -183,8 +183,7 @@ export class Submits {
     const { guards } = this.#context;
     const operations = checked.fields.accountOperations;
     if (key === undefined) guards.checkKeyless(input.type, operations);
-    for (const operation of operations ?? [])
-      if (operation.kind === 'reverse' && operation.of.kind === 'named') guards.checkKey(operation.of.bytes);
+    for (const operation of operations ?? []) if (operation.kind === 'reverse') guards.checkOriginal(operation.of);
     return checked;
   }
 

@@ -223,7 +223,15 @@ test('the original of a reversal is checked like a key, and the key of the refun
       () => ledger.begin({ type: 'refund.v1', key: 'refund' }).reverse({ of }).commit(),
       () => ledger.transact({ type: 'refund.v1', key: 'refund' }, (decision) => void decision.reverse({ of })),
     ];
-    for (const call of calls) await assert.rejects(call, { code: 'INVALID', message }, String(call));
+    for (const call of calls) await assert.rejects(call, { code: 'INVALID', outcome: 'none', message }, String(call));
   }
   assert.equal((await ledger.lookup('refund')).kind, 'not-yet');
+});
+
+test('strict mode reverses a payment by its returned key, even if that was built from an object', async (context) => {
+  collectWarnings(context);
+  await using lenient = await Ledgerline.connect(url);
+  const { key } = await lenient.accounts().transfer({ ...PAY, key: `mistake:${{}}` });
+  const { legs } = await accounts.reverse({ key: 'correction', of: key });
+  assert.deepEqual(legs, [{ from: 'shop', to: 'bank', amount: 1n }]);
 });
