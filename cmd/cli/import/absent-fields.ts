@@ -2,7 +2,7 @@
 // optional field may rightly be missing from a whole file, so that is an error only if it disables a check.
 import { usageError } from '../../shared/exit.ts';
 import { isAssetField } from './declared-assets.ts';
-import { type Field, fieldValues } from './field-path.ts';
+import { type Field, fieldValueCount } from './field-path.ts';
 import type { ImportRecord } from './import-records.ts';
 import type { RowFile } from './row-file.ts';
 
@@ -17,7 +17,7 @@ export class AbsentFields {
   }
 
   add({ value }: ImportRecord): void {
-    for (const [flag, field] of this.#absent) if (fieldValues(value, field).length > 0) this.#absent.delete(flag);
+    for (const [flag, field] of this.#absent) if (fieldValueCount(value, field) > 0) this.#absent.delete(flag);
   }
 
   /** `names` are the fields of all records. Throws a `CommandError` if their currency would go unchecked. */

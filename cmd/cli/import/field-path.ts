@@ -42,6 +42,16 @@ export function fieldValues(root: unknown, field: Field): unknown[] {
   return name === undefined || others.length > 0 ? [] : [Reflect.get(root, name)];
 }
 
+/** The number of values of the field. It is infinite if `fieldValues` throws because there are too many. */
+export function fieldValueCount(root: unknown, field: Field): number {
+  try {
+    return fieldValues(root, field).length;
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    return Number.POSITIVE_INFINITY;
+  }
+}
+
 /** Finds `name` in `names`. Exact matches take precedence over those that ignore case, spaces and punctuation. */
 export function positionsOf(names: readonly string[], name: string, forms: readonly NameForm[] = NAME_FORMS): number[] {
   for (const form of forms) {
@@ -67,7 +77,7 @@ export function valuesAt(root: unknown, path: FieldPath): unknown[] {
   for (const step of path) {
     const next: unknown[] = [];
     for (const value of values) {
-      next.push(...childrenOf(value, step));
+      for (const child of childrenOf(value, step)) next.push(child);
       if (next.length > VALUES_MAX) throw new RangeError(`path '${path.join('.')}' finds more than ${VALUES_MAX} values`);
     }
     values = next;

@@ -4,7 +4,7 @@
 import { usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { BrokenRowError } from './csv-rows.ts';
-import { fieldValues, parseField } from './field-path.ts';
+import { fieldValueCount, parseField } from './field-path.ts';
 import { EVERY_ELEMENT, JsonLists, type JsonPart, partsOf } from './json-lists.ts';
 
 /** The value of `--records` that selects the top-level objects. */
@@ -46,7 +46,7 @@ interface Outline {
 export async function findRecordsPath(texts: AsyncIterable<string>, options: RecordsPathOptions): Promise<string | undefined> {
   const { file, keyFields, otherFields } = options;
   const fields = keyFields.map(parseField);
-  const outline = await outlineOf(texts, (value) => fields.every((field) => fieldValues(value, field).length === 1));
+  const outline = await outlineOf(texts, (value) => fields.every((field) => fieldValueCount(value, field) === 1));
   if (outline === undefined || outline.objects === 'several keyed') return undefined;
   const paths = [...outline.lists.keys()];
   // A flag that points into a list, such as `postings.*.account`, shows that the list is part of a record.

@@ -91,3 +91,27 @@ test('the journal of an export has the description of each transaction', async (
   await accounts.transfer({ key: 'pay', type: 'rent.v1', from: 'bank', to: 'shop', amount: 100n, data: 'May; late' });
   assert.match(await out('accounts export -o hledger'), /^\S+ \(pay\) rent\.v1 \| May%3B late$/m);
 });
+
+test('a path that finds too many values makes a bad line', async (context) => {
+  const { run, file } = await openBank(context);
+  const posting = { date: '2020-01-05', units: 0, account: 'shop' };
+  const kinds = { accounts: { asset: 'EUR/2' }, transfers: { from: 'bank', to: 'shop', units: 1 }, postings: posting };
+  // The longer list also exceeds the number of arguments that a call can have.
+  for (const length of [65_537, 200_000]) {
+    for (const [kind, row] of Object.entries(kinds)) {
+      const rows = [
+        { id: 'a', ...row, notes: Array.from({ length }, () => 0) },
+        { id: 'b', ...row, notes: ['one'] },
+      ];
+      const path = await file(rows.map((one) => `${JSON.stringify(one)}\n`).join(''), 'rows');
+      const command = `import --${kind} --dry-run -o json --tag note=notes.*`;
+      assert.match((await run(command, path)).err, /BAD_LINE.*line 1: path 'notes\.\*' finds more than 65536 values/);
+      const { code, out } = await run(`${command} --skip-bad`, path);
+      assert.deepEqual([code, JSON.parse(out)], [0, { rows: 1, bad: 1, mismatched: 0 }]);
+    }
+    const keys = await file(`${JSON.stringify({ ids: Array.from({ length }, () => 0) })}\n{"ids":["a"]}\n`, 'rows');
+    const { code, err } = await run('import --skip-bad --key-field ids.*', keys);
+    assert.equal(code, 0, err);
+    assert.match(err, /line 1: path 'ids\.\*' finds more than 65536 values/);
+  }
+});
