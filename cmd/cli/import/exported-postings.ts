@@ -9,21 +9,36 @@ import type { FileTransfer } from './transfer-rows.ts';
 const REVERSAL_TYPE = 'ledgerline.account.reverse';
 export const UNLINKED_REVERSAL = 'a reversal is posted as a plain transfer, so its original can be reversed again';
 
+type Row = Readonly<Record<string, unknown>>;
+
+/** `undefined` if the record is not a row of an export. */
+export function exportedRow(record: ImportRecord): Row | undefined {
+  const row: Row = Object(record.value);
+  return BASE_POSTING_COLUMNS.every((name) => name in row) ? row : undefined;
+}
+
+/** The ids of the transactions that a row of an export reverses. */
+export function reversedIds(record: ImportRecord): string[] {
+  const cell = exportedRow(record)?.reverses;
+  const ids: unknown = typeof cell === 'string' && cell !== '' && isJson(cell) ? JSON.parse(cell) : cell;
+  return Array.isArray(ids) ? ids.map(String) : [];
+}
+
 /** `record` is the first row of a transaction of any file of postings. */
-export function exportedFields(record: ImportRecord, file: RowFile): Pick<FileTransfer, 'reverses' | 'losses'> {
-  const row: Readonly<Record<string, unknown>> = Object(record.value);
+export function exportedFields(record: ImportRecord, file: RowFile): Pick<FileTransfer, 'reverses' | 'originalIds' | 'losses'> {
+  const row: Row = Object(record.value);
   if (file.origin === 'hledger') return String(row.description).startsWith(REVERSAL_TYPE) ? { losses: [UNLINKED_REVERSAL] } : {};
-  if (!BASE_POSTING_COLUMNS.every((name) => name in row)) return {};
+  if (exportedRow(record) === undefined) return {};
   const losses = ['only postings are imported, without their types, and without holds, grants and the closed period'];
   const id = String(row.id);
   if (id !== trimmed(id) || /^(?:generated|base64|offset) \S+$/.test(id))
     losses.push('keys that are padded or are not text change, so a retry under the original key pays again');
   if (row.description && !file.columns.has('description')) losses.push('descriptions are dropped without --column description=description');
-  const cell: unknown = typeof row.reverses === 'string' && isJson(row.reverses) ? JSON.parse(row.reverses) : row.reverses;
-  const originals: readonly unknown[] = Array.isArray(cell) ? cell : [];
+  const originalIds = reversedIds(record);
   const isKeyedById = file.keyFields.map(({ name }) => name).join() === 'id';
-  if (originals.length === 1 && isKeyedById) return { losses, reverses: file.keyPrefix + trimmed(String(originals[0])) };
+  // The link must follow from the row alone, so that the row gives the same request in every file.
+  if (originalIds.length === 1 && isKeyedById) return { losses, originalIds, reverses: file.keyPrefix + trimmed(String(originalIds[0])) };
   // The exports of earlier releases show a reversal only by its type.
-  if (originals.length > 0 || row.type === REVERSAL_TYPE) losses.push(UNLINKED_REVERSAL);
-  return { losses };
+  if (originalIds.length > 0 || row.type === REVERSAL_TYPE) losses.push(UNLINKED_REVERSAL);
+  return { losses, originalIds };
 }

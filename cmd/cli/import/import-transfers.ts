@@ -9,6 +9,7 @@ import { checkFirstUses, missingAccounts } from './missing-accounts.ts';
 import { surveyPostings } from './posting-groups.ts';
 import { postedTransfers } from './posting-rows.ts';
 import { PredictedDeclines } from './predicted-declines.ts';
+import { ReversedRows } from './reversed-rows.ts';
 import { checkedRows, checkRows, reportDryRun } from './row-check.ts';
 import { type RowArguments, type RowFile, withRowFile } from './row-file.ts';
 import { transfersOf } from './transfer-rows.ts';
@@ -16,7 +17,9 @@ import { noTotals, probeTransfers, TransferSender, withTotals } from './transfer
 
 export async function runTransferImport(args: RowArguments, context: Context): Promise<ExitCode> {
   return await withRowFile(args, context, async (file, client) => {
-    const groups = args.kind === 'postings' ? await surveyPostings(file) : undefined;
+    const reversed = new ReversedRows();
+    const surveyed = { ...file, records: () => reversed.survey(file.records()) };
+    const groups = args.kind === 'postings' ? await surveyPostings(surveyed) : undefined;
     const pass = groups === undefined ? transfersOf : (view: RowFile) => postedTransfers(view, groups);
     const missing = args.openAccounts ? await missingAccounts(file) : [];
     const options = { client, type: args.type, force: args.force };
@@ -32,10 +35,11 @@ export async function runTransferImport(args: RowArguments, context: Context): P
     const assets = [...new Set(missing.map(({ account }) => account.asset))].join(', ');
     if (missing.length > 0) client.render.note(`${args.dryRun ? 'would open' : 'opening'} ${missing.length} accounts in ${assets}`);
     if (args.dryRun) return reportDryRun(check, client, groups === undefined ? 'rows' : 'transactions');
+    await reversed.findOriginals(file);
     const { declined } = await withTotals(file, { client, check }, async (view, totals) => {
       await openAccounts(missing, file, { client, totals: { ...noTotals(), declined: totals.declined }, type: undefined });
       if (totals.declined.length > 0) return;
-      await new TransferSender(file, predicted, { ...options, totals }).run(checkedRows(view, pass));
+      await new TransferSender(file, { predicted, reversed }, { ...options, totals }).run(checkedRows(view, pass));
     });
     return declined.length > 0 ? EXIT.declined : EXIT.ok;
   });

@@ -19,6 +19,8 @@ export interface FileTransfer extends ValidRow {
   readonly data: string | undefined;
   /** The key of the transaction that an exported reversal has reversed. */
   readonly reverses?: string;
+  /** The ids that an exported reversal lists as its originals, even if it cannot be linked to them by `reverses`. */
+  readonly originalIds?: readonly string[];
   /** An account that does not exist, if any. Such a transfer is not sent, so its id stays unused. */
   readonly unknownAccount: string | undefined;
 }

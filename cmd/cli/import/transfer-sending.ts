@@ -1,6 +1,6 @@
 // Sends the transfers of a file in chunks. `transferMany` keeps the order within a chunk, and a chunk is sent only
 // after every row of the previous one has a final result. Rows therefore commit in file order, even across failovers
-// and reruns. Also reports the totals.
+// and reruns, except that a reversal follows its originals. Also reports the totals.
 import { type AccountDeclineReason, type AccountTransferResult, LedgerlineError } from '@ledgerline/client';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { CommandError, describeError } from '../../shared/exit.ts';
@@ -11,7 +11,8 @@ import { DependentRows } from './dependent-rows.ts';
 import { UNLINKED_REVERSAL } from './exported-postings.ts';
 import { checkProbe, EXPIRED } from './grant-probe.ts';
 import { RERUN } from './import-sending.ts';
-import { isUnused, type PredictedDeclines } from './predicted-declines.ts';
+import { isUnused, type PredictedDecline, type PredictedDeclines } from './predicted-declines.ts';
+import type { ReversedRows } from './reversed-rows.ts';
 import type { FileCheck } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
 import { type FileTransfer, legsText } from './transfer-rows.ts';
@@ -103,12 +104,18 @@ export class TransferSender {
   readonly #file: RowFile;
   readonly #options: SenderOptions;
   readonly #predicted: PredictedDeclines;
+  readonly #reversed: ReversedRows;
   readonly #dependents: DependentRows;
   /** New rows commit at ascending offsets, so a row at or below this offset is a duplicate. */
   #highestOffset = 0;
   #unsent = 0;
 
-  constructor(file: RowFile, predicted: PredictedDeclines, options: SenderOptions) {
+  constructor(
+    file: RowFile,
+    { predicted, reversed }: { readonly predicted: PredictedDeclines; readonly reversed: ReversedRows },
+    options: SenderOptions,
+  ) {
+    this.#reversed = reversed;
     this.#predicted = predicted;
     this.#dependents = new DependentRows(file, { signal: options.client.signal, force: options.force });
     this.#file = file;
@@ -126,7 +133,7 @@ export class TransferSender {
     };
     try {
       // The next chunk is parsed while the previous one is in flight.
-      for await (const chunk of this.#chunks(transfers)) {
+      for await (const chunk of this.#chunks(this.#reversed.ordered(transfers))) {
         await awaitInFlight();
         inFlight = this.#handleChunk(chunk).catch((error: unknown) => error);
       }
@@ -136,7 +143,7 @@ export class TransferSender {
     }
     if (this.#unsent > 0)
       client.render.note(
-        `warning: ${this.#unsent} of the declined rows were not sent. Retry UNKNOWN_ACCOUNT, ASSET_MISMATCH and PERIOD_CLOSED under the same ids: a new id pays twice if a later run commits the original row`,
+        `warning: ${this.#unsent} of the declined rows were not sent. Retry UNKNOWN_ACCOUNT, UNKNOWN_TRANSFER, ASSET_MISMATCH and PERIOD_CLOSED under the same ids: a new id pays twice if a later run commits the original row`,
       );
   }
 
@@ -149,6 +156,7 @@ export class TransferSender {
       for (const item of items) {
         if (item.legs.length === 0) {
           totals.empty = (totals.empty ?? 0) + 1;
+          this.#reversed.addPaid(item);
           continue;
         }
         if (chunk.push(item) < size) continue;
@@ -174,6 +182,11 @@ export class TransferSender {
             `warning: ${this.#file.name}: line ${row.line}: it is not sent, because it needs an earlier row that was not sent`,
           );
       }
+      if (cause === undefined && this.#reversed.unpaidOriginalOf(row) !== undefined) {
+        // The original may be among the queued rows.
+        await this.#send(queued.splice(0));
+        cause = await this.#unpaidOriginalCause(row);
+      }
       if (cause === undefined) {
         if (row.reverses === undefined) queued.push(row);
         else for (const rows of [queued.splice(0), [row]]) await this.#send(rows);
@@ -187,7 +200,18 @@ export class TransferSender {
     await this.#send(queued);
   }
 
-  /** A reversal must be the only row. */
+  /** `undefined` if the row may be sent. A row whose key is used cannot move money, and a rerun gets its first result. */
+  async #unpaidOriginalCause(row: FileTransfer): Promise<PredictedDecline | undefined> {
+    const { client } = this.#options;
+    const original = this.#reversed.unpaidOriginalOf(row);
+    if (original === undefined || !(await isUnused(row.key, this.#file, client))) return undefined;
+    client.render.note(
+      `warning: ${this.#file.name}: line ${row.line}: it is not sent, because it reverses line ${original.line}, which has not committed`,
+    );
+    return { reason: 'UNKNOWN_TRANSFER', account: undefined };
+  }
+
+  /** A row with `reverses` must be the only row. */
   async #send(chunk: readonly FileTransfer[]): Promise<void> {
     const [first] = chunk;
     if (first === undefined) return;
@@ -232,6 +256,7 @@ export class TransferSender {
   #count(row: FileTransfer, result: AccountTransferResult): { readonly row: FileTransfer; readonly error: LedgerlineError } | undefined {
     const { totals, client } = this.#options;
     if (result.ok) {
+      this.#reversed.addPaid(row);
       if (result.receipt.offset > this.#highestOffset) totals.committed++;
       else totals.duplicates++;
       this.#highestOffset = Math.max(this.#highestOffset, result.receipt.offset);
