@@ -5,6 +5,7 @@ import { ByteWriter } from '#model/bytes.js';
 import { DIGEST_BYTES, type RequestColumns, TRANSFER_FLAGS, TransferRequest } from '#model/request-columns.js';
 import { writeTransaction } from '#model/transfer-expansion.js';
 import {
+  allocate,
   type ByteString,
   latin1,
   type ScannedTransaction,
@@ -60,7 +61,9 @@ function setDigest(column: DataView, { digestAt }: TransferRequest, digest: Uint
 
 /** Copies, so that a pending decline does not keep the digests of its whole message in memory. */
 function digestIn(column: DataView, { digestAt }: TransferRequest): Uint8Array {
-  return new Uint8Array(column.buffer, column.byteOffset + digestAt, DIGEST_BYTES).slice();
+  const digest = allocate(DIGEST_BYTES);
+  for (let byte = 0; byte < DIGEST_BYTES; byte++) digest[byte] = column.getUint8(digestAt + byte);
+  return digest;
 }
 
 /** A spread does not copy it, because most fields are getters. */
@@ -71,6 +74,7 @@ export class TransferEnvelope implements Submission, AccountRequest {
   pipelining: WirePipelining | undefined;
   scope: ByteString | undefined;
   caller: AccountRequest['caller'];
+  #key: Key | undefined;
   #operations: readonly AccountOperation[] | undefined;
 
   constructor(transfer: TransferRequest, seen: number | undefined) {
@@ -99,7 +103,8 @@ export class TransferEnvelope implements Submission, AccountRequest {
   }
 
   get key(): Key {
-    return { kind: 'named', id: digestIn(this.transfer.columns.keyIds, this.transfer) };
+    this.#key ??= { kind: 'named', id: digestIn(this.transfer.columns.keyIds, this.transfer) };
+    return this.#key;
   }
 
   get keyBytes(): Uint8Array {
