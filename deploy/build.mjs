@@ -10,6 +10,7 @@ const BUNDLERS = ['client-sdk/commonjs.mjs', 'client-sdk/testing.mjs', 'client-s
 /** Everything that the bundlers read or write. The lock file stands for the dependencies. */
 const BUNDLED = [
   ...BUNDLERS,
+  'deploy/fold-bindings.mjs',
   ...['package.json', 'package-lock.json', 'client-sdk/package.json', 'client-sdk/dist', 'client-sdk/gen', 'rpc/gen', 'cmd'],
   ...['bin', 'cmd', 'consensus', 'log', 'rpc'].map((folder) => join('build', folder)),
 ];
