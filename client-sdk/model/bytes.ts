@@ -110,6 +110,21 @@ export class ByteWriter {
     this.#at = at + 1;
   }
 
+  /** Writes the varint at `source[start]`, plus one. The sum must be a safe integer. */
+  incrementedVarint(source: Uint8Array, start: number): void {
+    let at = this.#advance(VARINT_BYTES_MAX);
+    const bytes = this.#bytes;
+    let carry = 1;
+    for (let from = start, byte = 0x80; byte >= 0x80; from++) {
+      byte = source[from] as number;
+      const sum = (byte & 0x7f) + carry;
+      carry = sum >> 7;
+      bytes[at++] = (sum & 0x7f) | (byte >= 0x80 || carry === 1 ? 0x80 : 0);
+    }
+    if (carry === 1) bytes[at++] = 1;
+    this.#at = at;
+  }
+
   /** A signed varint, like `sint64` in protobuf. The magnitude is below 2^52. */
   zigzag(value: number): void {
     this.varint(zigzag(value));

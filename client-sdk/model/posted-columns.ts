@@ -15,9 +15,8 @@ export const CONTENT_AT = KEY_AT + DIGEST_BYTES;
 const ROW_ITEMS_MAX = 255;
 /** The capacity for accounts and for legs. */
 const ITEMS_MAX = 4 * GROUP_MAX + ROW_ITEMS_MAX;
-const ACCOUNT_NUMBER_MAX = 2 ** 31 - 1;
 
-const scratch = new Float64Array(1);
+const skipped = new Int32Array(1);
 
 /** All ranges refer to `bytes`, and exclude their end. */
 export class PostedColumns {
@@ -110,9 +109,9 @@ export class PostedColumns {
       at = readVarint(bytes, at, this.amounts, leg);
     }
     if ((flags & TRANSFER_FLAGS.date) !== 0) at = readZigzag(bytes, at, this.#dates, row);
-    this.tagsAt[row] = (flags & TRANSFER_FLAGS.tags) === 0 ? at : readVarint(bytes, at, scratch, 0);
-    if ((flags & TRANSFER_FLAGS.tags) !== 0) at = skipString(bytes, at);
+    this.tagsAt[row] = at;
     this.tagsEnd[row] = at;
+    if ((flags & TRANSFER_FLAGS.tags) !== 0) at = readString(bytes, at, this.tagsAt, this.tagsEnd, row);
     if ((flags & TRANSFER_FLAGS.caller) !== 0) at = skipString(bytes, skipString(bytes, at));
     assert(at <= end && end <= bytes.length, 'a transfer row is complete');
     this.rowAt[row] = rowAt;
@@ -127,16 +126,10 @@ export class PostedColumns {
 
   #readAccount(start: number, account: number): number {
     const { bytes } = this;
-    let at = readVarint(bytes, start, scratch, 0);
-    assert((scratch[0] as number) <= ACCOUNT_NUMBER_MAX, 'an account number is in the table');
-    this.numbers[account] = scratch[0] as number;
+    let at = readCount(bytes, start, this.numbers, account);
     at = readVarint(bytes, at, this.previousOffsets, account);
     at = readZigzag(bytes, at, this.balances, account);
-    at = readVarint(bytes, at, scratch, 0);
-    this.idAt[account] = at;
-    at = endOfString(bytes, at);
-    this.idEnd[account] = at;
-    return at;
+    return readString(bytes, at, this.idAt, this.idEnd, account);
   }
 
   /** Writes the 16 bytes that distinguish a retry of the row from another request under its key. */
@@ -187,12 +180,30 @@ function readZigzag(bytes: Uint8Array, start: number, column: Float64Array, inde
   return end;
 }
 
-function skipString(bytes: Uint8Array, at: number): number {
-  return endOfString(bytes, readVarint(bytes, at, scratch, 0));
+/** Like `readVarint`, for an account number or a length. It must be below 2^31. */
+function readCount(bytes: Uint8Array, start: number, column: Int32Array, index: number): number {
+  let at = start;
+  let byte = bytes[at++] as number;
+  let value = byte & 0x7f;
+  for (let shift = 7; byte >= 0x80; shift += 7) {
+    byte = bytes[at++] as number;
+    assert(shift < 28 || byte < 8, 'an account number or a length has at most 31 bits');
+    value |= (byte & 0x7f) << shift;
+  }
+  column[index] = value;
+  return at;
 }
 
-/** The end of the string at `at`, whose length was just read into `scratch`. */
-function endOfString(bytes: Uint8Array, at: number): number {
-  assert(at + (scratch[0] as number) <= bytes.length, 'a transfer row is complete');
-  return at + ((scratch[0] as number) | 0);
+/** Stores the range of a string that follows its length, and returns its end. */
+function readString(bytes: Uint8Array, start: number, starts: Int32Array, ends: Int32Array, index: number): number {
+  const at = readCount(bytes, start, ends, index);
+  const end = at + (ends[index] as number);
+  assert(end <= bytes.length, 'a transfer row is complete');
+  starts[index] = at;
+  ends[index] = end;
+  return end;
+}
+
+function skipString(bytes: Uint8Array, at: number): number {
+  return readString(bytes, at, skipped, skipped, 0);
 }

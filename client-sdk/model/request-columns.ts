@@ -1,10 +1,14 @@
 // The transfers of one submit message, as columns. They are the transactions that a transfer row can record: a named
 // key and simple legs, without locks or changes of the state. A leader looks up their keys and accounts in groups.
+import { ColumnMemory } from './column-memory.ts';
 import { LegColumns, type LegRange } from './leg-columns.ts';
 
 export const DIGEST_BYTES = 16;
 /** The maximum number of legs of a transfer. Its accounts are found by a linear search. */
 export const TRANSFER_LEGS_MAX = 64;
+
+/** The size of a transfer in all columns: a number, two digests and eight integers. */
+const TRANSFER_BYTES = 8 + 2 * DIGEST_BYTES + 8 * 4;
 
 /** Flags of a transfer, with the same values in a request and in its row. */
 export const TRANSFER_FLAGS = {
@@ -24,20 +28,20 @@ export class RequestColumns {
   readonly view: DataView;
   readonly legs: LegColumns;
   count = 0;
-  readonly flags: number[] = [];
+  readonly flags: Int32Array;
   /** The key as the client sent it. */
-  readonly keyAt: number[] = [];
-  readonly keyEnd: number[] = [];
+  readonly keyAt: Int32Array;
+  readonly keyEnd: Int32Array;
   /** The fields that are logged, without a default type. */
-  readonly fieldsAt: number[] = [];
-  readonly fieldsEnd: number[] = [];
+  readonly fieldsAt: Int32Array;
+  readonly fieldsEnd: Int32Array;
   /** The encoded tags. */
-  readonly tagsAt: number[] = [];
-  readonly tagsEnd: number[] = [];
+  readonly tagsAt: Int32Array;
+  readonly tagsEnd: Int32Array;
   /** Set only with the flag `date`. */
-  readonly effectiveAt: number[] = [];
+  readonly effectiveAt: Float64Array;
   /** The legs of a transfer end where those of the next one begin. */
-  readonly firstLeg: number[] = [0];
+  readonly firstLeg: Int32Array;
   /** `DIGEST_BYTES` for each transfer. The content digest of a plain transfer is not set. */
   readonly keyIds: DataView;
   readonly contents: DataView;
@@ -46,10 +50,19 @@ export class RequestColumns {
   constructor(bytes: Uint8Array, capacity: number) {
     this.bytes = bytes;
     this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-    this.legs = new LegColumns(bytes);
-    const digests = new ArrayBuffer(2 * DIGEST_BYTES * capacity);
-    this.keyIds = new DataView(digests, 0, DIGEST_BYTES * capacity);
-    this.contents = new DataView(digests, DIGEST_BYTES * capacity);
+    this.legs = new LegColumns(bytes, capacity);
+    const memory = new ColumnMemory(capacity + 1, TRANSFER_BYTES);
+    this.effectiveAt = memory.numbers();
+    this.keyIds = memory.records(DIGEST_BYTES);
+    this.contents = memory.records(DIGEST_BYTES);
+    this.flags = memory.integers();
+    this.keyAt = memory.integers();
+    this.keyEnd = memory.integers();
+    this.fieldsAt = memory.integers();
+    this.fieldsEnd = memory.integers();
+    this.tagsAt = memory.integers();
+    this.tagsEnd = memory.integers();
+    this.firstLeg = memory.integers();
   }
 }
 

@@ -2,7 +2,7 @@
 // stores once what a general row repeats in its postings, its outcome and its transaction.
 
 import type { Caller } from './annotations.ts';
-import { ByteWriter, uint16At } from './bytes.ts';
+import { ByteReader, ByteWriter, uint16At } from './bytes.ts';
 import type { Outcome } from './outcome.ts';
 import { CONTENT_AT, FLAGS_AT, KEY_AT, PostedColumns } from './posted-columns.ts';
 import { DIGEST_BYTES, TRANSFER_FLAGS, type TransferRequest } from './request-columns.ts';
@@ -99,14 +99,22 @@ export class TransferRow implements TransferOutcome {
     return transferOutcome(this.decode(), 0);
   }
 
-  /** `isVisible` receives the range of an account's id. */
+  /**
+   * For a row that this node has written. It copies the encoded balances, because a result has the same encoding plus
+   * one. `isVisible` receives the range of an account's id.
+   */
   writeBalances(writer: ByteWriter, isVisible?: (bytes: Uint8Array, start: number, end: number) => boolean): void {
-    const { accountCount, balances, idAt, idEnd } = this.decode();
+    const { payload, isPlain } = this;
+    const reader = new ByteReader(payload, this.at + CONTENT_AT + (isPlain ? 0 : DIGEST_BYTES));
+    const accountCount = isPlain ? 2 : (payload[reader.advance(2)] as number);
     writer.varint(accountCount);
     for (let account = 0; account < accountCount; account++) {
-      const balance = balances[account] as number;
-      if (isVisible?.(this.payload, idAt[account] as number, idEnd[account] as number) === false) writer.u8(0);
-      else writer.varint(balance < 0 ? -2 * balance : 2 * balance + 1);
+      // The balance follows the account's number and its previous offset.
+      const balanceAt = endOfVarint(payload, endOfVarint(payload, reader.at));
+      reader.at = endOfVarint(payload, balanceAt);
+      const idAt = reader.advance(reader.varint());
+      if (isVisible?.(payload, idAt, reader.at) === false) writer.u8(0);
+      else writer.incrementedVarint(payload, balanceAt);
     }
   }
 
@@ -192,6 +200,12 @@ export function maybeTransferRow(request: TransferRequest, posted: PostedTransfe
   writer.patchU16(0, length);
   const row = new TransferRow(writer.buffer, writer.end());
   return length > ROW_BYTES_MAX ? undefined : row;
+}
+
+function endOfVarint(bytes: Uint8Array, start: number): number {
+  let at = start;
+  while ((bytes[at++] as number) >= 0x80);
+  return at;
 }
 
 function writeString(writer: ByteWriter, text: string): void {

@@ -111,7 +111,7 @@ export function unpackLegs({ legs, firstLeg, endLeg }: LegRange): WireLeg[] {
   for (let leg = firstLeg; leg < endLeg; leg++) {
     const from = latin1(legs.bytes.subarray(legs.fromAt[leg], legs.fromEnd[leg]));
     const to = latin1(legs.bytes.subarray(legs.toAt[leg], legs.toEnd[leg]));
-    unpacked.push({ kind: 'leg', from, to, amount: BigInt(legs.amounts[leg] as number), upTo: legs.upTo[leg] as boolean });
+    unpacked.push({ kind: 'leg', from, to, amount: BigInt(legs.amounts[leg] as number), upTo: legs.upTo[leg] === 1 });
   }
   return unpacked;
 }

@@ -35,20 +35,21 @@ export function hasOnlyOperations({ type, header, dataFrom, dataTo, deltas }: Sc
 export function addTransfer(columns: RequestColumns, fields: ScannedTransaction, scanned: ScannedLegs): TransferEnvelope {
   const { keyFrom, keyTo } = fields;
   const { range, effectiveAt, tagsAt, restEnd: tagsEnd } = scanned;
-  const transfer = new TransferRequest(columns, columns.count++);
+  const index = columns.count++;
+  const transfer = new TransferRequest(columns, index);
   const hasDefaultType = fields.type === TRANSFER_TYPE;
   const annotations = (effectiveAt === undefined ? 0 : TRANSFER_FLAGS.date) | (tagsAt === tagsEnd ? 0 : TRANSFER_FLAGS.tags);
   const isPlain =
     annotations === 0 && hasOnlyOperations(fields) && range.endLeg === range.firstLeg + 1 && !columns.legs.upTo[range.firstLeg];
-  columns.flags.push((isPlain ? TRANSFER_FLAGS.plain : 0) | (hasDefaultType ? TRANSFER_FLAGS.defaultType : 0) | annotations);
-  columns.keyAt.push(keyFrom);
-  columns.keyEnd.push(keyTo);
-  columns.fieldsAt.push(fields.loggedFrom + (hasDefaultType && !fields.isTypeOmitted ? TRANSFER_TYPE_FIELD.length : 0));
-  columns.fieldsEnd.push(fields.loggedTo);
-  columns.tagsAt.push(tagsAt);
-  columns.tagsEnd.push(tagsEnd);
-  columns.effectiveAt.push(effectiveAt ?? 0);
-  columns.firstLeg.push(range.endLeg);
+  columns.flags[index] = (isPlain ? TRANSFER_FLAGS.plain : 0) | (hasDefaultType ? TRANSFER_FLAGS.defaultType : 0) | annotations;
+  columns.keyAt[index] = keyFrom;
+  columns.keyEnd[index] = keyTo;
+  columns.fieldsAt[index] = fields.loggedFrom + (hasDefaultType && !fields.isTypeOmitted ? TRANSFER_TYPE_FIELD.length : 0);
+  columns.fieldsEnd[index] = fields.loggedTo;
+  columns.tagsAt[index] = tagsAt;
+  columns.tagsEnd[index] = tagsEnd;
+  columns.effectiveAt[index] = effectiveAt ?? 0;
+  columns.firstLeg[index + 1] = range.endLeg;
   if (keyTo - keyFrom <= SHORT_INPUT_BYTES_MAX) writeShortSha256(columns.view, keyFrom, keyTo, columns.keyIds, transfer.digestAt);
   else setDigest(columns.keyIds, transfer, keyDigest(columns.bytes, keyFrom, keyTo));
   if (!isPlain) setDigest(columns.contents, transfer, contentDigest(contentOf(fields, columns.bytes), scanned));

@@ -52,10 +52,11 @@ import {
   type WireTraceContext,
 } from '@ledgerline/client/internal';
 import { freePorts } from '../../cmd/testkit/dev-cluster.ts';
-import { decodeSubmitRequest, encodeSubmitResponse } from '../../rpc/protocol/submit-codec.ts';
+import { encodeSubmitResponse } from '../../rpc/protocol/submit-codec.ts';
 import { FakeLog, HEALTHY, LIMITS } from './fake-log.ts';
 import { FakeStorage } from './fake-storage.ts';
 import { serveTail, type TailStatus } from './fake-tail.ts';
+import { decodeSubmitRequest } from './submit-request.ts';
 
 const HEARTBEAT_MS = 50;
 const FORBIDDEN = Metadata.fromHttp2Headers({ [CODE_TRAILER]: 'FORBIDDEN' });

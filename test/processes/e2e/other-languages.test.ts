@@ -9,10 +9,10 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { Random } from '../../../cmd/shared/random.ts';
 import { parseEnvelope } from '../../../rpc/protocol/envelope.ts';
-import { decodeSubmitRequest } from '../../../rpc/protocol/submit-codec.ts';
 import { needs, SYSTEM_PYTHON } from '../../support/prerequisites.ts';
 import { PYTHON_REQUEST_HASH, REQUEST_VECTORS } from '../../support/protocol-page.ts';
 import { reencode } from '../../support/reencode.ts';
+import { decodeSubmitRequest } from '../../support/submit-request.ts';
 import { admissibleTransaction } from '../../unit/client-sdk/codec/arbitraries.ts';
 
 /** Runs `code`, then prints `expression` for each `line`. */

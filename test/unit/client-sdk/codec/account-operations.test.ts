@@ -8,8 +8,9 @@ import fc from 'fast-check';
 import { ledgerline } from '#client-sdk/gen/client.js';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { type Envelope, EnvelopeError, envelopeKey, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
-import { decodeSubmitRequest, encodeSubmitResponse } from '../../../../rpc/protocol/submit-codec.ts';
+import { encodeSubmitResponse } from '../../../../rpc/protocol/submit-codec.ts';
 import { reencode } from '../../../support/reencode.ts';
+import { decodeSubmitRequest } from '../../../support/submit-request.ts';
 import { admissibleTransaction, record, text } from './arbitraries.ts';
 
 type Operation = codec.WireAccountOperation;

@@ -6,9 +6,10 @@ import * as codec from '@ledgerline/client/internal';
 import fc from 'fast-check';
 import { ledgerline } from '#client-sdk/gen/client.js';
 import { Random } from '../../../../cmd/shared/random.ts';
-import { decodeSubmitRequest, encodeSubmitResponse, type ResultRun } from '../../../../rpc/protocol/submit-codec.ts';
+import { encodeSubmitResponse, type ResultRun } from '../../../../rpc/protocol/submit-codec.ts';
 import { decodeTailRequest, encodeTailMessage } from '../../../../rpc/protocol/tail-codec.ts';
 import { reencode } from '../../../support/reencode.ts';
+import { decodeSubmitRequest } from '../../../support/submit-request.ts';
 import {
   bytes,
   changeMembersAnswer,

@@ -4,7 +4,8 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { ledgerline } from '#client-sdk/gen/client.js';
 import { ByteWriter } from '#model/bytes.js';
-import { decodeSubmitRequest, encodeSubmitResponse, type ResultRun } from '../../../../rpc/protocol/submit-codec.ts';
+import { encodeSubmitResponse, type ResultRun } from '../../../../rpc/protocol/submit-codec.ts';
+import { decodeSubmitRequest } from '../../../support/submit-request.ts';
 
 const { SubmitRequest, SubmitResponse } = ledgerline.client.v1;
 const COMMON = { hello: undefined, partition: 1, appliedOffset: 9, leader: undefined };

@@ -7,10 +7,10 @@ import { memoryLedger } from '@ledgerline/client/testing';
 import fc from 'fast-check';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
-import { decodeSubmitRequest } from '../../../../rpc/protocol/submit-codec.ts';
 import { decodeTailRequest } from '../../../../rpc/protocol/tail-codec.ts';
 import { ANNOTATED_REQUEST_HASH, CONTENT_VECTORS, REQUEST_VECTORS } from '../../../support/protocol-page.ts';
 import { reencode } from '../../../support/reencode.ts';
+import { decodeSubmitRequest } from '../../../support/submit-request.ts';
 import { admissibleTransaction } from './arbitraries.ts';
 
 const LIMITS = { transactionBytesMax: 10_000, locksMax: 8 };

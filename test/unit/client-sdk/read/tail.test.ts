@@ -4,10 +4,10 @@ import { describe, test } from 'node:test';
 import type { CommittedTransaction, Ledgerline, TailOptions, TailState } from '@ledgerline/client';
 import { encodeTransaction, HEARTBEAT_MS } from '@ledgerline/client/internal';
 import { Random } from '../../../../cmd/shared/random.ts';
-import { decodeSubmitRequest } from '../../../../rpc/protocol/submit-codec.ts';
 import { type FakeCluster, FakeNode } from '../../../support/fake-server.ts';
 import { reencode } from '../../../support/reencode.ts';
 import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';
+import { decodeSubmitRequest } from '../../../support/submit-request.ts';
 import { until } from '../../../support/until.ts';
 
 function transaction(number: number, bytes = 10): Uint8Array {

@@ -13,7 +13,6 @@ import { callerOf } from '../../../../rpc/clients/caller.ts';
 import { CLIENT_ROLES } from '../../../../rpc/clients/client-roles.ts';
 import { ClientServer } from '../../../../rpc/clients/client-server.ts';
 import type { RpcEvent } from '../../../../rpc/events.ts';
-import { decodeSubmitRequest } from '../../../../rpc/protocol/submit-codec.ts';
 import { accessBy } from '../../../../rpc/tls/access.ts';
 import type { Connections } from '../../../../rpc/tls/connections.ts';
 import { tlsServerCredentials } from '../../../../rpc/tls/server-credentials.ts';
@@ -31,6 +30,7 @@ import {
 import { FakeNode } from '../../../support/fake-node.ts';
 import { Cleanups, until } from '../../../support/processes.ts';
 import { reencode } from '../../../support/reencode.ts';
+import { decodeSubmitRequest } from '../../../support/submit-request.ts';
 
 type Operation = sdk.WireAccountOperation;
 
