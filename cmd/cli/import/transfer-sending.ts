@@ -200,7 +200,9 @@ export class TransferSender {
     await this.#send(queued);
   }
 
-  /** `undefined` if the row may be sent. A row whose key is used cannot move money, and a rerun gets its first result. */
+  /**
+   * `undefined` if the row may be sent. A row whose key is used cannot move money, and a rerun gets its first result.
+   */
   async #unpaidOriginalCause(row: FileTransfer): Promise<PredictedDecline | undefined> {
     const { client } = this.#options;
     const original = this.#reversed.unpaidOriginalOf(row);

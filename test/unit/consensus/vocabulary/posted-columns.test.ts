@@ -79,7 +79,7 @@ test('a corrupted row is rejected or stays within its bytes, and does not affect
     try {
       end = posted.add(rowAt);
     } catch (error) {
-      assert.match(`${error}`, /a transfer row is complete|a leg refers to accounts of its row|an account number is in the table/);
+      assert.match(`${error}`, /a transfer row is complete|a leg refers to accounts of its row|has at most 31 bits/);
     }
     counts[end === undefined ? 'rejected' : 'decoded']++;
     assert.deepEqual([posted.count, valuesOf(posted, 0)], [end === undefined ? 1 : 2, before]);

@@ -10,7 +10,9 @@ interface Reversal {
   readonly ids?: readonly string[];
 }
 
-/** The NDJSON rows that `accounts export` prints for `pay` and its reversal, and an empty ledger to import them into. */
+/**
+ * The NDJSON rows that `accounts export` prints for `pay` and its reversal, and an empty ledger to import them into.
+ */
 async function exported(context: TestContext, { ids = ['pay'] }: Reversal = {}) {
   const [source, copy] = [await openBank(context), await openBank(context)];
   await source.accounts.transfer({ key: 'other', from: 'bank', to: 'fees', amount: 1n });
