@@ -123,10 +123,11 @@ clean:
 ### Long forms (simulation and model checking)
 
 ## Simulate random histories: SEEDS=5000 SEED=1. Also runs a fifth as many each with accounts,
-## archives, grants and cards, and a tenth as many with rolled-back disks
+## groups of transfers, archives, grants and cards, and a tenth as many with rolled-back disks
 sim: build
 	@$(NODE) build/test/simulation/main.js --seeds $(SEEDS) --first $(SEED)
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 1000000))
+	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 2000000))
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 3000000))
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 4000000))
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 5000000))
