@@ -12,7 +12,7 @@ export const UNLINKED_REVERSAL = 'a reversal is posted as a plain transfer, so i
 type Row = Readonly<Record<string, unknown>>;
 
 /** `undefined` if the record is not a row of an export. */
-export function exportedRow(record: ImportRecord): Row | undefined {
+function exportedRow(record: ImportRecord): Row | undefined {
   const row: Row = Object(record.value);
   return BASE_POSTING_COLUMNS.every((name) => name in row) ? row : undefined;
 }

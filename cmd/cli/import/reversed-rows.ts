@@ -1,6 +1,6 @@
 // Finds the transactions of an export that other transactions of the same file reverse, and tracks which of them have
 // committed. A reversal of any other would refund money that the import has not paid.
-import { exportedRow, reversedIds } from './exported-postings.ts';
+import { reversedIds } from './exported-postings.ts';
 import { trimmed } from './import-key.ts';
 import type { ImportLine } from './import-records.ts';
 import { orBadLine } from './row-check.ts';
@@ -37,9 +37,10 @@ export class ReversedRows {
     const reader = new RowReader(file);
     for await (const items of file.records()) {
       for (const record of items.filter((item) => item.kind !== 'bad')) {
-        const row = exportedRow(record);
+        // A bad original may lack any other field.
+        const { id: name, offset } = Object(record.value);
         // A reversal names its original by offset if the export could not read the key.
-        for (const id of row === undefined ? [] : [String(row.id), `offset ${row.offset}`]) {
+        for (const id of [String(name ?? ''), `offset ${offset}`]) {
           const found = this.#originals.get(trimmed(id));
           if (found === undefined) continue;
           const read = orBadLine(record, () => reader.key(record));

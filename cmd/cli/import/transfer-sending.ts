@@ -207,9 +207,9 @@ export class TransferSender {
     const { client } = this.#options;
     const original = this.#reversed.unpaidOriginalOf(row);
     if (original === undefined || !(await isUnused(row.key, this.#file, client))) return undefined;
-    client.render.note(
-      `warning: ${this.#file.name}: line ${row.line}: it is not sent, because it reverses line ${original.line}, which has not committed`,
-    );
+    const cause = `it reverses line ${original.line}, which this import has not paid`;
+    const advice = 'correct that line, or repeat the flags of the import that paid it';
+    client.render.note(`warning: ${this.#file.name}: line ${row.line}: it is not sent, because ${cause} (${advice})`);
     return { reason: 'UNKNOWN_TRANSFER', account: undefined };
   }
 

@@ -89,5 +89,14 @@ test('the reversal of a declined transaction refunds nothing in CSV either', asy
   const { source, copy } = await exported(context);
   const { code, err } = await copy.run(`import --postings${BY_OFFSET}`, await copy.file(await source.out('accounts export')));
   assert.deepEqual([code, await copy.balance('alice')], [8, 0n]);
-  assert.match(err, /line 6: it is not sent, because it reverses line 4, which has not committed/);
+  assert.match(err, /line 6: it is not sent, because it reverses line 4, which this import has not paid/);
+});
+
+test('an original that lacks a field of the export is still found, so its reversal refunds nothing', async (context) => {
+  for (const field of ['date', 'account']) {
+    const { other, pay, refund, load } = await exported(context);
+    const incomplete = pay.map((row) => JSON.stringify({ ...JSON.parse(row), [field]: undefined }));
+    const result = await load(' --force --skip-bad', other, incomplete, refund);
+    assert.deepEqual(result, { committed: 1, duplicates: 0, reasons: ['UNKNOWN_TRANSFER'], alice: 0n }, field);
+  }
 });
