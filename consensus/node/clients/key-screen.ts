@@ -8,7 +8,7 @@ import type { Submission } from '../../vocabulary/types.ts';
 const isAbsent = new Uint8Array(GROUP_MAX);
 
 export interface KeyScreen {
-  readonly keyIndex: KeyStore;
+  readonly keyIndex: Pick<KeyStore, 'screen'>;
   readonly partition: number;
   /** Receives the position of each transfer whose key the index certainly lacks. */
   readonly onAbsent: (position: number) => void;
@@ -23,7 +23,8 @@ export function screenKeys(submissions: readonly Submission[], first: number, { 
     while (count < GROUP_MAX && follows(submissions[position + count], transfer, count)) count++;
     const { buffer, byteOffset } = transfer.columns.keyIds;
     const ids = new Uint8Array(buffer, byteOffset + transfer.digestAt, DIGEST_BYTES * count);
-    keyIndex.screen?.(partition, ids, isAbsent.fill(0));
+    isAbsent.fill(0);
+    keyIndex.screen?.(partition, ids, isAbsent);
     for (let key = 0; key < count; key++) if (isAbsent[key] === 1) onAbsent(position + key);
   }
 }
