@@ -44,7 +44,7 @@ test("the tutorial's service with a new key on each retry fails its own check, i
   const cwd = await temporaryDirectory(context);
   symlinkSync(join(process.cwd(), 'node_modules'), join(cwd, 'node_modules'));
   writeFileSync(join(cwd, 'package.json'), '{"type":"module"}\n');
-  const [, correct = '', planted = ''] = /change `(.*?)` to `(.*?)`/.exec(PAGE) ?? [];
+  const [, correct = '', planted = ''] = /change\s+`(.*?)`\s+to\s+`(.*?)`/.exec(PAGE) ?? assert.fail('the page names no change');
   for (const [, name = '', code = ''] of PAGE.matchAll(/Save it as `(.*?)`:\n\n```js\n(.*?)```/gs))
     writeFileSync(join(cwd, name), code.replace(correct, planted));
   const result = await runChaos({ ...SHORT, ...COMMANDS, faults: ['unknown-committed'], uniqueTags: ['order'], cwd });

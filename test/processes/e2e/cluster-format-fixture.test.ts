@@ -14,6 +14,7 @@ import * as submitCodec from '../../../rpc/protocol/submit-codec.ts';
 import * as tailCodec from '../../../rpc/protocol/tail-codec.ts';
 import { checkFormat3History } from '../../support/format-3-history.ts';
 import { Cleanups, commandInProcess, READY_MS, temporaryDirectory } from '../../support/processes.ts';
+import { decodeSubmitRequest } from '../../support/submit-request.ts';
 
 const RELEASE = 'test/fixtures/release-f47f8a6';
 const CHECKS = { 2: checkFormat2History, 3: checkFormat3History };
@@ -90,7 +91,7 @@ test('the archive of version 0.3.0 is verified and restored', async (context) =>
 });
 
 test('the messages that version 0.3.0 exchanged are decoded without loss', async () => {
-  const codecs = { ...protocol, ...submitCodec, ...tailCodec };
+  const codecs = { ...protocol, ...submitCodec, ...tailCodec, decodeSubmitRequest };
   const lines = (await readFile(`${RELEASE}/messages.txt`, 'utf8')).trimEnd().split('\n');
   const numbersOf = ({ firstId, firstOffset, count }: Record<string, unknown>) => [firstId, firstOffset, count].map(Number);
   assert.ok(lines.length > 50);

@@ -11,9 +11,10 @@ import { SubmitOneResponder, submitRequestOf } from '../../../../rpc/protocol/su
 import * as tailCodec from '../../../../rpc/protocol/tail-codec.ts';
 import { needs } from '../../../support/prerequisites.ts';
 import { ALL_RELEASES, releasedProtocol } from '../../../support/released.ts';
+import { decodeSubmitRequest } from '../../../support/submit-request.ts';
 import { bytes, key, maybe, record, text, transaction, uint, uint32 } from './arbitraries.ts';
 
-const current = { ...protocol, ...submitCodec, ...tailCodec };
+const current = { ...protocol, ...submitCodec, ...tailCodec, decodeSubmitRequest };
 const SAMPLES = { seed: 1, numRuns: 150 };
 /** Apart from `ADDED_FIELDS`, this release has every field of this build, so both must decode equal values. */
 const LATEST = ALL_RELEASES.at(-1) ?? '';
