@@ -184,8 +184,16 @@ export class BookkeepingReads {
     return { kind: after === undefined ? 'dated statement' : 'later page', offset, found: { untilOffset, lines }, expected };
   }
 
-  /** `isWanted` has the bounds of the first page, and excludes what earlier pages have returned. */
-  async #searchPage(node: AccountQueries, query: SearchQuery, isWanted: (version: Version) => boolean): Promise<Read | undefined> {
+  /**
+   * `isWanted` has the bounds of the first page, and excludes what earlier pages have returned. `widened` has the times
+   * that preceded the log of the first node. As client.proto requires, the reader applies them to later pages.
+   */
+  async #searchPage(
+    node: AccountQueries,
+    query: SearchQuery,
+    isWanted: (version: Version) => boolean,
+    widened: Partial<Pick<SearchQuery, 'since' | 'until'>> = {},
+  ): Promise<Read | undefined> {
     const hold = query.hold && textOfBytes(query.hold.id);
     const matches = () => matchesOf(this.#model, { tags: tagsOf(query.tags), declined: query.declined, hold });
     const firstNeeded = () => {
@@ -198,11 +206,15 @@ export class BookkeepingReads {
     };
     const answer = await node.query(query, firstNeeded);
     if (answer?.kind !== 'transactions') return undefined;
-    const { transactions, rest } = answer;
+    const { rest } = answer;
+    const transactions = answer.transactions.filter((found) => isWithinBounds(found, widened));
     const isLeft = ({ offset }: Version) => rest !== undefined && offset >= rest.since && offset < rest.until;
     if (rest !== undefined) {
       const next = { ...query, since: offsetBound(rest.since), until: offsetBound(rest.until), afterOffset: undefined };
-      this.#nextPage = (other) => this.#searchPage(other, next, (version) => isWanted(version) && isLeft(version));
+      const ifCompacted = (bound: LogBound | undefined) =>
+        bound?.kind === 'time' && this.#lastOffsetAt(bound.time - 1) < node.firstOffset ? bound : undefined;
+      const times = { since: ifCompacted(query.since), until: ifCompacted(query.until), ...widened };
+      this.#nextPage = (other) => this.#searchPage(other, next, (version) => isWanted(version) && isLeft(version), times);
     }
     // The response has no offset. It must include at least what was committed before the call.
     const end = Math.max(node.floor, ...transactions.map(({ offset }) => offset));
@@ -308,9 +320,17 @@ function transactionOf({ offset, timestamp, transaction, outcome, assets, revers
   };
 }
 
-function isWithin({ offset, timestamp }: Version, { since, until, afterOffset, newestFirst }: SearchQuery): boolean {
+function isWithin(version: Version, query: SearchQuery): boolean {
+  const { afterOffset, newestFirst } = query;
+  if (afterOffset !== undefined && (newestFirst ? version.offset >= afterOffset : version.offset <= afterOffset)) return false;
+  return isWithinBounds(version, query);
+}
+
+function isWithinBounds(
+  { offset, timestamp }: Pick<Version, 'offset' | 'timestamp'>,
+  { since, until }: Partial<Pick<SearchQuery, 'since' | 'until'>>,
+): boolean {
   const isBefore = (bound: LogBound) => (bound.kind === 'offset' ? offset < bound.offset : timestamp < bound.time);
-  if (afterOffset !== undefined && (newestFirst ? offset >= afterOffset : offset <= afterOffset)) return false;
   return (since === undefined || !isBefore(since)) && (until === undefined || isBefore(until));
 }
 

@@ -365,6 +365,7 @@ export class AccountReader {
       const source = this.#pageSource();
       for (const logged of transactions) {
         checkNotAborted(call);
+        if (!isWithinTimes(logged.timestamp, first)) continue;
         const transaction = transactionOf(logged, source);
         // Like a decline, a refused `transact` must not be mistaken for the payment.
         if (transaction.type === ANSWER_TYPE && !query.declined) continue;
@@ -380,6 +381,11 @@ export class AccountReader {
   #pageSource(): PageSource {
     return { partition: this.#partition, cursors: new CursorFormatter(this.#context.cluster.hello().cluster ?? '', this.#partition) };
   }
+}
+
+/** A node widens a time that precedes its log. Its `rest` can then select too much on a node that retains more. */
+function isWithinTimes(timestamp: number, { since, until }: Search['query']): boolean {
+  return (since?.kind !== 'time' || timestamp >= since.time) && (until?.kind !== 'time' || timestamp < until.time);
 }
 
 /** The query for the page after the line `last`. It ignores the transactions from `untilOffset` on. */

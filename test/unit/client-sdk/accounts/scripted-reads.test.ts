@@ -69,6 +69,22 @@ describe('account reads', () => {
     assert.deepEqual(ranges, [[undefined, undefined], [5, 9].map((offset) => ({ kind: 'offset', offset }))]);
   });
 
+  test('a search keeps its times when a node that lacks their offsets has widened the rest', async () => {
+    const entry = { index: 1, digest: new Uint8Array(32) };
+    const transaction = Uint8Array.of(0x7a, 3, 0x0a, 1, 0x74);
+    const fields = { entry, transaction, outcome: new Uint8Array(0), assets: [], reversedBy: undefined };
+    const transactions = [1, 2, 3].map((offset) => ({ ...fields, offset, timestamp: 100 * offset }));
+    cluster.node('n1').accountReadScript = (query) =>
+      query.kind === 'transactions' && query.since?.kind === 'time'
+        ? { kind: 'transactions', transactions: [], rest: { since: 1, until: 4 } }
+        : { kind: 'transactions', transactions, rest: undefined };
+    const found = await collect(accounts.transactions({ since: new Date(200), until: new Date(300) }));
+    assert.deepEqual(
+      found.map(({ offset }) => offset),
+      [2],
+    );
+  });
+
   test('a query that a node does not know goes to the others, and then is NOT_FINALIZED', async () => {
     for (const read of [() => accounts.transaction('k'), () => accounts.getHold('h'), () => accounts.totals({ asOf: 1 })])
       await assert.rejects(read(), { code: 'NOT_FINALIZED', attempts: 3, message: /past reports are not enabled/ });
