@@ -1,9 +1,9 @@
 // The filter of a tail: its encoder, and its predicate. The predicate reads only the leading fields of a transaction
-// and the account ids and tags of its outcome, so a node can scan a long log cheaply.
+// and the account ids, caller and tags of its outcome, so a node can scan a long log cheaply.
 
 import { ledgerline } from '#gen/client.js';
 import { splitTags } from '../model/annotations.ts';
-import type { Outcome } from '../model/outcome.ts';
+import type { Outcome, OutcomeAccount } from '../model/outcome.ts';
 import { requestedTags } from './account-annotations.ts';
 import { decodeTags, encodeTags } from './account-tags.ts';
 import type { WireFilter } from './messages.ts';
@@ -21,29 +21,53 @@ export const FILTER_VALUES_MAX = 256;
 const LOCK_MODE_BYTES = 2;
 const READ_MODE = 2;
 
-/** Takes a transaction with its tag and length. It calls `outcome` only for a condition on accounts or tags. */
+/** Takes a transaction with its tag and length. It calls `outcome` only for a condition on accounts, callers or tags. */
 export type FilterPredicate = (transaction: Uint8Array, outcome: () => Outcome | undefined) => boolean;
 
-export function encodeFilter({ types, headers, lockPrefixes, accounts = [], tags = '' }: WireFilter): Buffer {
-  const lists = { types: [...types], headers: [...headers], lockPrefixes: [...lockPrefixes], accounts: [...accounts] };
-  return asBuffer(v1.TailFilter.encode({ ...lists, tags: requestedTags.encode(tags, 'tags') as object[] }).finish());
+export function encodeFilter(filter: WireFilter): Buffer {
+  const { types, headers, lockPrefixes, accounts = [], tags = '', callers = [], accountPrefixes = [], declined } = filter;
+  const message = {
+    types: [...types],
+    headers: [...headers],
+    lockPrefixes: [...lockPrefixes],
+    accounts: [...accounts],
+    tags: requestedTags.encode(tags, 'tags') as object[],
+    callers: [...callers],
+    accountPrefixes: [...accountPrefixes],
+    ...(declined && { declined }),
+  };
+  return asBuffer(v1.TailFilter.encode(message).finish());
 }
 
 /** The predicate that accepts the transactions which meet all conditions of the filter. */
 export function filterPredicate(filter: WireFilter): FilterPredicate {
   const hasFields = fieldsPredicate(filter);
   const accounts = new Set(filter.accounts?.map(byteStringOf));
+  const prefixes = filter.accountPrefixes?.map(byteStringOf) ?? [];
+  const callers = new Set(filter.callers?.map(byteStringOf));
   const tags = decodeTags(filter.tags ?? '').map((one) => encodeTags([one]));
-  if (accounts.size === 0 && tags.length === 0) return hasFields;
+  if (accounts.size + prefixes.length + callers.size + tags.length === 0) return hasFields;
   const isAnswer = fieldsPredicate({ types: [ANSWER_TYPE], headers: [], lockPrefixes: [] });
+  const isListed = ({ id }: Account): boolean => accounts.has(id);
+  const hasPrefix = ({ id }: Account): boolean => prefixes.some((prefix) => id.startsWith(prefix));
   return (transaction, outcomeOf) => {
     const outcome = hasFields(transaction) ? outcomeOf() : undefined;
-    if (outcome === undefined || (accounts.size > 0 && !outcome.accounts.some(({ id }) => accounts.has(id)))) return false;
+    if (outcome === undefined) return false;
+    if (callers.size > 0 && (outcome.caller === undefined || !callers.has(outcome.caller))) return false;
+    const touched = filter.declined && outcome.decline !== undefined ? attemptedAccounts(outcome) : outcome.accounts;
+    if ((accounts.size > 0 && !touched.some(isListed)) || (prefixes.length > 0 && !touched.some(hasPrefix))) return false;
     if (tags.length === 0) return true;
+    // A decline matches only on request, so that a reader cannot mistake it for the payment. So does an answer.
+    if (outcome.decline !== undefined && !filter.declined) return false;
     const own = splitTags(outcome.tags);
-    // A decline never matches, so that a reader cannot mistake it for the payment. Nor does an unlisted answer.
-    return outcome.decline === undefined && tags.every((one) => own.includes(one)) && (filter.types.length > 0 || !isAnswer(transaction));
+    return tags.every((one) => own.includes(one)) && (filter.types.length > 0 || !isAnswer(transaction));
   };
+}
+
+type Account = Pick<OutcomeAccount, 'id'>;
+
+function attemptedAccounts({ attempted }: Outcome): readonly Account[] {
+  return attempted === undefined ? [] : [{ id: attempted.from }, { id: attempted.to }].filter(({ id }) => id !== '');
 }
 
 function fieldsPredicate(filter: WireFilter): (transaction: Uint8Array) => boolean {

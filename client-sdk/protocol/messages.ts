@@ -1,5 +1,6 @@
 // The types of the submit and tail streams, whose codecs are hand-written. Field meanings are in client.proto.
 
+import type { ByteString } from '../model/bytes.ts';
 import type { WireRefusal } from './codec-parts.ts';
 import type { ClientHello, ServerHello } from './hello.ts';
 
@@ -92,6 +93,8 @@ export interface TailRequest {
   readonly filter: WireFilter | undefined;
   /** Asks the node to omit the data and the deltas of each transaction. */
   readonly omitData?: boolean;
+  /** Asks the node for `TailBatch.assets`. */
+  readonly assets?: boolean;
 }
 
 /** Selects the transactions that meet all conditions. An empty list imposes no condition. */
@@ -103,6 +106,18 @@ export interface WireFilter {
   readonly accounts?: readonly string[];
   /** See `EncodedTags`. */
   readonly tags?: string;
+  /** Absent if empty. */
+  readonly callers?: readonly string[];
+  /** Absent if empty. */
+  readonly accountPrefixes?: readonly string[];
+  /** A decline matches the conditions on accounts and tags by its attempted leg and its tags. */
+  readonly declined?: boolean;
+}
+
+/** The asset of the account `id`. */
+export interface WireAccountAsset {
+  readonly id: ByteString;
+  readonly asset: ByteString;
 }
 
 /** The range that a batch of a filtered tail covers: from `fromOffset` to the end of its entry. */
@@ -124,6 +139,10 @@ export interface TailBatch {
   readonly selection: WireSelection | undefined;
   /** The encoded `AccountOutcome` of each transaction, empty if it has none. Absent if all would be empty. */
   readonly outcomes?: readonly Uint8Array[] | undefined;
+  /** If requested: one for each account of a leg or hold in `outcomes`. Absent if there are none. */
+  readonly assets?: readonly WireAccountAsset[];
+  /** Only for a scoped caller. An empty `keyPrefix` owns no key. */
+  readonly scope?: { readonly keyPrefix: ByteString };
   /**
    * The concatenated transactions with their tags and lengths: the server's `batchTransactions(payload)`. When decoded,
    * this is a subarray of the message.

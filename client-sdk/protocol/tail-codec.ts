@@ -2,12 +2,13 @@
 import { decodeServerHello, encodeClientHello, helloParts } from './codec-parts.ts';
 import { digestOf } from './fields.ts';
 import { encodeFilter } from './filter.ts';
-import type { TailBatch, TailMessage, TailRequest, WireSelection } from './messages.ts';
+import type { TailBatch, TailMessage, TailRequest, WireAccountAsset, WireSelection } from './messages.ts';
 import { TRANSACTION_TAG } from './stream-codec.ts';
 import {
   bytesField,
   checkUint,
   checkUint32,
+  latin1,
   MessageParts,
   numberField,
   tag,
@@ -30,17 +31,21 @@ const F5_VARINT = tag(5, WIRE_VARINT);
 const F5_BYTES = tag(5, WIRE_BYTES);
 const F6_VARINT = tag(6, WIRE_VARINT);
 const F6_BYTES = tag(6, WIRE_BYTES);
+const F7_VARINT = tag(7, WIRE_VARINT);
 const F7_BYTES = tag(7, WIRE_BYTES);
 const F8_BYTES = tag(8, WIRE_BYTES);
+const F9_BYTES = tag(9, WIRE_BYTES);
+const F10_BYTES = tag(10, WIRE_BYTES);
 
 export function encodeTailRequest(request: TailRequest): Buffer {
   const hello = request.hello === undefined ? undefined : encodeClientHello(request.hello);
   const filter = request.filter === undefined ? undefined : encodeFilter(request.filter);
   const to = request.toOffset ?? 0;
   const omitData = request.omitData ? 1 : 0;
+  const assets = request.assets ? 1 : 0;
   let bytes = hello === undefined ? 0 : bytesField(hello.length);
   if (filter !== undefined) bytes += bytesField(filter.length);
-  bytes += numberField(checkUint32(request.partition, 'partition')) + numberField(omitData);
+  bytes += numberField(checkUint32(request.partition, 'partition')) + numberField(omitData) + numberField(assets);
   bytes += numberField(checkUint(request.fromOffset, 'from_offset')) + numberField(checkUint(to, 'to_offset'));
   const writer = new WireWriter(bytes);
   if (hello !== undefined) writer.bytes(F1_BYTES, hello);
@@ -49,6 +54,7 @@ export function encodeTailRequest(request: TailRequest): Buffer {
   writer.number(F4_VARINT, to);
   if (filter !== undefined) writer.bytes(F5_BYTES, filter);
   writer.number(F6_VARINT, omitData);
+  writer.number(F7_VARINT, assets);
   return writer.done();
 }
 
@@ -68,6 +74,29 @@ function decodeSelection(bytes: Uint8Array): WireSelection {
     else reader.skip(fieldTag);
   }
   return { fromOffset, positions };
+}
+
+function decodeAsset(reader: WireReader): WireAccountAsset {
+  let id = '';
+  let asset = '';
+  while (!reader.isAtEnd) {
+    const fieldTag = reader.varint();
+    if (fieldTag === F1_BYTES) id = latin1(reader.view());
+    else if (fieldTag === F2_BYTES) asset = latin1(reader.view());
+    else reader.skip(fieldTag);
+  }
+  return { id, asset };
+}
+
+function decodeScope(bytes: Uint8Array): NonNullable<TailBatch['scope']> {
+  const reader = new WireReader(bytes);
+  let keyPrefix = '';
+  while (!reader.isAtEnd) {
+    const fieldTag = reader.varint();
+    if (fieldTag === F1_BYTES) keyPrefix = latin1(reader.view());
+    else reader.skip(fieldTag);
+  }
+  return { keyPrefix };
 }
 
 export function decodeTailMessage(bytes: Uint8Array): TailMessage {
@@ -107,6 +136,8 @@ function decodeBatch(reader: WireReader): TailBatch {
   const runs: Uint8Array[] = [];
   const outcomes: Uint8Array[] = [];
   const selectionParts = new MessageParts('a selection');
+  const scopeParts = new MessageParts('a scope');
+  const assets: WireAccountAsset[] = [];
   let firstOffset = 0;
   let index = 0;
   let term = 0;
@@ -127,6 +158,8 @@ function decodeBatch(reader: WireReader): TailBatch {
     else if (fieldTag === F5_VARINT) count = reader.uint32();
     else if (fieldTag === F6_BYTES) digestBytes = reader.view();
     else if (fieldTag === F7_BYTES) selectionParts.read(reader);
+    else if (fieldTag === F9_BYTES) assets.push(decodeAsset(reader.field()));
+    else if (fieldTag === F10_BYTES) scopeParts.read(reader);
     else reader.skip(fieldTag);
   }
   if (firstOffset < 1 || count < 1) throw new WireError('a batch has no first offset or no count');
@@ -137,7 +170,9 @@ function decodeBatch(reader: WireReader): TailBatch {
   if (transactions.length === 0 && selection === undefined) throw new WireError('a batch has no transactions');
   if (selection !== undefined && (selection.fromOffset > firstOffset || (selection.positions.at(-1) ?? 0) >= count))
     throw new WireError('the selection is outside its batch');
-  return withOutcomes({ firstOffset, index, term, timestamp, count, digest, selection, transactions }, outcomes);
+  const scope = scopeParts.decode(decodeScope);
+  const batch = withOutcomes({ firstOffset, index, term, timestamp, count, digest, selection, transactions }, outcomes);
+  return assets.length === 0 && scope === undefined ? batch : { ...batch, ...(assets.length > 0 && { assets }), ...(scope && { scope }) };
 }
 
 function withOutcomes(batch: TailBatch, outcomes: readonly Uint8Array[]): TailBatch {

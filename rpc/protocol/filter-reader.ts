@@ -19,18 +19,30 @@ const PACKED_HEADERS_TAG = tag(2, WIRE_BYTES);
 const LOCK_PREFIXES_TAG = tag(3, WIRE_BYTES);
 const ACCOUNTS_TAG = tag(4, WIRE_BYTES);
 const TAGS_TAG = tag(5, WIRE_BYTES);
+const CALLERS_TAG = tag(6, WIRE_BYTES);
+const ACCOUNT_PREFIXES_TAG = tag(7, WIRE_BYTES);
+const DECLINED_TAG = tag(8, WIRE_VARINT);
 
 /** Merges the occurrences of a TailFilter. Fails at the first value above the limit, before it decodes the rest. */
 export class FilterReader {
   #filter: { readonly types: string[]; readonly headers: number[]; readonly lockPrefixes: Uint8Array[] } | undefined;
   readonly #accounts: string[] = [];
   readonly #tags: WireTag[] = [];
+  readonly #callers: string[] = [];
+  readonly #accountPrefixes: string[] = [];
+  #declined = false;
 
   /** The merged filter, or `undefined` if the message had none. Throws WireError. */
   get merged(): WireFilter | undefined {
     if (this.#filter === undefined) return undefined;
-    const filter = this.#accounts.length === 0 ? this.#filter : { ...this.#filter, accounts: this.#accounts };
-    return this.#tags.length === 0 ? filter : { ...filter, tags: checkedTags(this.#tags) };
+    return {
+      ...this.#filter,
+      ...(this.#accounts.length > 0 && { accounts: this.#accounts }),
+      ...(this.#tags.length > 0 && { tags: checkedTags(this.#tags) }),
+      ...(this.#callers.length > 0 && { callers: this.#callers }),
+      ...(this.#accountPrefixes.length > 0 && { accountPrefixes: this.#accountPrefixes }),
+      ...(this.#declined && { declined: true }),
+    };
   }
 
   /** Reads one occurrence. Throws WireError. */
@@ -45,6 +57,9 @@ export class FilterReader {
       else if (fieldTag === LOCK_PREFIXES_TAG) append(lockPrefixes, reader.view());
       else if (fieldTag === ACCOUNTS_TAG) append(this.#accounts, textOf(reader.view(), 'an account'));
       else if (fieldTag === TAGS_TAG) append(this.#tags, readTag(reader.field()));
+      else if (fieldTag === CALLERS_TAG) append(this.#callers, textOf(reader.view(), 'a caller'));
+      else if (fieldTag === ACCOUNT_PREFIXES_TAG) append(this.#accountPrefixes, textOf(reader.view(), 'an account prefix'));
+      else if (fieldTag === DECLINED_TAG) this.#declined = reader.boolean();
       else reader.skip(fieldTag);
     }
   }

@@ -16,9 +16,11 @@ import {
   varintBytes,
   WIRE_BYTES,
   WIRE_VARINT,
+  type WireAccountAsset,
   WireReader,
   type WireSelection,
   WireWriter,
+  writeLatin1,
   writeVarint,
 } from '#protocol';
 import { FilterReader } from './filter-reader.ts';
@@ -35,8 +37,11 @@ const F5_VARINT = tag(5, WIRE_VARINT);
 const F5_BYTES = tag(5, WIRE_BYTES);
 const F6_VARINT = tag(6, WIRE_VARINT);
 const F6_BYTES = tag(6, WIRE_BYTES);
+const F7_VARINT = tag(7, WIRE_VARINT);
 const F7_BYTES = tag(7, WIRE_BYTES);
 const F8_BYTES = tag(8, WIRE_BYTES);
+const F9_BYTES = tag(9, WIRE_BYTES);
+const F10_BYTES = tag(10, WIRE_BYTES);
 
 export function decodeTailRequest(bytes: Uint8Array): TailRequest {
   const reader = new WireReader(bytes);
@@ -45,6 +50,7 @@ export function decodeTailRequest(bytes: Uint8Array): TailRequest {
   let fromOffset = 0;
   let toOffset = 0;
   let omitData = false;
+  let assets = false;
   const filter = new FilterReader();
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
@@ -54,6 +60,7 @@ export function decodeTailRequest(bytes: Uint8Array): TailRequest {
     else if (fieldTag === F4_VARINT) toOffset = reader.varint();
     else if (fieldTag === F5_BYTES) filter.read(reader.field());
     else if (fieldTag === F6_VARINT) omitData = reader.boolean();
+    else if (fieldTag === F7_VARINT) assets = reader.boolean();
     else reader.skip(fieldTag);
   }
   return {
@@ -63,6 +70,7 @@ export function decodeTailRequest(bytes: Uint8Array): TailRequest {
     toOffset: toOffset === 0 ? undefined : toOffset,
     filter: filter.merged,
     ...(omitData && { omitData }),
+    ...(assets && { assets }),
   };
 }
 
@@ -91,6 +99,30 @@ function outcomesBytes(outcomes: readonly Uint8Array[]): number {
   return bytes;
 }
 
+function textBytes(text: string): number {
+  return text === '' ? 0 : bytesField(text.length);
+}
+
+function writeText(writer: WireWriter, fieldTag: number, text: string): void {
+  if (text === '') return;
+  writer.head(fieldTag, text.length);
+  writer.at = writeLatin1(writer.buffer, writer.at, text);
+}
+
+function assetsBytes(assets: readonly WireAccountAsset[]): number {
+  let bytes = 0;
+  for (const { id, asset } of assets) bytes += bytesField(textBytes(id) + textBytes(asset));
+  return bytes;
+}
+
+function writeAssets(writer: WireWriter, assets: readonly WireAccountAsset[]): void {
+  for (const { id, asset } of assets) {
+    writer.head(F9_BYTES, textBytes(id) + textBytes(asset));
+    writeText(writer, F1_BYTES, id);
+    writeText(writer, F2_BYTES, asset);
+  }
+}
+
 function batchBytes(batch: TailBatch): number {
   return (
     numberField(checkUint(batch.firstOffset, 'first_offset')) +
@@ -101,6 +133,8 @@ function batchBytes(batch: TailBatch): number {
     (batch.digest === undefined ? 0 : bytesField(batch.digest.length)) +
     (batch.selection === undefined ? 0 : bytesField(selectionBytes(batch.selection))) +
     (batch.outcomes === undefined ? 0 : outcomesBytes(batch.outcomes)) +
+    (batch.assets === undefined ? 0 : assetsBytes(batch.assets)) +
+    (batch.scope === undefined ? 0 : bytesField(textBytes(batch.scope.keyPrefix))) +
     batch.transactions.length
   );
 }
@@ -129,6 +163,11 @@ export function encodeTailMessage(message: TailMessage): Buffer {
     if (batch.selection !== undefined) writeSelection(writer, batch.selection);
     // Outcomes come first, because released clients assume that only transactions follow the first transaction.
     if (batch.outcomes !== undefined) for (const outcome of batch.outcomes) writer.bytes(F8_BYTES, outcome);
+    if (batch.assets !== undefined) writeAssets(writer, batch.assets);
+    if (batch.scope !== undefined) {
+      writer.head(F10_BYTES, textBytes(batch.scope.keyPrefix));
+      writeText(writer, F1_BYTES, batch.scope.keyPrefix);
+    }
     writer.raw(batch.transactions);
   }
   return writer.done();
