@@ -100,6 +100,9 @@ export type SubmittedOperation<Hold, Key> =
       readonly read: readonly string[];
       readonly manage: readonly string[];
       readonly force: readonly string[];
+      readonly readTags: readonly string[];
+      readonly readKeys: readonly string[];
+      readonly holdsMax?: number | undefined;
     }
   | {
       readonly kind: 'revoke';

@@ -17,6 +17,8 @@ export const NAME_BYTES_MAX = 64;
 /** The limits of all lists of one grant together. With them, the grants of a partition fit in one message. */
 export const GRANT_PATTERNS_MAX = 256;
 export const GRANT_PATTERN_BYTES_MAX = 8 * 1024;
+/** The largest value of a field of the type `count`. */
+export const COUNT_VALUE_MAX = 2 ** 32 - 1;
 /** The encoding of the limit `null`. */
 export const NO_LIMIT = 'none';
 /** The members of a field of the type `bounds`, which are numbered from 1. */
@@ -26,7 +28,7 @@ export const BOUND_NAMES = ['eq', 'gte', 'lte'] as const;
  * A new type needs a case in the generator, the SDK's validation, the writer, the parser and the HTTP schemas. A `flag`
  * is always optional, and false equals absent. A `duration` is in milliseconds, and a `time` in milliseconds since
  * 1970. A `key` is an idempotency key. `bounds` are one to three signed amounts. `patterns` are a list of account ids
- * and prefixes, and an empty list equals absent.
+ * and prefixes, `names` a list of key prefixes, and `tagNames` a list of tag names. An empty list equals absent.
  */
 export type FieldType =
   | 'accountId'
@@ -34,6 +36,9 @@ export type FieldType =
   | 'asset'
   | 'name'
   | 'patterns'
+  | 'names'
+  | 'tagNames'
+  | 'count'
   | 'amount'
   | 'signedAmount'
   | 'bounds'

@@ -9,6 +9,7 @@ import {
   ASSET_BYTES_MAX,
   absentValue,
   BOUND_NAMES,
+  COUNT_VALUE_MAX,
   type Field,
   type FieldValue,
   HOLD_EXPIRY_MS_MAX,
@@ -22,7 +23,7 @@ import {
   withTypesFirst,
 } from './account-fields.ts';
 import { byOperation, OPERATION_FIELDS, OPERATIONS, type OperationKind } from './account-operations.ts';
-import { checkedTime, unzigzag } from './account-tags.ts';
+import { checkedTime, isTagName, TAG_NAME_RULE, unzigzag } from './account-tags.ts';
 import { GENERATED_KEY_BYTES, KEY_BYTES_MAX } from './codec-parts.ts';
 import type { WireKey } from './messages.ts';
 import { type ByteString, textOfBytes, type WireAccountOperation } from './messages-accounts.ts';
@@ -52,7 +53,11 @@ const LAYOUTS: readonly Layout[] = Object.values(
 );
 
 function isVarint({ type }: Field): boolean {
-  return type === 'flag' || type === 'duration' || type === 'time' || type === 'enum';
+  return type === 'flag' || type === 'count' || type === 'duration' || type === 'time' || type === 'enum';
+}
+
+function isList({ type }: Field): boolean {
+  return type === 'patterns' || type === 'names' || type === 'tagNames';
 }
 
 /** The encoded fields of one operation, by field number. The last occurrence of a field wins. */
@@ -63,7 +68,7 @@ class Occurrences {
   readonly #values: (number | undefined)[] = [];
   readonly #ends: (number | undefined)[] = [];
   readonly #keyTags: (number | undefined)[] = [];
-  /** Patterns, or bounds in the order of `BOUND_NAMES`. */
+  /** The items of a list, or bounds in the order of `BOUND_NAMES`. */
   readonly #lists: (ByteString[] | undefined)[] = [];
 
   constructor(layout: Layout, bytes: Uint8Array) {
@@ -78,7 +83,7 @@ class Occurrences {
       if (field === undefined) throw unknownField(`the ${this.layout.kind}`, fieldTag);
       if (field.type === 'key') this.#mergeKey(reader.field(), field);
       else if (field.type === 'bounds') this.#mergeBounds(reader.field(), field);
-      else if (field.type === 'patterns') this.#appendPattern(reader.view(), field);
+      else if (isList(field)) this.#appendItem(reader.view(), field);
       else if (!isVarint(field)) this.#readText(reader, field);
       else this.#values[field.number] = field.type === 'flag' ? Number(reader.boolean()) : reader.varint();
     }
@@ -116,15 +121,18 @@ class Occurrences {
     }
   }
 
-  #appendPattern(bytes: Uint8Array, field: Field): void {
-    const patterns = this.list(field);
-    this.#lists[field.number] = patterns;
-    patterns.push(parseText(field, checkUtf8(field, bytes), ACCOUNT_ID_BYTES_MAX));
+  #appendItem(bytes: Uint8Array, field: Field): void {
+    const items = this.list(field);
+    this.#lists[field.number] = items;
+    const item = parseText(field, checkUtf8(field, bytes), field.type === 'names' ? NAME_BYTES_MAX : ACCOUNT_ID_BYTES_MAX);
+    if (field.type === 'tagNames' && !isTagName(item)) throw new WireError(`${quoted(field)} has ${shown(item)}: expected ${TAG_NAME_RULE}`);
+    items.push(item);
   }
 
   /** An empty string and the enum value 0 are absent too. */
-  isAbsent({ number, type }: Field): boolean {
-    if (type === 'bounds' || type === 'patterns') return this.#lists[number] === undefined;
+  isAbsent(field: Field): boolean {
+    const { number, type } = field;
+    if (type === 'bounds' || isList(field)) return this.#lists[number] === undefined;
     const value = this.#values[number];
     return value === undefined || (type === 'enum' && value === 0) || (type !== 'key' && value === this.#ends[number]);
   }
@@ -201,6 +209,8 @@ function parsedValue(field: Field, found: Occurrences): FieldValue {
     case 'name':
       return parseText(field, found.view(field), NAME_BYTES_MAX);
     case 'patterns':
+    case 'names':
+    case 'tagNames':
       return found.list(field);
     case 'metadata': {
       const metadata = parseText(field, found.view(field), ACCOUNT_METADATA_BYTES_MAX);
@@ -219,6 +229,11 @@ function parsedValue(field: Field, found: Occurrences): FieldValue {
     }
     case 'flag':
       return found.varint(field) === 1;
+    case 'count': {
+      const count = found.varint(field);
+      if (count > COUNT_VALUE_MAX) throw new WireError(`${quoted(field)} is ${count}: expected at most 2^32 - 1`);
+      return count;
+    }
     case 'duration': {
       const ms = found.varint(field);
       if (ms > HOLD_EXPIRY_MS_MAX) throw new WireError(`${quoted(field)} is ${ms}: expected at most 2^52`);
@@ -283,7 +298,7 @@ function quoted({ name }: Pick<Field, 'name'>): string {
   return `\`${protoName(name)}\``;
 }
 
-/** Quotes an invalid number for an error message, truncated to 48 bytes. */
+/** Quotes an invalid value for an error message, truncated to 48 bytes. */
 function shown(text: ByteString): string {
   return JSON.stringify(textOfBytes(text.length > 48 ? `${text.slice(0, 48)}...` : text));
 }

@@ -31,6 +31,8 @@ function encoded(field: Field, operation: WireAccountOperation): Encoded {
     case 'signedAmount':
       return amountText(value as bigint);
     case 'patterns':
+    case 'names':
+    case 'tagNames':
       return value as readonly ByteString[];
     case 'bounds':
       return BOUND_NAMES.map((name, at) => shortField(at + 1, String((value as AmountBounds)[name] ?? ''))).join('');
@@ -38,6 +40,7 @@ function encoded(field: Field, operation: WireAccountOperation): Encoded {
       return String(value ?? NO_LIMIT);
     case 'flag':
       return value ? 1 : undefined;
+    case 'count':
     case 'duration':
       return Number(value);
     case 'time':

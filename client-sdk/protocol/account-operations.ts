@@ -311,24 +311,48 @@ function patterns(number: number, doc: string): FieldDescription {
   return { number, type: 'patterns', default: [], doc };
 }
 
+const WRITE_RIGHTS = ['debit', 'credit', 'manage', 'force'];
+
 const GRANT: OperationDescription = {
   number: 11,
   input: 'AccountGrantInput',
-  doc: 'The rights of a caller with the role scoped in one partition. It replaces the grant of that name, and needs the role admin. A pattern is an account id, or a prefix followed by `*`. The lists are empty by default, and together have at most 256 patterns and 8 KiB.',
+  doc: 'The rights of a caller with the role scoped in one partition. It replaces the grant of that name, and needs the role admin. A pattern is an account id, or a prefix followed by `*`. The lists are empty by default, and together have at most 256 entries and 8 KiB.',
   fields: {
     name: { number: 1, type: 'name', doc: "The name of the caller's certificate or token: 1 to 64 bytes of UTF-8." },
     keyPrefix: {
       number: 2,
       type: 'name',
-      doc: 'The beginning of every idempotency key and hold id of the caller: 1 to 64 bytes of UTF-8.',
+      default: '',
+      doc: 'The beginning of every idempotency key and hold id of the caller: at most 64 bytes of UTF-8. If it is absent or empty, the caller owns no key or hold and cannot write, which needs cluster format 4.',
     },
     debit: patterns(3, 'The accounts that its legs and holds may debit.'),
     credit: patterns(4, 'The accounts that its legs and holds may credit.'),
     read: patterns(5, 'The accounts whose balances, settings and history it may read.'),
     manage: patterns(6, 'The accounts that it may open and update.'),
     force: patterns(7, 'The accounts whose limits and status it may override or, with `manage`, change.'),
+    readTags: {
+      number: 8,
+      type: 'tagNames',
+      default: [],
+      doc: 'The names of the tags that it may read and search on the transactions of others that touch a readable account. It needs cluster format 4.',
+    },
+    readKeys: {
+      number: 9,
+      type: 'names',
+      default: [],
+      doc: 'Key prefixes of 1 to 64 bytes, without `*`, whose transactions and holds it may read like its own. It allows no write, and needs cluster format 4.',
+    },
+    holdsMax: {
+      number: 10,
+      type: 'count',
+      optional: true,
+      doc: 'A new hold of the caller is refused while this many open holds have its key prefix. It needs cluster format 4. Default: no limit.',
+    },
   },
-  check(values) {
+  check(values, quote) {
+    const write = WRITE_RIGHTS.find((right) => (values[right] as readonly string[]).length > 0);
+    if (write !== undefined && values.keyPrefix === '')
+      return `${quote(write)} needs ${quote('keyPrefix')}: a caller without a key prefix cannot write`;
     const all = Object.values(values).filter(Array.isArray).flat();
     const bytes = all.join('').length;
     if (all.length <= GRANT_PATTERNS_MAX && bytes <= GRANT_PATTERN_BYTES_MAX) return undefined;

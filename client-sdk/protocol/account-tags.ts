@@ -22,6 +22,7 @@ export const TAGS_TAG = tag(13, WIRE_BYTES);
 const NAME_TAG = tag(1, WIRE_BYTES);
 const VALUE_TAG = tag(2, WIRE_BYTES);
 const SEPARATOR = /[:=]/;
+export const TAG_NAME_RULE = `a name of 1 to ${TAG_NAME_BYTES_MAX} bytes, without ':' or '='`;
 
 export interface WireTag {
   readonly name: ByteString;
@@ -42,8 +43,7 @@ export function checkedTags(tags: readonly WireTag[]): EncodedTags {
   for (let count = 0; count < tags.length; count++) {
     const next = tags[count] as WireTag;
     const { name, value } = next;
-    if (name.length < 1 || name.length > TAG_NAME_BYTES_MAX || SEPARATOR.test(name))
-      throw tagError(name, `needs a name of 1 to ${TAG_NAME_BYTES_MAX} bytes, without ':' or '='`);
+    if (!isTagName(name)) throw tagError(name, `needs ${TAG_NAME_RULE}`);
     if (value.length < 1 || value.length > TAG_VALUE_BYTES_MAX)
       throw tagError(name, `has a value of ${value.length} bytes: expected 1 to ${TAG_VALUE_BYTES_MAX}`);
     let at = count;
@@ -56,6 +56,10 @@ export function checkedTags(tags: readonly WireTag[]): EncodedTags {
     sorted[at] = next;
   }
   return encodeTags(sorted);
+}
+
+export function isTagName(name: ByteString): boolean {
+  return name.length >= 1 && name.length <= TAG_NAME_BYTES_MAX && !SEPARATOR.test(name);
 }
 
 function tagError(name: ByteString, problem: string): WireError {

@@ -228,6 +228,9 @@ const grant = message({
   read: patterns,
   manage: patterns,
   force: patterns,
+  readTags: repeated(byteString),
+  readKeys: repeated(byteString),
+  holdsMax: optionalKey(optional(uint32)),
 });
 export type WireGrant = ValueOf<typeof grant>;
 

@@ -21,6 +21,7 @@ import {
   type GrantFields,
   HOLD_STATES,
   type HoldState,
+  isExtendedGrant,
   RIGHTS,
 } from '../vocabulary/accounts.ts';
 import { assert, defined, unreachable } from '../vocabulary/assert.ts';
@@ -39,6 +40,7 @@ const KIND_INDEXED_HOLD = 13;
 export const KIND_OPERATION_DECLINE = 14;
 const KIND_GRANT = 15;
 const KIND_REVOKE = 16;
+const KIND_EXTENDED_GRANT = 17;
 
 /** How much longer a revision is than a change. */
 export const REVISION_EXTRA_BYTES = 24;
@@ -89,7 +91,7 @@ export function writePosting(writer: ByteWriter, posting: Posting): void {
     writer.u32(from);
     writer.u32(to);
     writer.u128(amount);
-    writeExpiry(writer, expiresAt);
+    writeOptional(writer, expiresAt);
     writer.text(id);
   } else if (posting.kind === 'date' || posting.kind === 'close') {
     writer.u8(posting.kind === 'date' ? KIND_DATE : KIND_CLOSE);
@@ -104,7 +106,7 @@ export function writePosting(writer: ByteWriter, posting: Posting): void {
     writer.u128(posting.amount);
     if (posting.kind === 'change') return;
     writer.u128(posting.captured);
-    writeExpiry(writer, posting.expiresAt);
+    writeOptional(writer, posting.expiresAt);
   } else if (posting.kind === 'reversed') {
     writer.u8(KIND_REVERSED);
     writer.u64(posting.offset);
@@ -118,19 +120,24 @@ export function writePosting(writer: ByteWriter, posting: Posting): void {
   } else unreachable(posting);
 }
 
+/** A grant that cluster format 3 can store has the same bytes in every format. */
 function writeGrant(writer: ByteWriter, grant: GrantFields): void {
-  writer.u8(KIND_GRANT);
+  const isExtended = isExtendedGrant(grant);
+  writer.u8(isExtended ? KIND_EXTENDED_GRANT : KIND_GRANT);
   writer.text(grant.name);
   writer.text(grant.keyPrefix);
-  for (const right of RIGHTS) {
-    writer.u16(grant[right].length);
-    for (const pattern of grant[right]) writer.text(pattern);
+  for (const name of isExtended ? ([...RIGHTS, 'readTags', 'readKeys'] as const) : RIGHTS) {
+    writer.u16(grant[name].length);
+    for (const item of grant[name]) writer.text(item);
   }
+  if (isExtended) writeOptional(writer, grant.holdsMax);
 }
 
-function readGrant(reader: ByteReader): GrantFields {
+function readGrant(reader: ByteReader, kind: number): GrantFields {
   const list = (): ByteString[] => Array.from({ length: reader.u16() }, () => reader.text());
-  return { name: reader.text(), keyPrefix: reader.text(), debit: list(), credit: list(), read: list(), manage: list(), force: list() };
+  const base = { name: reader.text(), keyPrefix: reader.text(), debit: list(), credit: list(), read: list(), manage: list(), force: list() };
+  if (kind === KIND_GRANT) return { ...base, readTags: [], readKeys: [], holdsMax: undefined };
+  return { ...base, readTags: list(), readKeys: list(), holdsMax: readOptional(reader) };
 }
 
 function writeDecline(writer: ByteWriter, { reason, leg, account, operation }: Decline): void {
@@ -141,13 +148,13 @@ function writeDecline(writer: ByteWriter, { reason, leg, account, operation }: D
   if (operation !== undefined) writer.u16(operation);
 }
 
-function writeExpiry(writer: ByteWriter, expiresAt: number | undefined): void {
-  writer.u64(expiresAt === undefined ? 0 : expiresAt + 1);
+function writeOptional(writer: ByteWriter, value: number | undefined): void {
+  writer.u64(value === undefined ? 0 : value + 1);
 }
 
-function readExpiry(reader: ByteReader): number | undefined {
-  const expiry = reader.u64();
-  return expiry === 0 ? undefined : expiry - 1;
+function readOptional(reader: ByteReader): number | undefined {
+  const stored = reader.u64();
+  return stored === 0 ? undefined : stored - 1;
 }
 
 /** Throws if the posting is incomplete, or of an unknown kind. */
@@ -175,7 +182,7 @@ export function readPosting(reader: ByteReader): Posting {
     case KIND_HOLD:
     case KIND_INDEXED_HOLD: {
       const head = { digest: reader.raw(ID_BYTES), from: reader.u32(), to: reader.u32(), amount: reader.u128() };
-      return { kind: 'hold', hold: { ...head, expiresAt: readExpiry(reader), id: reader.text() }, isIndexed: kind === KIND_INDEXED_HOLD };
+      return { kind: 'hold', hold: { ...head, expiresAt: readOptional(reader), id: reader.text() }, isIndexed: kind === KIND_INDEXED_HOLD };
     }
     case KIND_DATE:
       return { kind: 'date', time: reader.i64() };
@@ -187,10 +194,11 @@ export function readPosting(reader: ByteReader): Posting {
     case KIND_REVISION: {
       const change = { digest: reader.raw(ID_BYTES), state: defined(HOLD_STATES[reader.u8()], 'a hold state'), amount: reader.u128() };
       if (kind === KIND_CHANGE) return { kind: 'change', ...change };
-      return { kind: 'revision', ...change, captured: reader.u128(), expiresAt: readExpiry(reader) };
+      return { kind: 'revision', ...change, captured: reader.u128(), expiresAt: readOptional(reader) };
     }
     case KIND_GRANT:
-      return { kind: 'grant', grant: readGrant(reader) };
+    case KIND_EXTENDED_GRANT:
+      return { kind: 'grant', grant: readGrant(reader, kind) };
     case KIND_REVOKE:
       return { kind: 'revoke', name: reader.text() };
     case KIND_REVERSED:

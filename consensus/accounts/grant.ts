@@ -12,8 +12,8 @@ export class Grant {
   readonly #ids: readonly ReadonlySet<ByteString>[];
   readonly #prefixes: readonly (readonly ByteString[])[];
 
-  constructor({ name, keyPrefix, debit, credit, read, manage, force }: GrantFields) {
-    this.fields = { name, keyPrefix, debit, credit, read, manage, force };
+  constructor({ name, keyPrefix, debit, credit, read, manage, force, readTags, readKeys, holdsMax }: GrantFields) {
+    this.fields = { name, keyPrefix, debit, credit, read, manage, force, readTags, readKeys, holdsMax };
     const lists = RIGHTS.map((right) => this.fields[right]);
     this.#ids = lists.map((patterns) => new Set(patterns));
     this.#prefixes = lists.map((patterns) => patterns.filter((pattern) => pattern.endsWith('*')).map((pattern) => pattern.slice(0, -1)));
@@ -30,14 +30,33 @@ export class Grant {
     return this.allows(right, byteString(bytes, start, end));
   }
 
-  /** Whether a named key or a hold id belongs to the caller. */
+  /** Whether a named key or a hold id belongs to the caller. A caller without a key prefix owns none. */
   owns(id: ByteString | Uint8Array): boolean {
-    return typeof id === 'string' ? id.startsWith(this.fields.keyPrefix) : this.ownsRange(id, 0, id.length);
+    const { keyPrefix } = this.fields;
+    return typeof id === 'string' ? keyPrefix !== '' && id.startsWith(keyPrefix) : this.ownsRange(id, 0, id.length);
   }
 
   /** Like `owns`, for the key in this range. */
   ownsRange(bytes: Uint8Array, start: number, end: number): boolean {
-    return hasPrefix(bytes, start, end, this.fields.keyPrefix);
+    const { keyPrefix } = this.fields;
+    return keyPrefix !== '' && hasPrefix(bytes, start, end, keyPrefix);
+  }
+
+  /** Whether the caller may read the transaction with this named key, or the hold with this id, like its own. */
+  readsKey(id: ByteString | Uint8Array): boolean {
+    if (typeof id !== 'string') return this.readsKeyRange(id, 0, id.length);
+    return this.owns(id) || this.fields.readKeys.some((prefix) => id.startsWith(prefix));
+  }
+
+  /** Like `readsKey`, for the key in this range. */
+  readsKeyRange(bytes: Uint8Array, start: number, end: number): boolean {
+    for (const prefix of this.fields.readKeys) if (hasPrefix(bytes, start, end, prefix)) return true;
+    return this.ownsRange(bytes, start, end);
+  }
+
+  /** Whether the caller may read this tag on a transaction of another caller that touches a readable account. */
+  readsTag(name: ByteString): boolean {
+    return this.fields.readTags.includes(name);
   }
 }
 

@@ -36,6 +36,11 @@ export type Right = (typeof RIGHTS)[number];
 
 export type GrantFields = Omit<Extract<AccountOperation, { readonly kind: 'grant' }>, 'kind'>;
 
+/** Whether the grant needs cluster format 4. */
+export function isExtendedGrant({ keyPrefix, readTags, readKeys, holdsMax }: GrantFields): boolean {
+  return keyPrefix === '' || readTags.length > 0 || readKeys.length > 0 || holdsMax !== undefined;
+}
+
 export interface AccountRequest {
   /**
    * Set if a transfer row can record the transaction. Prefer this field, because the other fields of the request and of

@@ -1,7 +1,7 @@
 // The request fields of each account operation, from its description. A valid value is an argument for the SDK.
 import type { AccountKey, AccountLegInput, AccountOpen } from '@ledgerline/client';
 import { z } from 'zod';
-import { type FieldDescription, isRequired, OPERATIONS, type OperationKind } from '#protocol';
+import { COUNT_VALUE_MAX, type FieldDescription, isRequired, OPERATIONS, type OperationKind } from '#protocol';
 import { accountId, amount, balanceLimit, base64, generatedKey, instant, list, metadata, signedAmount, text } from './fields.ts';
 import { Problem } from './problem.ts';
 import { enumerationSchema } from './response-schemas.ts';
@@ -36,7 +36,11 @@ function valueSchema(field: FieldDescription): z.ZodType {
     case 'name':
       return described(z.string());
     case 'patterns':
+    case 'names':
+    case 'tagNames':
       return described(list(z.string(), COUNT_MAX));
+    case 'count':
+      return described(z.int().min(0).max(COUNT_VALUE_MAX).meta({ format: 'int64' }));
     case 'metadata':
       return described(metadata);
     case 'amount':

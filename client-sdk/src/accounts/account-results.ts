@@ -48,7 +48,8 @@ export function accountOf(state: WireAccountState, offset: number): Account {
   });
 }
 
-export function grantOf({ name, keyPrefix, debit, credit, read, manage, force }: WireGrant): AccountGrant {
+/** A grant of cluster format 3 has only the fields that earlier releases accept. */
+export function grantOf({ name, keyPrefix, debit, credit, read, manage, force, readTags, readKeys, holdsMax }: WireGrant): AccountGrant {
   return {
     name: textOfBytes(name),
     keyPrefix: textOfBytes(keyPrefix),
@@ -57,6 +58,9 @@ export function grantOf({ name, keyPrefix, debit, credit, read, manage, force }:
     read: read.map(textOfBytes),
     manage: manage.map(textOfBytes),
     force: force.map(textOfBytes),
+    ...(readTags.length > 0 && { readTags: readTags.map(textOfBytes) }),
+    ...(readKeys.length > 0 && { readKeys: readKeys.map(textOfBytes) }),
+    ...(holdsMax !== undefined && { holdsMax }),
   };
 }
 

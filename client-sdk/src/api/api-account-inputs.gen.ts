@@ -171,13 +171,16 @@ export interface AccountRequire {
 /**
  * The rights of a caller with the role scoped in one partition. It replaces the grant of that name, and needs the role
  * admin. A pattern is an account id, or a prefix followed by `*`. The lists are empty by default, and together have at
- * most 256 patterns and 8 KiB.
+ * most 256 entries and 8 KiB.
  */
 export interface AccountGrantInput {
   /** The name of the caller's certificate or token: 1 to 64 bytes of UTF-8. */
   readonly name: string;
-  /** The beginning of every idempotency key and hold id of the caller: 1 to 64 bytes of UTF-8. */
-  readonly keyPrefix: string;
+  /**
+   * The beginning of every idempotency key and hold id of the caller: at most 64 bytes of UTF-8. If it is absent or
+   * empty, the caller owns no key or hold and cannot write, which needs cluster format 4.
+   */
+  readonly keyPrefix?: string | undefined;
   /** The accounts that its legs and holds may debit. */
   readonly debit?: readonly string[] | undefined;
   /** The accounts that its legs and holds may credit. */
@@ -188,6 +191,21 @@ export interface AccountGrantInput {
   readonly manage?: readonly string[] | undefined;
   /** The accounts whose limits and status it may override or, with `manage`, change. */
   readonly force?: readonly string[] | undefined;
+  /**
+   * The names of the tags that it may read and search on the transactions of others that touch a readable account. It
+   * needs cluster format 4.
+   */
+  readonly readTags?: readonly string[] | undefined;
+  /**
+   * Key prefixes of 1 to 64 bytes, without `*`, whose transactions and holds it may read like its own. It allows no
+   * write, and needs cluster format 4.
+   */
+  readonly readKeys?: readonly string[] | undefined;
+  /**
+   * A new hold of the caller is refused while this many open holds have its key prefix. It needs cluster format 4.
+   * Default: no limit.
+   */
+  readonly holdsMax?: number | undefined;
 }
 
 /** The removal of a grant. It needs the role admin, and changes nothing if there is no such grant. */

@@ -196,7 +196,7 @@ export interface AccountTree {
 export interface AccountGrant {
   /** The name of the caller's certificate or token. */
   readonly name: string;
-  /** The beginning of every idempotency key and hold id of the caller. */
+  /** The beginning of every idempotency key and hold id of the caller. If it is empty, the caller cannot write. */
   readonly keyPrefix: string;
   /** The accounts that its legs and holds may debit. */
   readonly debit: readonly string[];
@@ -208,6 +208,12 @@ export interface AccountGrant {
   readonly manage: readonly string[];
   /** The accounts whose limits and status it may override or, with `manage`, change. */
   readonly force: readonly string[];
+  /** The tags that it may read on the transactions of others that touch a readable account. Absent if there are none. */
+  readonly readTags?: readonly string[];
+  /** The key prefixes whose transactions and holds it may read like its own. Absent if there are none. */
+  readonly readKeys?: readonly string[];
+  /** A new hold is refused while this many open holds have its key prefix. Absent if there is no limit. */
+  readonly holdsMax?: number;
 }
 
 /** The options of `accounts.get()` for a past balance. */

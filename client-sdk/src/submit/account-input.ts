@@ -10,6 +10,7 @@ import {
   ASSET_BYTES_MAX,
   absentValue,
   BOUND_NAMES,
+  COUNT_VALUE_MAX,
   type Field,
   type FieldValue,
   HOLD_EXPIRY_MS_MAX,
@@ -20,6 +21,7 @@ import {
   withTypesFirst,
 } from '../../protocol/account-fields.ts';
 import { byOperation, OPERATION_FIELDS, OPERATIONS, type OperationKind } from '../../protocol/account-operations.ts';
+import { isTagName, TAG_NAME_RULE } from '../../protocol/account-tags.ts';
 import { type ByteString, byteStringOf, type WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import { latin1 } from '../../protocol/wire.ts';
 import type { AccountKey, AccountLegInput, AccountOpen } from '../api/api-account-inputs.gen.ts';
@@ -129,10 +131,19 @@ function checkValue(value: unknown, field: Field, what: string, { key, partition
     case 'asset':
       return checkText(value, what, name, ASSET_BYTES_MAX);
     case 'name':
-      return checkText(value, what, name, NAME_BYTES_MAX);
+      return value === '' && field.default === '' ? '' : checkText(value, what, name, NAME_BYTES_MAX);
     case 'patterns':
       if (!Array.isArray(value)) throw wrongValue(value, { what, name, expected: "a list of patterns, such as ['wallets:*']" });
       return Array.from(value, (pattern, at) => checkId(pattern, what, `${name}[${at}]`));
+    case 'names':
+      if (!Array.isArray(value)) throw wrongValue(value, { what, name, expected: "a list of key prefixes, such as ['pay:']" });
+      return Array.from(value, (prefix, at) => checkText(prefix, what, `${name}[${at}]`, NAME_BYTES_MAX));
+    case 'tagNames':
+      if (!Array.isArray(value)) throw wrongValue(value, { what, name, expected: "a list of tag names, such as ['order']" });
+      return Array.from(value, (tag, at) => checkTagName(tag, what, `${name}[${at}]`));
+    case 'count':
+      if (typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= COUNT_VALUE_MAX) return value;
+      throw wrongValue(value, { what, name, expected: 'an integer from 0 to 2^32 - 1, or omit it for no limit' });
     case 'metadata':
       return checkMetadata(value as object, `${what}: \`${name}\``);
     case 'amount':
@@ -177,6 +188,12 @@ function checkOriginalKey(key: AccountKey | undefined, name: string, partition: 
 
 function checkId(id: unknown, what: string, name: string): ByteString {
   return checkText(id, what, name, ACCOUNT_ID_BYTES_MAX);
+}
+
+function checkTagName(tag: unknown, what: string, name: string): ByteString {
+  const bytes = typeof tag === 'string' ? latin1(bytesOf(tag, `${what}: \`${name}\``)) : '';
+  if (!isTagName(bytes)) throw wrongValue(tag, { what, name, expected: TAG_NAME_RULE });
+  return bytes;
 }
 
 function checkText(text: unknown, what: string, name: string, bytesMax: number): ByteString {
