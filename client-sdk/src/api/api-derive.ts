@@ -18,6 +18,10 @@ export interface FollowOptions<Db> {
   readonly types?: readonly string[] | undefined;
   /** Selects the transactions that touched one of up to 256 accounts; see `TailFilter.accounts`. Default: no filter. */
   readonly accounts?: readonly string[] | undefined;
+  /** Selects the transactions that touched an account with one of up to 256 prefixes. Default: no filter. */
+  readonly accountPrefixes?: readonly string[] | undefined;
+  /** Selects the transactions whose `caller` is one of up to 256 names. Default: no filter. */
+  readonly callers?: readonly string[] | undefined;
   /** Selects the transactions that have all of these tags; see `TailFilter.tags`. Default: no filter. */
   readonly tags?: Tags | undefined;
   /**
@@ -69,7 +73,7 @@ export interface PartitionLag {
   readonly checkpoint: number;
   /** The latest committed offset. */
   readonly committed: number;
-  /** The lag in transactions: `committed - checkpoint`. It includes those that the filter rejects. */
+  /** The lag in transactions: `committed - checkpoint`. It includes those that are filtered out or hidden. */
   readonly lag: number;
   /**
    * The age of the first transaction after the checkpoint, in milliseconds. 0 if there is no lag, and `undefined` if
@@ -214,7 +218,8 @@ export interface HandlerContext {
   /**
    * An idempotency key of 32 characters of `[0-9a-f]` that identifies the transaction. Pass it to the receiver so that
    * it can detect a redelivery. Every consumer gets the same key: add a suffix if one receiver performs two actions for
-   * the same transaction.
+   * the same transaction. It is a hash of the transaction's key. For a scoped caller, outside its `keyPrefix`, it is a
+   * hash of the partition, offset and timestamp, so it changes with the caller's role or prefix.
    */
   readonly idempotencyKey: string;
   /**
@@ -235,6 +240,13 @@ export interface ConsumeOptions<Transaction = CommittedTransaction> extends Foll
    * transaction, so it must be idempotent: pass on the `idempotencyKey`. Returning acknowledges the transaction.
    */
   readonly handle: (transaction: Transaction, context: HandlerContext) => unknown;
+  /**
+   * With `true`, the handler also receives the declines that match the filter; see `TailFilter.declined`. They have
+   * `declined` and no legs. If `types` is set, it must list `ledgerline.void`. Default: `false`.
+   */
+  readonly declined?: boolean | undefined;
+  /** With `true`, each transaction has `assets`. Default: `false`. */
+  readonly assets?: boolean | undefined;
   /**
    * Where a new consumer starts. The position is stored once, before anything is handled. With `now`, the consumer
    * handles every transaction that is committed after it first reports `live`. Default: `beginning`.

@@ -59,7 +59,7 @@ export type TypedTransaction<Types, Type extends keyof Types> = {
     readonly type: Each;
     /**
      * The content, validated on access: reading it throws PayloadError if it does not match the schema. `undefined` for
-     * an account write without a payload.
+     * an account write without a payload, and for a transaction whose content is hidden from a scoped caller.
      */
     readonly payload: PayloadOutput<Types[Each]>;
   };

@@ -4,7 +4,8 @@ import type { Tags } from './api-account-annotations.ts';
 
 /**
  * Selects the transactions of a tail. A transaction must meet every condition that is given, and each list has 1 to
- * 256 alternatives. The node applies the filter, so other transactions are not sent.
+ * 256 alternatives. The node applies the filter, so other transactions are not sent. For a scoped caller, it applies
+ * to what the grant shows: a hidden field never matches.
  */
 export interface TailFilter {
   /** Selects the transactions with one of these types. Default: any type. */
@@ -18,14 +19,25 @@ export interface TailFilter {
   readonly lockPrefixes?: readonly (string | Uint8Array)[] | undefined;
   /**
    * Selects the transactions that touched one of these accounts: they posted a leg, changed a hold, or opened or
-   * updated the account. Ids are compared exactly. A decline touches no account. Default: no condition on accounts.
+   * updated the account. Ids are compared exactly. A scoped caller needs `read` on each. Default: no condition on
+   * accounts.
    */
   readonly accounts?: readonly string[] | undefined;
+  /** Like `accounts`, for the accounts whose id starts with one of these prefixes. Default: no condition. */
+  readonly accountPrefixes?: readonly string[] | undefined;
+  /** Selects the transactions whose `caller` is one of these names. Default: any caller, or none. */
+  readonly callers?: readonly string[] | undefined;
   /**
-   * Selects the transactions that have all of these tags, at most 8. A decline never matches. A request that `transact`
-   * refused matches only if `types` lists `transact.answer`. Default: no condition on tags.
+   * Selects the transactions that have all of these tags, at most 8. A request that `transact` refused matches only if
+   * `types` lists `transact.answer`. Default: no condition on tags.
    */
   readonly tags?: Tags | undefined;
+  /**
+   * With `true`, a decline matches `accounts` and `accountPrefixes` by its attempted leg, and `tags` by those of its
+   * request, and its `declined` describes that leg. Its type is `ledgerline.void`. Default: a decline matches none of
+   * these three conditions.
+   */
+  readonly declined?: boolean | undefined;
 }
 
 /** The options of `ledger.tail()`. */
@@ -42,8 +54,9 @@ export interface TailOptions extends TailFilter {
   /**
    * Instead of `from`: resumes after this cursor, the `place` of the last transaction that you applied. The tail fails
    * with OTHER_HISTORY if the log does not contain that transaction, because the cluster was restored to an older state
-   * or is a different cluster. With `partitions`, pass a list with at most one cursor per partition. A partition
-   * without a cursor is read from the beginning.
+   * or is a different cluster. If the caller or the cursor is scoped, it fails in every restored cluster. With
+   * `partitions`, pass a list with at most one cursor per partition. A partition without a cursor is read from the
+   * beginning.
    */
   readonly after?: string | readonly string[] | undefined;
   /**
@@ -59,6 +72,8 @@ export interface TailOptions extends TailFilter {
    * INVALID. `ledger.get()` fetches the whole transaction. Default: `true`.
    */
   readonly data?: boolean | undefined;
+  /** With `true`, each transaction has `assets`. Default: `false`. */
+  readonly assets?: boolean | undefined;
   /** The id of the only node to read from. Default: any node, with automatic failover. */
   readonly node?: string | undefined;
   /** Cancels the tail, which then rejects with ABORTED. */
@@ -73,7 +88,7 @@ export interface TailPage<Transaction = CommittedTransaction> {
   readonly partition: number;
   /** The transactions, in log order. Empty if none in this range matches the filter. */
   readonly transactions: readonly Transaction[];
-  /** The last offset that the page covers, whether or not that transaction matches the filter. */
+  /** The last offset that the page covers, whether or not that transaction is visible and matches the filter. */
   readonly offset: number;
   /**
    * The cursor from which to resume, for `TailOptions.after`. Store it atomically with the data that you derive from

@@ -117,7 +117,11 @@ export interface SubmitReceipt extends Partial<AccountEffects> {
   readonly place?: string | undefined;
 }
 
-/** A committed transaction. It is identical for every reader, on every node. */
+/**
+ * A committed transaction. It is identical on every node, and for every caller that is not scoped. For a scoped caller,
+ * a foreign transaction has no `key`, `header`, `seen`, `locks`, `data`, `deltas` or `payload`, although the type
+ * requires them: check `key` first. `readKeys` reveals the key, the header and the data.
+ */
 export interface CommittedTransaction extends Partial<AccountEffects>, Partial<AccountAnnotations> {
   /** The partition of the transaction. */
   readonly partition: number;
@@ -159,8 +163,17 @@ export interface CommittedTransaction extends Partial<AccountEffects>, Partial<A
    * that a program can omit it from transactions that it constructs, for example in tests.
    */
   readonly legs?: AccountEffects['legs'];
-  /** Set on a tombstone that records a declined account operation. */
-  readonly declined?: AccountDecline;
+  /**
+   * Set on a tombstone that records a declined account operation. With the option `declined: true`, it also has the
+   * `from`, `to` and `amount` of `AccountTransaction.declined`.
+   */
+  readonly declined?: AccountDecline & {
+    readonly from?: string | undefined;
+    readonly to?: string | undefined;
+    readonly amount?: bigint | undefined;
+  };
+  /** With the option `assets: true`: the asset of each account in `legs` and `holds`. */
+  readonly assets?: Readonly<Record<string, string>>;
 }
 
 /** The position of the transaction that is committed under an idempotency key. */

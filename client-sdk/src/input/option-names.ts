@@ -32,8 +32,9 @@ const PAST = [...PARTITION, 'asOf', 'effectiveBefore'] as const;
 const PAGE = ['after', 'limit'] as const;
 const ANNOTATIONS = ['tags', 'effectiveAt'] as const;
 const TRANSACTION = ['type', 'header', 'locks', 'data', 'payload', 'key', 'seen', 'commitBefore', 'partition'] as const;
-const FILTER = ['types', 'accounts', 'tags'] as const;
+const FILTER = ['types', 'accounts', 'accountPrefixes', 'callers', 'tags'] as const;
 const FOLLOW = [...FILTER, 'name', 'store', 'partitions', 'takeoverMs', 'slowMs', 'onState', 'onFailure'] as const;
+const DETAILS = ['declined', 'assets'] as const;
 const TAIL_RANGE = ['partition', 'partitions', 'from', 'after', 'since', 'to'] as const;
 const MEMBER = ['id', 'peerAddress', 'clientAddress'] as const;
 
@@ -74,7 +75,7 @@ export const OPTION_NAMES = {
   offsetAt: read,
   lookup: namesOf<api.LookupOptions>()(...PARTITION, 'linearizable'),
   resolve: partitionCall,
-  tail: namesOf<TailOptions>()(...FILTER, ...TAIL_RANGE, 'headers', 'lockPrefixes', 'data', 'node', 'signal', 'onState'),
+  tail: namesOf<TailOptions>()(...FILTER, ...TAIL_RANGE, ...DETAILS, 'headers', 'lockPrefixes', 'data', 'node', 'signal', 'onState'),
   entries: namesOf<storage.EntriesOptions>()(...PARTITION, 'from', 'to', 'node'),
   receipt: namesOf<storage.ReceiptOptions>()(...CALL, 'upTo'),
   state: handle,
@@ -103,7 +104,7 @@ export const OPTION_NAMES = {
   'view.read': namesOf<derive.ViewReadOptions>()(...CALL, 'after'),
   'view.rebuild': namesOf<derive.RebuildOptions>()(...CALL, 'restart', 'onProgress'),
   'view.status': call,
-  consume: namesOf<derive.ConsumeOptions>()(...FOLLOW, 'handle', 'from', 'concurrency', 'orderBy', 'timeoutMs', 'attempts'),
+  consume: namesOf<derive.ConsumeOptions>()(...FOLLOW, ...DETAILS, 'handle', 'from', 'concurrency', 'orderBy', 'timeoutMs', 'attempts'),
   'consumer.status': call,
   'consumer.moveTo': namesOf<Parameters<derive.Consumer['moveTo']>[0] | derive.DeadLetter>()(
     'partition',
