@@ -486,6 +486,9 @@ export namespace ledgerline {
 					read: string[];
 					manage: string[];
 					force: string[];
+					readTags: string[];
+					readKeys: string[];
+					holdsMax: (number|null);
 					static encode(message: ledgerline.client.v1.AccountOperation.Grant.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Grant & ledgerline.client.v1.AccountOperation.Grant.$Shape;
 				}
@@ -498,6 +501,9 @@ export namespace ledgerline {
 						read?: string[];
 						manage?: string[];
 						force?: string[];
+						readTags?: string[];
+						readKeys?: string[];
+						holdsMax?: (number|null);
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = ledgerline.client.v1.AccountOperation.Grant.$Properties;
@@ -1063,6 +1069,7 @@ export namespace ledgerline {
 				toOffset: number;
 				filter: ledgerline.client.v1.TailFilter;
 				omitData: boolean;
+				assets: boolean;
 				static encode(message: ledgerline.client.v1.TailRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.TailRequest & ledgerline.client.v1.TailRequest.$Shape;
 			}
@@ -1074,6 +1081,7 @@ export namespace ledgerline {
 					toOffset?: number;
 					filter?: ledgerline.client.v1.TailFilter.$Properties;
 					omitData?: boolean;
+					assets?: boolean;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.client.v1.TailRequest.$Properties;
@@ -1086,6 +1094,9 @@ export namespace ledgerline {
 				lockPrefixes: Uint8Array[];
 				accounts: string[];
 				tags: ledgerline.client.v1.Tag[];
+				callers: string[];
+				accountPrefixes: string[];
+				declined: boolean;
 				static encode(message: ledgerline.client.v1.TailFilter.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.TailFilter & ledgerline.client.v1.TailFilter.$Shape;
 			}
@@ -1096,6 +1107,9 @@ export namespace ledgerline {
 					lockPrefixes?: Uint8Array[];
 					accounts?: string[];
 					tags?: ledgerline.client.v1.Tag.$Properties[];
+					callers?: string[];
+					accountPrefixes?: string[];
+					declined?: boolean;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.client.v1.TailFilter.$Properties;
@@ -1127,6 +1141,8 @@ export namespace ledgerline {
 				digest: Uint8Array;
 				selection: ledgerline.client.v1.Selection;
 				accountOutcomes: ledgerline.client.v1.AccountOutcome[];
+				assets: ledgerline.client.v1.TailBatch.Asset[];
+				scope: ledgerline.client.v1.TailBatch.Scope;
 				transactions: ledgerline.client.v1.Transaction[];
 				static encode(message: ledgerline.client.v1.TailBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.TailBatch & ledgerline.client.v1.TailBatch.$Shape;
@@ -1141,6 +1157,8 @@ export namespace ledgerline {
 					digest?: Uint8Array;
 					selection?: ledgerline.client.v1.Selection.$Properties;
 					accountOutcomes?: ledgerline.client.v1.AccountOutcome.$Properties[];
+					assets?: ledgerline.client.v1.TailBatch.Asset.$Properties[];
+					scope?: ledgerline.client.v1.TailBatch.Scope.$Properties;
 					transactions?: ledgerline.client.v1.Transaction.$Properties[];
 					$unknowns?: Uint8Array[];
 				}
@@ -1153,9 +1171,41 @@ export namespace ledgerline {
 				  digest?: Uint8Array;
 				  selection?: ledgerline.client.v1.Selection.$Shape;
 				  accountOutcomes?: ledgerline.client.v1.AccountOutcome.$Shape[];
+				  assets?: ledgerline.client.v1.TailBatch.Asset.$Shape[];
+				  scope?: ledgerline.client.v1.TailBatch.Scope.$Shape;
 				  transactions?: ledgerline.client.v1.Transaction.$Shape[];
 				  $unknowns?: Uint8Array[];
 				};
+				class Asset {
+					constructor(properties?: ledgerline.client.v1.TailBatch.Asset.$Properties);
+					$unknowns?: Uint8Array[];
+					id: string;
+					asset: string;
+					static encode(message: ledgerline.client.v1.TailBatch.Asset.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.TailBatch.Asset & ledgerline.client.v1.TailBatch.Asset.$Shape;
+				}
+				namespace Asset {
+					interface $Properties {
+						id?: string;
+						asset?: string;
+						$unknowns?: Uint8Array[];
+					}
+					type $Shape = ledgerline.client.v1.TailBatch.Asset.$Properties;
+				}
+				class Scope {
+					constructor(properties?: ledgerline.client.v1.TailBatch.Scope.$Properties);
+					$unknowns?: Uint8Array[];
+					keyPrefix: string;
+					static encode(message: ledgerline.client.v1.TailBatch.Scope.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.TailBatch.Scope & ledgerline.client.v1.TailBatch.Scope.$Shape;
+				}
+				namespace Scope {
+					interface $Properties {
+						keyPrefix?: string;
+						$unknowns?: Uint8Array[];
+					}
+					type $Shape = ledgerline.client.v1.TailBatch.Scope.$Properties;
+				}
 			}
 			class TailMessage {
 				constructor(properties?: ledgerline.client.v1.TailMessage.$Properties);

@@ -2358,6 +2358,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						this.read = [];
 						this.manage = [];
 						this.force = [];
+						this.readTags = [];
+						this.readKeys = [];
 						if (properties)
 							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
 								if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -2370,6 +2372,16 @@ export const ledgerline = $root.ledgerline = (() => {
 					Grant.prototype.read = $util.emptyArray;
 					Grant.prototype.manage = $util.emptyArray;
 					Grant.prototype.force = $util.emptyArray;
+					Grant.prototype.readTags = $util.emptyArray;
+					Grant.prototype.readKeys = $util.emptyArray;
+					Grant.prototype.holdsMax = null;
+					// OneOf field names bound to virtual getters and setters
+					let $oneOfFields;
+					// Virtual OneOf for proto3 optional field
+					$Object.defineProperty(Grant.prototype, "_holdsMax", {
+						get: $util.oneOfGetter($oneOfFields = ["holdsMax"]),
+						set: $util.oneOfSetter($oneOfFields)
+					});
 					Grant.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -2396,6 +2408,14 @@ export const ledgerline = $root.ledgerline = (() => {
 						if (message.force != null && message.force.length)
 							for (let i = 0; i < message.force.length; ++i)
 								writer.uint32(58).string(message.force[i]);
+						if (message.readTags != null && message.readTags.length)
+							for (let i = 0; i < message.readTags.length; ++i)
+								writer.uint32(66).string(message.readTags[i]);
+						if (message.readKeys != null && message.readKeys.length)
+							for (let i = 0; i < message.readKeys.length; ++i)
+								writer.uint32(74).string(message.readKeys[i]);
+						if (message.holdsMax != null && $Object.hasOwnProperty.call(message, "holdsMax"))
+							writer.uint32(80).uint32(message.holdsMax);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -2484,6 +2504,29 @@ export const ledgerline = $root.ledgerline = (() => {
 									if (!(message.force && message.force.length))
 										message.force = [];
 									message.force.push(reader.stringVerify());
+									continue;
+								}
+							case 8: {
+									if (wireType !== 2)
+										break;
+									if (!(message.readTags && message.readTags.length))
+										message.readTags = [];
+									message.readTags.push(reader.stringVerify());
+									continue;
+								}
+							case 9: {
+									if (wireType !== 2)
+										break;
+									if (!(message.readKeys && message.readKeys.length))
+										message.readKeys = [];
+									message.readKeys.push(reader.stringVerify());
+									continue;
+								}
+							case 10: {
+									if (wireType !== 0)
+										break;
+									message.holdsMax = reader.uint32();
+									message._holdsMax = "holdsMax";
 									continue;
 								}
 							}
@@ -4939,6 +4982,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				TailRequest.prototype.toOffset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 				TailRequest.prototype.filter = null;
 				TailRequest.prototype.omitData = false;
+				TailRequest.prototype.assets = false;
 				TailRequest.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -4958,6 +5002,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						$root.ledgerline.client.v1.TailFilter.encode(message.filter, writer.uint32(42).fork(), _depth + 1).ldelim();
 					if (message.omitData != null && $Object.hasOwnProperty.call(message, "omitData") && message.omitData !== false)
 						writer.uint32(48).bool(message.omitData);
+					if (message.assets != null && $Object.hasOwnProperty.call(message, "assets") && message.assets !== false)
+						writer.uint32(56).bool(message.assets);
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -5038,6 +5084,15 @@ export const ledgerline = $root.ledgerline = (() => {
 									delete message.omitData;
 								continue;
 							}
+						case 7: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.bool())
+									message.assets = value;
+								else
+									delete message.assets;
+								continue;
+							}
 						}
 						reader.skipType(wireType, _depth, tag);
 						if (!reader.discardUnknown) {
@@ -5063,6 +5118,8 @@ export const ledgerline = $root.ledgerline = (() => {
 					this.lockPrefixes = [];
 					this.accounts = [];
 					this.tags = [];
+					this.callers = [];
+					this.accountPrefixes = [];
 					if (properties)
 						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
 							if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -5073,6 +5130,9 @@ export const ledgerline = $root.ledgerline = (() => {
 				TailFilter.prototype.lockPrefixes = $util.emptyArray;
 				TailFilter.prototype.accounts = $util.emptyArray;
 				TailFilter.prototype.tags = $util.emptyArray;
+				TailFilter.prototype.callers = $util.emptyArray;
+				TailFilter.prototype.accountPrefixes = $util.emptyArray;
+				TailFilter.prototype.declined = false;
 				TailFilter.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -5094,6 +5154,14 @@ export const ledgerline = $root.ledgerline = (() => {
 					if (message.tags != null && message.tags.length)
 						for (let i = 0; i < message.tags.length; ++i)
 							$root.ledgerline.client.v1.Tag.encode(message.tags[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+					if (message.callers != null && message.callers.length)
+						for (let i = 0; i < message.callers.length; ++i)
+							writer.uint32(50).string(message.callers[i]);
+					if (message.accountPrefixes != null && message.accountPrefixes.length)
+						for (let i = 0; i < message.accountPrefixes.length; ++i)
+							writer.uint32(58).string(message.accountPrefixes[i]);
+					if (message.declined != null && $Object.hasOwnProperty.call(message, "declined") && message.declined !== false)
+						writer.uint32(64).bool(message.declined);
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -5106,7 +5174,7 @@ export const ledgerline = $root.ledgerline = (() => {
 						_depth = 0;
 					if (_depth > $Reader.recursionLimit)
 						throw $Error("max depth exceeded");
-					let end, message;
+					let end, message, value;
 					if (length === $undefined)
 						end = reader.len;
 					else {
@@ -5170,6 +5238,31 @@ export const ledgerline = $root.ledgerline = (() => {
 								if (!(message.tags && message.tags.length))
 									message.tags = [];
 								message.tags.push($root.ledgerline.client.v1.Tag.decode(reader, reader.size(), $undefined, _depth + 1));
+								continue;
+							}
+						case 6: {
+								if (wireType !== 2)
+									break;
+								if (!(message.callers && message.callers.length))
+									message.callers = [];
+								message.callers.push(reader.stringVerify());
+								continue;
+							}
+						case 7: {
+								if (wireType !== 2)
+									break;
+								if (!(message.accountPrefixes && message.accountPrefixes.length))
+									message.accountPrefixes = [];
+								message.accountPrefixes.push(reader.stringVerify());
+								continue;
+							}
+						case 8: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.bool())
+									message.declined = value;
+								else
+									delete message.declined;
 								continue;
 							}
 						}
@@ -5287,6 +5380,7 @@ export const ledgerline = $root.ledgerline = (() => {
 			v1.TailBatch = (function() {
 				const TailBatch = function (properties) {
 					this.accountOutcomes = [];
+					this.assets = [];
 					this.transactions = [];
 					if (properties)
 						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
@@ -5301,6 +5395,8 @@ export const ledgerline = $root.ledgerline = (() => {
 				TailBatch.prototype.digest = $util.newBuffer([]);
 				TailBatch.prototype.selection = null;
 				TailBatch.prototype.accountOutcomes = $util.emptyArray;
+				TailBatch.prototype.assets = $util.emptyArray;
+				TailBatch.prototype.scope = null;
 				TailBatch.prototype.transactions = $util.emptyArray;
 				TailBatch.encode = function (message, writer, _depth) {
 					if (!writer)
@@ -5326,6 +5422,11 @@ export const ledgerline = $root.ledgerline = (() => {
 					if (message.accountOutcomes != null && message.accountOutcomes.length)
 						for (let i = 0; i < message.accountOutcomes.length; ++i)
 							$root.ledgerline.client.v1.AccountOutcome.encode(message.accountOutcomes[i], writer.uint32(66).fork(), _depth + 1).ldelim();
+					if (message.assets != null && message.assets.length)
+						for (let i = 0; i < message.assets.length; ++i)
+							$root.ledgerline.client.v1.TailBatch.Asset.encode(message.assets[i], writer.uint32(74).fork(), _depth + 1).ldelim();
+					if (message.scope != null && $Object.hasOwnProperty.call(message, "scope"))
+						$root.ledgerline.client.v1.TailBatch.Scope.encode(message.scope, writer.uint32(82).fork(), _depth + 1).ldelim();
 					if (message.transactions != null && message.transactions.length)
 						for (let i = 0; i < message.transactions.length; ++i)
 							$root.ledgerline.client.v1.Transaction.encode(message.transactions[i], writer.uint32(122).fork(), _depth + 1).ldelim();
@@ -5429,6 +5530,20 @@ export const ledgerline = $root.ledgerline = (() => {
 								message.accountOutcomes.push($root.ledgerline.client.v1.AccountOutcome.decode(reader, reader.size(), $undefined, _depth + 1));
 								continue;
 							}
+						case 9: {
+								if (wireType !== 2)
+									break;
+								if (!(message.assets && message.assets.length))
+									message.assets = [];
+								message.assets.push($root.ledgerline.client.v1.TailBatch.Asset.decode(reader, reader.size(), $undefined, _depth + 1));
+								continue;
+							}
+						case 10: {
+								if (wireType !== 2)
+									break;
+								message.scope = $root.ledgerline.client.v1.TailBatch.Scope.decode(reader, reader.size(), $undefined, _depth + 1, message.scope);
+								continue;
+							}
 						case 15: {
 								if (wireType !== 2)
 									break;
@@ -5453,6 +5568,170 @@ export const ledgerline = $root.ledgerline = (() => {
 						throw $Error("missing end group");
 					return message;
 				};
+				TailBatch.Asset = (function() {
+					const Asset = function (properties) {
+						if (properties)
+							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+								if (properties[keys[i]] != null && keys[i] !== "__proto__")
+									this[keys[i]] = properties[keys[i]];
+					};
+					Asset.prototype.id = "";
+					Asset.prototype.asset = "";
+					Asset.encode = function (message, writer, _depth) {
+						if (!writer)
+							writer = $Writer.create();
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $util.recursionLimit)
+							throw $Error("max depth exceeded");
+						if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+							writer.uint32(10).string(message.id);
+						if (message.asset != null && $Object.hasOwnProperty.call(message, "asset") && message.asset !== "")
+							writer.uint32(18).string(message.asset);
+						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+							for (let i = 0; i < message.$unknowns.length; ++i)
+								writer.raw(message.$unknowns[i]);
+						return writer;
+					};
+					Asset.decode = function (reader, length, _end, _depth, _target) {
+						if (!(reader instanceof $Reader))
+							reader = $Reader.create(reader);
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $Reader.recursionLimit)
+							throw $Error("max depth exceeded");
+						let end, message, value;
+						if (length === $undefined)
+							end = reader.len;
+						else {
+							end = reader.pos + length;
+							if (end > reader.len)
+								throw $RangeError("index out of range");
+							length = reader.len;
+							reader.len = end;
+						}
+						message = _target || new $root.ledgerline.client.v1.TailBatch.Asset();
+						while (reader.pos < end) {
+							let start = reader.pos;
+							let tag = reader.tag();
+							if (tag === _end) {
+								_end = $undefined;
+								break;
+							}
+							let wireType = tag & 7;
+							switch (tag >>>= 3) {
+							case 1: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.stringVerify()).length)
+										message.id = value;
+									else
+										delete message.id;
+									continue;
+								}
+							case 2: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.stringVerify()).length)
+										message.asset = value;
+									else
+										delete message.asset;
+									continue;
+								}
+							}
+							reader.skipType(wireType, _depth, tag);
+							if (!reader.discardUnknown) {
+								$util.makeProp(message, "$unknowns", false);
+								(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+							}
+						}
+						if (length !== $undefined) {
+							if (reader.pos !== end)
+								throw $RangeError("index out of range");
+							reader.len = length;
+						}
+						if (_end !== $undefined)
+							throw $Error("missing end group");
+						return message;
+					};
+					return Asset;
+				})();
+				TailBatch.Scope = (function() {
+					const Scope = function (properties) {
+						if (properties)
+							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+								if (properties[keys[i]] != null && keys[i] !== "__proto__")
+									this[keys[i]] = properties[keys[i]];
+					};
+					Scope.prototype.keyPrefix = "";
+					Scope.encode = function (message, writer, _depth) {
+						if (!writer)
+							writer = $Writer.create();
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $util.recursionLimit)
+							throw $Error("max depth exceeded");
+						if (message.keyPrefix != null && $Object.hasOwnProperty.call(message, "keyPrefix") && message.keyPrefix !== "")
+							writer.uint32(10).string(message.keyPrefix);
+						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+							for (let i = 0; i < message.$unknowns.length; ++i)
+								writer.raw(message.$unknowns[i]);
+						return writer;
+					};
+					Scope.decode = function (reader, length, _end, _depth, _target) {
+						if (!(reader instanceof $Reader))
+							reader = $Reader.create(reader);
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $Reader.recursionLimit)
+							throw $Error("max depth exceeded");
+						let end, message, value;
+						if (length === $undefined)
+							end = reader.len;
+						else {
+							end = reader.pos + length;
+							if (end > reader.len)
+								throw $RangeError("index out of range");
+							length = reader.len;
+							reader.len = end;
+						}
+						message = _target || new $root.ledgerline.client.v1.TailBatch.Scope();
+						while (reader.pos < end) {
+							let start = reader.pos;
+							let tag = reader.tag();
+							if (tag === _end) {
+								_end = $undefined;
+								break;
+							}
+							let wireType = tag & 7;
+							switch (tag >>>= 3) {
+							case 1: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.stringVerify()).length)
+										message.keyPrefix = value;
+									else
+										delete message.keyPrefix;
+									continue;
+								}
+							}
+							reader.skipType(wireType, _depth, tag);
+							if (!reader.discardUnknown) {
+								$util.makeProp(message, "$unknowns", false);
+								(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+							}
+						}
+						if (length !== $undefined) {
+							if (reader.pos !== end)
+								throw $RangeError("index out of range");
+							reader.len = length;
+						}
+						if (_end !== $undefined)
+							throw $Error("missing end group");
+						return message;
+					};
+					return Scope;
+				})();
 				return TailBatch;
 			})();
 			v1.TailMessage = (function() {

@@ -125,7 +125,8 @@ class Occurrences {
     const items = this.list(field);
     this.#lists[field.number] = items;
     const item = parseText(field, checkUtf8(field, bytes), field.type === 'names' ? NAME_BYTES_MAX : ACCOUNT_ID_BYTES_MAX);
-    if (field.type === 'tagNames' && !isTagName(item)) throw new WireError(`${quoted(field)} has ${shown(item)}: expected ${TAG_NAME_RULE}`);
+    if (field.type === 'tagNames' && !isTagName(item))
+      throw new WireError(`${quoted(field)} has ${shown(item)}: expected ${TAG_NAME_RULE}`);
     items.push(item);
   }
 
