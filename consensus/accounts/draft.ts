@@ -37,6 +37,8 @@ export interface DraftBase {
   idOf(account: number): ByteString;
   /** Also `undefined` for a hold that an applied transaction ended, because only the key index records those. */
   hold(digest: ByteString): Hold | EndedHold | undefined;
+  /** The number of open holds whose ids begin with this prefix. */
+  openHoldCount(prefix: ByteString): number;
   /** Whether a pending transaction reverses the one at this offset. */
   isReversalPending(offset: number): boolean;
 }
@@ -117,6 +119,11 @@ export class Draft {
 
   hold(digest: ByteString): Hold | EndedHold | undefined {
     return this.holds?.get(digest) ?? this.#base.hold(digest);
+  }
+
+  /** Before this transaction. */
+  openHoldCount(prefix: ByteString): number {
+    return this.#base.openHoldCount(prefix);
   }
 
   isReversalPending(offset: number): boolean {

@@ -114,7 +114,24 @@ export function checkEffects(
       }
     }
   }
-  return isLookupNeeded ? LOOKUP_NEEDED : undefined;
+  return isLookupNeeded ? LOOKUP_NEEDED : checkHoldCount(grant, operations, context);
+}
+
+/**
+ * Every hold that the request names has the caller's prefix. A release or a final capture either ends an open hold or
+ * is declined. A forced capture does not count, because it also succeeds on a hold that has already ended.
+ */
+function checkHoldCount(grant: Grant, operations: readonly AccountOperation[], { draft }: RuleContext): { violation: string } | undefined {
+  const { keyPrefix, holdsMax } = grant.fields;
+  if (holdsMax === undefined) return undefined;
+  let added = 0;
+  for (const operation of operations) {
+    if (operation.kind === 'release' || (operation.kind === 'capture' && !operation.keepRest && !isForced(operation))) added--;
+    if (operation.kind !== 'hold' || draft.openHoldCount(keyPrefix) + ++added <= holdsMax) continue;
+    const limit = `its \`holdsMax\` allows ${holdsMax} open holds with the prefix ${quoted(keyPrefix)}`;
+    return { violation: `${limit}: capture or release one, then retry with the same key` };
+  }
+  return undefined;
 }
 
 /** `placed` has the holds that the request itself places. */
@@ -176,6 +193,7 @@ export function checkHoldId(grant: Grant, id: ByteString): Violation {
 }
 
 function withoutPrefix({ fields }: Grant, name: string): string {
+  if (fields.keyPrefix === '') return 'its grant has no `keyPrefix`, so it owns no key or hold, and cannot write';
   return `${name} must begin with its \`keyPrefix\`, ${quoted(fields.keyPrefix)}`;
 }
 

@@ -32,14 +32,13 @@ export class Grant {
 
   /** Whether a named key or a hold id belongs to the caller. A caller without a key prefix owns none. */
   owns(id: ByteString | Uint8Array): boolean {
-    const { keyPrefix } = this.fields;
-    return typeof id === 'string' ? keyPrefix !== '' && id.startsWith(keyPrefix) : this.ownsRange(id, 0, id.length);
+    if (typeof id !== 'string') return this.ownsRange(id, 0, id.length);
+    return this.fields.keyPrefix !== '' && id.startsWith(this.fields.keyPrefix);
   }
 
   /** Like `owns`, for the key in this range. */
   ownsRange(bytes: Uint8Array, start: number, end: number): boolean {
-    const { keyPrefix } = this.fields;
-    return keyPrefix !== '' && hasPrefix(bytes, start, end, keyPrefix);
+    return this.fields.keyPrefix !== '' && hasPrefix(bytes, start, end, this.fields.keyPrefix);
   }
 
   /** Whether the caller may read the transaction with this named key, or the hold with this id, like its own. */
