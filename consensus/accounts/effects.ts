@@ -2,6 +2,7 @@
 // log/FORMAT.md ("Account effects") has the layout. outcome.ts writes the other part of the effects.
 
 import { ByteReader, type ByteWriter, uint16At, uint32At } from '#model/bytes.js';
+import { isExtendedGrant } from '#model/compat.js';
 import {
   EFFECTS_HEADER_BYTES,
   KIND_DATE,
@@ -21,7 +22,7 @@ import {
   type GrantFields,
   HOLD_STATES,
   type HoldState,
-  isExtendedGrant,
+  READ_LISTS,
   RIGHTS,
 } from '../vocabulary/accounts.ts';
 import { assert, defined, unreachable } from '../vocabulary/assert.ts';
@@ -126,7 +127,7 @@ function writeGrant(writer: ByteWriter, grant: GrantFields): void {
   writer.u8(isExtended ? KIND_EXTENDED_GRANT : KIND_GRANT);
   writer.text(grant.name);
   writer.text(grant.keyPrefix);
-  for (const name of isExtended ? ([...RIGHTS, 'readTags', 'readKeys'] as const) : RIGHTS) {
+  for (const name of isExtended ? [...RIGHTS, ...READ_LISTS] : RIGHTS) {
     writer.u16(grant[name].length);
     for (const item of grant[name]) writer.text(item);
   }
@@ -135,7 +136,15 @@ function writeGrant(writer: ByteWriter, grant: GrantFields): void {
 
 function readGrant(reader: ByteReader, kind: number): GrantFields {
   const list = (): ByteString[] => Array.from({ length: reader.u16() }, () => reader.text());
-  const base = { name: reader.text(), keyPrefix: reader.text(), debit: list(), credit: list(), read: list(), manage: list(), force: list() };
+  const base = {
+    name: reader.text(),
+    keyPrefix: reader.text(),
+    debit: list(),
+    credit: list(),
+    read: list(),
+    manage: list(),
+    force: list(),
+  };
   if (kind === KIND_GRANT) return { ...base, readTags: [], readKeys: [], holdsMax: undefined };
   return { ...base, readTags: list(), readKeys: list(), holdsMax: readOptional(reader) };
 }

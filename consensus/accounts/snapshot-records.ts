@@ -3,6 +3,7 @@
 // account when accounts share their settings.
 
 import { ByteReader, ByteWriter } from '#model/bytes.js';
+import { isExtendedGrant } from '#model/compat.js';
 import type { ByteString, GrantFields } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { AccountBook } from './account-book.ts';
@@ -142,6 +143,7 @@ export class AccountsReader {
       const posting = readPosting(reader);
       assert(posting.kind === 'grant' && reader.isAtEnd, 'the record of a grant contains one grant');
       this.#book.grants.set(posting.grant.name, new Grant(posting.grant));
+      this.#book.hasFormat4Data ||= isExtendedGrant(posting.grant);
     } else if (record[0] === RECORD_ACCOUNTS) this.#addAccounts(record, reader);
     else while (!reader.isAtEnd) this.#addHold(reader);
   }

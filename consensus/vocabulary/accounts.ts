@@ -3,11 +3,12 @@
 import type { SubmittedOperation } from '#model/account-operations.gen.js';
 import type { Caller, EncodedTags } from '#model/annotations.js';
 import type { ByteString } from '#model/bytes.js';
+import { type GrantFields, isExtendedGrant } from '#model/compat.js';
 import { TRANSFER_FLAGS, type TransferRequest } from '#model/request-columns.js';
 
 export { DECLINE_REASONS, type Decline, type DeclineReason, HOLD_STATES, type HoldState } from '#model/account-codes.js';
 export { ACCOUNT_STATUSES, type AccountStatus } from '#model/account-operations.gen.js';
-export type { ByteString, EncodedTags };
+export type { ByteString, EncodedTags, GrantFields };
 
 /** The largest amount and the largest counter. */
 export const AMOUNT_MAX = 2n ** 128n - 1n;
@@ -33,13 +34,8 @@ export type AccountOperation =
 /** The lists of a grant, in their order in the log. */
 export const RIGHTS = ['debit', 'credit', 'read', 'manage', 'force'] as const;
 export type Right = (typeof RIGHTS)[number];
-
-export type GrantFields = Omit<Extract<AccountOperation, { readonly kind: 'grant' }>, 'kind'>;
-
-/** Whether the grant needs cluster format 4. */
-export function isExtendedGrant({ keyPrefix, readTags, readKeys, holdsMax }: GrantFields): boolean {
-  return keyPrefix === '' || readTags.length > 0 || readKeys.length > 0 || holdsMax !== undefined;
-}
+/** The lists that follow them from cluster format 4 on. They hold no patterns of accounts. */
+export const READ_LISTS = ['readTags', 'readKeys'] as const;
 
 export interface AccountRequest {
   /**
@@ -59,9 +55,10 @@ export interface AccountRequest {
 }
 
 /** The lowest cluster format in which a transaction with this request, or without one, can be logged. */
-export function requiredFormat(request: AccountRequest | undefined): 1 | 2 | 3 {
+export function requiredFormat(request: AccountRequest | undefined): 1 | 2 | 3 | 4 {
   if (request === undefined) return 1;
   if (request.transfer !== undefined) return (request.transfer.flags & (TRANSFER_FLAGS.date | TRANSFER_FLAGS.tags)) === 0 ? 2 : 3;
+  if (request.operations.some((operation) => operation.kind === 'grant' && isExtendedGrant(operation))) return 4;
   return request.annotations !== undefined || request.operations.some(needsFormat3) ? 3 : 2;
 }
 

@@ -101,7 +101,7 @@ export type IntroduceReply =
 
 /** The first release that supports a cluster format above 1. */
 export function firstReleaseOf(format: number): string {
-  return format === 2 ? '0.2.0' : '0.3.0';
+  return format === 2 ? '0.2.0' : format === 3 ? '0.3.0' : '0.4.0';
 }
 
 /** Returns a refusal if the two nodes have no protocol version in common. */

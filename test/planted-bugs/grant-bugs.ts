@@ -13,6 +13,7 @@ export const MODEL = 'unit/consensus/accounts/grant-model: scoped callers can do
 const FULL_GRANT =
   'unit/consensus/accounts/grant-model: every right on every account gives no access to the payments and holds of others, or to the calls of an admin';
 const RACES = 'unit/consensus/accounts/grant-races';
+const HOLD_LIMITS = 'unit/consensus/accounts/hold-limits';
 const GUARD = 'unit/rpc/clients/account-guard';
 
 export const GRANT_BUGS = {
@@ -43,6 +44,34 @@ export const GRANT_BUGS = {
     find: 'hasPrefix(bytes, start, end, this.fields.keyPrefix)',
     replace: 'hasPrefix(bytes, start, end, this.fields.keyPrefix.slice(0, -1))',
     unit: MODEL,
+  },
+  'empty-key-prefix-owns-all': {
+    story: 'A caller without a key prefix owns every key, and can void it.',
+    file: GRANT,
+    find: "this.fields.keyPrefix !== '' && hasPrefix(",
+    replace: 'hasPrefix(',
+    unit: 'unit/consensus/accounts/grant-fields: a caller without a key prefix cannot write or void the keys in `readKeys`',
+  },
+  'read-keys-allow-writes': {
+    story: 'A caller can use and void the keys that it may only read.',
+    file: CHECKS,
+    find: 'grant.owns(bytes)',
+    replace: 'grant.readsKey(bytes)',
+    unit: 'unit/consensus/accounts/grant-fields: a caller with every right cannot write or void the keys in `readKeys`',
+  },
+  'hold-limit-ignores-pending': {
+    story: 'The first count of a new leader omits the holds that are not applied yet.',
+    file: PENDING,
+    find: 'counts.add(state.id, 1)',
+    replace: 'undefined',
+    unit: `${HOLD_LIMITS}: the count includes pending transactions, and forgets those that are lost`,
+  },
+  'hold-limit-ignores-own-transaction': {
+    story: 'One transaction can place any number of holds while one is allowed.',
+    file: CHECKS,
+    find: ' + ++added',
+    replace: ' + 1',
+    unit: `${HOLD_LIMITS}: the operations of one transaction count in their order`,
   },
   'caller-without-grant-writes': {
     story: 'A scoped caller without a grant is treated as a writer.',

@@ -169,7 +169,14 @@ export class AccountWorkload {
         return operation;
       case 'grant': {
         const lists = Object.fromEntries(RIGHTS.map((right) => [right, operation[right].map(byteStringOf)]));
-        return { ...operation, ...lists, name: byteStringOf(operation.name), keyPrefix: byteStringOf(operation.keyPrefix) };
+        return {
+          ...operation,
+          ...lists,
+          name: byteStringOf(operation.name),
+          keyPrefix: byteStringOf(operation.keyPrefix),
+          readTags: [],
+          readKeys: [],
+        };
       }
       case 'revoke':
         return { ...operation, name: byteStringOf(operation.name) };

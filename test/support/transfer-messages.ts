@@ -196,6 +196,8 @@ export class RandomRequests {
       read: patterns(),
       manage: [],
       force: [],
+      readTags: [],
+      readKeys: [],
     };
   }
 }

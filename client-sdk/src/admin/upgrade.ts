@@ -20,7 +20,7 @@ import { refusalError } from '../submit/submit-call.ts';
 const FIRST_PARTITION = 1;
 /** The timeout of one attempt. It is long because the node contacts every member and waits for its fsync. */
 const ATTEMPT_MS = 8_000;
-const NEWEST_FORMAT = 3;
+const NEWEST_FORMAT = 4;
 const UNKNOWN_HINT = 'some nodes may have the new format already: do not roll back; start all members, and finalize again';
 
 /** The fields of a status if some node supports a higher format than the cluster has. */

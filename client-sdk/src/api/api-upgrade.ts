@@ -3,9 +3,9 @@
 /**
  * The format of a cluster. Format 1 has no accounts, and can be rolled back to version 0.1.0 or earlier. Format 2
  * supports accounts, and can be rolled back to 0.2.0. Format 3 adds the account features of 0.3.0, such as tags and
- * value dates.
+ * value dates. Format 4, of version 0.4.0, adds grants with `readTags`, `readKeys`, `holdsMax` or no `keyPrefix`.
  */
-export type ClusterFormat = 1 | 2 | 3;
+export type ClusterFormat = 1 | 2 | 3 | 4;
 
 /** The result of `finalizeUpgrade()`. */
 export interface UpgradeFinalized {

@@ -1,5 +1,6 @@
 // The errors of transactions with account operations: declines, and rejections that write nothing.
 
+import { FORMAT_4_FEATURES, isExtendedGrant } from '../../model/compat.ts';
 import { isSet } from '../../protocol/account-fields.ts';
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
@@ -72,6 +73,8 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
 
 /** How earlier releases reject a field of a transaction or of an account operation: before 0.2.0, and since then. */
 const UNKNOWN_FIELD = /^field \d+ is unknown|^(?:the transaction|account operation \d+: [\w ]+) has the unknown field \d+/;
+/** How version 0.3.0 rejects a grant without a key prefix. */
+const MISSING_KEY_PREFIX = /^account operation \d+: `key_prefix` has 0 bytes/;
 
 const FORMAT_3_KINDS = ['closePeriod', 'adjust', 'require', 'grant', 'revoke'];
 const FORMAT_3_FIELDS = ['force', 'excess', 'expiresAt'];
@@ -120,11 +123,12 @@ export function maybeAccountRefusal(
   { code, detail, offset, denial: reported }: WireRefusal,
 ): LedgerlineError | undefined {
   const details = { outcome: call.outcome, attempts: call.attempts, key: call.key, offset };
-  const isOldLeader = code === 'INVALID' && UNKNOWN_FIELD.test(detail ?? '');
+  const isOldLeader = code === 'INVALID' && [UNKNOWN_FIELD, MISSING_KEY_PREFIX].some((pattern) => pattern.test(detail ?? ''));
   if (code === 'NOT_FINALIZED' || isOldLeader) {
     const why = isOldLeader ? 'the leader runs an earlier release' : 'the upgrade of the cluster is not finalized';
     const unknownHint = 'upgrade every node, run `ledgerline upgrade finalize`, then retry with the same key';
-    const features = needsFormat3(call) ? FORMAT_3_FEATURES : 'accounts';
+    const needsFormat4 = call.accountOperations?.some((one) => one.kind === 'grant' && isExtendedGrant(one));
+    const features = needsFormat4 ? FORMAT_4_FEATURES : needsFormat3(call) ? FORMAT_3_FEATURES : 'accounts';
     return new LedgerlineError('NOT_FINALIZED', `${why}: ${features} require \`ledgerline upgrade finalize\``, { ...details, unknownHint });
   }
   switch (code) {

@@ -166,5 +166,6 @@ function finalizedText({ format, changed, pending }: UpgradeFinalized): string {
   if (pending.length > 0)
     lines.push(`not confirmed by ${pending.join(', ')}: a member adopts the format when it reconnects with this version`);
   if (format >= 3) lines.push(TOOLS_NOTICE);
+  if (format >= 4) lines.push('the commands backup, restore and log need 0.4.0 or later');
   return lines.join('\n');
 }

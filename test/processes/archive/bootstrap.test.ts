@@ -40,5 +40,5 @@ test('empty nodes wait for a restore, even if the creator of the genesis has no 
   }
   await ready(cluster);
   assert.equal(await pay(), true);
-  assert.match((await run('upgrade', 'finalize')).out, /^nothing to do: the cluster already has format 3/);
+  assert.match((await run('upgrade', 'finalize')).out, /^nothing to do: the cluster already has format 4/);
 });

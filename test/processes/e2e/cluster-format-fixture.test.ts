@@ -1,7 +1,8 @@
 // Every later version must open the data directories and the backups in test/fixtures/cluster-format-N. Version 0.2.0
 // wrote those of format 2: three accounts, a deposit, a reversed transfer, a decline, an open and a captured hold, a
 // snapshot, and one more transfer. Those of format 3 have the history of format-3-history.ts, as does
-// release-f47f8a6, which version 0.3.0 wrote together with an archive and the messages of its client.
+// release-f47f8a6, which version 0.3.0 wrote together with an archive and the messages of its client. Those of
+// format 4 have the history of format-4-history.ts.
 
 import assert from 'node:assert/strict';
 import { cp, readFile, writeFile } from 'node:fs/promises';
@@ -13,14 +14,15 @@ import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import * as submitCodec from '../../../rpc/protocol/submit-codec.ts';
 import * as tailCodec from '../../../rpc/protocol/tail-codec.ts';
 import { checkFormat3History } from '../../support/format-3-history.ts';
+import { checkFormat4History } from '../../support/format-4-history.ts';
 import { Cleanups, commandInProcess, READY_MS, temporaryDirectory } from '../../support/processes.ts';
 import { decodeSubmitRequest } from '../../support/submit-request.ts';
 
 const RELEASE = 'test/fixtures/release-f47f8a6';
-const CHECKS = { 2: checkFormat2History, 3: checkFormat3History };
+const CHECKS = { 2: checkFormat2History, 3: checkFormat3History, 4: checkFormat4History };
 
 /** Starts a node on the data directory that `fill` creates, and checks the accounts. */
-async function checkNode(context: TestContext, format: 2 | 3, fill: (cluster: DevCluster) => Promise<void>): Promise<void> {
+async function checkNode(context: TestContext, format: 2 | 3 | 4, fill: (cluster: DevCluster) => Promise<void>): Promise<void> {
   const cleanups = new Cleanups();
   context.after(() => cleanups.run());
   const cluster = await DevCluster.prepare({ nodes: 1, partitions: 1, basePort: 0, directory: await temporaryDirectory(cleanups) });
@@ -29,7 +31,7 @@ async function checkNode(context: TestContext, format: 2 | 3, fill: (cluster: De
   cluster.startNode('n1');
   await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, defaultDeadlineMs: READY_MS });
   assert.equal(await ledger.clusterFormat(), format);
-  await CHECKS[format](ledger);
+  await CHECKS[format](ledger, cluster.url);
 }
 
 async function checkFormat2History(ledger: Ledgerline): Promise<void> {
@@ -63,6 +65,7 @@ for (const [format, fixture] of [
   [2, 'test/fixtures/cluster-format-2'],
   [3, 'test/fixtures/cluster-format-3'],
   [3, RELEASE],
+  [4, 'test/fixtures/cluster-format-4'],
 ] as const) {
   test(`a node starts on the data directory of ${fixture}`, (context) =>
     checkNode(context, format, async (cluster) => {

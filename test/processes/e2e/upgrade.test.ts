@@ -33,7 +33,7 @@ import { Exits, keptOnFailure, Operator, Reader } from './replacement.ts';
 /** How long each variant repeats the upgrade and rollback. With 0, it runs once. */
 const SECONDS = Number(process.env.LEDGERLINE_UPGRADE_SECONDS ?? 0);
 const SEED = Number(process.env.LEDGERLINE_UPGRADE_SEED ?? Math.floor(Math.random() * 2 ** 32));
-/** cluster-format.test.ts upgrades 0.2.0. A cluster of 0.3.0 has the current format, so it needs no finalization. */
+/** cluster-format.test.ts upgrades 0.2.0. */
 const UPGRADED = [...RELEASES, 'f47f8a6'] as const;
 const NODES = ['n1', 'n2', 'n3'];
 /** Probability that another node is killed while one is switching builds. */
@@ -147,18 +147,23 @@ async function checkVersions({ programs }: World, ledger: Ledgerline): Promise<v
   });
 }
 
+/** It needs the newest format. */
+const GRANT = { key: 'grant', name: 'support', readKeys: ['pay:'] };
 const ACCOUNT = { id: 'alice', asset: 'EUR/2' };
 /** The load generators use partitions 1 and 2, and check every offset in them. */
 const ACCOUNTS_PARTITION = 3;
 
-/** After a rollback: finalize is refused until every node is upgraded again, and then enables accounts. */
+/** After a rollback: finalize is refused until every node is upgraded again, and then enables the new features. */
 async function upgradeForGood(world: World, ledger: Ledgerline): Promise<void> {
   const { cluster, finalize } = world;
   assert.match(await finalize(1), /UPGRADE_BLOCKED: .* an earlier version/);
   await changeAll(world, ledger, MAIN);
   const accounts = ledger.accounts({ partition: ACCOUNTS_PARTITION });
-  await assert.rejects(accounts.open(ACCOUNT, { deadlineMs: READY_MS }), { code: 'NOT_FINALIZED', hint: /ledgerline upgrade finalize/ });
+  const refusal = { code: 'NOT_FINALIZED', hint: /ledgerline upgrade finalize/ };
+  if (world.released.version !== '0.3.0') await assert.rejects(accounts.open(ACCOUNT, { deadlineMs: READY_MS }), refusal);
+  await assert.rejects(accounts.grant(GRANT, { deadlineMs: READY_MS }), refusal);
   await finalize(0);
+  assert.equal((await accounts.grant(GRANT, { deadlineMs: READY_MS })).duplicate, false);
   assert.deepEqual((await accounts.open(ACCOUNT, { deadlineMs: READY_MS })).created, [ACCOUNT.id]);
   await ready(cluster, { everyNode: true });
 }
@@ -182,8 +187,7 @@ async function play(world: World): Promise<void> {
       for (const load of loads) await load.more(10);
     }
   } while (performance.now() < end);
-  if (released.version === '0.3.0') await changeAll(world, ledger, MAIN);
-  else await upgradeForGood(world, ledger);
+  await upgradeForGood(world, ledger);
   for (const load of loads) await load.more(10);
   for (const load of loads) await load.stop();
 

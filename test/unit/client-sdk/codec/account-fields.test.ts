@@ -20,6 +20,9 @@ function sampleOf(name: string, field: codec.FieldDescription): readonly [given:
     case 'asset':
     case 'name':
       return [name, name, name];
+    case 'tagNames':
+      return [[name], [name], [name]];
+    case 'names':
     case 'patterns':
       return [
         [name, 'a:*'],
@@ -43,6 +46,7 @@ function sampleOf(name: string, field: codec.FieldDescription): readonly [given:
       ];
     case 'flag':
       return [true, true, true];
+    case 'count':
     case 'duration':
       return [300, 300, 300];
     case 'time':
@@ -70,7 +74,8 @@ for (const kind of Object.keys(codec.OPERATIONS) as codec.OperationKind[]) {
   const fields = Object.entries(codec.OPERATIONS[kind].fields);
   for (const [name, field] of fields) {
     const present = fields.filter(
-      ([other, description]) => other === name || (name === 'atLeast' && other === 'upTo') || codec.isRequired(description),
+      ([other, description]) =>
+        other === name || other === 'keyPrefix' || (name === 'atLeast' && other === 'upTo') || codec.isRequired(description),
     );
     const sample = (form: 0 | 1) => Object.fromEntries(present.map((entry) => [entry[0], sampleOf(...entry)[form]]));
 

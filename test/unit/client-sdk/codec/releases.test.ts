@@ -19,7 +19,7 @@ const SAMPLES = { seed: 1, numRuns: 150 };
 /** Apart from `ADDED_FIELDS`, this release has every field of this build, so both must decode equal values. */
 const LATEST = ALL_RELEASES.at(-1) ?? '';
 /** Each with the value that it has if it is not set. */
-const ADDED_FIELDS: Readonly<Record<string, unknown>> = {};
+const ADDED_FIELDS: Readonly<Record<string, unknown>> = { readTags: [], readKeys: [], holdsMax: undefined };
 
 /** Deletes the added fields from a decoded value, unless they are set, which no message of a release can cause. */
 function deleteAddedFields<T>(value: T): T {

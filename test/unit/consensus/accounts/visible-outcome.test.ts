@@ -8,7 +8,17 @@ import { Grant } from '../../../../consensus/accounts/grant.ts';
 import { encodeVisible, visibleTo } from '../../../../consensus/accounts/visible-outcome.ts';
 
 test('a foreign transaction has the bytes of version 0.3.0, including a position that is renumbered to 0', () => {
-  const grant = new Grant({ name: 'shop', keyPrefix: 'shop:', debit: [], credit: [], read: ['c'], manage: [], force: [], readTags: [], readKeys: [] });
+  const grant = new Grant({
+    name: 'shop',
+    keyPrefix: 'shop:',
+    debit: [],
+    credit: [],
+    read: ['c'],
+    manage: [],
+    force: [],
+    readTags: [],
+    readKeys: [],
+  });
   const accounts = ['a', 'b', 'c'].map((id) => ({ id, balance: 7n, createdWithAsset: '' }));
   const legs = [0, 1].map((from) => ({ from, to: from + 1, amount: 5n, isForced: false }));
   const label = { key: { kind: 'named', bytes: Buffer.from('other') }, type: '' } as const;

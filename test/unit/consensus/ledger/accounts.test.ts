@@ -334,7 +334,18 @@ test('the largest holds can be applied together, although their digests begin wi
 // Such an outcome had no field at all, and followers refuse a batch with an empty outcome.
 test('a grant and a revocation without a caller form a valid batch', () => {
   const leader = new Leader({ clusterFormat: () => 3 });
-  const grant = { kind: 'grant', name: 'cards', keyPrefix: 'card:', debit: [], credit: [], read: [], manage: [], force: [] } as const;
+  const grant = {
+    kind: 'grant',
+    name: 'cards',
+    keyPrefix: 'card:',
+    debit: [],
+    credit: [],
+    read: [],
+    manage: [],
+    force: [],
+    readTags: [],
+    readKeys: [],
+  } as const;
   assert.equal(leader.admit(request(2, [grant])), 'accepted');
   assert.equal(leader.admit(request(3, [{ kind: 'revoke', name: 'cards' }])), 'accepted');
   assert.ok(isBatch(encodeBatch(leader.pending), 2));

@@ -138,7 +138,7 @@ test('refusals round-trip', () => {
 
 test('the handshake of format 3 keeps its bytes, and refuses the ranges of 0.2.0 and earlier', () => {
   const format = new MemoryFormat(3);
-  const start = { ...START, hello: { ...HELLO, ...protocolsOf(format) } };
+  const start = { ...START, hello: { ...HELLO, protocolMin: 3, protocolMax: 3 } };
   const bytes = readFileSync('test/fixtures/cluster-format-3/handshake');
   assert.deepEqual([decodeStreamStart(bytes), encodeStreamStart(start)], [start, bytes]);
   for (const range of [
@@ -148,6 +148,18 @@ test('the handshake of format 3 keeps its bytes, and refuses the ranges of 0.2.0
   ])
     assert.match(protocolRefusal(range, format)?.detail ?? '', /^the cluster has format 3, which needs version 0\.3\.0 or later/);
   assert.equal(protocolRefusal({ protocolMin: 2, protocolMax: 2 }, new MemoryFormat(2)), undefined);
+});
+
+test('the handshake of format 4 keeps its bytes, and refuses 0.3.0, which format 3 accepts', () => {
+  const format = new MemoryFormat(4);
+  const start = { ...START, hello: { ...HELLO, ...protocolsOf(format) } };
+  const bytes = readFileSync('test/fixtures/cluster-format-4/handshake');
+  assert.deepEqual([decodeStreamStart(bytes), encodeStreamStart(start)], [start, bytes]);
+  for (const protocolMin of [1, 2, 3]) {
+    const range = { protocolMin, protocolMax: 3 };
+    assert.match(protocolRefusal(range, format)?.detail ?? '', /^the cluster has format 4, which needs version 0\.4\.0 or later/);
+    assert.equal(protocolRefusal(range, new MemoryFormat(3)), undefined);
+  }
 });
 
 test('versions of the protocol must overlap', () => {
