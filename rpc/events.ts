@@ -66,10 +66,11 @@ export interface ActionDetails {
   readonly amount?: string;
   /** The end of a closed period, in RFC 3339. */
   readonly before?: string;
-  /** The name of a grant, its key prefix, and the patterns of each right. */
+  /** The name of a grant, its key prefix, its lists, and its limit on holds. */
   readonly grant?: string;
   readonly keyPrefix?: string;
   readonly rights?: Readonly<Record<string, readonly string[]>>;
+  readonly holdsMax?: number;
   /** The outcome is that of an earlier attempt with the same idempotency key. */
   readonly duplicate?: boolean;
 }

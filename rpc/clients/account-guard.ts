@@ -7,6 +7,7 @@ import {
   type AccountRequest,
   isForced,
   needsAdmin,
+  READ_LISTS,
   RIGHTS,
   setsLimits,
 } from '../../consensus/vocabulary/accounts.ts';
@@ -117,8 +118,10 @@ function valuesOf(operation: PrivilegedOperation): ActionDetails {
   if (operation.kind === 'reverse') return {};
   if (operation.kind === 'revoke') return { grant: textOfBytes(operation.name) };
   if (operation.kind === 'grant') {
-    const rights = Object.fromEntries(RIGHTS.map((right) => [right, operation[right].map(textOfBytes)]));
-    return { grant: textOfBytes(operation.name), keyPrefix: textOfBytes(operation.keyPrefix), rights };
+    const { name, keyPrefix, holdsMax } = operation;
+    const lists = [...RIGHTS, ...READ_LISTS.filter((list) => operation[list].length > 0)];
+    const rights = Object.fromEntries(lists.map((list) => [list, operation[list].map(textOfBytes)]));
+    return { grant: textOfBytes(name), keyPrefix: textOfBytes(keyPrefix), rights, ...(holdsMax !== undefined && { holdsMax }) };
   }
   if (operation.kind === 'capture') return operation.amount === undefined ? {} : { amount: String(operation.amount) };
   if (operation.kind === 'closePeriod') return { before: new Date(operation.before).toISOString() };

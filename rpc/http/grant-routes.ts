@@ -5,6 +5,7 @@ import { OPERATIONS } from '#protocol';
 import { ADMIN } from '../roles.ts';
 import { partitionQuery, segmentOr } from './fields.ts';
 import { operationShape } from './operation-schemas.ts';
+import { Problem } from './problem.ts';
 import { receiptText } from './response-json.ts';
 import { json, type Route, route } from './route.ts';
 import { accountsOf, content, inputOf, PAYMENT } from './write-routes.ts';
@@ -12,9 +13,15 @@ import { accountsOf, content, inputOf, PAYMENT } from './write-routes.ts';
 const shape = operationShape<AccountGrantInput>('grant');
 const { name, ...rights } = shape;
 
-const GrantRequest = z.strictObject({ ...rights, ...content }).meta({ id: 'GrantRequest', description: OPERATIONS.grant.doc });
+const repeatedName = name.optional().describe('If present, it must equal the name in the URL. A listed grant can thus be sent back.');
+const GrantRequest = z
+  .strictObject({ name: repeatedName, ...rights, ...content })
+  .meta({ id: 'GrantRequest', description: OPERATIONS.grant.doc });
 const RevokeRequest = z.strictObject(content).meta({ id: 'RevokeRequest', description: 'The content of the revoking transaction.' });
-const Grant = z.object(shape).required().meta({ id: 'Grant', description: 'The rights of a scoped caller in one partition.' });
+const Grant = z
+  .object(shape)
+  .required({ keyPrefix: true, debit: true, credit: true, read: true, manage: true, force: true })
+  .meta({ id: 'Grant', description: 'The rights of a scoped caller in one partition.' });
 const GrantList = z.object({ grants: z.array(Grant) }).meta({ id: 'GrantList', description: 'All grants of a partition.' });
 
 const CHANGE = {
@@ -35,7 +42,9 @@ export const GRANT_ROUTES: readonly Route[] = [
     description: 'Sets the rights of the scoped caller `name` in one partition, replacing its grant.',
     body: GrantRequest,
     handle: async (ledger, call) => {
-      const input = { name: segmentOr(call.params.name, [call.query.name]), ...inputOf(call) };
+      const input = { ...inputOf(call), name: segmentOr(call.params.name, [call.query.name]) };
+      if ((call.body.name ?? input.name) !== input.name)
+        throw new Problem('INVALID', 'the `name` in the body differs from that in the URL', { hint: 'omit `name` from the body' });
       return receiptText(await accountsOf(ledger, call).grant(input, call.options));
     },
   }),
@@ -59,7 +68,8 @@ export const GRANT_ROUTES: readonly Route[] = [
     tag: 'Grants',
     operationId: 'listGrants',
     summary: 'List grants',
-    description: 'Returns all grants of one partition, sorted by name. The read is linearizable.',
+    description:
+      'Returns all grants of one partition, sorted by name. `readTags`, `readKeys` and `holdsMax` are absent unless they are set. The read is linearizable.',
     query: partitionQuery,
     responses: json(GrantList),
     handle: async (ledger, { query, options }) => JSON.stringify({ grants: await ledger.accounts(query).grants(options) }),

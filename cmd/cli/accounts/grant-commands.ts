@@ -19,8 +19,11 @@ export const SET = command(
   'Replace all rights of a caller in one partition; a pattern is an account id, or a prefix followed by *',
   {
     name: NAME,
-    'key-prefix': { ...text('Required beginning of its idempotency keys and hold ids'), demandOption: true },
+    'key-prefix': text('Required beginning of its idempotency keys and hold ids (default: none, so it cannot write)'),
     ...rightFlags('Pattern of accounts'),
+    'read-tag': texts('Name of a tag that it may read on all transactions of its readable accounts; repeatable'),
+    'read-key': texts('Key prefix whose transactions and holds it may read like its own; repeatable'),
+    'holds-max': text('Refuse a new hold while this many open holds have its key prefix (default: no limit)'),
     ...WRITE,
   },
 ).example("$0 grants set cards --key-prefix card: --debit 'wallets:*' --credit network", '');
@@ -33,5 +36,7 @@ export const CHECK = command('check <name>', 'Explain whether a grant gives thes
   name: NAME,
   ...rightFlags('Id of an account'),
   key: texts('Idempotency key or hold id that it may use; repeatable'),
+  'read-tag': texts('Name of a tag that it may read on the transactions of others; repeatable'),
+  'read-key': texts('Idempotency key or hold id that it may read; repeatable'),
   ...CONNECTION,
 }).example('$0 grants check cards --debit wallets:7 --key card:17', '');

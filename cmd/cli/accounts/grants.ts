@@ -1,11 +1,13 @@
 // `ledgerline grants set`, `list` and `revoke`.
 import { randomUUID } from 'node:crypto';
 import type { AccountGrant, SubmitReceipt } from '@ledgerline/client';
-import { RIGHTS } from '../../../consensus/vocabulary/accounts.ts';
+import { COUNT_VALUE_MAX } from '#protocol';
+import { type GrantFields, RIGHTS } from '../../../consensus/vocabulary/accounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
-import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
+import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { receiptText } from '../client/submit.ts';
+import { parseInteger } from '../common/client-settings.ts';
 import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import type { AccountFlags } from './account-commands.ts';
@@ -19,19 +21,34 @@ const OTHER_PARTITION_DEADLINE_MS = 3000;
 
 const COLUMNS: readonly Column<AccountGrant>[] = [
   { name: 'name', cell: ({ name }) => name },
-  { name: 'key prefix', cell: ({ keyPrefix }) => keyPrefix },
+  { name: 'key prefix', cell: ({ keyPrefix }) => keyPrefix || '-' },
   ...RIGHTS.map((right) => ({ name: right, cell: (grant: AccountGrant) => grant[right].join(' ') || '-' })),
+];
+/** Each is printed only if a grant has a value in it. */
+const OPTIONAL_COLUMNS: readonly Column<AccountGrant>[] = [
+  { name: 'read tags', cell: ({ readTags }) => readTags?.join(' ') ?? '-' },
+  { name: 'read keys', cell: ({ readKeys }) => readKeys?.join(' ') ?? '-' },
+  { name: 'holds max', cell: ({ holdsMax }) => String(holdsMax ?? '-') },
 ];
 
 export function runList(args: AccountFlags, context: CommandContext): Promise<ExitCode> {
   return withAccounts(args, context, async ({ accounts, render, signal }) => {
-    await printListing(render, await accounts.grants({ signal }), { columns: COLUMNS, json: (grant) => grant });
+    const grants = await accounts.grants({ signal });
+    const columns = [...COLUMNS, ...OPTIONAL_COLUMNS.filter(({ cell }) => grants.some((grant) => cell(grant) !== '-'))];
+    await printListing(render, grants, { columns, json: (grant) => grant });
   });
 }
 
 export function runSet(args: ArgumentsOf<typeof SET>, context: CommandContext): Promise<ExitCode> {
-  const { name, keyPrefix, debit = [], credit = [], read = [], manage = [], force = [] } = args;
-  return change(args, context, { name, keyPrefix, debit, credit, read, manage, force });
+  const { name, keyPrefix = '', debit = [], credit = [], read = [], manage = [], force = [], readTag = [], readKey = [] } = args;
+  const limit =
+    args.holdsMax === undefined ? {} : { holdsMax: parseInteger(args.holdsMax, { name: '--holds-max', min: 0, max: COUNT_VALUE_MAX }) };
+  const grant = { name, keyPrefix, debit, credit, read, manage, force, readTags: readTag, readKeys: readKey, ...limit };
+  if (args.keyPrefix === undefined && grantFlags(grant).length === 0)
+    throw usageError('no right was given', 'give --key-prefix and the rights of the caller, or use `ledgerline grants revoke`');
+  if (keyPrefix === '' && [debit, credit, manage, force].flat().length > 0)
+    throw usageError('--debit, --credit, --manage and --force need --key-prefix', 'give the prefix of the idempotency keys of the caller');
+  return change(args, context, grant);
 }
 
 export function runRevoke(args: ArgumentsOf<typeof REVOKE>, context: CommandContext): Promise<ExitCode> {
@@ -101,27 +118,36 @@ function report({ accounts, render }: AccountsContext, receipt: SubmitReceipt, {
 }
 
 function warningsAbout(grant: AccountGrant, grants: readonly AccountGrant[]): string[] {
-  const { name, keyPrefix } = grant;
+  const { name, keyPrefix, readKeys = [] } = grant;
+  const covers = (prefix: string, other: string): boolean => prefix !== '' && other.startsWith(prefix);
   const overlapping = grants.filter(
-    (other) => other.name !== name && (other.keyPrefix.startsWith(keyPrefix) || keyPrefix.startsWith(other.keyPrefix)),
+    (other) => other.name !== name && (covers(keyPrefix, other.keyPrefix) || covers(other.keyPrefix, keyPrefix)),
   );
   const literal = new Set(RIGHTS.flatMap((right) => grant[right]).filter((pattern) => pattern.slice(0, -1).includes('*')));
-  const replaced = grants.filter((other) => other.name === name && !other.keyPrefix.startsWith(keyPrefix));
+  const replaced = grants.filter((other) => other.name === name && other.keyPrefix !== '' && !covers(keyPrefix, other.keyPrefix));
   return [
     ...replaced.map(
       (other) =>
-        `'${name}' loses its keys and holds that begin with '${other.keyPrefix}' but not '${keyPrefix}': a retry under a new key pays twice, so resolve its unfinished payments as a writer`,
+        `'${name}' loses its keys and holds that begin with '${other.keyPrefix}'${keyPrefix && ` but not '${keyPrefix}'`}: a retry under a new key pays twice, so resolve its unfinished payments as a writer`,
     ),
     ...overlapping.map(
       (other) =>
         `the key prefix '${keyPrefix}' overlaps '${other.keyPrefix}' of '${other.name}', so both callers can use, read and void the keys that match both`,
     ),
     ...[...literal].map((pattern) => `in '${pattern}', only a * at the end is a wildcard`),
+    ...readKeys.filter((prefix) => prefix.includes('*')).map((prefix) => `in the key prefix '${prefix}', * is not a wildcard`),
   ];
 }
 
 /** The flags of `grants set` that produce this grant. */
-export function grantFlags(grant: AccountGrant): string[] {
+export function grantFlags(grant: AccountGrant | GrantFields): string[] {
+  const { keyPrefix, readTags = [], readKeys = [], holdsMax } = grant;
   const flag = (name: string, value: string): string[] => (value.startsWith('-') ? [`--${name}=${value}`] : [`--${name}`, value]);
-  return [...flag('key-prefix', grant.keyPrefix), ...RIGHTS.flatMap((right) => grant[right].flatMap((pattern) => flag(right, pattern)))];
+  return [
+    ...(keyPrefix === '' ? [] : flag('key-prefix', keyPrefix)),
+    ...RIGHTS.flatMap((right) => grant[right].flatMap((pattern) => flag(right, pattern))),
+    ...readTags.flatMap((name) => flag('read-tag', name)),
+    ...readKeys.flatMap((prefix) => flag('read-key', prefix)),
+    ...(holdsMax === undefined ? [] : flag('holds-max', String(holdsMax))),
+  ];
 }

@@ -148,6 +148,22 @@ test('an admin sets, lists and revokes a grant, idempotently', async () => {
   await ok('finance', 'DELETE /v1/grants/unknown', { key: 'revoke-unknown', body: { tags: { ticket: '8' } } });
 });
 
+test('a listed grant can be sent back unchanged', async () => {
+  const none = { keyPrefix: '', debit: [], credit: [], read: [], manage: [], force: [] };
+  for (const [at, body] of [
+    { keyPrefix: 's:' },
+    { readKeys: ['card:'] },
+    { keyPrefix: 's:', readTags: ['order'], holdsMax: 0 },
+  ].entries()) {
+    const [call, key] = ['PUT /v1/grants/listed?partition=2', `listed-${at}`];
+    await ok('finance', call, { key, body });
+    const { grants } = await ok('finance', 'GET /v1/grants?partition=2');
+    assert.deepEqual(grants, [{ name: 'listed', ...none, ...body }]);
+    assert.equal((await ok('finance', call, { key, body: grants[0] })).duplicate, true);
+  }
+  await ok('finance', 'DELETE /v1/grants/listed?partition=2', { key: 'revoke-listed' });
+});
+
 test('a grant belongs to one partition, which a call for a key must then name', async () => {
   await ok('finance', 'PUT /v1/grants/second?partition=2', { key: 'second', body: { keyPrefix: 's:' } });
   assert.deepEqual(
@@ -168,8 +184,12 @@ test('a grant belongs to one partition, which a call for a key must then name', 
 test('an invalid change of a grant writes nothing', async () => {
   const before = await memory.ledger.committedOffset();
   for (const [body, pattern] of [
-    [{}, /keyPrefix/],
-    [{ keyPrefix: '' }, /keyPrefix/],
+    [{ debit: ['a'] }, /keyPrefix/],
+    [{ keyPrefix: '', credit: ['a'] }, /keyPrefix/],
+    [{ name: 'b', keyPrefix: 'a' }, /`name` in the body differs/],
+    [{ readTags: ['a=b'] }, /readTags/],
+    [{ readKeys: [''] }, /readKeys/],
+    [{ holdsMax: -1 }, /holdsMax/],
     [{ keyPrefix: 'a', read: '*' }, /read/],
     [{ keyPrefix: 'a', reed: ['*'] }, /reed/],
     [{ keyPrefix: 'a', read: Array.from({ length: 257 }, (_, at) => `a${at}`) }, /256 patterns/],

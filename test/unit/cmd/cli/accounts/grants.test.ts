@@ -105,11 +105,39 @@ test('check names the matching pattern, or prints a command that adds what is mi
   assert.match((await run('grants check cards --force a')).out, /partition 1 has no grant 'cards'\n.* --key-prefix PREFIX --force a\n$/);
 });
 
+test('tags, key prefixes to read and a limit on holds are set, listed, checked and kept', async (context) => {
+  const { run, out, json } = await openBank(context);
+  assert.match(await out(`${SET} --read-tag order --holds-max 0`), /^granted cards: .* --credit shop --read-tag order --holds-max 0$/m);
+  const support = await run('grants set support --partition 1 --read-key card:');
+  assert.deepEqual([support.out.split('\n')[1], support.err], ['granted support: --read-key card:', '']);
+  assert.match(await out('grants list'), /FORCE +READ TAGS +READ KEYS +HOLDS MAX\ncards .* order +- +0\nsupport( +-){7} +card: +-\n$/);
+  const lines = async (line: string) => (await run(`grants check ${line}`)).out.trimEnd().split('\n');
+  assert.deepEqual(await lines('support --read-tag order --read-key card:1 --read-key pay:'), [
+    'denied: read-tag order: the grant has no readTags',
+    "allowed: read-key card:1: it matches 'card:'",
+    "denied: read-key pay:: it matches none of 'card:'",
+    'to add what is missing: ledgerline grants set support --read-tag order --read-key card: --read-key pay:',
+  ]);
+  assert.deepEqual(await lines('support --key card:1'), [
+    'denied: key card:1: the grant has no key prefix',
+    'to add what is missing: ledgerline grants set support --key-prefix PREFIX --read-key card:',
+  ]);
+  assert.equal((await json('grants check cards --read-tag order --read-key card:1')).allowed, true);
+  await out((await lines('cards --read a')).at(-1)?.replace('to add what is missing: ledgerline ', '').replaceAll("'", '') ?? '');
+  assert.deepEqual((await json('grants list'))[0], { ...CARDS, read: ['a'], readTags: ['order'], holdsMax: 0 });
+  assert.match(
+    (await run('grants set cards --partition 1 --read-key pay:*')).err,
+    /^warning: 'cards' loses its keys and holds that begin with 'card:': .*\nwarning: in the key prefix 'pay:\*', \* is not a wildcard\n$/,
+  );
+});
+
 test('an incomplete command or an oversized grant is a usage error, and writes nothing', async (context) => {
   const { run, offset } = await openBank(context);
   const before = await offset();
   const many = Array.from({ length: 257 }, (_, at) => `--read a${at}`).join(' ');
   for (const line of ['grants check cards', 'grants set cards', 'grants revoke', `${SET} --force`, `${SET} --read a b`, `${SET} ${many}`])
+    assert.equal((await run(line)).code, 2, line);
+  for (const line of ['grants set cards --debit a', `${SET} --holds-max many`, `${SET} --read-tag a=b`])
     assert.equal((await run(line)).code, 2, line);
   assert.equal(await offset(), before);
 });
