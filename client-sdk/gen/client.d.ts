@@ -2469,16 +2469,19 @@ export namespace ledgerline {
 					constructor(properties?: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties);
 					$unknowns?: Uint8Array[];
 					key: ledgerline.client.v1.Key;
+					ownOnly: boolean;
 					static encode(message: ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction & ledgerline.client.v1.ReadAccountsRequest.KeyedTransaction.$Shape;
 				}
 				namespace KeyedTransaction {
 					interface $Properties {
 						key?: ledgerline.client.v1.Key.$Properties;
+						ownOnly?: boolean;
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = {
 					  key?: ledgerline.client.v1.Key.$Shape;
+					  ownOnly?: boolean;
 					  $unknowns?: Uint8Array[];
 					};
 				}
@@ -2493,6 +2496,7 @@ export namespace ledgerline {
 					newestFirst: boolean;
 					declined: boolean;
 					hold: string;
+					reportEnd: boolean;
 					static encode(message: ledgerline.client.v1.ReadAccountsRequest.Transactions.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsRequest.Transactions & ledgerline.client.v1.ReadAccountsRequest.Transactions.$Shape;
 				}
@@ -2506,6 +2510,7 @@ export namespace ledgerline {
 						newestFirst?: boolean;
 						declined?: boolean;
 						hold?: string;
+						reportEnd?: boolean;
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = {
@@ -2517,6 +2522,7 @@ export namespace ledgerline {
 					  newestFirst?: boolean;
 					  declined?: boolean;
 					  hold?: string;
+					  reportEnd?: boolean;
 					  $unknowns?: Uint8Array[];
 					};
 				}
@@ -2763,6 +2769,7 @@ export namespace ledgerline {
 					$unknowns?: Uint8Array[];
 					transactions: ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction[];
 					rest: ledgerline.client.v1.ReadAccountsResponse.OffsetRange;
+					end: ledgerline.client.v1.ReadAccountsResponse.SearchEnd;
 					static encode(message: ledgerline.client.v1.ReadAccountsResponse.Transactions.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsResponse.Transactions & ledgerline.client.v1.ReadAccountsResponse.Transactions.$Shape;
 				}
@@ -2770,13 +2777,31 @@ export namespace ledgerline {
 					interface $Properties {
 						transactions?: ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties[];
 						rest?: ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties;
+						end?: ledgerline.client.v1.ReadAccountsResponse.SearchEnd.$Properties;
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = {
 					  transactions?: ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Shape[];
 					  rest?: ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Shape;
+					  end?: ledgerline.client.v1.ReadAccountsResponse.SearchEnd.$Shape;
 					  $unknowns?: Uint8Array[];
 					};
+				}
+				class SearchEnd {
+					constructor(properties?: ledgerline.client.v1.ReadAccountsResponse.SearchEnd.$Properties);
+					$unknowns?: Uint8Array[];
+					offset: number;
+					entry: ledgerline.client.v1.EntryPlace;
+					static encode(message: ledgerline.client.v1.ReadAccountsResponse.SearchEnd.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsResponse.SearchEnd & ledgerline.client.v1.ReadAccountsResponse.SearchEnd.$Shape;
+				}
+				namespace SearchEnd {
+					interface $Properties {
+						offset?: number;
+						entry?: ledgerline.client.v1.EntryPlace.$Properties;
+						$unknowns?: Uint8Array[];
+					}
+					type $Shape = ledgerline.client.v1.ReadAccountsResponse.SearchEnd.$Properties;
 				}
 				class OffsetRange {
 					constructor(properties?: ledgerline.client.v1.ReadAccountsResponse.OffsetRange.$Properties);

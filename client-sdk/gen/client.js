@@ -11947,6 +11947,7 @@ export const ledgerline = $root.ledgerline = (() => {
 									this[keys[i]] = properties[keys[i]];
 					};
 					KeyedTransaction.prototype.key = null;
+					KeyedTransaction.prototype.ownOnly = false;
 					KeyedTransaction.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -11956,6 +11957,8 @@ export const ledgerline = $root.ledgerline = (() => {
 							throw $Error("max depth exceeded");
 						if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
 							$root.ledgerline.client.v1.Key.encode(message.key, writer.uint32(10).fork(), _depth + 1).ldelim();
+						if (message.ownOnly != null && $Object.hasOwnProperty.call(message, "ownOnly") && message.ownOnly !== false)
+							writer.uint32(16).bool(message.ownOnly);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -11994,6 +11997,15 @@ export const ledgerline = $root.ledgerline = (() => {
 									message.key = $root.ledgerline.client.v1.Key.decode(reader, reader.size(), $undefined, _depth + 1, message.key);
 									continue;
 								}
+							case 2: {
+									if (wireType !== 0)
+										break;
+									if (value = reader.bool())
+										message.ownOnly = value;
+									else
+										delete message.ownOnly;
+									continue;
+								}
 							}
 							reader.skipType(wireType, _depth, tag);
 							if (!reader.discardUnknown) {
@@ -12028,6 +12040,7 @@ export const ledgerline = $root.ledgerline = (() => {
 					Transactions.prototype.newestFirst = false;
 					Transactions.prototype.declined = false;
 					Transactions.prototype.hold = "";
+					Transactions.prototype.reportEnd = false;
 					Transactions.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -12052,6 +12065,8 @@ export const ledgerline = $root.ledgerline = (() => {
 							writer.uint32(56).bool(message.declined);
 						if (message.hold != null && $Object.hasOwnProperty.call(message, "hold") && message.hold !== "")
 							writer.uint32(66).string(message.hold);
+						if (message.reportEnd != null && $Object.hasOwnProperty.call(message, "reportEnd") && message.reportEnd !== false)
+							writer.uint32(72).bool(message.reportEnd);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -12147,6 +12162,15 @@ export const ledgerline = $root.ledgerline = (() => {
 										message.hold = value;
 									else
 										delete message.hold;
+									continue;
+								}
+							case 9: {
+									if (wireType !== 0)
+										break;
+									if (value = reader.bool())
+										message.reportEnd = value;
+									else
+										delete message.reportEnd;
 									continue;
 								}
 							}
@@ -13317,6 +13341,7 @@ export const ledgerline = $root.ledgerline = (() => {
 					};
 					Transactions.prototype.transactions = $util.emptyArray;
 					Transactions.prototype.rest = null;
+					Transactions.prototype.end = null;
 					Transactions.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -13329,6 +13354,8 @@ export const ledgerline = $root.ledgerline = (() => {
 								$root.ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.encode(message.transactions[i], writer.uint32(10).fork(), _depth + 1).ldelim();
 						if (message.rest != null && $Object.hasOwnProperty.call(message, "rest"))
 							$root.ledgerline.client.v1.ReadAccountsResponse.OffsetRange.encode(message.rest, writer.uint32(18).fork(), _depth + 1).ldelim();
+						if (message.end != null && $Object.hasOwnProperty.call(message, "end"))
+							$root.ledgerline.client.v1.ReadAccountsResponse.SearchEnd.encode(message.end, writer.uint32(26).fork(), _depth + 1).ldelim();
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -13375,6 +13402,12 @@ export const ledgerline = $root.ledgerline = (() => {
 									message.rest = $root.ledgerline.client.v1.ReadAccountsResponse.OffsetRange.decode(reader, reader.size(), $undefined, _depth + 1, message.rest);
 									continue;
 								}
+							case 3: {
+									if (wireType !== 2)
+										break;
+									message.end = $root.ledgerline.client.v1.ReadAccountsResponse.SearchEnd.decode(reader, reader.size(), $undefined, _depth + 1, message.end);
+									continue;
+								}
 							}
 							reader.skipType(wireType, _depth, tag);
 							if (!reader.discardUnknown) {
@@ -13392,6 +13425,91 @@ export const ledgerline = $root.ledgerline = (() => {
 						return message;
 					};
 					return Transactions;
+				})();
+				ReadAccountsResponse.SearchEnd = (function() {
+					const SearchEnd = function (properties) {
+						if (properties)
+							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+								if (properties[keys[i]] != null && keys[i] !== "__proto__")
+									this[keys[i]] = properties[keys[i]];
+					};
+					SearchEnd.prototype.offset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+					SearchEnd.prototype.entry = null;
+					SearchEnd.encode = function (message, writer, _depth) {
+						if (!writer)
+							writer = $Writer.create();
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $util.recursionLimit)
+							throw $Error("max depth exceeded");
+						if (message.offset != null && $Object.hasOwnProperty.call(message, "offset") && (typeof message.offset === "object" ? message.offset.low || message.offset.high : message.offset !== 0))
+							writer.uint32(8).uint64(message.offset);
+						if (message.entry != null && $Object.hasOwnProperty.call(message, "entry"))
+							$root.ledgerline.client.v1.EntryPlace.encode(message.entry, writer.uint32(18).fork(), _depth + 1).ldelim();
+						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+							for (let i = 0; i < message.$unknowns.length; ++i)
+								writer.raw(message.$unknowns[i]);
+						return writer;
+					};
+					SearchEnd.decode = function (reader, length, _end, _depth, _target) {
+						if (!(reader instanceof $Reader))
+							reader = $Reader.create(reader);
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $Reader.recursionLimit)
+							throw $Error("max depth exceeded");
+						let end, message, value;
+						if (length === $undefined)
+							end = reader.len;
+						else {
+							end = reader.pos + length;
+							if (end > reader.len)
+								throw $RangeError("index out of range");
+							length = reader.len;
+							reader.len = end;
+						}
+						message = _target || new $root.ledgerline.client.v1.ReadAccountsResponse.SearchEnd();
+						while (reader.pos < end) {
+							let start = reader.pos;
+							let tag = reader.tag();
+							if (tag === _end) {
+								_end = $undefined;
+								break;
+							}
+							let wireType = tag & 7;
+							switch (tag >>>= 3) {
+							case 1: {
+									if (wireType !== 0)
+										break;
+									if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+										message.offset = value;
+									else
+										delete message.offset;
+									continue;
+								}
+							case 2: {
+									if (wireType !== 2)
+										break;
+									message.entry = $root.ledgerline.client.v1.EntryPlace.decode(reader, reader.size(), $undefined, _depth + 1, message.entry);
+									continue;
+								}
+							}
+							reader.skipType(wireType, _depth, tag);
+							if (!reader.discardUnknown) {
+								$util.makeProp(message, "$unknowns", false);
+								(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+							}
+						}
+						if (length !== $undefined) {
+							if (reader.pos !== end)
+								throw $RangeError("index out of range");
+							reader.len = length;
+						}
+						if (_end !== $undefined)
+							throw $Error("missing end group");
+						return message;
+					};
+					return SearchEnd;
 				})();
 				ReadAccountsResponse.OffsetRange = (function() {
 					const OffsetRange = function (properties) {

@@ -82,14 +82,13 @@ export function emptyOutcome(): Outcome {
   };
 }
 
-/** Writes the fields of every cluster format. With `hasExplicitZeros`, it does not omit the account position 0. */
-export function writeMovements(writer: ByteWriter, { accounts, legs, holds, decline }: Outcome, hasExplicitZeros = false): void {
-  const position = hasExplicitZeros ? (value: number) => value : unlessZero;
+/** Writes the fields of every cluster format. */
+export function writeMovements(writer: ByteWriter, { accounts, legs, holds, decline }: Outcome): void {
   for (const { id, balance, createdWithAsset } of accounts) writeMessage(writer, 1, [id, balance?.toString(), createdWithAsset]);
   for (const { from, to, amount, isForced } of legs)
-    writeMessage(writer, 2, [position(from), position(to), amount.toString(), isForced ? 1 : undefined]);
+    writeMessage(writer, 2, [unlessZero(from), unlessZero(to), amount.toString(), isForced ? 1 : undefined]);
   for (const { id, from, to, state, amount, expiresAt } of holds)
-    writeMessage(writer, 3, [id, position(from), position(to), HOLD_STATES.indexOf(state), amount.toString(), expiresAt]);
+    writeMessage(writer, 3, [id, unlessZero(from), unlessZero(to), HOLD_STATES.indexOf(state), amount.toString(), expiresAt]);
   if (decline === undefined) return;
   const { code, exactCode } = declineCodesOf(decline.reason);
   writeMessage(writer, 4, [code, unlessZero(decline.leg), decline.account, unlessZero(exactCode), decline.operation]);

@@ -20,7 +20,7 @@ export {
 } from './cluster/tls.ts';
 export { isIssuedBy, loadTls } from './cluster/tls-files.ts';
 export { parseTarget, parseUrl } from './cluster/url.ts';
-export { boundToCluster, parseCursor, positionInCluster, STATEMENT_OFFSET } from './input/cursor.ts';
+export { boundToCluster, ON_SEARCH_END, parseCursor, positionInCluster, STATEMENT_OFFSET } from './input/cursor.ts';
 export { Guards } from './input/guards.ts';
 export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts';
 export { committedTransaction } from './read/committed-transaction.ts';

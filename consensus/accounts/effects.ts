@@ -290,9 +290,3 @@ export function tagsIn(postings: readonly Posting[]): EncodedTags {
 export function placementIn(postings: readonly Posting[], digest: ByteString): PlacedHold | undefined {
   return postings.filter((posting) => posting.kind === 'hold').find(({ hold }) => hold.digest === digest)?.hold;
 }
-
-/** The digest of the hold that a posting places or changes. */
-export function holdDigestOf(posting: Posting): ByteString | undefined {
-  if (posting.kind === 'hold') return posting.hold.digest;
-  return 'digest' in posting ? posting.digest : undefined;
-}

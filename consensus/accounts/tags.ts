@@ -6,13 +6,18 @@ import type { ByteString, EncodedTags } from '../vocabulary/accounts.ts';
 /** The maximum number of tags of a transaction, including inherited ones. They then fit in a posting. */
 export const LOGGED_TAGS_MAX = 256;
 
+/** The name in the encoding of one tag. */
+export function tagName(tag: ByteString): ByteString {
+  const nameAt = tag.charCodeAt(1) < 0x80 ? 4 : 5;
+  return tag.slice(nameAt, nameAt + tag.charCodeAt(nameAt - 1));
+}
+
 /** For each name, the value in the first list that has it. `undefined` if there are more than `LOGGED_TAGS_MAX`. */
 export function mergeTags(lists: Iterable<EncodedTags>): EncodedTags | undefined {
   const byName = new Map<ByteString, ByteString>();
   for (const list of lists) {
     for (const tag of splitTags(list)) {
-      const nameAt = tag.charCodeAt(1) < 0x80 ? 4 : 5;
-      const name = tag.slice(nameAt, nameAt + tag.charCodeAt(nameAt - 1));
+      const name = tagName(tag);
       if (!byName.has(name)) byName.set(name, tag);
     }
     if (byName.size > LOGGED_TAGS_MAX) return undefined;

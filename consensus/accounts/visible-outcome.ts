@@ -1,12 +1,13 @@
-// What a scoped caller may see of a transaction (client.proto, "Scoped callers"). `visibleTo` decides it for all reads.
-// The result is built from an allowlist of named fields, so a new field is hidden until it is listed here.
+// What a scoped caller may see of a transaction (client.proto, "Scoped callers"). `visibleTo` decides it for all reads
+// and tails. The result is built from an allowlist of named fields, so a new field is hidden until it is listed here.
 
-import { ByteWriter } from '#model/bytes.js';
+import { type EncodedTags, splitTags } from '#model/annotations.js';
+import { type ByteString, ByteWriter } from '#model/bytes.js';
 import {
   emptyOutcome,
   type Movement,
   type Outcome,
-  type TransactionKey,
+  type OutcomeAccount,
   type TransactionRef,
   writeAnnotations,
   writeMovements,
@@ -15,83 +16,105 @@ import type { TransferOutcome, TransferRow } from '#model/transfer-row.js';
 import type { Grant } from './grant.ts';
 import { EXPIRY_TYPE } from './outcome.ts';
 import type { Label } from './posted.ts';
+import { tagName } from './tags.ts';
 
 const writer = new ByteWriter();
 
 export interface Visible {
-  /** The caller may also see the key and the data of its own transaction. Of any other, it sees only the type. */
+  /** The transaction belongs to the caller, which may also see its locks and deltas. */
   readonly isOwn: boolean;
+  /** It is the caller's own, or `readKeys` covers it. The caller sees the key and data, not only the type. */
+  readonly showsKey: boolean;
   readonly outcome: Outcome;
-  /** See `writeMovements`. A position that was renumbered to 0 is sent. */
-  readonly hasExplicitZeros: boolean;
 }
 
-/** `undefined` if the transaction is foreign and touches no readable account. */
+type Keyed = Pick<Label, 'key'> & Partial<Label>;
+
+/** `undefined` if the caller may not read the key of the transaction, and it touches no readable account. */
 export function visibleTo(grant: Grant, label: Label, outcome: Outcome): Visible | undefined {
   const isOwn = isOwnTransaction(grant, label, outcome);
-  return isOwn || outcome.accounts.some(({ id }) => grant.allows('read', id)) ? allowedFields(grant, outcome, isOwn) : undefined;
+  const showsKey = isOwn || isReadableByKey(grant, label, outcome);
+  const isVisible = showsKey || outcome.accounts.some(({ id }) => grant.allows('read', id));
+  return isVisible ? { isOwn, showsKey, outcome: allowedFields(grant, outcome, showsKey) } : undefined;
 }
 
-/** A generated key has no prefix. It belongs to its sender, or to the owner of the hold that it expires. */
-export function isOwnTransaction(
-  grant: Grant,
-  { key, type }: { readonly key: TransactionKey; readonly type?: string },
-  { caller, holds }: Outcome,
-): boolean {
+/**
+ * A generated key has no prefix. It belongs to the owner of the hold that it expires, or else to its sender, unless the
+ * sender's grant has no key prefix.
+ */
+export function isOwnTransaction(grant: Grant, { key, type }: Keyed, { caller, holds }: Outcome): boolean {
   if (key.kind === 'named') return grant.owns(key.bytes);
-  return type === EXPIRY_TYPE ? holds.some((hold) => grant.owns(hold.id)) : caller === grant.fields.name;
+  if (type === EXPIRY_TYPE) return holds.some((hold) => grant.owns(hold.id));
+  return grant.fields.keyPrefix !== '' && caller === grant.fields.name;
+}
+
+function isReadableByKey(grant: Grant, { key, type }: Label, { holds }: Outcome): boolean {
+  return key.kind === 'named' ? grant.readsKey(key.bytes) : type === EXPIRY_TYPE && holds.some((hold) => grant.readsKey(hold.id));
 }
 
 /** A foreign transaction keeps only the legs and holds that touch a readable account, and their counterparties. */
-function allowedFields(grant: Grant, outcome: Outcome, isOwn: boolean): Visible {
+function allowedFields(grant: Grant, outcome: Outcome, showsKey: boolean): Outcome {
   const isReadable = outcome.accounts.map(({ id }) => grant.allows('read', id));
-  const isSeen = ({ from, to }: Movement): boolean => isOwn || isReadable[from] === true || isReadable[to] === true;
-  const legs = outcome.legs.filter(isSeen);
-  const holds = outcome.holds.filter(isSeen);
-  const isShown = isReadable.map((readable) => isOwn || readable);
-  for (const { from, to } of [...legs, ...holds]) isShown[from] = isShown[to] = true;
-  let shown = 0;
-  const positions = isShown.map((is) => (is ? shown++ : -1));
-  const moved = ({ from, to, amount }: Movement): Movement => ({ from: positions[from] as number, to: positions[to] as number, amount });
+  const isSeen = ({ from, to }: Movement): boolean => showsKey || isReadable[from] === true || isReadable[to] === true;
+  const accounts: OutcomeAccount[] = [];
+  const positions: number[] = [];
+  const show = (at: number): number => {
+    const { id, balance, createdWithAsset } = outcome.accounts[at] as OutcomeAccount;
+    positions[at] ??=
+      accounts.push({
+        id,
+        balance: isReadable[at] ? balance : undefined,
+        createdWithAsset: showsKey || isReadable[at] ? createdWithAsset : '',
+      }) - 1;
+    return positions[at];
+  };
+  // Counterparties follow in the order of the visible movements, because the logged order depends on hidden ones too.
+  for (const [at, readable] of isReadable.entries()) if (showsKey || readable) show(at);
+  const moved = ({ from, to, amount }: Movement): Movement => ({ from: show(from), to: show(to), amount });
 
   const visible = emptyOutcome();
-  visible.accounts = outcome.accounts
-    .map(({ id, balance, createdWithAsset }, at) => ({
-      id,
-      balance: isReadable[at] ? balance : undefined,
-      createdWithAsset: isOwn || isReadable[at] ? createdWithAsset : '',
-    }))
-    .filter((_, at) => isShown[at]);
-  visible.legs = legs.map((leg) => Object.assign(moved(leg), { isForced: leg.isForced }));
-  visible.holds = holds.map((hold) =>
-    Object.assign(moved(hold), { id: grant.owns(hold.id) ? hold.id : '', state: hold.state, expiresAt: hold.expiresAt }),
-  );
+  visible.accounts = accounts;
+  visible.legs = outcome.legs.filter(isSeen).map((leg) => Object.assign(moved(leg), { isForced: leg.isForced }));
+  visible.holds = outcome.holds
+    .filter(isSeen)
+    .map((hold) => Object.assign(moved(hold), { id: visibleHoldId(grant, hold.id), state: hold.state, expiresAt: hold.expiresAt }));
   visible.changed = outcome.changed.filter((change) => grant.allows('read', change.id));
   visible.reverses = outcome.reverses.map((original) => visibleReference(grant, original));
   visible.effectiveAt = outcome.effectiveAt;
-  if (isOwn) {
+  visible.tags = showsKey ? outcome.tags : readableTags(grant, outcome.tags);
+  if (showsKey) {
     visible.decline = outcome.decline;
     visible.attempted = outcome.attempted;
     visible.caller = outcome.caller;
     visible.via = outcome.via;
-    visible.tags = outcome.tags;
   }
-  return { isOwn, outcome: visible, hasExplicitZeros: isShown[0] === false };
+  return visible;
+}
+
+function readableTags(grant: Grant, tags: EncodedTags): EncodedTags {
+  return splitTags(tags)
+    .filter((tag) => grant.readsTag(tagName(tag)))
+    .join('');
+}
+
+/** Empty if the id is hidden. */
+export function visibleHoldId(grant: Grant, id: ByteString): ByteString {
+  return grant.readsKey(id) ? id : '';
 }
 
 export function visibleReference(grant: Grant, { key, offset }: TransactionRef): TransactionRef {
-  return { key: key?.kind === 'named' && grant.owns(key.bytes) ? key : undefined, offset };
+  return { key: key?.kind === 'named' && grant.readsKey(key.bytes) ? key : undefined, offset };
 }
 
-export function encodeVisible({ outcome, hasExplicitZeros }: Visible): Uint8Array {
-  writeMovements(writer, outcome, hasExplicitZeros);
+export function encodeVisible({ outcome }: Pick<Visible, 'outcome'>): Uint8Array {
+  writeMovements(writer, outcome);
   writeAnnotations(writer, outcome);
   return writer.take();
 }
 
 /** The encoded outcome for the receipt of a transaction that belongs to the caller. */
 export function visibleOwnOutcome(grant: Grant, outcome: Outcome): Uint8Array {
-  return encodeVisible(allowedFields(grant, outcome, true));
+  return encodeVisible({ outcome: allowedFields(grant, outcome, true) });
 }
 
 /** Like `visibleOwnOutcome`, for a transfer row, whose receipt may have only the balances. */

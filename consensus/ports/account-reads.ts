@@ -61,6 +61,14 @@ export interface SearchQuery extends Pick<StatementQuery, 'since' | 'until' | 'l
   readonly hold?: HoldId | undefined;
   readonly afterOffset: number | undefined;
   readonly declined: boolean;
+  readonly reportEnd?: boolean | undefined;
+}
+
+export interface KeyedQuery {
+  readonly kind: 'transaction';
+  readonly key: OtherKey;
+  /** Ignores the `readKeys` of a scoped caller. */
+  readonly ownOnly?: boolean | undefined;
 }
 
 export type HistoryQuery =
@@ -69,11 +77,11 @@ export type HistoryQuery =
   | DatedStatementQuery
   | SearchQuery
   | { readonly kind: 'hold'; readonly hold: HoldId }
-  | { readonly kind: 'transaction'; readonly key: OtherKey };
+  | KeyedQuery;
 export type AccountQuery =
   | { readonly kind: 'get'; readonly ids: readonly ByteString[] }
   | { readonly kind: 'grants' }
-  /** Only checks that a scoped caller may use this named key. Returns no `transactions`. */
+  /** Only checks that a scoped caller may read this named key. Returns no `transactions`. */
   | { readonly kind: 'keyAccess'; readonly key: OtherKey }
   | HistoryQuery;
 
@@ -120,7 +128,12 @@ export type AccountAnswer =
   | { readonly kind: 'balances'; readonly offset: number; readonly balances: readonly (PastBalance | undefined)[]; readonly final: boolean }
   | { readonly kind: 'hold'; readonly hold: FoundHold | undefined }
   | { readonly kind: 'grants'; readonly grants: readonly GrantFields[] }
-  | { readonly kind: 'transactions'; readonly transactions: readonly FoundTransaction[]; readonly rest: OffsetRange | undefined }
+  | {
+      readonly kind: 'transactions';
+      readonly transactions: readonly FoundTransaction[];
+      readonly rest: OffsetRange | undefined;
+      readonly end?: Pick<FoundTransaction, 'offset' | 'entry'> | undefined;
+    }
   | { readonly kind: 'statement'; readonly untilOffset: number; readonly lines: readonly StatementLine[]; readonly more: boolean };
 
 export type AnswerOf<Kind> = Extract<AccountAnswer, { readonly kind: Kind }>;

@@ -15,7 +15,7 @@ export async function lookUp(node: NodeService, request: Buffer, rights: CallRig
   const serverHello = negotiateProtocol(node, hello);
   const service = partitionOf(node, partition);
   const found = await service.lookup(envelopeKey(key));
-  const access = rights.scope === undefined || found.kind === 'refused' ? undefined : await checkKey(service, key, rights.scope);
+  const access = rights.scope === undefined || found.kind === 'refused' ? undefined : await checkKey(service, key, { scope: rights.scope });
   const answer = access?.kind === 'refused' ? access : found;
   return client.encodeLookupResponse({ hello: serverHello, answer: rights.audited(answer) });
 }
@@ -26,16 +26,20 @@ export async function resolve(node: NodeService, request: Buffer, rights: CallRi
   const service = partitionOf(node, partition);
   const { scope } = rights;
   // A scoped caller cannot void a generated key. Its own committed transaction needs no void.
-  const access = scope !== undefined && key.kind === 'generated' ? await checkKey(service, key, scope) : undefined;
+  const access = scope !== undefined && key.kind === 'generated' ? await checkKey(service, key, { scope, ownOnly: true }) : undefined;
   const isExempt = scope === undefined || (access?.kind === 'transactions' && access.transactions.length > 0);
   const submission = isExempt ? voidEnvelope(key) : { ...voidEnvelope(key), scope, keyBytes: key.bytes };
   const answer = access?.kind === 'refused' ? access : await service.resolve(submission);
   return client.encodeResolveResponse({ hello: serverHello, answer: rights.audited(answer) });
 }
 
-/** Refuses the key of another caller. The transaction of a generated key records its owner, and is returned. */
-function checkKey(service: PartitionService, key: client.WireKey, scope: string): Promise<AccountAnswer | Refusal> {
-  const query = { kind: key.kind === 'named' ? 'keyAccess' : 'transaction', key: envelopeReference(key) } as const;
+/** Refuses a key that the caller may not read. The transaction of a generated key records its owner, and is returned. */
+function checkKey(
+  service: PartitionService,
+  key: client.WireKey,
+  { scope, ownOnly }: { readonly scope: string; readonly ownOnly?: boolean },
+): Promise<AccountAnswer | Refusal> {
+  const query = { kind: key.kind === 'named' ? 'keyAccess' : 'transaction', key: envelopeReference(key), ownOnly } as const;
   return service.readAccounts(query, { timeoutMs: client.STATE_WAIT_MS_MAX, schedule: (read) => read(), scope });
 }
 
@@ -56,9 +60,9 @@ export async function readAccounts(node: NodeService, request: Buffer, schedule:
 function visibleAnswer(answer: AccountAnswer | Refusal, rights: CallRights): AccountAnswer | Refusal {
   if (rights.scope === undefined) return answer;
   if (answer.kind === 'statement') return { ...answer, lines: answer.lines.map((line) => rights.withoutDigest(line)) };
-  return answer.kind === 'transactions'
-    ? { ...answer, transactions: answer.transactions.map((found) => rights.withoutDigest(found)) }
-    : answer;
+  if (answer.kind !== 'transactions') return answer;
+  const transactions = answer.transactions.map((found) => rights.withoutDigest(found));
+  return { ...answer, transactions, end: answer.end && rights.withoutDigest(answer.end) };
 }
 
 function withDigests(query: ReturnType<typeof client.decodeReadAccountsRequest>['query']): AccountQuery {

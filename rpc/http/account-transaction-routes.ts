@@ -1,5 +1,6 @@
 // The routes that return account transactions: the outcome of one key, and a search by tags.
 import type { AccountTransaction } from '@ledgerline/client';
+import { ON_SEARCH_END } from '@ledgerline/client/internal';
 import { z } from 'zod';
 import { accountTransactionFields, jsonText } from '../formats/transaction-json.ts';
 import { GRANTED_READ } from '../roles.ts';
@@ -14,6 +15,7 @@ import {
   tagsOf,
 } from './fields.ts';
 import { transactionOfKey } from './key-forms.ts';
+import { partitionOfPlace } from './log-range.ts';
 import { Problem } from './problem.ts';
 import { Page } from './response-json.ts';
 import * as schemas from './response-schemas.ts';
@@ -50,7 +52,8 @@ export const ACCOUNT_TRANSACTION_ROUTES: readonly Route[] = [
     path: '/v1/account-transactions',
     operationId: 'listAccountTransactions',
     summary: 'Search by tags',
-    description: 'Lists the account transactions that have all the given tags, in log order. The read is linearizable.',
+    description:
+      'Lists the account transactions that have all the given tags, in log order. The read is linearizable. To poll, pass the `place` of a page as `cursor`, with the same filters.',
     query: z.strictObject({
       tag: tagParameter,
       since: numberOrTimeParameter('an offset', 'The start of the search in the log, inclusive.').optional(),
@@ -64,11 +67,19 @@ export const ACCOUNT_TRANSACTION_ROUTES: readonly Route[] = [
     responses: json(schemas.AccountTransactionPage),
     hints: { COMPACTED: 'the retained log begins at `offset`: pass it as `since`, or restore a backup to search the earlier history' },
     handle: async (ledger, call) => {
-      const { tag, cursor, limit, partition, ...range } = call.query;
-      const search = { ...untilDisconnected(call), ...range, tags: tagsOf(tag), after: cursor, limit: limit + 1 };
+      const { tag, cursor, limit, partition = partitionOfPlace(cursor), ...range } = call.query;
+      // An earlier node does not report the end of a search. The position is then that of the last item, or the start.
+      let place = cursor;
+      const onEnd = (end: string): void => {
+        place = end;
+      };
+      const search = { ...untilDisconnected(call), ...range, tags: tagsOf(tag), after: cursor, limit: limit + 1, [ON_SEARCH_END]: onEnd };
       const page = new Page(call.request, limit);
-      const last = await page.fill(ledger.accounts({ partition }).transactions(search), accountTransactionText);
-      return page.text(last?.cursor);
+      const last = await page.fill(ledger.accounts({ partition }).transactions(search), (transaction) => {
+        place = transaction.cursor;
+        return accountTransactionText(transaction);
+      });
+      return page.text(last?.cursor, { place: range.newestFirst ? undefined : place });
     },
   }),
 ];

@@ -4,6 +4,7 @@ import { type AccountHold, type Decision, Ledgerline } from '@ledgerline/client'
 import { memoryStore } from '@ledgerline/client/memory';
 import { listOf } from '../support/account-history.ts';
 import { failureOf } from '../support/sdk-world.ts';
+import { grantReadTests } from './grant-read-suite.ts';
 
 type On = (behaviour: string, run: (ledger: Ledgerline, underTest: { readonly url: string }) => Promise<void>) => void;
 
@@ -25,6 +26,7 @@ export function grantTests(on: On): void {
   writeTests(on);
   retryTests(on);
   readTests(on);
+  grantReadTests(on);
   refusalTests(on);
 }
 

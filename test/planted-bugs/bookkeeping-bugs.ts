@@ -127,7 +127,7 @@ export const BOOKKEEPING_BUGS = {
   'search-checks-one-tag': {
     story: 'A search for several tags returns every transaction with the rarest one.',
     file: 'consensus/node/accounts/transaction-search.js',
-    find: 'tags.every((tag) => own.includes(tag))',
+    find: 'tags.every((tag) => shown.includes(tag))',
     replace: 'true',
     simulator: ['accounts'],
   },

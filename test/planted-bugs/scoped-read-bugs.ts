@@ -11,6 +11,9 @@ const SEARCH = 'consensus/node/accounts/transaction-search.js';
 const STATEMENTS = 'consensus/node/accounts/statements.js';
 const ROLES = 'rpc/roles.js';
 const SECRETS = 'unit/consensus/accounts/grant-secrets: no response to a scoped caller depends on what it may not read';
+const READ_RIGHTS =
+  'unit/consensus/accounts/read-rights: histories that differ only in hidden values give the same results under `readTags` and `readKeys`';
+const SEARCHES = 'unit/consensus/node/accounts/scoped-searches';
 
 export const SCOPED_READ_BUGS = {
   'caller-without-grant-reads': {
@@ -72,7 +75,7 @@ export const SCOPED_READ_BUGS = {
   'foreign-hold-returned': {
     story: '`getHold` returns the hold of another caller.',
     file: QUERIES,
-    find: 'hold: ({ hold }, grant) => checkHoldId(grant, hold.id),',
+    find: 'hold: ({ hold }, grant) => checkReadableHold(grant, hold),',
     replace: 'hold: isFiltered,',
     unit: MODEL,
   },
@@ -86,21 +89,21 @@ export const SCOPED_READ_BUGS = {
   'foreign-hold-history-returned': {
     story: 'A search confirms the id of a foreign hold.',
     file: QUERIES,
-    find: 'hold && checkHoldId(grant, hold.id)',
+    find: 'hold && checkReadableHold(grant, hold)',
     replace: 'undefined',
     unit: SECRETS,
   },
   'foreign-key-confirmed': {
     story: '`transaction` reveals whether a foreign key is used.',
     file: QUERIES,
-    find: "(key.kind === 'generated' ? undefined : checkKey(grant, key))",
+    find: "(key.kind === 'generated' ? undefined : (ownOnly ? checkKey : checkReadableKey)(grant, key))",
     replace: 'undefined',
     unit: SECRETS,
   },
   'foreign-key-looked-up': {
     story: '`lookup` returns the result of a foreign key.',
     file: QUERIES,
-    find: 'keyAccess: ({ key }, grant) => checkKey(grant, key),',
+    find: 'keyAccess: ({ key }, grant) => checkReadableKey(grant, key),',
     replace: 'keyAccess: isFiltered,',
     unit: MODEL,
   },
@@ -178,7 +181,7 @@ export const SCOPED_READ_BUGS = {
     story: 'A foreign transaction has the balance of its counterparty.',
     file: VISIBLE,
     find: 'balance: isReadable[at] ?',
-    replace: 'balance: !isOwn || isReadable[at] ?',
+    replace: 'balance: !showsKey || isReadable[at] ?',
     unit: SECRETS,
   },
   'changed-values-shown': {
@@ -191,49 +194,49 @@ export const SCOPED_READ_BUGS = {
   'unrelated-transaction-shown': {
     story: 'A search returns transactions that touch no readable account.',
     file: VISIBLE,
-    find: 'isOwn || outcome.accounts.some(',
+    find: 'showsKey || outcome.accounts.some(',
     replace: 'true || outcome.accounts.some(',
     unit: MODEL,
   },
   'readable-balance-omitted': {
     story: 'A foreign transaction lacks the balance of a readable account that it only updates.',
     file: VISIBLE,
-    find: 'isOwn || readable',
-    replace: 'isOwn',
+    find: 'showsKey || readable',
+    replace: 'showsKey',
     unit: MODEL,
   },
   'legs-between-others-shown': {
     story: 'A foreign transaction has its legs and holds between other accounts.',
     file: VISIBLE,
-    find: 'isOwn || isReadable[from] === true',
+    find: 'showsKey || isReadable[from] === true',
     replace: 'true',
     unit: SECRETS,
   },
   'foreign-key-and-data-shown': {
     story: 'A foreign transaction has its key and data.',
     file: QUERIES,
-    find: 'isOwn ? row.transaction : onlyType(label.type)',
+    find: 'onlyType(label.type)',
     replace: 'row.transaction',
     unit: SECRETS,
   },
   'foreign-caller-shown': {
     story: 'A foreign transaction has its caller.',
     file: VISIBLE,
-    find: 'if (isOwn) {',
-    replace: 'visible.caller = outcome.caller;\nif (isOwn) {',
+    find: 'if (showsKey) {',
+    replace: 'visible.caller = outcome.caller;\nif (showsKey) {',
     unit: SECRETS,
   },
   'foreign-tags-shown': {
     story: 'A foreign transaction has its tags.',
     file: VISIBLE,
-    find: 'if (isOwn) {',
-    replace: 'visible.tags = outcome.tags;\nif (isOwn) {',
+    find: 'readableTags(grant, outcome.tags)',
+    replace: 'outcome.tags',
     unit: SECRETS,
   },
   'foreign-hold-id-shown': {
     story: 'A transaction has the ids of foreign holds.',
     file: VISIBLE,
-    find: "grant.owns(hold.id) ? hold.id : ''",
+    find: 'visibleHoldId(grant, hold.id)',
     replace: 'hold.id',
     unit: SECRETS,
   },
@@ -247,14 +250,14 @@ export const SCOPED_READ_BUGS = {
   'foreign-hold-id-listed': {
     story: '`holds` has the ids of foreign holds.',
     file: SCANS,
-    find: "this.#grant?.owns(id) === false ? '' : id",
+    find: 'visibleHoldId(this.#grant, id)',
     replace: 'id',
     unit: SECRETS,
   },
   'statement-has-foreign-keys': {
     story: 'A statement has the keys of other callers.',
     file: STATEMENTS,
-    find: 'visible?.isOwn === false ? undefined : label.key',
+    find: 'visible?.showsKey === false ? undefined : label.key',
     replace: 'label.key',
     unit: SECRETS,
   },
@@ -275,9 +278,58 @@ export const SCOPED_READ_BUGS = {
   'search-matches-foreign-tags': {
     story: 'A search confirms the tags of another caller.',
     file: SEARCH,
-    find: '(visible.isOwn || tags.length === 0)',
-    replace: 'true',
+    find: 'isMatch(visible.fields,',
+    replace: 'isMatch(logged.posted.row.decodeOutcome(),',
     unit: SECRETS,
+  },
+  'read-tags-show-every-tag': {
+    story: 'One name in `readTags` reveals every tag.',
+    file: VISIBLE,
+    find: 'grant.readsTag(tagName(tag))',
+    replace: 'grant.fields.readTags.length > 0',
+    unit: READ_RIGHTS,
+  },
+  'read-keys-show-balances': {
+    story: '`readKeys` reveals the balances of unreadable accounts.',
+    file: VISIBLE,
+    find: 'balance: isReadable[at] ?',
+    replace: 'balance: (showsKey && grant.fields.readKeys.length > 0) || isReadable[at] ?',
+    unit: READ_RIGHTS,
+  },
+  'read-keys-show-deltas': {
+    story: '`readKeys` reveals the locks and deltas of a transaction.',
+    file: QUERIES,
+    find: 'withoutLocksAndDeltas(row.transaction)',
+    replace: 'row.transaction',
+    unit: `${SEARCHES}: a transaction that only \`readKeys\` covers is sent without its locks and deltas`,
+  },
+  'read-keys-resolve': {
+    story: '`readKeys` lets a caller resolve the generated key of an expiry.',
+    file: SEARCH,
+    find: 'ownOnly ? visible.isOwn : visible.showsKey',
+    replace: 'visible.showsKey',
+    unit: `${SEARCHES}: the expiry of a hold under \`readKeys\` can be read and looked up, but not resolved`,
+  },
+  'rest-reveals-hidden-tag': {
+    story: 'A search that runs out of time resumes right after a transaction with a hidden tag.',
+    file: SEARCH,
+    find: '? SCOPED_REST_STEP : 1',
+    replace: '? 1 : 1',
+    unit: `${SEARCHES}: a search that runs out of time does not resume at a transaction with a hidden tag`,
+  },
+  'compacted-reveals-hidden-tag': {
+    story: 'COMPACTED confirms a guessed tag of a compacted transaction.',
+    file: SEARCH,
+    find: 'readTags.length + readKeys.length > 0',
+    replace: 'false',
+    unit: `${SEARCHES}: COMPACTED does not tell a grant with \`readTags\` whether a compacted transaction has a tag`,
+  },
+  'search-ends-too-late': {
+    story: 'The position at the end of a search skips the transaction that `until` excludes.',
+    file: 'consensus/node/accounts/history-queries.js',
+    find: 'Math.max(since, until) - 1',
+    replace: 'Math.min(Math.max(since, until), this.#parts.log.lastOffset)',
+    unit: `${SEARCHES}: a search reports where it ended, and a poll from there reads only the new transactions`,
   },
   'digests-shown': {
     story: 'A cursor has the chain digest, which can confirm a guessed balance.',

@@ -23,7 +23,7 @@ import { checkDeadline } from '../cluster/call-scope.ts';
 import { checkAnnotationNames, checkDateBound, checkTags } from '../input/annotations.ts';
 import { checkOptions, shown } from '../input/arguments.ts';
 import { checkAsOfSpelling } from '../input/as-of.ts';
-import { type ParsedCursor, parseCursor as parseLogCursor, STATEMENT_OFFSET } from '../input/cursor.ts';
+import { ON_SEARCH_END, type ParsedCursor, parseCursor as parseLogCursor, STATEMENT_OFFSET } from '../input/cursor.ts';
 import { checkOffset } from '../input/transaction-input.ts';
 import { checkFields } from '../submit/account-input.ts';
 import type { AccountReadOptions } from './account-read-calls.ts';
@@ -58,6 +58,8 @@ export interface Search {
   readonly query: Extract<WireAccountQuery, { kind: 'transactions' }>;
   /** The cursor in `after`. */
   readonly mark: ParsedCursor | undefined;
+  /** See `ON_SEARCH_END`. */
+  readonly onEnd: ((cursor: string) => void) | undefined;
 }
 
 type Cursor = Pick<WireStatementLine, 'offset' | 'leg' | 'isLastOfTransaction'>;
@@ -161,6 +163,7 @@ export function checkSearch(options: AccountTransactionsOptions, partition: numb
   ]);
   const mark = after === undefined ? undefined : parseLogCursor(after);
   if (mark !== undefined) checkCursorPartition(mark.partition, partition);
+  const onEnd: Search['onEnd'] = Reflect.get(options, ON_SEARCH_END);
   const query = {
     kind: 'transactions',
     tags: checkTags(tags, 'transactions'),
@@ -171,8 +174,9 @@ export function checkSearch(options: AccountTransactionsOptions, partition: numb
     limit: checkLimit(limit),
     newestFirst: checkSwitch(newestFirst, 'newestFirst'),
     declined: checkSwitch(declined, 'declined'),
+    reportEnd: onEnd && true,
   } as const;
-  return { query, mark };
+  return { query, mark, onEnd };
 }
 
 function checkSwitch(value: unknown, what: string): boolean {

@@ -354,24 +354,28 @@ export class AccountReader {
     }
   }
 
-  async *#transactions({ query: first, mark }: Search, call: AccountReadOptions): AsyncGenerator<AccountTransaction, void> {
+  async *#transactions({ query: first, mark, onEnd }: Search, call: AccountReadOptions): AsyncGenerator<AccountTransaction, void> {
     if (mark !== undefined) await checkCursorHistory(this.#context, mark, call);
     let query = first;
     let node: NodeConnection | undefined;
+    let isBeyondTimes = false;
     for (let left = first.limit ?? Number.POSITIVE_INFINITY; left > 0; ) {
       query = { ...query, limit: left > UINT32_MAX ? undefined : left };
       const page: Answered<'transactions'> = await queryAccounts(this.#context, { query, kind: 'transactions', node }, call);
-      const { transactions, rest } = page.answer;
+      const { transactions, rest, end } = page.answer;
       const source = this.#pageSource();
       for (const logged of transactions) {
         checkNotAborted(call);
-        if (!isWithinTimes(logged.timestamp, first)) continue;
+        isBeyondTimes = !isWithinTimes(logged.timestamp, first);
+        if (isBeyondTimes) continue;
         const transaction = transactionOf(logged, source);
         // Like a decline, a refused `transact` must not be mistaken for the payment.
         if (transaction.type === ANSWER_TYPE && !query.declined) continue;
         left--;
         yield transaction;
       }
+      const cursor = end && source.cursors.cursorAt(end.offset, end.entry);
+      if (cursor !== undefined && !isBeyondTimes) onEnd?.(cursor);
       if (rest === undefined) return;
       query = { ...query, since: { kind: 'offset', offset: rest.since }, until: { kind: 'offset', offset: rest.until } };
       node = page.node;

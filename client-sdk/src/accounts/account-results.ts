@@ -71,10 +71,8 @@ export function lineOf(line: WireStatementLine, cursor: string, { partition, cur
   const result = { offset, place, cursor, timestamp, effectiveAt } as {
     -readonly [Name in keyof AccountStatementLine]: AccountStatementLine[Name];
   };
-  if (line.key !== undefined) {
-    result.key = publicKey(line.key, partition);
-    result.tags = publicTags(line.tags);
-  }
+  if (line.key !== undefined) result.key = publicKey(line.key, partition);
+  if (line.key !== undefined || line.tags !== '') result.tags = publicTags(line.tags);
   result.type = line.type;
   result.reverses = line.reverses.map((original) => publicRef(original, partition));
   result.counterparty = textOfBytes(line.counterparty);
@@ -99,7 +97,8 @@ export function transactionOf(logged: WireLoggedTransaction, { partition, cursor
     status: 'declined' in decoded ? 'declined' : type === VOID_TYPE ? 'void' : 'committed',
     offset,
     cursor: cursors.cursorAt(offset, entry) ?? '',
-    ...(key && data && { key: publicKey(key, partition), data: Buffer.from(data), tags }),
+    ...(key && data && { key: publicKey(key, partition), data: Buffer.from(data) }),
+    ...((key !== undefined || annotations.tags !== '') && { tags }),
     type,
     timestamp,
     ...recorded,
@@ -112,7 +111,7 @@ export function transactionOf(logged: WireLoggedTransaction, { partition, cursor
   });
 }
 
-/** A scoped caller gets only the first field, the type, of a transaction that is not its own. Throws WireError. */
+/** A scoped caller gets only the first field, the type, of a transaction whose key is hidden. Throws WireError. */
 function parseVisible(transaction: Uint8Array): Partial<ParsedTransaction> & { readonly type: string } {
   const outer = new WireReader(transaction);
   outer.varint();

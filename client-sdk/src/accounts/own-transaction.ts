@@ -8,14 +8,14 @@ import { committedTransaction } from '../read/committed-transaction.ts';
 import type { StoredTransaction } from '../submit/retries.ts';
 import { type AccountReadOptions, queryAccounts } from './account-read-calls.ts';
 
-/** The key must belong to the caller. Rejects with LedgerlineError. */
+/** Rejects with LedgerlineError: FORBIDDEN unless the key belongs to the caller, even if `readKeys` covers it. */
 export async function ownTransaction(
   context: ClientContext,
   key: KeyInput,
   options: AccountReadOptions,
 ): Promise<StoredTransaction | undefined> {
   const { partition } = options;
-  const query = { kind: 'transaction', key: partitionedKey(key, partition, partition).wire } as const;
+  const query = { kind: 'transaction', key: partitionedKey(key, partition, partition).wire, ownOnly: true } as const;
   const [found] = (await queryAccounts(context, { query, kind: 'transactions' }, options)).answer.transactions;
   if (found === undefined) return undefined;
   const { offset, timestamp, entry, transaction, outcome } = found;

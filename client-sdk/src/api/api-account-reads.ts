@@ -55,7 +55,7 @@ export interface AccountBalance {
 
 /** A hold that is open as of `offset`. */
 export interface AccountHold {
-  /** The id of the hold. For a scoped caller it is absent unless it begins with the caller's `keyPrefix`. */
+  /** The id of the hold. For a scoped caller it is absent unless its `keyPrefix` or `readKeys` cover it. */
   readonly id: string;
   /** The id of the account that a capture debits. */
   readonly from: string;
@@ -96,10 +96,10 @@ export interface AccountStatementLine extends Pick<AccountAnnotations, 'effectiv
   readonly timestamp: number;
   /**
    * The idempotency key of the transaction. A named key that is valid UTF-8 is a string. For a scoped caller it is
-   * absent unless the transaction is its own.
+   * absent unless the transaction is its own, or its `readKeys` cover it.
    */
   readonly key: string | KeyInput;
-  /** The tags of the transaction, including inherited ones. Absent if `key` is. */
+  /** The tags of the transaction, including inherited ones. Without `key`, only those in `readTags`, if any. */
   readonly tags?: Tags;
   /** The type of the transaction. */
   readonly type: string;
@@ -124,10 +124,10 @@ export interface AccountTransaction extends Omit<AccountAnnotations, 'tags'>, Om
   readonly cursor: string;
   /**
    * The idempotency key of the transaction. A named key that is valid UTF-8 is a string. For a scoped caller it is
-   * absent unless the transaction is its own.
+   * absent unless the transaction is its own, or its `readKeys` cover it.
    */
   readonly key?: string | KeyInput;
-  /** The tags of the request, and those that it inherited. Absent if `key` is. */
+  /** The tags of the request, and those that it inherited. Without `key`, only those in `readTags`, if any. */
   readonly tags?: Tags;
   /** The type of the transaction. That of a decline or a void is `ledgerline.void`. */
   readonly type: string;

@@ -18,6 +18,12 @@ export interface ParsedCursor {
 /** An internal option of a statement by value date: it ignores the transactions after this offset. */
 export const STATEMENT_OFFSET = Symbol.for('ledgerline.statementOffset');
 
+/**
+ * An internal option of a search: a function that receives the cursor of the last offset that the search covered, after
+ * the last match. It is not called with `newestFirst`, or if the node reports no such position.
+ */
+export const ON_SEARCH_END = Symbol.for('ledgerline.onSearchEnd');
+
 const CLUSTER_DIGITS = 16;
 /** 128 bits, so that finding two histories with the same digest is infeasible. */
 const DIGEST_DIGITS = 32;

@@ -384,10 +384,18 @@ export class Transact<T> {
   async #lookUpStoredResult(key: NonNullable<TransactPlan['key']>): Promise<TransactResult<T> | undefined> {
     const found = await this.#calls.lookup(key, this.#options());
     if (found.kind !== 'committed') return undefined;
+    if (this.#calls.isScoped()) await this.#checkOwnKey(key);
     if (!found.isVoid) return this.#storedResultAt(found.offset);
     this.#note('none');
     if (found.declined !== undefined) throw this.#earlierDeclineError(found.declined, found);
     return undefined;
+  }
+
+  /** `readKeys` allows the lookup of another caller's key, whose result is not that of an earlier attempt. */
+  async #checkOwnKey(key: KeyInput): Promise<void> {
+    await this.#calls.transaction(key, { partition: this.#plan.partition, ...this.#options() }).catch((error: unknown) => {
+      if (!LedgerlineError.is(error) || isOutOfScope(error)) throw error;
+    });
   }
 
   /** A decline does not store the request, so every call under its key counts as a retry. */

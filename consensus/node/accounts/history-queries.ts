@@ -10,6 +10,7 @@ import type {
   BalancesQuery,
   DatedStatementQuery,
   HistoryQuery,
+  KeyedQuery,
   LogBound,
   OffsetRange,
   PastBalance,
@@ -17,7 +18,7 @@ import type {
   StatementLine,
   StatementQuery,
 } from '../../ports/account-reads.ts';
-import type { ByteString, HoldId, OtherKey } from '../../vocabulary/accounts.ts';
+import type { ByteString, HoldId } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import { ACCOUNT_PAGE_BYTES_MAX } from '../../vocabulary/limits.ts';
 import type { Refusal } from '../../vocabulary/types.ts';
@@ -75,7 +76,7 @@ export class HistoryQueries {
     if (query.kind === 'statement') return this.#statement(query);
     if (query.kind === 'datedStatement') return this.#datedStatement(query);
     if (query.kind === 'hold') return this.#hold(query.hold);
-    if (query.kind === 'transaction') return this.#transaction(query.key);
+    if (query.kind === 'transaction') return this.#transaction(query);
     return query.kind === 'transactions' ? this.#transactions(query) : this.#balances(query);
   }
 
@@ -123,7 +124,7 @@ export class HistoryQueries {
     return grant !== undefined && violation !== undefined ? forbidden(grant.fields.name, violation) : { kind: 'hold', hold: found };
   }
 
-  async #transaction(key: OtherKey): Promise<AccountAnswer | Refusal> {
+  async #transaction({ key, ownOnly }: KeyedQuery): Promise<AccountAnswer | Refusal> {
     const { ledger, history, log, grant } = this.#parts;
     const records = key.kind === 'named' ? await history.records([key.id]) : [];
     if (records === UNAVAILABLE) throw new HistoryError(records);
@@ -131,7 +132,7 @@ export class HistoryQueries {
     if (generated?.kind === 'refused') return generated;
     const offset = generated?.kind === 'committed' ? generated.offset : records[0]?.offset;
     if (offset === undefined || offset > log.lastOffset) return NO_TRANSACTIONS;
-    const found = await this.#search().transactionAt(offset);
+    const found = await this.#search().transactionAt(offset, { ownOnly });
     if (found !== undefined) return { ...NO_TRANSACTIONS, transactions: [found] };
     const scoped = defined(grant, 'the grant that hides a transaction');
     return forbidden(scoped.fields.name, checkKey(scoped, key));
@@ -144,11 +145,12 @@ export class HistoryQueries {
     if ('kind' in range) return range;
     const since = newestFirst ? range.since : Math.max(range.since, (afterOffset ?? 0) + 1);
     const until = newestFirst ? Math.min(range.until, afterOffset ?? range.until) : range.until;
-    return this.#search().page(
-      { ...query, candidates: hold && ((rest) => hold.candidates(rest, query)) },
-      { since, until },
-      this.#parts.isTimeUp,
-    );
+    const search = this.#search();
+    const candidates = hold && ((rest: OffsetRange) => hold.candidates(rest, query));
+    const page = await search.page({ ...query, candidates }, { since, until }, this.#parts.isTimeUp);
+    if (!query.reportEnd || newestFirst || page.rest !== undefined) return page;
+    // An `until` before the start must not move a poll backward.
+    return { ...page, end: await search.positionOf(Math.max(since, until) - 1) };
   }
 
   /** A time in the compacted prefix has no known offset. The range is then wider, so that a read yields COMPACTED. */

@@ -6,6 +6,7 @@ import type { Grant } from '../../accounts/grant.ts';
 import type { Hold } from '../../accounts/holds.ts';
 import { type IdRange, prefixRange, successorOf } from '../../accounts/ordered-ids.ts';
 import { type Account, TableView } from '../../accounts/table-view.ts';
+import { visibleHoldId } from '../../accounts/visible-outcome.ts';
 import type { AccountState, CurrentScanQuery, ScanPart } from '../../ports/account-reads.ts';
 import { ACCOUNT_SCAN_PART_ITEMS, ACCOUNT_SCAN_STEP_ROWS } from '../../vocabulary/limits.ts';
 import { AssetSums } from './asset-sums.ts';
@@ -189,7 +190,7 @@ export class ScanSteps {
       const holds = all.slice(from, end).map((hold) => {
         const { id, amount, expiresAt, placedAt } = hold;
         return {
-          id: this.#grant?.owns(id) === false ? '' : id,
+          id: this.#grant === undefined ? id : visibleHoldId(this.#grant, id),
           from: table.idOf(hold.from),
           to: table.idOf(hold.to),
           amount,

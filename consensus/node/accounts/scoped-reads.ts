@@ -1,26 +1,30 @@
 // What a scoped caller may read (client.proto, "Scoped callers"): the check of each query, and what is removed from its
 // result. Reports scan only the ranges of ids that the caller may read.
 
-import { ByteWriter } from '#model/bytes.js';
-import type { Outcome } from '#model/outcome.js';
+import { ByteReader, ByteWriter } from '#model/bytes.js';
+import type { Outcome, TransactionKey } from '#model/outcome.js';
+import { bytesTag, varintTag, writeHeader } from '#model/protobuf-fields.js';
 import type { Grant } from '../../accounts/grant.ts';
 import { checkHoldId, checkKey, checkMovement, checkRight, type Violation } from '../../accounts/grant-checks.ts';
 import { type IdRange, prefixRange, successorOf } from '../../accounts/ordered-ids.ts';
 import { writeBareTransaction } from '../../accounts/outcome.ts';
 import type { Posted } from '../../accounts/posted.ts';
-import { encodeVisible, visibleTo } from '../../accounts/visible-outcome.ts';
+import { encodeVisible, type Visible, visibleTo } from '../../accounts/visible-outcome.ts';
 import type { AccountQuery, AccountScanQuery, FoundHold } from '../../ports/account-reads.ts';
-import type { ByteString } from '../../vocabulary/accounts.ts';
+import type { ByteString, HoldId } from '../../vocabulary/accounts.ts';
 
 type Query = AccountQuery | AccountScanQuery;
 type QueryOf<One, Kind> = One extends { readonly kind: infer Kinds } ? (Kind extends Kinds ? One : never) : never;
 
-export interface VisibleTransaction {
+export interface VisibleTransaction extends Pick<Visible, 'isOwn' | 'showsKey'> {
   readonly transaction: Uint8Array;
   readonly outcome: Uint8Array;
-  readonly accounts: Outcome['accounts'];
-  readonly isOwn: boolean;
+  /** The decoded `outcome`. Searches and filters must test nothing else. */
+  readonly fields: Outcome;
 }
+
+/** The protobuf tags of the type, header, key, read offset and data of a `Transaction`. */
+const READABLE_BY_KEY = [bytesTag(1), varintTag(2), bytesTag(4), bytesTag(5), varintTag(6), bytesTag(7)];
 
 const writer = new ByteWriter();
 
@@ -39,11 +43,11 @@ export const SCOPED_QUERIES: { readonly [Kind in Query['kind']]: (query: QueryOf
   statement: readsAccount,
   datedStatement: readsAccount,
   holds: readsAccount,
-  hold: ({ hold }, grant) => checkHoldId(grant, hold.id),
+  hold: ({ hold }, grant) => checkReadableHold(grant, hold),
   // The owner of a generated key is known only once its transaction has been read.
-  transaction: ({ key }, grant) => (key.kind === 'generated' ? undefined : checkKey(grant, key)),
-  keyAccess: ({ key }, grant) => checkKey(grant, key),
-  transactions: ({ hold }, grant) => hold && checkHoldId(grant, hold.id),
+  transaction: ({ key, ownOnly }, grant) => (key.kind === 'generated' ? undefined : (ownOnly ? checkKey : checkReadableKey)(grant, key)),
+  keyAccess: ({ key }, grant) => checkReadableKey(grant, key),
+  transactions: ({ hold }, grant) => hold && checkReadableHold(grant, hold),
   list: isFiltered,
   totals: isFiltered,
   tree: isFiltered,
@@ -71,22 +75,53 @@ export function readableRanges(grant: Grant, range: IdRange): IdRange[] {
   return ranges;
 }
 
-/** A hold can be read by a caller that may read one of its accounts, or that may change it. */
+/** A hold can be read by a caller that may read one of its accounts, may change it, or has its prefix in `readKeys`. */
 export function checkFoundHold(grant: Grant, hold: FoundHold): Violation {
+  if (grant.fields.readKeys.some((prefix) => hold.id.startsWith(prefix))) return undefined;
   return grant.allows('read', hold.from) || grant.allows('read', hold.to) ? undefined : checkMovement(grant, hold, 'the hold');
+}
+
+export function checkReadableKey(grant: Grant, key: TransactionKey): Violation {
+  return key.kind === 'named' && grant.readsKey(key.bytes) ? undefined : withoutPrefix(grant, 'the idempotency key', checkKey(grant, key));
+}
+
+function checkReadableHold(grant: Grant, { id }: HoldId): Violation {
+  return grant.readsKey(id) ? undefined : withoutPrefix(grant, 'the id of the hold', checkHoldId(grant, id));
+}
+
+/** `notOwned` is the violation of a caller that has no `readKeys`. */
+function withoutPrefix({ fields }: Grant, name: string, notOwned: Violation): Violation {
+  if (fields.readKeys.length === 0) return notOwned;
+  return `${name} must begin with ${fields.keyPrefix === '' ? '' : 'its `keyPrefix` or '}one of its \`readKeys\``;
 }
 
 /** The encoded transaction and outcome for a caller. `undefined` if it may not see the transaction at all. */
 export function visibleTransaction(grant: Grant | undefined, posted: Posted): VisibleTransaction | undefined {
   const { row } = posted;
   if (grant === undefined)
-    return { transaction: row.transaction, outcome: row.outcome, accounts: posted.row.decodeOutcome().accounts, isOwn: true };
+    return { transaction: row.transaction, outcome: row.outcome, fields: row.decodeOutcome(), isOwn: true, showsKey: true };
   const label = posted.label();
-  const visible = visibleTo(grant, label, posted.row.decodeOutcome());
+  const visible = visibleTo(grant, label, row.decodeOutcome());
   if (visible === undefined) return undefined;
-  const { isOwn, outcome } = visible;
-  const transaction = isOwn ? row.transaction : onlyType(label.type);
-  return { transaction, outcome: encodeVisible(visible), accounts: outcome.accounts, isOwn };
+  const { isOwn, showsKey, outcome } = visible;
+  const transaction = isOwn ? row.transaction : showsKey ? withoutLocksAndDeltas(row.transaction) : onlyType(label.type);
+  return { transaction, outcome: encodeVisible(visible), fields: outcome, isOwn, showsKey };
+}
+
+/** Locks and deltas belong to the key-value state, which no grant covers. */
+function withoutLocksAndDeltas(transaction: Uint8Array): Uint8Array {
+  const kept: Uint8Array[] = [];
+  // The transaction begins with a tag of one byte.
+  for (const fields = new ByteReader(transaction, 1).field(); !fields.isAtEnd; ) {
+    const { at } = fields;
+    const tag = fields.varint();
+    fields.skip(tag);
+    if (READABLE_BY_KEY.includes(tag)) kept.push(transaction.subarray(at, fields.at));
+  }
+  const bytes = kept.reduce((sum, { length }) => sum + length, 0);
+  writeHeader(writer, 15, bytes);
+  for (const field of kept) writer.copy(field, 0, field.length);
+  return writer.take();
 }
 
 function onlyType(type: string): Uint8Array {

@@ -122,7 +122,7 @@ export function linesOf(
   const label = posted.label();
   const outcome = posted.row.decodeOutcome(chain.account.id);
   const visible = grant && defined(visibleTo(grant, label, outcome), 'a transaction of a readable account');
-  const key = visible?.isOwn === false ? undefined : label.key;
+  const key = visible?.showsKey === false ? undefined : label.key;
   const { effectiveAt, tags, reverses } = visible?.outcome ?? outcome;
   // A copy, because the digest may be a subarray of a large buffer.
   const entryPosition = { index: entry.index, digest: new Uint8Array(entry.digest) };

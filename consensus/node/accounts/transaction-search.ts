@@ -2,17 +2,17 @@
 // of a search follows its rarest tag (docs/internals/accounts.md). A read rejects rather than omit a match.
 
 import { splitTags } from '#model/annotations.js';
-import { byteString } from '#model/bytes.js';
+import type { Outcome } from '#model/outcome.js';
 import type { AccountTable } from '../../accounts/account-table.ts';
 import { reversedId } from '../../accounts/derived-records.ts';
-import { holdDigestOf, tagsIn } from '../../accounts/effects.ts';
 import type { Grant } from '../../accounts/grant.ts';
 import { offsetInId, orderedId, tagPrefix } from '../../accounts/ordered-records.ts';
 import { visibleReference } from '../../accounts/visible-outcome.ts';
-import type { AnswerOf, FoundTransaction, OffsetRange, SearchQuery } from '../../ports/account-reads.ts';
+import type { AnswerOf, FoundTransaction, KeyedQuery, OffsetRange, SearchQuery } from '../../ports/account-reads.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import { ACCOUNT_PAGE_BYTES_MAX, STATEMENT_PAGE_LINES_MAX } from '../../vocabulary/limits.ts';
+import type { EntryRef } from '../../vocabulary/types.ts';
 import type { ArchiveWait } from '../log/archive-fetches.ts';
 import { type AccountHistory, type LoggedTransaction, UNAVAILABLE } from './account-history.ts';
 import { HistoryError } from './leg-chain.ts';
@@ -22,6 +22,11 @@ import { type VisibleTransaction, visibleTransaction } from './scoped-reads.ts';
 
 /** A search without tags takes this many consecutive offsets as its candidates. */
 const CONSECUTIVE_CANDIDATES = 1_024;
+/**
+ * The tag search of a scoped caller that runs out of time resumes at a multiple of this offset. Resuming after the last
+ * candidate would reveal which transaction has a hidden tag.
+ */
+const SCOPED_REST_STEP = 1_024;
 
 export interface SearchParts {
   readonly history: AccountHistory;
@@ -51,47 +56,76 @@ export class TransactionSearch {
     this.#parts = parts;
   }
 
-  /** `undefined` if the transaction does not belong to the scoped caller. */
-  async transactionAt(offset: number): Promise<FoundTransaction | undefined> {
+  /** `undefined` if the scoped caller may not read the key of the transaction or, with `ownOnly`, does not own it. */
+  async transactionAt(offset: number, { ownOnly }: Pick<KeyedQuery, 'ownOnly'>): Promise<FoundTransaction | undefined> {
     const logged = await this.#read(offset);
     const visible = visibleTransaction(this.#parts.grant, logged.posted);
-    return visible?.isOwn ? this.#found(logged, visible) : undefined;
+    return visible !== undefined && (ownOnly ? visible.isOwn : visible.showsKey) ? this.#found(logged, visible) : undefined;
+  }
+
+  /** `undefined` unless the offset is in the local log. A position is not worth a failure, or a wait for the archive. */
+  async positionOf(offset: number): Promise<AnswerOf<'transactions'>['end']> {
+    const { history, wait } = this.#parts;
+    const logged = history.isArchived(offset) ? undefined : await history.transactionAt(offset, wait);
+    return typeof logged === 'object' ? { offset, entry: referenceTo(logged.entry) } : undefined;
   }
 
   /** Ends early if `isTimeUp`, even without a match. */
   async page(query: PageQuery, range: OffsetRange, isTimeUp: () => boolean): Promise<AnswerOf<'transactions'>> {
+    const { grant } = this.#parts;
     const tags = splitTags(query.tags);
     const prefixes = tags.map(tagPrefix);
     const countMax = Math.min(query.limit ?? STATEMENT_PAGE_LINES_MAX, STATEMENT_PAGE_LINES_MAX);
     const transactions: FoundTransaction[] = [];
     let bytes = 0;
     let rest = range;
+    /** The `rest` that the caller is told. It is at the last match, or else at a multiple of `step`. */
+    let reported = range;
+    const step = grant !== undefined && tags.length > 0 ? SCOPED_REST_STEP : 1;
     const skip = (done: OffsetRange): void => {
       rest = query.newestFirst ? { since: range.since, until: done.since } : { since: done.until, until: range.until };
+      const since = Math.max(reported.since, Math.floor(rest.since / step) * step);
+      const until = Math.min(reported.until, Math.ceil(rest.until / step) * step);
+      if (since > reported.since || until < reported.until) reported = { since, until };
     };
-    const answer = () => ({ kind: 'transactions', transactions, rest: rest.since < rest.until ? rest : undefined }) as const;
+    const mustPause = (): boolean => reported !== range && isTimeUp();
+    const answer = (left: OffsetRange | undefined) => ({ kind: 'transactions', transactions, rest: left }) as const;
     while (rest.since < rest.until) {
       const candidates =
         tags.length === 0 || query.candidates ? await untaggedOffsets(rest, query) : await this.#taggedOffsets(prefixes, rest, query);
       for (const offset of candidates.offsets) {
         const logged = (await this.#mayMatch(prefixes, offset)) ? await this.#read(offset) : undefined;
-        const visible =
-          logged !== undefined && isMatch(logged, tags, query) ? visibleTransaction(this.#parts.grant, logged.posted) : undefined;
-        if (logged !== undefined && visible !== undefined && (visible.isOwn || tags.length === 0)) {
+        const visible = logged !== undefined && isSearched(logged, query) ? visibleTransaction(grant, logged.posted) : undefined;
+        skip({ since: offset, until: offset + 1 });
+        if (logged !== undefined && visible !== undefined && isMatch(visible.fields, tags, query)) {
           transactions.push(await this.#found(logged, visible));
           bytes += visible.transaction.length + visible.outcome.length;
+          reported = rest;
         }
-        skip({ since: offset, until: offset + 1 });
-        if (transactions.length === countMax || bytes >= ACCOUNT_PAGE_BYTES_MAX || isTimeUp()) return answer();
+        if (rest.since >= rest.until) return answer(undefined);
+        if (transactions.length === countMax || bytes >= ACCOUNT_PAGE_BYTES_MAX || mustPause()) return answer(reported);
       }
       skip(candidates);
-      if (isTimeUp()) break;
+      if (rest.since < rest.until && mustPause()) return answer(reported);
     }
-    return answer();
+    return answer(undefined);
+  }
+
+  /**
+   * The tag index outlives the log, so a COMPACTED that depends on it would confirm a guessed tag. Such a caller gets
+   * COMPACTED whenever its search reaches compacted offsets. Other grants keep the documented behaviour that their
+   * programs rely on: a search succeeds if the index has no compacted candidate.
+   */
+  get #hidesCompactedTags(): boolean {
+    const { readTags = [], readKeys = [] } = this.#parts.grant?.fields ?? {};
+    return readTags.length + readKeys.length > 0;
   }
 
   /** Reads a slice for each tag. The rarest tag has the slice that reaches farthest, or else the smallest one. */
-  async #taggedOffsets(prefixes: readonly ByteString[], range: OffsetRange, query: SearchQuery): Promise<Candidates> {
+  async #taggedOffsets(prefixes: readonly ByteString[], rest: OffsetRange, query: SearchQuery): Promise<Candidates> {
+    const first = this.#hidesCompactedTags ? this.#parts.history.firstOffset : 0;
+    if ((query.newestFirst ? rest.until - 1 : rest.since) < first) throw new HistoryError('compacted');
+    const range = { since: Math.max(rest.since, first), until: rest.until };
     const slices = await Promise.all(prefixes.map((prefix) => this.#slice(prefix, range, query.newestFirst)));
     const reach = ({ from, to }: Slice): number => offsetInId(to) - offsetInId(from);
     const rarest = slices.toSorted((left, right) => reach(right) - reach(left) || bytesIn(left) - bytesIn(right))[0] as Slice;
@@ -102,7 +136,7 @@ export class TransactionSearch {
   /** Before the local log, the index rules out a candidate, which saves a request or a needless COMPACTED. */
   async #mayMatch(prefixes: readonly ByteString[], offset: number): Promise<boolean> {
     const { history } = this.#parts;
-    if (prefixes.length < 2 || (offset >= history.firstOffset && !history.isArchived(offset))) return true;
+    if (prefixes.length < 2 || (offset < history.firstOffset ? this.#hidesCompactedTags : !history.isArchived(offset))) return true;
     const slices = await Promise.all(prefixes.map((prefix) => this.#slice(prefix, { since: offset, until: offset + 1 }, false)));
     return slices.every((slice) => bytesIn(slice) > 0);
   }
@@ -119,16 +153,16 @@ export class TransactionSearch {
   }
 
   /** Copies the bytes, so that a page does not keep its log entries in memory. */
-  async #found({ offset, entry }: LoggedTransaction, { transaction, outcome, accounts }: VisibleTransaction): Promise<FoundTransaction> {
+  async #found({ offset, entry }: LoggedTransaction, { transaction, outcome, fields }: VisibleTransaction): Promise<FoundTransaction> {
     const { table } = this.#parts;
     const assetOf = (id: ByteString) => table.read(defined(table.find(id), 'an account of an outcome'), id).settings.asset;
     return {
       offset,
-      entry: { index: entry.index, digest: Uint8Array.from(entry.digest) },
+      entry: referenceTo(entry),
       timestamp: entry.timestamp,
       transaction: new Uint8Array(transaction),
       outcome: new Uint8Array(outcome),
-      assets: accounts.map(({ id }) => ({ id, asset: assetOf(id) })),
+      assets: fields.accounts.map(({ id }) => ({ id, asset: assetOf(id) })),
       reversedBy: await this.#reversalOf(offset),
     };
   }
@@ -155,11 +189,20 @@ async function untaggedOffsets({ since, until }: OffsetRange, { newestFirst, can
   return newestFirst ? { since: until - length, until, offsets } : { since, until: since + length, offsets };
 }
 
-function isMatch({ posted }: LoggedTransaction, tags: readonly ByteString[], { declined, hold }: SearchQuery): boolean {
-  if (!posted.row.hasEffects || (posted.row.isVoid && !declined)) return false;
-  if (hold !== undefined && !posted.postings().map(holdDigestOf).includes(byteString(hold.digest))) return false;
-  const own = tags.length === 0 ? [] : splitTags(tagsIn(posted.postings()));
-  return tags.every((tag) => own.includes(tag));
+function isSearched({ posted: { row } }: LoggedTransaction, { declined }: SearchQuery): boolean {
+  return row.hasEffects && (declined || !row.isVoid);
+}
+
+/** Takes what the caller may see of an outcome, so that a hidden tag or hold never matches. */
+function isMatch(visible: Outcome, tags: readonly ByteString[], { hold }: SearchQuery): boolean {
+  if (hold !== undefined && !visible.holds.some(({ id }) => id === hold.id)) return false;
+  const shown = tags.length === 0 ? [] : splitTags(visible.tags);
+  return tags.every((tag) => shown.includes(tag));
+}
+
+/** Copies the digest, which may be a subarray of a large buffer. */
+function referenceTo({ index, digest }: EntryRef): EntryRef {
+  return { index, digest: Uint8Array.from(digest) };
 }
 
 function bytesIn({ parts }: Slice): number {

@@ -7,26 +7,28 @@ import { storedOutcome } from '#model/outcome-reader.js';
 import { Grant } from '../../../../consensus/accounts/grant.ts';
 import { encodeVisible, visibleTo } from '../../../../consensus/accounts/visible-outcome.ts';
 
-test('a foreign transaction has the bytes of version 0.3.0, including a position that is renumbered to 0', () => {
-  const grant = new Grant({
-    name: 'shop',
-    keyPrefix: 'shop:',
-    debit: [],
-    credit: [],
-    read: ['c'],
-    manage: [],
-    force: [],
-    readTags: [],
-    readKeys: [],
-  });
-  const accounts = ['a', 'b', 'c'].map((id) => ({ id, balance: 7n, createdWithAsset: '' }));
-  const legs = [0, 1].map((from) => ({ from, to: from + 1, amount: 5n, isForced: false }));
+const RIGHTS = { debit: [], credit: [], manage: [], force: [], readKeys: [], holdsMax: undefined };
+
+/** The bytes that a grant on the account `c` gets for a foreign transaction. Each leg is two one-letter account ids. */
+function foreignBytes(movements: readonly string[]): string {
+  const grant = new Grant({ name: 'shop', keyPrefix: 'shop:', read: ['c'], readTags: [], ...RIGHTS });
+  const ids = [...new Set(movements.join(''))];
+  const accounts = ids.map((id) => ({ id, balance: 7n, createdWithAsset: '' }));
+  const legs = movements.map(([from = '', to = '']) => ({ from: ids.indexOf(from), to: ids.indexOf(to), amount: 5n, isForced: false }));
   const label = { key: { kind: 'named', bytes: Buffer.from('other') }, type: '' } as const;
   const visible = visibleTo(grant, label, { ...emptyOutcome(), accounts, legs, caller: 'other', closedBefore: 1 });
-  assert.equal(
-    Buffer.from(encodeVisible(visible ?? assert.fail('hidden'))).toString('hex'),
-    '0a030a01620a060a01631201371207080010011a0135',
-  );
+  return Buffer.from(encodeVisible(visible ?? assert.fail('hidden'))).toString('hex');
+}
+
+// A hidden first account once made position 0 explicit, and a hidden leg once changed the order of the accounts.
+test('the bytes of a foreign transaction do not depend on its hidden legs', () => {
+  for (const legs of [['bc'], ['ab', 'bc'], ['bc', 'ab']])
+    assert.equal(foreignBytes(legs), '0a060a01631201370a030a0162120508011a0135', String(legs));
+  for (const legs of [
+    ['db', 'cb', 'cd'],
+    ['cb', 'ad', 'cd'],
+  ])
+    assert.equal(foreignBytes(legs), foreignBytes(['cb', 'cd']), String(legs));
 });
 
 test('a malformed outcome fails an assertion if it was stored, and is a WireError if it was received', () => {
