@@ -13,6 +13,7 @@ import {
   named,
   nested,
   nonDefault,
+  omitted,
   oneof,
   optional,
   optionalKey,
@@ -98,6 +99,8 @@ export type WireLogBound = ValueOf<typeof bound>;
 const linePosition = group({ offset: named('afterOffset', uint64), leg: named('afterLeg', uint32) });
 export type WireLinePosition = ValueOf<typeof linePosition>;
 const afterLine = convert(optional(linePosition), { decode: (after) => (after?.offset ? after : undefined), encode: (after) => after });
+/** Absent from a decoded query unless it is set. */
+const flag = optionalKey(omitted(nonDefault(bool)));
 
 const query = oneof(
   {
@@ -121,7 +124,7 @@ const query = oneof(
       limit: nonDefault(uint32),
       newestFirst: bool,
     }),
-    transaction: message({ key, ownOnly: optionalKey(nonDefault(bool)) }),
+    transaction: message({ key, ownOnly: flag }),
     transactions: message({
       tags: requestedTags,
       since: optional(bound),
@@ -131,7 +134,7 @@ const query = oneof(
       newestFirst: bool,
       declined: bool,
       hold: optionalKey(nonDefault(byteString)),
-      reportEnd: optionalKey(nonDefault(bool)),
+      reportEnd: flag,
     }),
     hold: message({ id: byteString }),
     grants: message({}),
@@ -246,7 +249,7 @@ export const readAccountsResponseCodec = codec(
       transactions: message({
         transactions: repeated(logged),
         rest: optional(message({ since: uint64, until: uint64 })),
-        end: optionalKey(optional(message({ offset: uint64, entry }))),
+        end: optionalKey(omitted(optional(message({ offset: uint64, entry })))),
       }),
       hold: message({ hold: optional(foundHold) }),
       grants: message({ grants: repeated(grant) }),

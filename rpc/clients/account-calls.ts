@@ -33,7 +33,7 @@ export async function resolve(node: NodeService, request: Buffer, rights: CallRi
   return client.encodeResolveResponse({ hello: serverHello, answer: rights.audited(answer) });
 }
 
-/** Refuses a key that the caller may not read. The transaction of a generated key records its owner, and is returned. */
+/** Refuses a key that the caller may not read. For a generated key, it returns the transaction. */
 function checkKey(
   service: PartitionService,
   key: client.WireKey,

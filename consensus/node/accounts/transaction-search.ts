@@ -63,7 +63,7 @@ export class TransactionSearch {
     return visible !== undefined && (ownOnly ? visible.isOwn : visible.showsKey) ? this.#found(logged, visible) : undefined;
   }
 
-  /** `undefined` unless the offset is in the local log. A position is not worth a failure, or a wait for the archive. */
+  /** `undefined` unless the offset is in the local log. A search must not fail or wait only for its position. */
   async positionOf(offset: number): Promise<AnswerOf<'transactions'>['end']> {
     const { history, wait } = this.#parts;
     const logged = history.isArchived(offset) ? undefined : await history.transactionAt(offset, wait);
