@@ -208,7 +208,7 @@ export interface AccountGrant {
   readonly manage: readonly string[];
   /** The accounts whose limits and status it may override or, with `manage`, change. */
   readonly force: readonly string[];
-  /** The tags that it may read on the transactions of others that touch a readable account. Absent if there are none. */
+  /** The tags that it may read on all transactions of a readable account. Absent if there are none. */
   readonly readTags?: readonly string[];
   /** The key prefixes whose transactions and holds it may read like its own. Absent if there are none. */
   readonly readKeys?: readonly string[];

@@ -1,4 +1,4 @@
-// The `holdsMax` of a grant: which holds count, and that a leader counts them correctly without a scan for each request.
+// The `holdsMax` of a grant: which holds count, and that a leader counts them without a scan for each request.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type AccountCapture, type AccountGrantInput, Ledgerline } from '@ledgerline/client';

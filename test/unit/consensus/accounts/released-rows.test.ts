@@ -24,6 +24,8 @@ import {
 
 const HISTORIES = runsOf(15);
 const MESSAGES = 10;
+/** A mutation can produce a grant of cluster format 4, which the release does not parse. */
+const FORMAT_4_REFUSAL = /the grant has the unknown field (8|9|10)\b|`key_prefix` has 0 bytes/;
 
 interface ReleasedModules {
   readonly Ledger: typeof Ledger;
@@ -76,6 +78,8 @@ test('mutated requests get the refusals and the retry identities of 0.3.0', { sk
   };
   for (let round = 0; round < runsOf(200); round++) {
     const transactions = Array.from({ length: 50 }, () => mutated(requests.next(0.1), random));
-    assert.deepEqual(COLUMNS.parsersOf(transactions).map(identityOf), released.parsersOf(transactions).map(identityOf));
+    const expected = released.parsersOf(transactions).map(identityOf);
+    const isComparable = (_: string, at: number): boolean => !FORMAT_4_REFUSAL.test(expected[at] ?? '');
+    assert.deepEqual(COLUMNS.parsersOf(transactions).map(identityOf).filter(isComparable), expected.filter(isComparable));
   }
 });
