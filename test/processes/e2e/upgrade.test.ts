@@ -155,12 +155,20 @@ const ACCOUNTS_PARTITION = 3;
 
 /** After a rollback: finalize is refused until every node is upgraded again, and then enables the new features. */
 async function upgradeForGood(world: World, ledger: Ledgerline): Promise<void> {
-  const { cluster, finalize } = world;
+  const { cluster, programs, finalize } = world;
+  const hasAccounts = world.released.version === '0.3.0';
+  if (hasAccounts) {
+    // With only nodes of 0.3.0 there is nothing to finalize, so one is upgraded first.
+    const [first = ''] = cluster.ids();
+    programs.set(first, MAIN);
+    await restart(world, first, 'SIGTERM');
+    await ready(cluster, { everyNode: true });
+  }
   assert.match(await finalize(1), /UPGRADE_BLOCKED: .* an earlier version/);
   await changeAll(world, ledger, MAIN);
   const accounts = ledger.accounts({ partition: ACCOUNTS_PARTITION });
   const refusal = { code: 'NOT_FINALIZED', hint: /ledgerline upgrade finalize/ };
-  if (world.released.version !== '0.3.0') await assert.rejects(accounts.open(ACCOUNT, { deadlineMs: READY_MS }), refusal);
+  if (!hasAccounts) await assert.rejects(accounts.open(ACCOUNT, { deadlineMs: READY_MS }), refusal);
   await assert.rejects(accounts.grant(GRANT, { deadlineMs: READY_MS }), refusal);
   await finalize(0);
   assert.equal((await accounts.grant(GRANT, { deadlineMs: READY_MS })).duplicate, false);
