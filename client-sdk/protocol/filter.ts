@@ -21,7 +21,7 @@ export const FILTER_VALUES_MAX = 256;
 const LOCK_MODE_BYTES = 2;
 const READ_MODE = 2;
 
-/** Takes a transaction with its tag and length. It calls `outcome` only for a condition on accounts, callers or tags. */
+/** Takes a transaction with its tag and length. It calls `outcome` only if a condition needs it. */
 export type FilterPredicate = (transaction: Uint8Array, outcome: () => Outcome | undefined) => boolean;
 
 export function encodeFilter(filter: WireFilter): Buffer {
@@ -81,6 +81,8 @@ function fieldsPredicate(filter: WireFilter): (transaction: Uint8Array) => boole
       throw new WireError('not a transaction');
     const type = reader.view();
     if (types.size > 0 && !types.has(latin1(type))) return false;
+    // A grant hides every other field of a foreign transaction.
+    if (reader.isAtEnd) return headers.size + prefixes.length === 0;
     let next = reader.varint();
     const header = next === HEADER_TAG ? reader.uint32() : 0;
     if (headers.size > 0 && !headers.has(header)) return false;

@@ -5,7 +5,7 @@ export const PROTOCOL_MIN = 1;
 export const PROTOCOL_MAX = 3;
 /** The first version whose nodes enforce the role scoped for a proxy. Its messages are those of version 1. */
 export const PROTOCOL_SCOPED = 2;
-/** The first version with scoped tails, the assets of a tail, and the filters `callers`, `accountPrefixes` and `declined`. */
+/** The first version with scoped tails, and with a tail's `assets`, `callers`, `accountPrefixes` and `declined`. */
 export const PROTOCOL_FOLLOW = 3;
 
 export interface ClientHello {

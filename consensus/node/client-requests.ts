@@ -2,6 +2,7 @@
 // and refuses requests otherwise. Its only state is the applied listeners and the queued snapshot verification.
 
 import type { AccountAnswer, AccountQuery, AccountScan, AccountScanQuery } from '../ports/account-reads.ts';
+import type { ScopedLog, ScopedLogOptions } from '../ports/scoped-log.ts';
 import type {
   AccountReadOptions,
   AccountStats,
@@ -20,6 +21,7 @@ import type {
   TransferResult,
 } from '../ports/service.ts';
 import { allSnapshots, hasSnapshot } from '../ports/snapshot-store.ts';
+import type { ByteString } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';
 import { ACCOUNTS_MEMORY_BYTES } from '../vocabulary/limits.ts';
 import { messageOf } from '../vocabulary/message-of.ts';
@@ -216,6 +218,15 @@ export class ClientRequests implements PartitionService {
 
   scanAccounts(query: AccountScanQuery, timeoutMs: number, scope?: string): Promise<AccountScan | Refusal> {
     return this.#read(({ accountReads }) => accountReads.scan(query, timeoutMs, scope));
+  }
+
+  openScopedLog(options: ScopedLogOptions): Promise<ScopedLog | Refusal> {
+    return this.#read(({ accountReads }) => accountReads.follow(options));
+  }
+
+  assetsOf(ids: readonly ByteString[]): readonly ByteString[] | Refusal {
+    const serving = this.#serving();
+    return 'code' in serving ? serving : serving.accountReads.assetsOf(ids);
   }
 
   async #read<T>(read: (serving: Participation) => Promise<T>): Promise<T | Refusal> {

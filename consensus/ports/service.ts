@@ -1,7 +1,7 @@
 // The interface that a running node offers to rpc and cmd. The driver implements it.
 
 import type { ReplyOutcome } from '#model/transfer-row.js';
-import type { DeclineReason } from '../vocabulary/accounts.ts';
+import type { ByteString, DeclineReason } from '../vocabulary/accounts.ts';
 import { STATE_READ_VALUES_BYTES_MAX } from '../vocabulary/limits.ts';
 import type {
   Committed,
@@ -24,6 +24,7 @@ import type {
 import type { AccountAnswer, AccountQuery, AccountScan, AccountScanQuery } from './account-reads.ts';
 import type { ArchiveStatus } from './archive.ts';
 import type { IntendedSet, Membership } from './membership.ts';
+import type { ScopedLog, ScopedLogOptions } from './scoped-log.ts';
 import type { StatePair } from './state-store.ts';
 
 /**
@@ -292,6 +293,13 @@ export interface PartitionService {
   readAccounts(query: AccountQuery, options: AccountReadOptions): Promise<AccountAnswer | Refusal>;
   /** Like `readAccounts`, for a result of any size. The caller closes the scan. */
   scanAccounts(query: AccountScanQuery, timeoutMs: number, scope?: string): Promise<AccountScan | Refusal>;
+  /**
+   * Waits like `readAccounts`, but needs no finalization. The result holds no resources, and refuses once the replica
+   * has restarted.
+   */
+  openScopedLog(options: ScopedLogOptions): Promise<ScopedLog | Refusal>;
+  /** The assets of accounts that applied entries refer to. Refuses if the applied accounts are unavailable. */
+  assetsOf(ids: readonly ByteString[]): readonly ByteString[] | Refusal;
   /** Proposes a snapshot-point; resolves with its index once it is committed. Leader only. */
   takeSnapshot(): Promise<{ readonly kind: 'snapshot-point'; readonly index: number } | Refusal>;
   /**

@@ -387,6 +387,16 @@ export const TAIL_READ_BYTES_MAX = 256 * KiB;
 export const TAIL_SHARED_MESSAGES_MAX = 8;
 /** Maximum tails that are served in one event-loop iteration. Each takes about 20 µs of CPU. */
 export const ITERATION_TAILS_MAX = 16;
+/** Maximum scoped tails of a node, and of one caller on it. Each is sent up to about ten messages a second. */
+export const SCOPED_TAILS_MAX = 1_024;
+export const CALLER_SCOPED_TAILS_MAX = 256;
+/**
+ * If a node has more scoped tails than this, it pauses between their wake-ups: `SCOPED_TAIL_PAUSE_MS` for each tail,
+ * and at most `SCOPED_TAIL_PAUSE_MS_MAX`. A busy log then costs them a few large messages instead of many small ones.
+ */
+export const UNPACED_SCOPED_TAILS_MAX = 4;
+export const SCOPED_TAIL_PAUSE_MS = 3;
+export const SCOPED_TAIL_PAUSE_MS_MAX = 100;
 /**
  * Increment in which a segment is zero-filled ahead of its data. The write that passes the end of the zeroed region
  * also extends it. Later fsyncs then do not change the file size, which allows 1.4 to 1.8 times as many small ones per

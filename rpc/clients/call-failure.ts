@@ -3,6 +3,8 @@
 import { Metadata, status as Status, type StatusObject } from '@grpc/grpc-js';
 import {
   CODE_TRAILER,
+  DENIAL_TRAILER,
+  DENIALS,
   INDEX_TRAILER,
   OFFSET_TRAILER,
   SNAPSHOT_INDEX_TRAILER,
@@ -74,6 +76,8 @@ export function failureOf(cause: unknown): CallFailure {
 export function statusOf(failure: CallFailure): StatusObject & Error {
   const metadata = new Metadata();
   if (failure.code !== 'FORMING' && failure.code !== 'INTERNAL') setTrailer(metadata, CODE_TRAILER, failure.code);
+  // The interceptors send every other denial.
+  if (failure.code === 'FORBIDDEN') setTrailer(metadata, DENIAL_TRAILER, String(DENIALS.indexOf('scope')));
   const { offset, index, snapshot } = failure.compacted ?? {};
   if (offset !== undefined) setTrailer(metadata, OFFSET_TRAILER, String(offset));
   if (index !== undefined) setTrailer(metadata, INDEX_TRAILER, String(index));

@@ -7,7 +7,7 @@ import { reflectionService } from './reflection.ts';
 const LEDGER: Readonly<Record<keyof typeof ledgerService, Permission>> = {
   submit: GRANTED_WRITE,
   submitOne: GRANTED_WRITE,
-  tail: READER,
+  tail: GRANTED_READ,
   lookup: GRANTED_READ,
   // `resolve` can write a void (a tombstone), after which nothing commits under the idempotency key.
   resolve: GRANTED_WRITE,

@@ -30,6 +30,7 @@ import { authorizeProxiedCalls } from './proxied-calls.ts';
 import { type OpenReadSource, ReadHandler } from './read-handler.ts';
 import { openEntries, openSnapshot } from './read-sources.ts';
 import { addReflection, type LoadReflector } from './reflection.ts';
+import { ScopedTails } from './scoped-tails.ts';
 import { type SubmitChannel, SubmitHandler } from './submit-handler.ts';
 import { submitStreamOf } from './submit-one.ts';
 import { SubmitScheduler } from './submit-scheduler.ts';
@@ -87,6 +88,7 @@ export class ClientServer {
   /** The open streams, with the names of their calls and the addresses of their clients. */
   readonly #streams = new Map<Stream, { readonly name: string; readonly remote: string }>();
   readonly #tailScheduler = new TailScheduler();
+  readonly #scopedTails = new ScopedTails();
   readonly #feeds = new Map<PartitionService, TailFeed>();
   readonly #submitScheduler = new SubmitScheduler();
   readonly #reads = new ReadBudget();
@@ -208,8 +210,7 @@ export class ClientServer {
     this.#server.addService(client.ledgerService, {
       submit: (call: ServerDuplexStream<Buffer, Buffer>) => this.#submit(call, call, 'submit'),
       submitOne: (call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>) => this.#submitOne(call, respond),
-      tail: (call: ServerWritableStream<Buffer, Buffer>) =>
-        this.#openStream((options) => new TailHandler(call, { ...options, feed: (partition) => this.#feedOf(partition) }), call, 'tail'),
+      tail: (call: ServerWritableStream<Buffer, Buffer>) => this.#tail(call),
       lookup: this.#unary('lookup', (node, request, call) => lookUp(node, request, this.#rightsOf(call, 'lookup'))),
       resolve: this.#unary('resolve', (node, request, call) => resolve(node, request, this.#rightsOf(call, 'resolve'))),
       committedOffset: this.#unary('committedOffset', calls.readCommittedOffset),
@@ -269,6 +270,12 @@ export class ClientServer {
     );
   }
 
+  #tail(call: ServerWritableStream<Buffer, Buffer>): void {
+    const feed = (partition: PartitionService): TailFeed => this.#feedOf(partition);
+    const rights = this.#rightsOf(call, 'tail');
+    this.#openStream((options) => new TailHandler(call, { ...options, feed, rights, scopedTails: this.#scopedTails }), call, 'tail');
+  }
+
   #readStream(openSource: (...parts: [...Parameters<OpenReadSource>, CallRights]) => ReturnType<OpenReadSource>, name: string) {
     return (call: ServerWritableStream<Buffer, Buffer>): void => {
       const open: OpenReadSource = (...parts) => openSource(...parts, this.#rightsOf(call, name));
@@ -320,7 +327,7 @@ export class ClientServer {
   #feedOf(partition: PartitionService): TailFeed {
     let feed = this.#feeds.get(partition);
     if (feed === undefined) {
-      feed = new TailFeed(partition, this.#tailScheduler);
+      feed = new TailFeed(partition, this.#tailScheduler, () => this.#scopedTails.pauseMs);
       this.#feeds.set(partition, feed);
     }
     return feed;

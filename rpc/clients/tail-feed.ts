@@ -14,24 +14,33 @@ export class TailFeed {
   readonly #partition: PartitionService;
   readonly #scheduler: TailScheduler;
   readonly #subscribers = new Set<() => void>();
+  readonly #pacedSubscribers = new Set<() => void>();
+  readonly #pauseMs: () => number;
+  /** Set during a pause of the paced subscribers. */
+  #pauseTimer: NodeJS.Timeout | undefined;
+  #wasAppliedInPause = false;
   #cancelApplied: () => void = () => undefined;
   /** Results cached for the current event-loop iteration. */
   #status: PartitionStatus | undefined;
   readonly #reads = new Map<number, SharedRead>();
   #isClearScheduled = false;
 
-  constructor(partition: PartitionService, scheduler: TailScheduler) {
+  /** `pauseMs` returns the minimum time between two calls of a paced subscriber. */
+  constructor(partition: PartitionService, scheduler: TailScheduler, pauseMs: () => number) {
+    this.#pauseMs = pauseMs;
     this.#partition = partition;
     this.#scheduler = scheduler;
   }
 
   /** Like `PartitionService.onApplied`, but calls back in a later event-loop iteration. */
-  onApplied(callback: () => void): () => void {
-    if (this.#subscribers.size === 0) this.#cancelApplied = this.#partition.onApplied(() => this.#handleApplied());
-    this.#subscribers.add(callback);
+  onApplied(callback: () => void, { isPaced }: { readonly isPaced: boolean }): () => void {
+    const subscribers = isPaced ? this.#pacedSubscribers : this.#subscribers;
+    const isUnused = (): boolean => this.#subscribers.size + this.#pacedSubscribers.size === 0;
+    if (isUnused()) this.#cancelApplied = this.#partition.onApplied(() => this.#handleApplied());
+    subscribers.add(callback);
     return () => {
       this.#scheduler.leave(callback);
-      if (this.#subscribers.delete(callback) && this.#subscribers.size === 0) this.#cancelApplied();
+      if (subscribers.delete(callback) && isUnused()) this.#cancelApplied();
     };
   }
 
@@ -65,6 +74,20 @@ export class TailFeed {
   #handleApplied(): void {
     this.#clearCache();
     for (const subscriber of this.#subscribers) this.#scheduler.wait(subscriber);
+    if (this.#pauseTimer === undefined) this.#wakePaced();
+    else this.#wasAppliedInPause = true;
+  }
+
+  /** The first entry after a quiet period is delivered without a pause. */
+  #wakePaced(): void {
+    for (const subscriber of this.#pacedSubscribers) this.#scheduler.wait(subscriber);
+    const pauseMs = this.#pacedSubscribers.size === 0 ? 0 : this.#pauseMs();
+    if (pauseMs === 0) return;
+    this.#wasAppliedInPause = false;
+    this.#pauseTimer = setTimeout(() => {
+      this.#pauseTimer = undefined;
+      if (this.#wasAppliedInPause) this.#wakePaced();
+    }, pauseMs).unref();
   }
 
   #scheduleClear(): void {

@@ -1,20 +1,27 @@
 // Serves one tail stream: sends the applied log in order from an offset, and then follows it. A slow reader applies
-// backpressure: the node buffers no backlog for it, and keeps only its next offset.
+// backpressure: the node buffers no backlog for it, and keeps only its next offset. scoped-selection.ts decides what a
+// scoped caller is sent.
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { ServerWritableStream } from '@grpc/grpc-js';
-import type { ServerHello, TailBatch, TailRequest } from '#protocol';
+import { type ByteString, PROTOCOL_FOLLOW, type ServerHello, type TailBatch, type TailRequest, textOfBytes } from '#protocol';
 import type { PartitionService, ReleaseBudget } from '../../consensus/ports/service.ts';
 import { TAIL_READ_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
+import type { Entry, Refusal } from '../../consensus/vocabulary/types.ts';
 import { BoundedWriter } from '../bounded-stream.ts';
 import { decodeTailRequest, encodeTailMessage } from '../protocol/tail-codec.ts';
 import { CallFailure, failureOf, newestSnapshot, statusOf } from './call-failure.ts';
+import type { CallRights } from './call-rights.ts';
 import { logReadBytes, negotiateProtocol, partitionOf, type StreamOptions } from './client-session.ts';
+import { ScopedSelection } from './scoped-selection.ts';
+import type { ScopedTails } from './scoped-tails.ts';
 import { tailBatchOf } from './shared-messages.ts';
 import type { TailFeed } from './tail-feed.ts';
-import { scannedEntryOf, TailSelection, withoutData } from './tail-selection.ts';
+import { scannedEntryOf, TailSelection, withAssets, withoutData } from './tail-selection.ts';
 
 export interface TailCallOptions extends StreamOptions {
   readonly feed: (partition: PartitionService) => TailFeed;
+  readonly rights: CallRights;
+  readonly scopedTails: ScopedTails;
 }
 
 export class TailHandler {
@@ -23,15 +30,21 @@ export class TailHandler {
   readonly #writer: BoundedWriter;
   #partition: PartitionService | undefined;
   #feed: TailFeed | undefined;
-  /** `undefined` if the tail has no filter. */
-  #selection: TailSelection | undefined;
+  /** The hello, until the first message has carried it. */
+  #hello: ServerHello | undefined;
+  /** `undefined` if the caller may read everything and has no filter, or until the grant of a scoped one is checked. */
+  #selection: TailSelection | ScopedSelection | undefined;
   #omitData = false;
+  #addsAssets = false;
   #readBytes = 0;
   #nextOffset = 1;
   /** The index of the entry that holds `#nextOffset`. Known after the first read. */
   #nextIndex: number | undefined;
   #toOffset: number | undefined;
+  /** What was applied at the last wake-up. A scoped tail reads no further, so that the feed can pace it. */
+  #wakeOffset = Number.POSITIVE_INFINITY;
   #cancelApplied: () => void = () => undefined;
+  #releaseSlot: () => void = () => undefined;
   #isPumping = false;
   #hasMore = false;
   #hasEnded = false;
@@ -60,6 +73,7 @@ export class TailHandler {
    */
   heartbeat(isDue: boolean): boolean {
     const wrote = this.#wroteSinceHeartbeat;
+    this.#checkGrant();
     const unreported = this.#writer.isFull ? [] : (this.#selection?.takeUnreported() ?? []);
     if (unreported.length > 0 || ((isDue || !wrote) && !this.#writer.isFull)) this.#writeBatches(unreported);
     // This limits progress reports to one per heartbeat interval, however fast the log grows.
@@ -96,10 +110,47 @@ export class TailHandler {
     this.#nextOffset = request.fromOffset;
     this.#toOffset = request.toOffset;
     this.#omitData = request.omitData === true;
-    if (request.filter !== undefined) this.#selection = new TailSelection(request.filter, request.toOffset);
-    this.#cancelApplied = feed.onApplied(() => this.#pump());
-    this.#writeBatches([], hello);
-    this.#pump();
+    this.#addsAssets = request.assets === true;
+    this.#hello = hello;
+    const { scope } = this.#options.rights;
+    if (scope === undefined) this.#start(feed, request.filter && new TailSelection(request.filter, request.toOffset));
+    else {
+      this.#admit(scope, hello);
+      // The hello waits for the check, or for the first heartbeat, so that a refusal usually precedes any message.
+      ScopedSelection.open(partition, scope, request)
+        .then((opened) => ('code' in opened ? this.#refuse(opened) : this.#start(feed, opened)))
+        .catch((cause: unknown) => this.#handleFailure(cause));
+    }
+  }
+
+  /** Throws `CallFailure` if a scoped caller may not open this stream, whatever its grant. */
+  #admit(scope: ByteString, { protocol }: ServerHello): void {
+    if (protocol < PROTOCOL_FOLLOW) {
+      const needed = `a client library and gateway of version 0.4.0 or later (protocol version ${PROTOCOL_FOLLOW})`;
+      const detail = `the scoped caller '${textOfBytes(scope)}' is refused: its tails need ${needed}`;
+      throw this.#failureOf({ kind: 'refused', code: 'FORBIDDEN', outcome: 'none', detail });
+    }
+    this.#releaseSlot = this.#options.scopedTails.admit(scope);
+  }
+
+  #start(feed: TailFeed, selection: TailSelection | ScopedSelection | undefined): void {
+    if (this.#hasEnded) return;
+    this.#selection = selection;
+    const isPaced = selection instanceof ScopedSelection;
+    const wake = (): void => {
+      this.#checkGrant();
+      if (isPaced) this.#wakeOffset = feed.status().appliedOffset;
+      this.#pump();
+    };
+    this.#cancelApplied = feed.onApplied(wake, { isPaced });
+    if (this.#hello !== undefined) this.#writeBatches([]);
+    wake();
+  }
+
+  /** Ends a scoped tail that has lost its rights, even if it is idle or blocked. */
+  #checkGrant(): void {
+    const refusal = this.#selection instanceof ScopedSelection ? this.#selection.check() : undefined;
+    if (refusal !== undefined) this.#refuse(refusal);
   }
 
   /**
@@ -107,6 +158,8 @@ export class TailHandler {
    * again whenever either condition may have changed.
    */
   #pump(): void {
+    // A scoped tail reads nothing before its grant has been checked.
+    if (this.#selection === undefined && this.#options.rights.scope !== undefined) return;
     this.#hasMore = true;
     if (this.#isPumping || this.#writer.isBlocked || this.#hasEnded) return;
     this.#isPumping = true;
@@ -124,7 +177,7 @@ export class TailHandler {
     const feed = this.#feed;
     while (partition !== undefined && feed !== undefined && !this.#writer.isBlocked && !this.#hasEnded) {
       this.#hasMore = false;
-      if (this.#nextOffset > feed.status().appliedOffset) {
+      if (this.#nextOffset > Math.min(feed.status().appliedOffset, this.#wakeOffset)) {
         // While the log grows quickly, leave the progress report to the next heartbeat.
         if (!this.#wroteSinceHeartbeat) this.#sendSelected(this.#selection?.takeUnreported() ?? []);
         return;
@@ -137,7 +190,7 @@ export class TailHandler {
         this.#end();
       }
       // A tail that sends little of what it reads never triggers backpressure, so yield to let other work run.
-      if (this.#selection !== undefined || this.#omitData) await yieldToEventLoop();
+      if (this.#selection !== undefined || this.#omitData || this.#addsAssets) await yieldToEventLoop();
     }
   }
 
@@ -150,12 +203,24 @@ export class TailHandler {
     // The read may have revealed where the archive starts, which wakes no reader.
     if (last === undefined) this.#checkRetained(partition);
     if (last === undefined || this.#hasEnded) return false;
-    if (this.#selection !== undefined) this.#sendSelected(this.#selection.select(entries.map(scannedEntryOf)));
-    else if (this.#omitData) this.#writeBatches(entries.map(tailBatchOf));
-    else this.#write(feed.encode(entries));
+    // Only tails that receive whole entries as they are share their messages.
+    if (this.#selection === undefined && !this.#omitData && !this.#addsAssets) this.#write(feed.encode(entries));
+    else this.#sendSelected(this.#batchesOf(partition, entries));
     this.#nextOffset = last.firstOffset + last.count;
     this.#nextIndex = last.index + 1;
     return true;
+  }
+
+  /** Throws `CallFailure`. */
+  #batchesOf(partition: PartitionService, entries: readonly Entry[]): readonly TailBatch[] {
+    const selection = this.#selection;
+    const selected =
+      selection instanceof ScopedSelection
+        ? selection.select(entries)
+        : (selection?.select(entries.map(scannedEntryOf)) ?? entries.map(tailBatchOf));
+    const batches = 'code' in selected || !this.#addsAssets ? selected : withAssets(selected, partition);
+    if ('code' in batches) throw this.#failureOf(batches);
+    return batches;
   }
 
   #checkRetained(partition: PartitionService): void {
@@ -170,9 +235,11 @@ export class TailHandler {
   }
 
   /** Without batches, the message is a heartbeat. */
-  #writeBatches(batches: readonly TailBatch[], hello?: ServerHello): void {
+  #writeBatches(batches: readonly TailBatch[]): void {
     if (this.#feed === undefined || this.#hasEnded) return;
     const { partition, appliedOffset, leader } = this.#feed.status();
+    const hello = this.#hello;
+    this.#hello = undefined;
     this.#write(
       encodeTailMessage({ hello, partition, appliedOffset, leader, batches: this.#omitData ? batches.map(withoutData) : batches }),
     );
@@ -181,6 +248,20 @@ export class TailHandler {
   #write(message: Buffer): void {
     this.#writer.write(message);
     this.#wroteSinceHeartbeat = true;
+  }
+
+  #refuse(refusal: Refusal): void {
+    if (!this.#hasEnded) this.fail(this.#failureOf(refusal));
+  }
+
+  /** Audits the refusal if it is FORBIDDEN. After any other, the client tries another node. */
+  #failureOf(refusal: Refusal): CallFailure {
+    const { code, detail } = this.#options.rights.audited(refusal);
+    if (code === 'SHUTTING_DOWN') return new CallFailure(code, 'the partition is stopping on this node: use another node');
+    return new CallFailure(
+      code === 'FORBIDDEN' ? code : 'OVERLOADED',
+      detail ?? "the node cannot confirm or reach the leader's commit index",
+    );
   }
 
   #handleFailure(cause: unknown): void {
@@ -193,6 +274,7 @@ export class TailHandler {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
     this.#cancelApplied();
+    this.#releaseSlot();
     this.#options.ended();
   }
 }

@@ -1,6 +1,9 @@
 // Filters the entries of a tail ("Filters" in client.proto). It sends the matching transactions together with the range
-// that was scanned, so that the reader can verify that it missed nothing. Also applies `omit_data`.
+// that was scanned, so that the reader can verify that it missed nothing. Also applies `omit_data` and `assets`.
+import type { OutcomeAccount } from '#model/outcome.js';
+import { storedOutcome } from '#model/outcome-reader.js';
 import {
+  type ByteString,
   DATA_TAG,
   DELTA_TAG,
   type FilterPredicate,
@@ -11,12 +14,22 @@ import {
   WireReader,
   WireWriter,
 } from '#protocol';
+import type { PartitionService } from '../../consensus/ports/service.ts';
 import { type BatchRow, batchRows } from '../../consensus/vocabulary/batch.ts';
-import type { Entry } from '../../consensus/vocabulary/types.ts';
+import type { Entry, Refusal } from '../../consensus/vocabulary/types.ts';
 
-/** An entry whose outcomes are encoded only for the transactions that match. */
+/** `position` is that within the entry. It is absent if the entry has all its rows. */
+type ScannedRow = Pick<BatchRow, 'transaction' | 'outcome' | 'decodeOutcome'> & { readonly position?: number };
+
+interface Match {
+  readonly position: number;
+  readonly transaction: Uint8Array;
+  readonly outcome: Uint8Array;
+}
+
+/** An entry with the transactions that the caller may see. Outcomes are encoded only for those that match. */
 export interface ScannedEntry extends Omit<TailBatch, 'selection' | 'transactions' | 'outcomes'> {
-  readonly rows: readonly Pick<BatchRow, 'transaction' | 'outcome' | 'decodeOutcome'>[];
+  readonly rows: readonly ScannedRow[];
 }
 
 export function scannedEntryOf({ firstOffset, index, term, timestamp, count, digest, payload }: Entry): ScannedEntry {
@@ -40,29 +53,42 @@ export class TailSelection {
   /** Returns the batches to send: the entries with matching transactions, and always the first entry of the stream. */
   select(entries: readonly ScannedEntry[]): readonly TailBatch[] {
     const batches: TailBatch[] = [];
-    for (const { rows, ...entry } of entries) {
+    let unreported: ScannedEntry | undefined;
+    for (const entry of entries) {
       // The last cursor that the reader receives must be that of the last requested offset.
       if (entry.firstOffset > this.#toOffset) break;
-      const positions: number[] = [];
-      const matching: Uint8Array[] = [];
-      const encoded: Uint8Array[] = [];
-      for (const [position, row] of rows.entries()) {
-        const { transaction } = row;
-        if (!this.#matches(transaction, () => row.decodeOutcome())) continue;
-        positions.push(position);
-        matching.push(transaction);
-        encoded.push(row.outcome);
-      }
-      const outcomes = encoded.some(({ length }) => length > 0) ? encoded : undefined;
       const isFirst = this.#fromOffset === 0;
       // A gap must not be reported as scanned, or the reader could not detect it.
       if (entry.firstOffset !== this.#nextOffset) this.#fromOffset = entry.firstOffset;
       this.#nextOffset = entry.firstOffset + entry.count;
-      const selection = { fromOffset: this.#fromOffset, positions };
-      this.#unreported = { ...entry, selection, outcomes, transactions: Buffer.concat(matching) };
-      if (isFirst || positions.length > 0) batches.push(...this.takeUnreported());
+      const matching = this.#matchesIn(entry.rows);
+      unreported = isFirst || matching.length > 0 ? undefined : entry;
+      if (unreported !== undefined) continue;
+      batches.push(this.#batchOf(entry, matching));
+      this.#unreported = undefined;
+      this.#fromOffset = this.#nextOffset;
     }
+    if (unreported !== undefined) this.#unreported = this.#batchOf(unreported, []);
     return batches;
+  }
+
+  #matchesIn(rows: readonly ScannedRow[]): readonly Match[] {
+    const matching: Match[] = [];
+    for (let at = 0; at < rows.length; at++) {
+      const row = rows[at] as ScannedRow;
+      const { transaction, position = at } = row;
+      if (this.#matches(transaction, () => row.decodeOutcome())) matching.push({ position, transaction, outcome: row.outcome });
+    }
+    return matching;
+  }
+
+  #batchOf({ firstOffset, index, term, timestamp, count, digest, scope }: ScannedEntry, rows: readonly Match[]): TailBatch {
+    const selection = { fromOffset: this.#fromOffset, positions: rows.map(({ position }) => position) };
+    const encoded = rows.map(({ outcome }) => outcome);
+    const outcomes = encoded.some(({ length }) => length > 0) ? encoded : undefined;
+    const transactions = Buffer.concat(rows.map(({ transaction }) => transaction));
+    const batch = { firstOffset, index, term, timestamp, count, digest, selection, outcomes, transactions };
+    return scope === undefined ? batch : { ...batch, scope };
   }
 
   /** Returns an empty batch that reports how far the node has scanned, or nothing if that was already reported. */
@@ -89,4 +115,26 @@ export function withoutData(batch: TailBatch): TailBatch {
     reader.at = end;
   }
   return { ...batch, transactions: writer.buffer.subarray(0, writer.at) };
+}
+
+/** Adds the assets of the accounts that the legs and holds of each batch refer to. */
+export function withAssets(batches: readonly TailBatch[], partition: PartitionService): readonly TailBatch[] | Refusal {
+  const completed: TailBatch[] = [];
+  for (const batch of batches) {
+    const ids = [...movedAccounts(batch)];
+    const assets = ids.length === 0 ? [] : partition.assetsOf(ids);
+    if ('code' in assets) return assets;
+    completed.push({ ...batch, assets: ids.map((id, at) => ({ id, asset: assets[at] as ByteString })) });
+  }
+  return completed;
+}
+
+function movedAccounts({ outcomes = [] }: TailBatch): ReadonlySet<ByteString> {
+  const ids = new Set<ByteString>();
+  for (const encoded of outcomes) {
+    const { accounts, legs, holds } = storedOutcome(encoded);
+    const idAt = (at: number): ByteString => (accounts[at] as OutcomeAccount).id;
+    for (const { from, to } of [...legs, ...holds]) ids.add(idAt(from)).add(idAt(to));
+  }
+  return ids;
 }

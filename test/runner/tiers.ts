@@ -76,6 +76,7 @@ const SLOW = [
   'unit/consensus/node/accounts/scan-steps.test.ts',
   'unit/consensus/node/log/history-reader.test.ts',
   'unit/consensus/node/snapshots/thin-compaction.test.ts',
+  'unit/rpc/clients/released-tails.test.ts',
   'unit/consensus/node/snapshots/thin-faults.test.ts',
   'unit/consensus/node/snapshots/thin-recovery.test.ts',
   'unit/deploy/alerts.test.ts',

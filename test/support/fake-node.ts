@@ -220,6 +220,14 @@ export class FakePartition implements PartitionService {
     return this.readAccounts();
   }
 
+  openScopedLog(): Promise<Refusal> {
+    return this.readAccounts();
+  }
+
+  assetsOf(): Refusal {
+    return { kind: 'refused', code: 'NOT_FINALIZED', outcome: 'none' };
+  }
+
   /** The state at `offset`. Keys are hexadecimal, which preserves their byte order. */
   stateAt(offset: number): Map<string, Uint8Array> {
     const state = new Map<string, Uint8Array>();

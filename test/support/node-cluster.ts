@@ -1,7 +1,8 @@
 // A cluster of real nodes on in-memory storage and virtual time, for tests of the driver. Storage survives node
-// restarts, and the test controls links and disks. A transaction's bytes are its deltas as JSON.
+// restarts, and the test controls links and disks. Its own transactions are their deltas as JSON.
 
 import assert from 'node:assert/strict';
+import { deltasOf, TRANSACTION_TAG } from '#protocol';
 import type { NodeEvent } from '../../consensus/node/background/events.ts';
 import type { ProbedIdentity } from '../../consensus/node/membership/members-changer.ts';
 import { Node } from '../../consensus/node/node.ts';
@@ -162,7 +163,7 @@ export class TestCluster {
         this.hosts.some(({ id, node: running }) => id === node && running !== undefined && this.#isReachable(host.id, id)),
       peerRequests: this.#requestsOf(host),
       chainDigest: testDigest,
-      deltasOf: (transaction) => deltasFrom(transaction),
+      deltasOf: (transaction) => (transaction[0] === TRANSACTION_TAG ? deltasOf(transaction) : deltasFrom(transaction)),
       freeBytes: async () => host.freeBytes,
       storage: this.storage,
       timing: this.timingOf(host),

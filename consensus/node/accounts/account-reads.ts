@@ -8,6 +8,7 @@ import type { UndonePostings } from '../../accounts/undone-postings.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type { AccountAnswer, AccountQuery, AccountScan, AccountScanQuery, HistoryQuery, PastQuery } from '../../ports/account-reads.ts';
 import { ArchiveUnavailableError } from '../../ports/archive.ts';
+import type { ScopedLog, ScopedLogOptions } from '../../ports/scoped-log.ts';
 import type { AccountReadOptions, PartitionService, ReleaseBudget } from '../../ports/service.ts';
 import { allSnapshots } from '../../ports/snapshot-store.ts';
 import type { Cancel } from '../../ports/timers.ts';
@@ -21,6 +22,7 @@ import type { HistoryReader } from '../log/history-reader.ts';
 import { linearizableOffset } from '../state/read-index.ts';
 import type { AccountHistory } from './account-history.ts';
 import { DatedStatements } from './dated-statements.ts';
+import { GrantIndex } from './grant-index.ts';
 import { HistoryQueries, NO_TRANSACTIONS, type QueryParts, resolveAsOf } from './history-queries.ts';
 import { HoldPlacements } from './hold-placements.ts';
 import { HistoryError } from './leg-chain.ts';
@@ -29,6 +31,7 @@ import { OpenScans, type Steps } from './open-scans.ts';
 import { PastSteps } from './past-steps.ts';
 import { ReadPacer } from './read-pacer.ts';
 import { ScanSteps, stateOf } from './scan-steps.ts';
+import { GrantedLog } from './scoped-log.ts';
 import { checkQuery } from './scoped-reads.ts';
 
 type Kind = (AccountQuery | AccountScanQuery)['kind'];
@@ -49,6 +52,7 @@ const NOT_FINALIZED: Refusal = { kind: 'refused', code: 'NOT_FINALIZED', outcome
 const OVERLOADED: Refusal = { kind: 'refused', code: 'OVERLOADED', outcome: 'none' };
 const RESTORING: Refusal = { ...OVERLOADED, detail: 'the node is restoring a snapshot' };
 const GRANT_CHANGED: Refusal = { ...OVERLOADED, detail: "the caller's grant changed during the read" };
+const REPLAYING: Refusal = { ...OVERLOADED, detail: 'the node is replaying its log' };
 const UNREADABLE: Refusal = { ...OVERLOADED, detail: 'the node currently cannot read part of the log' };
 
 /** The SDK combines single reads into a `get` of up to this many ids, which must not wait behind long reads. */
@@ -75,6 +79,7 @@ export class AccountReads {
   readonly #scans: OpenScans;
   readonly #datedStatements = new DatedStatements();
   readonly #placements = new HoldPlacements();
+  readonly #grantIndex: GrantIndex;
   #kept: { readonly undone: UndonePostings; readonly cancel: Cancel } | undefined;
 
   constructor(context: PartitionContext, replica: ReadReplica, service: PartitionService) {
@@ -83,6 +88,7 @@ export class AccountReads {
     this.#service = service;
     this.#pacer = new ReadPacer(context);
     this.#scans = new OpenScans(context, this.#pacer);
+    this.#grantIndex = new GrantIndex(context.timers, (grant) => this.#isCurrent(grant));
   }
 
   /** See `PartitionService.readAccounts`. */
@@ -125,6 +131,23 @@ export class AccountReads {
     });
   }
 
+  /** See `PartitionService.openScopedLog`. */
+  async follow(options: ScopedLogOptions): Promise<ScopedLog | Refusal> {
+    const { partition } = this.#context;
+    const parts = { partition, ledger: this.#replica.ledger, index: this.#grantIndex, unavailability: () => this.#unavailability() };
+    return (await this.#applyCommitted(options.timeoutMs)) ?? new GrantedLog(parts, options);
+  }
+
+  /** See `PartitionService.assetsOf`. An account is never deleted, and keeps its asset. */
+  assetsOf(ids: readonly ByteString[]): readonly ByteString[] | Refusal {
+    const unavailable = this.#unavailability();
+    if (unavailable !== undefined) return unavailable;
+    const { table } = this.#replica.ledger.accounts;
+    const numbers = ids.map((id) => table.find(id));
+    // The entries may have been read before the replica restarted.
+    return numbers.every((number) => number !== undefined) ? numbers.map((number) => table.assetOf(number)) : REPLAYING;
+  }
+
   #charge(answer: AccountAnswer | Refusal): void {
     this.#pacer.charge('call');
     if (answer.kind === 'statement') this.#pacer.charge('loggedItem', answer.lines.length);
@@ -134,8 +157,12 @@ export class AccountReads {
 
   /** Checked after every wait. A client can delay its reads, and they must not see what follows its revocation. */
   #interruption(grant: Grant | undefined): Refusal | undefined {
-    const isCurrent = grant === undefined || this.#replica.ledger.accounts.grants.get(grant.fields.name) === grant;
+    const isCurrent = grant === undefined || this.#isCurrent(grant);
     return this.#unavailability() ?? (isCurrent ? undefined : GRANT_CHANGED);
+  }
+
+  #isCurrent(grant: Grant): boolean {
+    return this.#replica.ledger.accounts.grants.get(grant.fields.name) === grant;
   }
 
   /** Returns the grant of a scoped caller if it allows the query, and `undefined` for any other caller. */
@@ -149,6 +176,7 @@ export class AccountReads {
 
   close(): void {
     this.#scans.close();
+    this.#grantIndex.dropCache();
     this.#keep(undefined);
   }
 
@@ -187,14 +215,19 @@ export class AccountReads {
     this.#kept = { undone, cancel: this.#context.timers.after(UNDONE_KEPT_MS, () => this.#keep(undefined)) };
   }
 
-  /** Waits until everything that was acknowledged before the call is applied here. */
   async #catchUp(kind: Kind, timeoutMs: number): Promise<Refusal | undefined> {
+    const refusal = await this.#applyCommitted(timeoutMs);
+    if (refusal !== undefined) return refusal;
+    return this.#context.clusterFormat() < (FORMAT_3_KINDS.includes(kind) ? 3 : 2) ? NOT_FINALIZED : this.#unavailability();
+  }
+
+  /** Waits until everything that was acknowledged before the call is applied here. */
+  async #applyCommitted(timeoutMs: number): Promise<Refusal | undefined> {
     const deadline = new Deadline(this.#context.timers, timeoutMs);
     try {
       const offset = await linearizableOffset({ context: this.#context, replica: this.#replica, service: this.#service }, deadline);
       if (typeof offset !== 'number') return offset;
-      if (!(await this.#waitUntilApplied(offset, deadline))) return this.#unavailability() ?? OVERLOADED;
-      return this.#context.clusterFormat() < (FORMAT_3_KINDS.includes(kind) ? 3 : 2) ? NOT_FINALIZED : this.#unavailability();
+      return (await this.#waitUntilApplied(offset, deadline)) ? undefined : (this.#unavailability() ?? OVERLOADED);
     } finally {
       deadline.cancel();
     }

@@ -30,6 +30,8 @@ const LEDGER = '/ledgerline.client.v1.Ledger/';
 const HEALTH = '/grpc.health.v1.Health/';
 const PEER = '/ledgerline.peer.v1.Peer/';
 const COMMON_FIELDS = { hello: { protocolMin: 1, protocolMax: 1 }, partition: 1, timeoutMs: 10_000 };
+/** The transactions of `createTenants`. */
+const TAIL = { hello: { protocolMin: 3, protocolMax: 3 }, fromOffset: 1, toOffset: 15 };
 /** A ServerReflectionRequest with `list_services`. */
 const LIST_SERVICES = Buffer.from([0x3a, 0]);
 const RETRIED_CODES = ['NOT_LEADER', 'LEADERSHIP_LOST', 'OVERLOADED'];
@@ -94,9 +96,11 @@ export class GrpcCaller {
         const message = response?.toObject(response.decode(bytes), { enums: String, longs: Number }) ?? {};
         text += `${bytes.toString()} ${textOf(message)}`;
         if (path === `${LEDGER}Submit` && message.results === undefined) return;
+        if (path === `${LEDGER}Tail`) return;
         if (path === `${LEDGER}ScanAccounts` && message.refusal === undefined && message.part?.isLast !== true) return;
         resolve({ code: /"REFUSAL_CODE_(\w+)"/.exec(text)?.[1] ?? 'OK', text });
       });
+      stream.on('status', ({ code }: StatusObject) => code === 0 && stream.once('end', () => resolve({ code: 'OK', text })));
       stream.on('error', ({ code, details, metadata }: StatusObject) => {
         const [trailer] = metadata.get(CODE_TRAILER);
         // A node closes the connection after it has refused a certificate.
@@ -207,6 +211,11 @@ export const METHOD_CASES: Readonly<Record<string, Case<GrpcCaller>>> = {
     ownOnly((caller, target) => caller.call(`${LEDGER}Resolve`, { key: named(`${target}/paid`) }), /committed/),
     denied((caller) => caller.call(`${LEDGER}Resolve`, { key: { generated: Buffer.alloc(16) } })),
   ),
+  [`${LEDGER}Tail`]: all(
+    filtered((caller) => caller.call(`${LEDGER}Tail`, { ...TAIL, assets: true })),
+    ownQuery(`${LEDGER}Tail`, (target) => ({ ...TAIL, filter: { accounts: [`${target}:alice`] } })),
+    denied((caller) => caller.call(`${LEDGER}Tail`, { ...TAIL, hello: { protocolMin: 1, protocolMax: 2 } })),
+  ),
   async [`${LEDGER}DigestAt`](scene) {
     const { text } = await expectReply(scene, 'OK', () => scene.client.call(`${LEDGER}DigestAt`, { index: 3 }));
     assert.doesNotMatch(text, /"digest"/);
@@ -214,7 +223,7 @@ export const METHOD_CASES: Readonly<Record<string, Case<GrpcCaller>>> = {
   ...each(LEDGER, ['CommittedOffset', 'Describe'], freeMethod),
   ...each(HEALTH, ['Check', 'Watch', 'List'], freeMethod),
   ...each('/grpc.reflection.', ['v1.ServerReflection/ServerReflectionInfo', 'v1alpha.ServerReflection/ServerReflectionInfo'], freeMethod),
-  ...each(LEDGER, ['Tail', 'ReadState', 'ReadEntries', 'Activity', 'ListSnapshots', 'VerifySnapshots', 'FetchSnapshot'], deniedMethod),
+  ...each(LEDGER, ['ReadState', 'ReadEntries', 'Activity', 'ListSnapshots', 'VerifySnapshots', 'FetchSnapshot'], deniedMethod),
   ...each(LEDGER, ['TakeSnapshot', 'TransferLeadership', 'ChangeMembers', 'FinalizeUpgrade'], deniedMethod),
   ...each(PEER, ['Introduce', 'Control', 'Bulk', 'Ask'], deniedMethod),
 };

@@ -1,0 +1,40 @@
+// The applied log as a scoped caller sees it ("Scoped tails" in client.proto). The driver implements it.
+
+import type { Outcome } from '#model/outcome.js';
+import type { ByteString } from '../vocabulary/accounts.ts';
+import type { Entry, Refusal } from '../vocabulary/types.ts';
+
+export interface ScopedLogOptions {
+  /** The name of the caller. */
+  readonly scope: ByteString;
+  /** The accounts that its grant must be able to read. */
+  readonly accounts: readonly ByteString[];
+  /** How long the node may wait to catch up with the leader. */
+  readonly timeoutMs: number;
+}
+
+/** What a grant shows of one transaction. */
+export interface VisibleRow {
+  /** The position of the transaction in its entry. */
+  readonly position: number;
+  readonly transaction: Uint8Array;
+  readonly outcome: Uint8Array;
+  decodeOutcome(): Outcome;
+}
+
+/** The caller's grant at one moment. It must not be used after an `await`. */
+export interface GrantView {
+  readonly kind: 'grant';
+  readonly keyPrefix: ByteString;
+  /** The visible transactions of an applied batch, in order. */
+  visibleRows(entry: Entry): readonly VisibleRow[];
+}
+
+export interface ScopedLog {
+  readonly kind: 'scoped-log';
+  /**
+   * The grant that the node has applied by now. Refuses with `FORBIDDEN` if there is none or it cannot read one of the
+   * accounts, and with `OVERLOADED` or `SHUTTING_DOWN` if the applied accounts are unavailable.
+   */
+  presentGrant(): GrantView | Refusal;
+}
