@@ -1,6 +1,6 @@
 // `make bench-transfers`: runs the same payments on Ledgerline and replicated PostgreSQL, in alternating rounds, and
-// then measures the cost of partitions, the size of the log and the cost of a grant. A wrong balance or a failed call
-// makes it exit with 1.
+// then measures the cost of partitions, the size of the log, and the cost of a grant and of scoped tails. A wrong
+// balance or a failed call makes it exit with 1.
 import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { Cleanups } from '../../support/processes.ts';
 import { Findings } from '../findings.ts';
@@ -11,6 +11,7 @@ import type { Driver, Load, Round } from './driver.ts';
 import { measureLogBytes } from './log-bytes.ts';
 import { type RateRow, ROWS, type Run, selectRows } from './rows.ts';
 import { compareScoped } from './scoped.ts';
+import { measureScopedTails } from './scoped-tails.ts';
 import { PARTITIONS, Systems } from './systems.ts';
 
 const FLAG = { type: 'boolean', default: false } as const;
@@ -143,6 +144,7 @@ const rateRows = selected.filter((row) => row.kind === 'rate');
 const postgresRows = rateRows.filter(({ baseline }) => baseline.system === 'postgres');
 const partitionRows = rateRows.filter(({ system }) => system === 'partitions');
 const scopedLoads = selected.filter((row) => row.kind === 'scoped').map(({ load }) => load);
+const tailRows = selected.filter((row) => row.kind === 'tails');
 // The servers exit with this process.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
 const cleanups = new Cleanups();
@@ -156,6 +158,8 @@ try {
   if (selected.some(({ kind }) => kind === 'log')) await measureLogBytes(cleanups, findings);
   await cleanups.run();
   if (scopedLoads.length > 0) failed += await compareScoped(cleanups, scopedLoads, { isShort: values.short, findings });
+  await cleanups.run();
+  if (tailRows.length > 0) failed += await measureScopedTails(cleanups, tailRows, { isShort: values.short, findings });
   console.log(`Every balance matched the acknowledged payments after every round, and ${failed} calls failed.`);
   console.log(`The run took ${whole(process.uptime())} s.`);
   if (values.json !== undefined) await findings.write(values.json);

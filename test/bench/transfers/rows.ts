@@ -2,6 +2,7 @@
 import type { Load } from './driver.ts';
 import { HTTP_BATCHES, HTTP_CONNECTIONS } from './http.ts';
 import { LIST_LENGTH, LISTS_IN_FLIGHT } from './ledgerline.ts';
+import type { LiveTails } from './scoped-tails.ts';
 import { PARTITIONS, type SystemName } from './systems.ts';
 
 export interface Run {
@@ -21,6 +22,8 @@ export type Row =
   | RateRow
   /** A load that a scoped caller and a writer both run. */
   | { readonly kind: 'scoped'; readonly name: string; readonly load: Load }
+  /** Scoped tails: one that passes hidden transactions, or many beside a writer with this load. */
+  | { readonly kind: 'tails'; readonly name: string; readonly live?: LiveTails }
   | { readonly kind: 'log'; readonly name: string };
 
 export const PAIRS: Load = { workload: 'random pairs', inFlight: 1024 };
@@ -76,6 +79,10 @@ export const ROWS: readonly Row[] = [
   { kind: 'log', name: 'log-bytes' },
   { kind: 'scoped', name: 'scoped-64', load: { ...PAIRS, inFlight: 64 } },
   { kind: 'scoped', name: 'scoped-1024', load: PAIRS },
+  { kind: 'tails', name: 'tails-hidden' },
+  { kind: 'tails', name: 'tails-64', live: { load: { ...PAIRS, inFlight: 64 }, accountsEach: 1 } },
+  { kind: 'tails', name: 'tails-1024', live: { load: PAIRS, accountsEach: 1 } },
+  { kind: 'tails', name: 'tails-half-1024', live: { load: PAIRS, accountsEach: 30 } },
 ];
 
 /** `only` is a comma-separated list of names, or of their parts before a hyphen. Without it, all rows are selected. */
