@@ -10,10 +10,12 @@ const consumer = ledger.consume({
   name: 'webhooks',
   store: memoryStore(), // use your database: this store loses the checkpoint when the process exits
   accounts: ['shop'],
-  handle: async ({ offset, legs = [] }, { idempotencyKey, signal }) => {
+  handle: async ({ offset, tags, legs = [] }, { idempotencyKey, signal }) => {
     const cents = legs.filter(({ to }) => to === 'shop').reduce((sum, { amount }) => sum + amount, 0n);
     if (cents === 0n) return;
-    const body = JSON.stringify({ offset, cents: `${cents}` });
+    // The receiver also deduplicates by `order`, because the idempotency key can change with a role or a restore.
+    // A payment without an order has only that key, so the receiver should hold it for review.
+    const body = JSON.stringify({ offset, order: tags?.order, cents: `${cents}` });
     const headers = { 'content-type': 'application/json', 'idempotency-key': idempotencyKey };
     const response = await fetch(url, { method: 'POST', headers, body, signal });
     if (!response.ok) throw new Error(`HTTP ${response.status}`);

@@ -335,6 +335,17 @@ export function scanLoggedFields(reader: WireReader, locksMax: number, defaultTy
   return { type, isTypeOmitted, header, locks, keyKind, keyFrom, keyTo, seen, dataFrom, dataTo, deltas, deltasFrom, loggedFrom, loggedTo };
 }
 
+/**
+ * The type of the transaction in the reader's range if it has no other field, as when a grant hides them. The reader
+ * does not advance. Throws WireError.
+ */
+export function maybeOnlyType({ bytes, at, end }: WireReader): string | undefined {
+  const reader = new WireReader(bytes, at, end);
+  if (reader.varint() !== TRANSACTION_TAG || reader.fieldEnd() !== end || nextTag(reader) !== TYPE_TAG) return undefined;
+  const type = parseType(reader);
+  return reader.isAtEnd ? type : undefined;
+}
+
 /** The size of the fields that are logged, including an omitted type. */
 export function loggedBodyBytes({ isTypeOmitted, loggedFrom, loggedTo }: ScannedTransaction): number {
   return (isTypeOmitted ? TRANSFER_TYPE_FIELD.length : 0) + loggedTo - loggedFrom;

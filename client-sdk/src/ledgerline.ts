@@ -33,7 +33,7 @@ import type { ConsumeOptions, Consumer, View, ViewOptions } from './api/api-deri
 import type { ClusterMembers, MembersChange, MembersChanged } from './api/api-members.ts';
 import type { NoTypes, PayloadInput, PayloadTypes, TypedInput, TypedTransaction } from './api/api-payload.ts';
 import type { EntriesOptions, ReceiptOptions } from './api/api-storage.ts';
-import type { TailOptions } from './api/api-tail.ts';
+import type { TailOptions, TailPage } from './api/api-tail.ts';
 import type { Decision, RowsDecision, RowsTransactOptions, TransactOptions, TransactResult } from './api/api-transact.ts';
 import type { Transfers, TransfersOptions } from './api/api-transfers.ts';
 import type { ClusterFormat, UpgradeFinalized } from './api/api-upgrade.ts';
@@ -55,6 +55,7 @@ import { checkTime, offsetAt } from './read/offset-at.ts';
 import { openTail } from './read/open-tail.ts';
 import { readWithin } from './read/read-within.ts';
 import { makeReceipt } from './read/receipt.ts';
+import { checkUnscoped, onlyTransactionOf, positionIfHidden } from './read/scoped-transaction.ts';
 import { PartitionSnapshots, readEntries } from './read/snapshots.ts';
 import { PartitionState } from './read/state.ts';
 import type { Tail } from './read/tail.ts';
@@ -87,7 +88,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
 
   private constructor(context: ClientContext) {
     this.#context = context;
-    this.#keyResolver = new KeyResolver(context, (scope, range) => this.#read(scope, range));
+    this.#keyResolver = new KeyResolver(context, (scope, range) => this.#searchLog(scope, range));
     this.#submits = new Submits(context, {
       search: (options) => this.#keyResolver.search(options),
       get: (offset, options) => this.get(offset, options),
@@ -324,7 +325,8 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
 
   /**
    * Subscribes to the committed log, from an offset, a time or a cursor. Transactions arrive in order, without gaps or
-   * duplicates, indefinitely or up to `to`. The options can filter them, omit their content, and merge partitions.
+   * duplicates, indefinitely or up to `to`. The options can filter them, omit their content, and merge partitions. A
+   * scoped caller receives what its grant shows, and FORBIDDEN in a partition without one.
    */
   tail<_Type extends keyof Types & string>(
     options: TailOptions & { readonly data: false },
@@ -355,15 +357,14 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
 
   /**
    * Returns the transaction at an offset. Returns `undefined` if none is committed there yet, or if the node selected
-   * by `node` does not have it yet.
+   * by `node` does not have it yet. Rejects with FORBIDDEN if the grant of a scoped caller hides it.
    */
   async get(offset: number, options: ReadOptions = {}): Promise<CommittedTransaction | undefined> {
     checkOffset(offset, { min: 1, what: 'offset' });
     const { node } = this.#checkOptions('get', options);
     return this.#call(options, async (scope) => {
       if (offset > (await endOfLog(this.#context.cluster, scope, node))) return undefined;
-      for await (const [transaction] of this.#read(scope, { from: offset, to: offset, node })) return transaction;
-      return undefined;
+      return this.#readOne(scope, offset, node);
     });
   }
 
@@ -388,12 +389,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     return this.#call(options, async (scope) => {
       const { node } = options;
       const end = await endOfLog(this.#context.cluster, scope, node);
-      const timeOf = async (offset: number): Promise<number> => {
-        for await (const [transaction] of this.#read(scope, { from: offset, to: offset, node })) {
-          if (transaction !== undefined) return transaction.timestamp;
-        }
-        throw scope.failure();
-      };
+      const timeOf = async (offset: number) => (await this.#readOne(scope, offset, node).catch(positionIfHidden)).timestamp;
       return offsetAt(wanted, { partition: scope.partition, end, timeOf });
     });
   }
@@ -476,7 +472,18 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   }
 
   /** Reads a range of the log within the deadline of a call. */
-  #read(scope: CallScope, range: Pick<TailOptions, 'from' | 'to' | 'node'>): AsyncGenerator<readonly CommittedTransaction[]> {
+  #read(scope: CallScope, range: Pick<TailOptions, 'from' | 'to' | 'node'>): AsyncGenerator<TailPage> {
     return readWithin(scope, (options) => this.tail({ ...options, ...range }));
+  }
+
+  /** Reads a committed offset. Rejects with FORBIDDEN if it is hidden. */
+  async #readOne(scope: CallScope, offset: number, node: string | undefined): Promise<CommittedTransaction> {
+    for await (const page of this.#read(scope, { from: offset, to: offset, node })) return onlyTransactionOf(page);
+    throw scope.failure();
+  }
+
+  /** Reads every transaction of a range, to prove that a key is not in it. */
+  async *#searchLog(scope: CallScope, range: Pick<TailOptions, 'from' | 'to'>): AsyncGenerator<readonly CommittedTransaction[]> {
+    for await (const page of this.#read(scope, range)) yield checkUnscoped(page, 'search for an expired key').transactions;
   }
 }

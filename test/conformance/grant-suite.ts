@@ -179,6 +179,8 @@ function refusalTests(on: On): void {
     await using world = await setUp(ledger, url, 'closed');
     const { scoped, accounts, from } = world;
     const options = { deadlineMs: 600_000 };
+    // The caller has no grant in partition 2, and offset 1 of partition 1 is hidden from it.
+    await ledger.submit({ type: 'plain.v1', data: '', partition: 2 });
     await using view = scoped.view({ name: 'closed', store: memoryStore(), clear() {}, apply() {} });
     await using consumer = scoped.consume({ name: 'closed', store: memoryStore(), handle() {} });
     const calls = [
@@ -187,9 +189,9 @@ function refusalTests(on: On): void {
       () => scoped.transact({ type: 'write.v1', key: 'closed:3', ...options }, (decision) => void decision.put('a', 'b')),
       () => scoped.state().get('a', options),
       () => scoped.get(1, options),
-      () => listOf(scoped.tail()),
-      () => listOf(scoped.tail({ data: false })),
-      () => listOf(scoped.tail({ since: 0 })),
+      () => listOf(scoped.tail({ partition: 2 })),
+      () => listOf(scoped.tail({ partition: 2, data: false })),
+      () => listOf(scoped.tail({ partition: 2, since: 0 })),
       () => listOf(scoped.entries(options)),
       () => scoped.snapshots().list(options),
       () => scoped.activity(options),

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { type CommittedTransaction, Ledgerline, LedgerlineError, type SubmitReceipt } from '@ledgerline/client';
 import { cardTests } from './card-suite.ts';
+import { followTests } from './follow-suite.ts';
 import { grantTests } from './grant-suite.ts';
 
 /** A ledger with at least two partitions. */
@@ -39,6 +40,7 @@ export function ledgerSuite(name: string, open: () => Promise<LedgerUnderTest>):
     transactTests(on);
     cardTests(on);
     grantTests(on);
+    followTests(on);
   });
 }
 

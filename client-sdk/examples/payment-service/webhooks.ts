@@ -14,11 +14,14 @@ export function postWebhooks(ledger: Ledgerline, url: string): void {
     store: postgresStore({ pool }),
     types: ['transfer.v1', 'payment.v1', 'capture.v1', 'refund.v1'],
     attempts: 2_000, // about a day of retries
-    handle: async ({ type, legs = [] }, { idempotencyKey, signal }) => {
+    handle: async ({ key, type, legs = [] }, { idempotencyKey, signal }) => {
       const leg = legs.find(({ from, to }) => nameOf(from) !== undefined && nameOf(to) !== undefined);
-      if (leg === undefined) return;
+      // A grant hides the keys of other services, whose transactions are not this service's orders.
+      if (leg === undefined || key === undefined) return;
       const body = JSON.stringify({ type, from: nameOf(leg.from), to: nameOf(leg.to), cents: `${leg.amount}` });
-      const headers = { 'content-type': 'application/json', 'idempotency-key': idempotencyKey };
+      // The receiver also deduplicates by order, because `idempotencyKey` can change with the role or key prefix.
+      const order = encodeURIComponent(`${key}`);
+      const headers = { 'content-type': 'application/json', 'idempotency-key': idempotencyKey, 'order-id': order };
       const response = await fetch(url, { method: 'POST', headers, body, signal });
       if (!response.ok) throw new Error(`HTTP ${response.status}`);
     },

@@ -218,8 +218,8 @@ export interface HandlerContext {
   /**
    * An idempotency key of 32 characters of `[0-9a-f]` that identifies the transaction. Pass it to the receiver so that
    * it can detect a redelivery. Every consumer gets the same key: add a suffix if one receiver performs two actions for
-   * the same transaction. It is a hash of the transaction's key. For a scoped caller, outside its `keyPrefix`, it is a
-   * hash of the partition, offset and timestamp, so it changes with the caller's role or prefix.
+   * the same transaction. It is a hash of the transaction's key. For a decline, and outside the `keyPrefix` of a
+   * scoped caller, it is a hash of the partition, offset and timestamp. It can then change with the role or prefix.
    */
   readonly idempotencyKey: string;
   /**

@@ -6,7 +6,7 @@ import type { Tags } from '../api/api-account-annotations.ts';
 import type { ConsumeOptions, FollowOptions } from '../api/api-derive.ts';
 import { invalid } from '../api/errors.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
-import { checkAccountFilter, checkTagFilter } from '../input/filter-input.ts';
+import { checkAccountFilter, checkCallerFilter, checkPrefixFilter, checkTagFilter } from '../input/filter-input.ts';
 import { checkPartition } from '../input/transaction-input.ts';
 import { publicTags } from '../read/account-annotations.ts';
 
@@ -21,6 +21,8 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 /** The hint when a call on a view or consumer times out in the store. */
 export const STORE_HINT = 'check that the database is reachable, that its pool has free connections, and that no lock blocks its tables';
 
+export type Conditions = Pick<FollowOptions<unknown>, 'types' | 'accounts' | 'accountPrefixes' | 'callers' | 'tags'>;
+
 /** The validated options, with defaults applied. */
 export interface CheckedFollowOptions {
   readonly name: string;
@@ -30,6 +32,10 @@ export interface CheckedFollowOptions {
   readonly types: readonly string[] | undefined;
   /** Sorted, without duplicates. */
   readonly accounts: readonly string[] | undefined;
+  /** Sorted, without duplicates. */
+  readonly accountPrefixes: readonly string[] | undefined;
+  /** Sorted, without duplicates. */
+  readonly callers: readonly string[] | undefined;
   /** In a canonical order, and not empty. */
   readonly tags: Tags | undefined;
   readonly takeoverMs: number;
@@ -60,18 +66,28 @@ export function checkFollowOptions<Db>(
   if (onState !== undefined && typeof onState !== 'function') throw invalid('onState: expected a function');
   const usesDeadLetters = onFailure === 'dead-letter' || onFailure === 'set aside';
   if (onFailure !== 'stop' && !usesDeadLetters) throw invalid(`onFailure: expected 'stop' or 'dead-letter', found ${shown(onFailure)}`);
-  const accounts = options.accounts === undefined ? undefined : [...new Set(checkAccountFilter(options.accounts))].sort();
   const tags = checkTagFilter(options);
   return {
     name,
     partitions: checkPartitions(options.partitions, partitions),
     types: checkTypes(types),
-    accounts,
+    accounts: sortedSet(options.accounts, checkAccountFilter),
+    accountPrefixes: sortedSet(options.accountPrefixes, checkPrefixFilter),
+    callers: sortedSet(options.callers, checkCallerFilter),
     tags: tags === '' ? undefined : publicTags(tags),
     takeoverMs,
     slowMs,
     usesDeadLetters,
   };
+}
+
+function sortedSet(list: readonly string[] | undefined, check: (list: readonly string[]) => readonly string[]): string[] | undefined {
+  return list === undefined ? undefined : [...new Set(check(list))].sort();
+}
+
+/** The fields of a plan that select transactions, as options of a tail. */
+export function conditionsOf({ types, accounts, accountPrefixes, callers, tags }: Conditions): Conditions {
+  return { types, accounts, accountPrefixes, callers, tags };
 }
 
 export function checkDuration(ms: number, what: string): void {
@@ -80,11 +96,15 @@ export function checkDuration(ms: number, what: string): void {
 }
 
 /**
- * Whether to deliver a transaction that passed the `types` filter. Tombstones are never delivered. The stored result
- * of a refused request is delivered only if `types` lists its type.
+ * Whether to deliver a transaction that passed the `types` filter. Of the tombstones, only declines are delivered, and
+ * only on request. The stored result of a refused request is delivered only if `types` lists its type.
  */
-export function shouldDeliver(types: object | undefined, { isVoid, type }: CommittedTransaction): boolean {
-  return !isVoid && (types !== undefined || type !== ANSWER_TYPE);
+export function shouldDeliver(
+  plan: { readonly types: object | undefined; readonly declined?: boolean },
+  { isVoid, declined, type }: CommittedTransaction,
+): boolean {
+  if (isVoid) return plan.declined === true && declined !== undefined;
+  return plan.types !== undefined || type !== ANSWER_TYPE;
 }
 
 function checkPartitions(given: readonly number[] | undefined, partitions: number): readonly number[] {

@@ -2,6 +2,7 @@
 import type { CallOptions } from '../api/api.ts';
 import type { FollowStatus, PartitionLag } from '../api/api-derive.ts';
 import { ignoreCompacted, type LedgerReader } from '../read/ledger-reader.ts';
+import { positionIfHidden } from '../read/scoped-transaction.ts';
 
 /** `checkpoints` maps each partition to its stored offset. */
 export async function measureLag(
@@ -12,7 +13,10 @@ export async function measureLag(
   const measure = async ([partition, checkpoint]: readonly [number, number]): Promise<PartitionLag> => {
     const committed = await ledger.committedOffset({ partition, ...options });
     if (committed <= checkpoint) return { partition, checkpoint, committed, lag: 0, lagMs: 0 };
-    const next = await ledger.get(checkpoint + 1, { partition, ...options }).catch(ignoreCompacted);
+    const next = await ledger
+      .get(checkpoint + 1, { partition, ...options })
+      .catch(positionIfHidden)
+      .catch(ignoreCompacted);
     const lagMs = next === undefined ? undefined : Math.max(0, Date.now() - next.timestamp);
     return { partition, checkpoint, committed, lag: committed - checkpoint, lagMs };
   };

@@ -64,7 +64,7 @@ export class Guards {
     return input;
   }
 
-  /** Reports a key that results from converting an object to a string. A key that the SDK returned always passes. */
+  /** Reports a key that contains the text of an object or of `undefined`. A key that the SDK returned always passes. */
   checkKey(key: string | Uint8Array | KeyInput | undefined): void {
     if (!isKeyHandle(key)) this.#checkKeyName(key);
     else if (!hasText(key)) this.#checkKeyName(Reflect.get(this.checkOptions('the key', key), 'named'));
@@ -100,7 +100,13 @@ export class Guards {
 
   #checkKeyName(name: unknown): void {
     const text = name instanceof Uint8Array ? Buffer.from(name).toString() : name;
-    if (typeof text !== 'string' || !text.includes('[')) return;
+    if (typeof text !== 'string') return;
+    // Only a warning, even in strict mode, because the word may be intended.
+    if (text.includes('undefined')) {
+      const problem = 'may be built from an absent value, such as a key that a grant hides, so different requests would share it';
+      this.#warn('LEDGERLINE_SUSPICIOUS_KEY', 'undefined', `the idempotency key ${shown(text)} ${problem}`);
+    }
+    if (!text.includes('[')) return;
     if (text.includes('[object ')) {
       const problem = 'was built from an object, so different requests share it and only the first takes effect. Build it from an id';
       this.#report('LEDGERLINE_SUSPICIOUS_KEY', 'object', `the idempotency key ${shown(text)} ${problem}`);
@@ -132,6 +138,10 @@ export class Guards {
 
   #report(code: string, subject: string, message: string): void {
     if (this.#isStrict) throw invalid(message);
+    this.#warn(code, subject, message);
+  }
+
+  #warn(code: string, subject: string, message: string): void {
     if (!this.#isNew(subject)) return;
     this.#warned.add(subject);
     process.emitWarning(message, { type: 'LedgerlineWarning', code });

@@ -132,11 +132,11 @@ export class Payloads {
     return { text: stripped === input ? original : encodeJson(stripped), original, unstable: undefined };
   }
 
-  /** Adds a lazily parsed `payload` to a transaction whose type has a schema. */
+  /** Adds a lazily parsed `payload` to a transaction whose type has a schema, unless a grant hides its content. */
   attach(transaction: CommittedTransaction): void {
     if (this.#schemas.size === 0) return;
     const schema = this.#schemas.get(transaction.type);
-    if (schema === undefined) return;
+    if (schema === undefined || transaction.data === undefined) return;
     let read: { readonly value: unknown } | undefined;
     const get = (): unknown => {
       read ??= { value: payloadOf(transaction, schema) };
@@ -149,7 +149,9 @@ export class Payloads {
 
 /** Throws PayloadError. */
 function payloadOf(transaction: CommittedTransaction, schema: PayloadSchema): unknown {
-  const [first] = transaction.deltas;
+  // A grant may reveal the data and hide the deltas.
+  if (transaction.deltas === undefined && transaction.data.length === 0) return undefined;
+  const first = transaction.deltas?.[0];
   const bytes = first?.kind === 'record' ? first.data : transaction.data;
   // The payload of an account write is optional, and the cluster's own expiry transactions have none.
   if (bytes.length === 0 && transaction.balances !== undefined) return undefined;

@@ -17,7 +17,7 @@ import { withAnnotations } from './account-annotations.ts';
 /** 128 bits, so ids are unique within a cluster. */
 const ID_DIGITS = 32;
 
-/** The approximate size of a leg, a hold, a change, a tag or a balance. */
+/** The approximate size of a leg, a hold, a change, a tag, an asset or a balance. */
 const ITEM_BYTES = 150;
 
 /** The position of a transaction, and the metadata of its entry. */
@@ -49,12 +49,15 @@ export function committedRange(reader: WireReader, where: TransactionPosition, o
 
 /** Like `committedRange`, for a tail with `data: false`. It discards the content that an earlier node sends. */
 export function committedWithoutData(reader: WireReader, where: TransactionPosition, outcome?: Uint8Array): CommittedTransaction {
-  const { data: _data, deltas: _deltas, ...transaction } = withoutOutcome(reader, where);
-  for (const name of CONTENT_FIELDS) Object.defineProperty(transaction, name, OMITTED);
-  return withOutcome(transaction as CommittedTransaction, where, outcome);
+  return withOutcome(withoutData(withoutOutcome(reader, where)), where, outcome);
 }
 
-function withOutcome(transaction: CommittedTransaction, where: TransactionPosition, outcome?: Uint8Array): CommittedTransaction {
+export function withoutData({ data: _data, deltas: _deltas, ...transaction }: CommittedTransaction): CommittedTransaction {
+  for (const name of CONTENT_FIELDS) Object.defineProperty(transaction, name, OMITTED);
+  return transaction as CommittedTransaction;
+}
+
+export function withOutcome(transaction: CommittedTransaction, where: TransactionPosition, outcome?: Uint8Array): CommittedTransaction {
   if (outcome === undefined || outcome.length === 0) return transaction;
   const received = receivedOutcome(outcome);
   const decoded = effectsOf(received);
@@ -70,7 +73,7 @@ function withOutcome(transaction: CommittedTransaction, where: TransactionPositi
   return transaction;
 }
 
-function withoutOutcome(reader: WireReader, where: TransactionPosition): CommittedTransaction {
+export function withoutOutcome(reader: WireReader, where: TransactionPosition): CommittedTransaction {
   const { partition, offset, place, index, term, timestamp } = where;
   const { bytes } = reader;
   const { type, header, keyKind, keyFrom, keyTo, seen, locks, dataFrom, dataTo, deltas } = scanRange(reader, Number.POSITIVE_INFINITY);
@@ -96,9 +99,10 @@ function withoutOutcome(reader: WireReader, where: TransactionPosition): Committ
 }
 
 /** Estimates the memory of a transaction's account effects, for the read-ahead limits of views and consumers. */
-export function effectsBytes({ legs = [], holds = [], changed = [], tags = {}, balances }: CommittedTransaction): number {
+export function effectsBytes({ legs = [], holds = [], changed = [], tags = {}, assets = {}, balances }: CommittedTransaction): number {
   if (balances === undefined) return 0;
-  return (legs.length + holds.length + changed.length + Object.keys(tags).length + Object.keys(balances).length) * ITEM_BYTES;
+  const entries = Object.keys(tags).length + Object.keys(balances).length + Object.keys(assets).length;
+  return (legs.length + holds.length + changed.length + entries) * ITEM_BYTES;
 }
 
 /**
@@ -109,4 +113,12 @@ export function effectsBytes({ legs = [], holds = [], changed = [], tags = {}, b
 export function transactionId(key: KeyInput): string {
   const [kind, bytes] = 'named' in key ? ['named', Buffer.from(key.named)] : ['generated', Buffer.from(key.generated)];
   return hash('sha256', Buffer.concat([Buffer.from(`${key.partition}/${kind}/`), bytes])).slice(0, ID_DIGITS);
+}
+
+/**
+ * Like `transactionId`, from the position of a transaction. The two never hash the same text. The timestamp
+ * distinguishes the transactions at one offset before and after a restore.
+ */
+export function positionId({ partition, offset, timestamp }: TransactionPosition): string {
+  return hash('sha256', `${partition}/position/${offset}/${timestamp}`).slice(0, ID_DIGITS);
 }

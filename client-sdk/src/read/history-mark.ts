@@ -1,5 +1,6 @@
 // The history mark, which identifies the last transaction that a reader received, and the check that a log contains the
-// same transaction. The chain digest of the entry covers everything before it (client.proto, "Places").
+// same transaction. The chain digest of the entry covers everything before it (client.proto, "Places"). A scoped
+// caller's digests are zero and prove nothing, so if the mark or the reader is scoped, the cluster id must be equal.
 
 import { decodeDigestAtResponse, encodeDigestAtRequest } from '../../protocol/codec.ts';
 import type { TailBatch } from '../../protocol/messages.ts';
@@ -20,10 +21,21 @@ export function markOf(batch: TailBatch | undefined, cluster: string): HistoryMa
  * Returns true if `batch`, which contains the offset of the mark, is the entry that was read before, and false if the
  * node sent no digest. Throws OTHER_HISTORY if it is a different entry.
  */
-export function isMarked(batch: TailBatch, mark: HistoryMark): boolean {
-  const isSame = batch.digest === undefined ? undefined : shortenedDigest(batch.digest) === mark.digest;
+export function isMarked(batch: TailBatch, mark: HistoryMark, cluster: string): boolean {
+  const isScoped = batch.scope !== undefined || isScopedMark(mark);
+  if (isScoped) checkSameCluster(mark, cluster);
+  const isSame = isScoped || (batch.digest && shortenedDigest(batch.digest) === mark.digest);
   if (batch.index !== mark.index || isSame === false) throw historyMismatch(mark.offset, 'it holds another entry at that offset');
   return isSame === true;
+}
+
+function isScopedMark({ digest }: HistoryMark): boolean {
+  return /^0+$/.test(digest);
+}
+
+function checkSameCluster(mark: HistoryMark, cluster: string): void {
+  if (isOfCluster(mark, cluster)) return;
+  throw historyMismatch(mark.offset, 'it belongs to another cluster, and a scoped caller has no digests to compare the two');
 }
 
 /**
@@ -41,7 +53,8 @@ export async function checkHistory(options: {
   const request = encodeDigestAtRequest({ hello: cluster.hello(), partition, index: mark.index });
   const { hello, digest } = decodeDigestAtResponse(await connection.unary('digestAt', request, { timeoutMs: ATTEMPT_MS, signal }));
   cluster.learnHello(connection, hello);
-  checkDigest(mark, digest, cluster.id);
+  if (isScopedMark(mark)) checkSameCluster(mark, cluster.id);
+  else checkDigest(mark, digest, cluster.id);
 }
 
 /** `digest` is that of the entry at the index of the mark, if the node has it. Throws OTHER_HISTORY. */

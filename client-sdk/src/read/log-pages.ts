@@ -1,10 +1,13 @@
 // Decodes the batches of one partition into pages of transactions, and applies the tail's filter and `data: false`.
 // Nodes apply them too, but those of an earlier version send everything.
 
+import { decodeAnnotations } from '../../protocol/account-annotations.ts';
+import { withJson } from '../../protocol/account-json.ts';
 import { receivedOutcome } from '../../protocol/account-outcome.ts';
 import { canonicalTransaction } from '../../protocol/canonical.ts';
 import { type FilterPredicate, filterPredicate } from '../../protocol/filter.ts';
 import type { TailBatch, WireFilter } from '../../protocol/messages.ts';
+import { textOfBytes } from '../../protocol/messages-accounts.ts';
 import { transactionEnd } from '../../protocol/stream-codec.ts';
 import { WireError, WireReader } from '../../protocol/wire.ts';
 import type { CommittedTransaction } from '../api/api.ts';
@@ -13,6 +16,7 @@ import { LedgerlineError } from '../api/errors.ts';
 import { CursorFormatter } from '../input/cursor.ts';
 import type { Payloads } from '../payload/payloads.ts';
 import { committedRange, committedWithoutData, type TransactionPosition } from './committed-transaction.ts';
+import { asScopedPage, scopedTransaction } from './scoped-transaction.ts';
 import type { TailReader } from './tail-reader.ts';
 
 /** The source of a tail's pages. */
@@ -40,6 +44,7 @@ interface LogRange {
   readonly to: number | undefined;
   readonly filter: WireFilter | undefined;
   readonly omitData: boolean;
+  readonly assets: boolean;
   readonly payloads: Payloads;
 }
 
@@ -87,7 +92,8 @@ export class LogPages implements PageSource {
       last = batch;
     }
     const { partition } = this.#range;
-    return { partition, transactions, offset: this.#offset, place: this.#cursors.cursorAt(this.#offset, last) };
+    const page = { partition, transactions, offset: this.#offset, place: this.#cursors.cursorAt(this.#offset, last) };
+    return last.scope === undefined ? page : asScopedPage(page, last.timestamp);
   }
 
   /** Returns the transactions of the batch that are in range and were not delivered yet. */
@@ -110,8 +116,9 @@ export class LogPages implements PageSource {
 
   /** Throws WireError. */
   #parse(batch: TailBatch): CommittedTransaction[] {
-    const { partition, to = Number.POSITIVE_INFINITY, omitData, payloads } = this.#range;
-    const { index, term, timestamp, selection, outcomes, transactions: bytes } = batch;
+    const { partition, to = Number.POSITIVE_INFINITY, omitData, filter, payloads } = this.#range;
+    const { index, term, timestamp, selection, outcomes, scope, transactions: bytes } = batch;
+    const assets = this.#range.assets ? new Map(batch.assets?.map(({ id, asset }) => [textOfBytes(id), textOfBytes(asset)])) : undefined;
     const transactions: CommittedTransaction[] = [];
     const reader = new WireReader(bytes);
     let position = 0;
@@ -121,9 +128,12 @@ export class LogPages implements PageSource {
       const offset = batch.firstOffset + (selection === undefined ? position : (selection.positions[position] ?? 0));
       if (offset <= this.#offset || offset > to) continue;
       const where = { partition, offset, place: this.#cursors.cursorAt(offset, batch), index, term, timestamp };
-      const transaction = this.#maybeWanted(new WireReader(bytes, start, end), where, outcomes?.[position]);
+      const outcome = outcomes?.[position];
+      const transaction = this.#maybeWanted(new WireReader(bytes, start, end), where, outcome, scope);
       if (transaction === undefined) continue;
       if (!omitData) payloads.attach(transaction);
+      if (assets !== undefined) addAssets(transaction, assets);
+      if (filter?.declined === true) addAttemptedLeg(transaction, outcome);
       transactions.push(transaction);
     }
     const count = selection === undefined ? batch.count : selection.positions.length;
@@ -132,21 +142,51 @@ export class LogPages implements PageSource {
   }
 
   /** The transaction in the range of `reader`, or `undefined` if the filter rejects it. Throws WireError. */
-  #maybeWanted(reader: WireReader, where: TransactionPosition, outcome: Uint8Array | undefined): CommittedTransaction | undefined {
+  #maybeWanted(
+    reader: WireReader,
+    where: TransactionPosition,
+    outcome: Uint8Array | undefined,
+    scope: TailBatch['scope'],
+  ): CommittedTransaction | undefined {
     const { bytes, at, end } = reader;
-    const decode = this.#range.omitData ? committedWithoutData : committedRange;
     let canonical: Uint8Array | undefined;
     let transaction: CommittedTransaction;
     try {
-      transaction = decode(reader, where, outcome);
+      transaction = this.#decode(reader, where, outcome, scope);
     } catch (cause) {
       if (!(cause instanceof WireError)) throw cause;
       // Nodes send canonical bytes, but a proxy may have re-encoded the message.
       canonical = canonicalTransaction(bytes.subarray(at, end)).bytes;
-      transaction = decode(new WireReader(canonical), where, outcome);
+      transaction = this.#decode(new WireReader(canonical), where, outcome, scope);
     }
+    // A node that serves scoped tails knows every condition.
+    if (scope !== undefined) return transaction;
     return this.#isWanted?.(canonical ?? bytes.subarray(at, end), () => outcome && receivedOutcome(outcome)) === false
       ? undefined
       : transaction;
   }
+
+  #decode(
+    reader: WireReader,
+    where: TransactionPosition,
+    outcome: Uint8Array | undefined,
+    scope: TailBatch['scope'],
+  ): CommittedTransaction {
+    const { omitData } = this.#range;
+    if (scope !== undefined) return scopedTransaction(reader, where, outcome, { keyPrefix: scope.keyPrefix, omitData });
+    return omitData ? committedWithoutData(reader, where, outcome) : committedRange(reader, where, outcome);
+  }
+}
+
+/** `assets` are those of the whole batch, by account. */
+function addAssets(transaction: CommittedTransaction, assets: ReadonlyMap<string, string>): void {
+  const { legs = [], holds = [] } = transaction;
+  const entries = [...legs, ...holds].flatMap(({ from, to }) => [from, to]).map((id) => [id, assets.get(id)]);
+  Object.assign(transaction, { assets: Object.fromEntries(entries.filter(([, asset]) => asset !== undefined)) });
+}
+
+function addAttemptedLeg({ declined }: CommittedTransaction, outcome: Uint8Array | undefined): void {
+  if (declined === undefined || outcome === undefined) return;
+  const { from, to, amount } = decodeAnnotations(outcome).attempted ?? {};
+  withJson(Object.assign(declined, { from, to, amount }));
 }

@@ -6,7 +6,7 @@ import type { ClientContext } from '../cluster/call-scope.ts';
 import { checkList, checkOptions, shown } from '../input/arguments.ts';
 import { checkNoAsOf } from '../input/as-of.ts';
 import { checkAfter, type ParsedCursor, parseCursor } from '../input/cursor.ts';
-import { checkFilter } from '../input/filter-input.ts';
+import { checkFilter, checkSwitch } from '../input/filter-input.ts';
 import { checkOffset, checkPartition } from '../input/transaction-input.ts';
 import type { HistoryMark } from './history-mark.ts';
 import { LogPages, type PageSource } from './log-pages.ts';
@@ -51,6 +51,7 @@ function logPages(
   if (to !== undefined) checkOffset(to, { min: 0, what: 'to' });
   if (options.onState !== undefined && typeof options.onState !== 'function') throw invalid('onState: expected a function');
   const filter = checkFilter(options);
+  const content = { filter, omitData: !data, assets: checkSwitch(options.assets, 'assets') };
   const tail = { to, node, signal: callerSignal, onState: options.onState?.bind(options) };
   const open = (first: number, beginning: HistoryMark | undefined): LogPages => {
     const reader = new TailReader({
@@ -59,12 +60,11 @@ function logPages(
       from: first,
       mark: beginning,
       readers,
-      filter,
-      omitData: !data,
+      ...content,
       tail,
       committedOffset: (signal) => committedOffset(partition, signal),
     });
-    return new LogPages(reader, { cluster: cluster.id, partition, from: first, to, filter, omitData: !data, payloads: context.payloads });
+    return new LogPages(reader, { cluster: cluster.id, partition, from: first, to, ...content, payloads: context.payloads });
   };
   if (time === undefined) return open(from, mark);
   const find = (closing: AbortSignal): Promise<number> => {

@@ -1,6 +1,5 @@
 // Reads a range of the log within the deadline of a call.
-import type { CommittedTransaction } from '../api/api.ts';
-import type { TailOptions } from '../api/api-tail.ts';
+import type { TailOptions, TailPage } from '../api/api-tail.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Tail } from './tail.ts';
 import { TailOverload } from './tail-overload.ts';
@@ -9,13 +8,13 @@ import { TailOverload } from './tail-overload.ts';
 export async function* readWithin(
   scope: CallScope,
   open: (options: Pick<TailOptions, 'partition' | 'signal' | 'onState'>) => Tail,
-): AsyncGenerator<readonly CommittedTransaction[]> {
+): AsyncGenerator<TailPage> {
   const overload = new TailOverload();
   const tail = open({ partition: scope.partition, signal: scope.signal, onState: (state) => overload.onState(state) });
   try {
-    for await (const batch of tail.batches()) {
+    for await (const page of tail.pages()) {
       overload.onProgress();
-      yield batch;
+      yield page;
     }
   } catch (cause) {
     if (scope.hasExpired && overload.error !== undefined) throw overload.error;

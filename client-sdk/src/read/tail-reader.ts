@@ -1,6 +1,7 @@
 // Reads the log of one partition across streams, nodes and failures. It resumes after the last received offset, buffers
 // a bounded amount for a slow consumer, and reports its state. It yields batches, which log-pages.ts decodes.
 
+import { PROTOCOL_FOLLOW } from '../../protocol/hello.ts';
 import type { TailBatch, WireFilter } from '../../protocol/messages.ts';
 import { publishEvent } from '../api/api-events.ts';
 import type { TailOptions, TailState } from '../api/api-tail.ts';
@@ -9,15 +10,16 @@ import type { Abortable } from '../cluster/abort-hub.ts';
 import { backoffMs } from '../cluster/backoff.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import { isDenied, type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
+import { overloadOf } from '../cluster/diagnosis.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
 import { Timer } from '../cluster/timer.ts';
 import { catchRejection } from '../input/thenables.ts';
 import { Fifo } from '../submit/fifo.ts';
 import { checkHistory, type HistoryMark, markOf } from './history-mark.ts';
-import { findHolder } from './log-holder.ts';
+import { findHolder, findUpgraded } from './log-holder.ts';
 import { partitionHint } from './partition-hint.ts';
 import { TailProgress } from './tail-progress.ts';
-import { SILENCE_MS, TailStream, type TailStreamEvents } from './tail-stream.ts';
+import { needsFollowProtocol, SILENCE_MS, TailStream, type TailStreamEvents } from './tail-stream.ts';
 
 /**
  * The high and low watermarks of the buffer. The stream pauses above the first and resumes below the second. The
@@ -46,6 +48,7 @@ export interface TailReaderOptions {
   /** The filter for the node to apply. The reader may still receive transactions that do not match. */
   readonly filter: WireFilter | undefined;
   readonly omitData: boolean;
+  readonly assets: boolean;
   readonly tail: Pick<TailOptions, 'to' | 'node' | 'signal' | 'onState'>;
   /** Reads the committed offset by ReadIndex, to confirm `live`. */
   readonly committedOffset: (signal: AbortSignal) => Promise<number>;
@@ -204,7 +207,7 @@ export class TailReader implements TailStreamEvents, Abortable {
 
   async #open(connection: NodeConnection | undefined): Promise<void> {
     if (this.#isOver) return;
-    const { context, partition, filter, omitData, tail } = this.#options;
+    const { context, partition, filter, omitData, assets, tail } = this.#options;
     const { cluster, ticker } = context;
     if (connection === undefined) throw new TransportError('cluster', 'no node responds', { error: cluster.lastFailure });
     let mark = this.#mark;
@@ -215,7 +218,7 @@ export class TailReader implements TailStreamEvents, Abortable {
       this.#isMarkFound = true;
       if (this.#isComplete) return this.#wake();
     }
-    const range = { mark, fromOffset: this.#next, toOffset: tail.to, filter, omitData };
+    const range = { mark, fromOffset: this.#next, toOffset: tail.to, filter, omitData, assets };
     const silenceMs = SILENCE_MS * 2 ** Math.min(this.#silentStreams, TIMEOUT_DOUBLINGS_MAX);
     this.#stream = new TailStream({ cluster, connection, ticker, partition, ...range, node: tail.node, silenceMs, events: this });
   }
@@ -316,8 +319,29 @@ export class TailReader implements TailStreamEvents, Abortable {
       } else this.#onCompacted(cause).catch((failure: unknown) => this.#reconnect(failure));
       return;
     }
-    if (!isDenied(cause)) this.#options.context.cluster.noteFailure(stream.connection, cause);
+    const { cluster } = this.#options.context;
+    const isEarlierNode = code === 'VERSION_SKEW' ? needsFollowProtocol(this.#options) : refusesScopedTails(cause);
+    if (isEarlierNode) {
+      this.#onEarlierNode(cause).catch((failure: unknown) => this.#reconnect(failure));
+      return;
+    }
+    if (!isDenied(cause)) cluster.noteFailure(stream.connection, cause);
     this.#reconnect(cause);
+  }
+
+  /** The node predates `PROTOCOL_FOLLOW`. It is healthy for other calls, and another node may serve this tail. */
+  async #onEarlierNode(cause: unknown): Promise<void> {
+    const { context, partition, tail } = this.#options;
+    const others = tail.node === undefined ? await findUpgraded(context.cluster, PROTOCOL_FOLLOW) : undefined;
+    if (this.#isOver) return;
+    // During a rolling upgrade, the only upgraded node may be restarting.
+    const mayReturn = others?.isCertain === false && context.cluster.highestProtocol >= PROTOCOL_FOLLOW;
+    if (others?.upgraded !== undefined || mayReturn) return this.#retry(cause, others?.upgraded);
+    const what = needsFollowProtocol(this.#options)
+      ? '`callers`, `accountPrefixes`, `declined` and `assets` need'
+      : 'a scoped caller needs';
+    const message = `to read the log of partition ${partition}, ${what} a node of version 0.4.0 or later`;
+    this.#fail(new LedgerlineError('VERSION_SKEW', message, { cause, hint: 'upgrade the nodes: `status()` lists their versions' }));
   }
 
   /** Another node may still retain the entries that this one has compacted. */
@@ -352,7 +376,9 @@ export class TailReader implements TailStreamEvents, Abortable {
     this.#failures++;
     const attempt = this.#failures;
     publishEvent('ledgerline:reconnect', () => ({ partition: this.#options.partition, attempt, cause }));
-    this.#progress.report(this.#wasOpen ? { kind: 'reconnecting', attempt, cause } : { kind: 'connecting', attempt: attempt + 1 });
+    // A node that refuses the first stream as overloaded has responded, and its message names the limit.
+    const hasResponded = this.#wasOpen || overloadOf(cause) !== undefined;
+    this.#progress.report(hasResponded ? { kind: 'reconnecting', attempt, cause } : { kind: 'connecting', attempt: attempt + 1 });
     if (this.#isOver) return;
     this.#timer?.stop();
     this.#timer = new Timer(() => this.#connect(connection), backoffMs(attempt));
@@ -392,4 +418,9 @@ export class TailReader implements TailStreamEvents, Abortable {
 /** The approximate memory that a buffered batch holds, in bytes. */
 function memoryOf({ transactions, outcomes }: TailBatch): number {
   return BATCH_BYTES + transactions.length + (outcomes?.reduce((bytes, { length }) => bytes + length, 0) ?? 0);
+}
+
+/** Nodes before `PROTOCOL_FOLLOW` refuse every scoped tail. Only the text distinguishes that from a missing grant. */
+function refusesScopedTails(cause: unknown): boolean {
+  return isDenied(cause) && cause.denial === 'scope' && cause.message.startsWith(`${cause.address}: Tail needs `);
 }

@@ -1,6 +1,7 @@
 // One tail stream to one node. It verifies the node's identity, checks that batches have no gaps or overlaps, and
 // detects missed heartbeats. tail-reader.ts handles a broken stream.
 import type { ClientReadableStream } from '@grpc/grpc-js';
+import { PROTOCOL_FOLLOW } from '../../protocol/hello.ts';
 import type { TailBatch, TailMessage, WireFilter } from '../../protocol/messages.ts';
 import { decodeTailMessage, encodeTailRequest } from '../../protocol/tail-codec.ts';
 import { WireError } from '../../protocol/wire.ts';
@@ -49,11 +50,17 @@ export interface TailStreamOptions {
   /** `undefined` selects all transactions. */
   readonly filter: WireFilter | undefined;
   readonly omitData: boolean;
+  readonly assets: boolean;
   /** The id of the required node, or `undefined` for any. */
   readonly node: string | undefined;
   /** The stream fails after this long without a message. */
   readonly silenceMs: number;
   readonly events: TailStreamEvents;
+}
+
+/** Whether a node below `PROTOCOL_FOLLOW` would ignore a part of the request. */
+export function needsFollowProtocol({ filter, assets }: Pick<TailStreamOptions, 'filter' | 'assets'>): boolean {
+  return assets || filter?.callers !== undefined || filter?.accountPrefixes !== undefined || filter?.declined === true;
 }
 
 export class TailStream {
@@ -78,7 +85,7 @@ export class TailStream {
   #hasLeader = true;
 
   constructor(options: TailStreamOptions) {
-    const { connection, cluster, partition, mark, filter, omitData } = options;
+    const { connection, cluster, partition, mark, filter, omitData, assets } = options;
     this.#options = options;
     this.connection = connection;
     this.isMarkVerified = mark === undefined;
@@ -87,7 +94,8 @@ export class TailStream {
     const toOffset = options.toOffset === undefined ? undefined : Math.max(options.toOffset, fromOffset);
     this.#toOffset = toOffset;
     this.#next = fromOffset;
-    const request = encodeTailRequest({ hello: cluster.hello(), partition, fromOffset, toOffset, filter, omitData });
+    const hello = needsFollowProtocol(options) ? { ...cluster.hello(), protocolMin: PROTOCOL_FOLLOW } : cluster.hello();
+    const request = encodeTailRequest({ hello, partition, fromOffset, toOffset, filter, omitData, assets });
     this.#stream = connection.openReading('tail', request);
     this.#stream.on('data', (bytes: Buffer) => this.#onData(bytes));
     this.#stream.on('error', (error: unknown) => this.#end(transportError(connection.address, error)));
@@ -177,10 +185,10 @@ export class TailStream {
    * Verifies the mark against the first batches of the stream, and returns those that follow it. Throws OTHER_HISTORY.
    */
   #afterMark(batches: readonly TailBatch[]): readonly TailBatch[] {
-    const { mark, events } = this.#options;
+    const { cluster, mark, events } = this.#options;
     const [first] = batches;
     if (mark === undefined || first === undefined) return batches;
-    if (!isMarked(first, mark)) {
+    if (!isMarked(first, mark, cluster.id)) {
       events.onMarkUnverifiable(this);
       return [];
     }
@@ -190,11 +198,11 @@ export class TailStream {
   }
 
   /**
-   * Only the first batch may start before the expected offset. With a filter, each later batch reports the offset from
-   * which it covers the log.
+   * Only the first batch may start before the expected offset. With a filter or a grant, each later batch reports the
+   * offset from which it covers the log.
    */
   #checkContiguous(batch: TailBatch): void {
-    const usesFirstOffset = this.#isFirstBatch || this.#options.filter === undefined;
+    const usesFirstOffset = this.#isFirstBatch || (this.#options.filter === undefined && batch.scope === undefined);
     const first = usesFirstOffset ? batch.firstOffset : (batch.selection?.fromOffset ?? batch.firstOffset);
     const isContiguous = this.#isFirstBatch ? first <= this.#next : first === this.#next;
     const after = batch.firstOffset + batch.count;

@@ -28,7 +28,7 @@ type KeyReadOptions = CallOptions & { readonly partition: number };
 export interface RetryCalls {
   readonly payloads: Payloads;
   get(offset: number, options: ReadOptions): Promise<CommittedTransaction | undefined>;
-  /** A scoped caller may not call `get`, and reads its own transactions with `transaction`. */
+  /** Earlier nodes refuse `get` for a scoped caller, so it reads its own transactions with `transaction`. */
   isScoped(): boolean;
   transaction(key: KeyInput, options: KeyReadOptions): Promise<StoredTransaction | undefined>;
   /** Must be linearizable. */

@@ -165,7 +165,7 @@ test('the audit log records which client changed which account, and the released
   });
 });
 
-test('a client with a scoped certificate recognizes a reused key, and is refused a tail at once', async () => {
+test('a client with a scoped certificate recognizes a reused key, and is refused a hidden offset at once', async () => {
   await issue(join(directory, 'certs'), { name: 'cards', role: 'scoped', days: 1 }, { isNew: true });
   cluster.startNode('n1');
   await admin

@@ -14,6 +14,7 @@ import {
   ORDER,
   ownOnly,
   publicNameOf,
+  RED,
   type Reply,
   textOf,
   writes,
@@ -113,6 +114,12 @@ export const CLIENT_CASES: Readonly<Record<string, Case<Ledgerline>>> = {
     ledger.transact({ type: 'note.v1', key: `${self}/unused` }, (state) => void state.put('k', 'v')),
   ),
   'ledger.state': deniedCall((ledger) => ledger.state().get('k')),
-  'ledger.tail': deniedCall((ledger) => ledger.tail({ to: 5 })),
-  'ledger.get': deniedCall((ledger) => ledger.get(4)),
+  'ledger.tail': all(
+    filtered((ledger) => replyOf(async () => listOf(ledger.tail({ to: await ledger.committedOffset(), declined: true, assets: true })))),
+    ownOnly((ledger, target) =>
+      replyOf(async () => listOf(ledger.tail({ to: await ledger.committedOffset(), accounts: [`${target}:alice`] }))),
+    ),
+  ),
+  // The offsets of `red/paid` and `blue/paid`.
+  'ledger.get': ownOnly((ledger, target) => replyOf(() => ledger.get(target === RED.name ? 4 : 8))),
 };

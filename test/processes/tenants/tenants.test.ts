@@ -143,7 +143,13 @@ test('every gRPC method, account operation, query, SDK method and HTTP route has
 test('the audit logs have the changes of grants, and the refusals of the nodes and the gateway', async () => {
   await assert.rejects(red.accounts().transfer({ key: 'red/unused', ...SALE, from: 'blue:bank' }), FORBIDDEN);
   await assert.rejects(red.accounts().revoke({ key: 'red/unused', name: 'blue' }), FORBIDDEN);
-  await assert.rejects(red.get(4), { code: 'FORBIDDEN' });
+  await assert.rejects(
+    red
+      .tail({ accounts: ['blue:alice'] })
+      .pages()
+      .next(),
+    { code: 'FORBIDDEN' },
+  );
   for (const path of ['/v1/accounts/red:alice', '/v1/log']) assert.equal((await http.blueToken.get(path)).status, 403);
   assert.equal((await http.blueToken.get('/v1/totals', { authorization: 'Bearer unknown' })).status, 401);
   const expected = [

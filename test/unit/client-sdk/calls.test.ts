@@ -85,7 +85,7 @@ describe('connect', () => {
 
   test('rejects a cluster with an incompatible protocol version', async () => {
     const cluster = await FakeCluster.start(1);
-    cluster.protocol = 3;
+    cluster.protocol = 99;
     assert.equal((await failureOf(Ledgerline.connect(cluster.url))).code, 'VERSION_SKEW');
     cluster.stop();
   });
@@ -157,7 +157,7 @@ describe('calls', () => {
   });
 
   test('a resolve whose response has an incompatible protocol version has an unknown outcome', async () => {
-    cluster.protocol = 3;
+    cluster.protocol = 99;
     const { code, outcome } = await failureOf(ledger.resolve({ named: 'k' }));
     assert.deepEqual([code, outcome], ['VERSION_SKEW', 'unknown']);
   });

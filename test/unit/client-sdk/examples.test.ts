@@ -103,7 +103,8 @@ describe('examples', () => {
     await using testing = await memoryLedger();
     const accounts = testing.ledger.accounts();
     await accounts.open(['bank', 'points', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: null })));
-    for (const to of ['points', 'shop']) await accounts.transfer({ key: to, type: 'transfer.v1', from: 'bank', to, amount: 5n });
+    const payment = { type: 'transfer.v1', from: 'bank', amount: 5n, tags: { order: '17' } };
+    for (const to of ['points', 'shop']) await accounts.transfer({ key: to, to, ...payment });
     const posted: { readonly key: unknown; readonly body: string }[] = [];
     const receiver = createServer(async (request, response) => {
       posted.push({ key: request.headers['idempotency-key'], body: Buffer.concat(await request.toArray()).toString() });
@@ -120,7 +121,7 @@ describe('examples', () => {
       assert.deepEqual(await ended, [0, null]);
       assert.deepEqual(posted[0], posted[1]);
       assert.match(String(posted[0]?.key), /^[0-9a-f]{32}$/);
-      assert.deepEqual(JSON.parse(posted[0]?.body ?? ''), { offset: 3, cents: '5' });
+      assert.deepEqual(JSON.parse(posted[0]?.body ?? ''), { offset: 3, order: '17', cents: '5' });
     } finally {
       service.kill('SIGKILL');
       receiver.close();

@@ -1,7 +1,9 @@
 // The options of a consumer, validated and copied.
+import { VOID_TYPE } from '../../../protocol/transaction.ts';
 import type { ConsumeOptions } from '../../api/api-derive.ts';
 import { invalid } from '../../api/errors.ts';
 import { shown } from '../../input/arguments.ts';
+import { checkSwitch } from '../../input/filter-input.ts';
 import { checkOffset } from '../../input/transaction-input.ts';
 import { type CheckedFollowOptions, checkDuration, checkFollowOptions } from '../follow-options.ts';
 
@@ -16,6 +18,8 @@ export interface ConsumerPlan
   readonly label: string;
   readonly attempts: number;
   readonly concurrency: number;
+  readonly declined: boolean;
+  readonly assets: boolean;
 }
 
 /** Throws INVALID. */
@@ -30,5 +34,10 @@ export function consumerPlanOf(options: ConsumeOptions, partitionsOfCluster: num
   if (orderBy !== undefined && typeof orderBy !== 'function')
     throw invalid(`orderBy: expected a function that returns the key of a transaction, found ${shown(orderBy)}`);
   if (timeoutMs !== undefined) checkDuration(timeoutMs, 'timeoutMs');
-  return { ...followed, label: `the consumer ${followed.name}`, store, handle, from, orderBy, timeoutMs, onState, attempts, concurrency };
+  const declined = checkSwitch(options.declined, 'declined');
+  if (declined && followed.types?.includes(VOID_TYPE) === false)
+    throw invalid(`declined: a decline has the type ${VOID_TYPE}, so add that to \`types\``);
+  const assets = checkSwitch(options.assets, 'assets');
+  const label = `the consumer ${followed.name}`;
+  return { ...followed, label, store, handle, from, orderBy, timeoutMs, onState, attempts, concurrency, declined, assets };
 }

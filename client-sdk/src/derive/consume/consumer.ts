@@ -2,7 +2,7 @@
 // lease or stops. This file implements the public methods, and decides where each partition starts.
 
 import { setMaxListeners } from 'node:events';
-import type { CallOptions } from '../../api/api.ts';
+import type { CallOptions, CommittedTransaction } from '../../api/api.ts';
 import type { ConsumeOptions, Consumer, DeadLetter, FollowState, FollowStatus } from '../../api/api-derive.ts';
 import { LedgerlineError } from '../../api/errors.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
@@ -10,8 +10,9 @@ import { checkDeadline } from '../../cluster/call-scope.ts';
 import { checkOptions, shown } from '../../input/arguments.ts';
 import { Guards } from '../../input/guards.ts';
 import { checkOffset, checkPartition } from '../../input/transaction-input.ts';
-import { transactionId } from '../../read/committed-transaction.ts';
+import { positionId, transactionId } from '../../read/committed-transaction.ts';
 import { ignoreCompacted, type LedgerReader } from '../../read/ledger-reader.ts';
+import { idempotencyKeyOf, positionIfHidden, withTags } from '../../read/scoped-transaction.ts';
 import { STORE_HINT } from '../follow-options.ts';
 import { measureLag } from '../lag.ts';
 import { withLease } from '../lease.ts';
@@ -25,6 +26,8 @@ import { deadLetterOf, PartitionConsumer, pauseMs } from './partition-consumer.t
 
 /** The default deadline of `status`. */
 const STATUS_MS = 10_000;
+/** The timeout for the further reads of a dead letter's transaction. */
+const DETAILS_MS = 10_000;
 
 /** The client methods that a consumer uses. */
 export type ConsumedLedger = Pick<LedgerReader, 'tail' | 'get' | 'committedOffset' | 'partitions'>;
@@ -111,11 +114,10 @@ export class LogConsumer implements Consumer {
     const stillFailing: DeadLetter[] = [];
     for (const one of await this.#records.deadLetters()) {
       try {
-        const transaction = await this.#ledger.get(one.offset, { partition: one.partition });
-        if (transaction === undefined) throw new Error('the cluster has no transaction at this offset');
-        const idempotencyKey = transactionId(transaction.key);
-        if ((one.idempotencyKey ?? idempotencyKey) !== idempotencyKey)
-          throw new Error('the cluster was restored, and has a different transaction at this offset');
+        const transaction = await this.#transactionOf(one);
+        // The receiver may have seen the recorded key, so it is kept even if the role has changed since.
+        const { idempotencyKey = idempotencyKeyOf(transaction) } = one;
+        checkIdentifies(idempotencyKey, transaction);
         await this.#attempt(transaction, { attempt: 0, idempotencyKey, signal: this.#signal });
         await this.#records.forget(one);
       } catch (cause) {
@@ -123,6 +125,20 @@ export class LogConsumer implements Consumer {
       }
     }
     return stillFailing;
+  }
+
+  /** The transaction at the offset of a dead letter, with the fields that the options of the consumer add. */
+  async #transactionOf({ partition, offset }: DeadLetter): Promise<CommittedTransaction> {
+    const { accounts, declined, assets } = this.#plan;
+    const transaction = await this.#ledger.get(offset, { partition });
+    if (transaction !== undefined) {
+      const range = { partition, from: offset, to: offset, signal: AbortSignal.timeout(DETAILS_MS) };
+      // FORBIDDEN if the grant has lost one of the accounts, whose legs the transaction would now lack.
+      if (accounts !== undefined) for await (const _ of this.#ledger.tail({ ...range, accounts }));
+      if (!declined && !assets) return withTags(transaction);
+      for await (const detailed of this.#ledger.tail({ ...range, declined, assets })) return withTags(detailed);
+    }
+    throw new Error('the cluster has no transaction at this offset');
   }
 
   async moveTo(position: { readonly partition: number; readonly offset: number }): Promise<void> {
@@ -213,7 +229,7 @@ export class LogConsumer implements Consumer {
   async #first(partition: number, signal: AbortSignal): Promise<ConsumerPosition> {
     const offset = this.#plan.from === 'now' ? await this.#ledger.committedOffset({ partition, signal }) : 0;
     if (offset === 0) return '0';
-    const last = await this.#ledger.get(offset, { partition, signal }).catch(ignoreCompacted);
+    const last = await this.#ledger.get(offset, { partition, signal }).catch(positionIfHidden).catch(ignoreCompacted);
     return last?.place ?? String(offset);
   }
 
@@ -242,4 +258,13 @@ export class LogConsumer implements Consumer {
     const hint: unknown = Reflect.get(error, 'hint');
     if (!this.#hasListener) process.emitWarning(typeof hint === 'string' ? `${error.message}. ${hint}` : error.message, error.name);
   }
+}
+
+/** Throws unless a consumer of some role derives this idempotency key from the transaction. */
+function checkIdentifies(idempotencyKey: string, transaction: CommittedTransaction): void {
+  if (idempotencyKey === positionId(transaction)) return;
+  if (transaction.key === undefined)
+    throw new Error('the cluster was restored, or the dead letter was recorded with a role or key prefix that could read its key');
+  if (idempotencyKey !== transactionId(transaction.key))
+    throw new Error('the cluster was restored, and has a different transaction at this offset');
 }

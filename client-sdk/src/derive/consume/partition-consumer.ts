@@ -7,10 +7,11 @@ import type { TailState } from '../../api/api-tail.ts';
 import { LedgerlineError } from '../../api/errors.ts';
 import { recordedMessageOf, StoppedError } from '../../api/stopped-error.ts';
 import { sleep } from '../../cluster/backoff.ts';
-import { effectsBytes, transactionId } from '../../read/committed-transaction.ts';
+import { effectsBytes } from '../../read/committed-transaction.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
+import { idempotencyKeyOf, withTags } from '../../read/scoped-transaction.ts';
 import type { Tail } from '../../read/tail.ts';
-import { shouldDeliver } from '../follow-options.ts';
+import { conditionsOf, shouldDeliver } from '../follow-options.ts';
 import { ConditionVariable } from '../view/condition-variable.ts';
 import { CheckpointWriter } from './checkpoint-writer.ts';
 import { type ConsumerPlan, PENDING_MAX } from './consumer-plan.ts';
@@ -93,7 +94,7 @@ export class PartitionConsumer {
       while (!this.#closing.signal.aborted) await this.#read();
     } catch (error) {
       // Finish the transactions that were already read, because they cannot be read again.
-      if (LedgerlineError.is(error) && error.code === 'COMPACTED') await this.#scheduler.drain();
+      if (LedgerlineError.is(error) && (error.code === 'COMPACTED' || error.code === 'FORBIDDEN')) await this.#scheduler.drain();
       if (!this.#closing.signal.aborted) this.#fail(error);
     }
     await this.#scheduler.drain();
@@ -129,9 +130,9 @@ export class PartitionConsumer {
     const onState = (state: TailState): void => this.#state.onTail(state);
     const tail = ledger.tail({
       ...tailAfter(partition, this.#pending.read),
-      types: plan.types,
-      accounts: plan.accounts,
-      tags: plan.tags,
+      ...conditionsOf(plan),
+      declined: plan.declined,
+      assets: plan.assets,
       signal,
       onState,
     });
@@ -140,7 +141,7 @@ export class PartitionConsumer {
       for (const transaction of page.transactions) {
         while (this.#isFull && !signal.aborted) await this.#finished.wait();
         if (signal.aborted) return;
-        if (shouldDeliver(plan.types, transaction) && !this.#pending.isHandled(transaction.offset)) await this.#add(transaction);
+        if (shouldDeliver(plan, transaction) && !this.#pending.isHandled(transaction.offset)) await this.#add(withTags(transaction));
         else this.#pending.advance(transaction.offset, positionOf(transaction));
       }
       if (signal.aborted) return;
@@ -183,7 +184,7 @@ export class PartitionConsumer {
     const { signal } = this.#closing;
     if (signal.aborted) return true;
     try {
-      await this.#options.attempt(transaction, { attempt, idempotencyKey: transactionId(transaction.key), signal });
+      await this.#options.attempt(transaction, { attempt, idempotencyKey: idempotencyKeyOf(transaction), signal });
     } catch (cause) {
       // The handler may have failed only because it was aborted.
       if (signal.aborted) return true;
@@ -198,9 +199,9 @@ export class PartitionConsumer {
 
   async #giveUp(transaction: CommittedTransaction, cause: unknown): Promise<void> {
     const { label, usesDeadLetters } = this.#options.plan;
-    const { partition, offset, type, key } = transaction;
+    const { partition, offset, type } = transaction;
     if (usesDeadLetters)
-      await this.#finish(transaction, deadLetterOf({ partition, offset, type, idempotencyKey: transactionId(key) }, cause));
+      await this.#finish(transaction, deadLetterOf({ partition, offset, type, idempotencyKey: idempotencyKeyOf(transaction) }, cause));
     else this.#fail(new StoppedError(label, transaction, cause));
   }
 
@@ -231,7 +232,9 @@ export function deadLetterOf(one: Omit<DeadLetter, 'error'>, cause: unknown): De
  * in bytes.
  */
 export function detach(transaction: CommittedTransaction): number {
-  const parts: readonly object[] = [transaction, transaction.key, ...transaction.locks, ...transaction.deltas];
+  const { key, locks, deltas } = transaction;
+  // A grant may hide each of them.
+  const parts: readonly object[] = [transaction, key, locks, deltas].flatMap<object>((part) => part ?? []);
   const slices: { readonly part: object; readonly field: string; readonly bytes: Uint8Array }[] = [];
   for (const part of parts)
     for (const [field, bytes] of Object.entries(part)) if (bytes instanceof Uint8Array) slices.push({ part, field, bytes });

@@ -10,7 +10,8 @@ import { StoppedError } from '../../api/stopped-error.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { historyMismatch, parseCursor } from '../../input/cursor.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
-import { shouldDeliver } from '../follow-options.ts';
+import { withTags } from '../../read/scoped-transaction.ts';
+import { conditionsOf, shouldDeliver } from '../follow-options.ts';
 import { writerAfter } from './coverage.ts';
 import { type AppliedPosition, bytesOf, LogFeed, type LogItem } from './log-feed.ts';
 import {
@@ -113,7 +114,7 @@ export class Build<Db> {
       const { offset, place } = this.#logCheckpoint(partition);
       return { partition, offset, place };
     });
-    const feed = new LogFeed({ ledger, starts, types: plan.types, accounts: plan.accounts, tags: plan.tags, signal, onState });
+    const feed = new LogFeed({ ledger, starts, ...conditionsOf(plan), signal, onState });
     try {
       for (;;) {
         const items = await feed.take();
@@ -240,7 +241,7 @@ export class Build<Db> {
 
   async #apply(transaction: CommittedTransaction | undefined, call: Call<Db>): Promise<void> {
     const { types, apply } = this.#options.plan;
-    if (transaction !== undefined && shouldDeliver(types, transaction)) await call((db) => apply(transaction, db));
+    if (transaction !== undefined && shouldDeliver({ types }, transaction)) await call((db) => apply(withTags(transaction), db));
   }
 
   /** Handles a transaction that fails even in a batch of its own: stops the view, or stores a dead letter. */

@@ -17,11 +17,11 @@ export class Builds<Db> {
   /** From the latest read of the record. Restores the coverage if an older client rewrites the record without it. */
   #observed: Coverage | undefined;
 
-  constructor({ store, name, types, accounts, tags }: Pick<ViewPlan<Db>, 'store' | 'name'> & ViewFilter) {
+  constructor({ store, name, ...filter }: Pick<ViewPlan<Db>, 'store' | 'name'> & ViewFilter) {
     this.#store = store;
     this.#name = name;
     this.#key = `view/${name}`;
-    this.#initial = { building: 1, last: 1, types: storedFilter({ types, accounts, tags }) };
+    this.#initial = { building: 1, last: 1, types: storedFilter(filter) };
   }
 
   spaceOf(build: number): string {

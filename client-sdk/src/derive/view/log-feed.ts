@@ -5,6 +5,7 @@ import type { FollowState } from '../../api/api-derive.ts';
 import type { TailState } from '../../api/api-tail.ts';
 import { effectsBytes } from '../../read/committed-transaction.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
+import { conditionsOf } from '../follow-options.ts';
 import { ConditionVariable } from './condition-variable.ts';
 import type { ViewFilter } from './stored-filter.ts';
 
@@ -102,8 +103,14 @@ export class LogFeed {
       this.#reportState();
     };
     const from = place === undefined ? offset + 1 : undefined;
-    const { ledger, types, accounts, tags } = this.#options;
-    const tail = ledger.tail({ partition, types, accounts, tags, after: place, from, signal: this.#signal, onState });
+    const tail = this.#options.ledger.tail({
+      partition,
+      ...conditionsOf(this.#options),
+      after: place,
+      from,
+      signal: this.#signal,
+      onState,
+    });
     for await (const page of tail.pages()) {
       for (const transaction of page.transactions) this.#push({ ...positionOf(transaction), transaction });
       if (page.transactions.at(-1)?.offset !== page.offset) this.#push({ ...positionOf(page), transaction: undefined });
@@ -124,8 +131,9 @@ function positionOf({ partition, offset, place }: AppliedPosition): AppliedPosit
 
 export function bytesOf({ transaction }: LogItem): number {
   if (transaction === undefined) return ITEM_BYTES;
-  let bytes = ITEM_BYTES + transaction.data.length + effectsBytes(transaction);
-  for (const delta of transaction.deltas) {
+  // A grant may hide the data and the deltas.
+  let bytes = ITEM_BYTES + (transaction.data?.length ?? 0) + effectsBytes(transaction);
+  for (const delta of transaction.deltas ?? []) {
     if (delta.kind === 'put') bytes += delta.value.length;
     if (delta.kind === 'record') bytes += delta.data.length;
   }

@@ -3,8 +3,9 @@
 // interrupt reads.
 import { LedgerlineError } from '../../api/errors.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
+import { conditionsOf } from '../follow-options.ts';
 import type { RequiredOffsets, Types } from './records.ts';
-import { includesAccountsAndTags, includesFilter, includesType, parseFilter, selects, type ViewFilter } from './stored-filter.ts';
+import { includesConditions, includesFilter, includesType, parseFilter, selects, type ViewFilter } from './stored-filter.ts';
 
 /** The first transaction of a partition that a build may lack. */
 export interface Missing {
@@ -12,7 +13,7 @@ export interface Missing {
   readonly offset: number;
   /** `undefined`: the log is compacted there, so the type is unknown. */
   readonly type: string | undefined;
-  /** The build has the type, but not the transaction's accounts or tags. */
+  /** The build has the type, but another of its conditions rejects the transaction. */
   readonly isOfOtherAccounts?: boolean;
 }
 
@@ -64,14 +65,16 @@ export class MissingTypes {
       partition,
       from: search.searchedTo + 1,
       to,
-      types: includesAccountsAndTags(applied, needed) ? needed.types?.filter((type) => !includesType(applied, type)) : needed.types,
-      accounts: needed.accounts,
-      tags: needed.tags,
+      ...conditionsOf(needed),
+      types: includesConditions(applied, needed) ? needed.types?.filter((type) => !includesType(applied, type)) : needed.types,
       signal: this.#signal,
     });
     try {
       for await (const page of tail.pages()) {
-        const found = page.transactions.find((transaction) => selects(needed, transaction) && !selects(applied, transaction));
+        // The tail has applied the other conditions.
+        const found = page.transactions.find(
+          (transaction) => selects({ types: needed.types }, transaction) && !selects(applied, transaction),
+        );
         if (found !== undefined) {
           search.found = { partition, offset: found.offset, type: found.type, isOfOtherAccounts: includesType(applied, found.type) };
           return;
@@ -89,7 +92,8 @@ export class MissingTypes {
 /** Returns the rest of an error message that begins with "the tables". */
 export function describeMissing({ partition, offset, type, isOfOtherAccounts }: Missing): string {
   const where = `offset ${offset} of partition ${partition}`;
-  if (isOfOtherAccounts === true) return `may have been built with other \`accounts\` or \`tags\`, without the transaction at ${where}`;
+  if (isOfOtherAccounts === true)
+    return `may have been built with other \`accounts\`, \`accountPrefixes\`, \`callers\` or \`tags\`, without the transaction at ${where}`;
   return type === undefined
     ? `may have been built with other \`types\`, and the log is compacted at ${where}`
     : `may have been built without the type ${type}, which occurs at ${where}`;

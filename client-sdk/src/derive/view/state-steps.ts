@@ -6,6 +6,7 @@ import { latin1 } from '../../../protocol/wire.ts';
 import type { Delta } from '../../api/api.ts';
 import type { StateChange } from '../../api/api-derive.ts';
 import { ignoreCompacted, type LedgerReader } from '../../read/ledger-reader.ts';
+import { checkUnscoped, positionIfHidden } from '../../read/scoped-transaction.ts';
 import type { PartitionProgress } from './records.ts';
 
 export type StateLedger = Pick<LedgerReader, 'state' | 'tail' | 'get'>;
@@ -20,7 +21,8 @@ export interface StateStep {
 
 /** Whether the first offset of the log was compacted. */
 export async function isStartCompacted(ledger: StateLedger, partition: number, signal: AbortSignal): Promise<boolean> {
-  return (await ledger.get(1, { partition, signal }).catch((error: unknown) => ignoreCompacted(error) ?? 'compacted')) === 'compacted';
+  const first = ledger.get(1, { partition, signal }).catch(positionIfHidden);
+  return (await first.catch((error: unknown) => ignoreCompacted(error) ?? 'compacted')) === 'compacted';
 }
 
 /** Yields the steps from `progress` until the tables are consistent. */
@@ -49,12 +51,12 @@ export async function* stateSteps(
   }
   const { next, last } = changes;
   if (next <= last) {
-    for await (const batch of ledger.tail({ partition, from: next, to: last, signal }).batches()) {
-      const offset = batch.at(-1)?.offset ?? last;
-      yield { changes: changesIn(batch.flatMap(({ deltas }) => deltas)), next: { kind: 'changes', next: offset + 1, last }, offset };
+    for await (const page of ledger.tail({ partition, from: next, to: last, signal }).pages()) {
+      const { offset, transactions } = checkUnscoped(page, 'load the state');
+      yield { changes: changesIn(transactions.flatMap(({ deltas }) => deltas)), next: { kind: 'changes', next: offset + 1, last }, offset };
     }
   }
-  const found = last === 0 ? undefined : await ledger.get(last, { partition, signal }).catch(ignoreCompacted);
+  const found = last === 0 ? undefined : await ledger.get(last, { partition, signal }).catch(positionIfHidden).catch(ignoreCompacted);
   yield { changes: [], next: { kind: 'log', offset: last, place: found?.place }, offset: last };
 }
 
