@@ -44,6 +44,9 @@ export class PostedColumns {
   readonly previousOffsets = new Float64Array(ITEMS_MAX);
   /** After the transaction. */
   readonly balances = new Float64Array(ITEMS_MAX);
+  /** The sums of the row's legs from and to the account. */
+  readonly debited = new Float64Array(ITEMS_MAX);
+  readonly credited = new Float64Array(ITEMS_MAX);
   readonly idAt = new Int32Array(ITEMS_MAX);
   readonly idEnd = new Int32Array(ITEMS_MAX);
 
@@ -107,6 +110,9 @@ export class PostedColumns {
       this.from[leg] = firstAccount + from;
       this.to[leg] = firstAccount + to;
       at = readVarint(bytes, at, this.amounts, leg);
+      const amount = this.amounts[leg] as number;
+      this.debited[firstAccount + from] = (this.debited[firstAccount + from] as number) + amount;
+      this.credited[firstAccount + to] = (this.credited[firstAccount + to] as number) + amount;
     }
     if ((flags & TRANSFER_FLAGS.date) !== 0) at = readZigzag(bytes, at, this.#dates, row);
     this.tagsAt[row] = at;
@@ -126,6 +132,8 @@ export class PostedColumns {
 
   #readAccount(start: number, account: number): number {
     const { bytes } = this;
+    this.debited[account] = 0;
+    this.credited[account] = 0;
     let at = readCount(bytes, start, this.numbers, account);
     at = readVarint(bytes, at, this.previousOffsets, account);
     at = readZigzag(bytes, at, this.balances, account);

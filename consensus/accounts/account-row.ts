@@ -30,8 +30,9 @@ export function counterAt(words: Uint32Array, at: number): bigint {
 
 /** The counter as a number, which is rounded if it exceeds 2^53. */
 export function roundedCounterAt(words: Uint32Array, at: number): number {
-  const high = (words[at + 2] as number) + (words[at + 3] as number) * TWO_32;
-  return (words[at] as number) + ((words[at + 1] as number) + high * TWO_32) * TWO_32;
+  const low = (words[at] as number) + (words[at + 1] as number) * TWO_32;
+  if (((words[at + 2] as number) | (words[at + 3] as number)) === 0) return low;
+  return low + ((words[at + 2] as number) + (words[at + 3] as number) * TWO_32) * 2 ** 64;
 }
 
 export function setCounter(words: Uint32Array, at: number, value: bigint): void {
