@@ -4,6 +4,7 @@ import { assert } from './assertion.ts';
 /** Bytes as a string with one character for each byte. Such strings compare like their bytes, and can key a `Map`. */
 export type ByteString = string;
 
+const TWO_28 = 2 ** 28;
 const TWO_32 = 2 ** 32;
 const MINUS = 0x2d;
 const ZERO = 0x30;
@@ -102,10 +103,13 @@ export class ByteWriter {
   varint(value: number): void {
     let at = this.#advance(VARINT_BYTES_MAX);
     const bytes = this.#bytes;
-    let rest = value;
-    for (; rest > 0x7fff_ffff; rest = Math.floor(rest / 0x80)) bytes[at++] = rest | 0x80;
-    let low = rest | 0;
-    for (; low >= 0x80; low >>= 7) bytes[at++] = low | 0x80;
+    // Two integers of 28 bits, because V8 shifts them much faster than it divides a number.
+    let high = (value / TWO_28) | 0;
+    let low = (value - high * TWO_28) | 0;
+    for (; low >= 0x80 || high > 0; high >>= 7) {
+      bytes[at++] = low | 0x80;
+      low = (low >> 7) | ((high & 0x7f) << 21);
+    }
     bytes[at] = low;
     this.#at = at + 1;
   }

@@ -7,8 +7,8 @@ export const DIGEST_BYTES = 16;
 /** The maximum number of legs of a transfer. Its accounts are found by a linear search. */
 export const TRANSFER_LEGS_MAX = 64;
 
-/** The size of a transfer in all columns: a number, two digests and eight integers. */
-const TRANSFER_BYTES = 8 + 2 * DIGEST_BYTES + 8 * 4;
+/** The size of a transfer in all columns: a number, two digests and nine integers. */
+const TRANSFER_BYTES = 8 + 2 * DIGEST_BYTES + 9 * 4;
 
 /** Flags of a transfer, with the same values in a request and in its row. */
 export const TRANSFER_FLAGS = {
@@ -35,6 +35,8 @@ export class RequestColumns {
   /** The fields that are logged, without a default type. */
   readonly fieldsAt: Int32Array;
   readonly fieldsEnd: Int32Array;
+  /** The size of the `Transaction` that readers receive, with its tag and length. */
+  readonly loggedBytes: Int32Array;
   /** The encoded tags. */
   readonly tagsAt: Int32Array;
   readonly tagsEnd: Int32Array;
@@ -60,6 +62,7 @@ export class RequestColumns {
     this.keyEnd = memory.integers();
     this.fieldsAt = memory.integers();
     this.fieldsEnd = memory.integers();
+    this.loggedBytes = memory.integers();
     this.tagsAt = memory.integers();
     this.tagsEnd = memory.integers();
     this.firstLeg = memory.integers();
@@ -111,6 +114,10 @@ export class TransferRequest implements LegRange {
 
   get fieldsEnd(): number {
     return this.columns.fieldsEnd[this.index] as number;
+  }
+
+  get loggedBytes(): number {
+    return this.columns.loggedBytes[this.index] as number;
   }
 
   get tagsAt(): number {

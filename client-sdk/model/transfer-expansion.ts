@@ -28,11 +28,6 @@ function typeOf({ flags }: LoggedFields): string {
   return (flags & TRANSFER_FLAGS.defaultType) === 0 ? '' : TRANSFER_TYPE;
 }
 
-/** The size of the `Transaction`, with its tag and length. */
-export function transactionBytes(fields: LoggedFields): number {
-  return bytesField(textBytes(typeOf(fields)) + fields.fieldsEnd - fields.fieldsAt);
-}
-
 /** Writes the `Transaction`, preceded by its tag and length. */
 export function writeTransaction(writer: ByteWriter, fields: LoggedFields & { readonly bytes: Uint8Array }): void {
   const { bytes, fieldsAt, fieldsEnd } = fields;

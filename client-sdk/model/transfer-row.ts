@@ -2,7 +2,7 @@
 // stores once what a general row repeats in its postings, its outcome and its transaction.
 
 import type { Caller } from './annotations.ts';
-import { ByteReader, ByteWriter, uint16At } from './bytes.ts';
+import { ByteWriter, uint16At } from './bytes.ts';
 import type { Outcome } from './outcome.ts';
 import { CONTENT_AT, FLAGS_AT, KEY_AT, PostedColumns } from './posted-columns.ts';
 import { DIGEST_BYTES, TRANSFER_FLAGS, type TransferRequest } from './request-columns.ts';
@@ -105,15 +105,17 @@ export class TransferRow implements TransferOutcome {
    */
   writeBalances(writer: ByteWriter, isVisible?: (bytes: Uint8Array, start: number, end: number) => boolean): void {
     const { payload, isPlain } = this;
-    const reader = new ByteReader(payload, this.at + CONTENT_AT + (isPlain ? 0 : DIGEST_BYTES));
-    const accountCount = isPlain ? 2 : (payload[reader.advance(2)] as number);
+    let at = this.at + CONTENT_AT + (isPlain ? 0 : DIGEST_BYTES + 2);
+    const accountCount = isPlain ? 2 : (payload[at - 2] as number);
     writer.varint(accountCount);
     for (let account = 0; account < accountCount; account++) {
-      // The balance follows the account's number and its previous offset.
-      const balanceAt = endOfVarint(payload, endOfVarint(payload, reader.at));
-      reader.at = endOfVarint(payload, balanceAt);
-      const idAt = reader.advance(reader.varint());
-      if (isVisible?.(payload, idAt, reader.at) === false) writer.u8(0);
+      // The balance follows the account's number and its previous offset. The length of an id has at most two bytes.
+      const balanceAt = endOfVarint(payload, endOfVarint(payload, at));
+      const lengthAt = endOfVarint(payload, balanceAt);
+      const length = payload[lengthAt] as number;
+      const idAt = lengthAt + (length < 0x80 ? 1 : 2);
+      at = idAt + (length < 0x80 ? length : (length & 0x7f) | ((payload[lengthAt + 1] as number) << 7));
+      if (isVisible?.(payload, idAt, at) === false) writer.u8(0);
       else writer.incrementedVarint(payload, balanceAt);
     }
   }

@@ -154,12 +154,15 @@ export class WireReader {
   }
 
   #longVarint(): number {
+    const { bytes, end } = this;
+    let { at } = this;
     let value = 0;
     let scale = 1;
     for (let count = 0; count < 10; count++) {
-      if (this.at >= this.end) throw new WireError('the message ends inside a number');
-      const byte = this.bytes[this.at++] ?? 0;
+      if (at >= end) throw new WireError('the message ends inside a number');
+      const byte = bytes[at++] as number;
       if (byte < 0x80) {
+        this.at = at;
         value += byte * scale;
         if (value > Number.MAX_SAFE_INTEGER) throw new WireError('a number is larger than 2^53 - 1');
         return value;

@@ -4,6 +4,7 @@
 import { isUtf8 } from 'node:buffer';
 import { RequestColumns, TRANSFER_LEGS_MAX } from '#model/request-columns.js';
 import {
+  ACCOUNT_ID_BYTES_MAX,
   ACCOUNT_WRITE_TYPES,
   type ByteString,
   bytesField,
@@ -79,6 +80,8 @@ export class EnvelopeError extends Error {
 }
 
 const NO_LOCKS: readonly Lock[] = [];
+/** An upper bound for a packed leg: its ids, its amount, and the tags and lengths. */
+const CANONICAL_LEG_BYTES_MAX = 2 * ACCOUNT_ID_BYTES_MAX + 64;
 
 /** The placeholder content digest for a generated key. It is never compared: the key alone identifies a retry. */
 const NO_CONTENT = new Uint8Array(ID_BYTES);
@@ -175,8 +178,10 @@ function maybeParseLegs(
   const scanned = maybeScanLegs(reader, columns.legs);
   if (scanned === undefined || (fields.isTypeOmitted && scanned.legs === undefined)) return undefined;
   const { bytes, legs, range, restAt, restEnd, effectiveAt, tagsAt } = scanned;
-  const canonicalBytes = bytesField(loggedBodyBytes(fields) + (legs === undefined ? 0 : canonicalLegsBytes(legs)) + restEnd - restAt);
-  if (canonicalBytes > limits.transactionBytesMax) return undefined;
+  const otherBytes = loggedBodyBytes(fields) + restEnd - restAt;
+  const mayExceed = bytesField(otherBytes + (range.endLeg - range.firstLeg) * CANONICAL_LEG_BYTES_MAX) > limits.transactionBytesMax;
+  if (mayExceed && bytesField(otherBytes + (legs === undefined ? 0 : canonicalLegsBytes(legs))) > limits.transactionBytesMax)
+    return undefined;
   const isTransfer =
     fields.keyKind === 'named' &&
     fields.locks.length === 0 &&

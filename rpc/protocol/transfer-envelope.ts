@@ -7,7 +7,9 @@ import { writeTransaction } from '#model/transfer-expansion.js';
 import {
   allocate,
   type ByteString,
+  bytesField,
   latin1,
+  loggedBodyBytes,
   type ScannedTransaction,
   TRANSFER_TYPE,
   TRANSFER_TYPE_FIELD,
@@ -46,6 +48,7 @@ export function addTransfer(columns: RequestColumns, fields: ScannedTransaction,
   columns.keyEnd[index] = keyTo;
   columns.fieldsAt[index] = fields.loggedFrom + (hasDefaultType && !fields.isTypeOmitted ? TRANSFER_TYPE_FIELD.length : 0);
   columns.fieldsEnd[index] = fields.loggedTo;
+  columns.loggedBytes[index] = bytesField(loggedBodyBytes(fields));
   columns.tagsAt[index] = tagsAt;
   columns.tagsEnd[index] = tagsEnd;
   columns.effectiveAt[index] = effectiveAt ?? 0;
