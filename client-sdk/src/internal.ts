@@ -26,4 +26,5 @@ export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts
 export { committedTransaction } from './read/committed-transaction.ts';
 export { type HistoryEnd, parseTrustedDigest, readReceipt, trustedEnd } from './read/receipt-file.ts';
 export { TailOverload } from './read/tail-overload.ts';
+export { singleOperation } from './submit/account-input.ts';
 export { OVERTAKING_CHANNEL } from './transact/key-queues.ts';

@@ -94,6 +94,7 @@ function commandOf(settings: ChaosSettings): string {
     'unique-tag': settings.uniqueTags?.join(','),
   };
   const words = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
+  for (const grant of application?.grants ?? []) words.push('--grant', JSON.stringify(grant));
   if (settings.hasArchive === true) words.push('--archive');
   if (settings.hasGateway === true) words.push('--gateway');
   if (external === undefined && settings.isTls) words.push('--tls');

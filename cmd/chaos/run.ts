@@ -17,6 +17,7 @@ import { LineWriter, type RunFiles, runFiles } from './record/run-files.ts';
 import type { RecordEvent, Run, RunEvent } from './record/run-record.ts';
 import { writeReport } from './report/report.ts';
 import { Gateways } from './service/gateways.ts';
+import { createScopedCallers } from './service/scoped-callers.ts';
 import { UserApplication } from './service/user-application.ts';
 import { startLocalTarget } from './targets/local-target.ts';
 import type { Target } from './targets/target.ts';
@@ -159,7 +160,8 @@ class ChaosRun {
     try {
       await this.#stage('injecting faults', async () => {
         const gateway = await gateways?.start();
-        await application.start(target.controls.network && { url: target.url, isTls: run.isTls, gateway });
+        const callers = await createScopedCallers(run.application?.grants ?? [], { ledger, files, tokens: gateways?.scopedTokens });
+        await application.start(target.controls.network && { url: target.url, isTls: run.isTls, gateway, callers });
         const recorders = { record: this.#recordCall, recordEvent: this.#recordEvent };
         workloads = await startWorkloads({ names, target, rate, seed, prefix, gateway, ...this.#options.workloadSize, ...recorders });
         const instances = { services: application.instances, traffic: application.endpoints.traffic, gateways: gateways?.instances };

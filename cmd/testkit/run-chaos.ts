@@ -50,9 +50,10 @@ export const runChaos: typeof api.runChaos = async (options = {}) => {
 
 function flagsOf(settings: Omit<api.ChaosOptions, 'cwd' | 'env' | 'signal'>): string[] {
   const { durationMs, maxUnavailableMs, faults, workloads, uniqueTags, tls, gateway, archive, load, check, ...others } = settings;
-  const { seed, rate, nodes, partitions, out, service, instances, url, commands, confirm, ...unknown } = others;
+  const { seed, rate, nodes, partitions, out, service, instances, grants = [], url, commands, confirm, ...unknown } = others;
   const [misspelled] = Object.keys(unknown);
   if (misspelled !== undefined) throw new LedgerlineError('INVALID', `runChaos has no option '${misspelled}'`);
+  if (!Array.isArray(grants)) throw new LedgerlineError('INVALID', 'runChaos: `grants` must be a list');
   const files = typeof tls === 'object' ? tls : undefined;
   checkNames('tls', files, OPTION_NAMES.tls);
   const flags = {
@@ -72,7 +73,7 @@ function flagsOf(settings: Omit<api.ChaosOptions, 'cwd' | 'env' | 'signal'>): st
   // A list is converted to a comma-separated string.
   const words = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, `${value}`]));
   const switches = Object.entries({ archive, gateway, tls }).flatMap(([name, value]) => (value === true ? [`--${name}`] : []));
-  return [...words, ...switches];
+  return [...words, ...grants.flatMap((grant) => ['--grant', JSON.stringify(grant)]), ...switches];
 }
 
 function checkNotAborted(signal: AbortSignal | undefined): void {

@@ -4,11 +4,12 @@ import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { Ledgerline } from '@ledgerline/client';
 import { type ChaosOptions, type ChaosResult, runChaos } from '@ledgerline/client/testing';
 import { FAULTS } from '../../cmd/chaos/faults/catalog.ts';
 import { shellLine } from '../../cmd/shared/shell.ts';
 import { SERVICE_DIRECTORY, serviceWithNewKeys } from '../support/payment-service.ts';
-import { isAlive, temporaryDirectory } from '../support/processes.ts';
+import { type CleanupScope, isAlive, temporaryDirectory } from '../support/processes.ts';
 
 const PAGE = readFileSync('docs/chaos-service.md', 'utf8');
 const NODE = shellLine([process.execPath]);
@@ -40,14 +41,49 @@ test('the example payment service fails if it makes a new key on each retry', as
   assert.match(checkOf(result, 'invariant')?.detail ?? '', /^order \d+ was paid \d+ times, at offsets \d+ and \d+/);
 });
 
-test("the tutorial's service with a new key on each retry fails its own check, its history and its unique tag", async (context) => {
-  const cwd = await temporaryDirectory(context);
+/** Saves the files of the tutorial, and returns the options of its command. */
+async function tutorial(scope: CleanupScope, change = (code: string) => code): Promise<ChaosOptions> {
+  const cwd = await temporaryDirectory(scope);
   symlinkSync(join(process.cwd(), 'node_modules'), join(cwd, 'node_modules'));
   writeFileSync(join(cwd, 'package.json'), '{"type":"module"}\n');
+  for (const [, name = '', code = ''] of PAGE.matchAll(/Save it as `(.*?)`:\n\n```js(?:on)?\n(.*?)```/gs))
+    writeFileSync(join(cwd, name), change(code));
+  const grants = [JSON.parse(readFileSync(join(cwd, 'grant.json'), 'utf8'))];
+  return { ...SHORT, ...COMMANDS, uniqueTags: ['order'], tls: true, grants, cwd };
+}
+
+/** The callers that the log of a run records for the transactions with the tag `order`. */
+function payersOf({ directory }: ChaosResult): unknown[] {
+  const lines = readFileSync(join(directory, 'logs/n1.1.ndjson'), 'utf8').trim().split('\n');
+  const payments = lines.map((line) => JSON.parse(line)).filter(({ tags }) => tags?.order?.startsWith('order-'));
+  return [...new Set(payments.map(({ caller }) => caller))];
+}
+
+test("the tutorial's service passes under its grant, which also applies to a write that the proxy delivers late", async (context) => {
+  const result = await runChaos({ ...(await tutorial(context)), faults: ['unknown-committed', 'late-commit'] });
+  assert.deepEqual([result.verdict, failuresOf(result), payersOf(result)], ['PASS', [], ['shop']]);
+});
+
+test('the instances take the grants in turn, in every partition, and the check remains an admin', async (context) => {
+  const cwd = await temporaryDirectory(context);
+  const service = shellLine([process.execPath, join(import.meta.dirname, 'identity-service.js')]);
+  const grants = ['books', 'games'].map((name) => ({ name, keyPrefix: `${name}:`, read: [name] }));
+  const check: ChaosOptions['check'] = async ({ url, connectOptions, instanceUrls }) => {
+    const identityOf = (name: string) => ({ readable: [name], gatewayCaller: { name, role: 'scoped' } });
+    await using ledger = await Ledgerline.connect(url, connectOptions);
+    await ledger.accounts({ partition: 2 }).open(grants.map(({ name }) => ({ id: name, asset: 'EUR/2' })));
+    const found = await Promise.all(instanceUrls.map(async (instance) => (await fetch(instance)).json()));
+    assert.deepEqual(found, ['books', 'games', 'books'].map(identityOf));
+  };
+  const cluster = { tls: true, gateway: true, partitions: 2, faults: [], durationMs: 1_000 };
+  const result = await runChaos({ ...SHORT, ...cluster, service, instances: 3, grants, check, cwd });
+  assert.deepEqual([checkOf(result, 'invariant')?.status, failuresOf(result)], ['passed', []]);
+});
+
+test("the tutorial's service with a new key on each retry fails its own check, its history and its unique tag", async (context) => {
   const [, correct = '', planted = ''] = /change\s+`(.*?)`\s+to\s+`(.*?)`/.exec(PAGE) ?? assert.fail('the page names no change');
-  for (const [, name = '', code = ''] of PAGE.matchAll(/Save it as `(.*?)`:\n\n```js\n(.*?)```/gs))
-    writeFileSync(join(cwd, name), code.replace(correct, planted));
-  const result = await runChaos({ ...SHORT, ...COMMANDS, faults: ['unknown-committed'], uniqueTags: ['order'], cwd });
+  const options = await tutorial(context, (code) => code.replace(correct, planted));
+  const result = await runChaos({ ...options, faults: ['unknown-committed'] });
   const anomalies = failuresOf(result).flatMap(({ name, violations }) =>
     name === 'invariant' ? [] : violations.map(({ anomaly }) => anomaly),
   );
@@ -78,6 +114,7 @@ test('runChaos rejects invalid options, also in CommonJS', async () => {
   const required = createRequire(import.meta.url)('@ledgerline/client/testing') as { runChaos: typeof runChaos };
   await assert.rejects(required.runChaos({ faults: ['meteor'] }), { code: 'INVALID', message: "unknown fault 'meteor'" });
   await assert.rejects(runChaos({ duration: 1 } as ChaosOptions), { code: 'INVALID', message: "runChaos has no option 'duration'" });
+  await assert.rejects(runChaos({ grants: { name: 'shop' } as never }), { code: 'INVALID', message: /`grants` must be a list/ });
   await assert.rejects(runChaos({ cwd: 'no-such-directory' }), { code: 'INVALID', message: /cannot be started in no-such-directory/ });
   await assert.rejects(runChaos({ signal: AbortSignal.abort() }), { code: 'ABORTED' });
 });

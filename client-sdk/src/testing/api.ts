@@ -1,5 +1,6 @@
 // The public types of `@ledgerline/client/testing`, for testing services. The implementation is in cmd/testkit and is
 // bundled separately, because it runs the real node, on which the client does not depend.
+import type { AccountGrantInput } from '../api/api-account-inputs.gen.ts';
 import type { TlsOptions } from '../api/api-connect.ts';
 import type { NoTypes, PayloadTypes } from '../api/api-payload.ts';
 import type { Ledgerline } from '../ledgerline.ts';
@@ -145,6 +146,11 @@ export interface ChaosOptions {
   readonly service?: string | undefined;
   /** The number of instances of the service. Default: 2. */
   readonly instances?: number | undefined;
+  /**
+   * Runs the service as a scoped caller with this grant in every partition. The instances take several grants in turn.
+   * It needs `tls: true`. Default: the service is an admin, as `load` and `check` always are.
+   */
+  readonly grants?: readonly AccountGrantInput[] | undefined;
   /**
    * A shell command or a function that drives your service until `context.signal` is aborted. If it finishes earlier,
    * it runs again. If it fails, the run is inconclusive.

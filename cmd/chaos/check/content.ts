@@ -58,14 +58,20 @@ export function hasExactAnnotations(call: WriteCall, transaction: Transaction, i
   );
 }
 
-/** Whether the effects in the call's receipt, if it recorded any, are those of the transaction. */
-export function matchesReceipt({ effects }: WriteCall, { legs = [], holds = [], balances = {} }: Transaction): boolean {
+/**
+ * Whether the effects in the call's receipt, if it recorded any, are those of the transaction. The receipt of a scoped
+ * caller omits the balances that it may not read.
+ */
+export function matchesReceipt({ effects }: WriteCall, transaction: Transaction, { isScoped }: { readonly isScoped: boolean }): boolean {
+  const { legs = [], holds = [], balances = {} } = transaction;
   return (
     effects === undefined ||
     (areSameLegs(effects.legs, legs) &&
       areSameLegs(effects.holds, holds) &&
       effects.holds.every(({ id, state }, at) => id === holds[at]?.id && state === holds[at].state) &&
-      isDeepStrictEqual(effects.balances, balances))
+      (isScoped
+        ? Object.entries(effects.balances).every(([id, one]) => one === balances[id])
+        : isDeepStrictEqual(effects.balances, balances)))
   );
 }
 

@@ -141,7 +141,8 @@ export class Keys {
   }
 
   #checkEffects(receipts: readonly WriteCall[], transaction: Transaction): void {
-    const other = receipts.find((call) => !matchesReceipt(call, transaction));
+    const isScoped = this.#scope.scopedCallers.has(transaction.caller);
+    const other = receipts.find((call) => !matchesReceipt(call, transaction, { isScoped }));
     if (other === undefined) return;
     const { offset } = transaction;
     const message = `The receipt of ${other.key} states other effects than the transaction at offset ${offset} has.`;

@@ -16,6 +16,7 @@ const transactionSchema = z.compile(
     forcedLegs: z.array(z.int()).optional(),
     tags: z.record(z.string(), z.string()).optional(),
     effectiveAt: z.number().optional(),
+    caller: z.string().optional(),
     // Not `z.record`, which is slower and drops an account named `__proto__`.
     balances: z
       .custom<Record<string, string>>(

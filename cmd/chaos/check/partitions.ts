@@ -22,6 +22,7 @@ export function checkPartitions(evidence: Evidence, history: History, findings: 
   for (const call of history.calls) addTo(byPartition, call.partition ?? 1, call);
   const intents: Intents = new Map();
   const uniqueTags = new UniqueTags(evidence.run.uniqueTags ?? [], findings);
+  const scopedCallers = new Set(evidence.run.application?.grants?.map(({ name }) => name));
   let unresolved = 0;
   for (const [partition, calls] of byPartition) {
     const replicas = evidence.replicas.filter((replica) => replica.partition === partition);
@@ -29,7 +30,7 @@ export function checkPartitions(evidence: Evidence, history: History, findings: 
     // Without a log, the receipts can still contradict each other.
     const absent: Replica = { node: '', partition, from: 1, to: 0, digest: '', accounts: {}, error: 'not collected' };
     const reference = compareReplicas(replicas, evidence, findings) ?? { replica: absent, lineCount: 0 };
-    const scope = { calls, history, findings, log: new ReplayedLog(reference.replica, calls, evidence.run, history) };
+    const scope = { calls, history, findings, scopedCallers, log: new ReplayedLog(reference.replica, calls, evidence.run, history) };
     const order = new SerialOrder(scope);
     const keys = new Keys(scope, order);
     const accounts = new Accounts(scope, reference.replica.accounts);

@@ -11,6 +11,8 @@ export interface Scope {
   readonly log: ReplayedLog;
   readonly history: History;
   readonly findings: Findings;
+  /** The names of the run's scoped callers. */
+  readonly scopedCallers: ReadonlySet<string | undefined>;
 }
 
 export class ReplayedLog {

@@ -1,4 +1,5 @@
 // The formats of a run's own files: its plan, the events that occurred, and the final state of each replica.
+import type { AccountGrantInput } from '@ledgerline/client';
 import { z } from 'zod';
 
 /** One step of a schedule. Its faults are active at the same time. */
@@ -38,6 +39,8 @@ export const runSchema = z.object({
       directory: z.string(),
       service: z.string().optional(),
       instances: z.int(),
+      /** The instances take them in turn. The SDK validates the other fields. */
+      grants: z.array(z.custom<AccountGrantInput>((grant) => typeof Object(grant).name === 'string')).optional(),
       load: z.string().optional(),
       check: z.string().optional(),
     })

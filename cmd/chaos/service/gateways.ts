@@ -12,7 +12,7 @@ import type { RunFiles } from '../record/run-files.ts';
 import type { RecordEvent, Run } from '../record/run-record.ts';
 import type { Target } from '../targets/target.ts';
 import type { GatewayAddress } from '../workloads/gateway-client.ts';
-import { LIMITS } from './limits.ts';
+import { CERTIFICATE_DAYS, LIMITS } from './limits.ts';
 import { Service } from './service.ts';
 import { ShellProcess } from './shell-process.ts';
 
@@ -26,8 +26,6 @@ const STOP_MS = 30_000;
 const RATE_MIN = 20;
 /** Added to the rate limit for the user's commands, which count as the same caller as the workload. */
 const APPLICATION_RATE = 1_000;
-/** Longer than any run. */
-const CERTIFICATE_DAYS = 365;
 
 export interface GatewaysOptions {
   readonly run: Pick<Run, 'isTls' | 'rate' | 'workloads' | 'application'>;
@@ -41,6 +39,8 @@ export interface GatewaysOptions {
 
 export class Gateways {
   readonly instances: Service;
+  /** The bearer token for each grant of the user's service, by name. `start` creates them. */
+  readonly scopedTokens = new Map<string, string>();
   readonly #options: GatewaysOptions;
   readonly #program: string;
   /** Without the user's `LEDGERLINE_*` variables, which configure another gateway or cluster. */
@@ -88,15 +88,21 @@ export class Gateways {
   }
 
   /**
-   * Issues the certificate of the gateways and a token. Only an admin can open the accounts that have a credit line.
+   * Issues the certificate of the gateways and the tokens. Only an admin can open accounts that have a credit line.
    */
   async #createCredentials(): Promise<NonNullable<GatewayAddress['credentials']>> {
     const certs = join(this.#options.files.cluster, 'certs');
     const { issue } = await import('../../shared/authority.ts');
     await issue(certs, { name: 'gateway', role: 'admin', days: CERTIFICATE_DAYS, hosts: ['127.0.0.1'] }, { isNew: true });
-    const words = [this.#program, 'gateway', 'token', 'create', 'chaos', '--role', 'admin', '--tokens', this.#tokensFile()];
+    for (const { name } of this.#options.run.application?.grants ?? [])
+      this.scopedTokens.set(name, await this.#createToken(name, 'scoped'));
+    return { ca: await readFile(join(certs, 'ca.crt'), 'utf8'), token: await this.#createToken('chaos', 'admin') };
+  }
+
+  async #createToken(name: string, role: 'admin' | 'scoped'): Promise<string> {
+    const words = [this.#program, 'gateway', 'token', 'create', name, '--role', role, '--tokens', this.#tokensFile()];
     const { stdout } = await promisify(execFile)(process.execPath, words, { env: this.#environment });
-    return { ca: await readFile(join(certs, 'ca.crt'), 'utf8'), token: stdout.trim() };
+    return stdout.trim();
   }
 
   #tokensFile(): string {

@@ -22,3 +22,6 @@ export const LIMITS: Limits = {
   serviceStopMs: 3_000,
   checkMs: 120_000,
 };
+
+/** The validity of the certificates that a run issues: longer than any run. */
+export const CERTIFICATE_DAYS = 365;

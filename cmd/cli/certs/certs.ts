@@ -8,6 +8,7 @@ import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { type Role, roleAmong } from '../../../rpc/roles.ts';
 import { altNamesOf, isHostOf } from '../../../rpc/tls/node-name.ts';
 import { ensureCertificates, GATEWAY, issue, revoke } from '../../shared/authority.ts';
+import { isCertificateName } from '../../shared/certs-directory.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { parseInteger } from '../common/client-settings.ts';
@@ -78,7 +79,7 @@ function parseDays(text: string): number {
 }
 
 function checkNames(names: readonly string[]): void {
-  const wrong = names.find((name) => !/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(name) || name === 'ca');
+  const wrong = names.find((name) => !isCertificateName(name));
   if (wrong !== undefined) throw usageError(`'${wrong}' cannot be the name of a certificate`, 'use up to 64 letters, digits, . _ and -');
 }
 

@@ -1,7 +1,7 @@
 // Declares the `ledgerline chaos` commands and their flags.
 
 import { type ArgumentsOf, command } from '../common/declaration.ts';
-import { OUTPUT, SHARED, text } from '../common/flags.ts';
+import { OUTPUT, SHARED, text, texts } from '../common/flags.ts';
 
 const DIRECTORY = { type: 'string', demandOption: true, describe: 'Directory of an earlier run' } as const;
 
@@ -30,6 +30,7 @@ const RUN_FLAGS = {
   archive: { type: 'boolean', describe: 'Retain little log, archive the rest, inject faults into the archive, and restore from it' },
   service: text('Shell command that runs one instance of your service'),
   instances: text('Number of instances of the service (default 2)'),
+  grant: texts('Run the service as a scoped caller with this grant, as JSON; if repeated, the instances take them in turn'),
   load: text('Shell command that sends requests to your service'),
   check: text('Shell command that checks your invariant after the load; it passes if it exits with 0'),
   'unique-tag': text('Comma-separated tag names, such as order; fail if two payments have the same value'),

@@ -2,11 +2,14 @@
 
 import { randomInt } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import type { AccountGrantInput } from '@ledgerline/client';
+import { singleOperation } from '@ledgerline/client/internal';
 import { PARTITIONS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { withoutSystemFiles } from '../../../log/format/system-files.ts';
 import type { ChaosSettings } from '../../chaos/plan.ts';
 import { WORKLOAD_NAMES } from '../../chaos/workloads/workloads.ts';
+import { isCertificateName } from '../../shared/certs-directory.ts';
 import { usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { parseDuration, parseInteger } from '../common/client-settings.ts';
@@ -16,6 +19,8 @@ import type { RunFlags } from './chaos-commands.ts';
 const OPERATIONS_MAX = 2_000_000;
 const RATE_MAX = 20_000;
 const INSTANCES_MAX = 16;
+/** The names of the run's own certificates and token. Some file systems ignore the case of a certificate's files. */
+const RESERVED_NAME = /^(ca|operator|gateway|chaos|n\d+)$/i;
 
 /** The settings of a run on a local cluster. `--url` is applied later, because it needs a connection. */
 export function parseRunFlags(flags: RunFlags): ChaosSettings {
@@ -32,6 +37,8 @@ export function parseRunFlags(flags: RunFlags): ChaosSettings {
   const hasGateway = flags.gateway === true;
   if (hasGateway && !workloads.includes('bank')) throw usageError('--gateway needs the bank workload', 'add bank to --workload');
   const instances = parseInteger(flags.instances ?? '2', { name: '--instances', min: 1, max: INSTANCES_MAX });
+  const grants = flags.grant && { grants: parseGrants(flags.grant, instances) };
+  const application = { directory: process.cwd(), service, instances, load, check, ...grants };
   return {
     seed: flags.seed === undefined ? randomInt(1, 1_000_000) : parseInteger(flags.seed, { name: '--seed', min: 0, max: 0xffff_ffff }),
     durationMs,
@@ -46,7 +53,7 @@ export function parseRunFlags(flags: RunFlags): ChaosSettings {
     ...(flags.uniqueTag !== undefined && { uniqueTags: parseTagNames(flags.uniqueTag) }),
     maxUnavailableMs: parseDuration(flags.maxUnavailable, '--max-unavailable'),
     prefix: '',
-    application: (service ?? load ?? check) === undefined ? undefined : { directory: process.cwd(), service, instances, load, check },
+    application: (service ?? load ?? check) === undefined ? undefined : application,
   };
 }
 
@@ -54,15 +61,41 @@ function checkCombination(flags: RunFlags): void {
   const given = (...names: (keyof RunFlags)[]) => names.find((name) => flags[name] !== undefined);
   const blank = (['service', 'load', 'check'] as const).find((name) => flags[name]?.trim() === '');
   if (blank !== undefined) throw usageError(`--${blank} is empty`, 'give it a shell command, or omit it');
-  if (flags.instances !== undefined && flags.service === undefined)
-    throw usageError('--instances needs --service', 'add it, or omit --instances');
+  const ofService = flags.service === undefined ? given('instances', 'grant') : undefined;
+  if (ofService !== undefined) throw usageError(`--${ofService} needs --service`, `add it, or omit --${ofService}`);
   if (flags.url === undefined) {
+    if (flags.grant !== undefined && flags.tls !== true)
+      throw usageError('--grant needs --tls', 'add it, because a cluster without TLS does not identify its callers');
     const external = given('commands', 'confirm');
     if (external !== undefined) throw usageError(`--${external} needs --url`, 'give the URL of the staging cluster');
     return;
   }
-  const local = given('nodes', 'partitions', 'tls', 'gateway', 'archive');
+  const local = given('nodes', 'partitions', 'tls', 'gateway', 'archive', 'grant');
   if (local !== undefined) throw usageError(`--${local} applies only to a local cluster`, `omit --${local} or --url`);
+}
+
+function parseGrants(texts: readonly string[], instances: number): AccountGrantInput[] {
+  const grants = texts.map(parseGrant);
+  const names = grants.map(({ name }) => name.toLowerCase());
+  const repeated = grants.find(({ name }, at) => names.indexOf(name.toLowerCase()) < at);
+  if (repeated !== undefined) throw usageError(`--grant names '${repeated.name}' twice`, 'give each caller one grant');
+  if (grants.length > instances)
+    throw usageError(`${grants.length} grants need at least ${grants.length} instances`, `add --instances ${grants.length}`);
+  return grants;
+}
+
+function parseGrant(text: string): AccountGrantInput {
+  let grant: AccountGrantInput;
+  try {
+    grant = JSON.parse(text);
+    singleOperation('grant', grant);
+  } catch (error) {
+    throw usageError(`--grant is invalid: ${messageOf(error)}`, 'give one object as JSON, such as {"name":"shop","read":["shop"]}');
+  }
+  if (RESERVED_NAME.test(grant.name)) throw usageError(`--grant: the run itself uses the name '${grant.name}'`, 'choose another name');
+  if (!isCertificateName(grant.name))
+    throw usageError(`--grant: '${grant.name}' cannot be the name of a certificate`, 'use up to 64 letters, digits, . _ and -');
+  return grant;
 }
 
 function parseTagNames(text: string): string[] {

@@ -489,6 +489,21 @@ for (const [title, add] of Object.entries(VALID)) {
   });
 }
 
+it('only the receipt of a scoped caller may omit a balance, and none may state a wrong one', () => {
+  const verdictOf = (caller: string, balancesOf: (run: ValidRun) => Record<string, string>) => {
+    const run = new ValidRun(1);
+    withReceipt(run, () => ({ balances: balancesOf(run) }));
+    Object.assign(run.at(run.last), { caller });
+    const records = run.finish();
+    const application = { directory: '.', instances: 1, grants: [{ name: 'shop', keyPrefix: 'shop:' }] };
+    return checkEvidence({ ...records, run: { ...records.run, application } }).verdict;
+  };
+  assert.deepEqual(
+    [verdictOf('shop', () => ({})), verdictOf('operator', () => ({})), verdictOf('shop', (run) => ({ [run.id('a')]: '-1' }))],
+    ['PASS', 'FAIL', 'FAIL'],
+  );
+});
+
 it('the manual lists every anomaly class', () => {
   const page = readFileSync(new URL('../../../../../docs/chaos-service.md', import.meta.url), 'utf8');
   const rows = page.match(/^\| .*/gm)?.join('') ?? '';

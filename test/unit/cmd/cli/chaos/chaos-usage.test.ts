@@ -5,10 +5,13 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { FAULTS } from '../../../../../cmd/chaos/faults/catalog.ts';
 import { planRun } from '../../../../../cmd/chaos/plan.ts';
+import { runSchema } from '../../../../../cmd/chaos/record/run-record.ts';
 import { parseRunFlags } from '../../../../../cmd/cli/chaos/chaos-settings.ts';
 import { commandInProcess, temporaryDirectory } from '../../../../support/processes.ts';
 
 const DEFAULTS = { duration: '60s', workload: 'bank', rate: '200', maxUnavailable: '5s' };
+const grantOf = (name: string): string => JSON.stringify({ name, keyPrefix: 'shop:' });
+const withGrants = (...grants: string[]): string[] => ['--service', 'true', '--tls', ...grants.flatMap((grant) => ['--grant', grant])];
 
 test('a wrong argument of chaos run is a usage error, and creates no directory', async (context) => {
   const root = await temporaryDirectory(context);
@@ -27,6 +30,19 @@ test('a wrong argument of chaos run is a usage error, and creates no directory',
     [['--seed', '1', '--seed', '2'], /--seed was given 2 times/],
     [['--service', ' '], /--service is empty/],
     [['--instances', '3'], /--instances needs --service/],
+    [['--tls', '--grant', grantOf('shop')], /--grant needs --service/],
+    [['--service', 'true', '--grant', grantOf('shop')], /--grant needs --tls/],
+    [['--service', 'true', '--grant', grantOf('shop'), '--url', 'ledgerline://127.0.0.1:1'], /--grant applies only to a local cluster/],
+    [withGrants('grant.json'), /--grant is invalid: .*JSON/],
+    [withGrants('null'), /--grant is invalid/],
+    [withGrants(`[${grantOf('shop')}]`), /--grant is invalid/],
+    [withGrants('{"keyPrefix":"shop:"}'), /--grant is invalid: .*name/],
+    [withGrants('{"name":"shop","keyPrefix":"shop:","reads":["shop"]}'), /--grant is invalid: .*reads/],
+    [withGrants(grantOf('../shop')), /cannot be the name of a certificate/],
+    [withGrants(grantOf('Operator')), /the run itself uses the name 'Operator'/],
+    [withGrants(grantOf('n4')), /the run itself uses the name 'n4'/],
+    [withGrants(grantOf('shop'), grantOf('shop')), /names 'shop' twice/],
+    [withGrants(...['a', 'b', 'c'].map(grantOf)), /3 grants need at least 3 instances/],
     [['--confirm', 'abc'], /--confirm needs --url/],
     [['--url', 'ledgerline://127.0.0.1:1'], /--url needs --commands/],
     [['--url', 'ledgerline://127.0.0.1:1', '--tls'], /--tls applies only to a local cluster/],
@@ -74,4 +90,14 @@ test("the command that repeats a run has its random seed, and quotes the user's 
     `ledgerline chaos run --seed ${settings.seed} ${flags} --service 'node '\\''my service.js'\\''' --instances 2 --tls`,
   );
   assert.deepEqual(schedule, []);
+});
+
+test('the grants of a run are in its record, and in the command that repeats it', () => {
+  const grant = ['a', 'b'].map(grantOf);
+  const run = planRun(parseRunFlags({ ...DEFAULTS, faults: 'none', tls: true, service: 'true', grant }), {});
+  assert.ok(run.command.endsWith(` --grant '${grant[0]}' --grant '${grant[1]}' --tls`), run.command);
+  assert.deepEqual(
+    runSchema.parse(JSON.parse(JSON.stringify(run))).application?.grants,
+    grant.map((text) => JSON.parse(text)),
+  );
 });
