@@ -131,6 +131,7 @@ sim: build
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 3000000))
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 4000000))
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 5000000))
+	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 6000000))
 	@$(NODE) build/test/simulation/main.js --old-copies --seeds $$(($(SEEDS) / 10 + 1)) --first $(SEED)
 
 # Plain histories have seeds below 1,000,000, so the ranges repeat after 999,999 / SEEDS days.

@@ -7,8 +7,9 @@ import type { LogPosition } from '../../consensus/vocabulary/types.ts';
 import {
   type Books,
   type Decline,
+  type Format,
+  formatNeeded,
   isPremature,
-  needsFormat3,
   type Operation,
   type Outcome,
   type Request,
@@ -59,7 +60,7 @@ export interface AccountCheckerOptions {
   /** The true time. */
   readonly clock: () => number;
   /** The cluster format in which an entry was written or, without one, the current format. */
-  readonly format: (entry?: LogPosition) => 2 | 3;
+  readonly format: (entry?: LogPosition) => Format;
 }
 
 export interface RegisteredRequest extends Request {
@@ -130,7 +131,7 @@ export class AccountChecker {
     if (request === undefined) return fail('has effects that no client requested');
     if (isPremature(request, timestamp))
       return fail(`commits at ${timestamp}, too early for ${show([request.effectiveAt, request.operations])}`);
-    if (format === 2 && needsFormat3(request)) return fail(`is in format 2, but has ${show(request.operations)}`);
+    if (format < formatNeeded(request)) return fail(`is in format ${format}, but has ${show(request.operations)}`);
     if (timestamp >= (requested?.commitBefore ?? Number.POSITIVE_INFINITY))
       return fail(`commits at ${timestamp}, after its \`commitBefore\``);
     const { operations } = request;
@@ -139,7 +140,7 @@ export class AccountChecker {
     // Only scoped callers have a name in the simulator.
     const scope = decodeAnnotations(bytes).caller || undefined;
     if (scope !== undefined) this.#checkGrant(this.scopeAt(scope, offset), logged, operations);
-    const version = this.#decide({ ...request, key, offset, timestamp, format, scope }, recorded);
+    const version = this.#decide({ ...request, key, offset, timestamp, format: format === 2 ? 2 : 3, scope }, recorded);
     this.model.add(version);
     if (version.isInvalid) return fail(`is a late clearing without an amount or with \`keepRest\`: ${show(operations)}`);
     if (!isDeepStrictEqual(recorded, recordedOf(version)))

@@ -2,6 +2,7 @@
 import type { AccountAnswer, AccountQuery, AccountScanQuery, ScanPart } from '../../consensus/ports/account-reads.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
 import type { Refusal } from '../../consensus/vocabulary/types.ts';
+import type { Format } from '../support/account-books.ts';
 import type { AccountModel } from '../support/account-model.ts';
 import { show } from './account-checker.ts';
 import type { Coverage } from './coverage.ts';
@@ -27,7 +28,7 @@ export interface AccountQueriesOptions {
   /** The committed offset when the call arrived. */
   readonly floor: number;
   /** The cluster format when the call arrived. */
-  readonly format: 2 | 3;
+  readonly format: Format;
   /** The name of the caller, if it is scoped. */
   readonly scope?: string;
   readonly report: Report;
@@ -86,7 +87,7 @@ export class AccountQueries {
     const isWrong =
       code === 'INVALID' ||
       (code === 'FORBIDDEN' && this.#options.scope === undefined) ||
-      (code === 'NOT_FINALIZED' && this.#options.format === 3) ||
+      (code === 'NOT_FINALIZED' && this.#options.format >= 3) ||
       (code === 'COMPACTED' && Math.max(1, firstNeeded()) >= offset);
     if (isWrong) this.#options.report('answer', `${show(this.asked)} is refused with ${show(refusal)}`);
     if (code === 'COMPACTED') this.#options.coverage.hit('accounts: read below retention');

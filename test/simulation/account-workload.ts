@@ -41,7 +41,8 @@ export class AccountWorkload {
   readonly #composed: PreparedTransaction[] = [];
   readonly #grouped: PreparedTransaction[] = [];
 
-  constructor(committed: CommittedLog, random: Random, { hasCards, hasGrants }: Pick<Plan, 'hasCards' | 'hasGrants'>) {
+  constructor(committed: CommittedLog, random: Random, plan: Pick<Plan, 'hasCards' | 'hasGrants' | 'hasScopedTails'>) {
+    const { hasCards, hasGrants, hasScopedTails = false } = plan;
     const checker = committed.accounts;
     const now = () => committed.timestamp || EPOCH_MS;
     this.#random = random;
@@ -52,6 +53,7 @@ export class AccountWorkload {
       now,
       expiriesMs: EXPIRIES_MS,
       cards,
+      ...(hasScopedTails && { hasFormat4Fields: true }),
     });
   }
 
@@ -169,14 +171,9 @@ export class AccountWorkload {
         return operation;
       case 'grant': {
         const lists = Object.fromEntries(RIGHTS.map((right) => [right, operation[right].map(byteStringOf)]));
-        return {
-          ...operation,
-          ...lists,
-          name: byteStringOf(operation.name),
-          keyPrefix: byteStringOf(operation.keyPrefix),
-          readTags: [],
-          readKeys: [],
-        };
+        const { name, keyPrefix, readTags = [], readKeys = [], holdsMax } = operation;
+        const reads = { readTags: readTags.map(byteStringOf), readKeys: readKeys.map(byteStringOf) };
+        return { ...operation, ...lists, ...reads, name: byteStringOf(name), keyPrefix: byteStringOf(keyPrefix), holdsMax };
       }
       case 'revoke':
         return { ...operation, name: byteStringOf(operation.name) };

@@ -9,6 +9,7 @@ import type { AccountReader } from './account-reader.ts';
 import type { PartitionChecker } from './checkers.ts';
 import type { CallFailure, ClientLink } from './client-link.ts';
 import type { Oracle } from './oracle.ts';
+import type { ScopedTail } from './scoped-tail.ts';
 import type { Report } from './violation.ts';
 import type { PreparedTransaction, Workload } from './workload.ts';
 
@@ -31,6 +32,8 @@ export interface ClientOptions {
   readonly accountReader: Pick<AccountReader, 'read'> | undefined;
   /** The scoped caller for which it submits and resolves, if any. */
   readonly caller: string | undefined;
+  /** The tail of that caller, in a history with scoped tails. */
+  readonly tail: Pick<ScopedTail, 'follow'> | undefined;
   readonly checker: PartitionChecker;
   readonly oracle: Oracle;
   readonly report: Report;
@@ -67,8 +70,9 @@ export class Client {
   run(): void {
     void this.#repeat(this.#options.thinkMs, () => this.#act());
     void this.#repeat(this.#options.readMs, () => this.#readCommittedOffset());
-    const { accountReader, readMs } = this.#options;
+    const { accountReader, tail, readMs } = this.#options;
     if (accountReader !== undefined) void this.#repeat(2 * readMs, () => this.#readAccounts(accountReader));
+    if (tail !== undefined) void this.#repeat(readMs, () => tail.follow());
   }
 
   async #repeat(everyMs: number, act: () => Promise<void>): Promise<void> {

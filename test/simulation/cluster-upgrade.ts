@@ -1,17 +1,20 @@
-// The cluster format of a simulated history, and the format in which each entry was written. All nodes change from
-// format 2 to 3 at once: the handshakes that spread it in a real cluster are not simulated.
+// The cluster format of a simulated history, and the format in which each entry was written. All nodes change to the
+// next format at once: the handshakes that spread it in a real cluster are not simulated.
 import type { LogPosition } from '../../consensus/vocabulary/types.ts';
+import type { Format } from '../support/account-books.ts';
 
 export class ClusterUpgrade {
-  #format: 2 | 3;
-  /** By partition and term, the last index that was written in format 2. Later terms are absent. */
+  readonly #initial: Format;
+  #format: Format;
+  /** By partition and term, the last index that was written in the initial format. Later terms are absent. */
   readonly #lastIndexes = new Map<number, ReadonlyMap<number, number>>();
 
-  constructor(format: 2 | 3) {
+  constructor(format: Format) {
+    this.#initial = format;
     this.#format = format;
   }
 
-  get format(): 2 | 3 {
+  get format(): Format {
     return this.#format;
   }
 
@@ -23,10 +26,10 @@ export class ClusterUpgrade {
     const lastIndexes = new Map(ledTerms.map((term) => [term, Number.POSITIVE_INFINITY]));
     for (const { term, lastIndex } of leaders) lastIndexes.set(term, lastIndex);
     this.#lastIndexes.set(partition, lastIndexes);
-    this.#format = 3;
+    this.#format = this.#initial === 2 ? 3 : 4;
   }
 
-  formatOf(partition: number, { term, index }: LogPosition): 2 | 3 {
-    return index <= (this.#lastIndexes.get(partition)?.get(term) ?? 0) ? 2 : this.#format;
+  formatOf(partition: number, { term, index }: LogPosition): Format {
+    return index <= (this.#lastIndexes.get(partition)?.get(term) ?? 0) ? this.#initial : this.#format;
   }
 }

@@ -21,7 +21,7 @@ import type { Report } from './violation.ts';
 
 export interface ClusterOptions {
   readonly plan: Plan;
-  readonly clusterFormat: () => 2 | 3;
+  readonly clusterFormat: () => 2 | 3 | 4;
   /** The initial members. */
   readonly ids: readonly NodeId[];
   /** Nodes that may join later. */

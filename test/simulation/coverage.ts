@@ -289,6 +289,22 @@ export const MUST_HAPPEN_TO_GRANTS: readonly string[] = [
   'grants: declined',
 ];
 
+/** Events that must occur at least once in the workloads with scoped tails. */
+export const MUST_HAPPEN_TO_SCOPED_TAILS: readonly string[] = [
+  ...['start of a tail', 'tail on a follower', 'tail from the archive'].flatMap((call) =>
+    ['allowed', 'refused', 'races with a grant', 'races with a revocation'].map((what) => `grants: ${call} ${what}`),
+  ),
+  'grants: tail on a leader allowed',
+  'grants: tail on a leader refused',
+  ...['on a leader', 'on a follower', 'from the archive'].map((source) => `tails: delivers ${source} after a change of the grant`),
+  ...['accounts', 'accountPrefixes', 'callers', 'tags', 'declined', 'assets'].map((name) => `tails: delivers with ${name}`),
+  'tails: delivers after a failover',
+  'tails: ends by a revocation',
+  'tails: ends by an unreadable account',
+  'grants: refused by holdsMax',
+  'refused: NOT_FINALIZED, none',
+];
+
 /** The states that only compaction up to thin snapshots reaches. The seeds of `make test-all` must reach them. */
 export const MUST_HAPPEN_TO_THIN_LOGS: readonly string[] = [
   'archive: a node needs the keys of a peer',

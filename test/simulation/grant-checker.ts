@@ -25,7 +25,7 @@ export interface ScopedCall {
   /** The committed offset of the cluster when it arrived. */
   readonly floor: number;
   /** Its kind, for coverage. */
-  readonly kind: 'submit' | 'duplicate' | 'resolve' | 'read' | 'read on a follower';
+  readonly kind: 'submit' | 'duplicate' | 'resolve' | 'read' | 'read on a follower' | 'start of a tail' | `tail ${string}`;
   /** Its description, for the report of a violation. */
   readonly asked: unknown;
 }
@@ -92,6 +92,7 @@ export class GrantChecker {
       kind: isRetry ? 'duplicate' : 'submit',
       asked: write,
     } as const;
+    if (isForbidden && result.detail?.includes('holdsMax')) this.#coverage.hit('grants: refused by holdsMax');
     this.check(call, isForbidden ? FORBIDDEN : outcome && decodeAccountOutcome(outcome), (scope, offset) => {
       if (holder === undefined || offset < holder.offset) return scope.violationsOf(write).length > 0 ? FORBIDDEN : 'no result yet';
       // A duplicate whose entry was compacted has no outcome to check.

@@ -10,17 +10,26 @@ import {
   MUST_HAPPEN_TO_ARCHIVES,
   MUST_HAPPEN_TO_CARDS,
   MUST_HAPPEN_TO_GRANTS,
+  MUST_HAPPEN_TO_SCOPED_TAILS,
   missingOf,
   SELDOM,
 } from './coverage.ts';
 import { describeResult } from './describe.ts';
-import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_GRANTS_SEED } from './plan.ts';
+import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_GRANTS_SEED, FIRST_SCOPED_TAILS_SEED } from './plan.ts';
 import { runSeeds } from './seeds.ts';
 import { shrinkSeed } from './shrink-command.ts';
 import type { SimulationResult } from './simulation.ts';
 
 /** The number of seeds within which every required event must occur. */
 const SEEDS_FOR_ALL = 400;
+/** By the first seed of a range, in ascending order. Lower seeds have the default of `missingOf`. */
+const REQUIRED_EVENTS = [
+  [FIRST_ACCOUNTS_SEED, MUST_HAPPEN_TO_ACCOUNTS],
+  [FIRST_ARCHIVE_SEED, MUST_HAPPEN_TO_ARCHIVES],
+  [FIRST_GRANTS_SEED, MUST_HAPPEN_TO_GRANTS],
+  [FIRST_CARDS_SEED, MUST_HAPPEN_TO_CARDS],
+  [FIRST_SCOPED_TAILS_SEED, MUST_HAPPEN_TO_SCOPED_TAILS],
+] as const;
 
 const { values } = parseArgs({
   options: {
@@ -89,10 +98,7 @@ async function runMany(options: {
     if (done % 50 === 0) console.error(`${done} of ${options.count} seeds, ${failed.length} failed, ${rate(done, startedAt)} seeds/s`);
   });
   // The required events do not apply to runs beyond the fault model or with rolled-back disks.
-  const withoutArchive = options.first >= FIRST_ACCOUNTS_SEED ? MUST_HAPPEN_TO_ACCOUNTS : undefined;
-  const withoutGrants = options.first >= FIRST_ARCHIVE_SEED ? MUST_HAPPEN_TO_ARCHIVES : withoutArchive;
-  const withoutCards = options.first >= FIRST_GRANTS_SEED ? MUST_HAPPEN_TO_GRANTS : withoutGrants;
-  const wanted = options.first >= FIRST_CARDS_SEED ? MUST_HAPPEN_TO_CARDS : withoutCards;
+  const wanted = REQUIRED_EVENTS.findLast(([first]) => options.first >= first)?.[1];
   const missing = options.beyond || options.oldCopies ? [] : missingOf(total, wanted);
   const isEnough = options.count >= SEEDS_FOR_ALL;
   if (missing.length > 0 && (isEnough || values.coverage)) console.log(`never occurred, and so are not tested:\n  ${missing.join('\n  ')}`);

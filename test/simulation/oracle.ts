@@ -6,7 +6,7 @@ import { publicDecline, textOfBytes } from '@ledgerline/client/internal';
 import type { PartitionStatus, StateAnswer, StateQuery } from '../../consensus/ports/service.ts';
 import type { Decline } from '../../consensus/vocabulary/accounts.ts';
 import type { Committed, LookupResult, NodeId, Refusal, ResolveResult, SubmitResult } from '../../consensus/vocabulary/types.ts';
-import { isIncompleteClearing, isPremature, needsFormat3, type Request } from '../support/account-books.ts';
+import { type Format, formatNeeded, isIncompleteClearing, isPremature, type Request } from '../support/account-books.ts';
 import { cardNameOf, decidedOf } from '../support/card-cases.ts';
 import { type LoggedOutcome, show } from './account-checker.ts';
 import type { PartitionChecker } from './checkers.ts';
@@ -25,7 +25,7 @@ export interface Attempt {
   /** The number of node crashes before it arrived. */
   readonly crashes: number;
   /** The cluster format when it arrived. */
-  readonly format: 2 | 3;
+  readonly format: Format;
   /** The offset at which this attempt was accepted (`acknowledge: received`), or 0. */
   acceptedAt: number;
   /** `first`: this attempt wrote the entry. `settled`: it wrote nothing, because it was refused or a duplicate. */
@@ -116,7 +116,7 @@ export class Oracle {
       if (result.code === 'DECLINED') this.#checkDeclined(attempt, { refusal: result, status });
       if (result.code === 'COMPACTED') this.#checkCompacted(attempt, { firstOffset, status });
       if (result.code === 'TOO_LATE') this.#checkTooLate(attempt, status);
-      if (result.code === 'NOT_FINALIZED' && (attempt.format === 3 || !needsFormat3(this.#requestOf(transaction))))
+      if (result.code === 'NOT_FINALIZED' && attempt.format >= formatNeeded(this.#requestOf(transaction)))
         this.#report('answer', `${node} responds with NOT_FINALIZED to a request that its format allows`);
       return;
     }

@@ -91,7 +91,9 @@ export interface Plan {
   readonly hasCards?: true;
   /** The first clients are scoped callers, and the last one changes their grants. */
   readonly hasGrants?: true;
-  /** When cluster format 3 is enabled. If absent, the cluster has it from the start. */
+  /** The scoped callers also tail the log, and their grants have the fields of cluster format 4. */
+  readonly hasScopedTails?: true;
+  /** When cluster format 3 is enabled or, with `hasScopedTails`, format 4. If absent, it is from the start. */
   readonly finalizesAtMs?: number;
   /** Uses the real key index (sorted runs) on the simulated disk, instead of a model of LevelDB. */
   readonly hasKeyRuns?: true;
@@ -136,10 +138,13 @@ export const FIRST_ARCHIVE_SEED = 3_000_000;
 export const FIRST_GRANTS_SEED = 4_000_000;
 /** Seeds from this one on have card payments and no grants. Only some of them have an archive or the real key index. */
 export const FIRST_CARDS_SEED = 5_000_000;
+/** Seeds from this one on have scoped callers that also tail the log. Many of them have an archive. */
+export const FIRST_SCOPED_TAILS_SEED = 6_000_000;
 
 /** The plan of a seed. Each range of seeds draws its additions from a generator of its own. */
 export function planOf(seed: number, random: Random): Plan {
   const usual = makePlan(random.fork('plan'));
+  if (seed >= FIRST_SCOPED_TAILS_SEED) return withScopedTails(usual, random.fork('scoped tails'));
   if (seed >= FIRST_CARDS_SEED) return withCards(usual, random.fork('cards'));
   if (seed >= FIRST_GRANTS_SEED) return withGrants(usual, random.fork('grants'));
   const archive = seed >= FIRST_ARCHIVE_SEED ? random.fork('archive') : undefined;
@@ -173,6 +178,19 @@ function withGrants(usual: Plan, random: Random): Plan {
     clientsPerPartition: SCOPED_CALLERS.length + 1,
     hasGrants: true,
   };
+}
+
+function withScopedTails(usual: Plan, random: Random): Plan {
+  const plan: Plan = {
+    ...withGrants(usual, random),
+    hasScopedTails: true,
+    ...(random.chance(0.4) && { finalizesAtMs: random.integer(2000, 9000) }),
+  };
+  const archived = plan.archive === undefined && random.chance(0.4) ? withArchive(plan, random) : plan;
+  if (archived.archive === undefined) return plan;
+  // The archive exists from the start and is slow, so that grants change while a tail waits for it.
+  const { startsAtMs: _, ...archive } = archived.archive;
+  return { ...archived, archive: { ...archive, delayMs: 150 } };
 }
 
 /** The fraction of seeds with an archive whose store loses data. */

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeResult } from './describe.ts';
-import { FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_GRANTS_SEED, FIRST_KEY_RUNS_SEED } from './plan.ts';
+import { FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_GRANTS_SEED, FIRST_KEY_RUNS_SEED, FIRST_SCOPED_TAILS_SEED } from './plan.ts';
 import { runSeeds } from './seeds.ts';
 import type { SimulationResult } from './simulation.ts';
 
@@ -14,6 +14,7 @@ const FIRST_SEEDS = {
   'an archive': FIRST_ARCHIVE_SEED,
   'scoped callers': FIRST_GRANTS_SEED,
   'card payments across an upgrade': FIRST_CARDS_SEED + 3,
+  'scoped tails': FIRST_SCOPED_TAILS_SEED,
 };
 
 for (const [kind, first] of Object.entries(FIRST_SEEDS)) {

@@ -5,13 +5,13 @@ import type { PartitionService } from '../../consensus/ports/service.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import { envelopeReference } from '../../rpc/protocol/envelope.ts';
 import { openHoldsOf, totalsOf } from '../support/account-books.ts';
-import { compareBytes, someHold, statementOf } from '../support/account-reports.ts';
+import { compareBytes, someHold, someTags, statementOf } from '../support/account-reports.ts';
 import type { Scope } from '../support/grant-model.ts';
 import { KEY_PREFIXES } from '../support/grant-requests.ts';
 import { FORBIDDEN } from '../support/scoped-results.ts';
 import { AccountQueries } from './account-queries.ts';
 import type { AccountReaderOptions } from './account-reader.ts';
-import { holdIdOf } from './account-wire.ts';
+import { encodedTagsOf, holdIdOf } from './account-wire.ts';
 import { assetTotalsOf, lineOf } from './bookkeeping-reads.ts';
 import { GrantChecker } from './grant-checker.ts';
 
@@ -27,12 +27,16 @@ interface ScopedRead {
   readonly isAnswered: boolean;
 }
 
+interface ScopedReaderOptions extends AccountReaderOptions {
+  readonly searchesTags: boolean;
+}
+
 export class ScopedReader {
   readonly #caller: string;
-  readonly #options: AccountReaderOptions;
+  readonly #options: ScopedReaderOptions;
   readonly #grants: GrantChecker;
 
-  constructor(caller: string, options: AccountReaderOptions) {
+  constructor(caller: string, options: ScopedReaderOptions) {
     this.#caller = caller;
     this.#options = options;
     this.#grants = new GrantChecker(options);
@@ -110,16 +114,20 @@ export class ScopedReader {
     const name = `${random.pick([KEY_PREFIXES[this.#caller], ...Object.values(KEY_PREFIXES)])}key-${random.integer(0, 50)}`;
     const key = envelopeReference({ kind: 'named', bytes: Buffer.from(name) });
     const answer = await node.query(random.chance(0.5) ? { kind: 'keyAccess', key } : { kind: 'transaction', key }, () => 1);
-    return { isAllowed: (scope) => scope.hasPrefix(name), isAnswered: answer !== undefined };
+    return { isAllowed: (scope) => scope.hasReadablePrefix(name), isAnswered: answer !== undefined };
   }
 
   async #search(node: AccountQueries): Promise<ScopedRead> {
     const [since, until] = [Math.max(1, node.floor - SEARCH_OFFSETS), node.floor + 1];
     const range = { since: { kind: 'offset', offset: since }, until: { kind: 'offset', offset: until }, afterOffset: undefined } as const;
-    const answer = await node.query({ kind: 'transactions', ...UNBOUNDED, ...range, tags: '', declined: true }, () => since);
+    const tags = this.#options.searchesTags ? someTags(this.#model, this.#options.random) : {};
+    const answer = await node.query(
+      { kind: 'transactions', ...UNBOUNDED, ...range, tags: encodedTagsOf(tags), declined: true },
+      () => since,
+    );
     const { transactions = [], rest = undefined } = answer?.kind === 'transactions' ? answer : {};
     const expected = (scope: Scope) => {
-      const offsets = scope.matchesOf({ tags: {}, declined: true }).map(({ offset }) => offset);
+      const offsets = scope.matchesOf({ tags, declined: true }).map(({ offset }) => offset);
       return offsets.filter((offset) => offset >= (rest?.until ?? since) && offset < until).reverse();
     };
     return { isAllowed: () => true, isAnswered: answer !== undefined, found: transactions.map(({ offset }) => offset), expected };

@@ -11,11 +11,19 @@ import {
   MUST_HAPPEN_TO_ACCOUNTS,
   MUST_HAPPEN_TO_CARDS,
   MUST_HAPPEN_TO_GRANTS,
+  MUST_HAPPEN_TO_SCOPED_TAILS,
   MUST_HAPPEN_TO_THIN_LOGS,
   missingOf,
 } from './coverage.ts';
 import { describeResult } from './describe.ts';
-import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_GRANTS_SEED, FIRST_KEY_RUNS_SEED } from './plan.ts';
+import {
+  FIRST_ACCOUNTS_SEED,
+  FIRST_ARCHIVE_SEED,
+  FIRST_CARDS_SEED,
+  FIRST_GRANTS_SEED,
+  FIRST_KEY_RUNS_SEED,
+  FIRST_SCOPED_TAILS_SEED,
+} from './plan.ts';
 import { runSeeds } from './seeds.ts';
 import type { SimulationResult } from './simulation.ts';
 
@@ -35,6 +43,9 @@ const CARD_BATCHES_MAX = 5;
 const CARDS_MISSING_MAX = 8;
 const GRANT_SEEDS = runsOf(6);
 const GRANTS_MISSING_MAX = 2;
+const TAIL_SEEDS = runsOf(6);
+const TAIL_BATCHES_MAX = 5;
+const TAILS_MISSING_MAX = 3;
 const KEY_RUNS_SEEDS = runsOf(4);
 /**
  * The first few seeds happen to reach all required events. A change to the node alters their histories, so further
@@ -127,6 +138,21 @@ test(`in ${GRANT_SEEDS} random histories, scoped callers have the rights of the 
   const missing = missingOf(counts, MUST_HAPPEN_TO_GRANTS);
   context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
   assert.ok(missing.length <= GRANTS_MISSING_MAX, missing.join('; '));
+});
+
+test('in random histories, a scoped tail delivers what the present grant shows, and ends when it loses its rights', async (context) => {
+  const failed: SimulationResult[] = [];
+  const counts = new Map<string, { hits: number; runs: number }>();
+  const missing = () => missingOf(counts, MUST_HAPPEN_TO_SCOPED_TAILS);
+  for (let batch = 0; batch < TAIL_BATCHES_MAX && missing().length > TAILS_MISSING_MAX; batch++) {
+    await runSeeds({ first: FIRST_SCOPED_TAILS_SEED + batch * TAIL_SEEDS, count: TAIL_SEEDS, jobs: availableParallelism() }, (result) => {
+      addCounts(counts, result.counts);
+      if (result.violation !== undefined) failed.push(result);
+    });
+  }
+  assert.equal(failed.map(describeResult).join('\n\n'), '');
+  context.diagnostic(`did not happen: ${missing().join('; ') || 'nothing'}`);
+  assert.ok(missing().length <= TAILS_MISSING_MAX, missing().join('; '));
 });
 
 test('random histories with an archive keep every entry and key, and the logs return to their bound', async (context) => {

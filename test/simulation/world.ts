@@ -6,6 +6,7 @@ import type { TraceRecord } from '../../consensus/core/trace.ts';
 import { genesisMembership } from '../../consensus/ports/membership.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import { decodeFrame, encodeFrame } from '../../rpc/peers/peer-codec.ts';
+import type { Format } from '../support/account-books.ts';
 import { SCOPED_CALLERS } from '../support/grant-requests.ts';
 import { AccountChecker } from './account-checker.ts';
 import { AccountReader } from './account-reader.ts';
@@ -26,6 +27,7 @@ import { Oracle } from './oracle.ts';
 import type { Plan } from './plan.ts';
 import { Scheduler } from './scheduler.ts';
 import { ScopedReader } from './scoped-reader.ts';
+import { ScopedTail } from './scoped-tail.ts';
 import { SnapshotChecker } from './snapshot-checker.ts';
 import { EPOCH_MS } from './timers.ts';
 import { Trace } from './trace.ts';
@@ -83,7 +85,7 @@ export class World {
     this.plan = plan;
     this.#isUnjudged = isUnjudged;
     this.trace = new Trace(print);
-    const upgrade = new ClusterUpgrade(plan.finalizesAtMs === undefined ? 3 : 2);
+    const upgrade = new ClusterUpgrade(initialFormatOf(plan));
     this.#upgrade = upgrade;
     const idsFrom = (first: number, count: number) => Array.from({ length: count }, (_, position) => `n${first + position}` as NodeId);
     const ids = idsFrom(1, plan.nodes);
@@ -261,8 +263,13 @@ export class World {
       const caller = plan.hasGrants ? SCOPED_CALLERS[position] : undefined;
       const accountReader = () => {
         const options = { checker, random: forked.fork('accounts'), report, coverage, hasCards: plan.hasCards === true };
-        return caller === undefined ? new AccountReader(options) : new ScopedReader(caller, options);
+        return caller === undefined
+          ? new AccountReader(options)
+          : new ScopedReader(caller, { ...options, searchesTags: plan.hasScopedTails === true });
       };
+      const tailOptions = { checker, link, nodes: () => this.cluster.ids, report, coverage };
+      const tail =
+        caller !== undefined && plan.hasScopedTails ? new ScopedTail(caller, { ...tailOptions, random: forked.fork('tail') }) : undefined;
       return new Client({
         name,
         nodes: () => this.cluster.ids,
@@ -271,6 +278,7 @@ export class World {
         workload,
         accountReader: plan.hasAccounts ? accountReader() : undefined,
         caller,
+        tail,
         checker,
         oracle,
         report,
@@ -281,6 +289,11 @@ export class World {
     });
     return { number, checker, oracle, clients, links };
   }
+}
+
+function initialFormatOf({ hasScopedTails, finalizesAtMs }: Plan): Format {
+  if (hasScopedTails) return finalizesAtMs === undefined ? 4 : 3;
+  return finalizesAtMs === undefined ? 3 : 2;
 }
 
 /**

@@ -43,7 +43,17 @@ export type Bounds = { readonly [Bound in 'eq' | 'gte' | 'lte']?: bigint };
 
 export const RIGHTS = ['debit', 'credit', 'read', 'manage', 'force'] as const;
 export type Right = (typeof RIGHTS)[number];
-export type Grant = { readonly name: string; readonly keyPrefix: string } & { readonly [List in Right]: readonly string[] };
+/** `keyPrefix` is empty if the caller owns no key. The optional fields are absent if they are empty or unlimited. */
+export type Grant = {
+  readonly name: string;
+  readonly keyPrefix: string;
+  readonly readTags?: readonly string[];
+  readonly readKeys?: readonly string[];
+  readonly holdsMax?: number;
+} & { readonly [List in Right]: readonly string[] };
+
+/** The cluster formats with accounts. Format 4 adds only fields of a grant, so it logs outcomes as format 3 does. */
+export type Format = 2 | 3 | 4;
 
 export type Operation =
   | { readonly kind: 'open'; readonly id: string; readonly asset: string; min?: Limit; max?: Limit; metadata?: Metadata }
@@ -189,15 +199,20 @@ export function hasRight(grant: Grant, right: Right, id: string): boolean {
   return grant[right].some((pattern) => (pattern.endsWith('*') ? id.startsWith(pattern.slice(0, -1)) : id === pattern));
 }
 
-/** Whether the request is `NOT_FINALIZED` in cluster format 2. */
-export function needsFormat3({ operations, tags = {}, effectiveAt }: Request): boolean {
+/** The request is `NOT_FINALIZED` below this cluster format. */
+export function formatNeeded({ operations, tags = {}, effectiveAt }: Request): Format {
+  if (operations.some((operation) => operation.kind === 'grant' && hasFormat4Fields(operation))) return 4;
   const isNew = (operation: Operation): boolean => {
     if (operation.kind === 'leg' || operation.kind === 'reverse') return operation.force === true;
     if (operation.kind === 'hold') return operation.upTo === true || operation.expiresAt !== undefined;
     if (operation.kind === 'capture') return operation.excess !== undefined;
     return ['adjust', 'require', 'closePeriod', 'grant', 'revoke'].includes(operation.kind);
   };
-  return effectiveAt !== undefined || Object.keys(tags).length > 0 || operations.some(isNew);
+  return effectiveAt !== undefined || Object.keys(tags).length > 0 || operations.some(isNew) ? 3 : 2;
+}
+
+function hasFormat4Fields({ keyPrefix, readTags, readKeys, holdsMax }: Grant): boolean {
+  return keyPrefix === '' || (readTags ?? readKeys ?? holdsMax) !== undefined;
 }
 
 /** Whether the operation is `INVALID` if it turns out to be a late clearing. */

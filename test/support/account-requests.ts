@@ -8,9 +8,10 @@ import {
   type Books,
   balanceOf,
   COUNTER_MAX,
+  type Format,
+  formatNeeded,
   type Leg,
   type Metadata,
-  needsFormat3,
   type Operation,
   type OperationOf,
   type Request,
@@ -38,7 +39,7 @@ export interface AccountRequestsOptions {
   /** The beginning of its keys and hold ids. Default: none. */
   readonly prefix?: string;
   /** Adds the operations of card-operations.ts, and `commitBefore`. */
-  readonly cards?: { readonly clock: () => number; readonly format: () => 2 | 3 } | undefined;
+  readonly cards?: { readonly clock: () => number; readonly format: () => Format } | undefined;
 }
 
 /** Amounts of this asset go up to the largest counter. */
@@ -107,7 +108,7 @@ export class AccountRequests {
     // A few requests come too early for the cluster's format.
     const isOld = cards?.format() === 2 && random.chance(0.95);
     let content = this.#content({ isOld });
-    while (isOld && (content.operations.length === 0 || needsFormat3(content))) content = this.#content({ isOld });
+    while (isOld && (content.operations.length === 0 || formatNeeded(content) > 2)) content = this.#content({ isOld });
     const { call, operations } = content;
     this.#keys.push(key);
     if (operations.some(({ kind }) => kind === 'leg' || kind === 'capture')) this.#payments.push(key);

@@ -36,7 +36,7 @@ export const WRITE_RULES = [
   ),
   ...(['leg', 'hold', 'reversal', 'duplicate'] as const).map((what) => `force for a ${what}` as const),
 ] as const;
-export type WriteRule = (typeof WRITE_RULES)[number] | 'force for a new hold';
+export type WriteRule = (typeof WRITE_RULES)[number] | 'force for a new hold' | 'holdsMax';
 
 /** The keys of the model that begin with this are generated. */
 export const GENERATED = 'generated:';
@@ -79,7 +79,16 @@ export class Scope {
 
   /** Whether the text of a key, or the id of a hold, has the caller's prefix. */
   hasPrefix(text: string | undefined): boolean {
-    return this.grant !== undefined && text?.startsWith(this.grant.keyPrefix) === true;
+    return this.grant !== undefined && this.grant.keyPrefix !== '' && text?.startsWith(this.grant.keyPrefix) === true;
+  }
+
+  /** Whether it has the caller's prefix, or one of its `readKeys`. */
+  hasReadablePrefix(text: string | undefined): boolean {
+    return this.hasPrefix(text) || (this.grant?.readKeys ?? []).some((prefix) => text?.startsWith(prefix));
+  }
+
+  readsNamedKey(key: string): boolean {
+    return !key.startsWith(GENERATED) && this.hasReadablePrefix(this.#options.nameOf(key));
   }
 
   ownsNamedKey(key: string): boolean {
@@ -89,13 +98,21 @@ export class Scope {
   /** A generated key belongs to the caller that sent it, or to the owner of the hold that it expires. */
   owns({ key, scope, operations: [first] }: Version): boolean {
     if (!key.startsWith(GENERATED)) return this.ownsNamedKey(key);
-    return first?.kind === 'expire' ? this.hasPrefix(first.hold) : this.grant !== undefined && scope === this.name;
+    return first?.kind === 'expire' ? this.hasPrefix(first.hold) : (this.grant?.keyPrefix ?? '') !== '' && scope === this.name;
+  }
+
+  /** Whether the caller reads the transaction like its own. */
+  readsInFull(version: Version): boolean {
+    const [first] = version.operations;
+    return this.owns(version) || (first?.kind === 'expire' ? this.hasReadablePrefix(first.hold) : this.readsNamedKey(version.key));
   }
 
   /** The rules that a write violates if its key is unused. */
   violationsOf(write: Write): WriteRule[] {
     const behind = write.operations.flatMap((operation, at) => this.#behind(operation, write.operations.slice(0, at)));
-    return this.grant === undefined ? ['grant'] : [...this.namedViolationsOf(write), ...behind];
+    return this.grant === undefined
+      ? ['grant']
+      : [...this.namedViolationsOf(write), ...behind, ...unless(this.#fitsHoldsMax(write), 'holdsMax')];
   }
 
   /** The rules that a write violates if it repeats this transaction. */
@@ -118,6 +135,18 @@ export class Scope {
       ...unless(isExempt || this.ownsNamedKey(key), 'keyPrefix of the key'),
       ...operations.flatMap((operation) => this.#named(operation)),
     ];
+  }
+
+  /** A request's earlier operations count. A forced capture does not, because it may clear a hold that has ended. */
+  #fitsHoldsMax({ operations }: Write): boolean {
+    const holdsMax = this.grant?.holdsMax;
+    if (holdsMax === undefined) return true;
+    let open = [...this.#books.holds.values()].filter(({ id, state }) => state === 'open' && this.hasPrefix(id)).length;
+    for (const operation of operations) {
+      if (operation.kind === 'hold' && ++open > holdsMax) return false;
+      if (operation.kind === 'release' || (operation.kind === 'capture' && !operation.keepRest && operation.excess !== 'forced')) open--;
+    }
+    return true;
   }
 
   #named(operation: Operation): WriteRule[] {
@@ -178,6 +207,7 @@ export class Scope {
 
   mayGetHold(id: string): boolean {
     const hold = this.#books.holds.get(id);
+    if ((this.grant?.readKeys ?? []).some((prefix) => id.startsWith(prefix))) return true;
     return this.hasPrefix(id) && (hold === undefined || this.#readsEither(hold) || this.#moves(hold, 'hold').length === 0);
   }
 
@@ -192,37 +222,46 @@ export class Scope {
   }
 
   visibleHold<Held extends { readonly id: string }>(hold: Held): Hiding<Held, 'id'> {
-    return { ...hold, id: this.hasPrefix(hold.id) ? hold.id : undefined };
+    return { ...hold, id: this.hasReadablePrefix(hold.id) ? hold.id : undefined };
   }
 
   visibleReference({ key, offset }: Reference): Hiding<Reference, 'key'> {
-    return { key: this.ownsNamedKey(key) ? key : undefined, offset };
+    return { key: this.readsNamedKey(key) ? key : undefined, offset };
   }
 
   /** The parts of a transaction that depend on the grant, or `undefined` if the caller does not see it. */
   visibleVersion(version: Version) {
     const { outcome } = version;
-    const isOwn = this.owns(version);
-    const isShown = (leg: Leg) => isOwn || this.#readsEither(leg);
+    const isFull = this.readsInFull(version);
+    const isShown = (leg: Leg) => isFull || this.#readsEither(leg);
     const all = 'declined' in outcome ? { legs: [], balances: {}, holds: [], created: [] } : outcome;
     const { legs, balances, holds } = this.visibleEffects({ ...all, legs: all.legs.filter(isShown), holds: all.holds.filter(isShown) });
     const changed = version.changed.filter(({ id }) => this.has('read', id));
-    if (!isOwn && Object.keys(balances).length === 0) return undefined;
+    if (!isFull && Object.keys(balances).length === 0) return undefined;
     const forcedLegs = version.forcedLegs.map((at) => legs.indexOf(all.legs[at] as Leg)).filter((at) => at >= 0);
     const reverses = version.reverses.map((original) => this.visibleReference(original));
-    return { isOwn, legs, balances, holds, changed, forcedLegs, reverses };
+    return { isFull, tags: this.#visibleTags(version), legs, balances, holds, changed, forcedLegs, reverses };
   }
 
   visibleLine(line: StatementLine) {
-    const isOwn = this.#model.versions.some((version) => version.offset === line.offset && this.owns(version));
+    const version = this.#model.versions.find(({ offset }) => offset === line.offset) as Version;
     const reverses = line.reverses.map((original) => this.visibleReference(original));
-    return { ...line, reverses, ...(!isOwn && { key: undefined, tags: undefined }) };
+    return { ...line, reverses, key: this.readsInFull(version) ? line.key : undefined, tags: this.#visibleTags(version) };
   }
 
-  /** A search by tag matches only the caller's own transactions. */
+  /** A search matches only by the tags that are visible. */
   matchesOf(query: { tags: Tags; declined: boolean; hold?: string | undefined }): Version[] {
-    const hasTags = Object.keys(query.tags).length > 0;
-    return matchesOf(this.#model, query).filter((version) => (hasTags ? this.owns(version) : this.visibleVersion(version) !== undefined));
+    return matchesOf(this.#model, query).filter((version) => {
+      const visible = this.visibleVersion(version);
+      return visible !== undefined && Object.keys(query.tags).every((name) => Object.hasOwn(visible.tags ?? {}, name));
+    });
+  }
+
+  /** `undefined` for a foreign transaction without any of `readTags`. */
+  #visibleTags(version: Version): Tags | undefined {
+    if (this.readsInFull(version)) return version.tags;
+    const readable = Object.entries(version.tags).filter(([name]) => this.grant?.readTags?.includes(name));
+    return readable.length === 0 ? undefined : Object.fromEntries(readable);
   }
 
   #readsEither({ from, to }: Leg): boolean {

@@ -27,6 +27,11 @@ const PATTERNS = [
   'zoë:*',
   '口*',
 ];
+/** Names of frequent and rare tags, and prefixes of such names, which must match nothing. */
+const READ_TAGS = ['order', 'order', 'shop', 'a', 'é', '__proto__', 'orde'];
+/** They cover a caller, two callers, only keys or only holds, and some keys of the admin. */
+const READ_KEYS = ['card:', 'card', 'cards:key', 'zoë:hold', ADMIN_PREFIX, `${ADMIN_PREFIX}key-1`];
+const NO_WRITES = { keyPrefix: '', debit: [], credit: [], manage: [], force: [] };
 /** The fraction of requests that belong to another caller, or have the key or the operations of one. */
 const FOREIGN_SHARE = 0.15;
 
@@ -52,16 +57,23 @@ interface Scenario {
   readonly allowed: string;
 }
 
+export interface GrantRequestsOptions extends AccountRequestsOptions {
+  /** Grants may have `readTags`, `readKeys` and `holdsMax`, or lack a key prefix. */
+  readonly hasFormat4Fields?: boolean;
+}
+
 export class GrantRequests {
   readonly #random: Random;
   readonly #books: () => Books;
+  readonly #options: GrantRequestsOptions;
   /** By caller. The admin is `undefined`. */
   readonly #requests = new Map<string | undefined, AccountRequests>();
   #scenarios: Scenario[] = [];
   #changes = 0;
 
-  constructor(random: Random, options: AccountRequestsOptions) {
+  constructor(random: Random, options: GrantRequestsOptions) {
     this.#random = random;
+    this.#options = options;
     this.#books = options.books;
     for (const [caller, prefix] of [[undefined, ADMIN_PREFIX] as const, ...Object.entries(KEY_PREFIXES)])
       this.#requests.set(
@@ -134,7 +146,24 @@ export class GrantRequests {
       if (!restricted.includes(right) && !(right === 'read' && random.chance(0.5))) return ['*'];
       return random.shuffle(PATTERNS).slice(0, random.integer(0, 8));
     });
-    return { name, keyPrefix, debit, credit, read, manage, force };
+    const grant = { name, keyPrefix, debit, credit, read, manage, force };
+    const { hasFormat4Fields = false, cards } = this.#options;
+    // A few grants come too early for the cluster's format.
+    return hasFormat4Fields && random.chance(cards?.format() === 3 ? 0.1 : 0.9) ? this.#withFormat4Fields(grant) : grant;
+  }
+
+  /** `holdsMax` is close to the number of the caller's open holds. */
+  #withFormat4Fields(grant: Grant): Grant {
+    const random = this.#random;
+    const some = (values: readonly string[]): string[] => [...new Set(random.shuffle(values).slice(0, random.integer(1, 3)))];
+    const open = [...this.#books().holds.values()].filter(({ id, state }) => state === 'open' && id.startsWith(grant.keyPrefix));
+    return {
+      ...grant,
+      ...(random.chance(0.1) && NO_WRITES),
+      ...(random.chance(0.6) && { readTags: some(READ_TAGS) }),
+      ...(random.chance(0.4) && { readKeys: some(READ_KEYS) }),
+      ...(random.chance(0.5) && { holdsMax: Math.max(0, open.length + random.pick([-1, 0, 1, 1, 1, 2])) }),
+    };
   }
 }
 

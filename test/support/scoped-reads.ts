@@ -13,7 +13,7 @@ export interface PastOptions {
 /** The calls that no grant allows. */
 export const DENIED_CALLS = {
   submit: (ledger, key) => ledger.submit({ type: 'note.v1', key, data: '' }),
-  tail: (ledger) => collect(ledger.tail({ from: 1, to: 1 })),
+  snapshots: (ledger) => ledger.snapshots().list(),
   state: (ledger) => ledger.state().get('order:1'),
   grants: (ledger) => ledger.accounts().grants(),
   activity: (ledger) => ledger.activity(),

@@ -62,7 +62,7 @@ export function expectedResult(read: ScopedRead, scope: Scope, log: KnownLog): u
     case 'getHold':
       return scope.mayGetHold(read.id) ? holdAt(model, read.id, lastOffset) : FORBIDDEN;
     case 'transactions':
-      if (read.hold !== undefined && !scope.hasPrefix(read.hold)) return FORBIDDEN;
+      if (read.hold !== undefined && !scope.hasReadablePrefix(read.hold)) return FORBIDDEN;
       return scope.matchesOf(read).flatMap((version) => (version.offset < read.since ? [] : [transactionOf(version, scope, log)]));
     default:
       return resultForKey(read, scope, log);
@@ -71,7 +71,9 @@ export function expectedResult(read: ScopedRead, scope: Scope, log: KnownLog): u
 
 function resultForKey({ kind, key }: Extract<ScopedRead, { kind: 'transaction' | 'lookup' | 'resolve' }>, scope: Scope, log: KnownLog) {
   const { offset, version } = log.used.get(key) ?? {};
-  if (!(version === undefined ? scope.ownsNamedKey(key) : scope.owns(version))) return FORBIDDEN;
+  const isOwn = version === undefined ? scope.ownsNamedKey(key) : scope.owns(version);
+  const isReadable = version === undefined ? scope.readsNamedKey(key) : scope.readsInFull(version);
+  if (!(kind === 'resolve' ? isOwn : isReadable)) return FORBIDDEN;
   const declined = version !== undefined && 'declined' in version.outcome ? version.outcome : undefined;
   const isVoid = version === undefined || declined !== undefined;
   if (kind === 'resolve') return isVoid ? { kind: 'void', ...declined } : { kind: 'committed', offset };
@@ -94,11 +96,11 @@ function accountsAt({ asOf, effectiveBefore }: PastOptions, scope: Scope, { mode
   return { accounts: scope.readable(all), stateOf, offset };
 }
 
-function transactionOf(version: Version, scope: Scope, { model, callerOf }: KnownLog): unknown {
-  const { offset, key, tags, effectiveAt, outcome, attempt, books, operations } = version;
+export function transactionOf(version: Version, scope: Scope, { model, callerOf }: KnownLog): unknown {
+  const { offset, key, effectiveAt, outcome, attempt, books } = version;
   const visible = scope.visibleVersion(version);
   if (visible === undefined) return undefined;
-  const { isOwn, forcedLegs, ...parts } = visible;
+  const { isFull, forcedLegs, ...parts } = visible;
   const reversal = reversalOf(model, offset);
   const ids = [...parts.legs, ...parts.holds].flatMap(({ from, to }) => [from, to]);
   return {
@@ -106,11 +108,10 @@ function transactionOf(version: Version, scope: Scope, { model, callerOf }: Know
     offset,
     effectiveAt,
     ...parts,
-    ...(isOwn && { key, tags, data: 'data', caller: callerOf(version) }),
+    ...(isFull && { key, data: 'data', caller: callerOf(version) }),
     assets: Object.fromEntries(ids.map((id) => [id, books.accounts.get(id)?.asset])),
     forcedLegs: forcedLegs.length > 0 ? forcedLegs : undefined,
     reversedBy: reversal && scope.visibleReference(reversal),
     declined: 'declined' in outcome ? { ...outcome.declined, ...attempt } : undefined,
-    closedBefore: operations[0]?.kind === 'closePeriod' && !('declined' in outcome) ? books.closedBefore : undefined,
   };
 }

@@ -1,7 +1,7 @@
 // Compares scoped callers of the real node and SDK with the naive model, on seeded random histories. Calls run one at a
 // time, and the simulator covers their races. PROPERTY_RUNS=10 runs ten times as many histories.
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
 import { type AccountTransaction, Ledgerline, LedgerlineError } from '@ledgerline/client';
 import type { MemoryLedger } from '@ledgerline/client/testing';
@@ -17,16 +17,27 @@ import { GENERATED, Scope, WRITE_RULES } from '../../../support/grant-model.ts';
 import { GrantRequests, KEY_PREFIXES, SCOPED_CALLERS } from '../../../support/grant-requests.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 import { type ScopedRead, someRead, submitRead } from '../../../support/scoped-reads.ts';
-import { comparable, expectedResult, FORBIDDEN, type KnownLog } from '../../../support/scoped-results.ts';
+import { comparable, expectedResult, FORBIDDEN, type KnownLog, transactionOf } from '../../../support/scoped-results.ts';
+import { isDelivered, mayTail, someConditions } from '../../../support/tail-model.ts';
 
 const HISTORIES = runsOf(1);
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1) * 10_000;
 const STEPS = 900;
 const ADMIN = 'operator';
 const EXPIRIES_MS = [0, 2, 20, 100];
+/** A tail covers this many of the newest transactions. */
+const TAIL_OFFSETS = 40;
 
 /** `undefined` is the admin. */
 type Caller = string | undefined;
+
+interface HistoryOptions {
+  readonly random: Random;
+  /** Collects the cases that have occurred. */
+  readonly cases: Set<string>;
+  /** The callers also tail the log, and their grants have the fields of cluster format 4. */
+  readonly hasTails: boolean;
+}
 
 class History implements KnownLog {
   readonly model = new AccountModel();
@@ -37,18 +48,19 @@ class History implements KnownLog {
   readonly #random: Random;
   readonly #requests: GrantRequests;
   readonly #cases: Set<string>;
+  readonly #hasTails: boolean;
   readonly #calls: { readonly caller: Caller; readonly call: SdkCall }[] = [];
   readonly #generatedKeys = new Map<string, AccountTransaction['key']>();
 
-  /** `cases` collects the cases that have occurred. */
-  constructor(testing: MemoryLedger, clients: ReadonlyMap<Caller, Ledgerline>, { random, cases }: { random: Random; cases: Set<string> }) {
+  constructor(testing: MemoryLedger, clients: ReadonlyMap<Caller, Ledgerline>, { random, cases, hasTails }: HistoryOptions) {
     const now = () => testing.clock.now();
     this.#testing = testing;
     this.#clients = clients;
     this.#random = random;
     this.#cases = cases;
-    const options = { books: () => this.model.books, now, expiriesMs: EXPIRIES_MS, cards: { clock: now, format: () => 3 as const } };
-    this.#requests = new GrantRequests(random.fork('requests'), options);
+    this.#hasTails = hasTails;
+    const options = { books: () => this.model.books, now, expiriesMs: EXPIRIES_MS, cards: { clock: now, format: () => 4 as const } };
+    this.#requests = new GrantRequests(random.fork('requests'), { ...options, hasFormat4Fields: hasTails });
   }
 
   readonly callerOf = ({ scope, operations }: Version) => (operations[0]?.kind === 'expire' ? undefined : (scope ?? ADMIN));
@@ -59,7 +71,7 @@ class History implements KnownLog {
     const choice = this.lastOffset === 0 ? 0 : random.integer(1, 100);
     if (choice <= 5) await this.#write(undefined, this.#callOf(undefined, this.#requests.next(undefined)));
     else if (choice <= 14) await this.#changeGrant(caller);
-    else if (choice <= 22) await this.#scenario(caller);
+    else if (choice <= 22) await (this.#hasTails ? this.#tail(caller) : this.#scenario(caller));
     else if (choice <= 62) await this.#write(caller, this.#callOf(caller, this.#requests.next(caller)));
     else if (choice <= 66) await this.#retry();
     else await this.#read(caller);
@@ -180,8 +192,32 @@ class History implements KnownLog {
     const what = show({ caller, read, grant: scope.grant });
     assert.deepEqual(comparable([what, isVoid ? { ...(found as object), effectiveAt: undefined } : found]), comparable([what, expected]));
     if (scope.grant !== undefined) this.#cases.add(`${read.kind} ${expected === FORBIDDEN ? 'refused' : 'allowed'}`);
+    if (expected !== FORBIDDEN && isOpenedByFormat4(read, scope)) this.#cases.add(`${read.kind} by format 4`);
     if (read.kind === 'resolve' && expected !== FORBIDDEN && !this.used.has(read.key))
       this.used.set(read.key, { offset: ++this.lastOffset });
+  }
+
+  /** The tail must have the transactions that the model selects, with the fields that a search is expected to have. */
+  async #tail(caller: string): Promise<void> {
+    const scope = new Scope(this.model, caller);
+    const conditions = someConditions(this.model, this.#random);
+    const range = { from: Math.max(1, this.lastOffset - TAIL_OFFSETS), to: this.lastOffset };
+    const what = show({ caller, range, conditions, grant: scope.grant });
+    const tail = collect((this.#clients.get(caller) as Ledgerline).tail({ ...range, ...conditions }));
+    this.#cases.add(`tail ${mayTail(scope, conditions) ? 'allowed' : 'refused'}`);
+    if (!mayTail(scope, conditions)) return assert.rejects(tail, { code: FORBIDDEN, denial: 'scope' }, what);
+    const versions = this.model.versions.filter((version) => version.offset >= range.from && isDelivered(scope, version, conditions));
+    const expected = versions.map((version) => {
+      const { assets, declined, ...fields } = transactionOf(version, scope, this) as AccountTransaction;
+      const reason = declined && { reason: declined.reason, leg: declined.leg, account: declined.account };
+      return { ...fields, assets: conditions.assets && assets, declined: conditions.declined ? declined : reason };
+    });
+    const found = (await tail).map(({ key, ...fields }) => ({
+      ...fields,
+      key: key && 'named' in key ? Buffer.from(key.named).toString() : key,
+    }));
+    assert.deepEqual([what, found.map(commonFieldsOf)], [what, expected.map(commonFieldsOf)]);
+    if (versions.length > 0) for (const name of Object.keys(conditions)) this.#cases.add(`tail with ${name}`);
   }
 
   /** Half of the keys and holds have the caller's usual prefix. Some keys are those of its next requests. */
@@ -210,11 +246,41 @@ class History implements KnownLog {
 
 const NO_EFFECTS = { legs: undefined, balances: undefined, holds: undefined, created: undefined };
 
+const COMMON_FIELDS = [
+  'offset',
+  'key',
+  'legs',
+  'holds',
+  'balances',
+  'tags',
+  'caller',
+  'changed',
+  'reverses',
+  'forcedLegs',
+  'declined',
+  'assets',
+];
+
+/** A tail omits the lists and records that a search returns empty. */
+function commonFieldsOf(transaction: object): unknown {
+  const fields = COMMON_FIELDS.map((name) => [name, comparable(Reflect.get(transaction, name))]);
+  return Object.fromEntries(
+    fields.filter(([, value]) => value !== undefined && (typeof value !== 'object' || Object.keys(value ?? {}).length > 0)),
+  );
+}
+
+/** Whether the read needs `readKeys`, or searches by one of `readTags`. */
+function isOpenedByFormat4(read: ScopedRead, scope: Scope): boolean {
+  if (read.kind === 'transactions') return Object.keys(read.tags).some((name) => scope.grant?.readTags?.includes(name));
+  const name = read.kind === 'getHold' ? read.id : 'key' in read ? read.key : undefined;
+  return scope.hasReadablePrefix(name) && !scope.hasPrefix(name);
+}
+
 function show(value: unknown): string {
   return inspect(value, { depth: 5, breakLength: Number.POSITIVE_INFINITY, compact: true });
 }
 
-async function runHistory(seed: number, cases: Set<string>): Promise<void> {
+async function runHistory(seed: number, options: Omit<HistoryOptions, 'random'>): Promise<void> {
   await using testing = await memoryLedger({ startTime: Date.UTC(2030, 0, 1) });
   const clients = new Map<Caller, Ledgerline>();
   try {
@@ -222,11 +288,26 @@ async function runHistory(seed: number, cases: Set<string>): Promise<void> {
       const onBehalfOf = name === undefined ? ({ name: ADMIN, role: 'admin' } as const) : ({ name, role: 'scoped' } as const);
       clients.set(name, await Ledgerline.connect(testing.url, { onBehalfOf }));
     }
-    const history = new History(testing, clients, { random: new Random(seed), cases });
+    const history = new History(testing, clients, { ...options, random: new Random(seed) });
     for (let step = 0; step < STEPS; step++) await history.step();
   } finally {
     for (const client of clients.values()) await client.close();
   }
+}
+
+/** Further histories run while a rare case is missing. */
+async function runHistories(
+  context: TestContext,
+  wanted: readonly string[],
+  { hasTails }: Pick<HistoryOptions, 'hasTails'>,
+): Promise<void> {
+  const cases = new Set<string>();
+  const missing = () => wanted.filter((what) => !cases.has(what));
+  for (let count = 0; count < HISTORIES || (count < HISTORIES + 5 && missing().length > 0); count++) {
+    context.diagnostic(`seed ${FIRST_SEED + count}${count < HISTORIES ? '' : `, for ${missing().join(', ')}`}`);
+    await runHistory(FIRST_SEED + count, { cases, hasTails });
+  }
+  assert.deepEqual(missing(), []);
 }
 
 test('scoped callers can do and see exactly what the model allows', async (context) => {
@@ -239,14 +320,16 @@ test('scoped callers can do and see exactly what the model allows', async (conte
     ...[...checkedReads, 'denied'].map((kind) => `${kind} refused`),
     ...['duplicate', 'KEY_REUSED', 'VOID', 'max of a forced posting'],
   ];
-  const cases = new Set<string>();
-  const missing = () => wanted.filter((what) => !cases.has(what));
-  // Further histories run while a rare case is missing.
-  for (let count = 0; count < HISTORIES || (count < HISTORIES + 5 && missing().length > 0); count++) {
-    context.diagnostic(`seed ${FIRST_SEED + count}`);
-    await runHistory(FIRST_SEED + count, cases);
-  }
-  assert.deepEqual(missing(), []);
+  await runHistories(context, wanted, { hasTails: false });
+});
+
+test('with the fields of cluster format 4, scoped callers can do, see and tail exactly what the model allows', async (context) => {
+  const wanted = [
+    ...['holdsMax', 'committed hold', 'tail allowed', 'tail refused'],
+    ...['getHold', 'transactions', 'transaction', 'lookup'].map((kind) => `${kind} by format 4`),
+    ...['accounts', 'accountPrefixes', 'callers', 'tags', 'declined', 'assets'].map((name) => `tail with ${name}`),
+  ];
+  await runHistories(context, wanted, { hasTails: true });
 });
 
 // Random histories rarely reach some of these cases without another violation.
