@@ -11,15 +11,9 @@ export const UNLINKED_REVERSAL = 'a reversal is posted as a plain transfer, so i
 
 type Row = Readonly<Record<string, unknown>>;
 
-/** `undefined` if the record is not a row of an export. */
-function exportedRow(record: ImportRecord): Row | undefined {
-  const row: Row = Object(record.value);
-  return BASE_POSTING_COLUMNS.every((name) => name in row) ? row : undefined;
-}
-
-/** The ids of the transactions that a row of an export reverses. */
+/** The ids of the transactions that a row reverses. It may lack other fields of an export. */
 export function reversedIds(record: ImportRecord): string[] {
-  const cell = exportedRow(record)?.reverses;
+  const cell = (Object(record.value) as Row).reverses;
   const ids: unknown = typeof cell === 'string' && cell !== '' && isJson(cell) ? JSON.parse(cell) : cell;
   return Array.isArray(ids) ? ids.map(String) : [];
 }
@@ -28,13 +22,14 @@ export function reversedIds(record: ImportRecord): string[] {
 export function exportedFields(record: ImportRecord, file: RowFile): Pick<FileTransfer, 'reverses' | 'originalIds' | 'losses'> {
   const row: Row = Object(record.value);
   if (file.origin === 'hledger') return String(row.description).startsWith(REVERSAL_TYPE) ? { losses: [UNLINKED_REVERSAL] } : {};
-  if (exportedRow(record) === undefined) return {};
+  const originalIds = reversedIds(record);
+  if (!BASE_POSTING_COLUMNS.every((name) => name in row))
+    return originalIds.length === 0 ? {} : { originalIds, losses: [UNLINKED_REVERSAL] };
   const losses = ['only postings are imported, without their types, and without holds, grants and the closed period'];
   const id = String(row.id);
   if (id !== trimmed(id) || /^(?:generated|base64|offset) \S+$/.test(id))
     losses.push('keys that are padded or are not text change, so a retry under the original key pays again');
   if (row.description && !file.columns.has('description')) losses.push('descriptions are dropped without --column description=description');
-  const originalIds = reversedIds(record);
   const isKeyedById = file.keyFields.map(({ name }) => name).join() === 'id';
   // The link must follow from the row alone, so that the row gives the same request in every file.
   if (originalIds.length === 1 && isKeyedById) return { losses, originalIds, reverses: file.keyPrefix + trimmed(String(originalIds[0])) };

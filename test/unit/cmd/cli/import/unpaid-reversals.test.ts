@@ -100,3 +100,11 @@ test('an original that lacks a field of the export is still found, so its revers
     assert.deepEqual(result, { committed: 1, duplicates: 0, reasons: ['UNKNOWN_TRANSFER'], alice: 0n }, field);
   }
 });
+
+test('a reversal that lacks a field which the import ignores still waits for its original', async (context) => {
+  const { other, pay, refund, load } = await exported(context);
+  const incomplete = refund.map((row) => JSON.stringify({ ...JSON.parse(row), timestamp: undefined }));
+  const result = await load(' --force --skip-bad', other, withBadDate(pay), incomplete);
+  assert.deepEqual(result, { committed: 1, duplicates: 0, reasons: ['UNKNOWN_TRANSFER'], alice: 0n });
+  assert.deepEqual(await load(' --force', other, pay, incomplete), { committed: 2, duplicates: 1, reasons: [], alice: 0n });
+});
