@@ -2,18 +2,16 @@
 import type { ByteString } from '../vocabulary/accounts.ts';
 
 export class PrefixCounts {
-  readonly #counts: Map<ByteString, number>;
+  readonly #counts = new Map<ByteString, number>();
   /** The distinct lengths of the prefixes. There are at most 64, however many prefixes there are. */
-  readonly #lengths: readonly number[];
+  readonly #lengths = new Set<number>();
 
-  constructor(prefixes: readonly ByteString[]) {
-    this.#counts = new Map(prefixes.map((prefix) => [prefix, 0]));
-    this.#lengths = [...new Set(prefixes.map(({ length }) => length))];
-  }
-
-  /** `undefined` if this prefix is not counted. */
-  get(prefix: ByteString): number | undefined {
-    return this.#counts.get(prefix);
+  /** The first call for a prefix takes its count from `initial`. From then on, `add` maintains it. */
+  countOf(prefix: ByteString, initial: () => number): number {
+    const count = this.#counts.get(prefix) ?? initial();
+    this.#counts.set(prefix, count);
+    this.#lengths.add(prefix.length);
+    return count;
   }
 
   add(id: ByteString, change: 1 | -1): void {

@@ -3,14 +3,12 @@
 // account when accounts share their settings.
 
 import { ByteReader, ByteWriter } from '#model/bytes.js';
-import { isExtendedGrant } from '#model/compat.js';
 import type { ByteString, GrantFields } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { AccountBook } from './account-book.ts';
 import { COUNTER_WORDS, CREDITS, DEBITS, LAST_OFFSET, numberAt, OPENED_AT, ROW_WORDS, setNumber, TRANSACTIONS } from './account-row.ts';
 import type { AccountTable, NewRow } from './account-table.ts';
 import { readPosting, writePosting } from './effects.ts';
-import { Grant } from './grant.ts';
 import type { Hold } from './holds.ts';
 import { assetOf } from './settings.ts';
 import type { TableView } from './table-view.ts';
@@ -142,8 +140,7 @@ export class AccountsReader {
     } else if (record[0] === RECORD_GRANT) {
       const posting = readPosting(reader);
       assert(posting.kind === 'grant' && reader.isAtEnd, 'the record of a grant contains one grant');
-      this.#book.grants.set(posting.grant.name, new Grant(posting.grant));
-      this.#book.hasFormat4Data ||= isExtendedGrant(posting.grant);
+      this.#book.setGrant(posting.grant);
     } else if (record[0] === RECORD_ACCOUNTS) this.#addAccounts(record, reader);
     else while (!reader.isAtEnd) this.#addHold(reader);
   }

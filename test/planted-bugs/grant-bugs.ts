@@ -62,8 +62,8 @@ export const GRANT_BUGS = {
   'hold-limit-ignores-pending': {
     story: 'The first count of a new leader omits the holds that are not applied yet.',
     file: PENDING,
-    find: 'counts.add(state.id, 1)',
-    replace: 'undefined',
+    find: 'counts(state) - counts(holds.get(digest))',
+    replace: '0',
     unit: `${HOLD_LIMITS}: the count includes pending transactions, and forgets those that are lost`,
   },
   'hold-limit-ignores-own-transaction': {

@@ -187,12 +187,13 @@ test('the count includes pending transactions, and forgets those that are lost',
   assert.ok(refusals > 200, `only ${refusals} refusals`);
 });
 
-test('a leader reads all holds once, however many callers and requests have a limit', (t) => {
+test('once a grant is applied, no leader reads all holds, however often the leadership changes', (t) => {
   const leader = new Leader({ 'a:': 10, 'b:': 10 });
   const scans = t.mock.method(leader.ledger.accounts.holds, 'all');
   for (let at = 0; at < 20; at++) {
     for (const prefix of ['a:', 'b:']) assert.equal(leader.admit(holdOf(`${prefix}${at}`), prefix), at < 10);
     leader.commit();
+    leader.ledger.dropPending();
   }
-  assert.equal(scans.mock.callCount(), 1);
+  assert.equal(scans.mock.callCount(), 0);
 });
