@@ -36,7 +36,11 @@ export class TailFeed {
   onApplied(callback: () => void, { isPaced }: { readonly isPaced: boolean }): () => void {
     const subscribers = isPaced ? this.#pacedSubscribers : this.#subscribers;
     const isUnused = (): boolean => this.#subscribers.size + this.#pacedSubscribers.size === 0;
-    if (isUnused()) this.#cancelApplied = this.#partition.onApplied(() => this.#handleApplied());
+    if (isUnused()) {
+      // Without a subscriber, applying has not cleared the cache.
+      this.#clearCache();
+      this.#cancelApplied = this.#partition.onApplied(() => this.#handleApplied());
+    }
     subscribers.add(callback);
     return () => {
       this.#scheduler.leave(callback);
