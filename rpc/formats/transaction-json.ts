@@ -14,6 +14,10 @@ export function keyJson(key: string | KeyInput): KeyJson {
   return maybeText(key.named) ?? { base64: Buffer.from(key.named).toString('base64') };
 }
 
+/** For a scoped caller, a foreign transaction lacks these fields. */
+export type VisibleTransaction = Omit<CommittedTransaction, Withheld> & Partial<Pick<CommittedTransaction, Withheld>>;
+type Withheld = 'key' | 'header' | 'seen' | 'locks' | 'data' | 'deltas';
+
 /** A key for a table cell. It is empty if the key is hidden from a scoped caller. */
 export function keyText(key: string | KeyInput | undefined): string {
   const json = keyJson(key ?? '');
@@ -26,33 +30,32 @@ export function keyText(key: string | KeyInput | undefined): string {
  * then its content. That is `deltas` if there are any, `data` if the data is JSON, and `dataBase64` otherwise. Apart
  * from white space, `data` is copied verbatim, because a number may have more digits than a double holds. With
  * `isExact`, `dataBase64` is added if white space was removed, or if a character is escaped when the line is printed.
+ * Hidden fields are absent.
  */
-export function transactionJson(transaction: CommittedTransaction, { isExact = false } = {}): string {
-  const content =
-    transaction.deltas.length > 0
-      ? `"deltas":${JSON.stringify(transaction.deltas.map(deltaJson))}`
-      : dataMembers(transaction.data, isExact);
-  return `${JSON.stringify(transactionFields(transaction)).slice(0, -1)}${accountMembers(transaction)},${content}}`;
+export function transactionJson(transaction: VisibleTransaction, { isExact = false } = {}): string {
+  const { deltas = [], data } = transaction;
+  const content = deltas.length > 0 ? `,"deltas":${JSON.stringify(deltas.map(deltaJson))}` : data && `,${dataMembers(data, isExact)}`;
+  return `${JSON.stringify(transactionFields(transaction)).slice(0, -1)}${accountMembers(transaction)}${content ?? ''}}`;
 }
 
 /** The metadata of a transaction. Nodes before 0.1.0 send no `place`. */
-export function transactionFields(transaction: CommittedTransaction) {
-  const { partition, offset, place, index, term, timestamp, type, header } = transaction;
-  const locks = transaction.locks.map(({ mode, name }) => ({ mode, ...bytesMember('name', name) }));
+export function transactionFields(transaction: VisibleTransaction) {
+  const { partition, offset, place, index, term, timestamp, type, header, key } = transaction;
+  const locks = transaction.locks?.map(({ mode, name }) => ({ mode, ...bytesMember('name', name) }));
   const where = { partition, offset, ...(place === undefined ? {} : { place }), index, term };
-  return { ...where, timestamp, type, header, key: keyJson(transaction.key), locks };
+  return { ...where, timestamp, type, header, key: key && keyJson(key), locks };
 }
 
 /** With a leading comma; empty if the transaction has no account operations, tags or value date. */
-function accountMembers(transaction: CommittedTransaction): string {
-  const { legs, balances, holds, created, declined } = transaction;
-  const effects = balances === undefined && declined === undefined ? {} : { legs, balances, holds, created, declined };
+function accountMembers(transaction: VisibleTransaction): string {
+  const { legs, balances, holds, created, declined, assets } = transaction;
+  const effects = balances === undefined && declined === undefined ? {} : { legs, balances, holds, created, declined, assets };
   const members = jsonText({ ...effects, ...annotationFields(transaction) }).slice(1, -1);
   return members === '' ? '' : `,${members}`;
 }
 
 /** The fields that cluster format 3 records, for `jsonText`. */
-export function annotationFields(transaction: CommittedTransaction): object {
+export function annotationFields(transaction: VisibleTransaction): object {
   const { effectiveAt, tags, caller, via, changed, reverses, closedBefore, forcedLegs } = transaction;
   return { effectiveAt, tags, caller, via, changed, reverses: reverses?.map(withKeyJson), closedBefore, forcedLegs };
 }

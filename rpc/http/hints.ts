@@ -102,6 +102,8 @@ function generalHint({ code, reason, declined, offset }: LedgerlineError, partit
 function scopedHint({ code, declined }: LedgerlineError, partition: number): string | undefined {
   if (code === 'FORBIDDEN')
     return 'a scoped caller has only its grant in each partition, within the role of the gateway: correct the request, name its `partition`, or ask an admin for the right that `detail` names (`PUT /v1/grants/{name}`)';
+  if (code === 'COMPACTED')
+    return 'the log begins at `offset` on this node: start from the balances, `GET /v1/accounts`, and read the log after them';
   if (code !== 'KEY_REUSED' || declined !== undefined) return undefined;
   return keyReusedHint(`\`GET /v1/account-transactions/-?key=KEY&partition=${partition}\``);
 }

@@ -1,6 +1,7 @@
 // Resolves the start of a log read against the committed log, so that a page knows where it ends, and a stream fails
 // with an ordinary problem before it has begun.
-import { type CallOptions, type Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { type CallOptions, type Ledgerline, LedgerlineError, type TailOptions } from '@ledgerline/client';
+import { TailOverload } from '@ledgerline/client/internal';
 import { shown } from './fields.ts';
 import { Problem } from './problem.ts';
 
@@ -12,6 +13,12 @@ export interface LogStart {
   readonly from?: number | undefined;
   readonly after?: string | undefined;
   readonly since?: Date | number | undefined;
+}
+
+/** A scoped caller cannot `get` a hidden transaction, so a tail finds and checks its places. */
+export interface LogReader {
+  readonly isScoped: boolean;
+  readonly options: CallOptions & { readonly deadlineMs: number };
 }
 
 export interface LogRange {
@@ -41,7 +48,12 @@ export function parsePlace(place: string, expected: number | undefined): { reado
 }
 
 /** `resume` is a place that overrides the start of the query: the cursor of a page, or `Last-Event-ID`. */
-export async function logRange(ledger: Ledgerline, query: LogStart, resume: string | undefined, options: CallOptions): Promise<LogRange> {
+export async function logRange(
+  ledger: Ledgerline,
+  query: LogStart,
+  resume: string | undefined,
+  { isScoped, options }: LogReader,
+): Promise<LogRange> {
   if ([query.from, query.after, query.since].filter((start) => start !== undefined).length > 1)
     throw new Problem('INVALID', '`from`, `after` and `since` are mutually exclusive');
   const after = resume ?? query.after;
@@ -53,13 +65,64 @@ export async function logRange(ledger: Ledgerline, query: LogStart, resume: stri
   const { partition, offset } = parsePlace(after, query.partition);
   const committed = await ledger.committedOffset({ ...options, partition });
   // A tail checks the place when it reads the next transaction. At the end of the log there is none to read.
-  if (offset > committed || (offset === committed && !isSameEntry(after, await placeAt(ledger, offset, { ...options, partition }))))
+  // `placeBefore` then checks the place of a scoped caller.
+  const isAtEnd = offset === committed && !isScoped;
+  if (offset > committed || (isAtEnd && !isSameEntry(after, await placeAt(ledger, offset, { ...options, partition }))))
     throw new LedgerlineError('OTHER_HISTORY', `the log of partition ${partition} does not contain the place ${after}`, { offset });
   return { start: { partition, after }, first: offset + 1, committed };
 }
 
+/** The place just before a range that has no committed transaction. A range beyond the end of the log has none. */
+export async function placeBefore(
+  ledger: Ledgerline,
+  range: LogRange,
+  filter: TailOptions,
+  { isScoped, options }: LogReader,
+): Promise<string | undefined> {
+  const { start, first } = range;
+  if (isScoped) return scopedPlaceBefore(ledger, range, filter, options);
+  return start.after ?? placeAt(ledger, first - 1, { ...options, partition: start.partition });
+}
+
+/**
+ * Only a tail checks the grant, and a missing grant must not pass for an empty page. This one covers the offset before
+ * the range. In an empty log it has nothing to wait for, because such a log has no grant.
+ */
+async function scopedPlaceBefore(
+  ledger: Ledgerline,
+  { start, first, committed }: LogRange,
+  filter: TailOptions,
+  { deadlineMs, signal }: LogReader['options'],
+): Promise<string | undefined> {
+  const to = Math.max(1, Math.min(first - 1, committed));
+  const range = start.after === undefined ? { ...start, from: to, to } : { ...start, to };
+  const overload = new TailOverload();
+  const tail = ledger.tail({ ...filter, ...range, data: false, signal, onState: (state) => overload.onState(state) });
+  let hasTimedOut = false;
+  const timer = setTimeout(() => {
+    hasTimedOut = true;
+    tail.close();
+  }, deadlineMs);
+  try {
+    const { value: page } = await tail.pages().next();
+    if (hasTimedOut) throw timeoutError(overload, deadlineMs);
+    return start.after ?? (to === first - 1 ? page?.place : undefined);
+  } catch (error) {
+    if (LedgerlineError.is(error) && error.code === 'COMPACTED') return start.after;
+    throw error;
+  } finally {
+    clearTimeout(timer);
+    tail.close();
+  }
+}
+
+/** The error for a tail that has delivered nothing within the deadline. */
+export function timeoutError(overload: TailOverload, deadlineMs: number): LedgerlineError {
+  return overload.error ?? new LedgerlineError('DEADLINE', `no node sent the log within ${deadlineMs} ms`);
+}
+
 /** Returns `undefined` if there is no such transaction, or if it was compacted. */
-export async function placeAt(ledger: Ledgerline, offset: number, options: CallOptions & LogStart): Promise<string | undefined> {
+async function placeAt(ledger: Ledgerline, offset: number, options: CallOptions & LogStart): Promise<string | undefined> {
   try {
     return offset < 1 ? undefined : (await ledger.get(offset, options))?.place;
   } catch (error) {
@@ -68,7 +131,12 @@ export async function placeAt(ledger: Ledgerline, offset: number, options: CallO
   }
 }
 
-/** Compares the digests only, because a restored cluster has another id but the same history. */
+/**
+ * Compares the digests only, because a restored cluster has another id but the same history. The digest in the place of
+ * a scoped caller is zero, so everything else is compared instead.
+ */
 function isSameEntry(place: string, own: string | undefined): boolean {
-  return own === undefined || own.endsWith(place.slice(place.lastIndexOf('-')));
+  const digestAt = place.lastIndexOf('-') + 1;
+  const digest = place.slice(digestAt);
+  return own === undefined || (/^0+$/.test(digest) ? own.startsWith(place.slice(0, digestAt)) : own.endsWith(digest));
 }

@@ -1,9 +1,10 @@
 // The routes that read the log: in pages, and as server-sent events.
-import { type Ledgerline, LedgerlineError, type Tail, type TailFilter, type TailPage, type TailState } from '@ledgerline/client';
+import type { Ledgerline, Tail, TailFilter, TailOptions, TailPage, TailState } from '@ledgerline/client';
 import { TailOverload } from '@ledgerline/client/internal';
 import { z } from 'zod';
-import { READER } from '../roles.ts';
+import { GRANTED_READ } from '../roles.ts';
 import {
+  booleanParameter,
   integerParameter,
   numberOrTimeParameter,
   pageParameters,
@@ -12,7 +13,7 @@ import {
   tagParameter,
   tagsOf,
 } from './fields.ts';
-import { type LogRange, logRange, placeAt } from './log-range.ts';
+import { type LogRange, logRange, placeBefore, timeoutError } from './log-range.ts';
 import { problemResponse } from './problem.ts';
 import { Page, transactionText } from './response-json.ts';
 import { LogPage } from './response-schemas.ts';
@@ -20,9 +21,9 @@ import type { ResponseStream } from './response-stream.ts';
 import { type Call, json, type Route, route } from './route.ts';
 import { beginEvents, EVENTS_TYPE, problemEvent, progressBlock, sendPage } from './server-events.ts';
 
-const READ = { method: 'GET', permission: READER, tag: 'Log' } as const;
+const READ = { method: 'GET', permission: GRANTED_READ, tag: 'Log' } as const;
 
-const EventsQuery = z.strictObject({
+const FIRST_PARAMETERS = {
   from: integerParameter('The first offset. Default: 1.', { min: 1 }).optional(),
   after: z.string().optional().describe('Instead of `from`: continues after the transaction with this `place`.'),
   since: numberOrTimeParameter('milliseconds since 1970', 'Instead of `from`: starts at this time, inclusive.').optional(),
@@ -32,14 +33,39 @@ const EventsQuery = z.strictObject({
   account: repeatedParameter(z.string(), 'Selects the transactions that touched this account.'),
   partition: partitionParameter,
   tag: tagParameter,
-});
-const PageQuery = EventsQuery.extend({
+};
+/** Generated clients take parameters by position, so new ones must come last. */
+const LAST_PARAMETERS = {
+  caller: repeatedParameter(z.string(), 'Selects the transactions that this caller wrote.'),
+  accountPrefix: repeatedParameter(z.string(), 'Selects the transactions that touched an account with this prefix.'),
+  declined: booleanParameter(
+    'Adds the attempted leg to each decline, and lets declines match the filters by that leg and their tags. Default: false.',
+  ).optional(),
+  assets: booleanParameter('Adds `assets` to each account transaction. Default: false.').optional(),
+};
+const EventsQuery = z.strictObject({ ...FIRST_PARAMETERS, ...LAST_PARAMETERS });
+const PageQuery = z.strictObject({
+  ...FIRST_PARAMETERS,
   to: integerParameter('The last offset, inclusive. Default: the last committed transaction.').optional(),
   ...pageParameters,
+  ...LAST_PARAMETERS,
 });
+type EventsQuery = z.infer<typeof EventsQuery>;
 
-function filterOf({ type, header, lockPrefix, account, tag }: z.infer<typeof EventsQuery>): TailFilter {
-  return { types: type, headers: header, lockPrefixes: lockPrefix, accounts: account, tags: tagsOf(tag) };
+function conditionsOf({ type, header, lockPrefix, account, tag, caller, accountPrefix }: EventsQuery): TailFilter {
+  return {
+    types: type,
+    headers: header,
+    lockPrefixes: lockPrefix,
+    accounts: account,
+    accountPrefixes: accountPrefix,
+    tags: tagsOf(tag),
+    callers: caller,
+  };
+}
+
+function filterOf(query: EventsQuery): TailOptions {
+  return { ...conditionsOf(query), declined: query.declined, assets: query.assets };
 }
 
 /** A tail retries indefinitely, so the gateway bounds each wait for transactions that it knows to be committed. */
@@ -51,7 +77,7 @@ async function nextPage(
   const timer = setTimeout(() => tail.close(), deadlineMs);
   try {
     const { value } = await pages.next();
-    if (value === undefined) throw overload.error ?? new LedgerlineError('DEADLINE', `no node sent the log within ${deadlineMs} ms`);
+    if (value === undefined) throw timeoutError(overload, deadlineMs);
     overload.onProgress();
     return value;
   } finally {
@@ -59,25 +85,24 @@ async function nextPage(
   }
 }
 
-/** The place just before a range that starts at the end of the log. A range beyond the end has none. */
-async function placeBefore(ledger: Ledgerline, { start, first }: LogRange, options: Call['options']): Promise<string | undefined> {
-  return start.after ?? placeAt(ledger, first - 1, { ...options, partition: start.partition });
-}
-
-async function readPage(ledger: Ledgerline, { query, options, request }: Call<unknown, z.infer<typeof PageQuery>>): Promise<string> {
-  const range = await logRange(ledger, query, query.cursor, options);
+async function readPage(
+  ledger: Ledgerline,
+  { query, options, request, caller }: Call<unknown, z.infer<typeof PageQuery>>,
+): Promise<string> {
+  const reader = { isScoped: caller.role === 'scoped', options };
+  const range = await logRange(ledger, query, query.cursor, reader);
   const to = Math.min(query.to ?? range.committed, range.committed);
   const page = new Page(request, query.limit);
   const end = ({ offset, place }: Pick<TailPage, 'offset' | 'place'>) => page.text(offset < to ? place : undefined, { offset, place });
   const overload = new TailOverload();
   const filter = filterOf(query);
-  const isFiltered = Object.values(filter).some((condition) => condition !== undefined);
-  // Without a filter, the end of a full page is known, and the node need not send more.
+  const isFiltered = reader.isScoped || Object.values(conditionsOf(query)).some((condition) => condition !== undefined);
+  // Without a filter or a grant, the end of a full page is known, and the node need not send more.
   const last = isFiltered ? to : Math.min(to, range.first + query.limit - 1);
   const tail = ledger.tail({ ...range.start, ...filter, to: last, onState: (state) => overload.onState(state) });
   try {
     if (range.first > to)
-      return end({ offset: Math.min(range.first - 1, range.committed), place: await placeBefore(ledger, range, options) });
+      return end({ offset: Math.min(range.first - 1, range.committed), place: await placeBefore(ledger, range, filter, reader) });
     for (const pages = tail.pages(); ; ) {
       const read = await nextPage(tail, pages, { deadlineMs: options.deadlineMs, overload });
       for (const transaction of read.transactions) {
@@ -91,15 +116,15 @@ async function readPage(ledger: Ledgerline, { query, options, request }: Call<un
   }
 }
 
-async function sendEvents(ledger: Ledgerline, call: Call<unknown, z.infer<typeof EventsQuery>>, stream: ResponseStream): Promise<void> {
-  const { query, options, request } = call;
-  const { signal } = stream;
+async function sendEvents(ledger: Ledgerline, call: Call<unknown, EventsQuery>, stream: ResponseStream): Promise<void> {
+  const { query, options, request, caller } = call;
+  const reader = { isScoped: caller.role === 'scoped', options: { ...options, signal: stream.signal } };
   const lastEventId = request.headers['last-event-id'];
   const filter = filterOf(query);
-  const range = await logRange(ledger, query, lastEventId ? String(lastEventId) : undefined, { ...options, signal });
+  const range = await logRange(ledger, query, lastEventId ? String(lastEventId) : undefined, reader);
   try {
     if (range.first > range.committed) {
-      const place = await placeBefore(ledger, range, options);
+      const place = await placeBefore(ledger, range, filter, reader);
       await beginEvents(stream);
       stream.buffer(progressBlock(place));
     }
@@ -110,7 +135,7 @@ async function sendEvents(ledger: Ledgerline, call: Call<unknown, z.infer<typeof
     stream.end();
   } catch (error) {
     if (!stream.hasBegun) throw error;
-    const { document } = problemResponse(stream.causeOf(error), { isWrite: false, partition: range.start.partition });
+    const { document } = problemResponse(stream.causeOf(error), { isWrite: false, partition: range.start.partition, caller });
     if (document.code === 'INTERNAL') request.log.error({ err: error }, 'an event stream failed unexpectedly');
     stream.end(problemEvent(JSON.stringify(document)));
   }
@@ -123,7 +148,7 @@ async function sendEvents(ledger: Ledgerline, call: Call<unknown, z.infer<typeof
 async function sendUntilPause(
   ledger: Ledgerline,
   stream: ResponseStream,
-  { start, filter, deadlineMs }: { readonly start: LogRange['start']; readonly filter: TailFilter; readonly deadlineMs: number },
+  { start, filter, deadlineMs }: { readonly start: LogRange['start']; readonly filter: TailOptions; readonly deadlineMs: number },
 ): Promise<LogRange['start'] | undefined> {
   const { partition } = start;
   const release = await stream.reserveReadAhead();
@@ -167,7 +192,8 @@ export const LOG_ROUTES: readonly Route[] = [
     path: '/v1/log',
     operationId: 'listTransactions',
     summary: 'Read the log in pages',
-    description: 'Lists committed transactions in log order. With filters, a page can be empty without being the last.',
+    description:
+      'Lists committed transactions in log order. With filters or for a scoped caller, a page can be empty without being the last.',
     query: PageQuery,
     responses: json(LogPage),
     handle: readPage,
@@ -178,7 +204,7 @@ export const LOG_ROUTES: readonly Route[] = [
     operationId: 'streamTransactions',
     summary: 'Follow the log',
     description:
-      'Sends each transaction as a server-sent event whose `data` is a Transaction and whose `id` is its `place`. A stream that fails sends an event named `problem`, and ends. With `Accept: text/event-stream`, a 429 or 5xx is also sent as such an event, with the status 200.',
+      'Sends each transaction as a server-sent event whose `data` is a Transaction and whose `id` is its `place`. A stream that fails, or whose grant is revoked, sends an event named `problem`, and ends. With `Accept: text/event-stream`, a 429 or 5xx is also sent as such an event, with the status 200.',
     query: EventsQuery,
     headers: { 'Last-Event-ID': z.string().optional().describe('The last `id` received. It overrides `from`, `after` and `since`.') },
     responses: { [EVENTS_TYPE]: z.string() },

@@ -1,9 +1,9 @@
 // Serializes the results of the SDK for responses, and collects the items of a list into a bounded page.
-import type { AccountLeg, CommittedTransaction, LookupAnswer, ResolveAnswer, SubmitReceipt } from '@ledgerline/client';
+import type { AccountLeg, LookupAnswer, ResolveAnswer, SubmitReceipt } from '@ledgerline/client';
 import type { FastifyRequest } from 'fastify';
 import { bytesMember } from '../formats/bytes-text.ts';
 import { deltaJson } from '../formats/delta-json.ts';
-import { annotationFields, jsonText, keyJson, transactionFields } from '../formats/transaction-json.ts';
+import { annotationFields, jsonText, keyJson, transactionFields, type VisibleTransaction } from '../formats/transaction-json.ts';
 import { badCursor, nextCursor } from './page-cursor.ts';
 import { declineFields } from './response-schemas.ts';
 
@@ -44,10 +44,11 @@ export function receiptText({ partition, offset, duplicate, durable, key, place,
 }
 
 /** Unlike the CLI's form, `data` is always a string, so that it has one type and is returned exactly as submitted. */
-export function transactionText(transaction: CommittedTransaction): string {
-  const { seen, isVoid, legs, balances, holds, created, declined, data, deltas } = transaction;
-  const content = deltas.length > 0 ? { deltas: deltas.map(deltaJson) } : bytesMember('data', data);
-  const effects = { legs, balances, holds, created, declined: declined && declineFields(declined) };
+export function transactionText(transaction: VisibleTransaction): string {
+  const { seen, isVoid, legs, balances, holds, created, declined, assets, data, deltas = [] } = transaction;
+  const content = deltas.length > 0 ? { deltas: deltas.map(deltaJson) } : data && bytesMember('data', data);
+  const decline = declined && { ...declineFields(declined), from: declined.from, to: declined.to, amount: declined.amount };
+  const effects = { legs, balances, holds, created, declined: decline, assets };
   return jsonText({ ...transactionFields(transaction), seen, isVoid, ...effects, ...annotationFields(transaction), ...content });
 }
 

@@ -271,7 +271,7 @@ test('the audit log has the refusals of the gateway itself, aggregated, without 
   await rename(file, rotated);
   audited.process.kill('SIGHUP');
   await until('the file is reopened', () => existsSync(file));
-  assert.equal((await cards.get('/v1/log')).status, 403);
+  assert.equal((await cards.get('/v1/state')).status, 403);
   // The message quotes only a part of this token.
   assert.equal((await cards.get('/v1/caller', { origin: token.padStart(201, 'x') })).status, 403);
   await until('a node refuses a read', async () => (await cards.get('/v1/totals')).status === 403);
@@ -289,7 +289,7 @@ test('the audit log has the refusals of the gateway itself, aggregated, without 
     ['start'],
     ['refused', '127.0.0.1', 'GET /v1/keys/:key'],
     ['continued'],
-    ['refused', 'cards', 'scoped', '127.0.0.1', 'GET /v1/log'],
+    ['refused', 'cards', 'scoped', '127.0.0.1', 'GET /v1/state'],
     ['refused', '127.0.0.1', 'GET /v1/caller'],
     ['refused', '127.0.0.1', 'GET /v1/keys/:key', 3],
     ['stop'],

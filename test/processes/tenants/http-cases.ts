@@ -27,6 +27,17 @@ export async function send(client: HttpClient, request: string, { key, body }: {
   return { code: status === 200 ? 'OK' : String(json.code), text: bytes.toString() };
 }
 
+/** Reads the event stream until it has passed the offset `end`. */
+async function eventsUpTo(client: HttpClient, end: number): Promise<Reply> {
+  const { response, ended } = await client.open('/v1/log/events?assets=true');
+  let text = '';
+  response.on('data', (chunk: string) => {
+    text += chunk;
+    if (new RegExp(`^id: p1-\\w+-1-${end}-.*\\n(data: .*\\n)?\\n`, 'm').test(text)) response.destroy();
+  });
+  return { code: response.statusCode === 200 ? 'OK' : String(response.statusCode), text: await ended };
+}
+
 const PAST = `effectiveBefore=${FUTURE.toISOString()}`;
 
 const post = (kind: OperationKind, path: string): Case<HttpClient> =>
@@ -97,8 +108,15 @@ export const ROUTE_CASES: Readonly<Record<string, Case<HttpClient>>> = {
   },
   'GET /v1/state': deniedGet('/v1/state'),
   'GET /v1/state/{key}': deniedGet('/v1/state/k'),
-  'GET /v1/log': deniedGet('/v1/log'),
-  'GET /v1/log/events': deniedGet('/v1/log/events'),
+  'GET /v1/log': all(
+    filteredGet('/v1/log?limit=1000&declined=true&assets=true', '/v1/log?tag=order:17', '/v1/log?accountPrefix=red:&accountPrefix=blue:'),
+    ownGet('/v1/log?account=TARGET:alice'),
+  ),
+  async 'GET /v1/log/events'(scene) {
+    const end = await scene.admin.committedOffset();
+    await filtered<HttpClient>((client) => eventsUpTo(client, end))(scene);
+    await deniedGet(`/v1/log/events?account=${scene.other.name}:alice`)(scene);
+  },
   'GET /v1/activity': deniedGet('/v1/activity'),
   'GET /v1/status': freeGet('/v1/status'),
   'GET /v1/caller': freeGet('/v1/caller'),

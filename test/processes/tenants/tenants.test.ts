@@ -150,7 +150,7 @@ test('the audit logs have the changes of grants, and the refusals of the nodes a
       .next(),
     { code: 'FORBIDDEN' },
   );
-  for (const path of ['/v1/accounts/red:alice', '/v1/log']) assert.equal((await http.blueToken.get(path)).status, 403);
+  for (const path of ['/v1/accounts/red:alice', '/v1/state']) assert.equal((await http.blueToken.get(path)).status, 403);
   assert.equal((await http.blueToken.get('/v1/totals', { authorization: 'Bearer unknown' })).status, 401);
   const expected = [
     'set-grant operator admin red done',
@@ -159,7 +159,7 @@ test('the audit logs have the changes of grants, and the refusals of the nodes a
     'revoke-grant red scoped blue forbidden',
     'refused red scoped Tail',
     'refused gateway blue scoped ReadAccounts',
-    'refused blue scoped GET /v1/log',
+    'refused blue scoped GET /v1/state',
     'refused GET /v1/totals',
   ];
   for (const record of expected) await until(`an audit log has '${record}'`, async () => (await auditRecords()).includes(record));

@@ -74,6 +74,23 @@ test('the OpenAPI document lists the decline reasons of version 0.2.0, because g
   assert.deepEqual(document.components.schemas.Decline.properties.reason.enum, DECLINE_REASONS.slice(1, 17));
 });
 
+test('the OpenAPI document keeps the parameters of the log in the order of version 0.3.0, and marks hidden fields as optional', () => {
+  const namesOf = (path: string) => document.paths[path].get.parameters.map(({ name }: { name: string }) => name);
+  const shared = ['from', 'after', 'since', 'type', 'header', 'lockPrefix', 'account', 'partition', 'tag'];
+  const added = ['caller', 'accountPrefix', 'declined', 'assets'];
+  assert.deepEqual(namesOf('/v1/log'), [...shared, 'to', 'limit', 'cursor', ...added]);
+  assert.deepEqual(namesOf('/v1/log/events'), ['Last-Event-ID', ...shared, ...added]);
+  assert.deepEqual(document.components.schemas.Transaction.required, [
+    'partition',
+    'offset',
+    'index',
+    'term',
+    'timestamp',
+    'type',
+    'isVoid',
+  ]);
+});
+
 test('the OpenAPI document describes a transfer with named components and typed parameters', () => {
   const { parameters, requestBody, responses } = document.paths['/v1/transfers'].post;
   const described = parameters.map(({ name, required, schema }: typeof document) => [name, required, schema.type]);

@@ -109,7 +109,7 @@ test('the log is filtered, and polled from the place of the last page', async ()
 
 test('a place of another history is refused before, at and beyond the end of the log', async () => {
   const places: string[] = (await api.get('/v1/log?from=8')).json.items.map(({ place }: { place: string }) => place);
-  const forged = [...places.map((place) => place.slice(0, -32) + '0'.repeat(32)), String(last.place).replace('-1-9-', '-1-99-')];
+  const forged = [...places.map((place) => place.slice(0, -32) + '1'.repeat(32)), String(last.place).replace('-1-9-', '-1-99-')];
   for (const place of forged) {
     for (const path of ['log', 'log/events']) assertProblem(await api.get(`/v1/${path}?after=${place}`), [409, 'OTHER_HISTORY']);
   }
