@@ -80,7 +80,14 @@ export const TAIL = command('tail', 'Print the committed log up to its current e
   follow: { alias: 'f', type: 'boolean', default: false, describe: 'Keep printing new transactions' },
   type: text('Only transactions of this type'),
   account: texts('Only transactions that touched this account; repeatable'),
+  'account-prefix': texts('Only transactions that touched an account with this prefix; repeatable'),
   tag: TAG_FILTER,
+  caller: texts('Only transactions that this caller wrote; repeatable'),
+  declined: {
+    type: 'boolean',
+    describe: 'Print the attempted leg of each decline, and let declines match the filters by that leg and their tags',
+  },
+  assets: { type: 'boolean', describe: 'Add the assets of legs and holds, and print their amounts as decimals' },
   node: NODE,
   partition: text('Partition, from 1 (default: that of --after, or 1)'),
 });

@@ -1,8 +1,22 @@
 // Computes the start offset of `ledgerline tail` for `--since` and `--last`.
+import { readFile } from 'node:fs/promises';
+import { certificatesIn, isInlinePem, organizationsOf } from '@ledgerline/client/internal';
+import { roleAmong } from '../../../rpc/roles.ts';
 import type { ClientContext } from '../common/context.ts';
 
 /** The number of offsets that a filtered `--last` scans first. The range doubles in each further round. */
 const INITIAL_SCAN_OFFSETS = 1_000;
+
+/** The log of a scoped caller has gaps even without a filter, and it cannot read the key-value state. */
+export interface TailClient extends ClientContext {
+  readonly isScoped: boolean;
+}
+
+export async function tailClient(client: ClientContext): Promise<TailClient> {
+  const source = client.settings.tls?.certificate;
+  const [own] = typeof source === 'string' ? certificatesIn(isInlinePem(source) ? source : await readFile(source)) : [];
+  return { ...client, isScoped: own !== undefined && roleAmong(organizationsOf(own.toLegacyObject())) === 'scoped' };
+}
 
 /** Returns the first retained offset if the error is `COMPACTED`. */
 export function compactedBefore(error: unknown): number | undefined {
@@ -10,18 +24,18 @@ export function compactedBefore(error: unknown): number | undefined {
   return isCompacted && typeof error.offset === 'number' ? error.offset : undefined;
 }
 
-/** The `state range` command for a hint. It includes the partition, which may come from a cursor instead of a flag. */
-export function stateCommand(partition: number): string {
-  return `ledgerline state range${partition === 1 ? '' : ` --partition ${partition}`}`;
+/** The command that prints the state, for a hint. The partition may come from a cursor instead of a flag. */
+export function stateCommand({ isScoped }: TailClient, partition: number): string {
+  return `ledgerline ${isScoped ? 'accounts list' : 'state range'}${partition === 1 ? '' : ` --partition ${partition}`}`;
 }
 
-export function noteLogStart({ render }: ClientContext, offset: number, partition: number): void {
-  render.note(`-- the log begins at offset ${offset}; what came before is only in the state: ${stateCommand(partition)} --`);
+export function noteLogStart(client: TailClient, offset: number, partition: number): void {
+  client.render.note(`-- the log begins at offset ${offset}; what came before is only in the state: ${stateCommand(client, partition)} --`);
 }
 
 /** The first offset at or after `time`, or the first retained offset if that part of the log may be compacted. */
 export async function offsetSince(
-  client: ClientContext,
+  client: TailClient,
   time: number,
   { partition, node }: { readonly partition: number; readonly node: string | undefined },
 ): Promise<number> {
@@ -45,7 +59,7 @@ export interface LastQuery {
 }
 
 /** The offset of the earliest of the last `count` matching transactions, or of the first match if there are fewer. */
-export async function offsetOfLast(client: ClientContext, { partition, count, end, read }: LastQuery): Promise<number> {
+export async function offsetOfLast(client: TailClient, { partition, count, end, read }: LastQuery): Promise<number> {
   let found: number[] = [];
   let size = Math.max(INITIAL_SCAN_OFFSETS, count);
   let first = 1;

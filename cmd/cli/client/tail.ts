@@ -1,6 +1,6 @@
 // `ledgerline tail` and `ledgerline get`: read the committed log from any node, or from a specific one.
 
-import type { CommittedTransaction, TailState } from '@ledgerline/client';
+import type { CommittedTransaction, TailFilter, TailState } from '@ledgerline/client';
 import { parseCursor, TailOverload } from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { transactionJson } from '../../../rpc/formats/transaction-json.ts';
@@ -12,7 +12,7 @@ import { parsePartition, parseTags } from '../common/flags.ts';
 import { parseTime } from '../common/parse-time.ts';
 import { transactionLine, transactionTable } from '../common/transaction-text.ts';
 import type { GetArguments, TailArguments } from './client-commands.ts';
-import { compactedBefore, noteLogStart, offsetOfLast, offsetSince, stateCommand } from './tail-start.ts';
+import { compactedBefore, noteLogStart, offsetOfLast, offsetSince, stateCommand, type TailClient, tailClient } from './tail-start.ts';
 
 /** With `--node`, the maximum time to wait for a quorum. It is longer than an election. */
 const QUORUM_MS = 3_000;
@@ -33,9 +33,9 @@ export interface TailPlan {
   readonly begin?: { readonly since: number } | { readonly last: number } | undefined;
   readonly to: number | undefined;
   readonly follow: boolean;
-  readonly type: string | undefined;
-  readonly accounts?: readonly string[];
-  readonly tags?: Readonly<Record<string, string>> | undefined;
+  readonly filter: TailFilter;
+  readonly declined?: boolean | undefined;
+  readonly assets?: boolean | undefined;
   readonly node: string | undefined;
 }
 
@@ -50,7 +50,7 @@ export function parseTail(args: TailArguments): TailPlan {
   const to = args.to === undefined ? undefined : parseInteger(args.to, { name: '--to', min: 1, max: Number.MAX_SAFE_INTEGER });
   if (to !== undefined && to < from && place === undefined)
     throw usageError(`--to ${to} is before --from ${from}`, 'both ends of the range are inclusive');
-  const { after, follow, type, account = [], node } = args;
+  const { after, follow, declined, assets, node } = args;
   const isFromBeginning = args.from === undefined && after === undefined;
   return {
     partition,
@@ -60,11 +60,16 @@ export function parseTail(args: TailArguments): TailPlan {
     begin: parseBegin(args),
     to,
     follow,
-    type,
+    filter: parseFilter(args),
+    declined,
+    assets,
     node,
-    ...(account.length === 0 ? {} : { accounts: account }),
-    ...(args.tag === undefined ? {} : { tags: parseTags(args.tag) }),
   };
+}
+
+function parseFilter({ type, account, accountPrefix, tag, caller }: TailArguments): TailFilter {
+  const [accounts, accountPrefixes, callers] = [account, accountPrefix, caller].map((values) => (values?.length ? values : undefined));
+  return { types: type === undefined ? undefined : [type], accounts, accountPrefixes, tags: parseTags(tag), callers };
 }
 
 function parseBegin({ since, last }: TailArguments): TailPlan['begin'] {
@@ -76,7 +81,8 @@ function parseBegin({ since, last }: TailArguments): TailPlan['begin'] {
 /** Without `follow`, the tail stops at the offset that was committed when the command started (by ReadIndex). */
 export async function runTail(args: TailArguments, context: Context): Promise<ExitCode> {
   const requested = parseTail(args);
-  return withClient(context, args, async (client) => {
+  return withClient(context, args, async (connected) => {
+    const client = await tailClient(connected);
     const records = client.render.records();
     const withFlags = (command: string): string => client.render.withFlags(command);
     const truncation = context.isStdoutTerminal ? { charactersMax: TERMINAL_CHARACTERS_MAX, withFlags } : undefined;
@@ -87,7 +93,7 @@ export async function runTail(args: TailArguments, context: Context): Promise<Ex
       if (to === undefined || to >= plan.from || plan.after !== undefined) {
         for await (const transaction of readFromBeginning(client, { ...plan, to }))
           records.record(transactionJson(transaction), () => transactionLine(transaction, truncation));
-      }
+      } else if (client.isScoped) await checkGrant(client, plan, to);
       return context.signal.aborted ? EXIT.interrupted : EXIT.ok;
     } finally {
       records.end();
@@ -95,15 +101,32 @@ export async function runTail(args: TailArguments, context: Context): Promise<Ex
   });
 }
 
+/**
+ * Only a tail checks the grant, and a missing grant must not pass for an empty range. This one covers the offset `end`.
+ * In an empty log it has nothing to wait for, because such a log has no grant.
+ */
+async function checkGrant(client: TailClient, plan: TailPlan, end: number): Promise<void> {
+  const offset = Math.max(1, end);
+  const transactions = read(client, { ...plan, from: offset, to: offset, follow: false });
+  try {
+    await transactions.next();
+  } catch (error) {
+    if (compactedBefore(error) === undefined) throw error;
+  } finally {
+    await transactions.return(undefined);
+  }
+}
+
 /** Resolves `begin` to a start offset. */
-async function withBegin(plan: TailPlan, client: ClientContext): Promise<TailPlan> {
-  const { begin, partition, node, type, accounts, tags, to } = plan;
+async function withBegin(plan: TailPlan, client: TailClient): Promise<TailPlan> {
+  const { begin, partition, node, filter, to } = plan;
   if (begin === undefined) return plan;
   if ('since' in begin) return { ...plan, from: await offsetSince(client, begin.since, plan) };
   const committed = await committedEnd(client, partition, node);
   const { last: count } = begin;
   const end = Math.min(to ?? committed, committed);
-  if ((type ?? accounts ?? tags) === undefined || count === 0) return { ...plan, from: Math.max(1, end - count + 1) };
+  const isFiltered = client.isScoped || Object.values(filter).some((condition) => condition !== undefined);
+  if (!isFiltered || count === 0) return { ...plan, from: Math.max(1, end - count + 1) };
   const wanted = {
     partition,
     count,
@@ -118,9 +141,11 @@ export async function runGet(args: GetArguments, context: Context): Promise<Exit
   const offset = parseInteger(args.offset, { name: 'OFFSET', min: 1, max: Number.MAX_SAFE_INTEGER });
   const partition = parsePartition(args.partition);
   const { node } = args;
-  return withClient(context, args, async (client) => {
+  return withClient(context, args, async (connected) => {
+    const client = await tailClient(connected);
     // Everything that the node has applied is committed, so no quorum is needed.
-    const known = node === undefined ? undefined : await client.ledger.get(offset, { partition, node, signal: client.signal });
+    const known =
+      node === undefined || client.isScoped ? undefined : await client.ledger.get(offset, { partition, node, signal: client.signal });
     const transaction = known ?? (await getCommitted(client, { partition, offset, node }));
     if (transaction !== undefined)
       client.render.jsonDocument(transactionJson(transaction, { isExact: true }), () => transactionTable(transaction));
@@ -135,7 +160,7 @@ interface TransactionLocation {
 }
 
 async function getCommitted(
-  client: ClientContext,
+  client: TailClient,
   { partition, offset, node }: TransactionLocation,
 ): Promise<CommittedTransaction | undefined> {
   const end = await committedEnd(client, partition, node);
@@ -146,9 +171,13 @@ async function getCommitted(
     });
   }
   const one = { partition, from: offset, to: offset, node };
-  const plan: TailPlan = { ...one, isFromBeginning: false, after: undefined, follow: false, type: undefined };
+  const plan: TailPlan = { ...one, isFromBeginning: false, after: undefined, follow: false, filter: {} };
   for await (const transaction of readFromBeginning(client, plan)) return transaction;
-  return undefined;
+  if (client.signal.aborted) return undefined;
+  throw new CommandError(`the grant of this caller covers no transaction at offset ${offset} of partition ${partition}`, {
+    code: 'NOT_FOUND',
+    hint: 'ledgerline tail lists those that it covers',
+  });
 }
 
 async function endOf(plan: TailPlan, client: ClientContext): Promise<number | undefined> {
@@ -181,7 +210,7 @@ async function committedEnd(
  * Reads the range. If its start has been compacted, skips to the first retained offset, unless the caller requested
  * that start explicitly.
  */
-async function* readFromBeginning(client: ClientContext, plan: TailPlan): AsyncGenerator<CommittedTransaction> {
+async function* readFromBeginning(client: TailClient, plan: TailPlan): AsyncGenerator<CommittedTransaction> {
   let hasYielded = false;
   try {
     for await (const transaction of read(client, plan)) {
@@ -191,15 +220,16 @@ async function* readFromBeginning(client: ClientContext, plan: TailPlan): AsyncG
   } catch (error) {
     const logStart = compactedBefore(error);
     if (logStart === undefined) throw error;
-    if (!plan.isFromBeginning || hasYielded || (plan.to !== undefined && plan.to < logStart)) throw compactedError(error, plan, logStart);
+    if (!plan.isFromBeginning || hasYielded || (plan.to !== undefined && plan.to < logStart))
+      throw compactedError(error, client, plan, logStart);
     noteLogStart(client, logStart, plan.partition);
     yield* read(client, { ...plan, from: logStart });
   }
 }
 
-function compactedError(cause: unknown, { partition, node }: TailPlan, logStart: number): CommandError {
+function compactedError(cause: unknown, client: TailClient, { partition, node }: TailPlan, logStart: number): CommandError {
   const where = [...(partition === 1 ? [] : ['--partition', String(partition)]), ...(node === undefined ? [] : ['--node', node])];
-  const hint = `${shellLine(['ledgerline', 'tail', '--from', String(logStart), ...where])} reads what is left; ${stateCommand(partition)} shows the resulting state`;
+  const hint = `${shellLine(['ledgerline', 'tail', '--from', String(logStart), ...where])} reads what is left; ${stateCommand(client, partition)} shows the resulting state`;
   return new CommandError(messageOf(cause), { code: 'COMPACTED', hint, cause });
 }
 
@@ -231,9 +261,9 @@ async function* read(client: ClientContext, plan: TailPlan): AsyncGenerator<Comm
     },
     ...(plan.to === undefined ? {} : { to: plan.to }),
     ...(plan.node === undefined ? {} : { node: plan.node }),
-    ...(plan.type === undefined ? {} : { types: [plan.type] }),
-    accounts: plan.accounts,
-    tags: plan.tags,
+    ...plan.filter,
+    declined: plan.declined,
+    assets: plan.assets,
   };
   let last = plan.from - 1;
   arm();

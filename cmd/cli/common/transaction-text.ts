@@ -3,10 +3,10 @@ import type { AccountHoldChange, AccountTransaction, CommittedTransaction } from
 import { decimalText } from '../../../rpc/formats/amounts.ts';
 import { maybeText } from '../../../rpc/formats/bytes-text.ts';
 import { deltaText } from '../../../rpc/formats/delta-json.ts';
-import { dataText, keyText } from '../../../rpc/formats/transaction-json.ts';
+import { dataText, keyText, type VisibleTransaction } from '../../../rpc/formats/transaction-json.ts';
 import { tableText } from './table.ts';
 
-/** Stands for a key or a hold id that a scoped caller may not see. */
+/** Stands for a value that a scoped caller may not see. */
 export const HIDDEN = '(hidden)';
 
 /** Options for truncating long data, and for suggesting the command that prints it in full. */
@@ -16,16 +16,16 @@ export interface Truncation {
 }
 
 /** One line with the offset, time, type, account effects, data, locks and key. */
-export function transactionLine(transaction: CommittedTransaction, truncation?: Truncation): string {
+export function transactionLine(transaction: VisibleTransaction, truncation?: Truncation): string {
   const time = new Date(transaction.timestamp).toISOString();
-  const locks = transaction.locks.length === 0 ? '' : `   locks ${transaction.locks.map(lockText).join(' ')}`;
+  const locks = transaction.locks?.length ? `   locks ${transaction.locks.map(lockText).join(' ')}` : '';
   const summary = summaryText(transaction, contentText(transaction));
   const content = truncation === undefined ? summary : truncatedSummary(summary, transaction, truncation);
-  return `${String(transaction.offset).padStart(8)}  ${time}  ${transaction.type}  ${content}${locks}   key ${keyText(transaction.key)}`;
+  return `${String(transaction.offset).padStart(8)}  ${time}  ${transaction.type}  ${content}${locks}   key ${keyText(transaction.key ?? HIDDEN)}`;
 }
 
 /** Truncates the summary without splitting a surrogate pair. */
-function truncatedSummary(text: string, { offset, partition }: CommittedTransaction, { charactersMax, withFlags }: Truncation): string {
+function truncatedSummary(text: string, { offset, partition }: VisibleTransaction, { charactersMax, withFlags }: Truncation): string {
   if (text.length <= charactersMax) return text;
   const beginning = text.slice(0, charactersMax).replace(/[\uD800-\uDBFF]$/, '');
   const where = partition === 1 ? '' : ` --partition ${partition}`;
@@ -33,8 +33,8 @@ function truncatedSummary(text: string, { offset, partition }: CommittedTransact
 }
 
 /** A table of all fields. */
-export function transactionTable(transaction: CommittedTransaction): string {
-  const { partition, offset, index, term, timestamp, type, header, seen, locks } = transaction;
+export function transactionTable(transaction: VisibleTransaction): string {
+  const { partition, offset, index, term, timestamp, type, header, key, seen, locks, deltas = [], data } = transaction;
   return tableText({
     columns: ['field', 'value'],
     rows: [
@@ -44,18 +44,18 @@ export function transactionTable(transaction: CommittedTransaction): string {
       ['term', String(term)],
       ['timestamp', new Date(timestamp).toISOString()],
       ['type', type],
-      ['header', String(header)],
-      ['key', keyText(transaction.key)],
-      ['seen', seen === undefined ? 'blind' : String(seen)],
-      ['locks', locks.map(lockText).join(' ')],
-      transaction.deltas.length > 0 ? ['deltas', contentText(transaction)] : ['data', contentText(transaction)],
+      ['header', String(header ?? HIDDEN)],
+      ['key', keyText(key ?? HIDDEN)],
+      ['seen', key === undefined ? HIDDEN : String(seen ?? 'blind')],
+      ['locks', locks?.map(lockText).join(' ') ?? HIDDEN],
+      [deltas.length > 0 ? 'deltas' : 'data', data === undefined ? HIDDEN : contentText(transaction)],
       ...accountRows(transaction),
       ...annotationRows(transaction),
     ],
   });
 }
 
-/** A transaction of the log, or a result of an account read, which also has the assets and the attempt of a decline. */
+/** A transaction of the log, or a result of an account read. */
 type Described = Pick<CommittedTransaction, 'timestamp' | 'created' | 'declined'> & Partial<Omit<AccountTransaction, 'declined'>>;
 type Row = [label: string, text: string];
 
@@ -114,7 +114,7 @@ export function summaryText(transaction: Described, content: string): string {
   return [...parts, content].filter((part) => part !== '').join('   ');
 }
 
-function contentText({ data, deltas }: CommittedTransaction): string {
+function contentText({ data, deltas = [] }: VisibleTransaction): string {
   return deltas.length > 0 ? deltas.map(deltaText).join(', ') : dataText(data);
 }
 
