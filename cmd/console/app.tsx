@@ -81,10 +81,7 @@ function View({ route, status }: { readonly route: Route; readonly status: Clust
   const committed = partitions?.find((one) => one.partition === partition)?.committed;
   const text = query.get('q') ?? '';
   const isScoped = useIsScoped();
-  if (isScoped && (view === 'log' || view === 'cluster'))
-    return (
-      <NoView title="Not available" text={`The role scoped may not read the ${view === 'log' ? 'whole log' : "cluster's activity"}`} />
-    );
+  if (isScoped && view === 'cluster') return <NoView title="Not available" text="The role scoped may not read the cluster's activity" />;
   if (view === 'grants') return <GrantsView partition={partition} />;
   if (view === 'accounts') return id === '' ? <AccountsView route={route} /> : <AccountView route={route} />;
   if (view === 'holds' && id !== '') return <HoldView route={route} />;

@@ -7,8 +7,8 @@ import type { useTheme } from './theme.ts';
 import { linkTo, navigate, type Route } from './ui/route.ts';
 import { Text } from './ui/text.tsx';
 
-const SCOPED_SECTIONS = { '': 'Search', accounts: 'Accounts' };
-const SECTIONS = { ...SCOPED_SECTIONS, log: 'Log', cluster: 'Cluster' };
+const SCOPED_SECTIONS = { '': 'Search', accounts: 'Accounts', log: 'Log' };
+const SECTIONS = { ...SCOPED_SECTIONS, cluster: 'Cluster' };
 const ADMIN_SECTIONS = { ...SECTIONS, grants: 'Grants' };
 const SUN = 'M11 8a3 3 0 1 1-6 0 3 3 0 0 1 6 0M8 1v1m0 12v1M1 8h1m12 0h1M3 3l.8.8m8.4 8.4.8.8M3 13l.8-.8m8.4-8.4L13 3';
 const MOON = 'M13.5 9.5a5.7 5.7 0 1 1-7-7 5.5 5.5 0 0 0 7 7';
@@ -24,7 +24,7 @@ interface Props {
 export function Header({ route: { view, query, partition }, cluster, caller, theme, onSignOut }: Props) {
   const isScoped = caller?.role === 'scoped';
   const sections = caller === undefined || isScoped ? SCOPED_SECTIONS : caller.role === 'admin' ? ADMIN_SECTIONS : SECTIONS;
-  const section = view !== 'transactions' ? view : isScoped ? '' : 'log';
+  const section = view === 'transactions' ? 'log' : view;
   const text = view === '' ? (query.get('q') ?? '') : '';
   const partitions = cluster.sample?.status.partitions ?? [];
   const themeLabel = `Switch to the ${theme.isDark ? 'light' : 'dark'} theme`;

@@ -1,5 +1,4 @@
 // The page of one account: its balances, limits, metadata, history, open holds and statement.
-import { useIsScoped } from '../api/caller.ts';
 import { type Account, accountPath, type Hold, type List } from '../api/ledger.ts';
 import { useJson, useResource } from '../api/use-resource.ts';
 import { Card, Empty, Fact, Loaded, PageHeading, Table } from '../ui/page.tsx';
@@ -16,13 +15,12 @@ const SAMPLED_REFRESH_MS = 60_000;
 
 export function AccountView({ route }: { readonly route: Route }) {
   const { id, partition } = route;
-  const isScoped = useIsScoped();
   const account = useJson<Account>(accountPath(id, '', { partition }), REFRESH_MS);
   return (
     <>
       <PageHeading title={id} above={<a href={linkTo('accounts', { partition })}>Accounts</a>}>
         {account.value !== undefined && <StatusBadge status={account.value.status} />}
-        {!isScoped && (
+        {account.problem?.code !== 'FORBIDDEN' && (
           <div class="actions">
             <a class="button" href={linkTo('log', { account: id, partition })}>
               Follow in the log

@@ -2,11 +2,20 @@
 import type { AccountGrant } from '@ledgerline/client';
 import { withQuery } from '../api/http.ts';
 import { useJson } from '../api/use-resource.ts';
+import { countText } from '../ui/format.ts';
 import { Empty, Loaded, PageHeading, Table } from '../ui/page.tsx';
 import { Text } from '../ui/text.tsx';
 import { REFRESH_MS } from './statement.tsx';
 
-const RIGHTS = { Debit: 'debit', Credit: 'credit', Read: 'read', Manage: 'manage', Force: 'force' } as const;
+const RIGHTS = {
+  Debit: 'debit',
+  Credit: 'credit',
+  Read: 'read',
+  Manage: 'manage',
+  Force: 'force',
+  'Read tags': 'readTags',
+  'Read keys': 'readKeys',
+} as const;
 
 export function GrantsView({ partition }: { readonly partition: number }) {
   const resource = useJson<{ readonly grants: readonly AccountGrant[] }>(withQuery('v1/grants', { partition }), REFRESH_MS);
@@ -22,12 +31,17 @@ export function GrantsView({ partition }: { readonly partition: number }) {
                 A caller with the role scoped has no rights until it has a grant.
               </Empty>
             ) : (
-              <Table label="Grants" columns={['Caller', 'Key prefix', ...Object.keys(RIGHTS)]}>
+              <Table label="Grants" columns={['Caller', 'Key prefix', ...Object.keys(RIGHTS), '>Max. open holds']}>
                 {grants.map((grant) => (
                   <tr key={grant.name}>
-                    {[[grant.name], [grant.keyPrefix], ...Object.values(RIGHTS).map((right) => grant[right])].map((texts) => (
+                    {[
+                      [grant.name],
+                      grant.keyPrefix === '' ? [] : [grant.keyPrefix],
+                      ...Object.values(RIGHTS).map((right) => grant[right] ?? []),
+                    ].map((texts) => (
                       <TextsCell texts={texts} />
                     ))}
+                    <td class="number">{grant.holdsMax === undefined ? <span class="muted">No limit</span> : countText(grant.holdsMax)}</td>
                   </tr>
                 ))}
               </Table>

@@ -1,8 +1,9 @@
 // The page of one hold: its present state, and the transactions that placed and changed it.
-import { withQuery } from '../api/http.ts';
+import { useIsScoped } from '../api/caller.ts';
+import { getJson, withQuery } from '../api/http.ts';
 import { type AccountTransaction, type HoldDetails, holdPath, type List } from '../api/ledger.ts';
 import { useAssets } from '../api/use-assets.ts';
-import { useJson } from '../api/use-resource.ts';
+import { useJson, useResource } from '../api/use-resource.ts';
 import { Card, Fact, Loaded, PageHeading, Table } from '../ui/page.tsx';
 import { Pager } from '../ui/pager.tsx';
 import type { Route } from '../ui/route.ts';
@@ -37,8 +38,20 @@ export function HoldView({ route }: { readonly route: Route }) {
   );
 }
 
-export function HoldFigures({ hold: { from, to, state, amount, captured, expiresAt }, partition }: Props) {
-  const asset = useAssets(partition, [[from, to]])(from);
+/** A scoped user may be able to read a hold, but neither of its accounts. Its placement then has the asset. */
+function useHoldAsset({ hold: { from, to, offset }, partition }: Props): string | undefined {
+  const isScoped = useIsScoped();
+  const path = withQuery('v1/account-transactions', { partition, since: offset, until: offset + 1 });
+  const { value, problem } = useResource(path, async (signal) =>
+    isScoped ? (await getJson<List<AccountTransaction>>(path, signal)).items : [],
+  );
+  const known = value?.map(({ assets }) => assets);
+  return useAssets(partition, (value ?? problem) === undefined ? [] : [[from, to]], known)(from);
+}
+
+export function HoldFigures({ hold, partition }: Props) {
+  const { from, to, state, amount, captured, expiresAt } = hold;
+  const asset = useHoldAsset({ hold, partition });
   return (
     <div class="card">
       <dl class="figures">

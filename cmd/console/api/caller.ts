@@ -9,7 +9,7 @@ export interface Caller {
 
 export const CallerContext = createContext<Caller | undefined>(undefined);
 
-/** A scoped user reads only the accounts and keys of its grant, and neither the log nor the cluster's activity. */
+/** A scoped user reads only the accounts and transactions that its grant covers, and not the cluster's activity. */
 export function useIsScoped(): boolean {
   return useContext(CallerContext)?.role === 'scoped';
 }

@@ -33,13 +33,17 @@ export type Bytes<Name extends string> = { readonly [Field in Name | `${Name}Bas
 
 export type Delta = Bytes<'put' | 'value' | 'delete' | 'record'>;
 
-export type Transaction = Json<Omit<sdk.CommittedTransaction, 'key' | 'data' | 'locks' | 'deltas' | 'reverses' | 'index' | 'term'>> &
+export type Transaction = Json<
+  Omit<sdk.CommittedTransaction, 'key' | 'data' | 'header' | 'locks' | 'deltas' | 'reverses' | 'index' | 'term'>
+> &
   Bytes<'data'> &
   Keys & {
     readonly declined?: { readonly exactReason?: sdk.AccountDeclineReason };
-    readonly locks: readonly (Bytes<'name'> & { readonly mode: string })[];
+    /** Absent, like `locks`, if it is hidden from a scoped user. */
+    readonly header?: number;
+    readonly locks?: readonly (Bytes<'name'> & { readonly mode: string })[];
     readonly deltas?: readonly Delta[];
-    /** Present if the transaction comes from a search. */
+    /** Present if the transaction comes from a search, or from the log of a scoped user. */
     readonly assets?: AccountTransaction['assets'];
   };
 

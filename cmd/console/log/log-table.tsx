@@ -1,18 +1,20 @@
 // A table of transactions, one row each.
 import type { ComponentChildren } from 'preact';
+import { useIsScoped } from '../api/caller.ts';
 import type { ProblemDocument } from '../api/http.ts';
 import type { Transaction } from '../api/ledger.ts';
 import { type AssetOf, useAssets } from '../api/use-assets.ts';
 import { DeclineText, GRANT_CHANGES, type Outcome, verdictOf } from '../transactions/verdict.tsx';
 import { firstPayment } from '../ui/examples.ts';
-import { counted, timeText } from '../ui/format.ts';
+import { counted, countText, timeText } from '../ui/format.ts';
 import { Badge, Empty, Loaded, Table } from '../ui/page.tsx';
 import { Text } from '../ui/text.tsx';
-import { AccountLink, Amount, ForcedBadge, KeyText, OffsetLink, Time, TypeText } from '../ui/values.tsx';
+import { AccountLink, Amount, ForcedBadge, KeyText, OffsetLink, Tags, Time, TypeText } from '../ui/values.tsx';
+import { LOOKBACK } from './use-log.ts';
 
 const PREVIEW_CHARACTERS = 60;
 
-export type LogRow = Outcome & Pick<Transaction, 'timestamp' | 'key' | 'type' | 'balances' | 'deltas' | 'data' | 'assets'>;
+export type LogRow = Outcome & Pick<Transaction, 'timestamp' | 'key' | 'type' | 'balances' | 'deltas' | 'data' | 'assets' | 'tags'>;
 
 interface Props {
   readonly log: { readonly rows: readonly LogRow[] | undefined; readonly problem?: ProblemDocument | undefined };
@@ -26,16 +28,11 @@ export function LogTable({ log, partition, empty }: Props) {
     (log.rows ?? []).map(assetGroup),
     log.rows?.map(({ assets }) => assets),
   );
-  const noRows = empty ?? (
-    <Empty title="No transactions yet" command={firstPayment(partition)}>
-      Open two accounts and make a payment. It will appear here immediately.
-    </Empty>
-  );
   return (
     <Loaded resource={{ value: log.rows, problem: log.problem }}>
       {(rows) =>
         rows.length === 0 ? (
-          noRows
+          (empty ?? <NoTransactions partition={partition} />)
         ) : (
           <div class="log stacked">
             <Table label="Transactions" columns={['Offset', 'Time (UTC)', 'Key', 'Type', 'Outcome', 'Summary', '>Amount']}>
@@ -47,6 +44,20 @@ export function LogTable({ log, partition, empty }: Props) {
         )
       }
     </Loaded>
+  );
+}
+
+function NoTransactions({ partition }: Pick<Props, 'partition'>) {
+  if (useIsScoped())
+    return (
+      <Empty title="No recent transactions">
+        Your grant covers none of the last {countText(LOOKBACK)} transactions. New ones will appear here, and the search finds older ones.
+      </Empty>
+    );
+  return (
+    <Empty title="No transactions yet" command={firstPayment(partition)}>
+      Open two accounts and make a payment. It will appear here immediately.
+    </Empty>
   );
 }
 
@@ -79,17 +90,19 @@ function assetGroup(row: LogRow): string[] {
 function Row({ transaction, assetOf }: { readonly transaction: LogRow; readonly assetOf: AssetOf }) {
   const { tone, title } = verdictOf(transaction);
   const movement = mainMovement(transaction);
+  const { key, tags = {}, partition } = transaction;
+  // The tags that a grant reveals are the only reference of a transaction whose key is hidden.
+  const reference =
+    key === undefined && Object.keys(tags).length > 0 ? <Tags tags={tags} partition={partition} /> : <KeyText value={key} />;
   return (
     <tr>
       <td>
-        <OffsetLink offset={transaction.offset} partition={transaction.partition} />
+        <OffsetLink offset={transaction.offset} partition={partition} />
       </td>
       <td class="muted">
         <Time at={transaction.timestamp} />
       </td>
-      <td>
-        <KeyText value={transaction.key} />
-      </td>
+      <td>{reference}</td>
       <td class="muted">
         <TypeText type={transaction.type} />
       </td>

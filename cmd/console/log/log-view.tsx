@@ -1,5 +1,6 @@
 // The live log, with filters and a pause button.
 import { useState } from 'preact/hooks';
+import { useIsScoped } from '../api/caller.ts';
 import { withQuery } from '../api/http.ts';
 import { type FilterField, FilterForm } from '../ui/filter-form.tsx';
 import { countText } from '../ui/format.ts';
@@ -9,15 +10,20 @@ import { LogTable } from './log-table.tsx';
 import { LOOKBACK, type Log, useLog } from './use-log.ts';
 
 const ROWS_MAX = 100;
-const FIELDS: readonly FilterField[] = [
+const SCOPED_FIELDS: readonly FilterField[] = [
   { name: 'account', label: 'Account' },
   { name: 'type', label: 'Type' },
+];
+const FIELDS: readonly FilterField[] = [
+  ...SCOPED_FIELDS,
   { name: 'lockPrefix', label: 'Lock prefix' },
   { name: 'header', label: 'Header' },
 ];
 
 export function LogView({ route: { partition, query }, committed }: { readonly route: Route; readonly committed: number | undefined }) {
-  const values = Object.fromEntries(FIELDS.map(({ name }) => [name, query.getAll(name)]));
+  const isScoped = useIsScoped();
+  const fields = isScoped ? SCOPED_FIELDS : FIELDS;
+  const values = Object.fromEntries(fields.map(({ name }) => [name, query.getAll(name)]));
   // The table shows built-in types without their prefix, so the filter accepts that form too.
   const type = query
     .getAll('type')
@@ -28,6 +34,7 @@ export function LogView({ route: { partition, query }, committed }: { readonly r
   const [pausedStream, setPausedStream] = useState<string>();
   const isPaused = pausedStream === stream;
   const log = useLog({ partition, committed, filter: { ...values, type }, rowsMax: ROWS_MAX, isPaused });
+  const selection = filter !== '' ? 'match' : isScoped ? 'your grant covers' : undefined;
   const noMatch = (
     <Empty title="No matching transactions">
       None of the last {countText(LOOKBACK)} transactions matches, and new matches will appear here. Accounts and types must match exactly.
@@ -46,13 +53,14 @@ export function LogView({ route: { partition, query }, committed }: { readonly r
       </PageHeading>
       <section class="card">
         <div class="card-heading">
-          <FilterForm fields={FIELDS} query={query} linkFor={(next) => linkTo('log', { ...next, partition })} />
+          <FilterForm fields={fields} query={query} linkFor={(next) => linkTo('log', { ...next, partition })} />
         </div>
         <LogTable log={log} partition={partition} empty={filter === '' ? undefined : noMatch} />
       </section>
       <p class="footnote">
-        Shows the newest {ROWS_MAX} transactions{filter !== '' && ` that match, starting with the last ${countText(LOOKBACK)} of the log`}.
-        To find an older one, search for its key, tag or offset.
+        Shows the newest {ROWS_MAX} transactions
+        {selection !== undefined && ` that ${selection}, starting with the last ${countText(LOOKBACK)} of the log`}. To find an older one,
+        search for its key, tag or offset.
       </p>
     </>
   );

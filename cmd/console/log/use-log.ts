@@ -1,12 +1,16 @@
 // Follows the end of a partition's log, and resumes after a failure or a pause. Memory and rendering are bounded at any
 // rate of transactions: only the newest events are kept, and they are parsed only when they are displayed.
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useIsScoped } from '../api/caller.ts';
 import { ApiError, isTransient, type Parameters, type ProblemDocument, problemOf, request, withQuery } from '../api/http.ts';
 import type { Transaction } from '../api/ledger.ts';
 import { retryDelayMs } from '../api/use-resource.ts';
 
 const RENDER_INTERVAL_MS = 400;
-/** A filter starts this many transactions before the end. An unfiltered view that is further behind skips ahead. */
+/**
+ * The stream of a filter or a scoped user starts this many transactions before the end. Any other view that is further
+ * behind skips ahead.
+ */
 export const LOOKBACK = 10_000;
 
 export interface LogOptions {
@@ -27,6 +31,7 @@ export interface Log {
 /** The state of one filter's stream, which outlives its connections. */
 interface Feed {
   options: LogOptions;
+  readonly isScoped: boolean;
   log: Log;
   /** The events that are not displayed yet, oldest first. */
   pending: string[];
@@ -48,7 +53,8 @@ export function useLog(options: LogOptions): Log {
   const seen = useRef({ committed: 0, replacements: 0 }).current;
   if ((options.committed ?? seen.committed) < seen.committed) seen.replacements++;
   seen.committed = options.committed ?? seen.committed;
-  const feed = useMemo(() => newFeed(options), [withQuery(String(options.partition), options.filter), seen.replacements]);
+  const isScoped = useIsScoped();
+  const feed = useMemo(() => newFeed(options, { isScoped }), [withQuery(String(options.partition), options.filter), seen.replacements]);
   feed.options = options;
   const [, setRendered] = useState(feed.log);
   // A browser has six connections to a host, so hidden tabs must not keep theirs.
@@ -66,9 +72,9 @@ export function useLog(options: LogOptions): Log {
   return feed.log;
 }
 
-function newFeed(options: LogOptions): Feed {
+function newFeed(options: LogOptions, { isScoped }: Pick<Feed, 'isScoped'>): Feed {
   const log = { rows: undefined, problem: undefined };
-  return { options, log, pending: [], lastEventId: undefined, firstOffset: 1, isConnected: false, problem: undefined };
+  return { options, isScoped, log, pending: [], lastEventId: undefined, firstOffset: 1, isConnected: false, problem: undefined };
 }
 
 function flush(feed: Feed): Log {
@@ -110,11 +116,12 @@ async function follow(feed: Feed, signal: AbortSignal): Promise<void> {
 
 async function connect(feed: Feed, signal: AbortSignal): Promise<Response> {
   const { partition, committed = 0, filter, rowsMax } = feed.options;
-  const isFiltered = withQuery('', filter) !== '';
+  const isFiltered = feed.isScoped || withQuery('', filter) !== '';
   const isFarBehind = !isFiltered && committed - (feed.log.rows?.[0]?.offset ?? 0) > LOOKBACK;
   const lastEventId = isFarBehind ? undefined : feed.lastEventId;
   const from = Math.max(feed.firstOffset, committed + 1 - (isFiltered ? LOOKBACK : rowsMax));
-  const path = withQuery('v1/log/events', { partition, from, ...filter });
+  // A scoped user may be unable to look up the asset of either account.
+  const path = withQuery('v1/log/events', { partition, from, ...filter, assets: feed.isScoped || undefined });
   const response = await request(path, signal, lastEventId === undefined ? {} : { 'Last-Event-ID': lastEventId });
   // Rows from before a skip would hide the gap.
   if (lastEventId === undefined) Object.assign(feed, { lastEventId, pending: [], log: { ...feed.log, rows: undefined } });

@@ -127,8 +127,8 @@ function Refused() {
         {REFUSED.text} Only what your grant covers was searched, and nothing there matches.
       </Verdict>
       <p class="card-body muted">
-        <strong>Do not pay again under a new key.</strong> You can look up only keys with your key prefix, in partitions where you have a
-        grant. Check the statement of an account that you can read, or ask a user with the role <code>reader</code> to search.
+        <strong>Do not pay again under a new key.</strong> You can look up only the keys that your grant covers, in partitions where you
+        have a grant. Check the statement of an account that you can read, or ask a user with the role <code>reader</code> to search.
       </p>
     </section>
   );

@@ -21,10 +21,10 @@ interface ReadOptions {
 
 /** Converts a result of a search to the form in which the log has it. */
 export function asLogged(found: AccountTransaction, partition: number): Transaction & Outcome {
-  return { ...found, ...outcomeDetails(found), partition, isVoid: found.status !== 'committed', header: 0, seen: undefined, locks: [] };
+  return { ...found, ...outcomeDetails(found), partition, isVoid: found.status !== 'committed', seen: undefined };
 }
 
-/** A scoped user cannot read the log, but can search a range of one offset. */
+/** A scoped user cannot get a transaction by its offset, but can search a range of one offset. */
 async function readVisible(offset: number | string, { partition, signal }: ReadOptions): Promise<Transaction & Outcome> {
   const search = { partition, since: offset, until: Number(offset) + 1, declined: true };
   const [found] = (await getJson<List<AccountTransaction>>(withQuery('v1/account-transactions', search), signal)).items;
@@ -44,7 +44,8 @@ export async function readTransaction(offset: number | string, options: ReadOpti
       getJson<AccountTransaction>(withQuery('v1/account-transactions/-', { ...keyParameter(known), partition }), signal);
     const found = isScoped || key === undefined ? undefined : await readByKey(key).catch(ignoring('NOT_FINALIZED', 'KEY_EXPIRED'));
     const ids = [...new Set(holds.flatMap(({ id }) => id ?? []))].slice(0, READ_HOLDS_MAX);
-    const readHold = (id: string) => getJson<HoldDetails>(holdPath(id, partition), signal).catch(ignoring('NOT_FINALIZED', 'COMPACTED'));
+    const unreadable = ignoring('NOT_FINALIZED', 'COMPACTED', ...(isScoped ? ['FORBIDDEN'] : []));
+    const readHold = (id: string) => getJson<HoldDetails>(holdPath(id, partition), signal).catch(unreadable);
     const presentHolds = (await Promise.all(ids.map(readHold))).filter((hold) => hold !== undefined);
     // The gateway also looks up a key without its outer spaces, which can belong to another transaction.
     return { transaction: { ...transaction, ...(found?.offset === transaction.offset && outcomeDetails(found)), presentHolds } };

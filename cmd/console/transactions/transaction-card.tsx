@@ -26,7 +26,7 @@ interface Props {
 }
 
 export function TransactionCard({ transaction }: Props) {
-  const { partition, offset, place, legs = [], holds = [], balances = {}, locks, deltas = [], attempted } = transaction;
+  const { partition, offset, place, legs = [], holds = [], balances = {}, locks = [], deltas = [], attempted } = transaction;
   const [rowsMax, setRowsMax] = useState(ROWS_STEP);
   const ids = Object.keys(balances);
   const assetOf = useAssets(
@@ -144,7 +144,7 @@ function Content({ transaction, rowsMax }: Props & { readonly rowsMax: number })
       <Part
         title="Locks"
         columns={['Name', 'Mode']}
-        rows={transaction.locks.slice(0, rowsMax).map((lock) => [<Text value={bytesText(lock, 'name')} />, lock.mode])}
+        rows={(transaction.locks ?? []).slice(0, rowsMax).map((lock) => [<Text value={bytesText(lock, 'name')} />, lock.mode])}
       />
       {data !== '' && (
         <div class="part">
@@ -169,7 +169,7 @@ function Details({ transaction }: Props) {
     type,
     offset,
     partition,
-    header,
+    header = 0,
     seen,
     declined,
     place,

@@ -28,7 +28,7 @@ export function TransactionView({
   );
   return (
     <>
-      <PageHeading title={`Transaction ${id}`} above={isScoped ? undefined : <a href={linkTo('log', { partition })}>Log</a>}>
+      <PageHeading title={`Transaction ${id}`} above={<a href={linkTo('log', { partition })}>Log</a>}>
         <div class="actions">
           {!isScoped && offset > 1 && neighbour(offset - 1, 'Previous')}
           {!isScoped && offset < (committed ?? 0) && neighbour(offset + 1, 'Next')}

@@ -1,6 +1,7 @@
 // The building blocks of every view: heading, card, badge, list of facts, and the loading, empty and error states.
 import type { ComponentChildren } from 'preact';
 import { useEffect } from 'preact/hooks';
+import { useIsScoped } from '../api/caller.ts';
 import { isTransient, type ProblemDocument } from '../api/http.ts';
 import type { Resource } from '../api/use-resource.ts';
 import { Text, visibleText } from './text.tsx';
@@ -118,7 +119,15 @@ export function Empty({ title, command, children }: Parent & { readonly title: s
 }
 
 export function ProblemNotice({ problem }: { readonly problem: ProblemDocument | undefined }) {
+  const isScoped = useIsScoped();
   if (problem === undefined) return null;
+  // The console does not know the grant, so its links can lead to what the user may not read. That is no failure.
+  if (isScoped && problem.code === 'FORBIDDEN')
+    return (
+      <p class="notice unsure" role="status">
+        <strong>Outside your grant.</strong> <Text value={sentence(problem.detail)} />
+      </p>
+    );
   const advice = [problem.hint ?? '', isTransient(problem) ? 'The console retries automatically' : ''];
   return (
     <div class="notice bad" role="alert">

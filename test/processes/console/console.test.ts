@@ -7,10 +7,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { after, afterEach, before, describe, test } from 'node:test';
+import { after, afterEach, before, describe, type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
-import { Ledgerline, verifyReceipt } from '@ledgerline/client';
+import { type AccountGrantInput, Ledgerline, verifyReceipt } from '@ledgerline/client';
 import { parse } from 'csv-parse/sync';
 import type { Dialog, Download, Locator, Page, Request } from 'playwright-core';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
@@ -541,7 +541,7 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await accounts.hold({ key: 'card:2', from: 'network', to: 'treasury', amount: 70n });
     await open('grants?partition=3');
     await shows(page.getByRole('navigation').getByRole('link'), ['Search', 'Accounts', 'Log', 'Cluster', 'Grants']);
-    await shows(rowsOf('Grants'), ['cards card: wallets:* network network treasury wallets:* None None']);
+    await shows(rowsOf('Grants'), ['cards card: wallets:* network network treasury wallets:* None None None None No limit']);
     assert.deepEqual(await accessibilityViolations(page), []);
     await page.setViewportSize({ width: 360, height: 700 });
     await assertFitsScreen('grants');
@@ -554,14 +554,15 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     const gateway = await startGateway(t, url, { args: ['--tokens', tokens, '--timeout', '60s'] });
     origins.push(gateway.http);
     // A search also tries keys and partitions that the grant does not cover, and a hold may have no readable account.
-    expectedFailures.push(/status of 401/, /status of 403.*\/v1\/(keys|holds|accounts|account-transactions)\b/);
+    expectedFailures.push(/status of 401/, /status of 403.*\/v1\/(keys|holds|accounts|account-transactions|log)\b/);
     await open('?partition=3', gateway.http);
     await page.getByLabel('Token').fill(token);
     await page.keyboard.press('Enter');
-    await shows(page.getByRole('navigation').getByRole('link'), ['Search', 'Accounts']);
+    await shows(page.getByRole('navigation').getByRole('link'), ['Search', 'Accounts', 'Log']);
     await shows(rowsOf('Transactions').locator('td:nth-child(3)'), ['card:2', 'card:1', 'Hidden', 'Hidden', 'Hidden']);
     for (const [fragment, table, rows] of [
       ['?partition=3', 'Transactions', /network → treasury 0.70 SEK/],
+      ['log?partition=3', 'Transactions', /card:2 hold .* Hidden transfer Went through treasury → wallets:ann 50.00 SEK/],
       ['?q=card:1', 'Balances after this transaction', /^wallets:ann 38.00 SEK$/],
       ['?q=order:C-1', 'Transactions', /card:1 transfer Went through/],
       [`transactions/${topUp.offset}?partition=3`, 'Balances after this transaction', /^wallets:ann 50.00 SEK$/],
@@ -583,7 +584,7 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
       ['?q=wallets', 'A lookup of this idempotency key was refused'],
       [`transactions/${granted.offset}?partition=3`, 'Your grant covers no transaction'],
       ['accounts/treasury?partition=3', 'lacks the right `read`'],
-      ['log', 'may not read the whole log'],
+      ['log', 'no grant in partition 1'],
       ['cluster', "may not read the cluster's activity"],
       ['', 'no grant in partition 1'],
     ] as const) {
@@ -591,6 +592,86 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
       await page.getByText(text).waitFor();
       assert.doesNotMatch(String(await page.locator('main').textContent()), /Not found|so far|will then appear/, fragment);
     }
+  });
+
+  /** Sets a grant in partition 3, and signs in with a scoped token of that name. Returns the URL of the gateway. */
+  async function signInScoped(t: TestContext, grant: Omit<AccountGrantInput, 'key'>): Promise<string> {
+    await ledger.accounts({ partition: 3 }).grant({ key: `grant-${grant.name}`, ...grant });
+    const tokens = join(await temporaryDirectory(t), 'tokens.txt');
+    const { out } = await commandInProcess(['gateway', 'token', 'create', grant.name, '--role', 'scoped', '--tokens', tokens]);
+    const gateway = await startGateway(t, url, { args: ['--tokens', tokens, '--timeout', '60s'] });
+    origins.push(gateway.http);
+    expectedFailures.push(/status of 401/, /status of 403.*\/v1\/(keys|holds|accounts|account-transactions)\b/);
+    await open('log?partition=3', gateway.http);
+    await page.getByLabel('Token').fill(out.trim());
+    await page.keyboard.press('Enter');
+    return gateway.http;
+  }
+
+  test('a merchant follows its log, sees the tags that its grant reveals, and is told of a revocation', async (t) => {
+    const accounts = ledger.accounts({ partition: 3 });
+    await accounts.open(['buyers:1', 'merchants:7', 'merchants:8'].map((id) => ({ id, asset: 'DKK/2', min: null })));
+    const pay = (order: string, to: string) =>
+      accounts.transfer({ key: `secret-${order}`, from: 'buyers:1', to, amount: 250n, tags: { order, secret: '1' }, data: 'secret' });
+    await signInScoped(t, { name: 'merchant', read: ['merchants:7'], readTags: ['order'] });
+    const references = rowsOf('Transactions').locator('td:nth-child(3)');
+    await shows(references, ['Hidden']);
+    await shows(page.locator('.filters label'), ['Account', 'Type']);
+    const { offset } = await pay('M-1', 'merchants:7');
+    await pay('M-2', 'merchants:8');
+    await pay('M-3', 'merchants:7');
+    await shows(references, ['order:M-3', 'order:M-1', 'Hidden']);
+    await shows(rowsOf('Transactions').first().locator('td:nth-child(n+6)'), ['buyers:1 → merchants:7', '2.50 DKK']);
+    assert.deepEqual(await accessibilityViolations(page), []);
+    await page.getByRole('link', { name: String(offset), exact: true }).click();
+    await heading('Went through').waitFor();
+    await shows(page.locator('.facts dt'), ['Idempotency key', 'Time', 'Value date', 'Tags', 'Type', 'Offset', 'Partition']);
+    assert.doesNotMatch(String(await page.locator('main').textContent()), /undefined|secret|Locks|Data/);
+    await page.getByRole('link', { name: 'order:M-1' }).click();
+    await shows(references, ['order:M-1']);
+    await page.getByRole('link', { name: 'merchants:7' }).click();
+    await page.getByRole('link', { name: 'Follow in the log' }).click();
+    await shows(references, ['order:M-3', 'order:M-1', 'Hidden']);
+    await accounts.revoke({ key: 'revoke-merchant', name: 'merchant' });
+    await pay('M-4', 'merchants:7');
+    await page.getByText('no grant in partition 3').waitFor();
+    await page.getByText('Disconnected').waitFor();
+    await shows(references, ['order:M-3', 'order:M-1', 'Hidden']);
+  });
+
+  test('a support user with only `readKeys` searches by key, tag and hold, and sees no balance', async (t) => {
+    const accounts = ledger.accounts({ partition: 3 });
+    await accounts.open(['guest', 'hotel'].map((id) => ({ id, asset: 'CHF/2', min: id === 'guest' ? -77_000n : 0n })));
+    const base = await signInScoped(t, { name: 'helpdesk', readKeys: ['pay:'] });
+    await page.getByText('No recent transactions').waitFor();
+    const stay = { from: 'guest', to: 'hotel', tags: { booking: 'B-1' } };
+    await accounts.transfer({ key: 'secret-stay', ...stay, amount: 31_100n });
+    await accounts.transfer({ key: 'pay:1', ...stay, amount: 1250n, data: 'room 12' });
+    await accounts.hold({ key: 'pay:2', ...stay, amount: 900n });
+    await assert.rejects(accounts.transfer({ key: 'pay:3', ...stay, amount: 99_900n }), { code: 'DECLINED' });
+    await shows(rowsOf('Transactions').locator('td:nth-child(3)'), ['pay:3', 'pay:2', 'pay:1']);
+    for (const [fragment, expected] of [
+      ['log?partition=3', /pay:1 transfer Went through guest → hotel 12.50 CHF/],
+      ['?q=pay:1', /Went through 12.50 CHF moved from guest to hotel.* room 12 .*booking:B-1/],
+      ['?q=pay:3', /Declined guest had insufficient funds.* guest hotel 99,900 units/],
+      ['?q=booking:B-1', /pay:3 .* pay:2 .* pay:1 transfer Went through guest → hotel 12.50 CHF$/],
+      ['?q=pay:2', /Hold placed 9.00 CHF was reserved.* The hold with this id.* Reserved 9.00 CHF/],
+      ['holds/pay:2?partition=3', /Reserved 9.00 CHF .* Placed 9.00 CHF$/],
+      ['accounts?partition=3', /No readable accounts/],
+      ['accounts/guest?partition=3', /^Accounts guest Outside your grant\. .*lacks the right `read`/],
+    ] as const) {
+      await page.goto(`${base}/#/${fragment}`);
+      let text = '';
+      await until(fragment, async () => {
+        text = (await page.locator('main').allInnerTexts()).join('').replace(/\s+/g, ' ').trim();
+        return expected.test(text);
+      }).catch(() => assert.match(text, expected));
+      await shows(page.locator('.loading, [role=alert]'), []);
+      assert.doesNotMatch(text, /undefined|secret|Hidden|Balances|311/, fragment);
+    }
+    assert.deepEqual(await accessibilityViolations(page), []);
+    await open('grants?partition=3');
+    await shows(rowsOf('Grants').last(), ['helpdesk None None None None None None None pay: No limit']);
   });
 
   test('a list shows the largest leg of a payment with a fee and a reward in another asset', async () => {
