@@ -50,7 +50,7 @@ describe('what unit tests catch', { concurrency: 2 }, () => {
     test(`${bug.name}: ${bug.story}`, async () => {
       const [, file = '', fails = ''] = /^(.*?): (.*)$/.exec(bug.unit) ?? [];
       // The certificate tests also need the CLI.
-      const copied = file.startsWith('unit/') ? ['cmd', `test/${file.split('/').slice(0, 2).join('/')}`] : [];
+      const copied = file.startsWith('unit/') ? ['cmd', `test/${file.split('/').slice(0, 2).join('/')}`] : ['cmd', 'test/conformance'];
       const lines = await withBug(bug, { copied }, (root) => runTests(`${root}test/${file}.test.js`, fails));
       const failed = lines.flatMap((line) => /^\s*not ok \d+ - (.*)$/.exec(line)?.[1] ?? []);
       assert.ok(failed.includes(fails), `the named test did not fail; these did: ${failed.join('; ')}`);

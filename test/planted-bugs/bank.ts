@@ -1,7 +1,14 @@
 // The bug bank: every planted bug, with the checkers that must detect it. Each suite selects its bugs from this list,
 // so a bug's entry also shows which checkers do not cover it.
 
-import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_GRANTS_SEED, FIRST_KEY_RUNS_SEED } from '../simulation/plan.ts';
+import {
+  FIRST_ACCOUNTS_SEED,
+  FIRST_ARCHIVE_SEED,
+  FIRST_CARDS_SEED,
+  FIRST_GRANTS_SEED,
+  FIRST_KEY_RUNS_SEED,
+  FIRST_SCOPED_TAILS_SEED,
+} from '../simulation/plan.ts';
 import { ACCOUNT_BUGS } from './account-bugs.ts';
 import { ARCHIVE_LOSS_BUGS } from './archive-loss-bugs.ts';
 import { ARCHIVER_BUGS } from './archiver-bugs.ts';
@@ -18,6 +25,7 @@ import { LOG_BUGS } from './log-bugs.ts';
 import { NODE_BUGS } from './node-bugs.ts';
 import { RAFT_BUGS } from './raft-bugs.ts';
 import { SCOPED_READ_BUGS } from './scoped-read-bugs.ts';
+import { SCOPED_TAIL_BUGS } from './scoped-tail-bugs.ts';
 import { SDK_BUGS } from './sdk-bugs.ts';
 import { SITE_LOSS_BUGS } from './site-loss-bugs.ts';
 
@@ -43,6 +51,7 @@ export const BANK: readonly PlantedBug[] = [
   GRANT_BUGS,
   SCOPED_READ_BUGS,
   GROUP_BUGS,
+  SCOPED_TAIL_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** Whether each suite plants all of its bugs, instead of the sample of `make test-all`. */
@@ -51,6 +60,7 @@ export const isWholeBank = process.env.BANK === 'all';
 /** The seed from which the simulator searches for this bug. */
 export function firstSeedOf({ name }: PlantedBug): number {
   if (name in CARD_BUGS) return FIRST_CARDS_SEED;
+  if (name in SCOPED_TAIL_BUGS) return FIRST_SCOPED_TAILS_SEED;
   if (name in GRANT_BUGS) return FIRST_GRANTS_SEED;
   // These seeds send the most groups, and have a key index that screens keys.
   if (name in GROUP_BUGS) return FIRST_KEY_RUNS_SEED;

@@ -1,6 +1,6 @@
 // Plants a bug in a private copy of the built code, which includes the checkers. Unchanged files are hard links to the
 // build, and must not be written. Each test run plants many bugs, and copying would cost ten times as much.
-import { linkSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { linkSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
@@ -13,6 +13,8 @@ import type { Bug, Change } from './bug.ts';
 const BUILD = fileURLToPath(new URL('../../', import.meta.url));
 /** The copies are inside the project, so that packages resolve. */
 const COPIES = fileURLToPath(new URL('../../../build-bank/', import.meta.url));
+/** The SDK is built into its own package, next to the root of the build. */
+const SDK = '../client-sdk/';
 const COPIED = ['cmd/shared', 'consensus', 'log', 'rpc', 'test/simulation', 'test/support'];
 
 /** The core's own assertions would stop a node before the checker under test could see the bug. */
@@ -55,7 +57,9 @@ export interface Planting {
 export async function withBug<T>(bug: PlantedBug, planting: Planting, run: (root: string) => Promise<T>): Promise<T> {
   const { copied = [], hasAssertions = true } = planting;
   const files = filesWith(hasAssertions ? bug : { ...bug, also: [...(bug.also ?? []), NO_ASSERTIONS] });
-  return withDirectory(bug, (root) => {
+  return withDirectory(bug, (directory) => {
+    const isInSdk = [...files.keys()].some((file) => file.startsWith(SDK));
+    const root = isInSdk ? linkProject(directory) : directory;
     const parts = [...COPIED, ...copied];
     for (const part of parts.filter((inner) => !parts.some((outer) => inner.startsWith(`${outer}/`))))
       linkFolder(`${BUILD}${part}`, `${root}${part}`);
@@ -121,6 +125,15 @@ async function withDirectory<T>({ name }: PlantedBug, run: (root: string) => Pro
   } finally {
     rmSync(root, { recursive: true, force: true });
   }
+}
+
+/** Makes the directory a project whose imports resolve to its own copy of the SDK. Returns the root of its build. */
+function linkProject(directory: string): string {
+  for (const folder of ['client-sdk/dist', 'client-sdk/gen', 'rpc/gen']) linkFolder(`${BUILD}../${folder}`, `${directory}${folder}`);
+  for (const file of ['package.json', 'client-sdk/package.json']) linkSync(`${BUILD}../${file}`, `${directory}${file}`);
+  mkdirSync(`${directory}node_modules/@ledgerline`, { recursive: true });
+  symlinkSync(`${directory}client-sdk`, `${directory}node_modules/@ledgerline/client`);
+  return `${directory}build/`;
 }
 
 function linkFolder(from: string, to: string): void {

@@ -1,0 +1,164 @@
+// Planted bugs of the tails, views and consumers of a scoped caller, and of the conditions that any tail can have.
+import type { Bug } from './bug.ts';
+
+const LOG = 'consensus/node/accounts/scoped-log.js';
+const SELECTION = 'rpc/clients/scoped-selection.js';
+const HANDLER = 'rpc/clients/tail-handler.js';
+const FILTER = '../client-sdk/dist/protocol/filter.js';
+const SDK = '../client-sdk/dist/src';
+
+const NODE = 'unit/rpc/clients/scoped-tails';
+const SUITE = 'conformance/memory-ledger';
+const AS_A_SEARCH = `${NODE}: a scoped tail has the transactions that a search shows, and its own declines, without digests`;
+const CONDITIONS = `${NODE}: \`callers\`, \`accountPrefixes\` and \`declined\` are further conditions of a filter`;
+const CONSUMER_KEY = `${SUITE}: outside its key prefix, the idempotency key of a scoped consumer hashes the position`;
+
+export const SCOPED_TAIL_BUGS = {
+  'tail-keeps-its-first-grant': {
+    story: 'A stream keeps the rights with which it opened, after a narrower grant or a revocation.',
+    file: LOG,
+    find: 'const grant = ledger.accounts.grants.get(scope);',
+    replace: 'const grant = this.#allowing ?? ledger.accounts.grants.get(scope);',
+    simulator: ['grants'],
+  },
+  'tail-skips-the-commit-index': {
+    story: 'A node that has missed a revocation serves a new stream under the old grant.',
+    file: 'consensus/node/accounts/account-reads.js',
+    find: '(await this.#applyCommitted(options.timeoutMs)) ?? new GrantedLog',
+    replace: 'new GrantedLog',
+    simulator: ['grants'],
+  },
+  'tail-sends-foreign-transactions': {
+    story: 'A scoped tail sends the key, data, locks and deltas of a foreign transaction.',
+    file: LOG,
+    find: 'transaction: visible.transaction,',
+    replace: 'transaction: row.transaction,',
+    simulator: ['grants'],
+  },
+  'tail-sends-hidden-legs': {
+    story: 'A scoped tail sends the whole outcome of each visible transaction.',
+    file: LOG,
+    find: 'outcome: visible.outcome,',
+    replace: 'outcome: row.outcome,',
+    unit: AS_A_SEARCH,
+  },
+  'tail-omits-own-declines': {
+    story: "A scoped tail omits the caller's own declines.",
+    file: LOG,
+    find: 'if (visible === undefined)',
+    replace: 'if (visible === undefined || row.isVoid)',
+    unit: AS_A_SEARCH,
+  },
+  'tail-sends-digests': {
+    story: 'A scoped tail sends chain digests, which confirm a guessed transaction.',
+    file: SELECTION,
+    find: 'digest: ZERO_DIGEST,',
+    replace: 'digest: entry.digest,',
+    unit: AS_A_SEARCH,
+  },
+  'scoped-tail-shares-messages': {
+    story: 'A scoped tail without a filter gets the messages that readers share.',
+    file: HANDLER,
+    find: 'if (this.#selection === undefined && !this.#omitData',
+    replace: 'if ((this.#selection === undefined || this.#selection instanceof ScopedSelection) && !this.#omitData',
+    unit: `${NODE}: live tails with different rights at the same position each get their own messages`,
+  },
+  'filter-tests-hidden-fields': {
+    story: 'A filter matches by the tags, caller and accounts that the grant hides.',
+    file: LOG,
+    find: 'decodeOutcome: () => visible.fields',
+    replace: 'decodeOutcome: () => row.decodeOutcome()',
+    unit: 'unit/rpc/clients/scoped-selection: histories that differ only in hidden values give the same bytes under every filter, seed 1',
+  },
+  'hidden-entries-report-no-progress': {
+    story: 'A scoped tail reports no position past the entries that it hides.',
+    file: SELECTION,
+    find: 'return this.#selection.takeUnreported();',
+    replace: 'return this.#selection.takeUnreported().slice(1);',
+    simulator: ['offsets'],
+  },
+  'tail-skips-a-partition-without-a-grant': {
+    story: 'A partition without a grant appears to have no visible transactions.',
+    file: LOG,
+    find: 'return noGrant(scope, partition);',
+    replace: "return { kind: 'grant', keyPrefix: '', visibleRows: () => NO_ROWS };",
+    simulator: ['grants'],
+  },
+  'filter-accounts-checked-once': {
+    story: 'A stream passes the payments of an account in its filter that has become unreadable.',
+    file: LOG,
+    find: 'grant === this.#allowing ?',
+    replace: 'this.#allowing !== undefined ?',
+    simulator: ['grants'],
+  },
+  'tail-limit-exceeded': {
+    story: 'A node exceeds its limit on scoped streams.',
+    file: 'rpc/clients/scoped-tails.js',
+    find: '>= SCOPED_TAILS_MAX)',
+    replace: '> SCOPED_TAILS_MAX)',
+    unit: `${NODE}: a node limits the scoped tails of all callers together, and pauses longer as their number grows`,
+  },
+  'assets-omit-holds': {
+    story: '`assets` lacks the accounts of holds.',
+    file: 'rpc/clients/tail-selection.js',
+    find: '[...legs, ...holds]',
+    replace: 'legs',
+    unit: `${NODE}: \`assets\` adds the assets of the visible legs and holds, for any role`,
+  },
+  'callers-ignored': {
+    story: 'A node ignores the condition `callers`.',
+    file: FILTER,
+    find: 'if (callers.size > 0 &&',
+    replace: 'if (callers.size < 0 &&',
+    unit: CONDITIONS,
+  },
+  'account-prefixes-ignored': {
+    story: 'A node ignores the condition `accountPrefixes`.',
+    file: FILTER,
+    find: '(prefixes.length > 0 && !touched.some(hasPrefix))',
+    replace: 'false',
+    unit: CONDITIONS,
+  },
+  'decline-matches-by-default': {
+    story: 'A decline matches by its attempted leg without `declined`.',
+    file: FILTER,
+    find: 'filter.declined && outcome.decline !== undefined ?',
+    replace: 'outcome.decline !== undefined ?',
+    unit: CONDITIONS,
+  },
+  'consumer-key-confirms-a-guess': {
+    story: 'Under `readKeys`, the idempotency key of a consumer hashes a key outside its prefix.',
+    file: `${SDK}/read/scoped-transaction.js`,
+    find: ' || OUTSIDE_PREFIX in transaction',
+    replace: '',
+    unit: CONSUMER_KEY,
+  },
+  'consumer-key-omits-the-timestamp': {
+    story: 'After a restore, another payment at the same offset has the same idempotency key.',
+    file: `${SDK}/read/committed-transaction.js`,
+    find: ['/$', '{timestamp}`'].join(''),
+    replace: '`',
+    unit: CONSUMER_KEY,
+  },
+  'scoped-cursor-of-any-cluster': {
+    story: 'A scoped cursor is accepted by another cluster.',
+    file: `${SDK}/read/history-mark.js`,
+    find: 'if (isOfCluster(mark, cluster))',
+    replace: 'if (cluster !== undefined)',
+    unit: 'unit/client-sdk/read/scoped-tail: in another cluster with the same history, a scoped view and consumer stop with OTHER_HISTORY',
+  },
+  'new-grant-fields-need-no-finalize': {
+    story: 'A grant with the fields of cluster format 4 commits in format 3, whose nodes would ignore them.',
+    file: 'consensus/node/clients/admission.js',
+    find: 'const format = requiredFormat(submission.accounts);',
+    replace: 'const format = Math.min(3, requiredFormat(submission.accounts));',
+    simulator: ['accounts'],
+  },
+  'write-rights-without-a-prefix': {
+    story: 'A grant without a key prefix is accepted with `debit`.',
+    file: '../client-sdk/dist/protocol/account-operations.js',
+    find: "write !== undefined && values.keyPrefix === ''",
+    replace: 'false',
+    unit: 'unit/consensus/accounts/grant-fields: the SDK and a node reject the same invalid grants',
+  },
+} satisfies Record<string, Bug>;
