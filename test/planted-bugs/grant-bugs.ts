@@ -335,8 +335,8 @@ export const GRANT_BUGS = {
   'grant-is-not-replaced': {
     story: 'A second grant of one name is ignored when it is applied.',
     file: 'consensus/accounts/account-book.js',
-    find: 'this.grants.set(posting.grant.name, new Grant(posting.grant));',
-    replace: 'if (!this.grants.has(posting.grant.name)) this.grants.set(posting.grant.name, new Grant(posting.grant));',
+    find: 'this.grants.set(fields.name, new Grant(fields));',
+    replace: 'if (!this.grants.has(fields.name)) this.grants.set(fields.name, new Grant(fields));',
     unit: MODEL,
   },
   'revocation-not-applied': {
