@@ -28,6 +28,20 @@ export const SCOPED_TAIL_BUGS = {
     replace: 'new GrantedLog',
     simulator: ['grants'],
   },
+  'blocked-tail-outlives-its-grant': {
+    story: 'The grant is checked only when entries are sent, so a revocation does not end a blocked stream.',
+    file: HANDLER,
+    find: 'this.#selection instanceof ScopedSelection ? this.#selection.check() : undefined',
+    replace: 'undefined',
+    unit: `${NODE}: a revocation ends a tail that is blocked by backpressure`,
+  },
+  'earlier-clients-get-scoped-tails': {
+    story: 'A client that derives one id for all hidden keys is served a scoped tail.',
+    file: HANDLER,
+    find: 'if (protocol < PROTOCOL_FOLLOW)',
+    replace: 'if (protocol < 0)',
+    unit: `${NODE}: a tail without a grant, with an unreadable account or of an earlier protocol is refused and audited`,
+  },
   'tail-sends-foreign-transactions': {
     story: 'A scoped tail sends the key, data, locks and deltas of a foreign transaction.',
     file: LOG,

@@ -3,10 +3,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { worldOf } from '../../../support/account-cluster.ts';
 import { collect } from '../../../support/account-journal.ts';
+import { needs } from '../../../support/prerequisites.ts';
 import { releasedVersion } from '../../../support/released.ts';
 import { portOf } from '../../../support/scoped-streams.ts';
 
-test('the scoped tail of a released client stays FORBIDDEN, although its grant allows a search', async (t) => {
+test('the scoped tail of a released client stays FORBIDDEN, although its grant allows a search', {
+  skip: needs('the release history'),
+}, async (t) => {
   const { Ledgerline } = await releasedVersion('f47f8a6');
   const { leader, accounts, run, pay } = await worldOf(t);
   await run(accounts.grant({ key: 'grant', name: 'shop', keyPrefix: 'shop:', read: ['b'] }));

@@ -4,6 +4,7 @@ import { type TestContext, test } from 'node:test';
 import * as sdk from '@ledgerline/client/internal';
 import type { PartitionService } from '../../../../consensus/ports/service.ts';
 import { CALLER_SCOPED_TAILS_MAX, SCOPED_TAILS_MAX } from '../../../../consensus/vocabulary/limits.ts';
+import { BoundedWriter } from '../../../../rpc/bounded-stream.ts';
 import { ScopedTails } from '../../../../rpc/clients/scoped-tails.ts';
 import { worldOf } from '../../../support/account-cluster.ts';
 import { collect } from '../../../support/account-journal.ts';
@@ -100,7 +101,7 @@ test('a tail without a grant, with an unreadable account or of an earlier protoc
   // No finalization is needed for the refusal, or for the tail below.
   cluster.clusterFormat = () => 3;
   for (const [name, request, detail] of cases) {
-    const tail = open(name, request);
+    const tail = open(name, { toOffset: 1, ...request });
     const failure = await run(tail.ended);
     assert.equal(failure?.code, 'FORBIDDEN');
     assert.match(failure.details, detail);
@@ -149,11 +150,19 @@ test('a revocation ends an idle tail, also after a failover', async (t) => {
 test('a revocation ends a tail that is blocked by backpressure', async (t) => {
   const { leader, accounts, run, revoke, wait } = await shopWorld(t);
   const data = new Uint8Array(200_000);
-  for (let at = 0; at < 40; at++) await run(accounts.transfer({ key: `shop:${at}`, from: 'a', to: 'b', amount: 1n, data }));
+  for (let at = 0; at < 120; at++) await run(accounts.transfer({ key: `shop:${at}`, from: 'a', to: 'b', amount: 1n, data }));
   const { open, server } = await portOf(t, leader);
+  const writes = t.mock.method(BoundedWriter.prototype, 'write');
   const tail = open('shop');
   await wait(() => tail.messages.length > 0);
   tail.call.pause();
+  // The log is larger than all buffers, so the stream is blocked once the node stops sending its entries.
+  let last = { count: -1, at: 0 };
+  await wait(() => {
+    const count = writes.mock.calls.filter(({ arguments: [message] }) => message.length > data.length).length;
+    if (count !== last.count) last = { count, at: performance.now() };
+    return performance.now() - last.at > 3 * sdk.HEARTBEAT_MS;
+  });
   const revoked = await revoke();
   await wait(() => server.openStreams().length === 0);
   tail.call.resume();
