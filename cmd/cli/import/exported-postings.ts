@@ -23,17 +23,22 @@ export function exportedFields(record: ImportRecord, file: RowFile): Pick<FileTr
   const row: Row = Object(record.value);
   if (file.origin === 'hledger') return String(row.description).startsWith(REVERSAL_TYPE) ? { losses: [UNLINKED_REVERSAL] } : {};
   const originalIds = reversedIds(record);
-  if (!BASE_POSTING_COLUMNS.every((name) => name in row))
-    return originalIds.length === 0 ? {} : { originalIds, losses: [UNLINKED_REVERSAL] };
-  const losses = ['only postings are imported, without their types, and without holds, grants and the closed period'];
-  const id = String(row.id);
-  if (id !== trimmed(id) || /^(?:generated|base64|offset) \S+$/.test(id))
-    losses.push('keys that are padded or are not text change, so a retry under the original key pays again');
-  if (row.description && !file.columns.has('description')) losses.push('descriptions are dropped without --column description=description');
+  const isExported = BASE_POSTING_COLUMNS.every((name) => name in row);
+  if (!isExported && originalIds.length === 0) return {};
+  const losses = isExported ? lossesOf(row, file) : [];
   const isKeyedById = file.keyFields.map(({ name }) => name).join() === 'id';
   // The link must follow from the row alone, so that the row gives the same request in every file.
   if (originalIds.length === 1 && isKeyedById) return { losses, originalIds, reverses: file.keyPrefix + trimmed(String(originalIds[0])) };
   // The exports of earlier releases show a reversal only by its type.
   if (originalIds.length > 0 || row.type === REVERSAL_TYPE) losses.push(UNLINKED_REVERSAL);
   return { losses, originalIds };
+}
+
+function lossesOf(row: Row, file: RowFile): string[] {
+  const losses = ['only postings are imported, without their types, and without holds, grants and the closed period'];
+  const id = String(row.id);
+  if (id !== trimmed(id) || /^(?:generated|base64|offset) \S+$/.test(id))
+    losses.push('keys that are padded or are not text change, so a retry under the original key pays again');
+  if (row.description && !file.columns.has('description')) losses.push('descriptions are dropped without --column description=description');
+  return losses;
 }

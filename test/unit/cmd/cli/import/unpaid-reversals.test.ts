@@ -108,3 +108,10 @@ test('a reversal that lacks a field which the import ignores still waits for its
   assert.deepEqual(result, { committed: 1, duplicates: 0, reasons: ['UNKNOWN_TRANSFER'], alice: 0n });
   assert.deepEqual(await load(' --force', other, pay, incomplete), { committed: 2, duplicates: 1, reasons: [], alice: 0n });
 });
+
+test('such a reversal refunds nothing if its original was declined in an earlier file', async (context) => {
+  const { pay, refund, load } = await exported(context);
+  assert.deepEqual((await load('', pay)).reasons, ['INSUFFICIENT_FUNDS']);
+  const incomplete = refund.map((row) => JSON.stringify({ ...JSON.parse(row), timestamp: undefined }));
+  assert.deepEqual(await load('', incomplete), { committed: 0, duplicates: 0, reasons: ['UNKNOWN_TRANSFER'], alice: 0n });
+});
