@@ -327,6 +327,21 @@ function handlerTests(on: On): void {
     await grant();
     assert.deepEqual([await one.consumer.retryDeadLetters(), calls], [[], 2]);
   });
+
+  on('a dead letter is kept if the grant has lost a tag of the filter', async (ledger, { url }) => {
+    await using world = await setUp(ledger, url, 'tagless');
+    const { scoped, shop, grant, pay } = world;
+    await pay(shop, { tags: { order: '17' } });
+    let calls = 0;
+    const handle = () => assert.ok(calls++ > 0);
+    await using one = recording(scoped, { tags: { order: '17' }, attempts: 1, onFailure: 'dead-letter', handle });
+    await until(() => calls === 1);
+    await one.consumer.close();
+    await grant({ readTags: [] });
+    assert.match((await one.consumer.retryDeadLetters())[0]?.error ?? '', /restore the grant/);
+    await grant();
+    assert.deepEqual([await one.consumer.retryDeadLetters(), calls], [[], 2]);
+  });
 }
 
 function viewTests(on: On): void {

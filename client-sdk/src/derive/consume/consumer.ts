@@ -13,7 +13,7 @@ import { checkOffset, checkPartition } from '../../input/transaction-input.ts';
 import { positionId, transactionId } from '../../read/committed-transaction.ts';
 import { ignoreCompacted, type LedgerReader } from '../../read/ledger-reader.ts';
 import { idempotencyKeyOf, positionIfHidden, withTags } from '../../read/scoped-transaction.ts';
-import { STORE_HINT } from '../follow-options.ts';
+import { conditionsOf, STORE_HINT } from '../follow-options.ts';
 import { measureLag } from '../lag.ts';
 import { withLease } from '../lease.ts';
 import { StallWatch } from '../stall-watch.ts';
@@ -134,7 +134,10 @@ export class LogConsumer implements Consumer {
     if (transaction !== undefined) {
       const range = { partition, from: offset, to: offset, signal: AbortSignal.timeout(DETAILS_MS) };
       // FORBIDDEN if the grant has lost one of the accounts, whose legs the transaction would now lack.
-      if (accounts !== undefined) for await (const _ of this.#ledger.tail({ ...range, accounts }));
+      const isForeign = transaction.key === undefined;
+      if (accounts !== undefined || isForeign)
+        for await (const match of this.#ledger.tail({ ...range, ...conditionsOf(this.#plan), declined, assets })) return withTags(match);
+      if (isForeign) throw new Error('the grant no longer shows what the filter selects: restore the grant, then retry');
       if (!declined && !assets) return withTags(transaction);
       for await (const detailed of this.#ledger.tail({ ...range, declined, assets })) return withTags(detailed);
     }
