@@ -13,8 +13,8 @@ const consumer = ledger.consume({
   handle: async ({ offset, tags, legs = [] }, { idempotencyKey, signal }) => {
     const cents = legs.filter(({ to }) => to === 'shop').reduce((sum, { amount }) => sum + amount, 0n);
     if (cents === 0n) return;
-    // The receiver also deduplicates by `order`, because the idempotency key can change with a role or a restore.
-    // A payment without an order has only that key, so the receiver should hold it for review.
+    // The idempotency key can change with a role or a restore, so the receiver also marks each order paid only once.
+    // The payer chooses the tag: the receiver must check the amount, and hold any other payment for review.
     const body = JSON.stringify({ offset, order: tags?.order, cents: `${cents}` });
     const headers = { 'content-type': 'application/json', 'idempotency-key': idempotencyKey };
     const response = await fetch(url, { method: 'POST', headers, body, signal });

@@ -72,6 +72,7 @@ export function settle(ledger: Ledger, store: Store<unknown>) {
 
 /** Any caller can write any type and payload. Grants restrict only keys and legs, so these must confirm the payload. */
 function paymentOf({ partition, key, legs = [], data }: CommittedTransaction) {
+  if (key === undefined) throw new Error('the grant hides the key of this transaction: add its prefix to `readKeys`');
   const payload = payloadOf(data);
   const [leg] = legs;
   if (payload === undefined || leg === undefined || legs.length > 1) return undefined;
