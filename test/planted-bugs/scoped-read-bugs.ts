@@ -129,7 +129,7 @@ export const SCOPED_READ_BUGS = {
     unit: MODEL,
   },
   'scoped-caller-tails': {
-    story: 'A scoped caller tails the log and reads the key-value state.',
+    story: 'A scoped caller reads the key-value state.',
     file: ROLES,
     find: "{ role: 'reader', scoped: 'denied' }",
     replace: "{ role: 'reader', scoped: 'free' }",
