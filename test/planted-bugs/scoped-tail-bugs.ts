@@ -175,4 +175,25 @@ export const SCOPED_TAIL_BUGS = {
     replace: 'false',
     unit: 'unit/consensus/accounts/grant-fields: the SDK and a node reject the same invalid grants',
   },
+  'handler-gets-no-tags': {
+    story: 'A handler that reads a tag of an untagged foreign transaction throws, and the consumer stops.',
+    file: `${SDK}/read/scoped-transaction.js`,
+    find: 'Object.assign(transaction, { tags: {} })',
+    replace: 'transaction',
+    unit: `${SUITE}: a handler may read a tag of a foreign transaction that has none`,
+  },
+  'dead-letter-is-retried-in-part': {
+    story: 'After a narrower grant, a dead letter is handled without its tag, and forgotten.',
+    file: `${SDK}/derive/consume/consumer.js`,
+    find: 'const isForeign = transaction.key === undefined;',
+    replace: 'const isForeign = false;',
+    unit: `${SUITE}: a dead letter is kept if the grant has lost a tag of the filter`,
+  },
+  'payload-is-read-before-the-caller': {
+    story: "A consumer does not filter by `callers`, so another caller's invalid payload stops it.",
+    file: `${SDK}/derive/follow-options.js`,
+    find: 'return { types, accounts, accountPrefixes, callers, tags };',
+    replace: 'return { types, accounts, accountPrefixes, tags };',
+    unit: `${SUITE}: \`callers\` and \`accountPrefixes\` are further conditions, and apply before a payload is read`,
+  },
 } satisfies Record<string, Bug>;
