@@ -175,7 +175,7 @@ async function getCommitted(
   for await (const transaction of readFromBeginning(client, plan)) return transaction;
   if (client.signal.aborted) return undefined;
   throw new CommandError(`the grant of this caller covers no transaction at offset ${offset} of partition ${partition}`, {
-    code: 'NOT_FOUND',
+    code: 'FORBIDDEN',
     hint: 'ledgerline tail lists those that it covers',
   });
 }

@@ -195,7 +195,7 @@ test('the commands work for a scoped certificate, and print nothing in place of 
       ...['accounts show network', 'accounts statement network', 'accounts transaction secret-1', 'lookup secret-1', 'resolve secret-9'],
       ...['transfer --key card:9 --from source --to fees --units 1', 'accounts close-period --key card:9 --before 2026-01-01T00:00Z'],
       ...['grants list', 'grants set cards --key-prefix c --debit *', 'grants revoke other', 'grants check cards --read a'],
-      ...['submit x', 'tail', 'get 1', 'state get a', 'snapshot list', 'snapshot now', 'upgrade finalize', 'members remove n1'],
+      ...['submit x', 'get 1', 'state get a', 'snapshot list', 'snapshot now', 'upgrade finalize', 'members remove n1'],
       ...[`backup save ${join(directory, 'backup')}`, `import ${await file('plain.ndjson', '{"id":"card:x"}\n')}`],
     ];
     for (const line of lines) {
@@ -203,6 +203,7 @@ test('the commands work for a scoped certificate, and print nothing in place of 
       assert.equal(code, 1, `${line}: ${out}${err}`);
       assert.match(out + err, /FORBIDDEN/, `${line}: ${out}${err}`);
     }
+    assert.doesNotMatch(await out('tail'), /secret/);
     assert.match(await out('status'), /leader/);
     assert.match((await run('doctor')).out, /OK +leaders/);
   });
