@@ -106,7 +106,7 @@ export function visibleReference(grant: Grant, { key, offset }: TransactionRef):
   return { key: key?.kind === 'named' && grant.readsKey(key.bytes) ? key : undefined, offset };
 }
 
-export function encodeVisible({ outcome }: Pick<Visible, 'outcome'>): Uint8Array {
+export function encodeVisible(outcome: Outcome): Uint8Array {
   writeMovements(writer, outcome);
   writeAnnotations(writer, outcome);
   return writer.take();
@@ -114,7 +114,7 @@ export function encodeVisible({ outcome }: Pick<Visible, 'outcome'>): Uint8Array
 
 /** The encoded outcome for the receipt of a transaction that belongs to the caller. */
 export function visibleOwnOutcome(grant: Grant, outcome: Outcome): Uint8Array {
-  return encodeVisible({ outcome: allowedFields(grant, outcome, true) });
+  return encodeVisible(allowedFields(grant, outcome, true));
 }
 
 /** Like `visibleOwnOutcome`, for a transfer row, whose receipt may have only the balances. */

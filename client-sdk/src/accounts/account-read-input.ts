@@ -24,6 +24,7 @@ import { checkAnnotationNames, checkDateBound, checkTags } from '../input/annota
 import { checkOptions, shown } from '../input/arguments.ts';
 import { checkAsOfSpelling } from '../input/as-of.ts';
 import { ON_SEARCH_END, type ParsedCursor, parseCursor as parseLogCursor, STATEMENT_OFFSET } from '../input/cursor.ts';
+import { checkSwitch } from '../input/filter-input.ts';
 import { checkOffset } from '../input/transaction-input.ts';
 import { checkFields } from '../submit/account-input.ts';
 import type { AccountReadOptions } from './account-read-calls.ts';
@@ -177,11 +178,6 @@ export function checkSearch(options: AccountTransactionsOptions, partition: numb
     reportEnd: onEnd && true,
   } as const;
   return { query, mark, onEnd };
-}
-
-function checkSwitch(value: unknown, what: string): boolean {
-  if (value !== undefined && typeof value !== 'boolean') throw invalid(`${what}: expected true or false, found ${shown(value)}`);
-  return value === true;
 }
 
 export function datedCursorOf(partition: number, { offset, leg, timestamp, effectiveAt = timestamp }: WireStatementLine): string {

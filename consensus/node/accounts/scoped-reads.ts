@@ -105,7 +105,7 @@ export function visibleTransaction(grant: Grant | undefined, posted: Posted): Vi
   if (visible === undefined) return undefined;
   const { isOwn, showsKey, outcome } = visible;
   const transaction = isOwn ? row.transaction : showsKey ? withoutLocksAndDeltas(row.transaction) : onlyType(label.type);
-  return { transaction, outcome: encodeVisible(visible), fields: outcome, isOwn, showsKey };
+  return { transaction, outcome: encodeVisible(outcome), fields: outcome, isOwn, showsKey };
 }
 
 /** Locks and deltas belong to the key-value state, which no grant covers. */

@@ -17,7 +17,7 @@ function foreignBytes(movements: readonly string[]): string {
   const legs = movements.map(([from = '', to = '']) => ({ from: ids.indexOf(from), to: ids.indexOf(to), amount: 5n, isForced: false }));
   const label = { key: { kind: 'named', bytes: Buffer.from('other') }, type: '' } as const;
   const visible = visibleTo(grant, label, { ...emptyOutcome(), accounts, legs, caller: 'other', closedBefore: 1 });
-  return Buffer.from(encodeVisible(visible ?? assert.fail('hidden'))).toString('hex');
+  return Buffer.from(encodeVisible(visible?.outcome ?? assert.fail('hidden'))).toString('hex');
 }
 
 // A hidden first account once made position 0 explicit, and a hidden leg once changed the order of the accounts.
