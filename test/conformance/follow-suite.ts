@@ -76,6 +76,7 @@ export function followTests(on: On): void {
   refusalTests(on);
   consumerTests(on);
   handlerTests(on);
+  changedGrantTests(on);
   viewTests(on);
   optionTests(on);
 }
@@ -341,6 +342,69 @@ function handlerTests(on: On): void {
     assert.match((await one.consumer.retryDeadLetters())[0]?.error ?? '', /restore the grant/);
     await grant();
     assert.deepEqual([await one.consumer.retryDeadLetters(), calls], [[], 2]);
+  });
+}
+
+function changedGrantTests(on: On): void {
+  on('a dead letter is kept while the grant hides a part that its handler had received', async (ledger, { url }) => {
+    await using world = await setUp(ledger, url, 'parts');
+    const { admin, scoped, bank, shop, rival, grant } = world;
+    const wide = { read: [shop, rival], readKeys: ['open/parts'] };
+    await grant(wide);
+    const legs = [shop, rival].map((to) => ({ from: bank, to, amount: 1n }));
+    await admin.transfer({ key: 'split/parts', legs, tags: { order: '17' } });
+    await admin.transfer({ key: 'open/parts', from: bank, to: shop, amount: 1n, data: 'order 18' });
+    const types = ['ledgerline.account.transfer'];
+    for (const [narrower, hidden] of [
+      [{ read: [shop] }, `the account '${rival}'`],
+      [{ readTags: ['card'] }, "the tag 'order'"],
+      [{ readKeys: [] }, "the key 'open/parts'"],
+    ] as const) {
+      let calls = 0;
+      await using one = recording(scoped, { types, attempts: 1, onFailure: 'dead-letter', handle: () => assert.ok(++calls > 2) });
+      await until(() => calls === 2);
+      await one.consumer.close();
+      await grant({ ...wide, ...narrower });
+      const kept = await one.consumer.retryDeadLetters();
+      assert.deepEqual([kept.map(({ error }) => error.includes(hidden)), calls], [[true], 3], hidden);
+      for (const letter of [...kept, ...(await one.consumer.deadLetters())])
+        assert.deepEqual(Object.keys(letter).sort(), ['error', 'idempotencyKey', 'offset', 'partition', 'type']);
+      await grant(wide);
+      assert.deepEqual([await one.consumer.retryDeadLetters(), calls], [[], 4]);
+    }
+  });
+
+  on('a dead letter is retried after the filter of its consumer has changed', async (ledger, { url }) => {
+    await using world = await setUp(ledger, url, 'refiltered');
+    const { scoped, shop, pay } = world;
+    const paid = await pay(shop, { tags: { order: '17' } });
+    const store = memoryStore();
+    let calls = 0;
+    const handle = () => assert.fail(`call ${++calls}`);
+    await using first = recording(scoped, { store, tags: { order: '17' }, attempts: 1, onFailure: 'dead-letter', handle });
+    await until(() => calls === 1);
+    await first.consumer.close();
+    await using second = recording(scoped, { store, tags: { order: '18' } });
+    assert.deepEqual([await second.consumer.retryDeadLetters(), offsetsOf(second.calls)], [[], [paid.offset]]);
+  });
+
+  on('a wider grant does not replay what a consumer has passed, and `moveTo` does', async (ledger, { url }) => {
+    await using world = await setUp(ledger, url, 'replay');
+    const { scoped, shop, rival, from, grant, pay } = world;
+    const [own, passed] = [await pay(shop), await pay(rival)];
+    const store = memoryStore();
+    let isLive = false;
+    await using first = recording(scoped, { store, onState: ({ kind }) => (isLive ||= kind === 'live') });
+    await until(() => isLive);
+    await first.consumer.close();
+    await grant({ read: [shop, rival] });
+    const later = await pay(rival);
+    await using second = recording(scoped, { store });
+    assert.deepEqual(offsetsOf(await second.upTo(later)), [later.offset]);
+    await second.consumer.close();
+    await second.consumer.moveTo({ partition: 1, offset: from });
+    await using third = recording(scoped, { store });
+    assert.deepEqual(offsetsOf(await third.upTo(later)), offsetsOf([own, passed, later]));
   });
 }
 

@@ -185,9 +185,30 @@ export const SCOPED_TAIL_BUGS = {
   'dead-letter-is-retried-in-part': {
     story: 'After a narrower grant, a dead letter is handled without its tag, and forgotten.',
     file: `${SDK}/derive/consume/consumer.js`,
-    find: 'const isForeign = transaction.key === undefined;',
-    replace: 'const isForeign = false;',
+    find: 'if (visible !== undefined)',
+    replace: 'if (false)',
     unit: `${SUITE}: a dead letter is kept if the grant has lost a tag of the filter`,
+  },
+  'dead-letter-is-retried-without-a-leg': {
+    story: 'After a narrower grant, a dead letter is handled without one of its legs, and forgotten.',
+    file: `${SDK}/read/scoped-transaction.js`,
+    find: 'account: Object.keys(balances),',
+    replace: 'account: [],',
+    unit: `${SUITE}: a dead letter is kept while the grant hides a part that its handler had received`,
+  },
+  'wider-grant-replays': {
+    story: 'The checkpoint of a consumer stays before hidden transactions, so a wider grant replays them.',
+    file: `${SDK}/derive/consume/partition-consumer.js`,
+    find: 'this.#checkpointWriter.skipped(this.#pending.checkpoint);',
+    replace: '',
+    unit: `${SUITE}: a wider grant does not replay what a consumer has passed, and \`moveTo\` does`,
+  },
+  'earlier-node-ignores-an-option': {
+    story: 'A tail does not require the protocol of its options, so an earlier node ignores them.',
+    file: `${SDK}/read/tail-stream.js`,
+    find: ', protocolMin: PROTOCOL_FOLLOW }',
+    replace: ' }',
+    unit: 'unit/client-sdk/read/filter: is VERSION_SKEW if every node would ignore one of its options',
   },
   'payload-is-read-before-the-caller': {
     story: "A consumer does not filter by `callers`, so another caller's invalid payload stops it.",

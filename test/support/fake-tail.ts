@@ -41,7 +41,11 @@ function isRefused(node: FakeNode, call: ServerWritableStream<Buffer, Buffer>, f
 export function serveTail(node: FakeNode, call: ServerWritableStream<Buffer, Buffer>): void {
   node.tails++;
   if (node.isSilent) return;
-  const { fromOffset, toOffset, partition, filter, omitData } = decodeTailRequest(call.request);
+  const { hello: client, fromOffset, toOffset, partition, filter, omitData } = decodeTailRequest(call.request);
+  if ((client?.protocolMin ?? 0) > node.cluster.protocol) {
+    refuse(call, { code: 'VERSION_SKEW' });
+    return;
+  }
   // Like a node before 0.3.0, it sends the data anyway.
   if (omitData) node.tailsWithoutData++;
   if (isRefused(node, call, fromOffset)) return;

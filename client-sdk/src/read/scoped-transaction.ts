@@ -8,6 +8,8 @@ import type { TailPage } from '../api/api-tail.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { positionId, type TransactionPosition, transactionId, withOutcome, withoutData, withoutOutcome } from './committed-transaction.ts';
 
+/** Marks a transaction whose key has the caller's key prefix. */
+const INSIDE_PREFIX = Symbol('inside the key prefix');
 /** Marks a transaction whose key is visible, but lacks the caller's key prefix. */
 const OUTSIDE_PREFIX = Symbol('outside the key prefix');
 /** Marks a scoped page. Its value is the timestamp of the page's last offset. */
@@ -32,7 +34,8 @@ export function scopedTransaction(
   }
   const whole = withoutOutcome(reader, where);
   const { key } = whole;
-  if ('named' in key && keyPrefix !== '' && latin1(Buffer.from(key.named)).startsWith(keyPrefix)) return complete(whole);
+  if ('named' in key && keyPrefix !== '' && latin1(Buffer.from(key.named)).startsWith(keyPrefix))
+    return Object.defineProperty(complete(whole), INSIDE_PREFIX, { value: true });
   // `readKeys` does not reveal locks and deltas.
   const { locks: _locks, deltas: _deltas, ...readable } = whole;
   return Object.defineProperty(complete('named' in key ? readable : whole), OUTSIDE_PREFIX, { value: true });
@@ -50,6 +53,44 @@ export function withTags(transaction: CommittedTransaction): CommittedTransactio
 export function idempotencyKeyOf(transaction: CommittedTransaction): string {
   const { key, isVoid } = transaction;
   return key === undefined || isVoid || OUTSIDE_PREFIX in transaction ? positionId(transaction) : transactionId(key);
+}
+
+/**
+ * The names of the parts of a transaction that another grant could hide. Dead letters store them. The legs and holds of
+ * a foreign transaction follow from its readable accounts, which are those with a balance.
+ */
+export interface VisibleParts {
+  readonly account: readonly string[];
+  readonly tag: readonly string[];
+  readonly key: readonly string[];
+  readonly hold: readonly string[];
+}
+
+/** `undefined` unless a scoped caller has read the transaction. */
+export function visiblePartsOf(transaction: CommittedTransaction): VisibleParts | undefined {
+  const isScoped = OUTSIDE_PREFIX in transaction || INSIDE_PREFIX in transaction || transaction.key === undefined;
+  return isScoped ? partsOf(transaction) : undefined;
+}
+
+function partsOf({ key, balances = {}, tags = {}, holds = [], reverses = [] }: CommittedTransaction): VisibleParts {
+  return {
+    account: Object.keys(balances),
+    tag: Object.keys(tags),
+    key: [key, ...reverses.map((original) => original.key)].flatMap((one) => (one === undefined ? [] : String(one))),
+    hold: holds.flatMap(({ id }) => id ?? []),
+  };
+}
+
+/** Throws if the transaction lacks a part that an earlier read of it had. */
+export function checkStillVisible(earlier: VisibleParts, transaction: CommittedTransaction): void {
+  const present = partsOf(transaction);
+  for (const kind of ['key', 'account', 'tag', 'hold'] as const) {
+    const names = new Set(present[kind]);
+    const hidden = earlier[kind].find((name) => !names.has(name));
+    if (hidden === undefined) continue;
+    const right = kind === 'account' ? '`read`' : kind === 'tag' ? '`readTags`' : '`keyPrefix` or `readKeys`';
+    throw new Error(`${right} no longer covers the ${kind} '${hidden}' of this transaction: restore the grant, then retry`);
+  }
 }
 
 export function asScopedPage(page: TailPage, timestamp: number): TailPage {

@@ -1,11 +1,10 @@
 // Stores the checkpoint of one partition while the handler continues. Everything handled during one write is stored by
 // the next, so a slow handler gets a write per transaction and a fast one gets batches.
-import type { DeadLetter } from '../../api/api-derive.ts';
 import type { Store } from '../../api/api-store.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { Timer } from '../../cluster/timer.ts';
 import { ConditionVariable } from '../view/condition-variable.ts';
-import type { Ahead, Checkpoint, ConsumerPosition, ConsumerRecords } from './consumer-records.ts';
+import type { Ahead, Checkpoint, ConsumerPosition, ConsumerRecords, StoredDeadLetter } from './consumer-records.ts';
 
 /** Handlers wait once this many transactions are handled but not stored. A crash redelivers them. */
 const UNSTORED_MAX = 100;
@@ -43,7 +42,7 @@ export class CheckpointWriter {
   #reached: ConsumerPosition;
   #handledCount = 0;
   #storedCount = 0;
-  #deadLetters: DeadLetter[] = [];
+  #deadLetters: StoredDeadLetter[] = [];
   #isWriting = false;
   #failure: { readonly error: unknown } | undefined;
   #timer: Timer | undefined;
@@ -59,7 +58,7 @@ export class CheckpointWriter {
    * given, is stored, and until fewer than `UNSTORED_MAX` transactions remain to be stored. Rejects with
    * CheckpointMoved, or with a permanent failure of the store.
    */
-  async handled(position: ConsumerPosition, deadLetter?: DeadLetter): Promise<void> {
+  async handled(position: ConsumerPosition, deadLetter?: StoredDeadLetter): Promise<void> {
     this.#reached = position;
     const count = ++this.#handledCount;
     if (deadLetter !== undefined) this.#deadLetters.push(deadLetter);

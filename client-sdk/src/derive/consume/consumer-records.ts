@@ -11,6 +11,7 @@ import type { DeadLetter } from '../../api/api-derive.ts';
 import type { Records, Store } from '../../api/api-store.ts';
 import type { TailOptions } from '../../api/api-tail.ts';
 import { parseCursor } from '../../input/cursor.ts';
+import type { VisibleParts } from '../../read/scoped-transaction.ts';
 import { leaseRecordKey, SDK_SPACE } from '../lease.ts';
 
 /** More dead letters than this mean that the handler itself is broken. */
@@ -32,12 +33,17 @@ export interface Checkpoint {
   readonly ahead: Ahead | undefined;
 }
 
+export interface StoredDeadLetter extends DeadLetter {
+  /** What the handler of a scoped consumer received. A retry must not handle less. */
+  readonly visible?: VisibleParts | undefined;
+}
+
 export interface Move {
   /** The checkpoint that this instance expects in the store. */
   readonly from: Checkpoint;
   readonly to: Checkpoint;
   /** Stored atomically with the checkpoint that skips them. */
-  readonly deadLetters: readonly DeadLetter[];
+  readonly deadLetters: readonly StoredDeadLetter[];
 }
 
 export class ConsumerRecords {
@@ -91,7 +97,7 @@ export class ConsumerRecords {
     });
   }
 
-  async #addDeadLetters(records: Records, deadLetters: readonly DeadLetter[]): Promise<void> {
+  async #addDeadLetters(records: Records, deadLetters: readonly StoredDeadLetter[]): Promise<void> {
     const keys = new Set([...(await records.list(this.#deadLetterKey())).keys(), ...deadLetters.map((one) => this.#deadLetterKey(one))]);
     if (keys.size > DEAD_LETTERS_MAX)
       throw new Error(`the consumer has ${DEAD_LETTERS_MAX} dead letters, the maximum: call \`retryDeadLetters()\` first`);
@@ -107,9 +113,9 @@ export class ConsumerRecords {
     });
   }
 
-  async deadLetters(): Promise<readonly DeadLetter[]> {
+  async deadLetters(): Promise<readonly StoredDeadLetter[]> {
     const found = await this.#write((records) => records.list(this.#deadLetterKey()));
-    const all = [...found.values()].map((text) => JSON.parse(text) as DeadLetter);
+    const all = [...found.values()].map((text) => JSON.parse(text) as StoredDeadLetter);
     return all.sort((one, other) => one.partition - other.partition || one.offset - other.offset);
   }
 

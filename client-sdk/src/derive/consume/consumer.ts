@@ -12,8 +12,8 @@ import { Guards } from '../../input/guards.ts';
 import { checkOffset, checkPartition } from '../../input/transaction-input.ts';
 import { positionId, transactionId } from '../../read/committed-transaction.ts';
 import { ignoreCompacted, type LedgerReader } from '../../read/ledger-reader.ts';
-import { idempotencyKeyOf, positionIfHidden, withTags } from '../../read/scoped-transaction.ts';
-import { conditionsOf, STORE_HINT } from '../follow-options.ts';
+import { checkStillVisible, idempotencyKeyOf, positionIfHidden, withTags } from '../../read/scoped-transaction.ts';
+import { STORE_HINT } from '../follow-options.ts';
 import { measureLag } from '../lag.ts';
 import { withLease } from '../lease.ts';
 import { StallWatch } from '../stall-watch.ts';
@@ -26,7 +26,7 @@ import { deadLetterOf, PartitionConsumer, pauseMs } from './partition-consumer.t
 
 /** The default deadline of `status`. */
 const STATUS_MS = 10_000;
-/** The timeout for the further reads of a dead letter's transaction. */
+/** The timeout for the second read of a dead letter's transaction. */
 const DETAILS_MS = 10_000;
 
 /** The client methods that a consumer uses. */
@@ -107,17 +107,18 @@ export class LogConsumer implements Consumer {
   }
 
   async deadLetters(): Promise<readonly DeadLetter[]> {
-    return this.#records.deadLetters();
+    return (await this.#records.deadLetters()).map(({ visible: _, ...one }) => one);
   }
 
   async retryDeadLetters(): Promise<readonly DeadLetter[]> {
     const stillFailing: DeadLetter[] = [];
-    for (const one of await this.#records.deadLetters()) {
+    for (const { visible, ...one } of await this.#records.deadLetters()) {
       try {
         const transaction = await this.#transactionOf(one);
         // The receiver may have seen the recorded key, so it is kept even if the role has changed since.
         const { idempotencyKey = idempotencyKeyOf(transaction) } = one;
         checkIdentifies(idempotencyKey, transaction);
+        if (visible !== undefined) checkStillVisible(visible, transaction);
         await this.#attempt(transaction, { attempt: 0, idempotencyKey, signal: this.#signal });
         await this.#records.forget(one);
       } catch (cause) {
@@ -129,16 +130,12 @@ export class LogConsumer implements Consumer {
 
   /** The transaction at the offset of a dead letter, with the fields that the options of the consumer add. */
   async #transactionOf({ partition, offset }: DeadLetter): Promise<CommittedTransaction> {
-    const { accounts, declined, assets } = this.#plan;
+    const { declined, assets } = this.#plan;
+    // A tail would wait for an offset that a restored cluster does not have.
     const transaction = await this.#ledger.get(offset, { partition });
     if (transaction !== undefined) {
-      const range = { partition, from: offset, to: offset, signal: AbortSignal.timeout(DETAILS_MS) };
-      // FORBIDDEN if the grant has lost one of the accounts, whose legs the transaction would now lack.
-      const isForeign = transaction.key === undefined;
-      if (accounts !== undefined || isForeign)
-        for await (const match of this.#ledger.tail({ ...range, ...conditionsOf(this.#plan), declined, assets })) return withTags(match);
-      if (isForeign) throw new Error('the grant no longer shows what the filter selects: restore the grant, then retry');
       if (!declined && !assets) return withTags(transaction);
+      const range = { partition, from: offset, to: offset, signal: AbortSignal.timeout(DETAILS_MS) };
       for await (const detailed of this.#ledger.tail({ ...range, declined, assets })) return withTags(detailed);
     }
     throw new Error('the cluster has no transaction at this offset');

@@ -9,13 +9,21 @@ import { recordedMessageOf, StoppedError } from '../../api/stopped-error.ts';
 import { sleep } from '../../cluster/backoff.ts';
 import { effectsBytes } from '../../read/committed-transaction.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
-import { idempotencyKeyOf, withTags } from '../../read/scoped-transaction.ts';
+import { idempotencyKeyOf, visiblePartsOf, withTags } from '../../read/scoped-transaction.ts';
 import type { Tail } from '../../read/tail.ts';
 import { conditionsOf, shouldDeliver } from '../follow-options.ts';
 import { ConditionVariable } from '../view/condition-variable.ts';
 import { CheckpointWriter } from './checkpoint-writer.ts';
 import { type ConsumerPlan, PENDING_MAX } from './consumer-plan.ts';
-import { type Checkpoint, type ConsumerRecords, isOffsetOnly, offsetOf, positionOf, tailAfter } from './consumer-records.ts';
+import {
+  type Checkpoint,
+  type ConsumerRecords,
+  isOffsetOnly,
+  offsetOf,
+  positionOf,
+  type StoredDeadLetter,
+  tailAfter,
+} from './consumer-records.ts';
 import { type Attempt, orderKeyOf } from './handler-calls.ts';
 import { PartitionState, type Retried } from './partition-state.ts';
 import { Pending } from './pending.ts';
@@ -200,12 +208,12 @@ export class PartitionConsumer {
   async #giveUp(transaction: CommittedTransaction, cause: unknown): Promise<void> {
     const { label, usesDeadLetters } = this.#options.plan;
     const { partition, offset, type } = transaction;
-    if (usesDeadLetters)
-      await this.#finish(transaction, deadLetterOf({ partition, offset, type, idempotencyKey: idempotencyKeyOf(transaction) }, cause));
-    else this.#fail(new StoppedError(label, transaction, cause));
+    if (!usesDeadLetters) return this.#fail(new StoppedError(label, transaction, cause));
+    const deadLetter = deadLetterOf({ partition, offset, type, idempotencyKey: idempotencyKeyOf(transaction) }, cause);
+    await this.#finish(transaction, { ...deadLetter, visible: visiblePartsOf(transaction) });
   }
 
-  async #finish(transaction: CommittedTransaction, deadLetter: DeadLetter | undefined): Promise<void> {
+  async #finish(transaction: CommittedTransaction, deadLetter: StoredDeadLetter | undefined): Promise<void> {
     const { offset } = transaction;
     // No `await` between these two: a write that skips the transaction must also store its dead letter.
     this.#pending.finish(offset, positionOf(transaction));
