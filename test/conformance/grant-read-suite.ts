@@ -146,6 +146,23 @@ function ownershipTests(on: On): void {
     assert.equal(await ledger.committedOffset(), before);
   });
 
+  on('`readKeys` allows no `resolve` without a partition either', async (ledger, { url }) => {
+    await using world = await setUp(ledger, url, 'any');
+    const { scoped } = world;
+    const commits = [];
+    for (const partition of [1, 2]) {
+      await ledger.accounts({ partition }).grant({ key: 'grant/any', name: 'any', keyPrefix: 'any:', readKeys: ['any-pay:'] });
+      await ledger.submit({ key: `any-pay:${partition}`, type: 'note.v1', data: '', partition });
+      commits.push(await ledger.submit({ key: `any:${partition}`, type: 'note.v1', data: '', partition }));
+    }
+    for (const { partition, offset } of commits) {
+      assert.equal((await scoped.lookup(`any-pay:${partition}`)).kind, 'committed');
+      await assert.rejects(scoped.resolve(`any-pay:${partition}`), { code: 'FORBIDDEN', denial: 'scope' });
+      assert.deepEqual(await scoped.resolve(`any:${partition}`), await ledger.resolve(`any:${partition}`));
+      assert.equal(await ledger.committedOffset({ partition }), offset);
+    }
+  });
+
   on('a grant without a key prefix owns nothing, not even the generated keys of its name', async (ledger, { url }) => {
     await using world = await setUp(ledger, url, 'none');
     const { admin, scoped, accounts, bank, shop, offsets } = world;

@@ -310,6 +310,13 @@ export const SCOPED_READ_BUGS = {
     replace: 'visible.showsKey',
     unit: `${SEARCHES}: the expiry of a hold under \`readKeys\` can be read and looked up, but not resolved`,
   },
+  'read-keys-resolve-without-a-partition': {
+    story: "Without a partition, `resolve` reports another caller's commit under `readKeys`.",
+    file: '../client-sdk/dist/src/read/bare-key.js',
+    find: 'if (calls.isScoped())',
+    replace: 'if (false)',
+    unit: 'conformance/memory-ledger: `readKeys` allows no `resolve` without a partition either',
+  },
   'rest-reveals-hidden-tag': {
     story: 'A search that runs out of time resumes right after a transaction with a hidden tag.',
     file: SEARCH,

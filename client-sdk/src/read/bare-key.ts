@@ -15,6 +15,7 @@ export interface BareKeyCalls {
   readonly partitions: number;
   /** Whether this client has a call under the key in doubt, in any partition. */
   isInDoubt(): boolean;
+  isScoped(): boolean;
   lookup(partition: number): Promise<LookupAnswer>;
   resolve(partition: number): Promise<ResolveAnswer>;
   /** A generated key contains an offset that was committed in its partition, which rules out any shorter log. */
@@ -66,6 +67,8 @@ export async function resolveEverywhere(calls: BareKeyCalls): Promise<ResolveAns
     const found = await findEverywhere(calls);
     if (found.kind === 'committed' && !found.isVoid) {
       const { isVoid: _, ...answer } = found;
+      // `readKeys` allows the lookup of another caller's key. Only the node knows whether this caller may resolve it.
+      if (calls.isScoped()) await calls.resolve(answer.partition ?? 1);
       return answer;
     }
     return await voidEverywhere(calls);

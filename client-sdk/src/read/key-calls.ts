@@ -82,6 +82,7 @@ export class KeyCalls {
       key,
       partitions,
       isInDoubt: () => this.#isInDoubt(key),
+      isScoped: () => this.#context.cluster.isScoped(),
       lookup: (partition) => this.lookup(key, { ...to(partition), linearizable: true }),
       resolve: (partition) => this.resolve(key, to(partition)),
       mayBelongTo: async (partition) =>

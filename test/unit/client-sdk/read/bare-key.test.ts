@@ -146,6 +146,7 @@ describe('a key without a partition', () => {
 test('a generated key that has expired in partition 1 is still found in its own partition', async () => {
   const calls = (committedIn: number | undefined): BareKeyCalls => ({
     isInDoubt: () => false,
+    isScoped: () => false,
     key: { generated: new Uint8Array(16) },
     partitions: 3,
     lookup: async (partition) => {
