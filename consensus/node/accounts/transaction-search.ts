@@ -117,8 +117,8 @@ export class TransactionSearch {
    * programs rely on: a search succeeds if the index has no compacted candidate.
    */
   get #hidesCompactedTags(): boolean {
-    const { readTags = [], readKeys = [] } = this.#parts.grant?.fields ?? {};
-    return readTags.length + readKeys.length > 0;
+    const { keyPrefix, readTags = [], readKeys = [] } = this.#parts.grant?.fields ?? {};
+    return keyPrefix === '' || readTags.length + readKeys.length > 0;
   }
 
   /** Reads a slice for each tag. The rarest tag has the slice that reaches farthest, or else the smallest one. */

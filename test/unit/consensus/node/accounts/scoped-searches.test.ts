@@ -126,6 +126,8 @@ test('COMPACTED does not tell a grant with `readTags` whether a compacted transa
   }
   assert.deepEqual((await search({ tags: { order: '2' }, since: offset })).offsets, [offset]);
   assert.deepEqual((await search({ tags: { order: '2' }, newestFirst: true, limit: 1 })).offsets, [offset]);
+  await run(accounts.grant({ key: 'no-prefix', name: 'shop', read: ['b'] }));
+  for (const customer of ['ann', 'bob']) await assert.rejects(search({ tags: { customer } }), { code: 'COMPACTED' }, customer);
   await run(accounts.grant({ key: 'narrow', name: 'shop', keyPrefix: 'other:' }));
   assert.deepEqual((await search({ tags: { order: '2' } })).offsets, [offset]);
 });
