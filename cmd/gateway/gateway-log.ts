@@ -1,19 +1,13 @@
 // The gateway's log and its audit log, in the formats of a node. Successful requests are not logged.
 import { hostname } from 'node:os';
-import { type Logger, pino } from 'pino';
+import type { Logger } from 'pino';
 import { AuditLog } from '../shared/audit/audit-log.ts';
-import { lineWriter } from '../shared/line-writer.ts';
-import { redacted } from '../shared/redact.ts';
+import { openProcessLog } from '../shared/process-log.ts';
 import { withoutTokens } from './token-file.ts';
 
 /** Logs to a file descriptor, which the caller closes. */
 export function openGatewayLog(fd: number, level: 'info' | 'warn' = 'info'): Logger {
-  const base = { pid: process.pid };
-  const writer = lineWriter(fd, base);
-  return pino(
-    { level, base, timestamp: pino.stdTimeFunctions.isoTime, formatters: { level: (label) => ({ level: label }) } },
-    { write: (line) => writer.write(withoutTokens(redacted(line))) },
-  );
+  return openProcessLog(fd, { level, redact: withoutTokens });
 }
 
 const AUDIT_EVENTS = {

@@ -56,6 +56,7 @@ const PROBES = {
 
   // setpriv stops a server when the test process dies.
   PostgreSQL: () => postgresDirectory() !== undefined && areOnPath('setpriv'),
+  PgBouncer: () => succeeds('pgbouncer', '--version') && areOnPath('setpriv'),
   SeaweedFS: () => areOnPath('weed', 'setpriv'),
   nginx: () => areOnPath('nginx', 'setpriv'),
   SQLite: () => canLoadBetterSqlite() || builtInSqlite() !== undefined,

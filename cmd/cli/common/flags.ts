@@ -32,6 +32,7 @@ export const KEY_FORMS = {
   generated: toggle('KEY is the 32 hexadecimal digits of a generated key'),
   base64: toggle('KEY is base64, for a key that is not printable text'),
 } as const;
+export const FEED_LISTEN = text('Serve /metrics, /livez and /readyz at HOST:PORT, or at PORT on loopback');
 export const TAG_FILTER = texts('Only transactions with this tag, as NAME=VALUE; if repeated, all must match');
 
 /** Parses a partition number. The cluster checks whether the partition exists. */

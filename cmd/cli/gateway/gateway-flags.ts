@@ -77,7 +77,7 @@ function parsePath(text: string): string {
 }
 
 /** A bare port number binds to loopback, as in the configuration of a node. */
-function parseListen(text: string, origin: string): GatewaySettings['listen'] {
+export function parseListen(text: string, origin: string): GatewaySettings['listen'] {
   const { host, port } = parseAuthority(/^\d+$/.test(text) ? `${DEFAULT_LISTEN.host}:${text}` : text) ?? {};
   if (host !== undefined && port !== undefined) return { host, port };
   throw usageError(`${origin}: '${text}' is not HOST:PORT`, 'write e.g. 127.0.0.1:7400, 0.0.0.0:7400 or [::1]:7400');

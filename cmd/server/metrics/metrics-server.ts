@@ -1,8 +1,7 @@
-// A node's read-only HTTP port: /metrics for Prometheus, and /livez, /readyz and /caught-up for orchestrators.
+// The read-only HTTP port of a node or a feed: /metrics for Prometheus, and the probes of orchestrators.
 import { createServer, type IncomingMessage } from 'node:http';
 import { endpointOf } from '../../../consensus/vocabulary/node-id.ts';
 import { type ListenFailure, listenErrorOf } from '../../../rpc/server-options.ts';
-import type { NodeMetrics } from './node-metrics.ts';
 
 /** Enough for a few Prometheus servers and probes. Further connections are closed immediately. */
 const CONNECTIONS_MAX = 64;
@@ -17,6 +16,14 @@ interface HttpResponse {
   readonly text: string;
 }
 
+export interface ScrapeTarget {
+  readonly registry: { readonly contentType: string };
+  text(): Promise<string>;
+  whyNotReady(): string | undefined;
+  /** Only a node has /caught-up. */
+  whyNotCaughtUp?(): Promise<string | undefined>;
+}
+
 export interface MetricsServer {
   readonly port: number;
   /** Idempotent. */
@@ -24,7 +31,7 @@ export interface MetricsServer {
 }
 
 /** Listens on `host:port`, where port 0 selects a free port. Throws `ListenError`. */
-export async function listenForScrapes(address: string, metrics: NodeMetrics): Promise<MetricsServer> {
+export async function listenForScrapes(address: string, metrics: ScrapeTarget): Promise<MetricsServer> {
   const server = createServer({ requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS }, (request, response) => {
     void respond(metrics, request).then(({ status, type, text }) => {
       // Node.js omits the body of a response to HEAD.
@@ -49,18 +56,22 @@ export async function listenForScrapes(address: string, metrics: NodeMetrics): P
 }
 
 /** Never rejects. */
-async function respond(metrics: NodeMetrics, { method, url = '/' }: IncomingMessage): Promise<HttpResponse> {
+async function respond(metrics: ScrapeTarget, { method, url = '/' }: IncomingMessage): Promise<HttpResponse> {
   const [path] = url.split('?');
   // Probes accept any method, because load balancers differ: HAProxy sends OPTIONS by default.
   if (path === '/livez') return textResponse(200, 'ok');
   if (path === '/readyz') return okUnless(metrics.whyNotReady());
-  if (path === '/caught-up') return okUnless(await metrics.whyNotCaughtUp());
-  if (path !== '/metrics') return textResponse(404, 'not found: the paths are /metrics, /livez, /readyz and /caught-up');
+  if (path === '/caught-up' && metrics.whyNotCaughtUp !== undefined) return okUnless(await metrics.whyNotCaughtUp());
+  if (path !== '/metrics')
+    return textResponse(
+      404,
+      `not found: the paths are /metrics, /livez${metrics.whyNotCaughtUp ? ', /readyz and /caught-up' : ' and /readyz'}`,
+    );
   if (method !== 'GET' && method !== 'HEAD') return textResponse(405, 'only GET and HEAD are allowed');
   try {
     return { status: 200, type: metrics.registry.contentType, text: await metrics.text() };
   } catch (error) {
-    // A failed scrape must never crash the node.
+    // A failed scrape must never crash the process.
     return textResponse(500, `the metrics cannot be read: ${String(error)}`);
   }
 }

@@ -1,0 +1,136 @@
+// Runs a feed, which is a mirror or a webhook, until it ends or the command is interrupted. It reports the state in the
+// log, on the `--listen` port and in a progress bar.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Consumer, FollowState, PartitionLag } from '@ledgerline/client';
+import type { Logger } from 'pino';
+import { listenForScrapes, type MetricsServer, type ScrapeTarget } from '../../server/metrics/metrics-server.ts';
+import { CommandError, describeError } from '../../shared/exit.ts';
+import { openProcessLog } from '../../shared/process-log.ts';
+import { RepeatSuppressor } from '../../shared/repeat-suppressor.ts';
+import type { ClientContext } from '../common/context.ts';
+import { maybeProgress, type Progress } from '../common/progress.ts';
+import { parseListen } from '../gateway/gateway-flags.ts';
+import { FeedMetrics } from './feed-metrics.ts';
+
+/** The deadline for measuring the lag. It is below the default scrape timeout of Prometheus. */
+const STATUS_MS = 3_000;
+const PROGRESS_MS = 500;
+
+const STATE_MESSAGES = {
+  waiting: 'another instance holds the lease',
+  'catching-up': 'catching up with the log',
+  live: 'caught up with the log',
+} as const;
+
+export type Feed = Pick<Consumer, 'ended' | 'status' | 'close'>;
+
+export interface FeedOptions {
+  /** The label of its metrics and log lines, such as `mirror/ledger`. */
+  readonly name: string;
+  /** The value of `--listen`. */
+  readonly listen: string | undefined;
+  /** Called once the port is open. Nothing may be written earlier. */
+  readonly start: (onState: (state: FollowState) => void) => Feed | Promise<Feed>;
+}
+
+/** Resolves after a clean stop. Rejects with the error that has stopped the feed. */
+export async function runFeed(client: ClientContext, { name, listen, start }: FeedOptions): Promise<void> {
+  const log = openProcessLog(process.stderr.fd).child({ feed: name });
+  const monitor = new FeedMonitor(name, log);
+  const server = listen === undefined ? undefined : await openPort(listen, monitor);
+  const ended = new AbortController();
+  try {
+    if (server !== undefined) log.info({ event: 'feed-listening', port: server.port }, 'serving metrics and probes');
+    const feed = await start((state) => monitor.noteState(state));
+    monitor.feed = feed;
+    // `ended` reports a failure to close.
+    const close = (): void => void feed.close().catch(() => {});
+    if (client.signal.aborted) close();
+    else client.signal.addEventListener('abort', close, { signal: ended.signal });
+    const progress = client.isTerminal ? showProgress(client, monitor, ended.signal) : undefined;
+    await feed.ended.finally(() => {
+      ended.abort();
+      return progress;
+    });
+  } finally {
+    await server?.close();
+  }
+}
+
+async function openPort(listen: string, target: ScrapeTarget): Promise<MetricsServer> {
+  const { host, port } = parseListen(listen, '--listen');
+  return listenForScrapes(`${host}:${port}`, target).catch((cause: Error) => {
+    throw new CommandError(cause.message, { code: 'LISTEN', hint: 'choose another address with --listen', cause });
+  });
+}
+
+class FeedMonitor implements ScrapeTarget {
+  feed: Feed | undefined;
+  state: FollowState | undefined;
+  readonly #metrics: FeedMetrics;
+  readonly #log: Logger;
+  readonly #repeats = new RepeatSuppressor({ 'feed-retrying': ['reason'], 'feed-state': ['state'] }, () => performance.now());
+  /** Concurrent scrapes share one measurement, because the port is unauthenticated. */
+  #measuring: Promise<readonly PartitionLag[]> | undefined;
+
+  constructor(name: string, log: Logger) {
+    this.#metrics = new FeedMetrics(name);
+    this.#log = log;
+  }
+
+  get registry(): FeedMetrics['registry'] {
+    return this.#metrics.registry;
+  }
+
+  noteState(state: FollowState): void {
+    this.state = state;
+    this.#metrics.noteState(state);
+    // The command prints the error of a stopped feed as it exits.
+    if (state.kind === 'stopped') return;
+    const event = state.kind === 'retrying' ? 'feed-retrying' : 'feed-state';
+    const fields = this.#repeats.take(
+      event,
+      state.kind === 'retrying' ? { reason: describeError(state.cause).message } : { state: state.kind },
+    );
+    if (fields === undefined) return;
+    if (state.kind === 'retrying') this.#log.warn({ event, ...fields }, 'retrying after a failure');
+    else this.#log.info({ event, ...fields }, STATE_MESSAGES[state.kind]);
+  }
+
+  /** Empty while the cluster or the database is unavailable. */
+  lags(): Promise<readonly PartitionLag[]> {
+    this.#measuring ??= (async () => (await this.feed?.status({ deadlineMs: STATUS_MS }))?.partitions ?? [])()
+      .catch(() => [])
+      .finally(() => {
+        this.#measuring = undefined;
+      });
+    return this.#measuring;
+  }
+
+  async text(): Promise<string> {
+    return this.#metrics.text(await this.lags());
+  }
+
+  /** An instance that waits for the lease is ready to take over. */
+  whyNotReady(): string | undefined {
+    const kind = this.state?.kind ?? 'starting';
+    return kind in STATE_MESSAGES ? undefined : kind;
+  }
+}
+
+/** Shows a bar whenever the feed is catching up. */
+async function showProgress(client: ClientContext, monitor: FeedMonitor, signal: AbortSignal): Promise<void> {
+  let bar: Progress | undefined;
+  while (await sleep(PROGRESS_MS, true, { signal }).catch(() => false)) {
+    const lags = monitor.state?.kind === 'catching-up' ? await monitor.lags() : [];
+    const sum = (field: 'checkpoint' | 'committed'): number => lags.reduce((total, lag) => total + lag[field], 0);
+    if (lags.length > 0) {
+      bar ??= await maybeProgress(client, { label: 'catching up', total: sum('committed'), unit: 'transactions' });
+      bar.update(sum('checkpoint'));
+    } else {
+      bar?.stop();
+      bar = undefined;
+    }
+  }
+  bar?.stop();
+}
