@@ -3,6 +3,7 @@
 
 export * from '../protocol/index.ts';
 export { EARLIER_ATTEMPT, keyReusedHint } from './api/errors.ts';
+export { sleep } from './cluster/backoff.ts';
 export { CHANNEL_OPTIONS, NodeConnection, TransportError } from './cluster/connection.ts';
 export { handshakeOptions, RAW_SOCKET_OPTION } from './cluster/dial-credentials.ts';
 export { holdOneMessage } from './cluster/hold-one-message.ts';
@@ -20,11 +21,18 @@ export {
 } from './cluster/tls.ts';
 export { isIssuedBy, loadTls } from './cluster/tls-files.ts';
 export { parseTarget, parseUrl } from './cluster/url.ts';
+export { measureLag } from './derive/lag.ts';
+export { leaseRecordKey, SDK_SPACE, withLease } from './derive/lease.ts';
+export { StateReporter } from './derive/state-reporter.ts';
+export { ConditionVariable } from './derive/view/condition-variable.ts';
 export { boundToCluster, ON_SEARCH_END, parseCursor, positionInCluster, STATEMENT_OFFSET } from './input/cursor.ts';
 export { Guards } from './input/guards.ts';
 export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts';
 export { committedTransaction } from './read/committed-transaction.ts';
 export { type HistoryEnd, parseTrustedDigest, readReceipt, trustedEnd } from './read/receipt-file.ts';
+export { checkUnscoped } from './read/scoped-transaction.ts';
 export { TailOverload } from './read/tail-overload.ts';
+export { stateOf } from './stores/postgres-errors.ts';
+export { createRecordsTable, RECORDS_TABLE, recordsTableOf } from './stores/postgres-records-table.ts';
 export { singleOperation } from './submit/account-input.ts';
 export { OVERTAKING_CHANNEL } from './transact/key-queues.ts';

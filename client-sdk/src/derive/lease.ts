@@ -23,6 +23,8 @@ export interface LeaseOptions {
   readonly store: Store<unknown>;
   /** Instances with the same name compete for one lease. */
   readonly name: string;
+  /** The space that has the record of the lease. Default: `SDK_SPACE`. */
+  readonly space?: string | undefined;
   /** Another instance takes over after this long without a renewal. */
   readonly takeoverMs: number;
   /** Called when another instance holds the lease. */
@@ -58,6 +60,7 @@ export async function withLease(options: LeaseOptions, work: (signal: AbortSigna
 
 class Lease {
   readonly #options: LeaseOptions;
+  readonly #space: string;
   readonly #key: string;
   readonly #id = randomUUID();
   readonly #renewMs: number;
@@ -70,6 +73,7 @@ class Lease {
 
   constructor(options: LeaseOptions) {
     this.#options = options;
+    this.#space = options.space ?? SDK_SPACE;
     this.#key = leaseRecordKey(options.name);
     this.#renewMs = options.takeoverMs / RENEWALS_PER_LEASE;
   }
@@ -119,7 +123,7 @@ class Lease {
   async release(): Promise<void> {
     if (!this.#isHeld) return;
     await this.#options.store
-      .write(SDK_SPACE, async (_, records) => {
+      .write(this.#space, async (_, records) => {
         if (this.#isOwn(await records.get(this.#key))) await records.set(this.#key, undefined);
       })
       .catch(() => undefined);
@@ -140,7 +144,7 @@ class Lease {
         return text;
       };
       // The lease holder may be paused while it has the record locked.
-      const found = await store.write(SDK_SPACE, change, { takeoverMs });
+      const found = await store.write(this.#space, change, { takeoverMs });
       this.#outage = undefined;
       this.#isHeld = canAcquire(found);
       if (this.#isHeld) this.#renewedAt = startedAt;

@@ -13,6 +13,7 @@ import { isTransientError, stateOf } from './postgres-errors.ts';
 import { Ownership, withPrivilegeHint } from './postgres-ownership.ts';
 import { Connections, type PostgresConnection, type PostgresPool } from './postgres-pool.ts';
 import { PostgresRead, READ_SAVEPOINT } from './postgres-read.ts';
+import { createRecordsTable, RECORDS_TABLE, recordsTableOf } from './postgres-records-table.ts';
 import { BACKEND_COLUMNS, type Backend, firstQuery, Session } from './postgres-session.ts';
 import { DECLARE_COMMIT_GUARD, PostgresWrite, type Settings } from './postgres-write.ts';
 import { checkSpace } from './space-name.ts';
@@ -43,8 +44,6 @@ export interface PostgresStoreOptions<Pool extends PostgresPool> {
   readonly sharedTables?: readonly string[] | undefined;
 }
 
-/** The table of the records. Its presence marks a schema as a space. */
-const RECORDS = 'ledgerline_records';
 const TIMEOUT_MS = 5_000;
 const TIMEOUT_MS_MIN = 100;
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
@@ -74,10 +73,6 @@ const ABORT_IDLE_WRITERS = `SELECT pg_terminate_backend(pid) FROM pg_stat_activi
 
 type Query = <Row>(text: string, values?: unknown[]) => Promise<readonly Row[]>;
 
-function tableOf(space: string): string {
-  return `"${space}".${RECORDS}`;
-}
-
 /** Puts the space first on `search_path` until the transaction ends. Returns a row of `Settings` and `Backend`. */
 function usingSpace(space: string): string {
   return `SELECT original, set_config('search_path', '"${space}", ' || original, true) AS path, current_setting('role') AS role,
@@ -95,7 +90,7 @@ class PostgresRecords implements Records {
 
   constructor(query: Query, space: string, options: { readonly isWrite: boolean }) {
     this.#query = query;
-    this.#table = tableOf(space);
+    this.#table = recordsTableOf(space);
     this.#isWrite = options.isWrite;
   }
 
@@ -165,7 +160,7 @@ class PostgresStore<Connection extends PostgresConnection> implements Store<Conn
         if (takeoverMs !== undefined && stateOf(error) === LOCK_TIMEOUT) {
           await session.rollBack();
           // Without the privilege to abort the other writer, its idle timeout frees the lock.
-          await session.query(ABORT_IDLE_WRITERS, [tableOf(space), takeoverMs]).catch(() => undefined);
+          await session.query(ABORT_IDLE_WRITERS, [recordsTableOf(space), takeoverMs]).catch(() => undefined);
         }
         throw error;
       }
@@ -175,7 +170,7 @@ class PostgresStore<Connection extends PostgresConnection> implements Store<Conn
   async read<T>(space: string, run: (db: Connection, records: Records) => Promise<T>): Promise<T> {
     checkSpace(space);
     return this.#connected(async (session) => {
-      const lock = `SET LOCAL lock_timeout = ${this.#lockMs}; LOCK TABLE ${tableOf(space)} IN ACCESS SHARE MODE`;
+      const lock = `SET LOCAL lock_timeout = ${this.#lockMs}; LOCK TABLE ${recordsTableOf(space)} IN ACCESS SHARE MODE`;
       const begin = `BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; ${lock}; ${usingSpace(space)};
         ${READ_SAVEPOINT}; SELECT ${BACKEND_COLUMNS}`;
       [session.backend] = await firstQuery<Backend>(session, begin).catch((error: unknown) => {
@@ -202,7 +197,7 @@ class PostgresStore<Connection extends PostgresConnection> implements Store<Conn
   spaces(prefix: string): Promise<readonly string[]> {
     return this.#connected(async (session) => {
       const text = `SELECT nspname::text AS name FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
-        WHERE relname = '${RECORDS}' AND starts_with(nspname::text, $1)`;
+        WHERE relname = '${RECORDS_TABLE}' AND starts_with(nspname::text, $1)`;
       return (await firstQuery<{ name: string }>(session, text, [prefix])).map(({ name }) => name).sort();
     });
   }
@@ -210,7 +205,7 @@ class PostgresStore<Connection extends PostgresConnection> implements Store<Conn
   async drop(space: string): Promise<void> {
     checkSpace(space);
     // Take this lock before any other, to avoid a deadlock: its current holders may need more locks in the space.
-    const lock = `SET LOCAL lock_timeout = ${this.#lockMs}; LOCK TABLE ${tableOf(space)} IN ACCESS EXCLUSIVE MODE`;
+    const lock = `SET LOCAL lock_timeout = ${this.#lockMs}; LOCK TABLE ${recordsTableOf(space)} IN ACCESS EXCLUSIVE MODE`;
     for (let isDone = false; !isDone; ) {
       isDone = await this.#connected(async (session) => {
         try {
@@ -267,14 +262,13 @@ async function beginWrite(
   };
   for (let attempts = 1; ; attempts++) {
     try {
-      return { settings: await begin(`LOCK TABLE ${tableOf(space)} IN ROW EXCLUSIVE MODE`), isNew: false };
+      return { settings: await begin(`LOCK TABLE ${recordsTableOf(space)} IN ROW EXCLUSIVE MODE`), isNew: false };
     } catch (error) {
       if (!MISSING.includes(stateOf(error))) throw error;
       await session.query('ROLLBACK');
     }
     try {
-      const records = `CREATE TABLE ${tableOf(space)} (key text COLLATE "C" PRIMARY KEY, value text)`;
-      return { settings: await begin(`CREATE SCHEMA "${space}"; ${records}`), isNew: true };
+      return { settings: await begin(`CREATE SCHEMA "${space}"; ${createRecordsTable(space)}`), isNew: true };
     } catch (error) {
       if (!EXISTS.includes(stateOf(error))) throw error;
       if (attempts === BEGIN_ATTEMPTS_MAX) throw new Error(`the schema ${space} was not created by Ledgerline: choose another name`);
