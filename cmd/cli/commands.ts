@@ -14,6 +14,7 @@ import * as doctor from './doctor/doctor-commands.ts';
 import * as gateway from './gateway/gateway-commands.ts';
 import * as log from './log/log-commands.ts';
 import * as members from './members/members-commands.ts';
+import * as mirror from './mirror/mirror-commands.ts';
 import * as server from './serve/server-commands.ts';
 
 const TOKEN_COMMANDS = group(
@@ -76,6 +77,13 @@ const TRANSACTIONS_AND_STATE: readonly AddCommand[] = [
   group('state', 'Read the key-value state that results from the log', [
     route(storage.STATE_GET, async () => (await import('./client/state.ts')).runGet),
     route(storage.STATE_RANGE, async () => (await import('./client/state.ts')).runRange),
+  ]),
+];
+
+const SQL_AND_WEBHOOKS: readonly AddCommand[] = [
+  group('mirror', 'Keep a copy of the ledger in PostgreSQL', [
+    route(mirror.RUN, async () => (await import('./mirror/run-mirror.ts')).runMirror),
+    route(mirror.VERIFY, async () => (await import('./mirror/verify-mirror.ts')).runVerify),
   ]),
 ];
 
@@ -171,6 +179,7 @@ export const SECTIONS: readonly Section[] = [
   { title: 'First steps', commands: FIRST_STEPS },
   { title: 'Holds and reversals', commands: HOLDS_AND_REVERSALS },
   { title: 'Transactions and state', commands: TRANSACTIONS_AND_STATE },
+  { title: 'SQL and webhooks', commands: SQL_AND_WEBHOOKS },
   { title: 'Running a cluster', commands: RUNNING_A_CLUSTER },
   { title: 'Security and auditing', commands: SECURITY_AND_AUDITING },
   { title: 'Backup and recovery', commands: BACKUP_AND_RECOVERY },

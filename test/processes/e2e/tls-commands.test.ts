@@ -88,6 +88,9 @@ test('every command that connects uses the certificates of its flags', { timeout
     // Without `--confirm`, these only read the id of the cluster.
     'chaos run': [['--url', cluster.url, '--commands', commands], /nodes of cluster [0-9a-f]{64}/],
     'chaos replay': [[directory], /nodes of cluster [0-9a-f]{64}/],
+    // The directory has no socket. The commands connect to the database only after they have read from the cluster.
+    'mirror run': [['--database', directory], /cannot connect to PostgreSQL/],
+    'mirror verify': [['--database', directory], /cannot connect to PostgreSQL/],
     doctor: [[], /OK +leaders/],
     'debug bundle': [['--out', join(directory, 'bundle.tar.gz')], /status\.json: the output of/],
     'log repair': [[join(directory, 'copy'), '--dry-run', '--from', cluster.url], /no damaged entries/],

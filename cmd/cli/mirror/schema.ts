@@ -1,0 +1,150 @@
+// The tables of a mirror (docs/mirror.md): creates them, and checks that an existing schema is a usable mirror.
+// The schema is also a space of the SDK's store, whose records have the lease and the version of the tables.
+import type { Records } from '@ledgerline/client';
+import { createRecordsTable, leaseRecordKey, RECORDS_TABLE, recordsTableOf, stateOf } from '@ledgerline/client/internal';
+import type pg from 'pg';
+import { CommandError, usageError } from '../../shared/exit.ts';
+
+export type Database = Pick<pg.Pool, 'query'>;
+
+/** A row of `progress`. The cursor is null before the first transaction. */
+export interface Checkpoint {
+  readonly partition: number;
+  readonly offset: number;
+  readonly cursor: string | null;
+}
+
+export interface StoredMirror {
+  /** The id of the cluster that the mirror last followed. */
+  readonly cluster: string;
+  readonly checkpoints: readonly Checkpoint[];
+}
+
+export const LEASE_NAME = 'mirror';
+/** The record that marks a schema as a mirror. Its value is JSON with `version` and `cluster`. */
+const MARKER = 'mirror';
+/** A release that adds a column raises this, so that an earlier one does not write rows without it. */
+const VERSION = 1;
+/** SQLSTATEs of a table that another instance has created first. */
+const ALREADY_CREATED = ['42P07', '23505'];
+
+/** Ids sort by their bytes, as in the ledger. Their indexes are then also independent of the system's locales. */
+const ID = 'text COLLATE "C" NOT NULL';
+const TABLES = {
+  transactions: `log_offset bigint NOT NULL, key ${ID}, type text NOT NULL, status text NOT NULL, decline_reason text,
+    committed_at timestamptz NOT NULL, effective_at timestamptz NOT NULL, caller text, tags jsonb NOT NULL, reverses bigint[],
+    data bytea NOT NULL, data_json jsonb, PRIMARY KEY (partition, log_offset)`,
+  postings: `log_offset bigint NOT NULL, leg integer NOT NULL, side ${ID}, account ${ID}, counterparty ${ID}, asset text NOT NULL,
+    units numeric NOT NULL, amount numeric NOT NULL, effective_at timestamptz NOT NULL, forced boolean NOT NULL,
+    PRIMARY KEY (partition, log_offset, leg, side)`,
+  accounts: `id ${ID}, asset text NOT NULL, balance numeric NOT NULL, min numeric, max numeric, status text, metadata jsonb,
+    PRIMARY KEY (partition, id)`,
+  holds: `id ${ID}, from_account ${ID}, to_account ${ID}, state text NOT NULL, units numeric NOT NULL, expires_at timestamptz,
+    log_offset bigint NOT NULL, PRIMARY KEY (partition, id)`,
+  progress: 'log_offset bigint NOT NULL, checked_at timestamptz, cursor text, PRIMARY KEY (partition)',
+};
+const TABLE_NAMES = Object.keys(TABLES);
+
+const READ_PRIVILEGES = [...TABLE_NAMES, RECORDS_TABLE].map((table) => ({ table, privilege: 'SELECT' }));
+const WRITE_PRIVILEGES = [
+  ...READ_PRIVILEGES,
+  ...[...TABLE_NAMES, RECORDS_TABLE].map((table) => ({ table, privilege: 'INSERT' })),
+  ...['accounts', 'holds', 'progress', RECORDS_TABLE].map((table) => ({ table, privilege: 'UPDATE' })),
+  { table: RECORDS_TABLE, privilege: 'DELETE' },
+];
+
+/** Returns `undefined` if the schema is absent or empty. Throws if it has anything but a mirror. Writes nothing. */
+export async function readMirror(db: Database, schema: string): Promise<StoredMirror | undefined> {
+  const relations = await relationsOf(db, schema);
+  const tables = relations.filter((name) => name !== RECORDS_TABLE);
+  const listRecords = `SELECT key, value FROM ${recordsTableOf(schema)} WHERE key <> $1 AND value IS NOT NULL ORDER BY key <> $2 LIMIT 1`;
+  const [record] = relations.includes(RECORDS_TABLE) ? (await db.query(listRecords, [leaseRecordKey(LEASE_NAME), MARKER])).rows : [];
+  if (record === undefined && tables.length === 0) return undefined;
+  if (record?.key !== MARKER)
+    throw usageError(
+      `the schema ${schema} is not a mirror, and has the table ${tables[0] ?? RECORDS_TABLE}`,
+      'choose a new or empty schema with --schema',
+    );
+  const { version, cluster } = JSON.parse(record.value);
+  if (version > VERSION)
+    throw new CommandError(`the tables in the schema ${schema} have version ${version}, and this release supports ${VERSION}`, {
+      code: 'VERSION',
+      hint: 'upgrade this command to the release of the other instances',
+    });
+  if (tables.length === 0) return undefined;
+  const missing = TABLE_NAMES.find((name) => !tables.includes(name));
+  if (missing !== undefined)
+    throw usageError(`the mirror lacks the table ${schema}.${missing}`, 'restore the table, or choose a new schema with --schema');
+  return { cluster, checkpoints: await readCheckpoints(db, schema) };
+}
+
+export async function readCheckpoints(db: Database, schema: string): Promise<Checkpoint[]> {
+  const { rows } = await db.query(`SELECT partition, log_offset, cursor FROM "${schema}".progress ORDER BY partition`);
+  return rows.map(({ partition, log_offset, cursor }) => ({ partition, offset: Number(log_offset), cursor }));
+}
+
+/** The checkpoint of each partition of the cluster. One that is not stored is at the start of the log. */
+export function allCheckpoints(stored: readonly Checkpoint[], partitions: number): Checkpoint[] {
+  const checkpointOf = (partition: number) => stored.find((one) => one.partition === partition) ?? { partition, offset: 0, cursor: null };
+  return Array.from({ length: partitions }, (_, at) => checkpointOf(at + 1));
+}
+
+/** Throws a usage error with the GRANT statement that the login needs. */
+export async function checkPrivileges(db: Database, schema: string, access: 'read' | 'write'): Promise<void> {
+  const { rows } = await db.query(
+    `SELECT quote_ident(current_user) AS login, quote_ident(current_database()) AS database, pg_namespace.oid IS NOT NULL AS "isPresent",
+       has_database_privilege(current_database(), 'CREATE') AS "canCreateSchema",
+       has_schema_privilege(pg_namespace.oid, 'USAGE') AS "canUse", has_schema_privilege(pg_namespace.oid, 'CREATE') AS "canCreateTables"
+     FROM (SELECT) AS one LEFT JOIN pg_namespace ON nspname = $1`,
+    [schema],
+  );
+  const { login, database, isPresent, canCreateSchema, canUse, canCreateTables } = rows[0];
+  const lacks = (privilege: string, alternative = '') =>
+    usageError(`the login ${login} lacks the privilege ${privilege}`, `run \`GRANT ${privilege} TO ${login}\`${alternative}`);
+  if (!isPresent && access === 'write' && !canCreateSchema)
+    throw lacks(`CREATE ON DATABASE ${database}`, `, or \`CREATE SCHEMA ${schema} AUTHORIZATION ${login}\``);
+  if (!isPresent) return;
+  if (!canUse) throw lacks(`USAGE ON SCHEMA ${schema}`);
+  const relations = await relationsOf(db, schema);
+  if (access === 'write' && !relations.includes('progress') && !canCreateTables) throw lacks(`CREATE ON SCHEMA ${schema}`);
+  // `readMirror` rejects the tables of any other schema.
+  if (!relations.includes(RECORDS_TABLE)) return;
+  const needed = (access === 'write' ? WRITE_PRIVILEGES : READ_PRIVILEGES).filter(({ table }) => relations.includes(table));
+  const { rows: lacking } = await db.query(
+    'SELECT privilege, name FROM unnest($1::text[], $2::text[]) AS needed (privilege, name) WHERE NOT has_table_privilege(name, privilege)',
+    [needed.map(({ privilege }) => privilege), needed.map(({ table }) => `"${schema}".${table}`)],
+  );
+  if (lacking.length > 0) throw lacks(`${lacking[0].privilege} ON ${lacking[0].name}`);
+}
+
+/** Makes an existing empty schema a space. The store creates only a schema that is absent. */
+export async function adoptSchema(db: Database, schema: string): Promise<void> {
+  const { rowCount } = await db.query('SELECT FROM pg_namespace WHERE nspname = $1', [schema]);
+  if (rowCount === 0 || (await relationsOf(db, schema)).includes(RECORDS_TABLE)) return;
+  await db.query(createRecordsTable(schema)).catch((error: unknown) => {
+    if (!ALREADY_CREATED.includes(stateOf(error))) throw error;
+  });
+}
+
+/** Creates the tables and the rows of `progress` that are missing. Call it in a write of the store. */
+export async function prepareTables(
+  db: Database,
+  records: Records,
+  { schema, cluster, partitions }: { readonly schema: string; readonly cluster: string; readonly partitions: number },
+): Promise<void> {
+  // The lock on the record serializes instances.
+  await records.get(MARKER);
+  if ((await readMirror(db, schema)) === undefined)
+    for (const [name, columns] of Object.entries(TABLES))
+      await db.query(`CREATE TABLE "${schema}".${name} (partition integer NOT NULL, ${columns})`);
+  const addPartitions = `INSERT INTO "${schema}".progress (partition, log_offset) SELECT generate_series(1, $1), 0 ON CONFLICT DO NOTHING`;
+  await db.query(addPartitions, [partitions]);
+  await records.set(MARKER, JSON.stringify({ version: VERSION, cluster }));
+}
+
+/** The names of the tables, views and sequences. */
+async function relationsOf(db: Database, schema: string): Promise<string[]> {
+  const text = `SELECT relname FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
+    WHERE nspname = $1 AND relkind IN ('r', 'p', 'f', 'v', 'm', 'S') ORDER BY relname`;
+  return (await db.query(text, [schema])).rows.map(({ relname }) => relname);
+}

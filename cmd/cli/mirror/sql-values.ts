@@ -1,0 +1,72 @@
+// Converts the text and JSON of the log to values that PostgreSQL accepts, so that no transaction can stop a mirror.
+// docs/mirror.md ("Unusual values") specifies the results, which must never change.
+import { isUtf8 } from 'node:buffer';
+import type { KeyInput, Tags } from '@ledgerline/client';
+import { maybeText } from '../../../rpc/formats/bytes-text.ts';
+
+/** `text` cannot have U+0000. Text that looks like an escaped value is escaped too, so that decoding is unambiguous. */
+const NEEDS_ESCAPE = /^\[(?:base64|generated):|\0/;
+/** PostgreSQL parses JSON recursively. With its default stack size, it fails at more than 10,000 levels. */
+const JSON_DEPTH_MAX = 1_000;
+/** These keep a number within the 16,383 decimals of `numeric`. PostgreSQL also prints all the zeros of an exponent. */
+const EXPONENT_MAX = 1_000;
+const NUMBER_LENGTH_MAX = 10_000;
+/** The escape sequences of JSON, except for U+0000 and unpaired surrogates. */
+const ACCEPTED_ESCAPE = /\\(?:ud[89ab]..\\ud[c-f]|u(?!0000|d[89a-f])|[^u])/gi;
+
+export function sqlText(text: string): string {
+  return NEEDS_ESCAPE.test(text) ? escaped(text) : text;
+}
+
+/** The SDK's own text of a generated or binary key already has the escaped form. */
+export function sqlKey(key: KeyInput): string {
+  return 'named' in key && isUtf8(Buffer.from(key.named)) ? sqlText(String(key)) : String(key);
+}
+
+export function sqlTags(tags: Tags): string {
+  const pairs = Object.entries(tags).map((pair) => pair.map((text) => JSON.stringify(sqlText(text))).join(':'));
+  return `{${pairs.join(',')}}`;
+}
+
+export function sqlMetadata(metadata: object): string {
+  const json = JSON.stringify(metadata);
+  return fitsJsonb(json) ? json : JSON.stringify(escaped(json));
+}
+
+/** The data as text if `jsonb` accepts it, and otherwise null. */
+export function sqlJson(data: Uint8Array): string | null {
+  const text = data.length === 0 ? undefined : maybeText(data);
+  return text !== undefined && isJson(text) && fitsJsonb(text) ? text : null;
+}
+
+/** An SQL expression for the UTF-8 bytes of an id that `sqlText` has converted. */
+export function originalBytes(column: string): string {
+  return `CASE WHEN ${column} LIKE '[base64:%' AND ${column} ~ '^.base64:([A-Za-z0-9+/]{4})*[A-Za-z0-9+/]{2}([A-Za-z0-9+/][A-Za-z0-9+/=]|==)]$'
+    THEN decode(rtrim(substr(${column}, 9), ']'), 'base64') ELSE convert_to(${column}, 'UTF8') END`;
+}
+
+function escaped(text: string): string {
+  return `[base64:${Buffer.from(text).toString('base64')}]`;
+}
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** `json` must be valid. */
+function fitsJsonb(json: string): boolean {
+  const unescaped = json.replace(ACCEPTED_ESCAPE, '');
+  if (unescaped.includes('\\')) return false;
+  let depth = 0;
+  for (const [token, exponent = 0] of unescaped.replace(/"[^"]*"/g, '').matchAll(/[[\]{}]|[\d.]+(?:e([+-]?\d+))?/gi)) {
+    if (token === '[' || token === '{') depth++;
+    if (token === ']' || token === '}') depth--;
+    if (depth > JSON_DEPTH_MAX || token.length > NUMBER_LENGTH_MAX || Math.abs(Number(exponent)) > EXPONENT_MAX) return false;
+  }
+  return true;
+}

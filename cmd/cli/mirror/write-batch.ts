@@ -1,0 +1,46 @@
+// Writes a batch within a database transaction. Exactly-once delivery depends on the first statement: it locks the rows
+// of `progress`, and advances them only if they have the checkpoints from which the batch was read. The lease cannot
+// guarantee that, because its holder may be paused, and the database may lose commits in a failover.
+import type { Batch } from './batch.ts';
+import type { Database } from './schema.ts';
+
+/** Another instance has written, or the database has lost commits. The mirror must read its checkpoints again. */
+export class CheckpointMoved extends Error {
+  override readonly name = 'CheckpointMoved';
+}
+
+/** The caller rolls back if this rejects. Accounts and transactions come first, for the foreign keys of users. */
+export async function writeBatch(db: Database, schema: string, batch: Batch): Promise<void> {
+  const progress = batch.progressRows();
+  const { rowCount } = await db.query(
+    `UPDATE "${schema}".progress SET cursor = source.cursor, log_offset = source.log_offset, checked_at = source.checked_at
+     FROM (${progress.select}) AS source
+     WHERE progress.partition = source.partition AND progress.cursor IS NOT DISTINCT FROM source.expected`,
+    progress.parameters,
+  );
+  if (rowCount !== progress.count) throw new CheckpointMoved('the checkpoint in the database has changed, so the mirror resumes from it');
+
+  type Source = Pick<typeof progress, 'count' | 'names' | 'select' | 'parameters'>;
+  const write = async (table: string, rows: Source, statement: string): Promise<void> => {
+    const written = rows.count === 0 ? 0 : (await db.query(statement, rows.parameters)).rowCount;
+    // A trigger or a policy can discard a row without an error.
+    if (written !== rows.count)
+      throw new Error(`only ${written} of ${rows.count} rows of ${table} were written: a trigger skipped one, or one was deleted`);
+  };
+  const insert = (table: string, rows: Source, onConflict = ''): Promise<void> =>
+    write(table, rows, `INSERT INTO "${schema}".${table} (${rows.names}) ${rows.select} ${onConflict}`);
+  const replacing = (...columns: string[]): string =>
+    `ON CONFLICT (partition, id) DO UPDATE SET ${columns.map((column) => `${column} = excluded.${column}`).join(', ')}`;
+
+  const { accountRows, balanceRows } = batch.accountRows();
+  await insert('accounts', accountRows, replacing('balance', 'min', 'max', 'status', 'metadata'));
+  await write(
+    'accounts',
+    balanceRows,
+    `UPDATE "${schema}".accounts SET balance = source.balance FROM (${balanceRows.select}) AS source
+     WHERE accounts.partition = source.partition AND accounts.id = source.id`,
+  );
+  await insert('transactions', batch.transactions);
+  await insert('postings', batch.postings);
+  await insert('holds', batch.holdRows(), replacing('state', 'units', 'expires_at'));
+}
