@@ -21,6 +21,8 @@ export {
 } from './cluster/tls.ts';
 export { isIssuedBy, loadTls } from './cluster/tls-files.ts';
 export { parseTarget, parseUrl } from './cluster/url.ts';
+export { CONSUMER_KIND, type ConsumerKind, type ConsumerPlan, consumerPlanOf } from './derive/consume/consumer-plan.ts';
+export { ConsumerRecords, isOffsetOnly, offsetOf } from './derive/consume/consumer-records.ts';
 export { measureLag } from './derive/lag.ts';
 export { leaseRecordKey, SDK_SPACE, withLease } from './derive/lease.ts';
 export { StateReporter } from './derive/state-reporter.ts';
@@ -34,5 +36,6 @@ export { checkUnscoped } from './read/scoped-transaction.ts';
 export { TailOverload } from './read/tail-overload.ts';
 export { stateOf } from './stores/postgres-errors.ts';
 export { createRecordsTable, RECORDS_TABLE, recordsTableOf } from './stores/postgres-records-table.ts';
+export { ONLY_SPACE } from './stores/space-name.ts';
 export { singleOperation } from './submit/account-input.ts';
 export { OVERTAKING_CHANNEL } from './transact/key-queues.ts';

@@ -47,15 +47,19 @@ export async function retryWhileBusy<T>(run: () => T): Promise<T> {
 /** One file for each space. WAL gives readers a snapshot, and `synchronous = FULL` makes commits durable. */
 export class FileDatabases implements Databases {
   readonly #file: string;
+  /** If set, this space is in `file` itself. */
+  readonly #onlySpace: string | undefined;
   /** Least recently used first. */
   readonly #idle: (Use & { readonly session: Session })[] = [];
   #idleMax = IDLE_MAX;
 
-  constructor(file: string) {
+  constructor(file: string, onlySpace?: string) {
     this.#file = file;
+    this.#onlySpace = onlySpace;
   }
 
   names(): readonly string[] {
+    if (this.#onlySpace !== undefined) return [this.#onlySpace];
     const { dir, name, ext } = parse(this.#file);
     return readdirSync(dir === '' ? '.' : dir)
       .sort()
@@ -96,6 +100,7 @@ export class FileDatabases implements Databases {
   }
 
   #fileOf(space: string): string {
+    if (space === this.#onlySpace) return this.#file;
     const { dir, name, ext } = parse(this.#file);
     return join(dir, `${name}.${space}${ext}`);
   }

@@ -7,7 +7,7 @@ import { Guards } from '../input/guards.ts';
 import { namesOf } from '../input/option-names.ts';
 import { SerialCalls } from '../read/serial-calls.ts';
 import { FailureOrigins } from './failure-origins.ts';
-import { checkSpace } from './space-name.ts';
+import { checkSpace, ONLY_SPACE } from './space-name.ts';
 import { type Databases, FileDatabases, MemoryDatabases, retryWhileBusy, type Use } from './sqlite-databases.ts';
 import { isTransientError, type Opener, openerOf, type SqliteDatabase } from './sqlite-library.ts';
 import { Session } from './sqlite-session.ts';
@@ -208,5 +208,5 @@ export function sqliteStore<Db = SqliteDatabase>(options: SqliteStoreOptions): S
     process.emitWarning(`sqliteStore: \`file\` is empty, so the databases are hidden files in the working directory. Pass ${expected}`, {
       code: 'LEDGERLINE_EMPTY_FILE_NAME',
     });
-  return new DatabaseStore<Db>(IN_MEMORY.test(file) ? new MemoryDatabases() : new FileDatabases(file));
+  return new DatabaseStore<Db>(IN_MEMORY.test(file) ? new MemoryDatabases() : new FileDatabases(file, Reflect.get(options, ONLY_SPACE)));
 }

@@ -11,8 +11,23 @@ const ATTEMPTS = 10;
 /** The read-ahead limit: the maximum number of unhandled transactions per partition. It also limits `concurrency`. */
 export const PENDING_MAX = 10_000;
 
+/** An internal option, for a command that is built on a consumer. Its value is a `ConsumerKind`. */
+export const CONSUMER_KIND = Symbol.for('ledgerline.consumerKind');
+
+export interface ConsumerKind {
+  /** Replaces `consumer` in messages, and in the keys of the records and the lease. */
+  readonly kind: string;
+  /** Replaces `PENDING_MAX`. */
+  readonly pendingMax: number;
+  /** Replaces the hints for an error that has stopped a partition, and returns the error to throw. */
+  readonly explain?: (error: unknown, partition: number) => unknown;
+}
+
+const PLAIN_CONSUMER: ConsumerKind = { kind: 'consumer', pendingMax: PENDING_MAX };
+
 export interface ConsumerPlan
   extends CheckedFollowOptions,
+    ConsumerKind,
     Pick<ConsumeOptions, 'store' | 'handle' | 'from' | 'orderBy' | 'timeoutMs' | 'onState'> {
   /** The name for error messages, such as `the consumer webhooks`. */
   readonly label: string;
@@ -38,6 +53,7 @@ export function consumerPlanOf(options: ConsumeOptions, partitionsOfCluster: num
   if (declined && followed.types?.includes(VOID_TYPE) === false)
     throw invalid(`declined: a decline has the type ${VOID_TYPE}, so add that to \`types\``);
   const assets = checkSwitch(options.assets, 'assets');
-  const label = `the consumer ${followed.name}`;
-  return { ...followed, label, store, handle, from, orderBy, timeoutMs, onState, attempts, concurrency, declined, assets };
+  const internal: ConsumerKind = Reflect.get(options, CONSUMER_KIND) ?? PLAIN_CONSUMER;
+  const label = `the ${internal.kind} ${followed.name}`;
+  return { ...followed, ...internal, label, store, handle, from, orderBy, timeoutMs, onState, attempts, concurrency, declined, assets };
 }

@@ -47,17 +47,17 @@ export interface Move {
 }
 
 export class ConsumerRecords {
-  readonly #store: Store<unknown>;
-  readonly #name: string;
+  readonly #store: Pick<Store<unknown>, 'write'>;
+  readonly #prefix: string;
 
-  constructor(store: Store<unknown>, name: string) {
+  constructor(store: Pick<Store<unknown>, 'write'>, name: string, kind = 'consumer') {
     this.#store = store;
-    this.#name = name;
+    this.#prefix = `${kind}/${name}`;
   }
 
   /** The name of the consumer's lease. */
   get leaseName(): string {
-    return `consumer/${this.#name}`;
+    return this.#prefix;
   }
 
   read(partition: number): Promise<ConsumerPosition | undefined> {
@@ -124,15 +124,15 @@ export class ConsumerRecords {
   }
 
   #checkpointKey(partition: number): string {
-    return `consumer/${this.#name}/place/${partition}`;
+    return `${this.#prefix}/place/${partition}`;
   }
 
   #aheadKey(partition: number): string {
-    return `consumer/${this.#name}/ahead/${partition}`;
+    return `${this.#prefix}/ahead/${partition}`;
   }
 
   #deadLetterKey(one?: DeadLetter): string {
-    return `consumer/${this.#name}/aside/${one === undefined ? '' : `${one.partition}/${one.offset}`}`;
+    return `${this.#prefix}/aside/${one === undefined ? '' : `${one.partition}/${one.offset}`}`;
   }
 
   #write<T>(run: (records: Records) => Promise<T>): Promise<T> {

@@ -67,7 +67,7 @@ export class LogConsumer implements Consumer {
     this.#ledger = ledger;
     this.#plan = plan;
     this.#guards = guards;
-    this.#records = new ConsumerRecords(plan.store, plan.name);
+    this.#records = new ConsumerRecords(plan.store, plan.name, plan.kind);
     this.#pauseMs = pause;
     this.#hasListener = onState !== undefined;
     this.#reporter = new StateReporter(label, onState);
@@ -234,6 +234,7 @@ export class LogConsumer implements Consumer {
   }
 
   #withHint(error: unknown, partition: number): unknown {
+    if (this.#plan.explain !== undefined) return this.#plan.explain(error, partition);
     if (!LedgerlineError.is(error) || (error.code !== 'COMPACTED' && error.code !== 'OTHER_HISTORY')) return error;
     const { code, offset, snapshot, message } = error;
     const move = `then \`consumer.moveTo({ partition: ${partition}, offset })\`, and start the consumer again`;

@@ -14,7 +14,7 @@ import type { Tail } from '../../read/tail.ts';
 import { conditionsOf, shouldDeliver } from '../follow-options.ts';
 import { ConditionVariable } from '../view/condition-variable.ts';
 import { CheckpointWriter } from './checkpoint-writer.ts';
-import { type ConsumerPlan, PENDING_MAX } from './consumer-plan.ts';
+import type { ConsumerPlan } from './consumer-plan.ts';
 import {
   type Checkpoint,
   type ConsumerRecords,
@@ -159,7 +159,7 @@ export class PartitionConsumer {
   }
 
   get #isFull(): boolean {
-    return this.#pending.size >= (this.#isSerial ? 1 : PENDING_MAX) || this.#pending.bytes >= PENDING_BYTES_MAX;
+    return this.#pending.size >= (this.#isSerial ? 1 : this.#options.plan.pendingMax) || this.#pending.bytes >= PENDING_BYTES_MAX;
   }
 
   async #add(transaction: CommittedTransaction): Promise<void> {
