@@ -5,6 +5,7 @@ import { VERSION } from '../version.ts';
 import { PROBLEM_TYPE } from './problem.ts';
 import { ProblemDocument, Receipt } from './response-schemas.ts';
 import type { Route } from './route.ts';
+import { WebhookEvent, WebhookHeaders } from './webhook-event.ts';
 
 type JsonSchema = z.core.JSONSchema.JSONSchema;
 
@@ -105,6 +106,24 @@ function operation(route: Route, components: Components): object {
   };
 }
 
+/** The request that `ledgerline webhook run` sends. */
+function webhookOperation(components: Components): object {
+  return {
+    operationId: 'receiveTransaction',
+    summary: 'Receive a transaction',
+    description: '`ledgerline webhook run` sends each transaction at least once, signed as Standard Webhooks specifies.',
+    tags: ['Log'],
+    security: [],
+    parameters: components.parameters('header', WebhookHeaders),
+    requestBody: { required: true, content: { 'application/json': { schema: components.convert(WebhookEvent) } } },
+    responses: {
+      '2XX': { description: 'The event is delivered, if the response arrives within 15 seconds.' },
+      410: { description: 'The sender stops. When it is restarted, it sends the event again.' },
+      default: { description: 'The sender retries indefinitely. It follows no redirect.', headers: RETRY_AFTER },
+    },
+  };
+}
+
 export function openApiDocument(routes: readonly Route[]): object {
   const components = new Components();
   const paths: Record<string, object> = {};
@@ -117,6 +136,7 @@ export function openApiDocument(routes: readonly Route[]): object {
     security: [{ bearerToken: [] }, { clientCertificate: [] }],
     tags: Object.entries(TAGS).map(([name, description]) => ({ name, description })),
     paths,
+    webhooks: { transaction: { post: webhookOperation(components) } },
     components: {
       schemas: components.schemas,
       responses: Object.fromEntries(Object.entries(PROBLEMS).map(([name, { status: _, ...response }]) => [name, { ...response, content }])),

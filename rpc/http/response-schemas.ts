@@ -46,7 +46,7 @@ const failingLeg = {
   leg: integer.describe('The position of the failing leg, from 0.'),
   account: z.string().optional().describe('The account that caused the decline.'),
 };
-const ATTEMPTED = 'Of the failing leg or hold, if it is known. Only the log has it, with `declined=true`.';
+const ATTEMPTED = 'Of the failing leg or hold, if it is known. Only a webhook has it, and the log with `declined=true`.';
 const Decline = z
   .object({
     reason: wireEnum(PUBLISHED_REASONS).describe('`LIMIT_EXCEEDED` if `exactReason` is present.'),
@@ -217,7 +217,7 @@ export const Transaction = z
     assets: z
       .record(z.string(), z.string())
       .optional()
-      .describe('With `assets=true`: the asset of each account in `legs` and `holds`, by id.'),
+      .describe('With `assets=true`, and in a webhook: the asset of each account in `legs` and `holds`, by id.'),
     ...annotations,
     data: bytes,
     dataBase64: base64,
