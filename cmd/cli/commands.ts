@@ -16,6 +16,7 @@ import * as log from './log/log-commands.ts';
 import * as members from './members/members-commands.ts';
 import * as mirror from './mirror/mirror-commands.ts';
 import * as server from './serve/server-commands.ts';
+import * as webhook from './webhook/webhook-commands.ts';
 
 const TOKEN_COMMANDS = group(
   'token',
@@ -84,6 +85,11 @@ const SQL_AND_WEBHOOKS: readonly AddCommand[] = [
   group('mirror', 'Keep a copy of the ledger in PostgreSQL', [
     route(mirror.RUN, async () => (await import('./mirror/run-mirror.ts')).runMirror),
     route(mirror.VERIFY, async () => (await import('./mirror/verify-mirror.ts')).runVerify),
+  ]),
+  group('webhook', 'Post transactions to a URL, as signed webhooks', [
+    route(webhook.SECRET, async () => (await import('./webhook/secrets.ts')).runSecret),
+    route(webhook.RUN, async () => (await import('./webhook/run-webhook.ts')).runWebhook),
+    route(webhook.MOVE, async () => (await import('./webhook/move-webhook.ts')).runMove),
   ]),
 ];
 

@@ -14,6 +14,7 @@ const SECRETS: readonly (readonly [RegExp, string])[] = [
   [/-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----[^"]*?(?:-----END [A-Z0-9 ]*-----|(?=\\*")|$)/g, REDACTED],
   // A key without its BEGIN line. Every DER key starts like this in base64.
   [/\bMI[A-Za-z0-9+/]{40,}=*/g, REDACTED],
+  [/\bwhsec_[A-Za-z0-9+/]{8,}=*/g, REDACTED],
   // An unescaped password may contain `@` or `/`.
   [/\b([a-z][a-z0-9+.-]*:\/\/)(?:[^\s/"'@:]*:[^\s"]*|[^\s/"']*)@/gi, `$1${REDACTED}@`],
   // Any parameter of an HTTP URL may be a credential, whatever its name.

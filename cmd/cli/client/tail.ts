@@ -105,9 +105,13 @@ export async function runTail(args: TailArguments, context: Context): Promise<Ex
  * Only a tail checks the grant, and a missing grant must not pass for an empty range. This one covers the offset `end`.
  * In an empty log it has nothing to wait for, because such a log has no grant.
  */
-async function checkGrant(client: TailClient, plan: TailPlan, end: number): Promise<void> {
+export async function checkGrant(
+  client: TailClient,
+  plan: Pick<TailPlan, 'partition' | 'filter' | 'after' | 'node'>,
+  end: number,
+): Promise<void> {
   const offset = Math.max(1, end);
-  const transactions = read(client, { ...plan, from: offset, to: offset, follow: false });
+  const transactions = read(client, { ...plan, from: offset, to: offset, isFromBeginning: false, follow: false });
   try {
     await transactions.next();
   } catch (error) {
@@ -115,6 +119,15 @@ async function checkGrant(client: TailClient, plan: TailPlan, end: number): Prom
   } finally {
     await transactions.return(undefined);
   }
+}
+
+/** Rejects with OTHER_HISTORY unless the log has the transaction of the cursor. */
+export async function checkCursor(client: ClientContext, after: string): Promise<void> {
+  const { partition, offset } = parseCursor(after);
+  const range = { partition, after, from: offset + 1, to: offset, isFromBeginning: false };
+  for await (const _ of read(client, { ...range, follow: false, filter: {}, node: undefined }));
+  // An interrupted read also ends without an error.
+  client.signal.throwIfAborted();
 }
 
 /** Resolves `begin` to a start offset. */

@@ -30,7 +30,7 @@ export interface FeedOptions {
   /** The value of `--listen`. */
   readonly listen: string | undefined;
   /** Called once the port is open. Nothing may be written earlier. */
-  readonly start: (onState: (state: FollowState) => void) => Feed | Promise<Feed>;
+  readonly start: (onState: (state: FollowState) => void, log: Logger) => Feed | Promise<Feed>;
 }
 
 /** Resolves after a clean stop. Rejects with the error that has stopped the feed. */
@@ -41,10 +41,13 @@ export async function runFeed(client: ClientContext, { name, listen, start }: Fe
   const ended = new AbortController();
   try {
     if (server !== undefined) log.info({ event: 'feed-listening', port: server.port }, 'serving metrics and probes');
-    const feed = await start((state) => monitor.noteState(state));
+    const feed = await start((state) => monitor.noteState(state), log);
     monitor.feed = feed;
-    // `ended` reports a failure to close.
-    const close = (): void => void feed.close().catch(() => {});
+    const close = (): void => {
+      // `ended` reports a failure to close.
+      feed.close().catch(() => {});
+      log.info({ event: 'feed-stopping' }, 'stopping after a signal');
+    };
     if (client.signal.aborted) close();
     else client.signal.addEventListener('abort', close, { signal: ended.signal });
     const progress = client.isTerminal ? showProgress(client, monitor, ended.signal) : undefined;

@@ -9,7 +9,7 @@ import { Cleanups, commandInProcess, commandsOf, startCluster, temporaryDirector
 
 /** Commands that never connect to a cluster that the caller names. */
 const OFFLINE =
-  /^(?:serve|dev|demo|restore|backup verify|receipt verify|audit verify|certs .*|gateway token .*|chaos (?:check|faults)|log (?:ls|dump|verify|stats))$/;
+  /^(?:serve|dev|demo|restore|backup verify|receipt verify|webhook secret|audit verify|certs .*|gateway token .*|chaos (?:check|faults)|log (?:ls|dump|verify|stats))$/;
 
 const cleanups = new Cleanups();
 let cluster: DevCluster;
@@ -37,6 +37,8 @@ test('every command that connects uses the certificates of its flags', { timeout
   // The node is asked to add itself under another id, which it refuses without contacting anything else.
   const [{ peer, client } = assert.fail()] = cluster.nodes();
   const addresses = ['--peer', peer, '--client', client];
+  const [secret, webhook] = [join(directory, 'secret'), ['orders', '--database', `postgres:///?host=${directory}`]];
+  await writeFile(secret, (await commandInProcess(['webhook', 'secret'])).out);
   /** The arguments, and output that only an authenticated caller gets. */
   const cases: Readonly<Record<string, readonly [readonly string[], RegExp]>> = {
     'accounts open': [['a', 'b', '--asset', 'EUR/2', '--min', 'none'], /opened a/],
@@ -91,6 +93,8 @@ test('every command that connects uses the certificates of its flags', { timeout
     // The directory has no socket. The commands connect to the database only after they have read from the cluster.
     'mirror run': [['--database', directory], /cannot connect to PostgreSQL/],
     'mirror verify': [['--database', directory], /cannot connect to PostgreSQL/],
+    'webhook run': [[...webhook, '--to', 'https://localhost/', '--secret-file', secret, '--from', 'now'], /cannot connect to PostgreSQL/],
+    'webhook move': [[...webhook, '--offset', '1'], /cannot connect to PostgreSQL/],
     doctor: [[], /OK +leaders/],
     'debug bundle': [['--out', join(directory, 'bundle.tar.gz')], /status\.json: the output of/],
     'log repair': [[join(directory, 'copy'), '--dry-run', '--from', cluster.url], /no damaged entries/],

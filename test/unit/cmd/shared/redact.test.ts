@@ -13,6 +13,11 @@ test('private keys are redacted, even in JSON or when truncated', () => {
   assert.equal(redacted(`found "MIGHAgEA${'x'.repeat(40)}…"`), 'found "(left out)…"');
 });
 
+test('a webhook secret is redacted, but not the name of its prefix', () => {
+  assert.equal(redacted("open '/a/whsec_cGxhbnRlZA+/cGxhbnRlZA=='"), "open '/a/(left out)'");
+  assert.equal(redacted('whsec_ followed by base64'), 'whsec_ followed by base64');
+});
+
 test('passwords in URLs and settings are redacted, even in nested JSON', () => {
   assert.equal(redacted('at postgres://ann:planted@db:5432/x?y=1'), 'at postgres://(left out)@db:5432/x?y=1');
   assert.equal(redacted('password=planted&user=ann'), 'password=(left out)&user=ann');

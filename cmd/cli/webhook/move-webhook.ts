@@ -1,0 +1,37 @@
+// `ledgerline webhook move`: sets the next offset that a webhook delivers, and reports what that skips or repeats.
+import { offsetOf } from '@ledgerline/client/internal';
+import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
+import { parseInteger } from '../common/client-settings.ts';
+import type { Context } from '../common/context.ts';
+import { parsePartition } from '../common/flags.ts';
+import type { MoveArguments } from './webhook-commands.ts';
+import { withWebhook } from './with-webhook.ts';
+
+export function runMove(args: MoveArguments, context: Context): Promise<ExitCode> {
+  const offset = parseInteger(args.offset, { name: '--offset', min: 1, max: Number.MAX_SAFE_INTEGER });
+  const partition = parsePartition(args.partition ?? '1');
+  return withWebhook(args, context, async ({ client: { ledger, render, signal }, records, name, cluster }) => {
+    if (args.partition === undefined && ledger.partitions > 1)
+      throw usageError(`the cluster has ${ledger.partitions} partitions, each with its own offsets`, 'add --partition');
+    const next = (await ledger.committedOffset({ partition, signal })) + 1;
+    if (offset > next)
+      throw usageError(
+        `offset ${offset} is beyond the end of partition ${partition}`,
+        `--offset ${next} skips everything that is committed`,
+      );
+    const previous = await records.move(partition, offset);
+    const previousOffset = offsetOf(previous.position) + 1;
+    const effect =
+      previous.cluster === cluster
+        ? effectOf({ previousOffset, offset })
+        : `it was at offset ${previousOffset} of another cluster, ${previous.cluster}`;
+    const text = `the webhook ${name} continues at offset ${offset} of partition ${partition}: ${effect}`;
+    render.document({ name, partition, offset, previousOffset }, () => text);
+    return EXIT.ok;
+  });
+}
+
+function effectOf({ previousOffset, offset }: { readonly previousOffset: number; readonly offset: number }): string {
+  if (offset > previousOffset) return `it skips offsets ${previousOffset} to ${offset - 1}`;
+  return offset < previousOffset ? `it replays offsets ${offset} to ${previousOffset - 1}` : 'its position is unchanged';
+}

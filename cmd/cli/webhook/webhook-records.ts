@@ -1,0 +1,203 @@
+// The records of a webhook: those of a consumer under `webhook/NAME/`, and its definition, which states what the
+// checkpoints apply to. Every write of an instance locks and checks the definition first. An instance with other
+// filters or another cluster therefore cannot advance a checkpoint, even if it was paused during the change.
+import { isDeepStrictEqual } from 'node:util';
+import type { Records, Store } from '@ledgerline/client';
+import { ConsumerRecords, offsetOf, stateOf } from '@ledgerline/client/internal';
+import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
+import { shellLine } from '../../shared/shell.ts';
+import { SPACE, type WebhookDatabase } from './webhook-database.ts';
+
+export const KIND = 'webhook';
+const DEFINITION_VERSION = 1;
+/** An instance that is paused inside a write holds the lock of the definition. It is aborted after this long. */
+const TAKEOVER_MS = 5_000;
+/** Each attempt waits half a second for the lock. PostgreSQL aborts an idle writer of any login after ten seconds. */
+const LOCK_ATTEMPTS_MAX = 30;
+const LOCK_TIMEOUT = '55P03';
+const INSUFFICIENT_PRIVILEGE = '42501';
+
+/** Stored as JSON under `webhook/NAME/definition`. */
+interface Definition {
+  readonly v: number;
+  /** As normalized flags. `move` removes them, and the next instance that writes stores its own. */
+  readonly filters?: readonly string[] | undefined;
+  /** For each partition with a checkpoint, the id of the cluster that it belongs to. */
+  readonly clusters: Readonly<Record<number, string>>;
+}
+
+export interface StoredCheckpoint {
+  /** A cursor, or only an offset. */
+  readonly position: string;
+  readonly cluster: string;
+}
+
+/** What an instance delivers. */
+export interface Selection {
+  readonly filters: readonly string[];
+  readonly partitions: readonly number[];
+}
+
+export interface WebhookIdentity {
+  readonly name: string;
+  /** The id of the connected cluster. */
+  readonly cluster: string;
+  /** The `move` command for a hint. */
+  readonly moveCommand: (partition: number, offset: number | 'OFFSET') => string;
+}
+
+export class WebhookRecords {
+  readonly #database: WebhookDatabase;
+  readonly #identity: WebhookIdentity;
+  readonly #key: string;
+
+  constructor(database: WebhookDatabase, identity: WebhookIdentity) {
+    this.#database = database;
+    this.#identity = identity;
+    this.#key = `${KIND}/${identity.name}/definition`;
+  }
+
+  /** The checkpoints by partition. It writes nothing, and creates no file or schema. */
+  async checkpoints(): Promise<ReadonlyMap<number, StoredCheckpoint>> {
+    const { store } = this.#database;
+    const found = new Map<number, StoredCheckpoint>();
+    const read = async (_: unknown, records: Records): Promise<void> => {
+      for (const [partition, cluster] of Object.entries((await this.#definition(records))?.clusters ?? {})) {
+        const position = await this.#consumer(records).read(Number(partition));
+        if (position !== undefined) found.set(Number(partition), { position, cluster });
+      }
+    };
+    await this.#once(async () => (await store.spaces(SPACE)).includes(SPACE) && store.read(SPACE, read));
+    return found;
+  }
+
+  /**
+   * Stores the definition, and the checkpoints in `first` that are missing. Returns the partitions of those. `proven`
+   * are the partitions whose checkpoint is from another cluster, but also valid in this one.
+   */
+  start(selection: Selection, first: ReadonlyMap<number, number>, proven: readonly number[]): Promise<readonly number[]> {
+    return this.#writeOnce(async (records) => {
+      const stored = await this.#definition(records);
+      const consumer = this.#consumer(records);
+      const begun: number[] = [];
+      for (const [partition, offset] of first) {
+        if ((await consumer.read(partition)) !== undefined) continue;
+        await consumer.begin(partition, String(offset));
+        begun.push(partition);
+      }
+      const clusters = { ...stored?.clusters };
+      for (const partition of [...begun, ...proven]) clusters[partition] = this.#identity.cluster;
+      await this.#check(records, { v: DEFINITION_VERSION, ...stored, clusters }, selection);
+      // The consumer also deletes records, and would retry indefinitely without that privilege.
+      await records.set(this.#key, undefined);
+      await this.#store(records, { filters: selection.filters, clusters });
+      return begun;
+    });
+  }
+
+  /** The store for the consumer. Its writes fail permanently once the definition no longer matches. */
+  fencedStore(selection: Selection): Store<unknown> {
+    const { store, label } = this.#database;
+    const fence = async (records: Records): Promise<void> => {
+      const definition = await this.#definition(records);
+      if (definition === undefined)
+        throw new CommandError(`the checkpoint of the webhook ${this.#identity.name} has disappeared from ${label}`, {
+          code: 'NOT_FOUND',
+          hint: 'restore the database, or run the webhook again and use `ledgerline webhook move`: --from now alone would skip events',
+        });
+      await this.#check(records, definition, selection);
+      if (definition.filters === undefined) await this.#store(records, { ...definition, filters: selection.filters });
+    };
+    return {
+      write: (_, run, options) => store.write(SPACE, (db, records) => fence(records).then(() => run(db, records)), options),
+      read: (_, run) => store.read(SPACE, run),
+      spaces: (prefix) => store.spaces(prefix),
+      drop: (space) => store.drop(space),
+      isTransient: (error) => store.isTransient(error),
+    };
+  }
+
+  /** Makes `offset` the next one to deliver, in the connected cluster. Returns the previous checkpoint. */
+  async move(partition: number, offset: number): Promise<StoredCheckpoint> {
+    const { name, cluster } = this.#identity;
+    const missing = new CommandError(`${this.#database.label} has no checkpoint of the webhook ${name} in partition ${partition}`, {
+      code: 'NOT_FOUND',
+      hint: 'check the name, --partition and --database; the first `ledgerline webhook run` creates the checkpoint',
+    });
+    if (!(await this.checkpoints()).has(partition)) throw missing;
+    return this.#writeOnce(async (records) => {
+      const { clusters = {} } = (await this.#definition(records)) ?? {};
+      const [position, previous] = [await this.#consumer(records).read(partition), clusters[partition]];
+      if (position === undefined || previous === undefined) throw missing;
+      await this.#consumer(records).reset(partition, String(offset - 1));
+      await this.#store(records, { clusters: { ...clusters, [partition]: cluster } });
+      return { position, cluster: previous };
+    });
+  }
+
+  /** The error for a checkpoint that is not valid in the connected cluster. */
+  otherHistory(partition: number, why: string): CommandError {
+    const { name, moveCommand } = this.#identity;
+    return new CommandError(`the webhook ${name} cannot continue in partition ${partition}: ${why}`, {
+      code: 'OTHER_HISTORY',
+      hint: `check --url and --database. If the cluster was restored, run \`${moveCommand(partition, 'OFFSET')}\` with the first offset that the backup lacks, or with the one after the checkpoint if that is lower`,
+    });
+  }
+
+  async #check(records: Records, { filters, clusters }: Definition, selection: Selection): Promise<void> {
+    const { name, cluster, moveCommand } = this.#identity;
+    if (filters !== undefined && !isDeepStrictEqual(filters, selection.filters)) {
+      // The filters always name a partition.
+      const partition = Number(filters.at(-1));
+      const next = offsetOf((await this.#consumer(records).read(partition)) ?? '0') + 1;
+      throw usageError(
+        `the webhook ${name} has the filters \`${shellLine(filters)}\`, and this instance has \`${shellLine(selection.filters)}\``,
+        `to change them, stop all instances, run \`${moveCommand(partition, next)}\`, which keeps the position, and start the new ones`,
+      );
+    }
+    const other = selection.partitions.find((partition) => clusters[partition] !== cluster);
+    if (other !== undefined) throw this.otherHistory(other, `its checkpoint belongs to the cluster ${clusters[other]}`);
+  }
+
+  async #definition(records: Records): Promise<Definition | undefined> {
+    const text = await records.get(this.#key);
+    const definition: Definition | undefined = text === undefined ? undefined : JSON.parse(text);
+    if (definition === undefined || definition.v === DEFINITION_VERSION) return definition;
+    throw new CommandError(`a later version has stored the webhook ${this.#identity.name}`, {
+      code: 'VERSION_SKEW',
+      hint: 'run that version',
+    });
+  }
+
+  #store(records: Records, definition: Omit<Definition, 'v'>): Promise<void> {
+    return records.set(this.#key, JSON.stringify({ v: DEFINITION_VERSION, ...definition }));
+  }
+
+  /** The consumer's records, inside the transaction of `records`. */
+  #consumer(records: Records): ConsumerRecords {
+    return new ConsumerRecords({ write: (_, run) => run(undefined, records) }, this.#identity.name, KIND);
+  }
+
+  #writeOnce<T>(run: (records: Records) => Promise<T>): Promise<T> {
+    return this.#once(() => this.#database.store.write(SPACE, (_, records) => run(records), { takeoverMs: TAKEOVER_MS }));
+  }
+
+  /** Unlike the consumer, a starting command retries only a wait for a lock. */
+  async #once<T>(call: () => Promise<T>): Promise<T> {
+    for (let attempts = 1; ; attempts++) {
+      try {
+        return await call();
+      } catch (cause) {
+        if (cause instanceof CommandError) throw cause;
+        const code = stateOf(cause);
+        if (code === LOCK_TIMEOUT && attempts < LOCK_ATTEMPTS_MAX) continue;
+        throw new CommandError(`cannot use ${this.#database.label}: ${messageOf(cause)}`, {
+          exit: code === INSUFFICIENT_PRIVILEGE ? EXIT.usage : EXIT.failed,
+          code: 'DATABASE',
+          hint: 'check --database, and that this user may write to it',
+        });
+      }
+    }
+  }
+}

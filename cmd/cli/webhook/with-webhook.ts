@@ -1,0 +1,28 @@
+// Connects a webhook command to its cluster and its database.
+import { shellLine } from '../../shared/shell.ts';
+import { type ClientContext, type Context, withClient } from '../common/context.ts';
+import { connectionFlags } from '../common/printed-commands.ts';
+import type { MoveArguments, RunArguments } from './webhook-commands.ts';
+import { locateDatabase, openWebhookDatabase, type WebhookDatabase } from './webhook-database.ts';
+import { type WebhookIdentity, WebhookRecords } from './webhook-records.ts';
+
+export interface Webhook extends WebhookIdentity {
+  readonly client: ClientContext;
+  readonly records: WebhookRecords;
+  readonly database: WebhookDatabase;
+}
+
+/** Runs `body`, and always closes both connections. */
+export function withWebhook<T>(args: RunArguments | MoveArguments, context: Context, body: (webhook: Webhook) => Promise<T>): Promise<T> {
+  const { name } = args;
+  const location = locateDatabase(args, context.env);
+  // A URL may have a password, so a hint has a placeholder instead.
+  const flags = ['--database', 'file' in location ? location.file : 'DATABASE_URL', ...connectionFlags(args)];
+  const moveCommand: Webhook['moveCommand'] = (partition, offset) =>
+    shellLine(['ledgerline', 'webhook', 'move', name, '--partition', String(partition), '--offset', String(offset), ...flags]);
+  return withClient(context, args, async (client) => {
+    await using database = await openWebhookDatabase(location, client.settings.timeoutMs);
+    const identity = { name, cluster: client.ledger.cluster, moveCommand };
+    return await body({ ...identity, client, records: new WebhookRecords(database, identity), database });
+  });
+}

@@ -1,0 +1,163 @@
+// Webhooks on a real node with TLS: scoped callers, an outage, a restore and compaction. The tests build on each other.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { type Accounts, Ledgerline } from '@ledgerline/client';
+import { issue } from '../../../cmd/shared/authority.ts';
+import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
+import { WebhookEvent } from '../../../rpc/http/webhook-event.ts';
+import { TestPostgres } from '../../support/postgres.ts';
+import { needs } from '../../support/prerequisites.ts';
+import { Cleanups, commandsOf, READY_MS, ready, temporaryDirectory, until } from '../../support/processes.ts';
+import { checkSchema } from '../../unit/rpc/http/served-api.ts';
+import { openShop, urlOf, webhookOf } from './instances.ts';
+
+const SHOP = { name: 'shop', keyPrefix: 'shop:', read: ['merchants:7'], readTags: ['order'] };
+const cleanups = new Cleanups();
+
+/** A cluster of one node, which is restored from `backup` if that is given. */
+async function startSite(backup?: string) {
+  const directory = await temporaryDirectory(cleanups);
+  const storage = { retention: 'snapshot' };
+  const cluster = await DevCluster.prepare({ directory, nodes: 1, partitions: 2, basePort: 0, isTls: true, storage });
+  cleanups.after(() => cluster.stop('SIGKILL'));
+  if (backup !== undefined) await commandsOf(cluster).json('restore', backup, '--config', cluster.configFile('n1'));
+  cluster.startNode('n1');
+  for (const [name, role] of [
+    ['shop', 'scoped'],
+    ['cards', 'writer'],
+  ] as const)
+    await issue(join(directory, 'certs'), { name, role, days: 1 }, { isNew: true });
+  await ready(cluster);
+  const connect = async (name: string): Promise<Ledgerline> => {
+    const ledger = await Ledgerline.connect(cluster.url, { tls: tlsFilesOf(name, directory), defaultDeadlineMs: READY_MS });
+    cleanups.after(() => ledger.close());
+    return ledger;
+  };
+  /** The connection flags of a caller. */
+  const as = (name: string): string => {
+    const { ca, certificate, key } = tlsFilesOf(name, directory);
+    return `--url ${cluster.url} --tls-ca ${ca} --tls-certificate ${certificate} --tls-key ${key}`;
+  };
+  return { cluster, as, admin: await connect('operator'), cards: (await connect('cards')).accounts() };
+}
+
+async function pay(accounts: Accounts, order: string, { to = 'merchants:7', amount = 100n } = {}): Promise<number> {
+  const tags = { card: 'hidden', ...(order === 'untagged' ? {} : { order }) };
+  return (await accounts.transfer({ key: `hidden:${order}`, from: 'buyer', to, amount, tags, data: 'hidden' })).offset;
+}
+
+describe('a webhook on a cluster', { skip: needs('PostgreSQL') }, () => {
+  let site: Awaited<ReturnType<typeof startSite>>;
+  let database = '';
+  const webhook = (name: string) => webhookOf(cleanups, name, { LEDGERLINE_DATABASE: database });
+  before(async () => {
+    [site, database] = await Promise.all([startSite(), TestPostgres.start(cleanups).then(urlOf)]);
+    await openShop(site.admin);
+    await site.admin.accounts().grant({ key: 'grant', ...SHOP });
+  });
+  after(() => cleanups.run());
+
+  test('sends a scoped caller nothing hidden, waits out an outage, and stops when the grant is revoked', async () => {
+    const { as, admin, cards, cluster } = site;
+    const { receiver, run } = await webhook('scoped');
+    await run(as('shop')).exits(1, /FORBIDDEN: the webhook scoped cannot continue in partition 2/);
+    await run(`${as('shop')} --partition 1 --account merchants:8`).exits(1, /FORBIDDEN: .*merchants:8/);
+    const flags = `${as('shop')} --partition 1 --declined`;
+    const instance = run(flags);
+    const paid = await pay(cards, '1');
+    await pay(cards, '2', { to: 'merchants:8' });
+    await assert.rejects(pay(cards, '3', { amount: 99_999n }), { code: 'DECLINED' });
+    await receiver.receives(paid);
+    await cluster.kill('n1');
+    await run(`${flags} --timeout 200ms`).exits(3, /UNREACHABLE/);
+    cluster.startNode('n1');
+    const untagged = await pay(cards, 'untagged');
+    await receiver.receives(untagged);
+    await admin.accounts().revoke({ key: 'revoke', name: 'shop' });
+    const late = await pay(cards, '4');
+    await instance.exits(1, /FORBIDDEN: the webhook scoped cannot continue in partition 1.*\n.*ledgerline webhook move/);
+    assert.deepEqual(receiver.offsets, [1, paid, untagged]);
+    const events = receiver.deliveries.map(({ event }) => event);
+    assert.doesNotMatch(JSON.stringify(events), /hidden|merchants:8|cards/);
+    assert.deepEqual(
+      [events[1].data.tags, Object.keys(events[1].data.balances), events[2].data.tags],
+      [{ order: '1' }, ['merchants:7'], undefined],
+    );
+    for (const event of events) checkSchema(WebhookEvent, event);
+
+    await admin.accounts().grant({ key: 'grant-again', ...SHOP });
+    const again = run(flags);
+    await receiver.receives(late);
+    await again.stop();
+
+    const reader = await webhook('callers');
+    const filtered = reader.run(`${as('operator')} --caller cards`);
+    await reader.receiver.receives(late);
+    await filtered.stop();
+    assert.deepEqual(reader.receiver.offsets, [paid, paid + 1, untagged, late]);
+    assert.notEqual(reader.receiver.deliveries[0]?.id, receiver.deliveries[1]?.id, 'a scoped id is not the hash of the key');
+  });
+
+  test('continues in a restored cluster only from a checkpoint that it can prove, or after a move', async () => {
+    const [early, late, scoped] = [await webhook('early'), await webhook('late'), await webhook('late_scoped')];
+    const deliver = async ({ run, receiver }: typeof early, caller: string, offset: number): Promise<void> => {
+      receiver.deliveries.length = 0;
+      const instance = run(`${caller} --partition 1 --declined`);
+      await receiver.receives(offset);
+      await instance.stop();
+    };
+    const end = await pay(site.cards, 'kept');
+    await deliver(early, site.as('operator'), end);
+    const backup = join(await temporaryDirectory(cleanups), 'backup');
+    await commandsOf(site.cluster).json('backup', 'save', backup);
+    await assert.rejects(pay(site.cards, 'declined', { amount: 99_999n }), { code: 'DECLINED' });
+    await pay(site.cards, 'lost');
+    await deliver(late, site.as('operator'), end + 2);
+    await deliver(scoped, site.as('shop'), end + 2);
+    const [declined, lost] = late.receiver.deliveries.slice(-2);
+    const lostScoped = scoped.receiver.deliveries.at(-1);
+    assert.equal(declined?.event.type, 'transaction.declined');
+
+    const { as, cards } = await startSite(backup);
+    await late.run(`${as('operator')} --partition 1 --declined`).exits(1, /OTHER_HISTORY/);
+    for (const order of ['declined', 'lost', 'new']) await pay(cards, order);
+    await deliver(early, as('operator'), end + 3);
+    assert.deepEqual(early.receiver.offsets, [end + 1, end + 2, end + 3]);
+    for (const [one, caller] of [
+      [late, as('operator')],
+      [scoped, as('shop')],
+    ] as const) {
+      await one.followHint(await one.run(`${caller} --partition 1 --declined`).exits(1, /OTHER_HISTORY/), String(end + 1));
+      assert.equal(one.receiver.offsets.at(-1), end + 2);
+      await deliver(one, caller, end + 3);
+      assert.deepEqual(one.receiver.offsets, [end + 1, end + 2, end + 3]);
+    }
+    const [committed, resubmitted] = late.receiver.deliveries;
+    assert.deepEqual([committed?.event.data.key, resubmitted?.id], [declined?.event.data.key, lost?.id]);
+    assert.notEqual(committed?.id, declined?.id);
+    assert.notEqual(scoped.receiver.deliveries[1]?.id, lostScoped?.id);
+  });
+
+  test('stops at a compacted offset, and continues after the move of its hint', async () => {
+    const { as, admin, cluster } = site;
+    const submit = async () => (await admin.submit({ partition: 2, type: 'large', data: 'x'.repeat(50_000) })).offset;
+    // They overflow the first log segment, which holds 1 MiB.
+    for (let count = 0; count < 25; count++) await submit();
+    let last = 0;
+    await until('the log is compacted', async () => {
+      await commandsOf(cluster).json('snapshot', 'now', '--partition', '2');
+      last = await submit();
+      return ((await admin.status()).partitions[1]?.nodes[0]?.storage?.firstIndex ?? 1) > 1;
+    });
+    const { receiver, run, followHint } = await webhook('compacted');
+    const flags = `${as('operator')} --partition 2`;
+    const err = await run(flags).exits(1, /COMPACTED: the webhook compacted cannot continue in partition 2/);
+    const first = Number(/skips offsets 1 to (\d+)/.exec(await followHint(err))?.[1]) + 1;
+    const instance = run(flags);
+    await receiver.receives(last);
+    await instance.stop();
+    assert.deepEqual([receiver.offsets[0], receiver.offsets.length], [first, last - first + 1]);
+  });
+});

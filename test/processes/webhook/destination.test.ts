@@ -1,0 +1,98 @@
+// One attempt to deliver an event, for each kind of response.
+import assert from 'node:assert/strict';
+import type { ServerResponse } from 'node:http';
+import { describe, type TestContext, test } from 'node:test';
+import { Destination, Gone } from '../../../cmd/cli/webhook/destination.ts';
+import { Cleanups } from '../../support/processes.ts';
+import { until } from '../../support/until.ts';
+import { KEY, Receiver } from './receiver.ts';
+
+async function setUp(context: TestContext, respond: Receiver['respond']) {
+  const receiver = await Receiver.start(context);
+  receiver.respond = respond;
+  const destination = new Destination(new URL(receiver.url), [KEY]);
+  const stop = new AbortController();
+  return { receiver, stop, deliver: (id = 'one') => destination.deliver({ id, body: '{}' }, stop.signal) };
+}
+
+describe('an attempt', { concurrency: true }, () => {
+  test('fails after 15 seconds without a response', async (context) => {
+    const { deliver } = await setUp(context, () => {});
+    const startedAt = performance.now();
+    await assert.rejects(deliver(), { message: 'no response within 15000 ms' });
+    assert.ok(performance.now() - startedAt > 14_000);
+  });
+
+  test('succeeds only with a 2xx, and follows no redirect', async (context) => {
+    const elsewhere = await Receiver.start(context);
+    const { receiver, deliver } = await setUp(context, (response, { id }) =>
+      response.writeHead(Number(id), { location: elsewhere.url }).end(),
+    );
+    for (const status of [200, 201, 202, 204, 299]) await deliver(String(status));
+    for (const status of [300, 301, 302, 303, 304, 307, 308, 400, 401, 404, 409, 410, 422, 429, 500, 503])
+      await assert.rejects(deliver(String(status)), (error: Error) => {
+        assert.match(error.message, new RegExp(`^the receiver responded with ${status}${status < 400 ? ', and redirects' : '$'}`));
+        return error instanceof Gone === (status === 410);
+      });
+    assert.deepEqual([receiver.deliveries.length, elsewhere.deliveries.length, elsewhere.unverified], [21, 0, 0]);
+    const [{ path, headers } = assert.fail()] = receiver.deliveries;
+    assert.deepEqual([path, headers['content-type']], ['/planted?token=planted', 'application/json']);
+  });
+
+  test('cancels an endless response, and ignores a broken one', async (context) => {
+    const closed: ServerResponse[] = [];
+    const flood = (response: ServerResponse): void => void response.write(Buffer.alloc(65_536), (error) => error ?? flood(response));
+    const { receiver, deliver } = await setUp(context, (response) => {
+      flood(response.on('close', () => closed.push(response)));
+    });
+    const startedAt = performance.now();
+    await deliver();
+    assert.ok(performance.now() - startedAt < 14_000, 'the size ends it, not the timeout');
+    await until(() => closed.length === 1);
+    receiver.respond = (response) => response.writeHead(200, { 'content-length': 10 }).write('a', () => response.socket?.end());
+    await deliver();
+  });
+
+  test('names the cause of a network failure', async (context) => {
+    const { deliver } = await setUp(context, (response) => response.destroy());
+    await assert.rejects(deliver(), { message: /^other side closed$|ECONNRESET/ });
+    const cleanups = new Cleanups();
+    const stopped = new Destination(new URL((await Receiver.start(cleanups)).url), [KEY]);
+    await cleanups.run();
+    await assert.rejects(stopped.deliver({ id: 'one', body: '{}' }, context.signal), { message: /^connect ECONNREFUSED 127.0.0.1:\d+$/ });
+  });
+
+  for (const [form, retryAfter] of Object.entries({
+    seconds: (): string => '2',
+    'a date': (): string => new Date(Date.now() + 3_000).toUTCString(),
+  }))
+    test(`with Retry-After as ${form} pauses other events too, which are signed afterwards`, async (context) => {
+      const { receiver, deliver } = await setUp(context, (response, { id }) =>
+        id === 'one' ? response.writeHead(429, { 'retry-after': retryAfter() }).end() : response.end(),
+      );
+      await assert.rejects(deliver(), /429/);
+      await deliver('two');
+      const [first = assert.fail(), second = assert.fail()] = receiver.deliveries;
+      assert.ok(second.at - first.at > 1_900, `${second.at - first.at} ms`);
+      assert.ok(Number(second.headers['webhook-timestamp']) > Number(first.headers['webhook-timestamp']));
+    });
+
+  test('that is paused sends nothing after a stop', async (context) => {
+    const { receiver, stop, deliver } = await setUp(context, (response) => response.writeHead(503, { 'retry-after': '600' }).end());
+    await assert.rejects(deliver(), /503; pausing for 600 s/);
+    const paused = deliver();
+    stop.abort();
+    await assert.rejects(paused, { name: 'AbortError' });
+    assert.equal(receiver.deliveries.length, 1);
+  });
+
+  test('that is in flight at a stop may still succeed, and is abandoned if it hangs', async (context) => {
+    const responses = new Map<string, ServerResponse>();
+    const { stop, deliver } = await setUp(context, (response, { id }) => responses.set(id, response));
+    const [answered, hanging] = [deliver('answered'), assert.rejects(deliver('hanging'), /stopping/)];
+    await until(() => responses.size === 2);
+    stop.abort();
+    responses.get('answered')?.end();
+    await Promise.all([answered, hanging]);
+  });
+});

@@ -1,0 +1,79 @@
+// Runs the commands and the Python receiver of docs/webhooks.md.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Webhook } from 'standardwebhooks';
+import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
+import { memoryLedger } from '../../../cmd/testkit/index.ts';
+import { Page, readPage } from '../../support/page.ts';
+import { NEWER_NODE, needs } from '../../support/prerequisites.ts';
+import { MAIN, temporaryDirectory, until } from '../../support/processes.ts';
+import { Instance, openShop, startPython } from './instances.ts';
+import { SECRET } from './receiver.ts';
+
+const PAGE = 'docs/webhooks.md';
+
+test('the receiver of the page pays each order once', { skip: needs('Python', 'a newer Node.js') }, async (context) => {
+  await using memory = await memoryLedger();
+  const [cwd, [port]] = [await temporaryDirectory(context), await freePorts(1)];
+  const env = { PATH: process.env.PATH, XDG_CONFIG_HOME: cwd, LEDGERLINE_URL: memory.url, LEDGERLINE_TIMEOUT: '60s' };
+  const shell = (line: string): Instance =>
+    Instance.of(context, spawn('sh', ['-c', `ledgerline() { exec "$0" '${MAIN}' "$@"; }; ${line}`, NEWER_NODE], { cwd, env }));
+  const sql = (text: string): Promise<string> => {
+    const program =
+      'import sqlite3, sys; sys.stderr.write(str(sqlite3.connect("orders.db", isolation_level=None).execute(sys.argv[1]).fetchall()))';
+    return startPython(context, ['-c', program, text], cwd).exits(0);
+  };
+  const post = (secret: string, { ageMs = 0, id = 'direct', signedId = 'direct' } = {}): Promise<number> => {
+    const [body, time] = ['{"data":{}}', new Date(Date.now() - ageMs)];
+    const signature = new Webhook(secret).sign(signedId, time, body);
+    const headers = { 'webhook-id': id, 'webhook-timestamp': String(Math.floor(time.getTime() / 1000)), 'webhook-signature': signature };
+    return fetch(`http://127.0.0.1:${port}/`, { method: 'POST', headers, body }).then(
+      ({ status }) => status,
+      () => 0,
+    );
+  };
+  const startReceiver = async (): Promise<Instance> => {
+    const receiver = startPython(context, ['receiver.py', String(port)], cwd);
+    await until('the receiver refuses another secret', async () => (await post(SECRET)) === 401);
+    return receiver;
+  };
+  const accepts = (receiver: Instance, count: number) => receiver.logs(new RegExp(`(" 204 [^]*?){${count}}`));
+
+  const page = new Page(PAGE);
+  await writeFile(join(cwd, 'receiver.py'), /^```python\n([\s\S]*?)^```$/m.exec(readPage(PAGE))?.[1] ?? '');
+  await shell(page.next('ledgerline webhook secret')).exits(0);
+  await openShop(memory.ledger);
+  const first = await startReceiver();
+  await sql("INSERT INTO orders (id, cents) VALUES ('a', 500), ('b', 700), ('c', 900)");
+  const run = page.next('ledgerline webhook run').replace('8080', String(port));
+  const sender = shell(run);
+  await sender.logs(/"state":"live"/);
+  const pay = (key: string, order: string, amount: bigint) =>
+    memory.ledger.accounts().transfer({ key, from: 'buyer', to: 'merchants:7', amount, tags: { order } });
+  const { offset } = await pay('right', 'a', 500n);
+  await pay('twice', 'a', 500n);
+  await pay('short', 'b', 1n);
+  await accepts(first, 3);
+  await sender.stop();
+  first.kill('SIGKILL');
+  await first.exits(null);
+
+  // The first step of a rotation, and a replay to a receiver that has crashed.
+  const second = await startReceiver();
+  await shell(/`(ledgerline webhook secret >> .*?)`/.exec(readPage(PAGE))?.[1] ?? 'false').exits(0);
+  await shell(page.next('ledgerline webhook move').replace('1200', String(offset))).exits(0);
+  page.end();
+  await pay('later', 'c', 900n);
+  const restarted = shell(run);
+  await accepts(second, 4);
+  await restarted.stop();
+  assert.equal(await sql('SELECT id, paid FROM orders'), "[('a', 1), ('b', 0), ('c', 1)]");
+  assert.equal(await sql('SELECT * FROM review'), "[('a', '500'), ('b', '1')]");
+
+  const [secret = ''] = (await readFile(join(cwd, 'orders.secret'), 'utf8')).split('\n');
+  for (const forged of [{ ageMs: 600_000 }, { ageMs: -600_000 }, { id: 'other' }]) assert.equal(await post(secret, forged), 401);
+  assert.equal(await post(secret), 204);
+});
