@@ -30,7 +30,7 @@ LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cut
   sim-daily shrink model exhaustive crash-states bit-sweep kill-test kill-points-test chaos-run power-cuts view-test \
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
-  bench-log bench-storage bank chaos-bank strangers chaos crash views replacement packages console-million
+  bench-log bench-storage bench-webhook bank chaos-bank strangers chaos crash views replacement packages console-million
 
 ### First steps
 
@@ -267,6 +267,11 @@ AGAINST_FLAGS = --against '$(AGAINST)' $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $
 ## FILE=1 archives to a directory instead. SHORT=1 is a smoke test
 bench-archive: build
 	@$(NODE) build/test/bench/archive.js $(if $(FILE),--file) $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
+
+## Webhooks to a local receiver, with --concurrency 32 and 1. SHORT=1 is a smoke test
+## The checkpoint is in PostgreSQL, or with SQLITE=1 in a file, which needs Node.js 22.13
+bench-webhook: build
+	@$(NODE) build/test/bench/webhook.js $(if $(SQLITE),--sqlite) $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
 
 ## A large ledger against one of a million transfers: TRANSFERS=100000000 NODES=1 RETENTION=1GiB
 ## DIR=PATH keeps the large ledger. STEP=fill only fills it, resumably. STEP=measure only measures
