@@ -1,4 +1,4 @@
-# The image of a node or a gateway. In a checkout or the package: docker build -f deploy/Dockerfile -t ledgerline .
+# The image of every command. In a checkout or the package: docker build -f deploy/Dockerfile -t ledgerline .
 # BASE is any image with Node.js >= 20.19 and glibc. It needs no shell. It needs npm and a network only if the build
 # context has no node_modules, which is the default, because .dockerignore excludes it.
 ARG BASE=node:26-slim
@@ -26,7 +26,7 @@ EXPOSE 7400 7401 7501
 STOPSIGNAL SIGTERM
 # A liveness check only. Some orchestrators kill unhealthy containers, and a node must not be killed because its peers
 # are down. compose.yaml uses a readiness check instead. With TLS, this check needs no certificate.
-# In a gateway's container, the script requests /livez instead.
+# In the container of a gateway or a feed, the script requests /livez instead.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=30s --retries=3 \
   CMD ["node", "/app/health-check.mjs", "health", "--check", "liveness", "--url", "ledgerline://127.0.0.1:7401", "--timeout", "4s"]
 ENTRYPOINT ["node", "/app/build/bin/ledgerline.js"]

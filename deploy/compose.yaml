@@ -1,5 +1,5 @@
 # A three-node cluster with TLS, and its HTTP gateway: docker compose -f deploy/compose.yaml up --build
-# deploy/README.md explains how to connect. --profile monitoring adds Prometheus and Grafana.
+# deploy/README.md explains how to connect. The profiles monitoring, mirror and webhook add further services.
 # The image contains deploy/node.yaml as its configuration; this file only overrides some keys.
 name: ledgerline
 
@@ -25,6 +25,21 @@ x-environment: &environment
   LEDGERLINE_METRICS_LISTEN: 0.0.0.0:7601
   # For commands in the container: docker compose -f deploy/compose.yaml exec n1 ledgerline status
   LEDGERLINE_URL: ledgerline://n1:7401,n2:7401,n3:7401
+
+x-feed: &feed
+  <<: *node
+  depends_on:
+    n1: { condition: service_healthy }
+    postgres: { condition: service_healthy }
+  # A delivery in flight takes up to 15 seconds.
+  stop_grace_period: 30s
+  healthcheck:
+    test: ["CMD", "node", "/app/health-check.mjs", "health", "--check", "readiness"]
+
+x-feed-environment: &feed-environment
+  LEDGERLINE_URL: ledgerline://n1:7401,n2:7401,n3:7401
+  LEDGERLINE_TLS_CA: /etc/ledgerline/certs/ca.crt
+  LEDGERLINE_DATABASE: postgres://postgres@/postgres?host=/var/run/postgresql
 
 services:
   # Creates any missing certificates and exits.
@@ -99,6 +114,39 @@ services:
     ports: ["127.0.0.1:7400:7400"]
     volumes: ["tokens:/etc/ledgerline/gateway", "certificates:/etc/ledgerline/certs:ro"]
 
+  # The database of the feeds. It has no password, so it is reachable only through its socket.
+  postgres:
+    profiles: [mirror, webhook]
+    image: postgres:17
+    restart: unless-stopped
+    network_mode: none
+    environment: { POSTGRES_HOST_AUTH_METHOD: trust }
+    # The temporary server that initializes the database does not listen on TCP.
+    healthcheck: { test: ["CMD", "pg_isready", "--host", "127.0.0.1"], interval: 2s, retries: 30 }
+    volumes: ["postgres:/var/lib/postgresql/data", "postgres-socket:/var/run/postgresql"]
+  mirror:
+    <<: *feed
+    profiles: [mirror]
+    command: ["mirror", "run", "--listen", "0.0.0.0:7602"]
+    environment:
+      <<: *feed-environment
+      LEDGERLINE_TLS_CERTIFICATE: /etc/ledgerline/certs/books.crt
+      LEDGERLINE_TLS_KEY: /etc/ledgerline/certs/books.key
+    volumes: ["postgres-socket:/var/run/postgresql", "certificates:/etc/ledgerline/certs:ro"]
+  webhook:
+    <<: *feed
+    profiles: [webhook]
+    command: >-
+      webhook run orders --to=${WEBHOOK_URL:-} --secret-file /etc/ledgerline/orders.secret --from now --listen 0.0.0.0:7602
+    environment:
+      <<: *feed-environment
+      LEDGERLINE_TLS_CERTIFICATE: /etc/ledgerline/certs/orders.crt
+      LEDGERLINE_TLS_KEY: /etc/ledgerline/certs/orders.key
+    volumes:
+      - postgres-socket:/var/run/postgresql
+      - certificates:/etc/ledgerline/certs:ro
+      - ${WEBHOOK_SECRET_FILE:-/dev/null}:/etc/ledgerline/orders.secret:ro
+
   prometheus:
     profiles: [monitoring]
     image: prom/prometheus:v3.13.2
@@ -132,4 +180,6 @@ volumes:
   n3:
   certificates:
   tokens:
+  postgres:
+  postgres-socket:
   prometheus:

@@ -229,3 +229,22 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: any client that can reach {{ $labels.node }} can read and write the ledger"
           description: "Enable TLS, which needs no downtime: docs/operating/tls.md, enable TLS on a running cluster."
+  - name: ledgerline-feeds
+    rules:
+      # A feed that has exited has no series, so this remembers the feeds of the last day.
+      - alert: LedgerlineFeedStopped
+        expr: >-
+          group by (job, feed) (max_over_time(ledgerline_feed_active[1d]))
+          unless (max by (job, feed) (ledgerline_feed_active) == 1)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: every instance of {{ $labels.feed }} has exited or keeps failing"
+          description: "The last lines of its log have the reason: docs/operating/runbook.md, a feed stops or lags."
+      - alert: LedgerlineFeedLag
+        expr: max by (job, feed, partition) (ledgerline_feed_lag_seconds) > 60
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.feed }} is more than a minute behind partition {{ $labels.partition }}"
+          description: "Check the speed of its database or receiver: docs/operating/runbook.md, a feed stops or lags."

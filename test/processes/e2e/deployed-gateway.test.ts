@@ -1,15 +1,15 @@
 // Starts the gateway as the Compose file, the systemd unit and the Kubernetes manifests do, after the commands of
 // deploy/README.md. Only the addresses and the root of the paths are replaced. The containers suite runs the image.
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import { parse } from 'yaml';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
 import { checkPayment } from '../../support/deployed-gateway.ts';
+import { commandsUnder, readUnit, systemdPrograms, under, type Variables, variablesUnder } from '../../support/deployment.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
-import { commandsIn } from '../../support/page.ts';
 import {
   Cleanups,
   commandInProcess,
@@ -20,8 +20,6 @@ import {
   temporaryDirectory,
   variablesFor,
 } from '../../support/processes.ts';
-
-type Variables = Readonly<Record<string, string>>;
 
 const cleanups = new Cleanups();
 let cluster: DevCluster;
@@ -41,16 +39,6 @@ async function machineOf(t: TestContext, certs: string): Promise<string> {
   cpSync(join(directory, 'certs'), join(root, certs), { recursive: true });
   return root;
 }
-
-/** The commands of one section of deploy/README.md. */
-function commandsUnder(heading: string): string[] {
-  const sections = readFileSync('deploy/README.md', 'utf8').split(/^##+ /m);
-  return commandsIn(sections.find((section) => section.startsWith(`${heading}\n`)) ?? assert.fail(heading));
-}
-
-const under = (root: string, text: string): string => text.replace(/(?<=^|\s)\/(etc|var)\//g, `${root}/$1/`);
-const variablesUnder = (root: string, variables: Variables): Variables =>
-  Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, under(root, value)]));
 
 async function checkGateway(gateway: { root: string; args: readonly string[]; variables: Variables; host: string; token: string }) {
   const { root, args, variables, host, token } = gateway;
@@ -80,26 +68,13 @@ test('the gateway of the Compose file makes a payment', async (t) => {
 
 test('the gateway of the systemd unit makes a payment', async (t) => {
   const root = await machineOf(t, 'certs');
-  mkdirSync(join(root, 'etc/systemd/system'), { recursive: true });
-  symlinkSync(process.cwd(), join(root, 'ledgerline'));
-  const programs = {
-    useradd: 'exit 0',
-    systemctl: 'exit 0',
-    npm: `echo '${root}'`,
-    // The service user does not exist on the test machine.
-    install: 'shift; cd certs; exec /usr/bin/install "$@"',
-  };
-  const shell = await OperatorShell.open(cleanups, { url: '', cwd: root, programs });
+  const shell = await OperatorShell.open(cleanups, { url: '', cwd: root, programs: systemdPrograms(root) });
   let token = '';
   for (const command of commandsUnder('Gateway with systemd')) {
     const { out } = await shell.run(under(root, command));
     if (command.includes('token create')) token = out.trim();
   }
-  const unit = readFileSync(join(root, 'etc/systemd/system/ledgerline-gateway.service'), 'utf8');
-  const valuesOf = (key: string): string[] => [...unit.matchAll(new RegExp(`^${key}=(.*)$`, 'gm'))].map(([, value = '']) => value);
-  const fromFiles = valuesOf('EnvironmentFile').flatMap((file) => readFileSync(under(root, file), 'utf8').trim().split('\n'));
-  const variables = Object.fromEntries([...valuesOf('Environment'), ...fromFiles].map((line) => line.split('=')));
-  const [, ...args] = valuesOf('ExecStart').join().split(' ');
+  const { args, variables, valuesOf } = readUnit(root, 'ledgerline-gateway.service');
   rmSync(join(root, 'certs'), { recursive: true });
   const logs = join(root, 'var/log', valuesOf('LogsDirectory').join());
   mkdirSync(logs, { recursive: true });

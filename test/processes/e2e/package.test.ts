@@ -13,6 +13,7 @@ import { BasicTracerProvider } from '@opentelemetry/sdk-trace-base';
 import { parse, stringify } from 'yaml';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { Collector } from '../../support/collector.ts';
+import { checkMirrorUnderChaos, checkWebhookUnderChaos } from '../../support/feed-chaos.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -370,6 +371,13 @@ test('both packages install together without an unsupported engine', async (cont
   const isInstalled = (name: string): boolean => existsSync(join(directory, 'node_modules', name));
   assert.deepEqual(['level', 'fastify', 'pino', '@aws-sdk', '@opentelemetry'].filter(isInstalled), ['level']);
 });
+
+for (const [feed, check] of Object.entries({ mirror: checkMirrorUnderChaos, webhook: checkWebhookUnderChaos }))
+  test(`two instances of the installed ${feed} pass a chaos run`, { skip: needs('PostgreSQL') }, async (context) => {
+    const directory = await installed(feed, tarball('ledgerline-0'));
+    if (trouble !== undefined) return context.skip(`needs the npm registry: ${trouble}`);
+    await check(context, join(directory, 'node_modules/.bin/ledgerline'));
+  });
 
 test('the installed server imports, exports a workbook, serves the console and sends traces', async (context) => {
   if (trouble !== undefined) return context.skip(`needs the npm registry: ${trouble}`);

@@ -94,6 +94,8 @@ const CASES: Readonly<Record<string, Case>> = {
   LedgerlineRefusals: ['ledgerline_certificate_refusals_total', '0x108 1x12', '0+1x120'],
   LedgerlineCrlUnusable: ['ledgerline_crl_unusable', '0x120', '0 1x119'],
   LedgerlineUnprotected: ['ledgerline_unprotected', '0x120', '1x120'],
+  LedgerlineFeedStopped: ['ledgerline_feed_active{instance="a"}', '1x100 0x3 1x17', '1x10 stale', 'ledgerline_feed_active{instance="b"} 0'],
+  LedgerlineFeedLag: ['ledgerline_feed_lag_seconds{feed="mirror/ledger"}', '60x120', '0 61x119'],
   LedgerlineClock: ['ledgerline_clock_difference_seconds', '_x120', '-7200x120'],
 };
 

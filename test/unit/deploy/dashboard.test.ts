@@ -86,9 +86,9 @@ test('no panels overlap', () => {
   assert.equal(new Set(panels.map(({ id }) => id)).size, panels.length);
 });
 
-test('in the Compose file, Prometheus scrapes all nodes and every mounted file exists', () => {
+test('in the Compose file, Prometheus scrapes all nodes and feeds, and every mounted file exists', () => {
   const { services } = parse(readFileSync('deploy/compose.yaml', 'utf8'), { merge: true }) as {
-    services: Record<string, { volumes: readonly string[]; environment?: Readonly<Record<string, string>> }>;
+    services: Record<string, { volumes: readonly string[]; command?: string | string[]; environment?: Readonly<Record<string, string>> }>;
   };
   const files = Object.values(services).flatMap(({ volumes }) => volumes.filter((one) => one.startsWith('./')));
   assert.equal(files.length, 5);
@@ -97,13 +97,13 @@ test('in the Compose file, Prometheus scrapes all nodes and every mounted file e
   const { scrape_configs } = parse(readFileSync('deploy/monitoring/prometheus.yaml', 'utf8')) as {
     scrape_configs: readonly { readonly static_configs: readonly { readonly targets: readonly string[] }[] }[];
   };
-  const nodes = Object.entries(services).flatMap(([name, { environment }]) => {
-    const [, port] = /:(\d+)$/.exec(environment?.LEDGERLINE_METRICS_LISTEN ?? '') ?? [];
+  const targets = Object.entries(services).flatMap(([name, { command, environment }]) => {
+    const [, port] = /:(\d+)$/.exec(environment?.LEDGERLINE_METRICS_LISTEN ?? String(command)) ?? [];
     return port === undefined ? [] : [`${name}:${port}`];
   });
   assert.deepEqual(
     scrape_configs.flatMap((one) => one.static_configs.flatMap((some) => some.targets)),
-    nodes,
+    targets,
   );
 });
 

@@ -1,0 +1,102 @@
+// Starts the mirror and the webhook as the Compose file and the systemd unit do, after the commands of
+// deploy/README.md. Only the addresses and the root of the paths are replaced.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { cpSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { after, before, describe, type TestContext, test } from 'node:test';
+import { parse } from 'yaml';
+import { type DevCluster, freePorts } from '../../../cmd/testkit/dev-cluster.ts';
+import { commandsUnder, readUnit, systemdPrograms, under, type Variables, variablesUnder } from '../../support/deployment.ts';
+import { OperatorShell } from '../../support/operator-shell.ts';
+import { TestPostgres } from '../../support/postgres.ts';
+import { needs } from '../../support/prerequisites.ts';
+import { Cleanups, exitOf, startCluster, startCommand, temporaryDirectory, until, variablesFor } from '../../support/processes.ts';
+
+const { services } = parse(readFileSync('deploy/compose.yaml', 'utf8'), { merge: true });
+
+describe('a deployed feed', { skip: needs('PostgreSQL') }, () => {
+  const cleanups = new Cleanups();
+  let cluster: DevCluster;
+  let postgres: TestPostgres;
+  let directory: string;
+  let operator: OperatorShell;
+
+  before(async () => {
+    directory = await temporaryDirectory(cleanups);
+    [cluster, postgres] = await Promise.all([startCluster(cleanups, { directory, nodes: 1, isTls: true }), TestPostgres.start(cleanups)]);
+    operator = await OperatorShell.open(cleanups, { url: cluster.url, env: variablesFor(cluster) });
+    await operator.run('ledgerline accounts open bank shop:1 --asset EUR/2 --min none');
+  });
+  after(() => cleanups.run());
+
+  /** A simulated machine with a copy of the cluster's CA at `certs`. */
+  async function machineOf(context: TestContext, certs: string): Promise<string> {
+    const root = await temporaryDirectory(context);
+    cpSync(join(directory, 'certs'), join(root, certs), { recursive: true });
+    return root;
+  }
+
+  /** Runs the section's commands, with the `certificates` service as a local command and without the other services. */
+  async function composeMachine(context: TestContext): Promise<string> {
+    const root = await machineOf(context, 'etc/ledgerline/certs');
+    const programs = { docker: 'if [ "$4" = run ]; then shift 6; exec ledgerline "$@"; fi' };
+    const env = { ...variablesFor(cluster), certs: join(root, 'etc/ledgerline') };
+    const shell = await OperatorShell.open(context, { url: cluster.url, programs, env });
+    for (const command of commandsUnder('Feeds with Compose')) await shell.run(under(root, command));
+    return root;
+  }
+
+  /** Makes a payment once the feed is live, and waits until it has arrived. */
+  async function checkFeed(context: TestContext, feed: { root: string; args: readonly string[]; variables: Variables }, arrived: Arrived) {
+    const [port] = await freePorts(1);
+    const args = feed.args.map((word) => under(feed.root, word).replace(/^[\d.]+:7602$/, `${port}`));
+    const { host, user, database } = postgres.address;
+    assert.match(`${feed.variables.LEDGERLINE_URL} ${feed.variables.LEDGERLINE_DATABASE}`, /^ledgerline:\/\/\S+ postgres:\/\//);
+    const addresses = { LEDGERLINE_URL: cluster.url, LEDGERLINE_DATABASE: `postgres://${user}@/${database}?host=${host}` };
+    const child = startCommand(args, { env: { ...variablesUnder(feed.root, feed.variables), ...addresses } });
+    context.after(() => child.kill('SIGKILL'));
+    let log = '';
+    child.stderr?.on('data', (chunk) => (log += chunk));
+    await until('the feed is live', () => log.includes('"state":"live"') || child.exitCode !== null);
+    assert.equal(child.exitCode, null, log);
+    assert.equal((await fetch(`http://127.0.0.1:${port}/readyz`)).status, 200);
+    await operator.run(`ledgerline transfer --key paid-${port} --from bank --to shop:1 --amount 0.01`);
+    await until('the payment arrives', () => arrived(`paid-${port}`));
+    child.kill('SIGTERM');
+    assert.deepEqual(await exitOf(child), [0, null]);
+  }
+
+  type Arrived = (key: string) => boolean | Promise<boolean>;
+
+  function isMirrored(): Arrived {
+    const pool = postgres.pool();
+    return async (key) => (await pool.query('SELECT FROM ledger.transactions WHERE key = $1', [key])).rowCount === 1;
+  }
+
+  test('of the Compose profile `mirror` copies a payment', async (context) => {
+    const { command: args, environment: variables } = services.mirror;
+    await checkFeed(context, { root: await composeMachine(context), args, variables }, isMirrored());
+  });
+
+  test('of the Compose profile `webhook` delivers a payment', async (context) => {
+    const bodies: string[] = [];
+    const receiver = createServer((request, response) => void text(request).then((body) => response.end(void bodies.push(body))));
+    await once(receiver.listen(0, '127.0.0.1'), 'listening');
+    context.after(() => receiver.close());
+    const url = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}`;
+    const args = services.webhook.command.replace(/\$\{WEBHOOK_URL:-\}/, url).split(' ');
+    const feed = { root: await composeMachine(context), args, variables: services.webhook.environment };
+    await checkFeed(context, feed, () => bodies.some((body) => body.includes('shop:1')));
+  });
+
+  test('of the systemd unit copies a payment', async (context) => {
+    const root = await machineOf(context, 'certs');
+    const shell = await OperatorShell.open(context, { url: '', cwd: root, programs: systemdPrograms(root) });
+    for (const command of commandsUnder('Feeds with systemd')) await shell.run(under(root, command));
+    await checkFeed(context, { root, ...readUnit(root, 'ledgerline-feed@.service', 'books') }, isMirrored());
+  });
+});

@@ -1,0 +1,46 @@
+// Reads the deployment files and the commands of deploy/README.md, for a simulated machine below a root directory.
+import assert from 'node:assert/strict';
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { commandsIn } from './page.ts';
+
+export type Variables = Readonly<Record<string, string>>;
+
+/** The commands of one section of deploy/README.md. */
+export function commandsUnder(heading: string): string[] {
+  const sections = readFileSync('deploy/README.md', 'utf8').split(/^##+ /m);
+  return commandsIn(sections.find((section) => section.startsWith(`${heading}\n`)) ?? assert.fail(heading));
+}
+
+/** Moves the absolute paths in the text below the root. */
+export function under(root: string, text: string): string {
+  return text.replace(/(?<=^|\s)\/(etc|var)\//g, `${root}/$1/`);
+}
+
+export function variablesUnder(root: string, variables: Variables): Variables {
+  return Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, under(root, value)]));
+}
+
+/** Prepares a machine whose certificates are in `certs`, and returns the programs that its shell replaces. */
+export function systemdPrograms(root: string): Variables {
+  mkdirSync(join(root, 'etc/systemd/system'), { recursive: true });
+  symlinkSync(process.cwd(), join(root, 'ledgerline'));
+  return {
+    useradd: 'exit 0',
+    systemctl: 'exit 0',
+    npm: `echo '${root}'`,
+    // The service user does not exist on the test machine.
+    install: 'shift; cd certs; exec /usr/bin/install "$@"',
+  };
+}
+
+/** Reads an installed unit as systemd does. `instance` replaces `%i` in a template. */
+export function readUnit(root: string, name: string, instance = '') {
+  const unit = readFileSync(join(root, 'etc/systemd/system', name), 'utf8').replaceAll('%i', instance);
+  const valuesOf = (key: string): string[] => [...unit.matchAll(new RegExp(`^${key}=(.*)$`, 'gm'))].map(([, value = '']) => value);
+  const fromFiles = valuesOf('EnvironmentFile').flatMap((file) => readFileSync(under(root, file), 'utf8').trim().split('\n'));
+  const variables: Variables = Object.fromEntries([...valuesOf('Environment'), ...fromFiles].map((line) => line.split(/=(.*)/, 2)));
+  const command = valuesOf('ExecStart').join();
+  const [, ...args] = command.replace(/\$(\w+)/g, (_, variable: string) => variables[variable] ?? '').split(' ');
+  return { args, variables, valuesOf };
+}
