@@ -1,12 +1,17 @@
 // The peers that are asked for lost or corrupt entries: those in the member list, those that other peers named during
 // discovery, and those that have sent messages to this node.
 import type { PeerLogEnd } from '../../ports/peer-requests.ts';
+import { type Configuration, electorsOf } from '../../vocabulary/configuration.ts';
 import type { NodeId } from '../../vocabulary/types.ts';
 import type { PartitionOptions, PeerDirectory } from '../background/context.ts';
 import { askElectors } from './electorate.ts';
 
+/** Returns the newest membership that this node knows, and the index of its entry. */
+type NewestMembership = () => { readonly index: number; readonly membership: Configuration };
+
 export class KnownPeers implements PeerDirectory {
   readonly #options: PartitionOptions;
+  readonly #newestMembership: NewestMembership;
   /** Named by peers in the last discovery round, but not in the member list. */
   #named: readonly NodeId[] = [];
   /** Peers that sent a message. They may be missing from the member list of this node and of all others. */
@@ -20,8 +25,9 @@ export class KnownPeers implements PeerDirectory {
   /** The nodes in `#presumedRemoved` with a probe in flight. */
   readonly #probing = new Set<NodeId>();
 
-  constructor(options: PartitionOptions) {
+  constructor(options: PartitionOptions, newestMembership: NewestMembership) {
     this.#options = options;
+    this.#newestMembership = newestMembership;
   }
 
   /** Records a message from an authenticated peer. The peer exists, even if no other node knows it. */
@@ -58,8 +64,12 @@ export class KnownPeers implements PeerDirectory {
     const members = this.#options.node.memberIds();
     this.#named = [...round.electors].filter((node) => !members.includes(node));
     for (const node of round.electors) this.#presumedRemoved.delete(node);
+    // Responders whose logs end before this node's newest membership cannot know that one of its electors was removed.
+    const { index, membership } = this.#newestMembership();
+    const areOutdated = [...round.answers.values()].every(({ last }) => last.index < index);
+    const electors = new Set([...round.electors, ...(areOutdated ? electorsOf(membership) : [])]);
     // If no peer responded, none is presumed removed.
-    const isPresumedRemoved = (node: NodeId) => round.answers.size > 0 && !round.answers.has(node) && !round.electors.has(node);
+    const isPresumedRemoved = (node: NodeId) => round.answers.size > 0 && !round.answers.has(node) && !electors.has(node);
     for (const node of before) if (isPresumedRemoved(node)) this.#presumedRemoved.add(node);
     return this.all().some((node) => !before.includes(node));
   }

@@ -90,6 +90,10 @@ test('no response is needed if there are no other electors', async () => {
   assert.deepEqual(await round({ peers: [], electors: ['n1'], names: {} }), { asked: [], isComplete: true, electors: [] });
 });
 
+function ownMembership(index: number, voters: readonly string[]) {
+  return { index, membership: { voters: ids(voters), learners: [], outgoing: [] } };
+}
+
 test('the peers are the member list plus the nodes that others named during discovery', async () => {
   const names: Record<string, readonly string[]> = { n2: ['n2', 'n3', 'n4'], n4: ['n4', 'n5'] };
   const logEnd: PeerRequests['logEnd'] = async (node) => {
@@ -98,7 +102,9 @@ test('the peers are the member list plus the nodes that others named during disc
     return { last: { index: 0, term: 0 }, firstIndex: 1, claim: undefined, electors: ids(electors), leads: node === 'n4' };
   };
   let book = ids(['n1', 'n2', 'n3']);
-  const peers = new KnownPeers(partitionContext({ peerRequests: { logEnd } as PeerRequests }, { memberIds: () => book }));
+  const peers = new KnownPeers(partitionContext({ peerRequests: { logEnd } as PeerRequests }, { memberIds: () => book }), () =>
+    ownMembership(0, []),
+  );
   assert.deepEqual(peers.all(), ['n2', 'n3']);
   assert.equal(await peers.discover(), true);
   assert.deepEqual(peers.all(), ['n2', 'n3', 'n4', 'n5']);
@@ -123,6 +129,7 @@ test('a silent node that no responder names counts as removed, but not if no nod
   };
   const peers = new KnownPeers(
     partitionContext({ peerRequests: { logEnd } as PeerRequests }, { memberIds: () => ids(['n1', 'n2', 'n3', 'n4']) }),
+    () => ownMembership(0, ['n1', 'n2', 'n3']),
   );
   await peers.discover();
   assert.deepEqual(peers.all(), ['n2', 'n3', 'n4']);
@@ -155,4 +162,19 @@ test('the most advanced log counts only if every elector responded in both round
   assert.equal(furthestOf({ ...now, isComplete: false }, { answers: answersOf({ n2: 1, n3: 1 }) }), undefined);
   const alone = { answers: answersOf({}), electors: new Set<NodeId>(), isComplete: true };
   assert.deepEqual(furthestOf(alone, alone), { last: { index: 0, term: 0 }, peer: undefined });
+});
+
+// Regression (simulator seed 5881095): the only responder had left before n3 became a voter. The node presumed n3
+// removed, concluded that no peer had its lost data, and exited.
+test('a silent voter counts as removed only if a responder has reached the membership that names it', async () => {
+  const last = { index: 9, term: 1 };
+  const logEnd: PeerRequests['logEnd'] = async (node) =>
+    node === 'n4' ? { last, firstIndex: 1, claim: undefined, electors: ids(['n1']), leads: false } : Promise.reject(new Error('away'));
+  const context = partitionContext({ peerRequests: { logEnd } as PeerRequests }, { memberIds: () => ids(['n1', 'n2', 'n3', 'n4']) });
+  const peers = new KnownPeers(context, () => ownMembership(10, ['n1', 'n3']));
+  await peers.discover();
+  assert.deepEqual(peers.all(), ['n3', 'n4']);
+  last.index = 10;
+  await peers.discover();
+  assert.deepEqual(peers.all(), ['n4']);
 });
