@@ -62,7 +62,7 @@ export async function checkMirrorUnderChaos(context: TestContext, command: strin
     };
     await waitForBacklog(isComplete);
     assert.ok(await isComplete(), 'the mirror has not caught up');
-    const tls = Object.entries(connectOptions.tls ?? {}).flatMap(([name, file]) => [`--tls-${name}`, String(file)]);
+    const tls = (['ca', 'certificate', 'key'] as const).flatMap((name) => [`--tls-${name}`, String(connectOptions.tls?.[name])]);
     await execute(command, ['mirror', 'verify', '--url', url, '--database', database, ...tls]);
     const [{ count }] = (await pool.query('SELECT count(*) FROM ledger.postings')).rows;
     assert.ok(Number(count) > 0, 'the workloads have made no payment');
