@@ -22,8 +22,8 @@ const { values } = parseArgs({
 });
 /** The number of events for each `--concurrency`. */
 const RUNS = [
-  { concurrency: 32, events: values.short ? 200 : 20_000 },
-  { concurrency: 1, events: values.short ? 50 : 4_000 },
+  { concurrency: 32, events: values.short ? 200 : 15_000 },
+  { concurrency: 1, events: values.short ? 50 : 3_000 },
 ] as const;
 const GOAL_PER_SECOND = 1_000;
 const RUN_MS = 300_000;

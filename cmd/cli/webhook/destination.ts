@@ -1,11 +1,13 @@
 // The receiver of a webhook: checks its URL, and makes one attempt to deliver an event. The consumer does the retries.
 // No message has the credentials, path or query of the URL, any of which may be a secret.
+import { request as httpRequest, type IncomingMessage } from 'node:http';
+import { request as httpsRequest } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { VERSION } from '../../../rpc/version.ts';
 import { isLoopback, parseAuthority } from '../../gateway/hosts.ts';
 import { usageError } from '../../shared/exit.ts';
-import { signedHeaders } from './secrets.ts';
+import { signedHeaders, type WebhookMessage } from './secrets.ts';
 
 /** The lowest timeout that Standard Webhooks recommends. */
 const RESPONSE_MS = 15_000;
@@ -21,24 +23,16 @@ const HEADERS = { 'content-type': 'application/json', 'user-agent': `ledgerline/
 export class Gone extends Error {}
 
 /** Parses `--to`. Throws a usage error. */
-export async function parseDestination(text: string, { allowHttp }: { readonly allowHttp: boolean }): Promise<URL> {
+export function parseDestination(text: string, { allowHttp }: { readonly allowHttp: boolean }): URL {
   if (!/^https?:\/\//i.test(text) || !URL.canParse(text)) throw usageError('--to is not an HTTP URL', 'write --to https://HOST/PATH');
   const url = new URL(text);
   if (url.username !== '' || url.password !== '')
     throw usageError('--to has a user name or password', 'remove them: the receiver authenticates a request by its signature');
   if (url.protocol === 'http:' && !allowHttp && !isLoopback(parseAuthority(url.host)?.host ?? ''))
     throw usageError('--to has no TLS, so transactions would cross the network unencrypted', 'use https://, or add --allow-http');
-  if (await isBlockedPort(url))
-    throw usageError(`--to has the port ${url.port}, which the Fetch standard blocks`, 'move the receiver to another port');
+  // Node.js would connect to the default port instead.
+  if (url.port === '0') throw usageError('--to has the port 0', 'give the port on which the receiver listens');
   return url;
-}
-
-/** `fetch` checks the port before it calls the dispatcher, and this dispatcher sends nothing. */
-async function isBlockedPort(url: URL): Promise<boolean> {
-  const dispatch = (): never => {
-    throw new Error('the port is allowed');
-  };
-  return (await fetch(url, { dispatcher: { dispatch } as never }).catch(reasonOf)) === 'bad port';
 }
 
 export class Destination {
@@ -53,36 +47,47 @@ export class Destination {
   }
 
   /** Resolves only after a 2xx. Rejects with `Gone`, or with an error that names the status or the network failure. */
-  async deliver(event: { readonly id: string; readonly body: string }, signal: AbortSignal): Promise<void> {
+  async deliver(event: WebhookMessage, signal: AbortSignal): Promise<void> {
     while (performance.now() < this.#pausedUntil) await sleep(Math.ceil(this.#pausedUntil - performance.now()), undefined, { signal });
     signal.throwIfAborted();
-    // Not `AbortSignal.any`: in Node.js 20, each call of it leaks memory for as long as `signal` lives.
-    const request = new AbortController();
-    const abortAfter = (ms: number, why: string) => setTimeout(() => request.abort(new Error(why)), ms);
+    const failure = await this.#post(event, signal);
+    if (failure !== undefined) throw failure;
+  }
+
+  /** Resolves when the request has closed. It avoids `fetch`, which needs several times the CPU time. */
+  #post(event: WebhookMessage, signal: AbortSignal): Promise<Error | undefined> {
+    const headers = { ...HEADERS, ...signedHeaders(this.#keys, event) };
+    const request = (this.#url.protocol === 'https:' ? httpsRequest : httpRequest)(this.#url, { method: 'POST', headers });
+    const abortAfter = (ms: number, why: string) => setTimeout(() => request.destroy(new Error(why)), ms);
     const timers = [abortAfter(RESPONSE_MS, `no response within ${RESPONSE_MS} ms`)];
     const onStop = (): void => void timers.push(abortAfter(STOPPING_MS, 'the webhook is stopping'));
     signal.addEventListener('abort', onStop);
-    try {
-      const headers = { ...HEADERS, ...signedHeaders(this.#keys, event) };
-      const options = { method: 'POST', headers, body: event.body, redirect: 'manual', signal: request.signal } as const;
-      const response = await fetch(this.#url, options).catch((cause: unknown) => {
-        throw new Error(reasonOf(cause), { cause });
+    // The status decides, even if the connection fails afterwards.
+    let outcome: { readonly failure: Error | undefined } | undefined;
+    request.on('response', (response) => {
+      outcome = { failure: this.#handleStatus(response) };
+      discardBody(response);
+    });
+    request.on('error', (cause) => {
+      // A host with several addresses fails with one error for each.
+      outcome ??= { failure: new Error(messageOf(cause instanceof AggregateError ? cause.errors[0] : cause).trim(), { cause }) };
+    });
+    return new Promise((resolve) => {
+      request.end(event.body).on('close', () => {
+        for (const timer of timers) clearTimeout(timer);
+        signal.removeEventListener('abort', onStop);
+        resolve(outcome === undefined ? new Error('the connection closed without a response') : outcome.failure);
       });
-      const failure = response.ok ? undefined : this.#handleFailure(response);
-      await discardBody(response);
-      if (failure !== undefined) throw failure;
-    } finally {
-      for (const timer of timers) clearTimeout(timer);
-      signal.removeEventListener('abort', onStop);
-    }
+    });
   }
 
-  #handleFailure({ status, headers }: Response): Error {
-    const message = `the receiver responded with ${status}`;
-    if (status === 410) return new Gone(message);
-    const pauseMs = retryAfterMs(headers.get('retry-after') ?? '', Date.now());
+  #handleStatus({ statusCode = 0, headers }: IncomingMessage): Error | undefined {
+    if (statusCode >= 200 && statusCode < 300) return undefined;
+    const message = `the receiver responded with ${statusCode}`;
+    if (statusCode === 410) return new Gone(message);
+    const pauseMs = retryAfterMs(headers['retry-after'] ?? '', Date.now());
     this.#pausedUntil = Math.max(this.#pausedUntil, performance.now() + pauseMs);
-    const redirect = status >= 300 && status < 400 ? ', and redirects are not followed' : '';
+    const redirect = statusCode >= 300 && statusCode < 400 ? ', and redirects are not followed' : '';
     return new Error(`${message}${redirect}${pauseMs > 0 ? `; pausing for ${Math.ceil(pauseMs / 1000)} s, as Retry-After asks` : ''}`);
   }
 }
@@ -95,22 +100,10 @@ export function retryAfterMs(value: string, now: number): number {
   return date > now ? Math.min(date - now, RETRY_AFTER_MS_MAX) : 0;
 }
 
-/** The status has already decided the outcome, so a failure to read changes nothing. */
-async function discardBody({ body }: Response): Promise<void> {
+function discardBody(response: IncomingMessage): void {
   let bytes = 0;
-  try {
-    for await (const chunk of body ?? []) {
-      bytes += chunk.length;
-      if (bytes > RESPONSE_BYTES_MAX) return;
-    }
-  } catch {
-    // The connection is closed.
-  }
-}
-
-/** `fetch` reports every network failure as `fetch failed`, with the reason in `cause`. */
-function reasonOf(error: unknown): string {
-  const cause = (error instanceof Error && error.cause) || error;
-  // A host with several addresses fails with one error for each.
-  return messageOf(cause instanceof AggregateError ? cause.errors[0] : cause).trim() || messageOf(error);
+  response.on('data', (chunk: Buffer) => {
+    bytes += chunk.length;
+    if (bytes > RESPONSE_BYTES_MAX) response.destroy();
+  });
 }

@@ -35,7 +35,7 @@ type Options = Omit<ConsumeOptions, 'store' | 'handle'> & { readonly concurrency
 
 export async function runWebhook(args: RunArguments, context: Context): Promise<ExitCode> {
   const options = parseOptions(args);
-  const url = await parseDestination(args.to, args);
+  const url = parseDestination(args.to, args);
   const keys = await readSecrets(args.secretFile);
   return withWebhook(args, context, async (webhook) => {
     const start = async (onState: (state: FollowState) => void, log: Logger): Promise<Feed> => {

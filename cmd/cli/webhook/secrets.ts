@@ -21,6 +21,11 @@ const SECRETS_MAX = 2;
 const ENCODING_BYTES = /\0|\xef\xbb\xbf|\xff\xfe|\xfe\xff/g;
 const HINT = 'create the file with `ledgerline webhook secret > FILE`, and give its path to --secret-file';
 
+export interface WebhookMessage {
+  readonly id: string;
+  readonly body: string;
+}
+
 export function runSecret(_: object, { streams }: Context): ExitCode {
   streams.out(`${PREFIX}${randomBytes(KEY_BYTES).toString('base64')}\n`);
   return EXIT.ok;
@@ -55,10 +60,7 @@ function keyOf(secret: string, where: string): Buffer {
 }
 
 /** The three headers of one attempt, which is signed at the present time. */
-export function signedHeaders(
-  keys: readonly Buffer[],
-  { id, body }: { readonly id: string; readonly body: string },
-): Record<string, string> {
+export function signedHeaders(keys: readonly Buffer[], { id, body }: WebhookMessage): Record<string, string> {
   const timestamp = String(Math.floor(Date.now() / 1000));
   const signatures = keys.map((key) => `v1,${createHmac('sha256', key).update(`${id}.${timestamp}.`).update(body).digest('base64')}`);
   return { 'webhook-id': id, 'webhook-timestamp': timestamp, 'webhook-signature': signatures.join(' ') };

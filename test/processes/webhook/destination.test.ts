@@ -54,8 +54,12 @@ describe('an attempt', { concurrency: true }, () => {
   });
 
   test('names the cause of a network failure', async (context) => {
-    const { deliver } = await setUp(context, (response) => response.destroy());
-    await assert.rejects(deliver(), { message: /^other side closed$|ECONNRESET/ });
+    const { receiver, deliver } = await setUp(context, (response) => response.destroy());
+    await assert.rejects(deliver(), { message: /^socket hang up$|ECONNRESET/ });
+    for (const text of ['HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: other\r\n\r\n', 'planted\r\n']) {
+      receiver.respond = (response) => response.socket?.end(text);
+      await assert.rejects(deliver(), { message: /^the connection closed without a response$|^Parse Error/ });
+    }
     const cleanups = new Cleanups();
     const stopped = new Destination(new URL((await Receiver.start(cleanups)).url), [KEY]);
     await cleanups.run();

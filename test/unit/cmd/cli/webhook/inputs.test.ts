@@ -73,24 +73,24 @@ test('an invalid secret file is refused without being quoted', async (context) =
   await assert.rejects(readSecrets(`whsec_${'planted0'.repeat(4)}`), usage(/cannot read the secret file \(ENOENT/));
 });
 
-test('the receiver needs HTTPS, except on loopback or with --allow-http', async () => {
+test('the receiver needs HTTPS, except on loopback or with --allow-http', () => {
   for (const url of ['https://example.invalid/a?b', 'http://localhost:8080/', 'http://127.0.0.2/', 'http://[::1]:8080/'])
-    assert.equal((await parseDestination(url, { allowHttp: false })).href, url);
+    assert.equal(parseDestination(url, { allowHttp: false }).href, url);
   for (const host of ['example.invalid', '127.0.0.1.example.invalid', 'localhost.example.invalid']) {
-    await assert.rejects(parseDestination(`http://${host}/planted`, { allowHttp: false }), usage(/has no TLS/));
-    assert.equal((await parseDestination(`http://${host}/`, { allowHttp: true })).host, host);
+    assert.throws(() => parseDestination(`http://${host}/planted`, { allowHttp: false }), usage(/has no TLS/));
+    assert.equal(parseDestination(`http://${host}/`, { allowHttp: true }).host, host);
   }
 });
 
-test('a URL that `fetch` would refuse is an error at startup', async () => {
+test('a URL that is invalid or has credentials is refused without being quoted', () => {
   for (const [url, message] of [
     ['example.invalid/planted', /not an HTTP URL/],
     ['localhost:8080/planted', /not an HTTP URL/],
     ['https://[planted', /not an HTTP URL/],
     ['https://ann:planted@example.invalid/', /user name or password/],
-    ['https://example.invalid:6000/planted', /port 6000/],
+    ['https://example.invalid:0/planted', /port 0/],
   ] as const)
-    await assert.rejects(parseDestination(url, { allowHttp: true }), usage(message));
+    assert.throws(() => parseDestination(url, { allowHttp: true }), usage(message));
 });
 
 test('the database is the flag, then the variable, then a file with the name of the webhook', () => {
