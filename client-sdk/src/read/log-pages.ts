@@ -16,6 +16,7 @@ import { LedgerlineError } from '../api/errors.ts';
 import { CursorFormatter } from '../input/cursor.ts';
 import type { Payloads } from '../payload/payloads.ts';
 import { committedRange, committedWithoutData, type TransactionPosition } from './committed-transaction.ts';
+import { rawTransaction } from './raw-transaction.ts';
 import { asScopedPage, scopedTransaction } from './scoped-transaction.ts';
 import type { TailReader } from './tail-reader.ts';
 
@@ -45,6 +46,8 @@ interface LogRange {
   readonly filter: WireFilter | undefined;
   readonly omitData: boolean;
   readonly assets: boolean;
+  /** See `RAW_TRANSACTIONS`. */
+  readonly isRaw?: boolean;
   readonly payloads: Payloads;
 }
 
@@ -116,9 +119,9 @@ export class LogPages implements PageSource {
 
   /** Throws WireError. */
   #parse(batch: TailBatch): CommittedTransaction[] {
-    const { partition, to = Number.POSITIVE_INFINITY, omitData, filter, payloads } = this.#range;
+    const { partition, to = Number.POSITIVE_INFINITY, omitData, filter, payloads, isRaw } = this.#range;
     const { index, term, timestamp, selection, outcomes, scope, transactions: bytes } = batch;
-    const assets = this.#range.assets ? new Map(batch.assets?.map(({ id, asset }) => [textOfBytes(id), textOfBytes(asset)])) : undefined;
+    const assets = this.#range.assets ? assetsOf(batch, isRaw ? String : textOfBytes) : undefined;
     const transactions: CommittedTransaction[] = [];
     const reader = new WireReader(bytes);
     let position = 0;
@@ -132,7 +135,8 @@ export class LogPages implements PageSource {
       const transaction = this.#maybeWanted(new WireReader(bytes, start, end), where, outcome, scope);
       if (transaction === undefined) continue;
       if (!omitData) payloads.attach(transaction);
-      if (assets !== undefined) addAssets(transaction, assets);
+      if (isRaw) (transaction as { entryAssets?: unknown }).entryAssets = assets;
+      else if (assets !== undefined) addAssets(transaction, assets);
       if (filter?.declined === true) addAttemptedLeg(transaction, outcome);
       transactions.push(transaction);
     }
@@ -174,8 +178,15 @@ export class LogPages implements PageSource {
   ): CommittedTransaction {
     const { omitData } = this.#range;
     if (scope !== undefined) return scopedTransaction(reader, where, outcome, { keyPrefix: scope.keyPrefix, omitData });
+    if (this.#range.isRaw) return rawTransaction(reader, where, outcome);
     return omitData ? committedWithoutData(reader, where, outcome) : committedRange(reader, where, outcome);
   }
+}
+
+function assetsOf({ assets = [] }: TailBatch, decode: (bytes: string) => string): ReadonlyMap<string, string> {
+  const byAccount = new Map<string, string>();
+  for (const { id, asset } of assets) byAccount.set(decode(id), decode(asset));
+  return byAccount;
 }
 
 /** `assets` are those of the whole batch, by account. */

@@ -13,6 +13,7 @@ import { LogPages, type PageSource } from './log-pages.ts';
 import { MergedPages } from './merged-pages.ts';
 import { checkTime } from './offset-at.ts';
 import { PagesSince } from './pages-since.ts';
+import { RAW_TRANSACTIONS } from './raw-transaction.ts';
 import { Tail } from './tail.ts';
 import { TailReader } from './tail-reader.ts';
 
@@ -53,6 +54,7 @@ function logPages(
   const filter = checkFilter(options);
   const content = { filter, omitData: !data, assets: checkSwitch(options.assets, 'assets') };
   const tail = { to, node, signal: callerSignal, onState: options.onState?.bind(options) };
+  const isRaw = Reflect.get(options, RAW_TRANSACTIONS) === true;
   const open = (first: number, beginning: HistoryMark | undefined): LogPages => {
     const reader = new TailReader({
       context,
@@ -64,7 +66,7 @@ function logPages(
       tail,
       committedOffset: (signal) => committedOffset(partition, signal),
     });
-    return new LogPages(reader, { cluster: cluster.id, partition, from: first, to, ...content, payloads: context.payloads });
+    return new LogPages(reader, { cluster: cluster.id, partition, from: first, to, ...content, isRaw, payloads: context.payloads });
   };
   if (time === undefined) return open(from, mark);
   const find = (closing: AbortSignal): Promise<number> => {

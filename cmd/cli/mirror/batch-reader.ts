@@ -1,16 +1,18 @@
 // Reads all partitions from their checkpoints, and fills the next batch while the database writes the previous one. It
 // also polls the end of the log, so that `checked_at` advances while the ledger is idle.
 import { setMaxListeners } from 'node:events';
-import type { CommittedTransaction, FollowState, Ledgerline, TailState } from '@ledgerline/client';
-import { ConditionVariable, checkUnscoped, sleep } from '@ledgerline/client/internal';
-import { defined } from '../../../consensus/vocabulary/assert.ts';
-import { Batch, type Settings } from './batch.ts';
+import { setImmediate } from 'node:timers/promises';
+import type { FollowState, Ledgerline, TailState } from '@ledgerline/client';
+import { ConditionVariable, checkUnscoped, RAW_TRANSACTIONS, type RawTransaction, sleep } from '@ledgerline/client/internal';
+import { Batch } from './batch.ts';
 import { type LogEnd, readLogEnd } from './history.ts';
 import type { Checkpoint } from './schema.ts';
 
 /** The time in which a batch collects transactions, unless it is full. It limits the commits of a live mirror. */
 const COLLECT_MS = 50;
 const POLL_MS = 1_000;
+/** About a millisecond of work. */
+const YIELD_TRANSACTIONS = 64;
 
 export interface BatchReaderOptions {
   readonly ledger: Ledgerline;
@@ -87,30 +89,19 @@ export class BatchReader implements Disposable {
     const signal = this.#signal;
     const after = checkpoints.flatMap(({ cursor }) => cursor ?? []);
     const onState = (state: TailState): void => this.#noteTailState(state);
-    for await (const page of this.#ledger.tail({ partitions: 'all', after, assets: true, signal, onState }).pages()) {
+    const options = { partitions: 'all', after, assets: true, [RAW_TRANSACTIONS]: true, signal, onState } as const;
+    for await (const page of this.#ledger.tail(options).pages()) {
       // The client reloads its certificate, so its role can change.
-      const { transactions } = checkUnscoped(page, 'mirror the log');
-      const opened = await this.#openedBeforeFormat3(transactions);
-      for (const transaction of transactions) {
+      for (const transaction of checkUnscoped(page, 'mirror the log').transactions) {
         while (this.#batch.isFull && !signal.aborted) {
           this.#filled.notifyAll();
           await this.#taken.wait();
         }
-        this.#batch.add(transaction, opened.get(transaction));
+        this.#batch.add(transaction as typeof transaction & RawTransaction);
+        // Buffered pages need no I/O, so without this the statements of the previous batch would not be sent.
+        if (transaction.offset % YIELD_TRANSACTIONS === 0) await setImmediate();
       }
-      // Buffered pages need no I/O, so without a pause the statements of the previous batch would not be sent.
-      await sleep(1, signal);
     }
-  }
-
-  /** The tail has only the ids of such accounts. An asset never changes, so the current one applies. */
-  async #openedBeforeFormat3(transactions: readonly CommittedTransaction[]): Promise<Map<CommittedTransaction, Settings[]>> {
-    const read = async (transaction: CommittedTransaction) => {
-      const { partition, created = [] } = transaction;
-      const accounts = await this.#ledger.accounts({ partition }).get(created, { signal: this.#signal });
-      return [transaction, created.map((id, at) => ({ id, asset: defined(accounts[at], 'a created account').asset }))] as const;
-    };
-    return new Map(await Promise.all(transactions.filter(({ created, changed }) => created?.length && !changed?.length).map(read)));
   }
 
   async #poll(partition: number): Promise<void> {

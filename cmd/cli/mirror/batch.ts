@@ -1,6 +1,8 @@
 // Converts consecutive transactions to the rows of one database transaction. Every value comes from the log, so a batch
 // depends on no earlier one, and nothing in memory can disagree with the database after a rollback.
-import type { AccountChange, AccountHoldChange, CommittedTransaction } from '@ledgerline/client';
+import { type ByteString, byteStringOf, type RawTransaction } from '@ledgerline/client/internal';
+import type { Outcome, OutcomeAccount, OutcomeChange, OutcomeHold } from '#model/outcome.js';
+import { ACCOUNT_STATUSES } from '../../../consensus/vocabulary/accounts.ts';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
 import type { LogEnd } from './history.ts';
@@ -16,15 +18,12 @@ const BATCH_ROWS = 60_000;
 const BATCH_BYTES = 8 * 1024 * 1024;
 /** About the largest size of a hold, or of an account with its metadata. */
 const CHANGE_BYTES = 1_500;
+const BALANCE_BYTES = 100;
 
-/** Before cluster format 3, the log has no settings of an account. */
-export type Settings = Pick<AccountChange, 'id' | 'asset'> & Partial<AccountChange>;
-
-interface Posting {
-  readonly account: string;
-  readonly counterparty: string;
-  readonly units: bigint;
-}
+/** Before cluster format 3, the log has only the asset of an account. */
+type Settings = Pick<OutcomeChange, 'asset'> & Partial<OutcomeChange>;
+/** `offset` is that of its first change in the batch. */
+type Hold = Omit<OutcomeHold, 'from' | 'to'> & { readonly from: ByteString; readonly to: ByteString; readonly offset: number };
 
 /** The rows of a batch that replace earlier ones, in one partition. */
 interface PartitionChanges {
@@ -33,10 +32,9 @@ interface PartitionChanges {
   end: Checkpoint;
   /** Absent if `progress` does not change. */
   checkedAt?: number;
-  readonly settings: Map<string, Settings>;
-  readonly balances: Map<string, bigint>;
-  /** `offset` is that of the first change in the batch. */
-  readonly holds: Map<string, { readonly offset: number; readonly hold: AccountHoldChange }>;
+  readonly settings: Map<ByteString, Settings>;
+  readonly balances: Map<ByteString, bigint>;
+  readonly holds: Map<ByteString, Hold>;
 }
 
 export class Batch {
@@ -50,7 +48,7 @@ export class Batch {
     ...{ asset: 'text', units: 'numeric', amount: 'numeric', effective_at: 'timestamptz', forced: 'boolean' },
   });
   readonly #partitions: readonly PartitionChanges[];
-  /** An estimate for the settings and holds, which are not encoded yet. */
+  /** An estimate for the accounts and holds, which are not encoded yet. */
   #changeBytes = 0;
 
   /** `checkpoints` has every partition, in order. */
@@ -78,18 +76,15 @@ export class Batch {
     return ranges.map(({ start, end }) => `offsets ${start.offset + 1} to ${end.offset} of partition ${end.partition}`).join(', ');
   }
 
-  /** Adds the next transaction of its partition. `opened` has the accounts that it created before cluster format 3. */
-  add(transaction: CommittedTransaction, opened: readonly Settings[] = []): void {
-    const { partition, offset, place, timestamp, balances = {}, changed = [], holds = [] } = transaction;
+  /** Adds the next transaction of its partition. */
+  add(transaction: RawTransaction): void {
+    const { partition, offset, place, timestamp, outcome } = transaction;
     const changes = this.#changesOf(partition);
     this.#addTransaction(transaction);
-    this.#addPostings(transaction, changes);
-    for (const settings of changed.length > 0 ? changed : opened) {
-      changes.settings.set(settings.id, settings);
-      changes.balances.set(settings.id, defined(balances[settings.id], 'the balance of a changed account'));
+    if (outcome !== undefined) {
+      this.#addPostings(transaction, outcome);
+      this.#addChanges(changes, outcome, offset);
     }
-    for (const hold of holds) changes.holds.set(hold.id, { offset: changes.holds.get(hold.id)?.offset ?? offset, hold });
-    this.#changeBytes += (changed.length + opened.length + holds.length) * CHANGE_BYTES;
     changes.end = { partition, offset, cursor: defined(place, 'the cursor of a transaction') };
     changes.checkedAt = timestamp;
   }
@@ -108,7 +103,7 @@ export class Batch {
     return rows;
   }
 
-  /** The accounts that were opened or updated, and the balances of all others that have postings. */
+  /** The accounts that were opened or updated, and the balances of all others that were touched. */
   accountRows() {
     const balanceColumns = { partition: 'integer', id: 'text', balance: 'numeric' } as const;
     const balanceRows = new Rows(balanceColumns);
@@ -116,12 +111,9 @@ export class Batch {
     for (const { start, settings, balances } of this.#partitions) {
       for (const [id, balance] of balances) {
         const row = { partition: start.partition, id: sqlText(id), balance: String(balance) };
-        const { asset, min, max, status = null, metadata } = settings.get(id) ?? {};
-        if (asset === undefined) balanceRows.add(row);
-        else {
-          const limits = { min: min?.toString() ?? null, max: max?.toString() ?? null };
-          accountRows.add({ ...row, ...limits, asset: sqlText(asset), status, metadata: metadata ? sqlMetadata(metadata) : null });
-        }
+        const changed = settings.get(id);
+        if (changed === undefined) balanceRows.add(row);
+        else accountRows.add({ ...row, ...settingsRow(changed) });
       }
     }
     return { accountRows, balanceRows };
@@ -133,8 +125,7 @@ export class Batch {
       ...{ state: 'text', units: 'numeric', expires_at: 'timestamptz', log_offset: 'bigint' },
     });
     for (const { start, holds } of this.#partitions) {
-      for (const { offset, hold } of holds.values()) {
-        const { id, from, to, state, amount, expiresAt = null } = hold;
+      for (const { id, from, to, state, amount, expiresAt = null, offset } of holds.values()) {
         const ids = { partition: start.partition, id: sqlText(id), from_account: sqlText(from), to_account: sqlText(to) };
         rows.add({ ...ids, state, units: state === 'open' ? String(amount) : '0', expires_at: expiresAt, log_offset: offset });
       }
@@ -146,48 +137,73 @@ export class Batch {
     return defined(this.#partitions[partition - 1], 'a partition of the cluster');
   }
 
-  #addTransaction(transaction: CommittedTransaction): void {
-    const { timestamp, effectiveAt = timestamp, declined, caller, tags = {}, reverses = [], data } = transaction;
+  #addTransaction({ partition, offset, key, type, isVoid, timestamp, data, outcome }: RawTransaction): void {
     this.transactions.add({
-      partition: transaction.partition,
-      log_offset: transaction.offset,
-      key: sqlKey(transaction.key),
-      type: sqlText(transaction.type),
-      status: declined !== undefined ? 'declined' : transaction.isVoid ? 'void' : 'committed',
-      decline_reason: declined?.reason ?? null,
+      partition,
+      log_offset: offset,
+      key: sqlKey(key),
+      type: sqlText(byteStringOf(type)),
+      status: outcome?.decline !== undefined ? 'declined' : isVoid ? 'void' : 'committed',
+      decline_reason: outcome?.decline?.reason ?? null,
       committed_at: timestamp,
-      effective_at: effectiveAt,
-      caller: caller === undefined ? null : sqlText(caller),
-      tags: sqlTags(tags),
-      reverses: reverses.length === 0 ? null : `{${reverses.map(({ offset }) => offset).join()}}`,
+      effective_at: outcome?.effectiveAt ?? timestamp,
+      caller: outcome?.caller ? sqlText(outcome.caller) : null,
+      tags: sqlTags(outcome?.tags ?? ''),
+      reverses: outcome?.reverses.length ? `{${outcome.reverses.map((original) => original.offset).join()}}` : null,
       data,
       data_json: sqlJson(data),
     });
   }
 
-  #addPostings(transaction: CommittedTransaction, changes: PartitionChanges): void {
-    const { partition, offset, timestamp, effectiveAt = timestamp, legs = [], forcedLegs, assets = {}, balances = {} } = transaction;
-    const forced = forcedLegs && new Set(forcedLegs);
-    const post = (leg: number, side: string, { account, counterparty, units }: Posting): void => {
-      const asset = defined(assets[account], 'the asset of a leg');
-      this.postings.add({
-        partition,
-        log_offset: offset,
-        leg,
-        side,
-        account: sqlText(account),
-        counterparty: sqlText(counterparty),
-        asset: sqlText(asset),
-        units: String(units),
-        amount: decimalText(units, asset),
-        effective_at: effectiveAt,
-        forced: forced?.has(leg) === true,
-      });
-      changes.balances.set(account, defined(balances[account], 'the balance of an account with a posting'));
-    };
-    for (const [leg, { from, to, amount }] of legs.entries()) {
-      post(leg, 'debit', { account: from, counterparty: to, units: -amount });
-      post(leg, 'credit', { account: to, counterparty: from, units: amount });
+  #addPostings({ partition, offset, timestamp, entryAssets }: RawTransaction, outcome: Outcome): void {
+    for (const [leg, { from, to, amount, isForced }] of outcome.legs.entries()) {
+      const { id } = accountAt(outcome, from);
+      const [debited, credited] = [sqlText(id), sqlText(accountAt(outcome, to).id)];
+      const asset = defined(entryAssets.get(id), 'the asset of a leg');
+      const [units, decimal] = [String(amount), decimalText(amount, asset)];
+      for (const isDebit of [true, false])
+        this.postings.add({
+          partition,
+          log_offset: offset,
+          leg,
+          side: isDebit ? 'debit' : 'credit',
+          account: isDebit ? debited : credited,
+          counterparty: isDebit ? credited : debited,
+          asset: sqlText(asset),
+          units: isDebit ? `-${units}` : units,
+          amount: isDebit ? `-${decimal}` : decimal,
+          effective_at: outcome.effectiveAt ?? timestamp,
+          forced: isForced,
+        });
     }
   }
+
+  #addChanges({ settings, balances, holds }: PartitionChanges, outcome: Outcome, offset: number): void {
+    const sizeOf = (): number => (settings.size + holds.size) * CHANGE_BYTES + balances.size * BALANCE_BYTES;
+    const sizeBefore = sizeOf();
+    for (const { id, balance, createdWithAsset } of outcome.accounts) {
+      balances.set(id, defined(balance, 'a balance'));
+      if (createdWithAsset !== '') settings.set(id, { asset: createdWithAsset });
+    }
+    for (const change of outcome.changed) settings.set(change.id, change);
+    for (const hold of outcome.holds) {
+      const [from, to] = [accountAt(outcome, hold.from).id, accountAt(outcome, hold.to).id];
+      holds.set(hold.id, { ...hold, from, to, offset: holds.get(hold.id)?.offset ?? offset });
+    }
+    this.#changeBytes += sizeOf() - sizeBefore;
+  }
+}
+
+function accountAt({ accounts }: Outcome, position: number): OutcomeAccount {
+  return defined(accounts[position], 'an account of an outcome');
+}
+
+function settingsRow({ asset, min, max, status, metadata }: Settings) {
+  return {
+    asset: sqlText(asset),
+    min: min || null,
+    max: max || null,
+    status: status === undefined ? null : defined(ACCOUNT_STATUSES[status], 'a status'),
+    metadata: metadata === undefined ? null : sqlMetadata(metadata),
+  };
 }

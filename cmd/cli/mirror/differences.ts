@@ -1,6 +1,7 @@
 // Finds the differences between a snapshot of a mirror and the ledger as of its checkpoints. PostgreSQL computes the
 // sums, and both sides are streamed, so memory does not depend on the size of the ledger.
-import { type AccountBalance, type Ledgerline, LedgerlineError } from '@ledgerline/client';
+import type { AccountBalance, ClusterFormat, Ledgerline } from '@ledgerline/client';
+import { byteStringOf, textOfBytes } from '@ledgerline/client/internal';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
 import type { Checkpoint, Database } from './schema.ts';
 import { originalBytes, sqlText } from './sql-values.ts';
@@ -19,6 +20,7 @@ export interface Comparison {
   readonly db: Database;
   readonly schema: string;
   readonly ledger: Ledgerline;
+  readonly format: ClusterFormat;
   readonly checkpoints: readonly Checkpoint[];
   readonly signal: AbortSignal;
 }
@@ -66,20 +68,26 @@ async function* accountDifferences(comparison: Comparison): AsyncGenerator<Diffe
       const orderOf = (mirrored: MirroredAccount): number => mirrored.partition - partition || mirrored.bytes.compare(bytes);
       for (; row !== undefined && orderOf(row) < 0; row = await nextRow()) yield extra(row);
       const match = row !== undefined && orderOf(row) === 0 ? row : undefined;
-      for (const message of mismatchesOf(account, match)) yield { partition, accounts: [sqlText(account.id)], message };
+      for (const message of mismatchesOf(account, match)) yield { partition, accounts: [storedText(account.id)], message };
       if (match !== undefined) row = await nextRow();
     }
   }
   for (; row !== undefined; row = await nextRow()) yield extra(row);
 }
 
-async function* ledgerAccounts({ ledger, signal }: Comparison, { partition, offset }: Checkpoint): AsyncGenerator<AccountBalance> {
-  try {
-    if (offset > 0) yield* ledger.accounts({ partition }).list({ asOf: offset, signal });
-  } catch (error) {
-    // A cluster of format 1 has no accounts.
-    if (!LedgerlineError.is(error) || error.code !== 'NOT_FINALIZED') throw error;
-  }
+async function* ledgerAccounts(comparison: Comparison, { partition, offset }: Checkpoint): AsyncGenerator<AccountBalance> {
+  const { ledger, format, signal } = comparison;
+  const accounts = ledger.accounts({ partition });
+  // Cluster format 1 has no accounts, and format 2 has past balances only by id.
+  if (offset === 0 || format === 1) return;
+  if (format > 2) return yield* accounts.list({ asOf: offset, signal });
+  let ids: string[] = [];
+  do {
+    const page = accounts.list({ after: ids.at(-1), limit: FETCH_ROWS, signal });
+    ids = [];
+    for await (const { id } of page) ids.push(id);
+    yield* (await accounts.get(ids, { asOf: offset, signal })).filter((account) => account !== undefined);
+  } while (ids.length === FETCH_ROWS);
 }
 
 function* mismatchesOf({ asset, balance }: AccountBalance, row: MirroredAccount | undefined): Generator<string> {
@@ -91,8 +99,12 @@ function* mismatchesOf({ asset, balance }: AccountBalance, row: MirroredAccount 
   if (row?.asset == null) yield 'its row in accounts is missing';
   for (const [what, found, expected] of compared)
     if (found != null && withoutTrailingZeros(found) !== withoutTrailingZeros(expected)) yield `${what} ${found}, not ${expected}`;
-  const otherAsset = [row?.asset, ...(row?.assets ?? [])].find((found) => found != null && found !== sqlText(asset));
+  const otherAsset = [row?.asset, ...(row?.assets ?? [])].find((found) => found != null && found !== storedText(asset));
   if (otherAsset !== undefined) yield `it or a posting has the asset ${JSON.stringify(otherAsset)}, not ${JSON.stringify(asset)}`;
+}
+
+function storedText(text: string): string {
+  return textOfBytes(sqlText(byteStringOf(text)));
 }
 
 function withoutTrailingZeros(decimal: string): string {

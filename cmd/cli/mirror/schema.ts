@@ -43,6 +43,8 @@ const TABLES = {
     log_offset bigint NOT NULL, PRIMARY KEY (partition, id)`,
   progress: 'log_offset bigint NOT NULL, checked_at timestamptz, cursor text, PRIMARY KEY (partition)',
 };
+/** A batch may update every account of a page. With room for the new versions, the index stays unchanged. */
+const HALF_FULL = 'WITH (fillfactor = 50)';
 const TABLE_NAMES = Object.keys(TABLES);
 
 const READ_PRIVILEGES = [...TABLE_NAMES, RECORDS_TABLE].map((table) => ({ table, privilege: 'SELECT' }));
@@ -136,7 +138,7 @@ export async function prepareTables(
   await records.get(MARKER);
   if ((await readMirror(db, schema)) === undefined)
     for (const [name, columns] of Object.entries(TABLES))
-      await db.query(`CREATE TABLE "${schema}".${name} (partition integer NOT NULL, ${columns})`);
+      await db.query(`CREATE TABLE "${schema}".${name} (partition integer NOT NULL, ${columns}) ${name === 'accounts' ? HALF_FULL : ''}`);
   const addPartitions = `INSERT INTO "${schema}".progress (partition, log_offset) SELECT generate_series(1, $1), 0 ON CONFLICT DO NOTHING`;
   await db.query(addPartitions, [partitions]);
   await records.set(MARKER, JSON.stringify({ version: VERSION, cluster }));

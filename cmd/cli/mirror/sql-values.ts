@@ -1,7 +1,9 @@
 // Converts the text and JSON of the log to values that PostgreSQL accepts, so that no transaction can stop a mirror.
-// docs/mirror.md ("Unusual values") specifies the results, which must never change.
+// docs/mirror.md ("Unusual values") specifies the results, which must never change. Text is a `ByteString`: UTF-8, with
+// one character for each byte.
 import { isUtf8 } from 'node:buffer';
-import type { KeyInput, Tags } from '@ledgerline/client';
+import type { KeyInput } from '@ledgerline/client';
+import { type ByteString, decodeTags, latin1 } from '@ledgerline/client/internal';
 import { maybeText } from '../../../rpc/formats/bytes-text.ts';
 
 /** `text` cannot have U+0000. Text that looks like an escaped value is escaped too, so that decoding is unambiguous. */
@@ -14,29 +16,31 @@ const NUMBER_LENGTH_MAX = 10_000;
 /** The escape sequences of JSON, except for U+0000 and unpaired surrogates. */
 const ACCEPTED_ESCAPE = /\\(?:ud[89ab]..\\ud[c-f]|u(?!0000|d[89a-f])|[^u])/gi;
 
-export function sqlText(text: string): string {
+export function sqlText(text: ByteString): ByteString {
   return NEEDS_ESCAPE.test(text) ? escaped(text) : text;
 }
 
 /** The SDK's own text of a generated or binary key already has the escaped form. */
-export function sqlKey(key: KeyInput): string {
-  return 'named' in key && isUtf8(Buffer.from(key.named)) ? sqlText(String(key)) : String(key);
+export function sqlKey(key: KeyInput): ByteString {
+  const bytes = 'named' in key && key.named instanceof Uint8Array ? key.named : undefined;
+  return bytes !== undefined && isUtf8(bytes) ? sqlText(latin1(bytes)) : String(key);
 }
 
-export function sqlTags(tags: Tags): string {
-  const pairs = Object.entries(tags).map((pair) => pair.map((text) => JSON.stringify(sqlText(text))).join(':'));
-  return `{${pairs.join(',')}}`;
+/** Converts the encoded tags of an outcome. */
+export function sqlTags(tags: ByteString): ByteString {
+  if (tags === '') return '{}';
+  const pairs = decodeTags(tags).map(({ name, value }) => `${JSON.stringify(sqlText(name))}:${JSON.stringify(sqlText(value))}`);
+  return `{${pairs.join()}}`;
 }
 
-export function sqlMetadata(metadata: object): string {
-  const json = JSON.stringify(metadata);
-  return fitsJsonb(json) ? json : JSON.stringify(escaped(json));
+export function sqlMetadata(json: ByteString): ByteString {
+  return fitsJsonb(json) ? json || '{}' : `"${escaped(json)}"`;
 }
 
-/** The data as text if `jsonb` accepts it, and otherwise null. */
-export function sqlJson(data: Uint8Array): string | null {
+/** The data if `jsonb` accepts it, and otherwise null. */
+export function sqlJson(data: Uint8Array): Uint8Array | null {
   const text = data.length === 0 ? undefined : maybeText(data);
-  return text !== undefined && isJson(text) && fitsJsonb(text) ? text : null;
+  return text !== undefined && isJson(text) && fitsJsonb(text) ? data : null;
 }
 
 /** An SQL expression for the UTF-8 bytes of an id that `sqlText` has converted. */
@@ -45,8 +49,8 @@ export function originalBytes(column: string): string {
     THEN decode(rtrim(substr(${column}, 9), ']'), 'base64') ELSE convert_to(${column}, 'UTF8') END`;
 }
 
-function escaped(text: string): string {
-  return `[base64:${Buffer.from(text).toString('base64')}]`;
+function escaped(text: ByteString): string {
+  return `[base64:${Buffer.from(text, 'latin1').toString('base64')}]`;
 }
 
 function isJson(text: string): boolean {

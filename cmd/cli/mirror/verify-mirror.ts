@@ -39,8 +39,9 @@ async function compare(db: Database, schema: string, { ledger, settings, signal 
   await checkHistory(stored, { ledger, timeoutMs: settings.timeoutMs, signal, isFollowing: false });
   const checkpoints = allCheckpoints(stored?.checkpoints ?? [], ledger.partitions);
   const partitions = checkpoints.map(({ partition, offset }) => ({ partition, offset }));
+  const format = await ledger.clusterFormat({ signal });
   const differences: Difference[] = [];
-  for await (const difference of differencesOf({ db, schema, ledger, checkpoints, signal })) {
+  for await (const difference of differencesOf({ db, schema, ledger, format, checkpoints, signal })) {
     if (differences.length === DIFFERENCES_MAX) return { partitions, differences, isTruncated: true };
     differences.push(difference);
   }
