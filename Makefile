@@ -30,7 +30,8 @@ LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cut
   sim-daily shrink model exhaustive crash-states bit-sweep kill-test kill-points-test chaos-run power-cuts view-test \
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
-  bench-log bench-storage bench-webhook bank chaos-bank strangers chaos crash views replacement packages console-million
+  bench-log bench-storage bench-webhook bank chaos-bank strangers chaos crash views replacement packages console-million \
+  bench-mirror
 
 ### First steps
 
@@ -272,6 +273,11 @@ bench-archive: build
 ## The checkpoint is in PostgreSQL, or with SQLITE=1 in a file, which needs Node.js 22.13
 bench-webhook: build
 	@$(NODE) build/test/bench/webhook.js $(if $(SQLITE),--sqlite) $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
+
+## The mirror against COPY in PostgreSQL, its memory and its lag: TRANSFERS=1000000 ROUNDS=3
+## Memory is also measured with a tenth of the transfers. SHORT=1 is a smoke test
+bench-mirror: build
+	@$(NODE) build/test/bench/mirror.js $(if $(SHORT),--short) $(if $(TRANSFERS),--transfers $(TRANSFERS)) $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(JSON),--json '$(JSON)')
 
 ## A large ledger against one of a million transfers: TRANSFERS=100000000 NODES=1 RETENTION=1GiB
 ## DIR=PATH keeps the large ledger. STEP=fill only fills it, resumably. STEP=measure only measures
