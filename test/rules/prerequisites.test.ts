@@ -29,6 +29,7 @@ const USES: readonly (readonly [RegExp, string])[] = [
   [/\bPki\.make\(/, 'OpenSSL'],
   [/\bopenBrowser\(/, 'Chromium'],
   [/\bTestPostgres\.start\(/, 'PostgreSQL'],
+  [/\bstartPgBouncer\(/, 'PgBouncer'],
   [/\bTestS3\.start\(/, 'SeaweedFS'],
   [/\bstartNginx\(/, 'nginx'],
   [/\bLoopDisk\.make\(/, 'on a loop device'],

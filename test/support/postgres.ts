@@ -3,7 +3,7 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { appendFile, chown, mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { appendFile, chown, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -15,10 +15,41 @@ import type { CleanupScope } from './processes.ts';
 const NOBODY = 65534;
 const execute = promisify(execFile);
 
+/** The options of `setpriv` that drop root privileges. */
+function unprivileged(): string[] {
+  return has('root') ? [`--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'] : [];
+}
+
 /** The command line that runs a PostgreSQL program without root privileges, and stops it when this process exits. */
 function commandOf(program: string, args: readonly string[]): [string, string[]] {
-  const user = has('root') ? [`--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'] : [];
-  return ['setpriv', [...user, '--pdeathsig=QUIT', join(postgresDirectory() ?? '', program), ...args]];
+  return ['setpriv', [...unprivileged(), '--pdeathsig=QUIT', join(postgresDirectory() ?? '', program), ...args]];
+}
+
+/** Runs PgBouncer in transaction mode in front of a server. Resolves with the directory of its Unix socket. */
+export async function startPgBouncer(scope: CleanupScope, { host, user }: TestPostgres['address']): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'ledgerline-pgbouncer-'));
+  if (has('root')) await chown(folder, NOBODY, NOBODY);
+  // Consecutive transactions of a client get different connections, whose session state is discarded.
+  const pooling = 'pool_mode = transaction\nserver_round_robin = 1\nserver_reset_query_always = 1';
+  const listening = `unix_socket_dir = ${folder}\nlisten_port = 5432\nauth_type = any`;
+  await writeFile(join(folder, 'pgbouncer.ini'), `[databases]\n* = host=${host} user=${user}\n[pgbouncer]\n${listening}\n${pooling}\n`);
+  const args = [...unprivileged(), '--pdeathsig=KILL', 'pgbouncer', 'pgbouncer.ini'];
+  const server = spawn('setpriv', args, { cwd: folder, stdio: ['ignore', 'ignore', 'pipe'] });
+  const exited = once(server, 'close');
+  scope.after(async () => {
+    server.kill('SIGKILL');
+    await exited;
+    await rm(folder, { recursive: true, force: true });
+  });
+  let log = '';
+  await new Promise<void>((resolve, reject) => {
+    server.once('exit', () => reject(new Error(`PgBouncer ended: ${log}`)));
+    server.stderr.setEncoding('utf8').on('data', (text: string) => {
+      log = (log + text).slice(-4000);
+      if (log.includes('process up')) resolve();
+    });
+  });
+  return folder;
 }
 
 /** Creates an empty database cluster. `initdb` takes a second, so its result is cached under build/. */
