@@ -28,10 +28,10 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
   after(() => cleanups.run());
 
   const webhook = (context: TestContext, name: string, partitions = 1) => memoryWebhook(context, name, urlOf(postgres), partitions);
-  const recordsOf = async (name: string) =>
-    (await pool.query(`SELECT * FROM ${RECORDS} WHERE key LIKE $1 ORDER BY key`, [`%webhook/${name}%`])).rows;
-  const stored = (name: string, offset: number) =>
-    until(`offset ${offset} is stored`, async () => JSON.stringify(await recordsOf(name)).includes(`-1-${offset}-`));
+  const recordsOf = async (name: string, database = pool) =>
+    (await database.query(`SELECT * FROM ${RECORDS} WHERE key LIKE $1 ORDER BY key`, [`%webhook/${name}%`])).rows;
+  const stored = (name: string, offset: number, database = pool) =>
+    until(`offset ${offset} is stored`, async () => JSON.stringify(await recordsOf(name, database)).includes(`-1-${offset}-`));
 
   test('applies --from now only without a checkpoint, and logs that', async (context) => {
     const { receiver, spawn, note } = await webhook(context, 'now');
@@ -212,7 +212,7 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     await pool.query('CREATE DATABASE backup TEMPLATE books');
     const second = run('--from now');
     await receiver.receives(await note());
-    await receiver.receives(await note());
+    await stored('restored', await note(), postgres.pool({ database: 'books' }));
     await restore('backup');
     await note();
     await receiver.receives(3, 2);
