@@ -17,6 +17,9 @@ import { RAW_TRANSACTIONS } from './raw-transaction.ts';
 import { Tail } from './tail.ts';
 import { TailReader } from './tail-reader.ts';
 
+/** The mirror reads ahead into its own compact rows. A full buffer of batches would only add to its memory. */
+const RAW_BUFFER_DIVISOR = 16;
+
 /** The unary calls that a tail makes in addition to its streams. */
 interface TailCalls {
   /** The committed offset of a partition by ReadIndex. */
@@ -61,7 +64,7 @@ function logPages(
       partition,
       from: first,
       mark: beginning,
-      readers,
+      readers: isRaw ? readers * RAW_BUFFER_DIVISOR : readers,
       ...content,
       tail,
       committedOffset: (signal) => committedOffset(partition, signal),
