@@ -36,6 +36,8 @@ export interface FeedOptions {
 /** Resolves after a clean stop. Rejects with the error that has stopped the feed. */
 export async function runFeed(client: ClientContext, { name, listen, start }: FeedOptions): Promise<void> {
   const log = openProcessLog(process.stderr.fd).child({ feed: name });
+  // Node.js would print a warning, such as the SDK's about an outage of the database, as plain text among the JSON lines.
+  process.removeAllListeners('warning').on('warning', ({ message, code }: NodeJS.ErrnoException) => log.warn({ code }, message));
   const monitor = new FeedMonitor(name, log);
   const server = listen === undefined ? undefined : await openPort(listen, monitor);
   const ended = new AbortController();
