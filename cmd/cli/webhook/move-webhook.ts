@@ -33,5 +33,6 @@ export function runMove(args: MoveArguments, context: Context): Promise<ExitCode
 
 function effectOf({ previousOffset, offset }: { readonly previousOffset: number; readonly offset: number }): string {
   if (offset > previousOffset) return `it skips offsets ${previousOffset} to ${offset - 1}`;
-  return offset < previousOffset ? `it replays offsets ${offset} to ${previousOffset - 1}` : 'its position is unchanged';
+  if (offset < previousOffset) return `it replays offsets ${offset} to ${previousOffset - 1}`;
+  return 'its position is unchanged, and the next run may change the filters';
 }

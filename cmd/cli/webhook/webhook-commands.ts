@@ -27,7 +27,7 @@ export const RUN = command('run <name>', 'Post each transaction to a URL, at lea
 }).example('$0 webhook run orders --to https://orders.example.com/ledger --secret-file orders.secret --from now', '');
 export type RunArguments = ArgumentsOf<typeof RUN>;
 
-export const MOVE = command('move <name>', 'Set the next offset to deliver; the next run may then change the filters', {
+export const MOVE = command('move <name>', 'Set the next offset to deliver; the present one lets the next run change the filters', {
   name: NAME,
   ...SHARED,
   database: DATABASE,

@@ -21,7 +21,7 @@ const INSUFFICIENT_PRIVILEGE = '42501';
 /** Stored as JSON under `webhook/NAME/definition`. */
 interface Definition {
   readonly v: number;
-  /** As normalized flags. `move` removes them, and the next instance that writes stores its own. */
+  /** As normalized flags. A `move` to the present position removes them, and the next instance that writes stores its own. */
   readonly filters?: readonly string[] | undefined;
   /** For each partition with a checkpoint, the id of the cluster that it belongs to. */
   readonly clusters: Readonly<Record<number, string>>;
@@ -118,7 +118,10 @@ export class WebhookRecords {
     };
   }
 
-  /** Makes `offset` the next one to deliver, in the connected cluster. Returns the previous checkpoint. */
+  /**
+   * Makes `offset` the next one to deliver, in the connected cluster. Returns the previous checkpoint. Only a move to
+   * the present position unlocks the filters, so that a mistyped filter after any other move is still refused.
+   */
   async move(partition: number, offset: number): Promise<StoredCheckpoint> {
     const { name, cluster } = this.#identity;
     const missing = new CommandError(`${this.#database.label} has no checkpoint of the webhook ${name} in partition ${partition}`, {
@@ -127,11 +130,16 @@ export class WebhookRecords {
     });
     if (!(await this.checkpoints()).has(partition)) throw missing;
     return this.#writeOnce(async (records) => {
-      const { clusters = {} } = (await this.#definition(records)) ?? {};
-      const [position, previous] = [await this.#consumer(records).read(partition), clusters[partition]];
+      const { filters, clusters = {} } = (await this.#definition(records)) ?? {};
+      const consumer = this.#consumer(records);
+      const [position, previous] = [await consumer.read(partition), clusters[partition]];
       if (position === undefined || previous === undefined) throw missing;
-      await this.#consumer(records).reset(partition, String(offset - 1));
-      await this.#store(records, { clusters: { ...clusters, [partition]: cluster } });
+      const unlocks = previous === cluster && offsetOf(position) === offset - 1;
+      // What was handled beyond a checkpoint includes the offsets that the old filters excluded, so it is forgotten.
+      for (const other of unlocks ? Object.keys(clusters).map(Number) : [])
+        await consumer.reset(other, (await consumer.read(other)) ?? '0');
+      await consumer.reset(partition, String(offset - 1));
+      await this.#store(records, { filters: unlocks ? undefined : filters, clusters: { ...clusters, [partition]: cluster } });
       return { position, cluster: previous };
     });
   }
@@ -153,7 +161,7 @@ export class WebhookRecords {
       const next = offsetOf((await this.#consumer(records).read(partition)) ?? '0') + 1;
       throw usageError(
         `the webhook ${name} has the filters \`${shellLine(filters)}\`, and this instance has \`${shellLine(selection.filters)}\``,
-        `to change them, stop all instances, run \`${moveCommand(partition, next)}\`, which keeps the position, and start the new ones`,
+        `to change them, stop all instances, move the webhook to its present position, now with \`${moveCommand(partition, next)}\`, and start the new ones`,
       );
     }
     const other = selection.partitions.find((partition) => clusters[partition] !== cluster);

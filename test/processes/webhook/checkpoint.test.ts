@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { postgresStore } from '@ledgerline/client/postgres';
 import type { Pool } from 'pg';
-import { TestPostgres } from '../../support/postgres.ts';
+import { startPgBouncer, TestPostgres } from '../../support/postgres.ts';
 import { has, NEWER_NODE, needs } from '../../support/prerequisites.ts';
 import { Cleanups, temporaryDirectory, until } from '../../support/processes.ts';
 import { memoryWebhook, urlOf } from './instances.ts';
@@ -31,7 +31,9 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
   const recordsOf = async (name: string, database = pool) =>
     (await database.query(`SELECT * FROM ${RECORDS} WHERE key LIKE $1 ORDER BY key`, [`%webhook/${name}%`])).rows;
   const stored = (name: string, offset: number, database = pool) =>
-    until(`offset ${offset} is stored`, async () => JSON.stringify(await recordsOf(name, database)).includes(`-1-${offset}-`));
+    until(`offset ${offset} is stored`, async () =>
+      new RegExp(`p1-\\w+-1-${offset}-`).test(JSON.stringify(await recordsOf(name, database))),
+    );
 
   test('applies --from now only without a checkpoint, and logs that', async (context) => {
     const { receiver, spawn, note } = await webhook(context, 'now');
@@ -114,6 +116,65 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     await third.stop();
     await run('--type a --type b').exits(2, /has the filters `--type c /);
     assert.deepEqual(receiver.offsets, [1, 2, 3]);
+  });
+
+  test('keeps its filters after a move that skips or replays events', async (context) => {
+    const { receiver, run, move, note } = await webhook(context, 'mistyped');
+    const instance = run('--type a');
+    await receiver.receives(await note('a'));
+    await instance.stop();
+    for (const offset of [1, 2]) {
+      assert.equal((await move(`--offset ${offset}`)).code, 0);
+      const mistyped = run('--type aa');
+      const isStored = async () => JSON.stringify(await recordsOf('mistyped')).includes('"aa');
+      await until('it exits or stores its filters', async () => mistyped.code !== undefined || isStored());
+      assert.match(mistyped.err, /has the filters `--type a /);
+    }
+  });
+
+  test('applies new filters from the checkpoint of every partition, also where it had delivered out of order', async (context) => {
+    const { receiver, run, followHint, note } = await webhook(context, 'widened', 2);
+    for (const type of ['a', 'b', 'a']) await note(type);
+    receiver.respond = (response, { event }) => response.writeHead(event.data.offset === 1 ? 500 : 200).end();
+    const narrow = run('--type a --concurrency 2');
+    await stored('widened', 3);
+    await narrow.stop();
+    receiver.respond = (response) => response.end();
+    await followHint(await run('--type a --type b').exits(2));
+    receiver.deliveries.length = 0;
+    const wide = run('--type a --type b');
+    await receiver.receives(await note('a'));
+    await wide.stop();
+    assert.deepEqual(receiver.offsets, [1, 2, 3, 4]);
+  });
+
+  test('fails over and moves behind PgBouncer in transaction mode', { skip: needs('PgBouncer') }, async (context) => {
+    const host = await startPgBouncer(context, postgres.address);
+    const { receiver, run, move, note } = await memoryWebhook(context, 'pooled', urlOf(postgres, { host }));
+    const first = run();
+    await receiver.receives(await note());
+    const second = run();
+    await first.stop();
+    await stored('pooled', await note());
+    assert.equal((await move('--offset 1')).code, 0);
+    await receiver.receives(2, 2);
+    await second.stop();
+    assert.deepEqual(receiver.offsets, [1, 2, 1, 2]);
+  });
+
+  test('logs a warning of the process as JSON', async (context) => {
+    const { spawn } = await webhook(context, 'warned');
+    const instance = spawn('', [
+      process.execPath,
+      '--import',
+      `data:text/javascript,process.on('SIGUSR2',()=>process.emitWarning('planted'))`,
+    ]);
+    await instance.logs(LIVE);
+    instance.kill('SIGUSR2');
+    await instance.logs(/planted/);
+    await instance.stop();
+    assert.match(instance.err, /"level":"warn".*"planted"/);
+    assert.doesNotMatch(instance.err, /^[^{\n]/m);
   });
 
   test('stops a paused instance that resumes with the old filters', async (context) => {
