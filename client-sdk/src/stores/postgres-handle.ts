@@ -1,5 +1,7 @@
 // The `db` that the service's functions receive: a proxy for a `pg` client. It checks each statement before sending it,
 // tracks the statements in flight, and classifies their failures.
+import { Writable } from 'node:stream';
+import { finished } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
 import { IsolationError } from '../api/isolation-error.ts';
 import { isTransientError, stateOf } from './postgres-errors.ts';
@@ -103,6 +105,8 @@ export class Handle {
     const text = String(config.text ?? config.cursor?.text ?? '');
     if (typeof config.submit === 'function') {
       this.#rules.admit(text);
+      // The server executes a COPY FROM until its stream ends, so a lost backend is detected as for any statement.
+      if (config instanceof Writable) this.#session.watch(() => finished(config)).catch(() => {});
       return this.#send(args);
     }
     const callback = [...args, config.callback].find((arg) => typeof arg === 'function') as Callback | undefined;

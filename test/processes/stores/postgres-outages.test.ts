@@ -3,10 +3,12 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { finished } from 'node:stream/promises';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import type { FollowState, Store, View, ViewOptions } from '@ledgerline/client';
 import { postgresStore } from '@ledgerline/client/postgres';
 import type { PoolClient } from 'pg';
+import copyStreams from 'pg-copy-streams';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, temporaryDirectory, until } from '../../support/processes.ts';
@@ -205,6 +207,34 @@ function timeoutTests(): void {
     assert.deepEqual(await submitAndRead(second), [1, 2]);
     assert.equal((await aborted)[0].code, '57P01');
     paused.release(true);
+  });
+
+  test('so is one that is paused in a COPY, to which no timeout of the server applies', async () => {
+    const store = postgresStore({ pool: postgres.pool() });
+    const first = open('copying', store);
+    await submitAndRead(first);
+    await first.close();
+    const paused = (await postgres.pool().connect()).on('error', ignore);
+    await paused.query("BEGIN; UPDATE copying_1.ledgerline_records SET value = value WHERE key = 'progress'");
+    const aborted = once(paused.query(copyStreams.from('COPY copying_1.seen FROM STDIN')), 'error');
+    await using second = open('copying', store, { takeoverMs: 1_000 });
+    assert.deepEqual(await submitAndRead(second), [1, 2]);
+    assert.equal((await aborted)[0].code, '57P01');
+    paused.release(true);
+  });
+
+  test('a COPY whose response is lost fails as transient', async (context) => {
+    const relay = await Relay.start(context);
+    const store = postgresStore({ pool: postgres.pool({ host: relay.host }), timeoutMs });
+    let isSilenced = false;
+    const copy = async (db: PoolClient): Promise<void> => {
+      await db.query('CREATE TABLE numbers (at int)');
+      relay.silence();
+      isSilenced = true;
+      await finished(db.query(copyStreams.from('COPY numbers FROM STDIN')).end('1\n'));
+    };
+    // On a loaded machine the store's own statements may time out first.
+    while (!isSilenced) await assert.rejects(store.write('copied', copy), (error) => store.isTransient(error));
   });
 
   test('invalid options are refused', () => {
