@@ -136,8 +136,10 @@ services:
   webhook:
     <<: *feed
     profiles: [webhook]
+    # With --from now, a restart after the loss of the checkpoint would skip events.
     command: >-
-      webhook run orders --to=${WEBHOOK_URL:-} --secret-file /etc/ledgerline/orders.secret --from now --listen 0.0.0.0:7602
+      webhook run orders --to=${WEBHOOK_URL:-} --secret-file /etc/ledgerline/orders.secret --from beginning
+      --listen 0.0.0.0:7602
     environment:
       <<: *feed-environment
       LEDGERLINE_TLS_CERTIFICATE: /etc/ledgerline/certs/orders.crt
