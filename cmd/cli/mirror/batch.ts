@@ -4,9 +4,9 @@ import { type ByteString, byteStringOf, type RawTransaction } from '@ledgerline/
 import type { Outcome, OutcomeAccount, OutcomeChange, OutcomeHold } from '#model/outcome.js';
 import { ACCOUNT_STATUSES } from '../../../consensus/vocabulary/accounts.ts';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
-import { decimalText } from '../../../rpc/formats/amounts.ts';
+import { decimalsOf } from '../../../rpc/formats/amounts.ts';
 import type { LogEnd } from './history.ts';
-import { Rows } from './rows.ts';
+import { CopyRows, ParameterRows } from './rows.ts';
 import type { Checkpoint } from './schema.ts';
 import { sqlJson, sqlKey, sqlMetadata, sqlTags, sqlText } from './sql-values.ts';
 
@@ -25,6 +25,8 @@ type Settings = Pick<OutcomeChange, 'asset'> & Partial<OutcomeChange>;
 /** `offset` is that of its first change in the batch. */
 type Hold = Omit<OutcomeHold, 'from' | 'to'> & { readonly from: ByteString; readonly to: ByteString; readonly offset: number };
 
+type Asset = { readonly name: ByteString; readonly text: ByteString; readonly decimals: number };
+
 /** The rows of a batch that replace earlier ones, in one partition. */
 interface PartitionChanges {
   /** The checkpoint that the database must have. */
@@ -38,18 +40,17 @@ interface PartitionChanges {
 }
 
 export class Batch {
-  readonly transactions = new Rows({
-    ...{ partition: 'integer', log_offset: 'bigint', key: 'text', type: 'text', status: 'text', decline_reason: 'text' },
-    ...{ committed_at: 'timestamptz', effective_at: 'timestamptz', caller: 'text', tags: 'jsonb', reverses: 'bigint[]' },
-    ...{ data: 'bytea', data_json: 'jsonb' },
-  });
-  readonly postings = new Rows({
-    ...{ partition: 'integer', log_offset: 'bigint', leg: 'integer', side: 'text', account: 'text', counterparty: 'text' },
-    ...{ asset: 'text', units: 'numeric', amount: 'numeric', effective_at: 'timestamptz', forced: 'boolean' },
-  });
+  readonly transactions = new CopyRows([
+    ...['partition', 'log_offset', 'key', 'type', 'status', 'decline_reason', 'committed_at', 'effective_at', 'caller', 'tags'],
+    ...['data', 'data_json', 'reverses'],
+  ]);
+  readonly postings = new CopyRows([
+    ...['partition', 'log_offset', 'leg', 'side', 'account', 'counterparty', 'asset', 'units', 'amount', 'effective_at', 'forced'],
+  ]);
   readonly #partitions: readonly PartitionChanges[];
   /** An estimate for the accounts and holds, which are not encoded yet. */
   #changeBytes = 0;
+  #lastAsset: Asset | undefined;
 
   /** `checkpoints` has every partition, in order. */
   constructor(checkpoints: readonly Checkpoint[]) {
@@ -96,7 +97,13 @@ export class Batch {
   }
 
   progressRows() {
-    const rows = new Rows({ partition: 'integer', expected: 'text', cursor: 'text', log_offset: 'bigint', checked_at: 'timestamptz' });
+    const rows = new ParameterRows({
+      partition: 'integer',
+      expected: 'text',
+      cursor: 'text',
+      log_offset: 'bigint',
+      checked_at: 'timestamptz',
+    });
     for (const { start, end, checkedAt } of this.#partitions)
       if (checkedAt !== undefined)
         rows.add({ partition: end.partition, expected: start.cursor, cursor: end.cursor, log_offset: end.offset, checked_at: checkedAt });
@@ -106,8 +113,15 @@ export class Batch {
   /** The accounts that were opened or updated, and the balances of all others that were touched. */
   accountRows() {
     const balanceColumns = { partition: 'integer', id: 'text', balance: 'numeric' } as const;
-    const balanceRows = new Rows(balanceColumns);
-    const accountRows = new Rows({ ...balanceColumns, asset: 'text', min: 'numeric', max: 'numeric', status: 'text', metadata: 'jsonb' });
+    const balanceRows = new ParameterRows(balanceColumns);
+    const accountRows = new ParameterRows({
+      ...balanceColumns,
+      asset: 'text',
+      min: 'numeric',
+      max: 'numeric',
+      status: 'text',
+      metadata: 'jsonb',
+    });
     for (const { start, settings, balances } of this.#partitions) {
       for (const [id, balance] of balances) {
         const row = { partition: start.partition, id: sqlText(id), balance: String(balance) };
@@ -120,7 +134,7 @@ export class Batch {
   }
 
   holdRows() {
-    const rows = new Rows({
+    const rows = new ParameterRows({
       ...{ partition: 'integer', id: 'text', from_account: 'text', to_account: 'text' },
       ...{ state: 'text', units: 'numeric', expires_at: 'timestamptz', log_offset: 'bigint' },
     });
@@ -138,44 +152,37 @@ export class Batch {
   }
 
   #addTransaction({ partition, offset, key, type, isVoid, timestamp, data, outcome }: RawTransaction): void {
-    this.transactions.add({
-      partition,
-      log_offset: offset,
-      key: sqlKey(key),
-      type: sqlText(byteStringOf(type)),
-      status: outcome?.decline !== undefined ? 'declined' : isVoid ? 'void' : 'committed',
-      decline_reason: outcome?.decline?.reason ?? null,
-      committed_at: timestamp,
-      effective_at: outcome?.effectiveAt ?? timestamp,
-      caller: outcome?.caller ? sqlText(outcome.caller) : null,
-      tags: sqlTags(outcome?.tags ?? ''),
-      reverses: outcome?.reverses.length ? `{${outcome.reverses.map((original) => original.offset).join()}}` : null,
-      data,
-      data_json: sqlJson(data),
-    });
+    const { decline, effectiveAt = timestamp, caller, tags = '', reverses = [] } = outcome ?? {};
+    const row = this.transactions.add().integer(partition).bigint(offset);
+    row.text(sqlKey(key)).text(sqlText(byteStringOf(type)));
+    row.text(decline !== undefined ? 'declined' : isVoid ? 'void' : 'committed').text(decline?.reason ?? null);
+    row.timestamptz(timestamp).timestamptz(effectiveAt);
+    row.text(caller ? sqlText(caller) : null).jsonb(sqlTags(tags));
+    row.bytea(data).jsonb(sqlJson(data));
+    if (reverses.length === 0) row.null();
+    else row.bigints(reverses.map((original) => original.offset));
   }
 
   #addPostings({ partition, offset, timestamp, entryAssets }: RawTransaction, outcome: Outcome): void {
     for (const [leg, { from, to, amount, isForced }] of outcome.legs.entries()) {
       const { id } = accountAt(outcome, from);
       const [debited, credited] = [sqlText(id), sqlText(accountAt(outcome, to).id)];
-      const asset = defined(entryAssets.get(id), 'the asset of a leg');
-      const [units, decimal] = [String(amount), decimalText(amount, asset)];
-      for (const isDebit of [true, false])
-        this.postings.add({
-          partition,
-          log_offset: offset,
-          leg,
-          side: isDebit ? 'debit' : 'credit',
-          account: isDebit ? debited : credited,
-          counterparty: isDebit ? credited : debited,
-          asset: sqlText(asset),
-          units: isDebit ? `-${units}` : units,
-          amount: isDebit ? `-${decimal}` : decimal,
-          effective_at: outcome.effectiveAt ?? timestamp,
-          forced: isForced,
-        });
+      const asset = this.#assetOf(defined(entryAssets.get(id), 'the asset of a leg'));
+      const add = (side: string, account: ByteString, counterparty: ByteString, units: string): void => {
+        const row = this.postings.add().integer(partition).bigint(offset).integer(leg).text(side);
+        row.text(account).text(counterparty).text(asset.text).numeric(units).numeric(units, asset.decimals);
+        row.timestamptz(outcome.effectiveAt ?? timestamp).boolean(isForced);
+      };
+      const units = String(amount);
+      add('debit', debited, credited, `-${units}`);
+      add('credit', credited, debited, units);
     }
+  }
+
+  /** Consecutive legs usually have the same asset. */
+  #assetOf(name: ByteString): Asset {
+    if (this.#lastAsset?.name !== name) this.#lastAsset = { name, text: sqlText(name), decimals: decimalsOf(name) };
+    return this.#lastAsset;
   }
 
   #addChanges({ settings, balances, holds }: PartitionChanges, outcome: Outcome, offset: number): void {

@@ -1,7 +1,10 @@
 // Writes a batch within a database transaction. Exactly-once delivery depends on the first statement: it locks the rows
 // of `progress`, and advances them only if they have the checkpoints from which the batch was read. The lease cannot
 // guarantee that, because its holder may be paused, and the database may lose commits in a failover.
+import { finished } from 'node:stream/promises';
+import copyStreams from 'pg-copy-streams';
 import type { Batch } from './batch.ts';
+import type { CopyRows } from './rows.ts';
 import type { Database } from './schema.ts';
 
 /** Another instance has written, or the database has lost commits. The mirror must read its checkpoints again. */
@@ -22,13 +25,17 @@ export async function writeBatch(db: Database, schema: string, batch: Batch): Pr
 
   type Source = Pick<typeof progress, 'count' | 'names' | 'select' | 'parameters'>;
   const write = async (table: string, rows: Source, statement: string): Promise<void> => {
-    const written = rows.count === 0 ? 0 : (await db.query(statement, rows.parameters)).rowCount;
-    // A trigger or a policy can discard a row without an error.
-    if (written !== rows.count)
-      throw new Error(`only ${written} of ${rows.count} rows of ${table} were written: a trigger skipped one, or one was deleted`);
+    if (rows.count > 0) checkWritten(table, rows, (await db.query(statement, rows.parameters)).rowCount);
   };
-  const insert = (table: string, rows: Source, onConflict = ''): Promise<void> =>
+  const insert = (table: string, rows: Source, onConflict: string): Promise<void> =>
     write(table, rows, `INSERT INTO "${schema}".${table} (${rows.names}) ${rows.select} ${onConflict}`);
+  const copy = async (table: string, rows: CopyRows): Promise<void> => {
+    if (rows.count === 0) return;
+    const stream = db.query(copyStreams.from(`COPY "${schema}".${table} (${rows.columns.join(', ')}) FROM STDIN (FORMAT binary)`));
+    for (const chunk of rows.chunks) stream.write(chunk);
+    await finished(stream.end());
+    checkWritten(table, rows, stream.rowCount);
+  };
   const replacing = (...columns: string[]): string =>
     `ON CONFLICT (partition, id) DO UPDATE SET ${columns.map((column) => `${column} = excluded.${column}`).join(', ')}`;
 
@@ -40,7 +47,13 @@ export async function writeBatch(db: Database, schema: string, batch: Batch): Pr
     `UPDATE "${schema}".accounts SET balance = source.balance FROM (${balanceRows.select}) AS source
      WHERE accounts.partition = source.partition AND accounts.id = source.id`,
   );
-  await insert('transactions', batch.transactions);
-  await insert('postings', batch.postings);
+  await copy('transactions', batch.transactions);
+  await copy('postings', batch.postings);
   await insert('holds', batch.holdRows(), replacing('state', 'units', 'expires_at'));
+}
+
+/** A trigger or a policy can discard a row without an error. */
+function checkWritten(table: string, { count }: { readonly count: number }, written: number | null): void {
+  if (written !== count)
+    throw new Error(`only ${written} of ${count} rows of ${table} were written: a trigger skipped one, or one was deleted`);
 }

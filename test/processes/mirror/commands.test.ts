@@ -220,6 +220,15 @@ describe('ledgerline mirror', { skip: needs('PostgreSQL') }, () => {
     assert.match(await db.succeeds(testing, 'verify'), /at offset 8 /);
   });
 
+  test('a row that is refused while megabytes of its batch are still being sent stops the mirror in the same way', async (context) => {
+    const { testing, ledger, db } = await setUp(context);
+    await db.succeeds(testing, 'run --once');
+    await db.rows("ALTER TABLE ledger.transactions ADD CONSTRAINT own CHECK (type <> 'large')");
+    await Promise.all(Array.from({ length: 12 }, () => ledger.submit({ type: 'large', data: new Uint8Array(500_000) })));
+    const { code, err } = await db.command(testing, 'run --once');
+    assert.match(`${code} ${err}`, /^1 .*REJECTED: .*"own"/s);
+  });
+
   test('verify finds each changed, missing and extra row, as of the offset of the mirror', async (context) => {
     const { testing, ledger, db } = await setUp(context, { partitions: 2 });
     await ledger.accounts().transfer({ key: 'zero', from: 'a', to: 'c', amount: 0n });

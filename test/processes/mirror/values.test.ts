@@ -4,8 +4,10 @@ import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { type MemoryLedger, memoryLedger } from '@ledgerline/client/testing';
+import { BinaryValues } from '../../../cmd/cli/mirror/binary-values.ts';
 import { Random } from '../../../cmd/shared/random.ts';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { decimalText } from '../../../rpc/formats/amounts.ts';
 import { balanceOf, COUNTER_MAX, type Request, type Version } from '../../support/account-books.ts';
 import { type SdkCall, submitCall } from '../../support/account-calls.ts';
 import { collect } from '../../support/account-journal.ts';
@@ -296,6 +298,27 @@ describe('the rows of a mirror', { skip: needs('PostgreSQL') }, () => {
       ['revoke', 'ledgerline.account.revoke', 'committed', null, {}, '', null],
       ['close', 'ledgerline.account.close-period', 'committed', null, {}, '', null],
     ]);
+  });
+
+  test('have numbers and times that PostgreSQL reads as it reads their text', async () => {
+    const random = new Random(FIRST_SEED);
+    const pool = postgres.pool();
+    for (let run = 0; run < runsOf(200); run++) {
+      const digits = Array.from({ length: random.integer(1, 40) }, () => random.pick([0, random.integer(0, 9)])).join('');
+      const [units, decimals] = [BigInt(random.pick(['', '-']) + digits), random.pick([random.integer(0, 9), random.integer(0, 99)])];
+      const time = new Date(random.integer(1, 9_999) * 31_556_952_000 + Date.parse('0000-01-02') + random.integer(0, 2 ** 30));
+      const offset = random.integer(0, 2 ** 20) * random.integer(0, 2 ** 30);
+      const values = [
+        new BinaryValues().arrayHeader('numeric', 1).numeric(String(units), decimals).bytes,
+        decimalText(units, `X/${decimals}`),
+        new BinaryValues().arrayHeader('timestamptz', 1).timestamptz(time.getTime()).bytes,
+        time.toISOString(),
+        new BinaryValues().arrayHeader('bigint', 1).bigint(offset).bytes,
+        offset,
+      ];
+      const text = `SELECT ($1::numeric[])[1]::text = $2::text AND ($3::timestamptz[])[1] = $4 AND ($5::bigint[])[1] = $6 AS equal`;
+      assert.deepEqual((await pool.query(text, values)).rows, [{ equal: true }], `${values[1]}, ${values[3]}, ${offset}`);
+    }
   });
 
   test('keep the state of a hold after a late clearing, which is a forced posting', async () => {
