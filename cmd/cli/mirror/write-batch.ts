@@ -32,6 +32,8 @@ export async function writeBatch(db: Database, schema: string, batch: Batch): Pr
   const copy = async (table: string, rows: CopyRows): Promise<void> => {
     if (rows.count === 0) return;
     const stream = db.query(copyStreams.from(`COPY "${schema}".${table} (${rows.columns.join(', ')}) FROM STDIN (FORMAT binary)`));
+    // After an error, the stream drops its connection, and would throw an uncaught TypeError when the socket drains.
+    stream.once('error', () => stream.destroy());
     for (const chunk of rows.chunks) stream.write(chunk);
     await finished(stream.end());
     checkWritten(table, rows, stream.rowCount);

@@ -220,13 +220,18 @@ describe('ledgerline mirror', { skip: needs('PostgreSQL') }, () => {
     assert.match(await db.succeeds(testing, 'verify'), /at offset 8 /);
   });
 
-  test('a row that is refused while megabytes of its batch are still being sent stops the mirror in the same way', async (context) => {
+  test('a COPY that fails before or after the server has read its megabytes stops the mirror in the same way', async (context) => {
     const { testing, ledger, db } = await setUp(context);
     await db.succeeds(testing, 'run --once');
-    await db.rows("ALTER TABLE ledger.transactions ADD CONSTRAINT own CHECK (type <> 'large')");
-    await Promise.all(Array.from({ length: 12 }, () => ledger.submit({ type: 'large', data: new Uint8Array(500_000) })));
-    const { code, err } = await db.command(testing, 'run --once');
-    assert.match(`${code} ${err}`, /^1 .*REJECTED: .*"own"/s);
+    await db.rows(`ALTER TABLE ledger.transactions ADD CONSTRAINT own CHECK (type <> 'large');
+      CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE ''refused early''; END';
+      CREATE TRIGGER own BEFORE INSERT ON ledger.transactions EXECUTE FUNCTION refuse()`);
+    await Promise.all(Array.from({ length: 12 }, () => ledger.submit({ type: 'large', data: new Uint8Array(900_000) })));
+    for (const message of [/^1 .*REJECTED: .*refused early/s, /^1 .*REJECTED: .*"own"/s]) {
+      const { code, err } = await db.command(testing, 'run --once');
+      assert.match(`${code} ${err}`, message);
+      await db.rows('DROP TRIGGER IF EXISTS own ON ledger.transactions');
+    }
   });
 
   test('verify finds each changed, missing and extra row, as of the offset of the mirror', async (context) => {
