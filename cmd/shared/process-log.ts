@@ -7,14 +7,21 @@ export interface ProcessLogOptions {
   readonly level?: 'info' | 'warn';
   /** Removes the secrets that `redacted` does not recognize. */
   readonly redact?: (line: string) => string;
+  /** Called before each line is written. */
+  readonly onLine?: () => void;
 }
 
 /** Logs to a file descriptor, which the caller closes. */
-export function openProcessLog(fd: number, { level = 'info', redact = (line) => line }: ProcessLogOptions = {}): Logger {
+export function openProcessLog(fd: number, { level = 'info', redact = (line) => line, onLine }: ProcessLogOptions = {}): Logger {
   const base = { pid: process.pid };
   const writer = lineWriter(fd, base);
   return pino(
     { level, base, timestamp: pino.stdTimeFunctions.isoTime, formatters: { level: (label) => ({ level: label }) } },
-    { write: (line) => writer.write(redact(redacted(line))) },
+    {
+      write: (line) => {
+        onLine?.();
+        writer.write(redact(redacted(line)));
+      },
+    },
   );
 }

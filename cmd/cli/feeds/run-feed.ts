@@ -35,7 +35,8 @@ export interface FeedOptions {
 
 /** Resolves after a clean stop. Rejects with the error that has stopped the feed. */
 export async function runFeed(client: ClientContext, { name, listen, start }: FeedOptions): Promise<void> {
-  const log = openProcessLog(process.stderr.fd).child({ feed: name });
+  const bar = new CatchUpBar();
+  const log = openProcessLog(process.stderr.fd, { onLine: () => bar.clear() }).child({ feed: name });
   // Node.js would print a warning, such as the SDK's about an outage of the database, as plain text among the JSON lines.
   process.removeAllListeners('warning').on('warning', ({ message, code }: NodeJS.ErrnoException) => log.warn({ code }, message));
   const monitor = new FeedMonitor(name, log);
@@ -52,7 +53,7 @@ export async function runFeed(client: ClientContext, { name, listen, start }: Fe
     };
     if (client.signal.aborted) close();
     else client.signal.addEventListener('abort', close, { signal: ended.signal });
-    const progress = client.isTerminal ? showProgress(client, monitor, ended.signal) : undefined;
+    const progress = client.isTerminal ? bar.run(client, monitor, ended.signal) : undefined;
     await feed.ended.finally(() => {
       ended.abort();
       return progress;
@@ -124,18 +125,24 @@ class FeedMonitor implements ScrapeTarget {
 }
 
 /** Shows a bar whenever the feed is catching up. */
-async function showProgress(client: ClientContext, monitor: FeedMonitor, signal: AbortSignal): Promise<void> {
-  let bar: Progress | undefined;
-  while (await sleep(PROGRESS_MS, true, { signal }).catch(() => false)) {
-    const lags = monitor.state?.kind === 'catching-up' ? await monitor.lags() : [];
-    const sum = (field: 'checkpoint' | 'committed'): number => lags.reduce((total, lag) => total + lag[field], 0);
-    if (lags.length > 0) {
-      bar ??= await maybeProgress(client, { label: 'catching up', total: sum('committed'), unit: 'transactions' });
-      bar.update(sum('checkpoint'));
-    } else {
-      bar?.stop();
-      bar = undefined;
+class CatchUpBar {
+  #bar: Progress | undefined;
+
+  async run(client: ClientContext, monitor: FeedMonitor, signal: AbortSignal): Promise<void> {
+    while (await sleep(PROGRESS_MS, true, { signal }).catch(() => false)) {
+      const lags = monitor.state?.kind === 'catching-up' ? await monitor.lags() : [];
+      const sum = (field: 'checkpoint' | 'committed'): number => lags.reduce((total, lag) => total + lag[field], 0);
+      if (lags.length > 0) {
+        this.#bar ??= await maybeProgress(client, { label: 'catching up', total: sum('committed'), unit: 'transactions' });
+        this.#bar.update(sum('checkpoint'));
+      } else this.clear();
     }
+    this.clear();
   }
-  bar?.stop();
+
+  /** The bar returns with its next update. A line that is printed while it is shown would be cut off, and then erased. */
+  clear(): void {
+    this.#bar?.stop();
+    this.#bar = undefined;
+  }
 }

@@ -94,6 +94,28 @@ describe('ledgerline mirror', { skip: needs('PostgreSQL') }, () => {
     assert.deepEqual(await db.rows('SELECT key FROM ledger.ledgerline_records WHERE value IS NOT NULL'), [['mirror']]);
   });
 
+  test('on a terminal, it shows progress while it catches up, and clears the bar before it logs', async (context) => {
+    const { testing, ledger, db } = await setUp(context);
+    await db.succeeds(testing, 'run --once');
+    await db.rows(`CREATE TABLE gate AS SELECT 1;
+      CREATE FUNCTION wait() RETURNS trigger LANGUAGE plpgsql AS
+        'BEGIN WHILE EXISTS (TABLE public.gate) LOOP PERFORM pg_sleep(0.05); END LOOP; RETURN NULL; END';
+      CREATE TRIGGER wait AFTER INSERT ON ledger.postings EXECUTE FUNCTION wait()`);
+    await pay(ledger, 2);
+    const child = startCommand(['mirror', 'run', '--database', db.url], { url: testing.url, isTerminal: true });
+    let err = '';
+    child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      err += text;
+    });
+    await until('the bar is shown', () => err.includes('6/8 transactions'));
+    await db.rows('DELETE FROM gate');
+    await until('it is live', () => err.includes('caught up with the log'));
+    child.kill('SIGTERM');
+    assert.deepEqual(await exitOf(child), [0, null], err);
+    const afterClearing = err.split('\n').map((line) => line.split('\x1b[2K').at(-1));
+    for (const line of afterClearing) assert.match(line ?? '', /^(\{.*\})?$/);
+  });
+
   test('an empty ledger has a checked row of progress for each partition', async (context) => {
     const [testing, db] = [await startLedger(context, { partitions: 2 }), await MirrorDatabase.create(postgres)];
     await db.succeeds(testing, 'run --once --schema select');
