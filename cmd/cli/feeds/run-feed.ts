@@ -37,7 +37,7 @@ export interface FeedOptions {
 export async function runFeed(client: ClientContext, { name, listen, start }: FeedOptions): Promise<void> {
   const bar = new CatchUpBar();
   const log = openProcessLog(process.stderr.fd, { onLine: () => bar.clear() }).child({ feed: name });
-  // Node.js would print a warning, such as the SDK's about an outage of the database, as plain text among the JSON lines.
+  // Node.js would print a warning, such as the SDK's about a database outage, as plain text among the JSON lines.
   process.removeAllListeners('warning').on('warning', ({ message, code }: NodeJS.ErrnoException) => log.warn({ code }, message));
   const monitor = new FeedMonitor(name, log);
   const server = listen === undefined ? undefined : await openPort(listen, monitor);
@@ -140,7 +140,7 @@ class CatchUpBar {
     this.clear();
   }
 
-  /** The bar returns with its next update. A line that is printed while it is shown would be cut off, and then erased. */
+  /** A line that is printed while the bar is shown would be cut off. The bar returns with its next update. */
   clear(): void {
     this.#bar?.stop();
     this.#bar = undefined;

@@ -1,5 +1,5 @@
-// The rows of one statement. New rows are sent with COPY, which is the fastest way to insert them. Rows that may replace
-// earlier ones are sent as parameters, with an array for each column.
+// The rows of one statement. New rows are sent with COPY, which is the fastest way to insert them. Rows that may
+// replace earlier ones are sent as parameters, with an array for each column.
 import type { ByteString } from '@ledgerline/client/internal';
 import { BinaryValues } from './binary-values.ts';
 

@@ -21,7 +21,7 @@ const INSUFFICIENT_PRIVILEGE = '42501';
 /** Stored as JSON under `webhook/NAME/definition`. */
 interface Definition {
   readonly v: number;
-  /** As normalized flags. A `move` to the present position removes them, and the next instance that writes stores its own. */
+  /** As normalized flags. A `move` to the present position removes them, and the next writer stores its own. */
   readonly filters?: readonly string[] | undefined;
   /** For each partition with a checkpoint, the id of the cluster that it belongs to. */
   readonly clusters: Readonly<Record<number, string>>;
