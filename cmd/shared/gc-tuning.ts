@@ -1,5 +1,5 @@
-// Tunes how often V8 runs a major garbage collection in a node or a gateway.
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+// Tunes the garbage collection of V8 in a node, a gateway or a mirror.
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 
 /**
  * How much a small heap may grow between two major collections, in percent of the live objects. By default V8 runs up
@@ -64,4 +64,19 @@ export function tuneGc(): void {
   setFlagsFromString(NO_PRETENURING);
   adapt();
   setInterval(adapt, HEAP_CHECK_MS).unref();
+}
+
+/** Both semi-spaces together. In Node.js 26, they would grow to a quarter of the memory of a mirror that catches up. */
+const YOUNG_GENERATION_BYTES = 16 * 1024 * 1024;
+const YOUNG_GENERATION_CHECK_MS = 100;
+
+/** V8 reads the maximum size only at startup, so this stops the growth instead, until V8 shrinks the space again. */
+export function limitYoungGeneration(): void {
+  let factor = 2;
+  setInterval(() => {
+    const { space_size: bytes = 0 } = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space') ?? {};
+    const wanted = bytes < YOUNG_GENERATION_BYTES ? 2 : 1;
+    if (wanted !== factor) setFlagsFromString(`--semi-space-growth-factor=${wanted}`);
+    factor = wanted;
+  }, YOUNG_GENERATION_CHECK_MS).unref();
 }

@@ -3,6 +3,7 @@ import { LedgerlineError } from '@ledgerline/client';
 import { postgresStore } from '@ledgerline/client/postgres';
 import type pg from 'pg';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { limitYoungGeneration } from '../../shared/gc-tuning.ts';
 import type { ClientContext, Context } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import { runFeed } from '../feeds/run-feed.ts';
@@ -18,6 +19,7 @@ type Flags = ArgumentsOf<typeof RUN>;
 const STARTING_CODES = ['UNREACHABLE', 'NO_QUORUM', 'DEADLINE'];
 
 export async function runMirror(flags: Flags, context: Context): Promise<ExitCode> {
+  limitYoungGeneration();
   for (let isReplaced = false; ; isReplaced = true) {
     try {
       return await withConnections(context, flags, (client, pool) => follow(flags, client, pool));
