@@ -71,9 +71,13 @@ async function dropThinSnapshotsWithoutKeys(
   log: StartingLog,
   { applied, keysWhy }: CheckedStores,
 ): Promise<void> {
-  const { partition, snapshots } = context;
+  const { partition, storage, snapshots } = context;
   if (snapshots.thin.list().every((info) => progressOf(info).offset <= applied.indexedThrough)) return;
-  if (!(await canReplay(context, log, snapshots.list()))) {
+  // The usable log may begin at a thin snapshot only to skip corruption. If an older complete one also covers that,
+  // this start fails for lack of a snapshot, and the next one begins there.
+  const skipped = storage.damage.filter(({ from }) => from <= log.base.index);
+  const covering = snapshots.list().filter((info) => isSnapshotInLog(storage, info) && skipped.every(({ to }) => to <= info.index));
+  if (!(await canReplay(context, log, snapshots.list())) && !(skipped.length > 0 && (await isAnyValid(context, covering)))) {
     const problem = keysWhy === undefined ? 'lacks the keys of the thin snapshots' : `belongs to another history (${keysWhy})`;
     throw new MissingKeysError(
       `partition ${partition}: the key index ${problem}, and cannot be rebuilt from this node: ` +
@@ -85,9 +89,12 @@ async function dropThinSnapshotsWithoutKeys(
 
 /** Whether the log is whole, or continues from a valid one of these snapshots. */
 async function canReplay(context: PartitionContext, log: StartingLog, among: readonly SnapshotInfo[]): Promise<boolean> {
-  const { partition, snapshots, observe } = context;
-  if (log.base.index === 0) return true;
-  for (const info of among.filter((each) => isSnapshotInLog(log, each))) {
+  const inLog = among.filter((info) => isSnapshotInLog(log, info));
+  return log.base.index === 0 || (await isAnyValid(context, inLog));
+}
+
+async function isAnyValid({ partition, snapshots, observe }: PartitionContext, among: readonly SnapshotInfo[]): Promise<boolean> {
+  for (const info of among) {
     try {
       await storeOf(snapshots, info).verify(info.index);
       return true;

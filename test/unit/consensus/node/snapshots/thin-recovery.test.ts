@@ -353,3 +353,29 @@ for (const noticed of [true, false]) {
     assert.equal(rebuildsOf(site, host).length, 1);
   });
 }
+
+// Regression (simulator seed 3892136): the usable log began at the thin snapshot, because that was the newest to cover
+// the corruption. The node kept finding its own complete snapshot, and kept failing to start.
+test('a node without its key index skips corruption with a complete snapshot that is older than its thin ones', async (t) => {
+  const site = await started(t, 3);
+  const { cluster } = site;
+  await site.commitUntilOnlyThin();
+  const host = await cluster.follower();
+  const newestThin = () => host.snapshots.thin.list()[0]?.index ?? 0;
+  // Nothing more is archived, so nothing more is compacted.
+  const commitUntilThinAfter = async (index: number): Promise<void> => {
+    for (; newestThin() <= index; await cluster.time.pass(300)) site.lastOffset = await cluster.commit([], { named: true });
+  };
+  await commitUntilThinAfter(host.log.lastIndex + 2);
+  const index = newestThin();
+  const request = { partition: 1, index, position: 0, length: 1 };
+  for (const { node } of cluster.hosts) await cluster.resolved(node?.snapshotBytes(request) ?? assert.fail());
+  await cluster.time.until(() => cluster.hosts.every(({ snapshots }) => snapshots.list()[0]?.index === index));
+  await commitUntilThinAfter(index);
+  await cluster.stop(host);
+  host.log.corrupt(index - 1, index - 1, { noticed: true });
+  host.keyIndex.clear();
+  for (const { id } of cluster.hosts) cluster.peerStubs.set(id, { entries: async () => [] });
+  await cluster.start(host);
+  await site.assertKnowsKeys(host);
+});
