@@ -67,9 +67,9 @@ const LOCK_TIMEOUT = '55P03';
  * the service abandoned, which would otherwise be committed with the write.
  */
 const BEGIN_WRITE = 'BEGIN ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION ISOLATION LEVEL READ COMMITTED, READ WRITE';
-/** A client that is paused while it sends a COPY or large parameters counts as active, and no timeout applies to it. */
+/** A client that is paused while it sends or receives much data counts as active, and no timeout applies to it. */
 const ABORT_IDLE_WRITERS = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
-  WHERE datname = current_database() AND (state LIKE 'idle in transaction%' OR (state = 'active' AND wait_event = 'ClientRead'))
+  WHERE datname = current_database() AND (state LIKE 'idle in transaction%' OR (state = 'active' AND wait_event IN ('ClientRead', 'ClientWrite')))
     AND state_change < now() - $2 * interval '1 millisecond'
     AND pid IN (SELECT pid FROM pg_locks WHERE relation = to_regclass($1) AND mode = 'RowExclusiveLock')`;
 

@@ -7,7 +7,7 @@ import { finished } from 'node:stream/promises';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import type { FollowState, Store, View, ViewOptions } from '@ledgerline/client';
 import { postgresStore } from '@ledgerline/client/postgres';
-import type { PoolClient } from 'pg';
+import type { Client, PoolClient } from 'pg';
 import copyStreams from 'pg-copy-streams';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -220,6 +220,21 @@ function timeoutTests(): void {
     await using second = open('copying', store, { takeoverMs: 1_000 });
     assert.deepEqual(await submitAndRead(second), [1, 2]);
     assert.equal((await aborted)[0].code, '57P01');
+    paused.release(true);
+  });
+
+  test('and one that is paused while it receives a large result', async () => {
+    const store = postgresStore({ pool: postgres.pool() });
+    const first = open('receiving', store);
+    await submitAndRead(first);
+    await first.close();
+    const paused = (await postgres.pool().connect()).on('error', ignore);
+    await paused.query("BEGIN; UPDATE receiving_1.ledgerline_records SET value = value WHERE key = 'progress'");
+    const socket = (paused as unknown as Client).connection.stream.pause();
+    paused.query("SELECT repeat('x', 1000) FROM generate_series(1, 100000)").catch(ignore);
+    await using second = open('receiving', store, { takeoverMs: 1_000 });
+    assert.deepEqual(await submitAndRead(second), [1, 2]);
+    socket.destroy();
     paused.release(true);
   });
 
