@@ -7,6 +7,7 @@ import type { Membership } from '../ports/membership.ts';
 import type { PartitionStorage } from '../ports/partition-storage.ts';
 import { allSnapshots, storeOf } from '../ports/snapshot-store.ts';
 import type { StateProgress } from '../ports/state-store.ts';
+import { READ_BYTES_MAX } from '../vocabulary/limits.ts';
 import { messageOf } from '../vocabulary/message-of.ts';
 import type { SnapshotInfo } from '../vocabulary/types.ts';
 import type { PartitionContext } from './background/context.ts';
@@ -76,33 +77,40 @@ async function dropThinSnapshotsWithoutKeys(
   // The usable log may begin at a thin snapshot only to skip corruption. If an older complete one also covers that,
   // this start fails for lack of a snapshot, and the next one begins there.
   const skipped = storage.damage.filter(({ from }) => from <= log.base.index);
-  const covering = snapshots.list().filter((info) => isSnapshotInLog(storage, info) && skipped.every(({ to }) => to <= info.index));
-  if (!(await canReplay(context, log, snapshots.list())) && !(skipped.length > 0 && (await isAnyValid(context, covering)))) {
+  const isUsable = (info: SnapshotInfo): boolean =>
+    isSnapshotInLog(log, info) || (isSnapshotInLog(storage, info) && skipped.every(({ to }) => to <= info.index));
+  const complete = await firstValid(context, snapshots.list().filter(isUsable));
+  if (complete === undefined && log.base.index > 0) {
     const problem = keysWhy === undefined ? 'lacks the keys of the thin snapshots' : `belongs to another history (${keysWhy})`;
     throw new MissingKeysError(
       `partition ${partition}: the key index ${problem}, and cannot be rebuilt from this node: ` +
         `the usable log begins after entry ${log.base.index}, and there is no complete snapshot at or after that entry`,
     );
   }
+  // A thin snapshot may be the only cover of corruption that is not known yet. Reading the log reveals that first.
+  const to = Math.min(snapshots.thin.list()[0]?.index ?? 0, log.lastIndex);
+  for (let from = (complete?.index ?? 0) + 1; from <= to; )
+    from = ((await storage.read({ from, to, bytesMax: READ_BYTES_MAX })).at(-1)?.index ?? to) + 1;
   await snapshots.thin.removeBelow(Number.POSITIVE_INFINITY);
 }
 
 /** Whether the log is whole, or continues from a valid one of these snapshots. */
 async function canReplay(context: PartitionContext, log: StartingLog, among: readonly SnapshotInfo[]): Promise<boolean> {
   const inLog = among.filter((info) => isSnapshotInLog(log, info));
-  return log.base.index === 0 || (await isAnyValid(context, inLog));
+  return log.base.index === 0 || (await firstValid(context, inLog)) !== undefined;
 }
 
-async function isAnyValid({ partition, snapshots, observe }: PartitionContext, among: readonly SnapshotInfo[]): Promise<boolean> {
+async function firstValid(context: PartitionContext, among: readonly SnapshotInfo[]): Promise<SnapshotInfo | undefined> {
+  const { partition, snapshots, observe } = context;
   for (const info of among) {
     try {
       await storeOf(snapshots, info).verify(info.index);
-      return true;
+      return info;
     } catch (error) {
       observe({ kind: 'snapshot-damaged', partition, index: info.index, why: messageOf(error) });
     }
   }
-  return false;
+  return undefined;
 }
 
 /** The index of the last entry reflected in the state store or the key index, whichever is later. */

@@ -39,9 +39,9 @@ export class CoveringSnapshot {
     return this.#search(isWanted, 'later');
   }
 
-  /** Like `find`, for a snapshot from which the log can be replayed, to replace the local ones. */
-  findInLog(): Promise<SearchResult> {
-    return this.findMatching((info) => this.#matchesLog(info));
+  /** Like `find`, for a snapshot from which the log can be replayed, at `indexMin` or later. */
+  findInLog(indexMin = 0): Promise<SearchResult> {
+    return this.findMatching(async (info) => info.index >= indexMin && (await this.#matchesLog(info)));
   }
 
   /** Like `find`, for a snapshot beyond the end of the log. */

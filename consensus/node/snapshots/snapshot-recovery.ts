@@ -74,7 +74,7 @@ export class SnapshotRecovery {
       if (this.#hasChanged(damage)) return;
       // The replay may have found corruption.
       void this.#repairer.repairInBackground();
-      const inLog = await this.#cover.findInLog();
+      const inLog = await this.#cover.findInLog(error instanceof MissingKeysError ? this.#lastLostBeforeThin() : 0);
       if (typeof inLog !== 'string' || this.#hasChanged(damage)) return;
       const isOverdue = timers.monotonic() >= repairDeadline;
       const mayReset = inLog === 'unavailable' && (this.#areUnrepairable(damage) || isOverdue);
@@ -101,6 +101,14 @@ export class SnapshotRecovery {
     const { storage, snapshots } = this.#context;
     const { base } = storage;
     return !(error instanceof MissingKeysError) || base.index === 0 || snapshots.list().some(({ index }) => index >= base.index);
+  }
+
+  /** The last unrepairable entry that the newest thin snapshot covers, or 0. An earlier snapshot cannot replace it. */
+  #lastLostBeforeThin(): number {
+    const { storage, snapshots } = this.#context;
+    const thinIndex = snapshots.thin.list()[0]?.index ?? 0;
+    const lost = storage.damage.filter((range) => range.from <= thinIndex && this.#repairer.isUnrepairable(range));
+    return Math.min(thinIndex, lost.at(-1)?.to ?? 0);
   }
 
   #areUnrepairable(ranges: readonly DamagedRange[]): boolean {

@@ -354,10 +354,8 @@ for (const noticed of [true, false]) {
   });
 }
 
-// Regression (simulator seed 3892136): the usable log began at the thin snapshot, because that was the newest to cover
-// the corruption. The node kept finding its own complete snapshot, and kept failing to start.
-test('a node without its key index skips corruption with a complete snapshot that is older than its thin ones', async (t) => {
-  const site = await started(t, 3);
+/** Stops a follower whose log has a complete snapshot at `index`, and later thin ones. No peer repairs entries. */
+async function withOlderCompleteSnapshot(site: ArchivingCluster): Promise<{ readonly host: Host; readonly index: number }> {
   const { cluster } = site;
   await site.commitUntilOnlyThin();
   const host = await cluster.follower();
@@ -371,11 +369,46 @@ test('a node without its key index skips corruption with a complete snapshot tha
   const request = { partition: 1, index, position: 0, length: 1 };
   for (const { node } of cluster.hosts) await cluster.resolved(node?.snapshotBytes(request) ?? assert.fail());
   await cluster.time.until(() => cluster.hosts.every(({ snapshots }) => snapshots.list()[0]?.index === index));
-  await commitUntilThinAfter(index);
+  await commitUntilThinAfter(index + 2);
   await cluster.stop(host);
+  for (const { id } of cluster.hosts) cluster.peerStubs.set(id, { entries: async () => [] });
+  return { host, index };
+}
+
+// Regression (simulator seed 3892136): the usable log began at the thin snapshot, because that was the newest to cover
+// the corruption. The node kept finding its own complete snapshot, and kept failing to start.
+test('a node without its key index skips corruption with a complete snapshot that is older than its thin ones', async (t) => {
+  const site = await started(t, 3);
+  const { host, index } = await withOlderCompleteSnapshot(site);
   host.log.corrupt(index - 1, index - 1, { noticed: true });
   host.keyIndex.clear();
-  for (const { id } of cluster.hosts) cluster.peerStubs.set(id, { entries: async () => [] });
-  await cluster.start(host);
+  await site.cluster.start(host);
   await site.assertKnowsKeys(host);
+});
+
+test('it fetches a later snapshot if the corruption follows the complete one that its peers also have', async (t) => {
+  const site = await started(t, 3);
+  const { host, index } = await withOlderCompleteSnapshot(site);
+  host.log.corrupt(index + 1, index + 1, { noticed: true });
+  host.keyIndex.clear();
+  const before = host.snapshots.thin.list()[0]?.index ?? assert.fail();
+  while (((await site.cluster.leading()).snapshots.thin.list().at(-1)?.index ?? 0) <= Math.max(before, host.log.lastIndex)) {
+    site.lastOffset = await site.cluster.commit([], { named: true });
+    await site.cluster.time.pass(100);
+  }
+  await site.cluster.start(host);
+  await site.assertKnowsKeys(host);
+});
+
+test('it keeps its thin snapshots if the log before them has corruption that it has not noticed yet', async (t) => {
+  const site = await started(t, 3);
+  const { cluster } = site;
+  const { host, index } = await withOlderCompleteSnapshot(site);
+  for (const peer of cluster.hosts) if (peer !== host) await cluster.stop(peer);
+  const thin = host.snapshots.thin.list();
+  host.log.corrupt(index + 1, index + 1, { noticed: false });
+  host.keyIndex.clear();
+  await cluster.start(host);
+  await cluster.time.pass(5_000);
+  assert.deepEqual(host.snapshots.thin.list(), thin);
 });
