@@ -49,6 +49,12 @@ export class CoveringSnapshot {
     return this.findMatching(async (info) => info.index > this.#context.storage.lastIndex);
   }
 
+  /** Whether a peer lists a snapshot of either kind before this index. It fetches nothing. */
+  async hasAnyBefore(indexMax: number): Promise<boolean> {
+    const listings = await Promise.all([...this.#listAll(), ...this.#listAll('thin')].map(({ listing }) => listing.catch(() => [])));
+    return listings.flat().some(({ index }) => index < indexMax);
+  }
+
   /** `ifRefused` is the result if only thin snapshots are suitable, and no peer can complete one now. */
   async #search(isWanted: IsWanted, ifRefused: 'unavailable' | 'later'): Promise<SearchResult> {
     const found = await this.#searchComplete(isWanted);

@@ -88,7 +88,9 @@ export class SnapshotRecovery {
         await this.#resetLogTo(ahead);
         return;
       }
-      if (mayReset && ahead === 'unavailable' && !(await peers.discover()) && this.#areUnrepairable(damage)) throw error;
+      // The archive can continue an older snapshot of a peer, and a peer that is catching up will take newer ones.
+      const isFutile = mayReset && ahead === 'unavailable' && !(canReplay && (await this.#cover.hasAnyBefore(storage.base.index)));
+      if (isFutile && !(await peers.discover()) && this.#areUnrepairable(damage)) throw error;
       // An unresponsive peer may have been removed. Discovery runs in the background and never rejects.
       if (ahead === 'later') void peers.discover();
       if (timers.monotonic() >= replayAt && (await this.#keys?.step()) === true) return;

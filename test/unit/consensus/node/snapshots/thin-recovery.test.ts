@@ -412,3 +412,18 @@ test('it keeps its thin snapshots if the log before them has corruption that it 
   await cluster.time.pass(5_000);
   assert.deepEqual(host.snapshots.thin.list(), thin);
 });
+
+// Regression (simulator seed 3894122): both peers were replaying their logs, and had not reached this one yet.
+test('it does not give up while its peers have only snapshots that precede its log', async (t) => {
+  const site = await started(t, 3);
+  const { cluster } = site;
+  const { leader, host, peer } = await withoutRecentSnapshots(site);
+  const older = peer.snapshots.thin.list();
+  await cluster.start(leader);
+  for (const { id } of [leader, peer]) cluster.peerStubs.set(id, { snapshots: async (_, kind) => (kind === 'thin' ? older : []) });
+  await cluster.start(host);
+  await cluster.time.pass(1_000);
+  assert.equal(host.failure, undefined);
+  cluster.peerStubs.clear();
+  await site.assertKnowsKeys(host);
+});
