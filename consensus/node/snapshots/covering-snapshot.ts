@@ -49,10 +49,10 @@ export class CoveringSnapshot {
     return this.findMatching(async (info) => info.index > this.#context.storage.lastIndex);
   }
 
-  /** Whether a peer lists a snapshot of either kind before this index. It fetches nothing. */
-  async hasAnyBefore(indexMax: number): Promise<boolean> {
-    const listings = await Promise.all([...this.#listAll(), ...this.#listAll('thin')].map(({ listing }) => listing.catch(() => [])));
-    return listings.flat().some(({ index }) => index < indexMax);
+  /** Whether a peer lists a snapshot of either kind before this index, or does not respond. It fetches nothing. */
+  async mayHaveBefore(index: number): Promise<boolean> {
+    const listings = await Promise.allSettled([...this.#listAll(), ...this.#listAll('thin')].map(({ listing }) => listing));
+    return listings.some((listing) => listing.status === 'rejected' || listing.value.some((info) => info.index < index));
   }
 
   /** `ifRefused` is the result if only thin snapshots are suitable, and no peer can complete one now. */

@@ -74,7 +74,8 @@ export class SnapshotRecovery {
       if (this.#hasChanged(damage)) return;
       // The replay may have found corruption.
       void this.#repairer.repairInBackground();
-      const inLog = await this.#cover.findInLog(error instanceof MissingKeysError ? this.#lastLostBeforeThin() : 0);
+      const lost = storage.damage.filter((range) => this.#repairer.isUnrepairable(range));
+      const inLog = await this.#cover.findInLog(error instanceof MissingKeysError ? this.#lastBeforeThin([...damage, ...lost]) : 0);
       if (typeof inLog !== 'string' || this.#hasChanged(damage)) return;
       const isOverdue = timers.monotonic() >= repairDeadline;
       const mayReset = inLog === 'unavailable' && (this.#areUnrepairable(damage) || isOverdue);
@@ -89,7 +90,9 @@ export class SnapshotRecovery {
         return;
       }
       // The archive can continue an older snapshot of a peer, and a peer that is catching up will take newer ones.
-      const isFutile = mayReset && ahead === 'unavailable' && !(canReplay && (await this.#cover.hasAnyBefore(storage.base.index)));
+      const mayUseOlder = async () =>
+        canReplay && this.#lastBeforeThin(lost) === 0 && (await this.#cover.mayHaveBefore(storage.base.index));
+      const isFutile = mayReset && ahead === 'unavailable' && !(await mayUseOlder());
       if (isFutile && !(await peers.discover()) && this.#areUnrepairable(damage)) throw error;
       // An unresponsive peer may have been removed. Discovery runs in the background and never rejects.
       if (ahead === 'later') void peers.discover();
@@ -105,12 +108,10 @@ export class SnapshotRecovery {
     return !(error instanceof MissingKeysError) || base.index === 0 || snapshots.list().some(({ index }) => index >= base.index);
   }
 
-  /** The last unrepairable entry that the newest thin snapshot covers, or 0. An earlier snapshot cannot replace it. */
-  #lastLostBeforeThin(): number {
-    const { storage, snapshots } = this.#context;
-    const thinIndex = snapshots.thin.list()[0]?.index ?? 0;
-    const lost = storage.damage.filter((range) => range.from <= thinIndex && this.#repairer.isUnrepairable(range));
-    return Math.min(thinIndex, lost.at(-1)?.to ?? 0);
+  /** The last of these corrupt entries that the newest thin snapshot covers, or 0. No replay can pass it. */
+  #lastBeforeThin(ranges: readonly DamagedRange[]): number {
+    const thinIndex = this.#context.snapshots.thin.list()[0]?.index ?? 0;
+    return Math.max(0, ...ranges.filter(({ from }) => from <= thinIndex).map(({ to }) => Math.min(to, thinIndex)));
   }
 
   #areUnrepairable(ranges: readonly DamagedRange[]): boolean {

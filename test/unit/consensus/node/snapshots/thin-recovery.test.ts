@@ -386,18 +386,32 @@ test('a node without its key index skips corruption with a complete snapshot tha
   await site.assertKnowsKeys(host);
 });
 
-test('it fetches a later snapshot if the corruption follows the complete one that its peers also have', async (t) => {
+for (const isPeerDown of [false, true])
+  test(`it fetches a later snapshot if the corruption follows the complete one${isPeerDown ? ', and a peer is down' : ''}`, async (t) => {
+    const site = await started(t, isPeerDown ? 5 : 3);
+    const { cluster } = site;
+    const { host, index } = await withOlderCompleteSnapshot(site);
+    host.log.corrupt(index + 1, index + 1, { noticed: true });
+    host.keyIndex.clear();
+    if (isPeerDown) await cluster.stop(await cluster.follower());
+    while (((await cluster.leading()).snapshots.thin.list().at(-1)?.index ?? 0) <= host.log.lastIndex) await site.commit(1);
+    await cluster.start(host);
+    await site.assertKnowsKeys(host);
+  });
+
+test('it gives up if unrepairable corruption blocks the replay, although a peer has an older snapshot', async (t) => {
   const site = await started(t, 3);
-  const { host, index } = await withOlderCompleteSnapshot(site);
-  host.log.corrupt(index + 1, index + 1, { noticed: true });
-  host.keyIndex.clear();
-  const before = host.snapshots.thin.list()[0]?.index ?? assert.fail();
-  while (((await site.cluster.leading()).snapshots.thin.list().at(-1)?.index ?? 0) <= Math.max(before, host.log.lastIndex)) {
-    site.lastOffset = await site.cluster.commit([], { named: true });
-    await site.cluster.time.pass(100);
-  }
-  await site.cluster.start(host);
-  await site.assertKnowsKeys(host);
+  const { cluster } = site;
+  const { leader, host, peer } = await withoutRecentSnapshots(site);
+  const older = peer.snapshots.thin.list();
+  await cluster.start(leader);
+  for (const { id } of [leader, peer])
+    cluster.peerStubs.set(id, { snapshots: async (_, kind) => (kind === 'thin' ? older : []), entries: async () => [] });
+  host.log.corrupt(host.log.base.index + 2, host.log.base.index + 2, { noticed: true });
+  await cluster.start(host);
+  await cluster.time.until(() => host.failure !== undefined);
+  assert.ok(host.failure instanceof MissingSnapshotError);
+  host.failure = undefined;
 });
 
 test('it keeps its thin snapshots if the log before them has corruption that it has not noticed yet', async (t) => {
