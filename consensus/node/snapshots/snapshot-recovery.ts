@@ -68,6 +68,7 @@ export class SnapshotRecovery {
     const replayAt = timers.monotonic() + KEY_RECOVERY_DELAY_MS;
     const repairDeadline = timers.monotonic() + REPAIR_WAIT_MS;
     let resetAt = repairDeadline;
+    let wasSilent = false;
     if (!this.#hasReported) observe({ kind: 'waiting-for-snapshot', partition, why: error.message });
     this.#hasReported = true;
     for (;;) {
@@ -79,8 +80,9 @@ export class SnapshotRecovery {
       const inLog = await this.#cover.findInLog(error instanceof MissingKeysError ? this.#lastBeforeThin([...damage, ...lost]) : 0);
       if (typeof inLog !== 'string' || this.#hasChanged(damage)) return;
       const isOverdue = timers.monotonic() >= repairDeadline;
-      // A silent peer may have the corrupt entries, so the repair gets its full time after that peer has returned.
-      if (inLog === 'later') resetAt = timers.monotonic() + REPAIR_WAIT_MS;
+      // A silent peer may have the corrupt entries, so the repair gets its full time once that peer responds again.
+      if (inLog === 'later' || wasSilent) resetAt = timers.monotonic() + REPAIR_WAIT_MS;
+      wasSilent = inLog === 'later';
       const mayReset = inLog === 'unavailable' && (this.#areUnrepairable(damage) || timers.monotonic() >= resetAt);
       const lacksSpace = isOverdue && storage.damage.some((range) => this.#repairer.lacksSpace(range));
       // This node may be needed for a quorum, so it waits for a silent peer only if its own log is irreplaceable.

@@ -399,29 +399,33 @@ for (const isPeerDown of [false, true])
     await site.assertKnowsKeys(host);
   });
 
-test('it keeps its unarchived log if a peer that was silent for long returns with the corrupt entry', async (t) => {
-  const site = await started(t, 5);
-  const { cluster } = site;
-  const { host, index } = await withOlderCompleteSnapshot(site);
-  const entry = host.log.entries.find((one) => one.index === index + 1) ?? assert.fail();
-  host.log.corrupt(entry.index, entry.index, { noticed: true });
-  host.keyIndex.clear();
-  const silent = await cluster.follower();
-  while (cluster.hosts.some((one) => one !== host && (one.snapshots.thin.list().at(-1)?.index ?? 0) <= host.log.lastIndex)) {
-    site.lastOffset = await cluster.commit([], { named: true });
-    await cluster.time.pass(100);
-  }
-  const timesOut = () => Promise.reject(new Error('timed out'));
-  cluster.peerStubs.set(silent.id, { snapshots: timesOut, entries: timesOut });
-  const { base } = host.log;
-  await cluster.start(host);
-  await cluster.time.pass(REPLAY_MS);
-  cluster.peerStubs.set(silent.id, { entries: timesOut });
-  await cluster.time.pass(2_000);
-  cluster.peerStubs.set(silent.id, { entries: async () => [entry] });
-  await site.assertKnowsKeys(host);
-  assert.ok(host.log.base.index < entry.index, `the log began after ${base.index}, and now begins after ${host.log.base.index}`);
-});
+for (const delayMs of [0, 20_000])
+  test(`it keeps its unarchived log if a silent peer returns with the corrupt entry, and that is noticed after ${delayMs} ms`, async (t) => {
+    const site = await started(t, 5);
+    const { cluster } = site;
+    const { host, index } = await withOlderCompleteSnapshot(site);
+    const entry = host.log.entries.find((one) => one.index === index + 1) ?? assert.fail();
+    host.log.corrupt(entry.index, entry.index, { noticed: true });
+    host.keyIndex.clear();
+    const silent = await cluster.follower();
+    while (cluster.hosts.some((one) => one !== host && (one.snapshots.thin.list().at(-1)?.index ?? 0) <= host.log.lastIndex)) {
+      site.lastOffset = await cluster.commit([], { named: true });
+      await cluster.time.pass(100);
+    }
+    const timesOut = () => Promise.reject(new Error('timed out'));
+    cluster.peerStubs.set(silent.id, { snapshots: timesOut, entries: timesOut });
+    const { base } = host.log;
+    await cluster.start(host);
+    await cluster.time.pass(REPLAY_MS);
+    // A long step of the replay delays the next poll like this listing does.
+    const returned = new Promise<void>((resolve) => cluster.time.after(delayMs, resolve));
+    const snapshots = (partition: number, kind?: 'thin') => returned.then(() => silent.node?.snapshots(partition, kind) ?? []);
+    cluster.peerStubs.set(silent.id, { snapshots, entries: timesOut });
+    await cluster.time.pass(delayMs + 2_000);
+    cluster.peerStubs.set(silent.id, { entries: async () => [entry] });
+    await site.assertKnowsKeys(host);
+    assert.ok(host.log.base.index < entry.index, `the log began after ${base.index}, and now begins after ${host.log.base.index}`);
+  });
 
 test('it gives up if unrepairable corruption blocks the replay, although a peer has an older snapshot', async (t) => {
   const site = await started(t, 3);
