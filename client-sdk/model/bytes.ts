@@ -1,14 +1,13 @@
 // Writes and reads the little-endian fields of effects and snapshot records.
 import { assert } from './assertion.ts';
+import { putVarint, VARINT_BYTES_MAX } from './words.ts';
 
 /** Bytes as a string with one character for each byte. Such strings compare like their bytes, and can key a `Map`. */
 export type ByteString = string;
 
-const TWO_28 = 2 ** 28;
 const TWO_32 = 2 ** 32;
 const MINUS = 0x2d;
 const ZERO = 0x30;
-const VARINT_BYTES_MAX = 8;
 /** Up to this length, a loop copies faster than `subarray` and `set`. */
 const LOOP_BYTES_MAX = 64;
 /** Many more arguments in one call could overflow the stack. */
@@ -32,6 +31,22 @@ export class ByteWriter {
   /** The slab that holds the current record. */
   get buffer(): Uint8Array {
     return this.#bytes;
+  }
+
+  /** The position of the next byte in `buffer`. */
+  get position(): number {
+    return this.#at;
+  }
+
+  /** Makes room for `count` bytes, which the caller writes to the returned view from `position` on. */
+  reserve(count: number): DataView {
+    if (this.#at + count > this.#bytes.length) this.#grow(count);
+    return this.#view;
+  }
+
+  /** Adds the reserved bytes before this position to the current record. */
+  moveTo(position: number): void {
+    this.#at = position;
   }
 
   /** Like `take`, but returns the position of the record in `buffer`, which allocates nothing. */
@@ -101,32 +116,8 @@ export class ByteWriter {
 
   /** `value` is a non-negative safe integer. */
   varint(value: number): void {
-    let at = this.#advance(VARINT_BYTES_MAX);
-    const bytes = this.#bytes;
-    // Two integers of 28 bits, because V8 shifts them much faster than it divides a number.
-    let high = (value / TWO_28) | 0;
-    let low = (value - high * TWO_28) | 0;
-    for (; low >= 0x80 || high > 0; high >>= 7) {
-      bytes[at++] = low | 0x80;
-      low = (low >> 7) | ((high & 0x7f) << 21);
-    }
-    bytes[at] = low;
-    this.#at = at + 1;
-  }
-
-  /** Writes the varint at `source[start]`, plus one. The sum must be a safe integer. */
-  incrementedVarint(source: Uint8Array, start: number): void {
-    let at = this.#advance(VARINT_BYTES_MAX);
-    const bytes = this.#bytes;
-    let carry = 1;
-    for (let from = start, byte = 0x80; byte >= 0x80; from++) {
-      byte = source[from] as number;
-      const sum = (byte & 0x7f) + carry;
-      carry = sum >> 7;
-      bytes[at++] = (sum & 0x7f) | (byte >= 0x80 || carry === 1 ? 0x80 : 0);
-    }
-    if (carry === 1) bytes[at++] = 1;
-    this.#at = at;
+    const at = this.#advance(VARINT_BYTES_MAX);
+    this.#at = putVarint(this.#view, at, value);
   }
 
   /** A signed varint, like `sint64` in protobuf. The magnitude is below 2^52. */
@@ -162,19 +153,6 @@ export class ByteWriter {
     const bytes = this.#bytes;
     if (end - start > LOOP_BYTES_MAX) bytes.set(source.subarray(start, end), at);
     else for (let from = start, to = at; from < end; from++, to++) bytes[to] = source[from] as number;
-  }
-
-  /** Like `copy`, four bytes at a time. */
-  copyWords(source: DataView, start: number, end: number): void {
-    const length = end - start;
-    const at = this.#advance(length);
-    const view = this.#view;
-    if (length < 4) for (let done = 0; done < length; done++) view.setUint8(at + done, source.getUint8(start + done));
-    else {
-      for (let done = 0; done < length - 4; done += 4) view.setInt32(at + done, source.getInt32(start + done, true), true);
-      // The last word may overlap the previous one.
-      view.setInt32(at + length - 4, source.getInt32(end - 4, true), true);
-    }
   }
 
   /** Writes a string, preceded by its length as u16. */

@@ -1,6 +1,7 @@
 // The legs of one or more requests, as columns. Account ids stay in the request's bytes and amounts are safe integers,
 // so a leg needs no string, bigint or object.
 import { ColumnMemory } from './column-memory.ts';
+import { areEqualRanges } from './words.ts';
 
 /** The size of a leg in all columns: a number and five integers. */
 const LEG_BYTES = 8 + 5 * 4;
@@ -11,6 +12,7 @@ const NO_INTEGERS = new Int32Array(0);
 export class LegColumns {
   /** The bytes to which the ranges of the ids refer. */
   readonly bytes: Uint8Array;
+  readonly view: DataView;
   fromAt: Int32Array = NO_INTEGERS;
   fromEnd: Int32Array = NO_INTEGERS;
   toAt: Int32Array = NO_INTEGERS;
@@ -23,6 +25,7 @@ export class LegColumns {
 
   constructor(bytes: Uint8Array, capacity = 1) {
     this.bytes = bytes;
+    this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#resize(capacity);
   }
 
@@ -45,14 +48,11 @@ export class LegColumns {
     return (this.toEnd[leg] as number) - (this.toAt[leg] as number);
   }
 
-  /** Compares backwards, because ids tend to share a prefix. */
   hasEqualIds(leg: number): boolean {
-    const { bytes } = this;
-    const fromAt = this.fromAt[leg] as number;
-    const toAt = this.toAt[leg] as number;
-    if (this.fromBytes(leg) !== this.toBytes(leg)) return false;
-    for (let at = this.fromBytes(leg) - 1; at >= 0; at--) if (bytes[fromAt + at] !== bytes[toAt + at]) return false;
-    return true;
+    const length = this.fromBytes(leg);
+    return (
+      length === this.toBytes(leg) && areEqualRanges(this.view, this.fromAt[leg] as number, this.view, this.toAt[leg] as number, length)
+    );
   }
 
   #resize(capacity: number): void {

@@ -51,8 +51,8 @@ export class RequestColumns {
   /** `capacity` is the maximum number of transfers. */
   constructor(bytes: Uint8Array, capacity: number) {
     this.bytes = bytes;
-    this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.legs = new LegColumns(bytes, capacity);
+    this.view = this.legs.view;
     const memory = new ColumnMemory(capacity + 1, TRANSFER_BYTES);
     this.effectiveAt = memory.numbers();
     this.keyIds = memory.records(DIGEST_BYTES);

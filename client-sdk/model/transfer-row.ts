@@ -2,14 +2,18 @@
 // stores once what a general row repeats in its postings, its outcome and its transaction.
 
 import type { Caller } from './annotations.ts';
-import { ByteWriter, uint16At } from './bytes.ts';
+import { ByteWriter, uint16At, zigzag } from './bytes.ts';
 import type { Outcome } from './outcome.ts';
 import { CONTENT_AT, FLAGS_AT, KEY_AT, PostedColumns } from './posted-columns.ts';
 import { DIGEST_BYTES, TRANSFER_FLAGS, type TransferRequest } from './request-columns.ts';
 import { transferOutcome, writePostedTransaction, writeTransferOutcome } from './transfer-expansion.ts';
+import { putRange, putShortVarint, putVarint, VARINT_BYTES_MAX } from './words.ts';
 
 /** A row begins with its size as u16. */
 const ROW_BYTES_MAX = 0xffff;
+/** Upper bounds for what precedes the accounts, and for a leg with two new accounts, whose ids have up to 256 bytes. */
+const HEAD_BYTES_MAX = CONTENT_AT + DIGEST_BYTES + 2;
+const LEG_BYTES_MAX = 2 + VARINT_BYTES_MAX + 2 * (4 * VARINT_BYTES_MAX + 256);
 const NO_IDS: readonly Uint8Array[] = [];
 
 const rowWriter = new ByteWriter();
@@ -99,25 +103,37 @@ export class TransferRow implements TransferOutcome {
     return transferOutcome(this.decode(), 0);
   }
 
-  /**
-   * For a row that this node has written. It copies the encoded balances, because a result has the same encoding plus
-   * one. `isVisible` receives the range of an account's id.
-   */
+  /** `isVisible` receives the range of an account's id. */
   writeBalances(writer: ByteWriter, isVisible?: (bytes: Uint8Array, start: number, end: number) => boolean): void {
     const { payload, isPlain } = this;
-    let at = this.at + CONTENT_AT + (isPlain ? 0 : DIGEST_BYTES + 2);
-    const accountCount = isPlain ? 2 : (payload[at - 2] as number);
+    let from = this.at + CONTENT_AT + (isPlain ? 0 : DIGEST_BYTES + 2);
+    const accountCount = isPlain ? 2 : (payload[from - 2] as number);
+    writer.reserve((1 + accountCount) * VARINT_BYTES_MAX);
     writer.varint(accountCount);
+    const target = writer.buffer;
+    let at = writer.position;
     for (let account = 0; account < accountCount; account++) {
-      // The balance follows the account's number and its previous offset. The length of an id has at most two bytes.
-      const balanceAt = endOfVarint(payload, endOfVarint(payload, at));
-      const lengthAt = endOfVarint(payload, balanceAt);
-      const length = payload[lengthAt] as number;
-      const idAt = lengthAt + (length < 0x80 ? 1 : 2);
-      at = idAt + (length < 0x80 ? length : (length & 0x7f) | ((payload[lengthAt + 1] as number) << 7));
-      if (isVisible?.(payload, idAt, at) === false) writer.u8(0);
-      else writer.incrementedVarint(payload, balanceAt);
+      // The balance follows the account's number and its previous offset. A result has the same encoding, plus one.
+      from = endOfVarint(payload, endOfVarint(payload, from));
+      const start = at;
+      let carry = 1;
+      for (let byte = 0x80; byte >= 0x80; ) {
+        byte = payload[from++] as number;
+        const sum = (byte & 0x7f) + carry;
+        carry = sum >> 7;
+        target[at++] = sum | (byte & 0x80);
+      }
+      if (carry === 1) target[at++] = 1;
+      // The length of an id has at most two bytes.
+      const length = payload[from++] as number;
+      const idEnd = length < 0x80 ? from + length : ((length & 0x7f) | ((payload[from++] as number) << 7)) + from;
+      if (isVisible?.(payload, from, idEnd) === false) {
+        target[start] = 0;
+        at = start + 1;
+      }
+      from = idEnd;
     }
+    writer.moveTo(at);
   }
 
   /** Columns with only this row, which are valid until another row is decoded. Throws if the row is malformed. */
@@ -161,47 +177,66 @@ export interface PostedTransfer {
 
 /** Returns `undefined` if the row would be too long. */
 export function maybeTransferRow(request: TransferRequest, posted: PostedTransfer, caller: Caller | undefined): TransferRow | undefined {
-  const { columns, flags, digestAt, firstLeg, endLeg, fieldsAt, fieldsEnd, effectiveAt } = request;
+  const { columns, flags, digestAt, firstLeg, endLeg, fieldsAt, fieldsEnd } = request;
   if (fieldsEnd - fieldsAt > ROW_BYTES_MAX) return undefined;
-  const writer = rowWriter;
   const isPlain = (flags & TRANSFER_FLAGS.plain) !== 0;
-  writer.u16(0);
-  writer.u8(flags | (caller === undefined ? 0 : TRANSFER_FLAGS.caller));
-  writer.copyWords(columns.keyIds, digestAt, digestAt + DIGEST_BYTES);
+  const view = rowWriter.reserve(HEAD_BYTES_MAX + (endLeg - firstLeg) * LEG_BYTES_MAX);
+  const start = rowWriter.position;
+  view.setUint8(start + FLAGS_AT, flags | (caller === undefined ? 0 : TRANSFER_FLAGS.caller));
+  let at = putDigest(view, start + KEY_AT, columns.keyIds, digestAt);
   if (!isPlain) {
-    writer.copyWords(columns.contents, digestAt, digestAt + DIGEST_BYTES);
-    writer.u8(posted.accountCount);
-    writer.u8(endLeg - firstLeg);
+    at = putDigest(view, at, columns.contents, digestAt);
+    view.setUint8(at++, posted.accountCount);
+    view.setUint8(at++, endLeg - firstLeg);
   }
-  for (let position = 0; position < posted.accountCount; position++) {
-    const { number, lastOffset, debits, credits, idAt, idEnd } = posted.accounts[position] as PostedAccount;
-    writer.varint(number);
-    writer.varint(lastOffset);
-    writer.zigzag(credits - debits);
-    writer.varint(idEnd - idAt);
-    writer.copyWords(columns.view, idAt, idEnd);
-  }
+  for (let position = 0; position < posted.accountCount; position++)
+    at = putAccount(view, at, posted.accounts[position] as PostedAccount, columns.view);
   for (let leg = firstLeg; leg < endLeg; leg++) {
     if (!isPlain) {
-      writer.u8(posted.from[leg - firstLeg] as number);
-      writer.u8(posted.to[leg - firstLeg] as number);
+      view.setUint8(at++, posted.from[leg - firstLeg] as number);
+      view.setUint8(at++, posted.to[leg - firstLeg] as number);
     }
-    writer.varint(columns.legs.amounts[leg] as number);
+    at = putVarint(view, at, columns.legs.amounts[leg] as number);
   }
-  if (effectiveAt !== undefined) writer.zigzag(effectiveAt);
-  if ((flags & TRANSFER_FLAGS.tags) !== 0) {
-    writer.varint(request.tagsEnd - request.tagsAt);
-    writer.copyWords(columns.view, request.tagsAt, request.tagsEnd);
-  }
+  rowWriter.moveTo(at);
+  if (!isPlain) writeAnnotations(request);
   if (caller !== undefined) {
-    writeString(writer, caller.name);
-    writeString(writer, caller.via);
+    writeString(caller.name);
+    writeString(caller.via);
   }
-  writer.copyWords(columns.view, fieldsAt, fieldsEnd);
-  const { length } = writer;
-  writer.patchU16(0, length);
-  const row = new TransferRow(writer.buffer, writer.end());
+  writeRange(columns.view, fieldsAt, fieldsEnd);
+  const { length } = rowWriter;
+  rowWriter.patchU16(0, length);
+  const row = new TransferRow(rowWriter.buffer, rowWriter.end());
   return length > ROW_BYTES_MAX ? undefined : row;
+}
+
+function putDigest(view: DataView, at: number, column: DataView, digestAt: number): number {
+  view.setInt32(at, column.getInt32(digestAt, true), true);
+  view.setInt32(at + 4, column.getInt32(digestAt + 4, true), true);
+  view.setInt32(at + 8, column.getInt32(digestAt + 8, true), true);
+  view.setInt32(at + 12, column.getInt32(digestAt + 12, true), true);
+  return at + DIGEST_BYTES;
+}
+
+function putAccount(view: DataView, start: number, account: PostedAccount, request: DataView): number {
+  let at = putVarint(view, start, account.number);
+  at = putVarint(view, at, account.lastOffset);
+  at = putVarint(view, at, zigzag(account.credits - account.debits));
+  at = putShortVarint(view, at, account.idEnd - account.idAt);
+  return putRange(view, at, request, account.idAt, account.idEnd);
+}
+
+function writeAnnotations({ columns, effectiveAt, tagsAt, tagsEnd }: TransferRequest): void {
+  if (effectiveAt !== undefined) rowWriter.zigzag(effectiveAt);
+  if (tagsAt === tagsEnd) return;
+  rowWriter.varint(tagsEnd - tagsAt);
+  writeRange(columns.view, tagsAt, tagsEnd);
+}
+
+function writeRange(source: DataView, start: number, end: number): void {
+  const view = rowWriter.reserve(end - start);
+  rowWriter.moveTo(putRange(view, rowWriter.position, source, start, end));
 }
 
 function endOfVarint(bytes: Uint8Array, start: number): number {
@@ -210,7 +245,7 @@ function endOfVarint(bytes: Uint8Array, start: number): number {
   return at;
 }
 
-function writeString(writer: ByteWriter, text: string): void {
-  writer.varint(text.length);
-  writer.raw(text);
+function writeString(text: string): void {
+  rowWriter.varint(text.length);
+  rowWriter.raw(text);
 }

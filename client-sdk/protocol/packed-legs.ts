@@ -2,6 +2,7 @@
 // canonical encoding, which defines the size and the content hash of a transaction.
 import { isUtf8 } from 'node:buffer';
 import type { LegColumns, LegRange } from '../model/leg-columns.ts';
+import { isAsciiRange } from '../model/words.ts';
 import { ACCOUNT_ID_BYTES_MAX } from './account-fields.ts';
 import { ACCOUNT_OPERATION_TAG } from './account-operation-writer.ts';
 import { hasOnlyPackedFields } from './account-operations.ts';
@@ -78,9 +79,9 @@ export function readPackedLegs(reader: WireReader, legs: LegColumns): LegRange {
 }
 
 function readLeg(reader: WireReader, legs: LegColumns, position: number): void {
-  const fromAt = skipText(reader, ACCOUNT_ID_BYTES_MAX);
+  const fromAt = skipText(reader, legs.view, ACCOUNT_ID_BYTES_MAX);
   const fromEnd = reader.at;
-  const toAt = skipText(reader, ACCOUNT_ID_BYTES_MAX);
+  const toAt = skipText(reader, legs.view, ACCOUNT_ID_BYTES_MAX);
   const toEnd = reader.at;
   if (fromAt < 0 || toAt < 0) throw legError(position, `an account id must have 1 to ${ACCOUNT_ID_BYTES_MAX} bytes of UTF-8`);
   const value = reader.minimalVarint();
@@ -95,15 +96,16 @@ function legError(position: number, problem: string): WireError {
   return new WireError(`packed leg ${position}: ${problem}`);
 }
 
-/** Skips a length and its text. Returns where the text begins, or -1 unless it has 1 to `bytesMax` bytes of UTF-8. */
-export function skipText(reader: WireReader, bytesMax: number): number {
+/**
+ * Skips a length and its text. Returns where the text begins, or -1 unless it has 1 to `bytesMax` bytes of UTF-8.
+ * `view` has the bytes of the reader.
+ */
+export function skipText(reader: WireReader, view: DataView, bytesMax: number): number {
   const end = reader.minimalFieldEnd();
   const { bytes, at: start } = reader;
   reader.at = end;
   if (end === start || end - start > bytesMax) return -1;
-  let bits = 0;
-  for (let at = start; at < end; at++) bits |= bytes[at] as number;
-  return bits < 0x80 || isUtf8(bytes.subarray(start, end)) ? start : -1;
+  return isAsciiRange(view, start, end) || isUtf8(bytes.subarray(start, end)) ? start : -1;
 }
 
 export function unpackLegs({ legs, firstLeg, endLeg }: LegRange): WireLeg[] {

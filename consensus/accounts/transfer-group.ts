@@ -57,12 +57,12 @@ export class TransferGroup implements PostedTransfer {
 
   /** Begins a group with this transfer. An account whose opening is still pending counts as unknown. */
   load({ columns, index, firstLeg }: TransferRequest, pending: PendingAccounts): void {
-    const { bytes, fromAt, fromEnd, toAt, toEnd } = columns.legs;
+    const { view, fromAt, fromEnd, toAt, toEnd } = columns.legs;
     let end = Math.min(columns.count, index + GROUP_MAX, index + GROUP_MIN + 2 * this.#posted);
     while ((columns.firstLeg[end] as number) - firstLeg > GROUP_LEGS_MAX) end--;
     const count = (columns.firstLeg[end] as number) - firstLeg;
-    pending.resolveGroup({ bytes, idAt: fromAt, idEnd: fromEnd, first: firstLeg, count }, this.#payers);
-    pending.resolveGroup({ bytes, idAt: toAt, idEnd: toEnd, first: firstLeg, count }, this.#payees);
+    pending.resolveGroup({ view, idAt: fromAt, idEnd: fromEnd, first: firstLeg, count }, this.#payers);
+    pending.resolveGroup({ view, idAt: toAt, idEnd: toEnd, first: firstLeg, count }, this.#payees);
     this.#posted = 0;
     this.#columns = columns;
     this.#firstLeg = firstLeg;

@@ -371,11 +371,8 @@ export const CLIENTS_REMEMBERED_MAX = 1_000;
 export const CLIENT_STREAM_BYTES_MAX = 16 * MiB;
 /** Maximum unanswered transactions per submit stream: the same as `PENDING_TRANSACTIONS_MAX`. */
 export const CLIENT_STREAM_TRANSACTIONS_MAX = 64 * KiB;
-/**
- * Maximum transactions in one message of a submit stream, because decoding it blocks the event loop. A response has at
- * most as many results.
- */
-export const CLIENT_MESSAGE_TRANSACTIONS_MAX = 4 * KiB;
+/** Maximum results in one response of a submit stream. */
+export const CLIENT_RESPONSE_RESULTS_MAX = 4 * KiB;
 /**
  * Maximum bytes buffered for a stream whose receiver is slow: enough to send one read while the next is in progress. A
  * single message may be larger.

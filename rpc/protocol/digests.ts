@@ -2,6 +2,7 @@
 // computes them for every transaction, so short inputs are assembled in one buffer, without allocating.
 import { createHash, hash } from 'node:crypto';
 import type { LegRange } from '#model/leg-columns.js';
+import type { TransferRequest } from '#model/request-columns.js';
 import {
   allocate,
   canonicalLegsBytes,
@@ -11,6 +12,7 @@ import {
   TYPE_BYTES_MAX,
   writeCanonicalLegs,
 } from '#protocol';
+import { DigestQueue, QUEUED_BYTES_MAX } from './digest-queue.ts';
 
 export const ID_BYTES = 16;
 /** Above this size, hashing the parts incrementally is cheaper than concatenating them first. */
@@ -80,25 +82,37 @@ export interface HashedOperations {
  * u32 size of type | type | u32 header | u32 size of data | data | deltas | account operations | annotations.
  * Integers are little-endian. The last three are in their canonical encoding, each with its tag and length.
  */
-export function contentDigest({ type, header, data, deltaBytes }: Content, request: HashedOperations = NO_OPERATIONS): Uint8Array {
+export function contentDigest(content: Content, request: HashedOperations = NO_OPERATIONS): Uint8Array {
+  const length = maybeWriteContent(content, request);
+  if (length !== undefined) return contentInput.digest(length);
   const { legs, restAt, restEnd } = request;
-  const { bytes, view } = contentInput;
-  const typeBytes = writeType(type);
-  view.setUint32(4 + typeBytes, header, true);
-  view.setUint32(8 + typeBytes, data.length, true);
-  const dataAt = CONTENT_HEAD_BYTES + typeBytes;
+  const encodedLegs = allocate(legs === undefined ? 0 : canonicalLegsBytes(legs));
+  if (legs !== undefined) writeCanonicalLegs(encodedLegs, 0, legs);
+  const head = contentInput.bytes.subarray(0, writeHead(content));
+  const hashed = createHash('sha256').update(head).update(content.data).update(content.deltaBytes).update(encodedLegs);
+  return digestPrefix(hashed.update(request.bytes.subarray(restAt, restEnd)).digest('binary'));
+}
+
+/** Writes the input of `contentDigest` to `contentInput` and returns its length, unless it is too long to copy. */
+function maybeWriteContent(content: Content, { bytes: rest, legs, restAt, restEnd }: HashedOperations): number | undefined {
+  const { data, deltaBytes } = content;
+  const { bytes } = contentInput;
   const legsBytes = legs === undefined ? 0 : canonicalLegsBytes(legs);
-  if (data.length + deltaBytes.length + legsBytes + restEnd - restAt > COPY_BYTES_MAX) {
-    const encodedLegs = allocate(legsBytes);
-    if (legs !== undefined) writeCanonicalLegs(encodedLegs, 0, legs);
-    const head = createHash('sha256').update(bytes.subarray(0, dataAt)).update(data).update(deltaBytes);
-    return digestPrefix(head.update(encodedLegs).update(request.bytes.subarray(restAt, restEnd)).digest('binary'));
-  }
+  if (data.length + deltaBytes.length + legsBytes + restEnd - restAt > COPY_BYTES_MAX) return undefined;
+  const dataAt = writeHead(content);
   if (data.length > 0) bytes.set(data, dataAt);
   if (deltaBytes.length > 0) bytes.set(deltaBytes, dataAt + data.length);
   const legsAt = dataAt + data.length + deltaBytes.length;
   if (legs !== undefined) writeCanonicalLegs(bytes, legsAt, legs);
-  return contentInput.digest(copyRange(request.bytes, restAt, restEnd, bytes, legsAt + legsBytes));
+  return copyRange(rest, restAt, restEnd, bytes, legsAt + legsBytes);
+}
+
+/** Writes what precedes the data to `contentInput`, and returns its length. */
+function writeHead({ type, header, data }: Content): number {
+  const typeBytes = writeType(type);
+  contentInput.view.setUint32(4 + typeBytes, header, true);
+  contentInput.view.setUint32(8 + typeBytes, data.length, true);
+  return CONTENT_HEAD_BYTES + typeBytes;
 }
 
 /** Writes the type and its size to `contentInput`, unless they are already there. Returns the size of the type. */
@@ -109,4 +123,50 @@ function writeType(type: string): number {
     contentInput.view.setUint32(0, lastType.bytes, true);
   }
   return lastType.bytes;
+}
+
+/** Fills the digest columns of transfers. A digest may be missing until `flush`. */
+export class TransferDigests {
+  /** Keys have one block and contents several, so separate queues keep all lanes busy. */
+  readonly #keys: DigestQueue | undefined;
+  readonly #contents: DigestQueue | undefined;
+
+  constructor() {
+    [this.#keys, this.#contents] = DigestQueue.maybeCreatePair() ?? [];
+  }
+
+  addKey({ columns, keyAt, keyEnd, digestAt }: TransferRequest): void {
+    if (this.#keys !== undefined && keyEnd - keyAt <= QUEUED_BYTES_MAX)
+      this.#keys.add(columns.view, keyAt, keyEnd, columns.keyIds, digestAt);
+    else setDigest(columns.keyIds, digestAt, keyDigest(columns.bytes, keyAt, keyEnd));
+  }
+
+  addContent({ columns, digestAt }: TransferRequest, content: Content, request: HashedOperations): void {
+    const length = maybeWriteContent(content, request);
+    if (length === undefined) setDigest(columns.contents, digestAt, contentDigest(content, request));
+    else if (this.#contents === undefined || length > QUEUED_BYTES_MAX) setDigest(columns.contents, digestAt, contentInput.digest(length));
+    else this.#contents.add(contentInput.view, 0, length, columns.contents, digestAt);
+  }
+
+  flush(): void {
+    this.#keys?.flush();
+    this.#contents?.flush();
+  }
+}
+
+function setDigest(column: DataView, at: number, digest: Uint8Array): void {
+  for (let byte = 0; byte < ID_BYTES; byte++) column.setUint8(at + byte, digest[byte] as number);
+}
+
+let shared: TransferDigests | undefined;
+
+/** Created on first use, because assembling the hash function takes several milliseconds. */
+export function transferDigests(): TransferDigests {
+  shared ??= new TransferDigests();
+  return shared;
+}
+
+/** Writes the digests that are still missing from their columns. */
+export function flushTransferDigests(): void {
+  shared?.flush();
 }

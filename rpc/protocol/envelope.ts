@@ -42,7 +42,7 @@ import {
 } from '#protocol';
 import type { AccountOperation, HoldId, OtherKey } from '../../consensus/vocabulary/accounts.ts';
 import type { Key, Lock, Submission } from '../../consensus/vocabulary/types.ts';
-import { contentDigest, contentOf, type HashedOperations, ID_BYTES, keyDigest, shortDigest } from './digests.ts';
+import { contentDigest, contentOf, flushTransferDigests, type HashedOperations, ID_BYTES, keyDigest, shortDigest } from './digests.ts';
 import { maybeScanLegs } from './leg-scanner.ts';
 import { addTransfer, hasOnlyOperations } from './transfer-envelope.ts';
 
@@ -103,32 +103,47 @@ export function envelopeKey(key: WireKey): Key {
   return { kind: 'generated', id: key.bytes, creationOffset };
 }
 
+/** The transactions of a message, as ranges of its bytes. Each includes its tag and length. */
+export interface TransactionRanges {
+  readonly starts: readonly number[];
+  readonly ends: readonly number[];
+}
+
 /** Parses the transactions of one message. Its transfers share one set of columns. */
 export class MessageParser {
   readonly #bytes: Uint8Array;
-  readonly #count: number;
+  readonly #ranges: TransactionRanges;
   readonly #limits: EnvelopeLimits;
   /** Allocated for the first transaction with legs. */
   #columns: RequestColumns | undefined;
+  #next = 0;
 
-  /** `bytes` has at most `count` transactions. */
-  constructor(bytes: Uint8Array, count: number, limits: EnvelopeLimits) {
+  constructor(bytes: Uint8Array, ranges: TransactionRanges, limits: EnvelopeLimits) {
     this.#bytes = bytes;
-    this.#count = count;
+    this.#ranges = ranges;
     this.#limits = limits;
   }
 
   /**
-   * Parses the transaction in this range, with its tag and length, in any valid protobuf encoding. Throws
-   * EnvelopeError, and nothing else, if it is malformed, exceeds the limits or has a reserved type.
+   * Parses the next `count` transactions, in any valid protobuf encoding. One that is malformed, exceeds the limits or
+   * has a reserved type yields an error.
    */
-  parse(start: number, end: number): Envelope {
+  parse(count: number): (Envelope | EnvelopeError)[] {
+    const { starts, ends } = this.#ranges;
+    const parsed: (Envelope | EnvelopeError)[] = [];
+    for (; parsed.length < count; this.#next++) parsed.push(this.#parseOne(starts[this.#next] as number, ends[this.#next] as number));
+    flushTransferDigests();
+    return parsed;
+  }
+
+  #parseOne(start: number, end: number): Envelope | EnvelopeError {
     try {
       return this.#maybeParseCanonical(start, end) ?? parseAnyEncoding(this.#bytes.subarray(start, end), this.#limits);
     } catch (cause) {
-      if (cause instanceof TooLargeError) throw new EnvelopeError('TOO_LARGE', cause.message);
-      if (cause instanceof TooManyLocksError) throw new EnvelopeError('TOO_MANY_LOCKS', cause.message);
-      if (cause instanceof WireError) throw new EnvelopeError('INVALID', cause.message);
+      if (cause instanceof EnvelopeError) return cause;
+      if (cause instanceof TooLargeError) return new EnvelopeError('TOO_LARGE', cause.message);
+      if (cause instanceof TooManyLocksError) return new EnvelopeError('TOO_MANY_LOCKS', cause.message);
+      if (cause instanceof WireError) return new EnvelopeError('INVALID', cause.message);
       throw cause;
     }
   }
@@ -151,7 +166,7 @@ export class MessageParser {
       const commitBefore = maybeSkipTag(reader, COMMIT_BEFORE_TAG) ? reader.minimalVarint() : undefined;
       if (reader.isAtEnd && !fields.isTypeOmitted)
         return withConditions(checkedEnvelope(fields, bytes, copyLoggedFields(bytes, fields)), commitBefore, pipelining);
-      this.#columns ??= new RequestColumns(bytes, this.#count);
+      this.#columns ??= new RequestColumns(bytes, this.#ranges.starts.length);
       const envelope = maybeParseLegs(fields, reader, this.#columns, limits);
       return envelope && withConditions(envelope, commitBefore, pipelining);
     } catch (cause) {
@@ -161,9 +176,11 @@ export class MessageParser {
   }
 }
 
-/** Like `MessageParser.parse`, for a single transaction. */
+/** Like `MessageParser.parse`, for a single transaction. Throws the EnvelopeError. */
 export function parseEnvelope(submitted: Uint8Array, limits: EnvelopeLimits): Envelope {
-  return new MessageParser(submitted, 1, limits).parse(0, submitted.length);
+  const [parsed] = new MessageParser(submitted, { starts: [0], ends: [submitted.length] }, limits).parse(1);
+  if (parsed instanceof EnvelopeError) throw parsed;
+  return parsed as Envelope;
 }
 
 /** `fields` were scanned from the bytes of the reader, which is after `commit_before`. Throws WireError. */

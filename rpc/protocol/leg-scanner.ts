@@ -50,7 +50,7 @@ export function maybeScanLegs(reader: WireReader, legs: LegColumns): ScannedLegs
     if (legs.count - firstLeg === ACCOUNT_OPERATIONS_MAX || !maybeScanLeg(reader, legs)) return undefined;
   const effectiveAt = maybeSkipTag(reader, EFFECTIVE_AT_TAG) ? checkedTime(unzigzag(reader.minimalVarint()), '`effective_at`') : undefined;
   const tagsAt = reader.at;
-  if (!maybeSkipTags(reader)) return undefined;
+  if (!maybeSkipTags(reader, legs.view)) return undefined;
   const restEnd = reader.at;
   const packed = legs.count === firstLeg && maybeSkipTag(reader, PACKED_LEGS_TAG) ? readPackedLegs(reader.field(), legs) : undefined;
   if (legs.count === firstLeg || !reader.isAtEnd) return undefined;
@@ -62,9 +62,9 @@ function maybeScanLeg(reader: WireReader, legs: LegColumns): boolean {
   const { bytes } = reader;
   const legEnd = reader.minimalFieldEnd();
   if (bytes[reader.at++] !== LEG_TAG || reader.minimalFieldEnd() !== legEnd) return false;
-  const fromAt = skipTextField(reader, FROM_TAG, ACCOUNT_ID_BYTES_MAX);
+  const fromAt = skipTextField(reader, legs.view, FROM_TAG, ACCOUNT_ID_BYTES_MAX);
   const fromEnd = reader.at;
-  const toAt = skipTextField(reader, TO_TAG, ACCOUNT_ID_BYTES_MAX);
+  const toAt = skipTextField(reader, legs.view, TO_TAG, ACCOUNT_ID_BYTES_MAX);
   const toEnd = reader.at;
   if (fromAt < 0 || toAt < 0) return false;
   const amount = readShortAmount(reader);
@@ -76,8 +76,8 @@ function maybeScanLeg(reader: WireReader, legs: LegColumns): boolean {
 }
 
 /** Returns where the text begins, or -1 unless the next field has this tag and 1 to `bytesMax` bytes of UTF-8. */
-function skipTextField(reader: WireReader, fieldTag: number, bytesMax: number): number {
-  return reader.bytes[reader.at++] === fieldTag ? skipText(reader, bytesMax) : -1;
+function skipTextField(reader: WireReader, view: DataView, fieldTag: number, bytesMax: number): number {
+  return reader.bytes[reader.at++] === fieldTag ? skipText(reader, view, bytesMax) : -1;
 }
 
 /** Returns -1 unless the next field is the amount of a leg, and a `number` holds it exactly. */
@@ -97,15 +97,15 @@ function readShortAmount(reader: WireReader): number {
 }
 
 /** Returns false unless the tags at the reader, if any, are valid and sorted by name. */
-function maybeSkipTags(reader: WireReader): boolean {
+function maybeSkipTags(reader: WireReader, view: DataView): boolean {
   const { bytes } = reader;
   for (let count = 0, previousAt = 0, previousEnd = 0; maybeSkipTag(reader, TAGS_TAG); count++) {
     const tagEnd = reader.minimalFieldEnd();
-    const nameAt = skipTextField(reader, NAME_TAG, TAG_NAME_BYTES_MAX);
+    const nameAt = skipTextField(reader, view, NAME_TAG, TAG_NAME_BYTES_MAX);
     const nameEnd = reader.at;
     if (count === TAGS_MAX || nameAt < 0 || !precedes(bytes, previousAt, previousEnd, nameAt, nameEnd)) return false;
     for (let at = nameAt; at < nameEnd; at++) if (bytes[at] === COLON || bytes[at] === EQUALS) return false;
-    if (skipTextField(reader, VALUE_TAG, TAG_VALUE_BYTES_MAX) < 0 || reader.at !== tagEnd) return false;
+    if (skipTextField(reader, view, VALUE_TAG, TAG_VALUE_BYTES_MAX) < 0 || reader.at !== tagEnd) return false;
     previousAt = nameAt;
     previousEnd = nameEnd;
   }

@@ -18,9 +18,8 @@ import {
 } from '#protocol';
 import type { AccountOperation, AccountRequest } from '../../consensus/vocabulary/accounts.ts';
 import type { Key, Lock, Submission } from '../../consensus/vocabulary/types.ts';
-import { contentDigest, contentOf, keyDigest } from './digests.ts';
+import { contentDigest, contentOf, transferDigests } from './digests.ts';
 import type { ScannedLegs } from './leg-scanner.ts';
-import { SHORT_INPUT_BYTES_MAX, writeShortSha256 } from './short-sha256.ts';
 
 const NO_BYTES = new Uint8Array(0);
 const NO_LOCKS: readonly Lock[] = [];
@@ -33,7 +32,7 @@ export function hasOnlyOperations({ type, header, dataFrom, dataTo, deltas }: Sc
   return type === TRANSFER_TYPE && header === 0 && dataFrom === dataTo && deltas.length === 0;
 }
 
-/** The legs must be the last ones in the columns, and the key must be named. */
+/** The legs must be the last ones in the columns, and the key must be named. Call `flushTransferDigests` afterwards. */
 export function addTransfer(columns: RequestColumns, fields: ScannedTransaction, scanned: ScannedLegs): TransferEnvelope {
   const { keyFrom, keyTo } = fields;
   const { range, effectiveAt, tagsAt, restEnd: tagsEnd } = scanned;
@@ -53,14 +52,10 @@ export function addTransfer(columns: RequestColumns, fields: ScannedTransaction,
   columns.tagsEnd[index] = tagsEnd;
   columns.effectiveAt[index] = effectiveAt ?? 0;
   columns.firstLeg[index + 1] = range.endLeg;
-  if (keyTo - keyFrom <= SHORT_INPUT_BYTES_MAX) writeShortSha256(columns.view, keyFrom, keyTo, columns.keyIds, transfer.digestAt);
-  else setDigest(columns.keyIds, transfer, keyDigest(columns.bytes, keyFrom, keyTo));
-  if (!isPlain) setDigest(columns.contents, transfer, contentDigest(contentOf(fields, columns.bytes), scanned));
+  const digests = transferDigests();
+  digests.addKey(transfer);
+  if (!isPlain) digests.addContent(transfer, contentOf(fields, columns.bytes), scanned);
   return new TransferEnvelope(transfer, fields.seen);
-}
-
-function setDigest(column: DataView, { digestAt }: TransferRequest, digest: Uint8Array): void {
-  for (let byte = 0; byte < DIGEST_BYTES; byte++) column.setUint8(digestAt + byte, digest[byte] as number);
 }
 
 /** Copies, so that a pending decline does not keep the digests of its whole message in memory. */

@@ -5,8 +5,9 @@ import { byteStringOf, encodeTransaction, type WireDelta } from '@ledgerline/cli
 import type { Random } from '../../cmd/shared/random.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { ClusterLimits, LockMode, Submission } from '../../consensus/vocabulary/types.ts';
-import { type Envelope, envelopeKey, MessageParser, parseEnvelope, voidEnvelope } from '../../rpc/protocol/envelope.ts';
+import { type Envelope, envelopeKey, parseEnvelope, voidEnvelope } from '../../rpc/protocol/envelope.ts';
 import { encodePacked } from '../support/packed-request.ts';
+import { parseMessage } from '../support/submit-request.ts';
 import type { AccountWorkload } from './account-workload.ts';
 import { keyText, textOf } from './committed-log.ts';
 
@@ -131,11 +132,13 @@ export class Workload {
   /** Parses the transactions as one message, as the client port does, so that its transfers share their columns. */
   parseMessage(transactions: readonly PreparedTransaction[]): Submission[] {
     const requests = transactions.map(({ request }) => defined(request, 'the request of a submitted transaction'));
-    const parser = new MessageParser(Buffer.concat(requests.map(({ encoded }) => encoded)), requests.length, this.options.limits);
-    let end = 0;
-    return requests.map(({ encoded, caller }) => {
-      end += encoded.length;
-      return withCaller(parser.parse(end - encoded.length, end), caller);
+    const parsed = parseMessage(
+      requests.map(({ encoded }) => encoded),
+      this.options.limits,
+    );
+    return parsed.map((envelope, at) => {
+      if (envelope instanceof Error) throw envelope;
+      return withCaller(envelope, requests[at]?.caller);
     });
   }
 

@@ -14,8 +14,9 @@ import type { AccountRequest } from '../../consensus/vocabulary/accounts.ts';
 import { type BatchItem, encodeBatch } from '../../consensus/vocabulary/batch.ts';
 import { isOrderedRow, KEY_ROW_BYTES, keyRecordAt } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
-import { type Envelope, MessageParser } from '../../rpc/protocol/envelope.ts';
+import type { Envelope } from '../../rpc/protocol/envelope.ts';
 import { encodePacked, field15, type RequestFields } from './packed-request.ts';
+import { parseMessage } from './submit-request.ts';
 
 const effectsWriter = new ByteWriter();
 
@@ -282,15 +283,11 @@ export interface Implementation {
 /** This build, as a node uses it. */
 export const COLUMNS: Implementation = {
   createLedger: (options) => new Ledger(options),
-  parsersOf(transactions) {
-    const parser = new MessageParser(Buffer.concat(transactions), transactions.length, MESSAGE_LIMITS);
-    let end = 0;
-    return transactions.map(({ length }) => {
-      const start = end;
-      end += length;
-      return () => parser.parse(start, start + length);
-    });
-  },
+  parsersOf: (transactions) =>
+    parseMessage(transactions, MESSAGE_LIMITS).map((parsed) => () => {
+      if (parsed instanceof Error) throw parsed;
+      return parsed;
+    }),
   encodeBatch,
   apply: (ledger, batch) => void ledger.apply(batch),
   screensKeys: true,

@@ -1,12 +1,10 @@
 // The transactions of a message share its bytes and its columns. Each must still be parsed as if it were alone,
 // however malformed its neighbours are.
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { loggedBytesOf } from '../../../../consensus/vocabulary/batch.ts';
 import { type Envelope, MessageParser, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
-import { SHORT_INPUT_BYTES_MAX, writeShortSha256 } from '../../../../rpc/protocol/short-sha256.ts';
 import { field15 } from '../../../support/packed-request.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 import { bodyOf, hex, MESSAGE_LIMITS, mutated, parsedOrRefused, RandomRequests } from '../../../support/transfer-messages.ts';
@@ -27,13 +25,18 @@ function fieldsOf(parsed: Envelope | string): unknown {
 function assertParsedAsAlone(parts: readonly { transaction: Uint8Array; after: Uint8Array }[]): (Envelope | string)[] {
   // The message does not begin at the start of its buffer.
   const message = Buffer.concat([Uint8Array.of(0), ...parts.flatMap(({ transaction, after }) => [transaction, after])]).subarray(1);
-  const parser = new MessageParser(message, parts.length, MESSAGE_LIMITS);
-  let end = 0;
-  const parsed = parts.map(({ transaction, after }) => {
-    const start = end;
-    end += transaction.length + after.length;
-    return parsedOrRefused(() => parser.parse(start, start + transaction.length));
-  });
+  const starts: number[] = [];
+  let start = 0;
+  for (const { transaction, after } of parts) {
+    starts.push(start);
+    start += transaction.length + after.length;
+  }
+  const ends = parts.map(({ transaction }, at) => (starts[at] as number) + transaction.length);
+  const parser = new MessageParser(message, { starts, ends }, MESSAGE_LIMITS);
+  // A node parses a message in several steps.
+  const parsed = [...parser.parse(1), ...parser.parse(parts.length - 1)].map((one) =>
+    one instanceof Error ? `${one.code}: ${one.message}` : one,
+  );
   // The fields are read last, because a later transaction could overwrite the columns of an earlier one.
   for (const [at, { transaction }] of parts.entries()) {
     const alone = parsedOrRefused(() => parseEnvelope(Uint8Array.from(transaction), MESSAGE_LIMITS));
@@ -68,19 +71,5 @@ test('a transaction that is cut short is not completed by the bytes that follow 
   for (let round = 0; round < runsOf(40); round++) {
     const body = bodyOf(requests.next(0)).subarray(0, 300);
     assertParsedAsAlone(Array.from(body, (_, cut) => ({ transaction: field15(body.subarray(0, cut)), after: body.subarray(cut) })));
-  }
-});
-
-test('the short SHA-256 equals that of node:crypto for every length, and writes only its 16 bytes', () => {
-  const random = new Random(64_004);
-  for (let length = 0; length <= SHORT_INPUT_BYTES_MAX; length++) {
-    for (const input of [new Uint8Array(length), new Uint8Array(length).fill(0xff), random.bytes(length), random.bytes(length)]) {
-      // The input is unaligned, and either ends its view or is followed by other bytes.
-      const start = random.integer(0, 7);
-      const source = Uint8Array.from([...random.bytes(start), ...input, ...random.bytes(random.pick([0, 4]))]);
-      const target = new Uint8Array(20);
-      writeShortSha256(new DataView(source.buffer), start, start + length, new DataView(target.buffer), 3);
-      assert.equal(hex(target), `000000${createHash('sha256').update(input).digest('hex').slice(0, 32)}00`, hex(input));
-    }
   }
 });

@@ -2,7 +2,7 @@
 // and their records in a snapshot.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteReader, ByteWriter } from '#model/bytes.js';
+import { ByteReader, ByteWriter, bytesOf } from '#model/bytes.js';
 import { AccountBook } from '../../../../consensus/accounts/account-book.ts';
 import { PAGE_ROWS } from '../../../../consensus/accounts/account-row.ts';
 import { declineOfParts, declinePartCount, declineParts } from '../../../../consensus/accounts/derived-records.ts';
@@ -67,7 +67,7 @@ test('accounts with ids of every length are found across pages, and absent ids a
 
 test('the hash index finds an account with a high number in a nearly empty shard', () => {
   const ids: string[] = [];
-  const hashOf = (id: string): number => index.hashOfBytes(Buffer.from(id), 0, id.length);
+  const hashOf = (id: string): number => index.hashOfBytes(new DataView(bytesOf(id).buffer), 0, id.length);
   const idAt = (account: number): string => ids[account] as string;
   const hasId = (account: number, id: string): boolean => idAt(account) === id;
   const index: IdIndex = new IdIndex({ idOf: idAt, hashOf: (account) => hashOf(idAt(account)), hasId, hasIdBytes: () => false }, 7);

@@ -148,7 +148,7 @@ test('a message that cannot be served ends its stream with a status and a code, 
       /ids of a stream start at 1 and never repeat/,
     ],
     [[submitRequest(1, [transactionOf(1)], { firstId: 0 })], 3, 'INVALID', /first_id 0/],
-    [[submitRequest(1, []), submitRequest(2, Array(4_097).fill(Buffer.from([0x7a, 0])))], 3, 'INVALID', /more than 4096 transactions/],
+    [[submitRequest(1, []), submitRequest(2, Array(8_193).fill(Buffer.from([0x7a, 0])))], 3, 'INVALID', /more than 8192 transactions/],
   ];
   for (const [requests, status, code, details] of cases) {
     const stream = openSubmit(world);
@@ -199,8 +199,8 @@ test('the node stops reading a stream with too many unanswered transactions unti
 test('a message with the maximum number of transactions is answered, even if they are invalid', async (t) => {
   const world = await worldOf(t);
   const stream = openSubmit(world);
-  stream.call.write(submitRequest(1, Array(4_096).fill(Buffer.from([0x7a, 0]))));
-  await until(() => resultsOf(stream.messages).length === 4_096, 'all answered');
+  stream.call.write(submitRequest(1, Array(8_192).fill(Buffer.from([0x7a, 0]))));
+  await until(() => resultsOf(stream.messages).length === 8_192, 'all answered');
   assert.ok(resultsOf(stream.messages).every(({ result }) => result.kind === 'refused' && result.code === 'INVALID'));
   stream.call.cancel();
 });

@@ -1,0 +1,82 @@
+// Computes the digests of short inputs four at a time. A leader hashes the key of every transfer and the content of
+// many, and for so few bytes the call of node:crypto costs more than the hashing.
+import { hash } from 'node:crypto';
+import { DIGEST_BYTES } from '#model/request-columns.js';
+import { BLOCK_WORDS, BLOCKS, HASH, INITIAL_HASH, LANES, maybeSha256Lanes, type Sha256Lanes } from './sha256-lanes.ts';
+
+/** Longer inputs would leave the lanes of short ones idle. */
+const BLOCKS_MAX = 8;
+/** The last block also holds one byte of padding, and the length in eight. */
+export const QUEUED_BYTES_MAX = 4 * BLOCK_WORDS * BLOCKS_MAX - 9;
+
+export class DigestQueue {
+  readonly #lanes: Sha256Lanes;
+  /** The position of this queue's blocks in the module's memory. */
+  readonly #firstBlock: number;
+  #count = 0;
+  /** By lane: the number of blocks, and the destination of the digest. */
+  readonly #blocks = new Int32Array(LANES);
+  readonly #positions = new Int32Array(LANES);
+  readonly #targets: DataView[] = [];
+
+  /**
+   * Two queues that share one WebAssembly instance, which reserves 8 GiB of address space. Returns `undefined` if this
+   * process cannot run it, or if it disagrees with node:crypto, as it would on a big-endian machine.
+   */
+  static maybeCreatePair(): readonly [DigestQueue, DigestQueue] | undefined {
+    const lanes = maybeSha256Lanes();
+    const pair = lanes && ([new DigestQueue(lanes, BLOCKS), new DigestQueue(lanes, BLOCKS + BLOCKS_MAX * BLOCK_WORDS)] as const);
+    return pair?.every((queue) => queue.#isCorrect()) ? pair : undefined;
+  }
+
+  private constructor(lanes: Sha256Lanes, firstBlock: number) {
+    this.#lanes = lanes;
+    this.#firstBlock = firstBlock;
+  }
+
+  #isCorrect(): boolean {
+    const input = Uint8Array.from({ length: QUEUED_BYTES_MAX }, (_, at) => at);
+    const samples = [1, 55, 56, QUEUED_BYTES_MAX].map((length) => ({ length, digest: new Uint8Array(DIGEST_BYTES) }));
+    for (const { length, digest } of samples) this.add(new DataView(input.buffer), 0, length, new DataView(digest.buffer), 0);
+    this.flush();
+    return samples.every(({ length, digest }) =>
+      hash('sha256', input.subarray(0, length), 'buffer').subarray(0, DIGEST_BYTES).equals(digest),
+    );
+  }
+
+  /**
+   * Copies at most `QUEUED_BYTES_MAX` bytes from `start` up to `end`. The first 16 bytes of their SHA-256 are written
+   * at `at`, no later than by the next `flush`.
+   */
+  add(source: DataView, start: number, end: number, target: DataView, at: number): void {
+    const { words } = this.#lanes;
+    const lane = this.#count++;
+    const length = end - start;
+    const blocks = ((length + 8) >> 6) + 1;
+    const first = LANES * this.#firstBlock + lane;
+    const wholeWords = length >> 2;
+    for (let word = 0; word < wholeWords; word++) words[first + LANES * word] = source.getInt32(start + 4 * word);
+    let last = 0x80 << (24 - 8 * (length & 3));
+    for (let byte = 4 * wholeWords; byte < length; byte++) last |= source.getUint8(start + byte) << (24 - 8 * (byte & 3));
+    words[first + LANES * wholeWords] = last;
+    words[first + LANES * (BLOCK_WORDS * blocks - 1)] = 8 * length;
+    this.#blocks[lane] = blocks;
+    this.#targets[lane] = target;
+    this.#positions[lane] = at;
+    if (this.#count === LANES) this.flush();
+  }
+
+  flush(): void {
+    const { words, compress } = this.#lanes;
+    for (let block = 0, left = this.#count; left > 0; block++) {
+      compress(block === 0 ? INITIAL_HASH : HASH, this.#firstBlock + BLOCK_WORDS * block);
+      for (let lane = 0; lane < this.#count; lane++) {
+        if (this.#blocks[lane] !== block + 1) continue;
+        const [target, at] = [this.#targets[lane] as DataView, this.#positions[lane] as number];
+        for (let word = 0; word < DIGEST_BYTES / 4; word++) target.setInt32(at + 4 * word, words[LANES * (HASH + word) + lane] as number);
+        left--;
+      }
+    }
+    this.#count = 0;
+  }
+}
