@@ -27,6 +27,7 @@ import { parentGone } from '../shared/parent-gone.ts';
 import { pathOf } from '../shared/paths.ts';
 import { createsDirectory, SET_MUST_EXIST } from './archive/archive-config.ts';
 import type { NodeArchive, NodeArchiveOptions } from './archive/node-archive.ts';
+import { tuneCompiler } from './compiler-tuning.ts';
 import { checkUsableDirectory, openKeyIndex } from './directory-guard.ts';
 import { FreeSpace } from './free-bytes.ts';
 import { watchAccountHistory } from './history-warning.ts';
@@ -76,6 +77,7 @@ export async function runNode(
   context: { readonly env: NodeJS.ProcessEnv; readonly signal: AbortSignal },
 ): Promise<ExitCode> {
   tuneGc();
+  tuneCompiler();
   const loaded = await loadConfig(args.config, context.env);
   const wasReassigned = loaded.pod !== undefined && (await wipeIfReassigned(loaded.node.data));
   const config = await resolvePodNodeId(loaded);
