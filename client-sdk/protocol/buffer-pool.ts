@@ -3,8 +3,8 @@
 
 /** Smaller buffers are cheap enough to allocate. */
 const BYTES_MIN = 16 * 1024;
-/** A full message is slightly larger than 256 KiB. Messages with a larger transaction are rare. */
-const BYTES_MAX = 512 * 1024;
+/** A full message of a list is slightly larger than 512 KiB. Messages with a larger transaction are rare. */
+const BYTES_MAX = 768 * 1024;
 /** Enough for the messages that a busy client has in flight, or for lists of about 30,000 transfers. */
 const POOL_BYTES_MAX = 4 * 1024 * 1024;
 

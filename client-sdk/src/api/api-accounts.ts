@@ -152,7 +152,7 @@ export interface AccountWrites<Types = NoTypes> {
    * Commits transfers in list order, each under its own key, and resolves with one result for each. It is not atomic:
    * an item that is declined, invalid, beyond a grant or past its `commitBefore` does not affect the others. After any
    * other failure, such as a missed deadline, no further item is sent: retry the list with the same keys. `deadlineMs`
-   * covers the whole list. By default, the client's deadline applies to each batch of up to 4,096 items.
+   * covers the whole list. By default, the client's deadline applies to each batch of up to 8,192 items.
    */
   transferMany(
     list: readonly AccountWrite<AccountTransfer & AnnotationOptions, Types>[],

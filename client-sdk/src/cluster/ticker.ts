@@ -36,7 +36,12 @@ export class Ticker {
 
   /** Calls `entry.onTime()` after at least `ms`. Keeps the process alive until then. */
   add(entry: Timed, ms: number): void {
-    entry.dueTick = this.#tick + 1 + Math.ceil(ms / TICK_MS);
+    this.addAt(entry, this.#tick + 1 + Math.ceil(ms / TICK_MS));
+  }
+
+  /** Like `add`, for the `dueTick` of another entry. If that has come, this one is due at the next tick. */
+  addAt(entry: Timed, dueTick: number): void {
+    entry.dueTick = Math.max(dueTick, this.#tick + 1);
     const slot = this.#slot(entry.dueTick);
     entry.previous = slot.last;
     if (slot.last === undefined) slot.first = entry;

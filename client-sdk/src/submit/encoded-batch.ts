@@ -2,16 +2,17 @@
 // are stored in columns, so a long list gives the garbage collector no objects to copy.
 
 import type { BufferPool } from '../../protocol/buffer-pool.ts';
+import { messageTransactionsMax, PROTOCOL_MAX } from '../../protocol/hello.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import { writeTransaction } from '../../protocol/transaction.ts';
 import { bytesField } from '../../protocol/wire.ts';
 import type { CallOptions, KeyInput } from '../api/api.ts';
 import type { CheckedInput } from '../input/transaction-input.ts';
-import { BYTES_MAX } from './outgoing-message.ts';
 import type { BufferLocation, RetryCheck } from './submit-call.ts';
 
-/** The most transactions that a node accepts in one message. */
-const ITEMS_MAX = 4_096;
+/** The largest message of a list. With these bytes, a transfer of one leg can have ids of about 20 characters. */
+const ITEMS_MAX = messageTransactionsMax(PROTOCOL_MAX);
+const BYTES_MAX = 512 * 1024;
 
 /**
  * What an item needs from the cluster and the caller. Each level includes those below it. A leader that rejects an item
@@ -110,8 +111,13 @@ export class EncodedBatch {
     } as BatchItem;
   }
 
+  /** The position of an item in `buffer`. `length` gives the end of the last one. */
+  startOf(at: number): number {
+    return at === 0 ? 0 : (this.#ends[at - 1] as number);
+  }
+
   location(at: number): BufferLocation {
-    const start = at === 0 ? 0 : (this.#ends[at - 1] as number);
+    const start = this.startOf(at);
     return { holder: undefined, buffer: this.#buffer, start, end: this.#ends[at] as number, keyAt: start };
   }
 

@@ -1,4 +1,5 @@
 // The in-flight calls of one stream, by id.
+import type { BulkAttempt } from './bulk-attempt.ts';
 import type { SubmitCall } from './submit-call.ts';
 
 /** The initial capacity of the ring, a power of two. */
@@ -12,6 +13,8 @@ export class SentCalls {
   #slots: (SubmitCall | undefined)[] = emptySlots(SLOTS_MIN);
   /** Calls that were in flight for so long that a later call needed their slot. */
   readonly #overflow = new Map<number, SubmitCall>();
+  /** Each holds a range of ids, and is expanded when one of them is taken. */
+  readonly #bulks = new Set<BulkAttempt>();
   #size = 0;
   #nextId = 1;
 
@@ -25,21 +28,58 @@ export class SentCalls {
   }
 
   add(call: SubmitCall): void {
-    if (this.#size * 2 >= this.#slots.length) this.#grow();
     call.sentId = this.#nextId++;
+    this.#place(call);
+    this.#size++;
+  }
+
+  /** The attempt must have been encoded with `nextId` as its first id. */
+  addBulk(attempt: BulkAttempt): void {
+    this.#bulks.add(attempt);
+    this.#nextId += attempt.count;
+    this.#size += attempt.count;
+  }
+
+  #place(call: SubmitCall): void {
+    if (this.#size * 2 >= this.#slots.length) this.#grow();
     const slot = this.#slotOf(call.sentId);
     const late = this.#slots[slot];
     if (late !== undefined) this.#overflow.set(late.sentId, late);
     this.#slots[slot] = call;
-    this.#size++;
   }
 
   has(id: number): boolean {
-    return this.#slots[this.#slotOf(id)]?.sentId === id || this.#overflow.has(id);
+    return this.#slots[this.#slotOf(id)]?.sentId === id || this.#overflow.has(id) || this.#bulkWith(id) !== undefined;
+  }
+
+  /** Removes these ids and returns their attempt, if they are the next items of one. The caller must commit them. */
+  maybeTakeBulk(firstId: number, count: number): BulkAttempt | undefined {
+    const attempt = this.#bulkWith(firstId);
+    if (attempt?.nextId !== firstId || count > attempt.count) return undefined;
+    if (count === attempt.count) this.#bulks.delete(attempt);
+    this.#size -= count;
+    return attempt;
+  }
+
+  /** Replaces every bulk attempt with its calls. */
+  expandAll(): void {
+    for (const attempt of this.#bulks) this.#expand(attempt);
+  }
+
+  #expand(attempt: BulkAttempt): void {
+    this.#bulks.delete(attempt);
+    for (const call of attempt.expand()) this.#place(call);
+  }
+
+  #bulkWith(id: number): BulkAttempt | undefined {
+    for (const attempt of this.#bulks) if (id >= attempt.nextId && id < attempt.nextId + attempt.count) return attempt;
+    return undefined;
   }
 
   /** Removes and returns the call with this id, if there is one. */
   take(id: number): SubmitCall | undefined {
+    const attempt = this.#bulks.size === 0 ? undefined : this.#bulkWith(id);
+    if (attempt !== undefined) this.#expand(attempt);
     const slot = this.#slotOf(id);
     const call = this.#slots[slot];
     if (call?.sentId !== id) return this.#takeOverflow(id);
@@ -56,6 +96,7 @@ export class SentCalls {
 
   /** Removes all calls, and returns them in the order in which they were sent. */
   takeAll(): SubmitCall[] {
+    this.expandAll();
     const calls = [...this.#overflow.values(), ...this.#slots.filter((call) => call !== undefined)].sort((a, b) => a.sentId - b.sentId);
     this.#slots = emptySlots(SLOTS_MIN);
     this.#overflow.clear();

@@ -1,20 +1,24 @@
 // Commits a list of transactions in list order, one message at a time. If an item fails but a retry of it could still
 // commit, nothing more is sent: a later transfer could overtake the deposit that funds it and be declined permanently.
 
+import { messageTransactionsMax, PROTOCOL_MIN } from '../../protocol/hello.ts';
 import type { Writable } from '../../protocol/transaction.ts';
 import type { CallOptions, SubmitReceipt } from '../api/api.ts';
 import type { AccountTransferStatus } from '../api/api-accounts.ts';
+import { hasSubscribers } from '../api/api-events.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import { copyBytes, copyInput } from '../input/copy-input.ts';
 import { isKeyHandle, type SubmittedKey, submittedKey } from '../input/keys.ts';
+import { BULK_ITEMS_MIN } from './bulk-attempt.ts';
 import { CallSequence, stoppedText, stopsSequence } from './call-sequence.ts';
 import { type BatchItem, EncodedBatch, REQUIRES, type Requirement } from './encoded-batch.ts';
 import { TRANSACTIONS_MAX } from './outgoing-message.ts';
 import { type CommitStatus, statusOf } from './receipts.ts';
-import { SubmitCall } from './submit-call.ts';
+import { type OrderedCalls, SubmitCall } from './submit-call.ts';
 import { SubmitSpan } from './submit-span.ts';
 import { NO_PAYLOAD, type PreparedInput, type Submits } from './submits.ts';
+import type { Submitter } from './submitter.ts';
 
 /**
  * The leader is idle while a list waits for the results of a message, so larger messages are faster. They are used only
@@ -22,6 +26,12 @@ import { NO_PAYLOAD, type PreparedInput, type Submits } from './submits.ts';
  */
 const FAST_ITEMS_PER_MS = 5;
 const FAST_DEADLINE_MS_MIN = 5_000;
+/** A sequence may first be sent to a node of any version. */
+const LARGE_ITEMS = messageTransactionsMax(PROTOCOL_MIN);
+/** Messages of twice that size, and a large first message, need twice the deadline. */
+const FASTEST_DEADLINE_MS_MIN = 2 * FAST_DEADLINE_MS_MIN;
+/** For this long after a fast message of `LARGE_ITEMS`, other lists need not begin with a small one. */
+const FAST_MS = 1_000;
 
 export type OrderedResult = { readonly ok: true; readonly receipt: SubmitReceipt } | AccountTransferStatus;
 
@@ -32,6 +42,18 @@ export interface OrderedList {
 }
 
 type Key = BatchItem['key'] | undefined;
+
+/** Indexes into a batch. `end` is exclusive. */
+interface ItemRange {
+  readonly first: number;
+  readonly end: number;
+}
+
+interface MessageOptions {
+  readonly owner: Submitter;
+  readonly sequence: OrderedCalls;
+  readonly deadlineMs: number;
+}
 
 /** A payload that readers would parse differently needs a key lookup first, so it cannot share a message. */
 interface LoneItem extends PreparedInput {
@@ -114,31 +136,43 @@ export class OrderedSubmit {
   /** Sends the items. Rejects only if the client is closed. */
   async run(): Promise<OrderedResult[]> {
     // A closed client has no submitter, so request one only if there are valid items.
-    if (this.#parts.length > 0) await this.#submits.submitter(this.#list.partition).during(() => this.#submitParts());
+    if (this.#parts.length > 0) {
+      const submitter = this.#submits.submitter(this.#list.partition);
+      await submitter.during(() => this.#submitParts(submitter));
+    }
     // Another item under the same key may have become in doubt since the validation.
     for (const { position, key, error } of this.#invalid)
       this.#results[position] = { ok: false, error: error.outcome === 'unknown' ? error : this.#unsent(error, key) };
     return this.#results;
   }
 
-  async #submitParts(): Promise<void> {
+  get #hasLongDeadline(): boolean {
+    return this.#context.defaultDeadlineMs >= FASTEST_DEADLINE_MS_MIN;
+  }
+
+  async #submitParts(submitter: Submitter): Promise<void> {
     this.#startedAt = performance.now();
+    this.#isFast = this.#hasLongDeadline && submitter.isFast;
     for (const part of this.#parts) {
-      if (part instanceof EncodedBatch) await this.#submitBatch(part);
+      if (part instanceof EncodedBatch) await this.#submitBatch(part, submitter);
       else await this.#submitAlone(part);
     }
   }
 
-  async #submitBatch(batch: EncodedBatch): Promise<void> {
+  async #submitBatch(batch: EncodedBatch, submitter: Submitter): Promise<void> {
     for (let next = 0; next < batch.length; ) {
       const first = next;
       const sentAt = performance.now();
-      next = this.#startMessage(batch, first);
+      const isLarge = this.#isFast && this.#context.defaultDeadlineMs >= FAST_DEADLINE_MS_MIN;
+      const rangeOf = (large: number) => ({ first, end: Math.min(batch.length, first + (isLarge ? large : TRANSACTIONS_MAX)) });
+      const bulk = rangeOf(this.#hasLongDeadline ? submitter.bulkItemsMax : LARGE_ITEMS);
+      next = this.#maybeStartBulk(batch, bulk, submitter) ? bulk.end : this.#startMessage(batch, rangeOf(LARGE_ITEMS));
       if (this.#open > 0)
         await new Promise<void>((resolve) => {
           this.#onSettled = resolve;
         });
       if (next - first >= TRANSACTIONS_MAX) this.#isFast = next - first >= FAST_ITEMS_PER_MS * (performance.now() - sentAt);
+      if (next - first >= LARGE_ITEMS) submitter.fastUntil = this.#isFast ? performance.now() + FAST_MS : 0;
       for (let at = first; at < next; at++) {
         const { position, settings } = batch.item(at);
         if (settings.requirement > this.#metRequirement && this.#results[position]?.ok) this.#metRequirement = settings.requirement;
@@ -147,16 +181,45 @@ export class OrderedSubmit {
     batch.release();
   }
 
-  /** Starts the items from `first` that may share a message, and returns the index after them. */
-  #startMessage(batch: EncodedBatch, first: number): number {
+  /** Starts all items of the range in a bulk attempt, if none of them needs a call of its own. */
+  #maybeStartBulk(batch: EncodedBatch, { first, end }: ItemRange, owner: Submitter): boolean {
     const { tracer, defaultDeadlineMs } = this.#context;
-    const { partition } = this.#list;
+    const { partition, receipts } = this.#list;
+    if (receipts || end - first < BULK_ITEMS_MIN || tracer !== undefined || hasSubscribers('ledgerline:submit')) return false;
+    const { settings, position: lastPosition } = batch.item(end - 1);
+    const { options, commitBefore } = settings;
+    const elapsedMs = performance.now() - this.#startedAt;
+    const deadlineMs = options.deadlineMs === undefined ? defaultDeadlineMs : Math.ceil(options.deadlineMs - elapsedMs);
+    if (commitBefore !== undefined || options.signal !== undefined || deadlineMs <= 0 || this.#isStoppedAt(lastPosition)) return false;
+    for (let at = first; at < end; at++) {
+      const { key, settings: own } = batch.item(at);
+      if (own !== settings || typeof key !== 'string' || owner.inDoubtKeys.has({ named: key, partition })) return false;
+    }
+    const start = batch.startOf(first);
+    const isSent = owner.maybeSubmitBulk({
+      count: end - first,
+      deadlineMs,
+      bytes: batch.buffer.subarray(start, batch.startOf(end)),
+      startOf: (item) => batch.startOf(first + item) - start,
+      commit: (item, offset) => {
+        const { key, position } = batch.item(first + item);
+        owner.inDoubtKeys.note({ named: key as string, partition }, 'committed');
+        this.#resolve(statusOf({ offset, duplicate: false }), position);
+      },
+      callOf: (item, sequence) => this.#callOf(batch.item(first + item), { owner, sequence, deadlineMs }),
+    });
+    if (isSent) this.#open += end - first;
+    return isSent;
+  }
+
+  /** Starts the first items of the range that may share a message, and returns the index after them. */
+  #startMessage(batch: EncodedBatch, { first, end }: ItemRange): number {
     const sequence = new CallSequence();
     const elapsedMs = performance.now() - this.#startedAt;
     let requirement: Requirement = REQUIRES.nothing;
-    const end = this.#isFast && defaultDeadlineMs >= FAST_DEADLINE_MS_MIN ? batch.length : Math.min(batch.length, first + TRANSACTIONS_MAX);
     for (let at = first; at < end; at++) {
-      const { position, key, settings, operations } = batch.item(at);
+      const item = batch.item(at);
+      const { position, key, settings } = item;
       if (settings.requirement < requirement && requirement > this.#metRequirement) return at;
       // The outcome of an unsent item depends on the results of earlier items with the same key.
       if (this.#open > 0 && this.#isStoppedAt(position)) return at;
@@ -164,25 +227,9 @@ export class OrderedSubmit {
       this.#open++;
       try {
         this.#checkNotStopped(position, key);
-        const deadlineMs = this.#remainingMs(settings.options, elapsedMs, key) ?? defaultDeadlineMs;
-        const owner = this.#submits.submitter(partition);
-        const call = new SubmitCall({
-          owner,
-          partition,
-          givenKey: isKeyHandle(key) ? key : { named: key, partition },
-          isInDoubt: isKeyHandle(key),
-          seen: undefined,
-          deadlineMs,
-          signal: settings.options.signal,
-          span: tracer === undefined ? undefined : new SubmitSpan(tracer, { partition, type: settings.type }),
-          retry: settings.retry,
-          wantsReceipt: this.#list.receipts,
-          accountOperations: operations,
-          sequence,
-          position,
-          resolve: this.#resolve,
-          reject: this.#reject,
-        });
+        const deadlineMs = this.#remainingMs(settings.options, elapsedMs, key) ?? this.#context.defaultDeadlineMs;
+        const owner = this.#submits.submitter(this.#list.partition);
+        const call = this.#callOf(item, { owner, sequence, deadlineMs });
         call.setLocation(batch.location(at));
         owner.submitEncoded(call, settings.commitBefore);
         if (call.isDone) return at + 1;
@@ -193,6 +240,28 @@ export class OrderedSubmit {
       }
     }
     return end;
+  }
+
+  #callOf({ position, key, settings, operations }: BatchItem, { owner, sequence, deadlineMs }: MessageOptions): SubmitCall {
+    const { tracer } = this.#context;
+    const { partition, receipts } = this.#list;
+    return new SubmitCall({
+      owner,
+      partition,
+      givenKey: isKeyHandle(key) ? key : { named: key, partition },
+      isInDoubt: isKeyHandle(key),
+      seen: undefined,
+      deadlineMs,
+      signal: settings.options.signal,
+      span: tracer === undefined ? undefined : new SubmitSpan(tracer, { partition, type: settings.type }),
+      retry: settings.retry,
+      wantsReceipt: receipts,
+      accountOperations: operations,
+      sequence,
+      position,
+      resolve: this.#resolve,
+      reject: this.#reject,
+    });
   }
 
   async #submitAlone(item: LoneItem): Promise<void> {

@@ -210,7 +210,7 @@ describe('account writes', () => {
   });
 
   for (const [messageMs, messages] of [
-    [204, [1_024, 3_072, 4_096, 8]],
+    [204, [1_024, 4_096, 3_072, 8]],
     [205, [...Array(8).fill(1_024), 8]],
   ] as const) {
     test(`a list of 8,200 takes ${messages.length} messages if each is answered in ${messageMs} ms`, async (t) => {

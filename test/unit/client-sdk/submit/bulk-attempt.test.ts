@@ -1,0 +1,220 @@
+// A long list without receipts is first sent as a bulk attempt. Whatever the node answers, the list must end as it does
+// when each item has a call from the start.
+import assert from 'node:assert/strict';
+import { describe, type TestContext, test } from 'node:test';
+import { type AccountTransferStatus, Ledgerline } from '@ledgerline/client';
+import type { IdentifiedResult, WireRefusal, WireResult } from '@ledgerline/client/internal';
+import { BulkAttempt } from '#client-sdk/dist/src/submit/bulk-attempt.js';
+import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { encodeSubmitResponse, type ResultRun } from '../../../../rpc/protocol/submit-codec.ts';
+import { LIMITS } from '../../../support/fake-log.ts';
+import type { FakeCluster, FakeNode } from '../../../support/fake-server.ts';
+import { eachWithCluster } from '../../../support/sdk-world.ts';
+import { until } from '../../../support/until.ts';
+
+const LENGTH = 600;
+const RUN_MAX = 64;
+const BALANCES = [2, 1, 1];
+
+interface Attempt {
+  /** The position of the item in the list, and how often the node has received it before. */
+  readonly item: number;
+  readonly earlier: number;
+  readonly commit: () => WireResult;
+  readonly node: FakeNode;
+}
+
+type Script = (attempt: Attempt) => WireResult | 'lost';
+
+function refused(code: WireRefusal['code'], outcome: WireRefusal['outcome'] = 'none'): WireRefusal {
+  return { kind: 'refused', code, outcome };
+}
+
+/** Commits, but sends no result. */
+function silently({ commit }: Attempt): 'lost' {
+  commit();
+  return 'lost';
+}
+
+function listOf(length: number, first = 0) {
+  return Array.from({ length }, (_, at) => ({ key: String(first + at), from: 'a', to: 'b', amount: 5n }));
+}
+
+/** Like a node, it reports new commits as runs, and after all other results. */
+function runsOf(results: readonly IdentifiedResult[]): ResultRun[] {
+  const runs: { id: number; result: WireResult & { offset: number }; count: number }[] = [];
+  const others: IdentifiedResult[] = [];
+  for (const { id, result } of results) {
+    const last = runs.at(-1);
+    if (result.kind !== 'committed' || result.duplicate) others.push({ id, result });
+    else if (last !== undefined && last.count < RUN_MAX && id === last.id + last.count) last.count++;
+    else runs.push({ id, result, count: 1 });
+  }
+  const encoded = runs.map((run) => ({ ...run, balances: Uint8Array.from(Array(run.count).fill(BALANCES).flat()) }));
+  return [...encoded.slice(0, 1), ...others, ...encoded.slice(1)];
+}
+
+function summary(status: AccountTransferStatus): string {
+  if (status.ok) return `${status.offset}${status.duplicate ? ' duplicate' : ''}`;
+  const { code, outcome, attempts, key } = status.error;
+  return `${code} ${outcome} ${attempts} ${String(key)}`;
+}
+
+describe('a bulk attempt', () => {
+  let cluster: FakeCluster;
+  eachWithCluster((world) => ({ cluster } = world), { nodes: 1 });
+
+  /** Returns a new client with an open stream, and a new log, which lists the items in the order of their commits. */
+  async function prepare(script: Script, defaultDeadlineMs = 10_000): Promise<{ ledger: Ledgerline; log: number[] }> {
+    const node = cluster.node('n1');
+    const ledger = await Ledgerline.connect(cluster.url, { defaultDeadlineMs });
+    node.submitScript = () => undefined;
+    node.responseScript = () => undefined;
+    await ledger.submit({ type: 't', data: '' });
+    const log: number[] = [];
+    const received = new Map<number, number>();
+    node.submitMessages = [];
+    node.submitScript = ({ bytes }) => {
+      const item = Number(Buffer.from(parseEnvelope(bytes, LIMITS).accounts?.keyBytes ?? []));
+      const earlier = received.get(item) ?? 0;
+      received.set(item, earlier + 1);
+      const duplicate = earlier > 0 && log.includes(item);
+      const commit = (): WireResult => ({ kind: 'committed', offset: duplicate ? log.indexOf(item) + 1 : log.push(item), duplicate });
+      return script({ item, earlier, commit, node });
+    };
+    node.responseScript = (results) =>
+      encodeSubmitResponse({ hello: undefined, partition: 1, appliedOffset: 0, leader: 'n1', results: runsOf(results) });
+    return { ledger, log };
+  }
+
+  /** Runs `use` with bulk attempts, and with a signal, which rules them out. Returns the common result. */
+  async function compare(
+    t: TestContext,
+    script: Script,
+    use: (ledger: Ledgerline, signal?: AbortSignal) => Promise<AccountTransferStatus[]>,
+  ) {
+    const sent = t.mock.method(BulkAttempt.prototype, 'encode');
+    const runs = [];
+    for (const signal of [new AbortController().signal, undefined]) {
+      const { ledger, log } = await prepare(script);
+      const results = (await use(ledger, signal)).map(summary);
+      await ledger.close();
+      runs.push({ results, log, messages: cluster.node('n1').submitMessages.splice(0) });
+      assert.equal(sent.mock.callCount() > 0, signal === undefined);
+    }
+    assert.deepEqual(runs[1], runs[0]);
+    return runs[1] as (typeof runs)[number];
+  }
+
+  const sendList = (ledger: Ledgerline, signal?: AbortSignal, deadlineMs?: number) =>
+    ledger.accounts().transferMany(listOf(LENGTH), { receipts: false, signal, deadlineMs });
+
+  const breaksAt =
+    (first: number): Script =>
+    (attempt) => {
+      if (attempt.earlier > 0 || attempt.item < first) return attempt.commit();
+      if (attempt.item === LENGTH - 1) setImmediate(() => attempt.node.breakStreams());
+      return attempt.item < 400 ? silently(attempt) : 'lost';
+    };
+
+  const SCRIPTS: Record<string, [script: Script, item: number, expected: string]> = {
+    'everything commits': [({ commit }) => commit(), 599, '600'],
+    'an item is invalid': [({ item, commit }) => (item === 300 ? refused('INVALID') : commit()), 300, 'INVALID none 1 300'],
+    'the leader is overloaded halfway': [
+      ({ item, earlier, commit }) => (item >= 300 && earlier === 0 ? refused('OVERLOADED') : commit()),
+      599,
+      '600',
+    ],
+    'leadership is lost after the commits': [
+      (attempt) =>
+        attempt.item >= 100 && attempt.earlier === 0 && silently(attempt) ? refused('LEADERSHIP_LOST', 'unknown') : attempt.commit(),
+      100,
+      '101 duplicate',
+    ],
+    'the stream breaks before any result': [breaksAt(0), 399, '400 duplicate'],
+    'the stream breaks after some results': [breaksAt(200), 400, '401'],
+    'the retry of a lost attempt is forbidden': [
+      (attempt) => (attempt.earlier === 0 ? breaksAt(200)(attempt) : refused('FORBIDDEN')),
+      200,
+      'FORBIDDEN unknown 2 200',
+    ],
+  };
+  for (const [name, [script, item, expected]] of Object.entries(SCRIPTS)) {
+    test(`ends like separate calls if ${name}`, async (t) => {
+      const { results, log } = await compare(t, script, sendList);
+      assert.equal(results[item], expected);
+      assert.deepEqual(
+        log,
+        [...new Set(log)].sort((left, right) => left - right),
+      );
+    });
+  }
+
+  const stallsAt200: Script = (attempt) => (attempt.item < 200 || attempt.earlier > 0 ? attempt.commit() : silently(attempt));
+
+  test('leaves its unanswered items in doubt at the deadline, until a later list commits them', async (t) => {
+    const { results } = await compare(t, stallsAt200, async (ledger, signal) => {
+      const refusedAlone = async () => {
+        const { submitScript } = cluster.node('n1');
+        cluster.node('n1').submitScript = () => refused('FORBIDDEN');
+        const statuses = await ledger.accounts().transferMany(listOf(1, 200), { receipts: false });
+        cluster.node('n1').submitScript = submitScript;
+        return statuses;
+      };
+      return [
+        ...(await sendList(ledger, signal, 300)),
+        ...(await refusedAlone()),
+        ...(await sendList(ledger, signal)),
+        ...(await refusedAlone()),
+      ];
+    });
+    assert.deepEqual(
+      [199, 200, LENGTH, LENGTH + 201, 2 * LENGTH + 1].map((at) => results[at]),
+      ['200', 'DEADLINE unknown 1 200', 'FORBIDDEN unknown 1 200', '201 duplicate', 'FORBIDDEN none 1 200'],
+    );
+  });
+
+  test('reports its unanswered items as unknown if the client is closed', async (t) => {
+    const { results } = await compare(t, stallsAt200, async (ledger, signal) => {
+      const statuses = sendList(ledger, signal);
+      await until(() => cluster.node('n1').submitMessages.length > 0, 'the list is sent');
+      await ledger.committedOffset();
+      await ledger.close();
+      return statuses;
+    });
+    assert.deepEqual([results[199], results[200]], ['200', 'CLOSED unknown 1 200']);
+  });
+
+  test('skips an invalid item', async (t) => {
+    const { results } = await compare(
+      t,
+      ({ commit }) => commit(),
+      (ledger, signal) =>
+        ledger.accounts().transferMany(
+          listOf(LENGTH).map((item, at) => (at === 300 ? { ...item, amount: -1n } : item)),
+          { receipts: false, signal },
+        ),
+    );
+    assert.deepEqual([results[299], results[300]?.split(' ', 2), results[301]], ['300', ['INVALID', 'none'], '301']);
+  });
+
+  for (const [protocol, deadlineMs, messages] of [
+    [2, 10_000, [1_024, 4_096, 3_072, 4_096, 4_096]],
+    [3, 10_000, [1_024, 7_168, 8_192]],
+    [3, 9_999, [1_024, 4_096, 3_072, 1_024, 4_096, 3_072]],
+  ] as const) {
+    test(`two lists take messages of ${messages} in protocol version ${protocol}, with a deadline of ${deadlineMs} ms`, async (t) => {
+      cluster.protocol = protocol;
+      const { ledger, log } = await prepare(({ commit }) => commit(), deadlineMs);
+      let now = performance.now();
+      t.mock.method(performance, 'now', () => now);
+      const send = (first: number, length: number) => ledger.accounts().transferMany(listOf(length, first), { receipts: false });
+      for (const first of [0, 8_192]) assert.ok((await send(first, 8_192)).every((one, at) => one.ok && one.offset === first + at + 1));
+      assert.deepEqual([cluster.node('n1').submitMessages.splice(0), log.length], [messages, 2 * 8_192]);
+      now += 1_000;
+      await send(20_000, 1_100);
+      assert.deepEqual(cluster.node('n1').submitMessages, [1_024, 76]);
+      await ledger.close();
+    });
+  }
+});
