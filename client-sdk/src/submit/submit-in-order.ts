@@ -152,7 +152,7 @@ export class OrderedSubmit {
 
   async #submitParts(submitter: Submitter): Promise<void> {
     this.#startedAt = performance.now();
-    this.#isFast = this.#hasLongDeadline && submitter.isFast;
+    this.#isFast = this.#list.length > TRANSACTIONS_MAX && this.#hasLongDeadline && submitter.isFast;
     for (const part of this.#parts) {
       if (part instanceof EncodedBatch) await this.#submitBatch(part, submitter);
       else await this.#submitAlone(part);
@@ -172,6 +172,8 @@ export class OrderedSubmit {
           this.#onSettled = resolve;
         });
       if (next - first >= TRANSACTIONS_MAX) this.#isFast = next - first >= FAST_ITEMS_PER_MS * (performance.now() - sentAt);
+      // A message may also end quickly because it has failed.
+      if (this.#isStoppedAt(batch.item(next - 1).position + 1)) this.#isFast = false;
       if (next - first >= LARGE_ITEMS) submitter.fastUntil = this.#isFast ? performance.now() + FAST_MS : 0;
       for (let at = first; at < next; at++) {
         const { position, settings } = batch.item(at);

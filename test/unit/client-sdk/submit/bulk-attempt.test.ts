@@ -217,4 +217,15 @@ describe('a bulk attempt', () => {
       await ledger.close();
     });
   }
+
+  test('a large message that fails quickly does not let the next list begin large', async (t) => {
+    cluster.protocol = 3;
+    const { ledger } = await prepare(({ item, commit }) => (item >= 1_024 && item < 6_000 ? refused('FORBIDDEN') : commit()));
+    const now = performance.now();
+    t.mock.method(performance, 'now', () => now);
+    await ledger.accounts().transferMany(listOf(6_000), { receipts: false });
+    await ledger.accounts().transferMany(listOf(1_100, 6_000), { receipts: false });
+    assert.deepEqual(cluster.node('n1').submitMessages, [1_024, 4_976, 1_024, 76]);
+    await ledger.close();
+  });
 });
