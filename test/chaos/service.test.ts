@@ -75,7 +75,7 @@ test('the instances take the grants in turn, in every partition, and the check r
     const found = await Promise.all(instanceUrls.map(async (instance) => (await fetch(instance)).json()));
     assert.deepEqual(found, ['books', 'games', 'books'].map(identityOf));
   };
-  const cluster = { tls: true, gateway: true, partitions: 2, faults: [], durationMs: 1_000 };
+  const cluster = { tls: true, gateway: true, partitions: 2, faults: [], durationMs: 5_000 };
   const result = await runChaos({ ...SHORT, ...cluster, service, instances: 3, grants, check, cwd });
   assert.deepEqual([checkOf(result, 'invariant')?.status, failuresOf(result)], ['passed', []]);
 });
