@@ -204,6 +204,8 @@ export interface ScanPart {
   readonly children: readonly TreeChild[];
   readonly isLast: boolean;
   readonly final: boolean;
+  /** The transactions that a report over past counters has read, and its present estimate of all that it needs. */
+  readonly progress?: { readonly done: number; readonly total: number };
 }
 
 /** A read at one offset that spans several event-loop iterations. It holds memory until it ends or is closed. */
