@@ -41,6 +41,14 @@ const PROCESS_LINES = {
     'archive.mustExist is not set: if the volume is not mounted, empty nodes start a new ledger that pays old keys again',
   ],
   'archive-snapshot-uploaded': ['info', 'uploaded a snapshot to the archive'],
+  'archive-pack-uploaded': ['info', 'combined chunks of the archive into a pack'],
+  'archive-balances-uploaded': ['info', 'stored the balances at the end of a day in the archive'],
+  'archive-packing-failed': [
+    'warn',
+    'failed to write a pack or stored balances: will retry, and reads of old history may be slow meanwhile',
+  ],
+  'archive-pack-skipped': ['warn', 'a pack is missing or unusable, so its chunks are read: delete it and all later packs to rebuild them'],
+  'archive-balances-skipped': ['warn', 'stored balances are unusable, so a report reads more of the log: delete the object to rebuild it'],
   'acknowledge-received': [
     'warn',
     'ACKNOWLEDGE: RECEIVED: this cluster acknowledges transactions before they are on disk; a crash or power cut can lose acknowledged transactions',
@@ -160,6 +168,9 @@ export type Log = (event: LogEvent, fields?: LogFields, message?: string) => voi
 export const REPEATED_BY: Partial<Readonly<Record<LogEvent, readonly string[]>>> = {
   'format-not-raised': [],
   'archive-failed': ['partition', 'code'],
+  'archive-packing-failed': ['partition'],
+  'archive-pack-skipped': ['partition'],
+  'archive-balances-skipped': ['partition'],
   'key-rebuild-stalled': ['partition', 'code'],
   'append-dropped': ['partition', 'from'],
   'write-queue-full': ['partition'],

@@ -233,6 +233,8 @@ export class LegCursor {
   at = 0;
   /** The value date, which precedes the legs. */
   effectiveAt: number | undefined;
+  /** The new end of the closed period, once the cursor has passed such a posting. */
+  closedBefore: number | undefined;
   readonly #bytes: Uint8Array;
   readonly #reader: ByteReader;
 
@@ -261,6 +263,7 @@ export class LegCursor {
       else {
         const posting = readPosting(reader);
         if (posting.kind === 'date') this.effectiveAt = posting.time;
+        else if (posting.kind === 'close') this.closedBefore = posting.time;
       }
     }
     return false;

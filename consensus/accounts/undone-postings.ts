@@ -1,5 +1,5 @@
-// The postings that a report over a past time excludes, summed by account. Subtracting them from a view of the table
-// gives the counters of that time (docs/internals/accounts.md).
+// The postings that a report over a past time excludes, summed by account. Subtracting them from a view of the table,
+// or from stored balances, gives the counters of that time (docs/internals/accounts.md).
 
 import { uint32At } from '#model/bytes.js';
 import { PostedColumns } from '#model/posted-columns.js';
@@ -16,16 +16,24 @@ export interface PastBounds {
   readonly effectiveBefore: number;
 }
 
+interface PostedCounters {
+  readonly debits: bigint;
+  readonly credits: bigint;
+}
+
+const NO_POSTINGS: PostedCounters = { debits: 0n, credits: 0n };
 const PENDING_LEGS_MAX = 128;
 
 export class UndonePostings {
   /** The next offset to add. No earlier posting that is excluded is missing from the sums. */
   nextOffset: number;
   #bounds: PastBounds;
-  /** The debits and the credits of each account. What a `number` cannot hold exactly is in `#large`. */
+  /** The debits and the credits of each account, less any stored ones. What a `number` cannot hold is in `#large`. */
   #sums = new Float64Array(0);
   readonly #large = new Map<number, bigint>();
   #isEmpty = true;
+  #hasPassedClose = false;
+  #hasStoredCounters = false;
   /** Pairs of a counter and an amount that are not in the sums yet. Empty between calls of `add`. */
   readonly #pending = new Float64Array(4 * PENDING_LEGS_MAX);
   #pendingLength = 0;
@@ -40,13 +48,19 @@ export class UndonePostings {
     return this.#sums.byteLength + 64 * this.#large.size;
   }
 
+  /** Whether every posting from `nextOffset` on is excluded: it is after `asOf`, or after the close of the period. */
+  get excludesRest(): boolean {
+    return this.#hasPassedClose || this.nextOffset > this.#bounds.asOf;
+  }
+
   /**
    * Continues with other bounds, if they exclude the same postings so far. Empty sums are not reused for another
-   * `asOf`, whose first excluded posting may be far later: the log before it may have been compacted.
+   * `asOf`, whose first excluded posting may be far later: the log before it may have been compacted. With `isExact`,
+   * no sums are.
    */
-  maybeReuseFor(bounds: PastBounds): boolean {
+  maybeReuseFor(bounds: PastBounds, { isExact = false } = {}): boolean {
     const { asOf, effectiveBefore } = this.#bounds;
-    const isBeforeBoth = !this.#isEmpty && this.nextOffset <= Math.min(asOf, bounds.asOf) + 1;
+    const isBeforeBoth = !isExact && !this.#isEmpty && this.nextOffset <= Math.min(asOf, bounds.asOf) + 1;
     const isSame = effectiveBefore === bounds.effectiveBefore && (asOf === bounds.asOf || isBeforeBoth);
     if (isSame) this.#bounds = bounds;
     return isSame;
@@ -56,11 +70,7 @@ export class UndonePostings {
   add({ payload, count, firstOffset, timestamp }: Entry, { lastOffset, accountCount }: { lastOffset: number; accountCount: number }): void {
     if (count === 0 || firstOffset > lastOffset) return;
     assert(firstOffset <= this.nextOffset, 'the sums skip no offset');
-    if (this.#sums.length < 2 * accountCount) {
-      const larger = new Float64Array(2 * Math.ceil(1.1 * accountCount));
-      larger.set(this.#sums);
-      this.#sums = larger;
-    }
+    this.#reserve(accountCount);
     const cursor = new RowCursor(payload);
     const end = Math.min(firstOffset + count, lastOffset + 1);
     for (let skipped = firstOffset; skipped < Math.min(this.nextOffset, end); skipped++) cursor.advance();
@@ -76,9 +86,32 @@ export class UndonePostings {
     this.#addPending();
   }
 
-  /** The counters of an account without the excluded postings. */
-  subtractFrom<Counters extends { readonly debits: bigint; readonly credits: bigint }>(account: number, counters: Counters): Counters {
-    return { ...counters, debits: counters.debits - this.#sumAt(2 * account), credits: counters.credits - this.#sumAt(2 * account + 1) };
+  /**
+   * Makes the stored counters at `nextOffset - 1` take the place of the table's. No entry may be added afterwards, and
+   * `addStored` must follow for each account with postings.
+   */
+  useStoredCounters(accountCount: number): void {
+    assert(this.excludesRest, 'the report includes no posting after the stored counters');
+    this.#reserve(accountCount);
+    this.#hasStoredCounters = true;
+  }
+
+  addStored(account: number, { debits, credits }: PostedCounters): void {
+    this.#addExactly(2 * account, -debits);
+    this.#addExactly(2 * account + 1, -credits);
+  }
+
+  /** The counters of an account without the excluded postings. `counters` are those of the table. */
+  subtractFrom<Counters extends PostedCounters>(account: number, counters: Counters): Counters {
+    const { debits, credits } = this.#hasStoredCounters ? NO_POSTINGS : counters;
+    return { ...counters, debits: debits - this.#sumAt(2 * account), credits: credits - this.#sumAt(2 * account + 1) };
+  }
+
+  #reserve(accountCount: number): void {
+    if (this.#sums.length >= 2 * accountCount) return;
+    const larger = new Float64Array(2 * Math.ceil(1.1 * accountCount));
+    larger.set(this.#sums);
+    this.#sums = larger;
   }
 
   /** Whether the legs of the transaction at `nextOffset` are excluded. */
@@ -96,7 +129,9 @@ export class UndonePostings {
 
   /** Adds the legs of a general row to `#pending` if they are excluded. A very large amount is added at once. */
   #listExcluded(bytes: Uint8Array, effectsAt: number, timestamp: number): void {
-    for (const leg = new LegCursor(bytes, effectsAt); leg.next() && this.#isExcluded(leg.effectiveAt ?? timestamp); ) {
+    const leg = new LegCursor(bytes, effectsAt);
+    while (leg.next()) {
+      if (!this.#isExcluded(leg.effectiveAt ?? timestamp)) continue;
       this.#isEmpty = false;
       const debits = 2 * leg.from;
       const credits = 2 * leg.to + 1;
@@ -106,6 +141,7 @@ export class UndonePostings {
       if (isShort && amount <= Number.MAX_SAFE_INTEGER) this.#push(debits, credits, amount);
       else for (const counter of [debits, credits]) this.#addExactly(counter, leg.posting().amount);
     }
+    if (leg.closedBefore !== undefined && leg.closedBefore >= this.#bounds.effectiveBefore) this.#hasPassedClose = true;
   }
 
   #push(debits: number, credits: number, amount: number): void {
@@ -136,7 +172,7 @@ export class UndonePostings {
   /** A sum that overflows moves to `#large`, so that small amounts fit in its `number` again. */
   #addExactly(counter: number, amount: bigint): void {
     const sum = BigInt(this.#sums[counter] as number) + amount;
-    const fits = sum <= Number.MAX_SAFE_INTEGER;
+    const fits = sum >= Number.MIN_SAFE_INTEGER && sum <= Number.MAX_SAFE_INTEGER;
     this.#sums[counter] = fits ? Number(sum) : 0;
     if (!fits) this.#large.set(counter, (this.#large.get(counter) ?? 0n) + sum);
   }

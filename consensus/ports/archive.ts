@@ -1,5 +1,6 @@
 // The archive of one partition, as the driver uses it: the limit of compaction, and reads of entries that precede the
 // local log. log/archive implements it, and uploads through `PartitionService`.
+import type { ByteString } from '../vocabulary/accounts.ts';
 import type { Entry, LogBase, SnapshotInfo } from '../vocabulary/types.ts';
 
 /** The object store is unreachable, or an object is missing or corrupt. A later attempt may succeed. */
@@ -12,6 +13,27 @@ export class ArchiveUnavailableError extends Error {
     super(message, options);
     this.failureCode = options.failureCode ?? (options.cause instanceof ArchiveUnavailableError ? options.cause.failureCode : 'STORE');
   }
+}
+
+export interface AccountCounters {
+  readonly id: ByteString;
+  readonly debits: bigint;
+  readonly credits: bigint;
+}
+
+/** The counters of all accounts right after the transaction at `offset`. Accounts without postings are omitted. */
+export interface StoredBalances {
+  readonly offset: number;
+  /** The memory that they occupy. */
+  readonly bytes: number;
+  /** Decodes a few hundred accounts at a time. Throws `ArchiveUnavailableError`. */
+  groups(): Iterator<readonly AccountCounters[]>;
+}
+
+export interface ArchivedSnapshot {
+  readonly info: SnapshotInfo;
+  /** Streams the file. Rejects with `ArchiveUnavailableError`, at the latest instead of ending, if it is corrupt. */
+  bytes(): AsyncIterable<Uint8Array>;
 }
 
 /** Verified reads of archived entries. A method may take seconds, and rejects only with `ArchiveUnavailableError`. */
@@ -28,6 +50,12 @@ export interface ArchivedHistory {
   indexOfOffset(offset: number): Promise<number>;
   /** The first entry up to the index `to` whose timestamp is `time` or later, if there is one. */
   firstEntryAt(options: { readonly time: number; readonly to: number }): Promise<Entry | undefined>;
+  /** The batch that holds the transaction at `offset`, if it is next to one that was just read. Makes no request. */
+  recentBatchAt?(offset: number): Entry | undefined;
+  /** The earliest usable balances with an offset in this inclusive range, unless the range is too short to need them. */
+  firstBalancesIn?(offsets: { readonly from: number; readonly to: number }): Promise<StoredBalances | undefined>;
+  /** The newest snapshot of the cluster's archive up to this index whose description is readable. */
+  newestSnapshotUpTo?(index: number): Promise<ArchivedSnapshot | undefined>;
 }
 
 /** `UNRESTORABLE`: uploads continue, but part of the history cannot be restored. The others: why archiving fails. */

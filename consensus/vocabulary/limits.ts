@@ -499,6 +499,8 @@ export const ACCOUNT_SCAN_PART_ITEMS = 512;
 /** Maximum open scans per partition, and their maximum memory. Each open view also adds work to every transfer. */
 export const ACCOUNT_SCANS_MAX = 16;
 export const ACCOUNT_SCANS_BYTES_MAX = 256 * MiB;
+/** Maximum reports over past counters that read the log of a partition at once. Each can do so for a minute or more. */
+export const PAST_REPORTS_MAX = 8;
 /** Interval between checks of the memory of open scans. */
 export const ACCOUNT_SCAN_CHECK_MS = 250;
 /** A scan that has been idle this long is aborted first when the limit on open scans or their memory is reached. */

@@ -1,5 +1,8 @@
 // The errors that the formats of an archive share, and the conversion of lower-level errors to `ArchiveError`.
 
+import { ArchiveUnavailableError } from '../../consensus/ports/archive.ts';
+import { AssertionError } from '../../consensus/vocabulary/assert.ts';
+import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { LogError } from '../format/errors.ts';
 import { ArchiveError } from './archive-types.ts';
 import { ColdObjectError, StoreError } from './stores/object-store.ts';
@@ -32,6 +35,13 @@ export function asArchiveError(error: unknown): unknown {
   const [, what = error.message, next = 'Check that the store is reachable, and that the archive settings and credentials are correct'] =
     /^(.+)\. ([A-Z].+)$/s.exec(error.message) ?? [];
   return new ArchiveError('STORE', { what, next: `${next}.`, cause: error });
+}
+
+/** Converts the error of a read for the driver. A failed assertion is returned unchanged. */
+export function unavailableError(error: unknown): unknown {
+  if (error instanceof AssertionError || error instanceof ArchiveUnavailableError) return error;
+  if (!(error instanceof ArchiveError)) return new ArchiveUnavailableError(messageOf(error), { cause: error });
+  return new ArchiveUnavailableError(`${error.message.replace(/\.$/, '')}. ${error.next}`, { cause: error, failureCode: error.code });
 }
 
 /** Whether a read failed because the object is in cold storage. The code is `STORE`, but a retry cannot succeed. */

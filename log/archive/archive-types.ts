@@ -1,4 +1,4 @@
-// The interface of an open archive: its identity, chunks and snapshots. FORMAT.md in this folder specifies the objects.
+// The interface of an open archive: its identity and its objects. FORMAT.md in this folder specifies them.
 
 import type { ArchiveFailureCode } from '../../consensus/ports/archive.ts';
 import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
@@ -56,9 +56,34 @@ export interface Chunk extends ChunkHead {
   readonly bytes: number;
 }
 
+/** Where an object belongs. `url` is used only in errors. */
+export interface ObjectLocation {
+  readonly cluster: string;
+  readonly partition: number;
+  readonly number: number;
+  readonly url: string;
+}
+
+/** The packs, or the stored balances, of one partition. Each object consists of parts that are read separately. */
+export interface DerivedObjects {
+  locate(number: number): ObjectLocation;
+  /** The numbers up to `numberMax`, highest first. It lists directories only as far as it is iterated. */
+  numbers(numberMax?: number): AsyncIterable<number>;
+  /** Uploads an object, unless it exists. */
+  create(number: number, parts: readonly Uint8Array[]): Promise<{ readonly isCreated: boolean; readonly bytes: number }>;
+  /**
+   * Reads one part with one request. `sizes` are those of all parts up to and including it. Returns `undefined` if the
+   * object does not exist.
+   */
+  part(number: number, sizes: readonly number[]): Promise<Uint8Array | undefined>;
+}
+
 /** One partition of an archive. Every method rejects with `ArchiveError`, and caches nothing. */
 export interface ArchivedPartition {
   readonly partition: number;
+  readonly packs: DerivedObjects;
+  /** By the last offset that they include. */
+  readonly balances: DerivedObjects;
   /** The highest chunk number up to `numberMax`, or 0. It takes a few listings, and skips missing chunks. */
   lastChunkNumber(numberMax?: number): Promise<number>;
   /** The numbers in this inclusive range that have no object, according to listings. */

@@ -19,7 +19,7 @@ import {
 import { encodeWrite, WRITE_HEADER_BYTES, writeBytes } from '../format/write-unit.ts';
 import { walkSegment } from '../inspect/segment-walk.ts';
 import { decodeIn, objectDamaged, objectTooNew } from './archive-errors.ts';
-import { ArchiveError, type Chunk, type ChunkHead } from './archive-types.ts';
+import { ArchiveError, type Chunk, type ChunkHead, type ObjectLocation } from './archive-types.ts';
 import { STEP_BYTES } from './objects.ts';
 
 /** A reader holds a whole chunk in memory. Writers aim at 4 MiB, and one entry can add 8 MiB. */
@@ -35,16 +35,8 @@ const VERSION = 1;
 /** The event loop is also yielded after this many entries, because small entries cost more per byte. */
 const STEP_ENTRIES = 256;
 
-/** Where a chunk belongs. `url` is used only in errors. */
-export interface ChunkLocation {
-  readonly cluster: string;
-  readonly partition: number;
-  readonly number: number;
-  readonly url: string;
-}
-
 /** Throws `DAMAGED` unless the entries form a chain and match their digests. */
-export async function encodeChunk(entries: readonly Entry[], location: ChunkLocation): Promise<Uint8Array> {
+export async function encodeChunk(entries: readonly Entry[], location: ObjectLocation): Promise<Uint8Array> {
   const first = defined(entries[0], 'the first entry of a chunk');
   const writes = splitIntoWrites(entries);
   const segmentBytes = writes.reduce((sum, write) => sum + writeBytes(write), SEGMENT_HEADER_BYTES);
@@ -82,7 +74,7 @@ export async function encodeChunk(entries: readonly Entry[], location: ChunkLoca
   return bytes;
 }
 
-function ownerOf({ cluster, partition, number }: ChunkLocation): { incarnation: string; partition: number; sequence: number } {
+function ownerOf({ cluster, partition, number }: ObjectLocation): { incarnation: string; partition: number; sequence: number } {
   return { incarnation: cluster.slice(0, 2 * INCARNATION_BYTES), partition, sequence: number };
 }
 
@@ -117,7 +109,7 @@ function checkChain(entries: readonly Entry[], start: LogEnd, url: string): LogE
 }
 
 /** Decodes the first `CHUNK_HEAD_BYTES` bytes of a chunk. Throws `DAMAGED`, `VERSION`. */
-export function decodeChunkHead(bytes: Uint8Array, location: ChunkLocation): ChunkHead {
+export function decodeChunkHead(bytes: Uint8Array, location: ObjectLocation): ChunkHead {
   const { url, number } = location;
   if (bytes.length < CHUNK_HEAD_BYTES) throw objectDamaged(url, 'it is truncated');
   const header = decodeIn(url, () => decodeSegmentHeader(bytes.subarray(0, SEGMENT_HEADER_BYTES), url));
@@ -136,7 +128,7 @@ export function decodeChunkHead(bytes: Uint8Array, location: ChunkLocation): Chu
 }
 
 /** Verifies every byte. The payloads share memory with `bytes`. Throws `DAMAGED`, `VERSION`. */
-export async function decodeChunk(bytes: Uint8Array, location: ChunkLocation): Promise<Omit<Chunk, 'bytes'>> {
+export async function decodeChunk(bytes: Uint8Array, location: ObjectLocation): Promise<Omit<Chunk, 'bytes'>> {
   const { url } = location;
   const head = decodeChunkHead(bytes, location);
   const seed = segmentSeed(ownerOf(location));
@@ -174,7 +166,7 @@ export async function decodeChunk(bytes: Uint8Array, location: ChunkLocation): P
 }
 
 /** Returns the chain digest of the last entry. */
-function decodeTrailer(trailer: Uint8Array, { url, cluster, seed }: ChunkLocation & { readonly seed: number }): Uint8Array {
+function decodeTrailer(trailer: Uint8Array, { url, cluster, seed }: ObjectLocation & { readonly seed: number }): Uint8Array {
   const view = viewOf(trailer);
   const isValid = equalBytes(trailer.subarray(0, 8), TRAILER_MAGIC) && view.getUint32(8, true) === checksum(trailer.subarray(12), seed);
   if (!isValid) throw objectDamaged(url, 'it does not end with a valid trailer');

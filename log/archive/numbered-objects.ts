@@ -1,4 +1,4 @@
-// The names of chunks, snapshots and goals, and their listings. The directories are prefixes of the zero-padded number,
+// The names of the objects of a partition, and their listings. The directories are prefixes of the zero-padded number,
 // which keeps every listing short. Names that do not follow the scheme are ignored. See FORMAT.md ("Layout").
 
 import { assert } from '../../consensus/vocabulary/assert.ts';
@@ -25,6 +25,9 @@ export const SNAPSHOTS: Numbering = {
 };
 /** The number of a goal is an offset. */
 export const GOALS: Numbering = { ...SNAPSHOTS, directory: 'goals', suffix: '.goal' };
+export const PACKS: Numbering = { directory: 'packs', suffix: '.pack', digits: 8, levels: [5], numberMax: 10 ** 8 - 1 };
+/** The number of stored balances is an offset. There is at most one object a day, so they share one directory. */
+export const BALANCES: Numbering = { ...SNAPSHOTS, directory: 'balances', suffix: '.balances', levels: [] };
 
 const DIGITS = /^[0-9]+$/;
 

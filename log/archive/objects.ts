@@ -1,4 +1,4 @@
-// Reads and writes the plaintext of chunks and snapshots, whether or not the archive is encrypted. It converts the
+// Reads and writes the plaintext of an archive's objects, whether or not the archive is encrypted. It converts the
 // errors of the store to `ArchiveError`, and does not interpret the plaintext.
 
 import { setImmediate } from 'node:timers/promises';
@@ -68,6 +68,26 @@ export class ArchiveObjects {
     return { plain, bytes: stored.length };
   }
 
+  /** Like `create`, for an object whose parts are encrypted separately, so that each can be read alone. */
+  async createParts(name: string, parts: readonly Uint8Array[]): Promise<{ readonly isCreated: boolean; readonly bytes: number }> {
+    const stored: Uint8Array[] = [];
+    for (const [part, plain] of parts.entries()) stored.push(await this.#storedBytes(name, plain, part));
+    const content = Buffer.concat(stored);
+    return { isCreated: (await fromStore(this.#store.create(name, content))) === 'created', bytes: content.length };
+  }
+
+  /** See `DerivedObjects.part`. */
+  async getPart(name: string, sizes: readonly number[]): Promise<Uint8Array | undefined> {
+    const object = this.#encrypted(name, sizes.length - 1);
+    const storedSizes = object === undefined ? [...sizes] : sizes.map(encryptedBytes);
+    const bytes = storedSizes.pop() ?? 0;
+    const position = storedSizes.reduce((sum, size) => sum + size, 0);
+    const stored = await fromStore(this.#store.get(name, bytes, position));
+    if (stored === undefined) return undefined;
+    if (stored.length < bytes) throw objectDamaged(this.urlOf(name), 'it is truncated');
+    return object === undefined ? withoutBuffer(stored) : await collect(decrypt([stored], object), bytes);
+  }
+
   /** Streams an object that must exist. */
   async *stream(name: string): AsyncGenerator<Uint8Array, void, undefined> {
     const object = this.#encrypted(name);
@@ -80,13 +100,15 @@ export class ArchiveObjects {
     }
   }
 
-  async #storedBytes(name: string, plain: Uint8Array): Promise<Uint8Array> {
-    const object = this.#encrypted(name);
+  async #storedBytes(name: string, plain: Uint8Array, part?: number): Promise<Uint8Array> {
+    const object = this.#encrypted(name, part);
     return object === undefined ? plain : await collect(encrypt([plain], object), encryptedBytes(plain.length));
   }
 
-  #encrypted(name: string): EncryptedObject | undefined {
-    return this.#key === undefined ? undefined : { key: this.#key, cluster: this.cluster, name, url: this.urlOf(name) };
+  #encrypted(name: string, part?: number): EncryptedObject | undefined {
+    return (
+      this.#key && { key: this.#key, cluster: this.cluster, name: part === undefined ? name : `${name}#${part}`, url: this.urlOf(name) }
+    );
   }
 }
 

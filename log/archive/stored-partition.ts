@@ -1,24 +1,29 @@
-// The chunks and snapshots of one partition in a store. It combines their names and formats, and caches nothing.
+// The objects of one partition in a store. It combines their names and formats, and caches nothing.
 
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import type { Entry, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { isSameSnapshot } from '../snapshots/snapshot-format.ts';
 import { objectDamaged } from './archive-errors.ts';
-import { type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead } from './archive-types.ts';
+import { type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead, type DerivedObjects } from './archive-types.ts';
 import { ByteReader } from './byte-reader.ts';
 import { CHUNK_BYTES_MAX, CHUNK_HEAD_BYTES, decodeChunk, decodeChunkHead, encodeChunk } from './chunk-format.ts';
-import { CHUNKS, GOALS, listNumbers, type Numbering, objectName, SNAPSHOTS } from './numbered-objects.ts';
+import { derivedObjectsOf } from './derived-objects.ts';
+import { BALANCES, CHUNKS, GOALS, listNumbers, type Numbering, objectName, PACKS, SNAPSHOTS } from './numbered-objects.ts';
 import type { ArchiveObjects } from './objects.ts';
 import { DESCRIPTION_BYTES, decodeDescription, encodeDescription, verifiedSnapshotFile } from './snapshot-object.ts';
 import type { StreamedContent } from './stores/object-store.ts';
 
 export class StoredPartition implements ArchivedPartition {
   readonly partition: number;
+  readonly packs: DerivedObjects;
+  readonly balances: DerivedObjects;
   readonly #objects: ArchiveObjects;
 
   constructor(objects: ArchiveObjects, partition: number) {
     this.#objects = objects;
     this.partition = partition;
+    this.packs = derivedObjectsOf(objects, PACKS, partition);
+    this.balances = derivedObjectsOf(objects, BALANCES, partition);
   }
 
   async lastChunkNumber(numberMax = CHUNKS.numberMax): Promise<number> {

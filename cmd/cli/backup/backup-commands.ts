@@ -54,11 +54,12 @@ export type BackupSaveArguments = ArgumentsOf<typeof SAVE>;
 
 export const VERIFY = command(
   'verify <dir>',
-  'Check every byte of a backup or an archive, then test it by restoring it into a scratch directory; exit 6 if anything differs',
+  'Check every transaction of a backup or an archive, then test it by restoring it into a scratch directory; exit 6 if anything differs',
   {
     dir: GENERATION,
     output: OUTPUT,
     scratch: text('Directory with free space for twice the backup (default: the system temporary directory)'),
+    'all-chunks': toggle('In an archive, also read the chunks whose entries are in packs, instead of only listing them'),
     ...ARCHIVE,
   },
 ).example('$0 backup verify /backup/ledger', 'prints "sound" if it is valid, or the location of any corruption');

@@ -1,4 +1,4 @@
-// `ledgerline backup verify`: checks every file of a backup or every object of an archive, and then tests the restore
+// `ledgerline backup verify`: checks every file of a backup or the objects of an archive, and then tests the restore
 // of its newest state (trial-restore.ts). The source is not modified.
 import type { Archive } from '../../../log/archive/archive-types.ts';
 import { checkPartition, type PartitionCheck } from '../../../log/archive/restore/archive-check.ts';
@@ -42,7 +42,7 @@ export async function runBackupVerify(args: ArgumentsOf<typeof VERIFY>, context:
   const location = locationToRead(args);
   if (location.kind === 'backup') return conclude(await checkBackup(await openBackup(location.directory), output), output);
   return withArchive(accessOf(location.url, args), { ...context, render: output.render }, async (archive) =>
-    conclude(await checkArchive(archive, output), output),
+    conclude(await checkArchive(archive, output, args.allChunks === true), output),
   );
 }
 
@@ -63,7 +63,7 @@ async function conclude(check: SourceCheck, output: OutputContext & { readonly p
   return isSound(verdicts) ? EXIT.ok : EXIT.damage;
 }
 
-async function checkArchive(archive: Archive, output: OutputContext): Promise<SourceCheck> {
+async function checkArchive(archive: Archive, output: OutputContext, readsAllChunks: boolean): Promise<SourceCheck> {
   const { cluster, partitions, earlier } = archive.identity;
   const onNote = (text: string): void => output.render.note(text);
   // A verification can take hours, and a save that starts meanwhile must not fail it.
@@ -74,10 +74,20 @@ async function checkArchive(archive: Archive, output: OutputContext): Promise<So
     { label: 'checking', total: partitions, unit: 'partitions', done: () => checks.length },
     async (onProgress) => {
       for (let partition = 1; partition <= partitions; partition++)
-        checks.push(await checkPartition(archive, partition, onProgress, { goals }));
+        checks.push(await checkPartition(archive, partition, onProgress, { goals, readsAllChunks }));
     },
   );
-  const checked = checks.map(({ partition, chunks, snapshots, bytes }) => ({ partition, chunks, snapshots, bytes }));
+  const checked = checks.map(({ partition, chunks, chunksRead, packs, balances, snapshots, bytes }) => ({
+    partition,
+    chunks,
+    chunksRead,
+    packs,
+    balances,
+    snapshots,
+    bytes,
+  }));
+  const warnings = checks.flatMap((check) => check.warnings);
+  for (const warning of warnings) onNote(`WARNING: ${warning}`);
   const findings = checks
     .flatMap((check) => check.findings)
     .map(({ object, what }) => ({ file: object, position: null, index: null, what }));
@@ -86,19 +96,21 @@ async function checkArchive(archive: Archive, output: OutputContext): Promise<So
   return {
     findings,
     damage: findings.map(({ what }) => what),
-    json: { cluster, archive: archive.url, checked, gaps, earlierArchives: earlier.map(({ url }) => url) },
-    lines: [
-      ...checked.map(
-        ({ partition, chunks, snapshots, bytes }) =>
-          `partition ${partition}: checked ${chunks} chunks and ${snapshots} snapshots, ${bytesAmount(bytes)}`,
-      ),
-      ...earlier.map(({ url }) => `not checked: the earlier history in ${url}`),
-    ],
+    json: { cluster, archive: archive.url, checked, warnings, gaps, earlierArchives: earlier.map(({ url }) => url) },
+    lines: [...checks.flatMap(checkedLines), ...earlier.map(({ url }) => `not checked: the earlier history in ${url}`)],
     planTrial: async () => ({
       plan: await archivePlan(archive, archiveTargetsOf({}, partitions), { damaged: new Set(), onNote, goals }),
       bytes: checks.reduce((sum, { restoreBytes }) => sum + restoreBytes, 0),
     }),
   };
+}
+
+function checkedLines({ partition, chunks, chunksRead, packs, balances, snapshots, bytes }: PartitionCheck): string[] {
+  const derived = packs + balances === 0 ? '' : `, with ${packs} packs and ${balances} stored balances`;
+  const lines = [`partition ${partition}: checked ${chunksRead} chunks and ${snapshots} snapshots${derived}, ${bytesAmount(bytes)}`];
+  if (chunksRead < chunks)
+    lines.push(`  read packs instead of ${chunks - chunksRead} chunks, which were only listed: --all-chunks reads both`);
+  return lines;
 }
 
 async function checkBackup(source: BackupSource, output: OutputContext): Promise<SourceCheck> {

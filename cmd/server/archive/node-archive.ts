@@ -1,5 +1,5 @@
-// Connects the partitions of a node to the archive: an archiver and a history for each, over one cache. serve.ts loads
-// this module only if the node has an archive, or earlier history in one.
+// Connects the partitions of a node to the archive: an archiver, a packer and a history for each, over one cache.
+// serve.ts loads this module only if the node has an archive, or earlier history in one.
 import type { PartitionArchive } from '../../../consensus/ports/archive.ts';
 import type { PeerRequests } from '../../../consensus/ports/peer-requests.ts';
 import type { NodeService, PartitionService } from '../../../consensus/ports/service.ts';
@@ -8,6 +8,9 @@ import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { SEGMENT_BYTES } from '../../../consensus/vocabulary/limits.ts';
 import type { Genesis, NodeId } from '../../../consensus/vocabulary/types.ts';
 import { compactionOf, KnownArchives } from '../../../log/archive/known-archives.ts';
+import type { PackerEvent } from '../../../log/archive/pack/pack-job.ts';
+import { PackPacer } from '../../../log/archive/pack/pack-pacer.ts';
+import { Packer } from '../../../log/archive/pack/packer.ts';
 import { ArchiveHistory } from '../../../log/archive/read/archive-history.ts';
 import { ChunkCache } from '../../../log/archive/read/chunk-cache.ts';
 import type { ArchiverEvent } from '../../../log/archive/write/archiver-parts.ts';
@@ -23,6 +26,8 @@ import { ArchiveConnections, type WriterContext } from './archive-connections.ts
 /** The timeout of the last upload at shutdown. */
 const FLUSH_MS = 3_000;
 
+type EventKind = (ArchiverEvent | PackerEvent)['kind'] | 'earlier-missing' | 'pack-skipped' | 'balances-skipped';
+
 export interface NodeArchiveOptions {
   readonly config: {
     readonly node: { readonly id: NodeId; readonly data: string };
@@ -35,7 +40,7 @@ export interface NodeArchiveOptions {
   readonly peerRequests: Pick<PeerRequests, 'logEnd'>;
   readonly timers: Timers;
   readonly env: NodeJS.ProcessEnv;
-  readonly log: (event: `archive-${ArchiverEvent['kind'] | 'earlier-missing'}`, fields: Readonly<Record<string, unknown>>) => void;
+  readonly log: (event: `archive-${EventKind}`, fields: Readonly<Record<string, unknown>>) => void;
 }
 
 /** Makes no request before `start` or the first read. */
@@ -46,6 +51,8 @@ export class NodeArchive {
   /** `undefined` without an `archive` section. */
   readonly #known: KnownArchives | undefined;
   readonly #archivers = new Map<number, PartitionArchiver>();
+  readonly #packers = new Map<number, Packer>();
+  readonly #pacer: PackPacer;
   /** Without an `archive` section, these take the place of the archivers. */
   readonly #sourceAudits = new Map<number, SourceAudit>();
   #node: NodeService | undefined;
@@ -74,6 +81,7 @@ export class NodeArchive {
       env,
     });
     this.#cache = new ChunkCache({ bytesMax: config.archive?.cacheBytes ?? ARCHIVE_CACHE_BYTES });
+    this.#pacer = new PackPacer(timers);
   }
 
   /** See `NodeOptions.archiveOf`. */
@@ -89,6 +97,7 @@ export class NodeArchive {
       recordedStart: (url) => this.#known?.partition(partition).start(url),
       lostThrough: config.history?.lostThrough[partition],
       openEarlier: (earlier) => this.#connections.openEarlier(earlier),
+      onSkipped: (kind, { message }) => this.#options.log(`archive-${kind}-skipped`, { partition, why: message }),
     });
     if (own !== undefined) return { history, progress: this.#createArchiver(partition, own, history) };
     const audit = this.#createSourceAudit(partition, history);
@@ -99,12 +108,14 @@ export class NodeArchive {
     this.#node = node;
     const serviceOf = (partition: number): PartitionService => defined(node.partition(partition), 'a partition of the node');
     for (const [partition, archiver] of this.#archivers) archiver.start(serviceOf(partition));
+    for (const [partition, packer] of this.#packers) packer.start(serviceOf(partition));
     for (const [partition, audit] of this.#sourceAudits) audit.start(() => serviceOf(partition).logBase());
   }
 
   /** Uploads what is not archived yet, for a bounded time, and then closes the stores. The node must still be open. */
   async close(): Promise<void> {
     for (const audit of this.#sourceAudits.values()) audit.close();
+    for (const packer of this.#packers.values()) packer.close();
     const archivers = [...this.#archivers.values()];
     await Promise.all(archivers.map((archiver) => archiver.flush(FLUSH_MS)));
     await Promise.all(archivers.map((archiver) => archiver.close()));
@@ -132,15 +143,19 @@ export class NodeArchive {
     const { config, timers, peerRequests } = this.#options;
     const known = defined(this.#known, 'the record of a node with an archive');
     const directory = `${config.node.data}/${partitionName(partition)}`;
-    const archiver = new PartitionArchiver({
+    const shared = {
       partition,
-      url: own.settings.url,
       timers,
       history,
-      record: known.partition(partition),
       lostThrough: config.history?.lostThrough[partition],
-      segmentBytes: config.segmentBytes ?? SEGMENT_BYTES,
       open: () => this.#connections.openWritable(own, this.#writerContext(known)),
+      observe: (event: ArchiverEvent | PackerEvent) => this.#log(event, { partition, url: own.settings.url }),
+    };
+    const archiver = new PartitionArchiver({
+      ...shared,
+      url: own.settings.url,
+      record: known.partition(partition),
+      segmentBytes: config.segmentBytes ?? SEGMENT_BYTES,
       clusterFormat: () => this.#options.directory.format,
       openSnapshot: (info) => openSnapshotFile(nodeDisk(), directory, info),
       peers: {
@@ -149,9 +164,9 @@ export class NodeArchive {
         leader: () => this.#node?.partition(partition)?.status().leader,
         ask: (node) => peerRequests.logEnd(node, partition),
       },
-      observe: (event) => this.#log(event, { partition, url: own.settings.url }),
     });
     this.#archivers.set(partition, archiver);
+    this.#packers.set(partition, new Packer({ ...shared, archiver, pacer: this.#pacer }));
     return archiver;
   }
 
@@ -183,7 +198,7 @@ export class NodeArchive {
     return genesis.members.some(({ id }) => id !== config.node.id && (members.length === 0 || members.includes(id)));
   }
 
-  #log(event: ArchiverEvent, where: { readonly partition: number; readonly url: string }): void {
+  #log(event: ArchiverEvent | PackerEvent, where: { readonly partition: number; readonly url: string }): void {
     const { log } = this.#options;
     if (event.kind === 'failed') {
       const { code, message, next } = event.error;

@@ -4,7 +4,6 @@
 import type { AccountBook } from '../../accounts/account-book.ts';
 import { Grant } from '../../accounts/grant.ts';
 import { forbidden, noGrant } from '../../accounts/grant-checks.ts';
-import type { UndonePostings } from '../../accounts/undone-postings.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type { AccountAnswer, AccountQuery, AccountScan, AccountScanQuery, HistoryQuery, PastQuery } from '../../ports/account-reads.ts';
 import { ArchiveUnavailableError } from '../../ports/archive.ts';
@@ -13,7 +12,7 @@ import type { AccountReadOptions, PartitionService, ReleaseBudget } from '../../
 import { allSnapshots } from '../../ports/snapshot-store.ts';
 import type { Cancel } from '../../ports/timers.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
-import { ACCOUNT_HISTORY_CALL_MS } from '../../vocabulary/limits.ts';
+import { ACCOUNT_HISTORY_CALL_MS, PAST_REPORTS_MAX } from '../../vocabulary/limits.ts';
 import type { Refusal } from '../../vocabulary/types.ts';
 import type { PartitionContext, RunningReplica } from '../background/context.ts';
 import { Deadline } from '../background/deadline.ts';
@@ -28,7 +27,7 @@ import { HoldPlacements } from './hold-placements.ts';
 import { HistoryError } from './leg-chain.ts';
 import type { AppliedLog } from './offset-at-time.ts';
 import { OpenScans, type Steps } from './open-scans.ts';
-import { PastSteps } from './past-steps.ts';
+import { type PastParts, PastSteps, type PastSums } from './past-steps.ts';
 import { ReadPacer } from './read-pacer.ts';
 import { ScanSteps, stateOf } from './scan-steps.ts';
 import { GrantedLog } from './scoped-log.ts';
@@ -53,6 +52,10 @@ const OVERLOADED: Refusal = { kind: 'refused', code: 'OVERLOADED', outcome: 'non
 const RESTORING: Refusal = { ...OVERLOADED, detail: 'the node is restoring a snapshot' };
 const GRANT_CHANGED: Refusal = { ...OVERLOADED, detail: "the caller's grant changed during the read" };
 const REPLAYING: Refusal = { ...OVERLOADED, detail: 'the node is replaying its log' };
+const TOO_MANY_REPORTS: Refusal = {
+  ...OVERLOADED,
+  detail: `the node is already reading the log for ${PAST_REPORTS_MAX} reports over past balances in this partition`,
+};
 const UNREADABLE: Refusal = { ...OVERLOADED, detail: 'the node currently cannot read part of the log' };
 
 /** The SDK combines single reads into a `get` of up to this many ids, which must not wait behind long reads. */
@@ -80,7 +83,9 @@ export class AccountReads {
   readonly #datedStatements = new DatedStatements();
   readonly #placements = new HoldPlacements();
   readonly #grantIndex: GrantIndex;
-  #kept: { readonly undone: UndonePostings; readonly cancel: Cancel } | undefined;
+  #kept: { readonly sums: PastSums; readonly cancel: Cancel } | undefined;
+  /** The number of reports over past counters that are reading the log. */
+  #summingReports = 0;
 
   constructor(context: PartitionContext, replica: ReadReplica, service: PartitionService) {
     this.#context = context;
@@ -121,7 +126,7 @@ export class AccountReads {
     const book = ledger.accounts;
     const steps =
       query.kind === 'past'
-        ? await this.#pastSteps(query, book, grant).catch((error: unknown) => this.#refusalOf(error, query.kind))
+        ? await this.#admitReport(query, book, grant)
         : new ScanSteps(query, book, () => ledger.appliedOffset, { grant });
     if ('kind' in steps) return steps;
     return this.#scans.open(steps, () => {
@@ -180,11 +185,30 @@ export class AccountReads {
     this.#keep(undefined);
   }
 
+  /** A report counts toward the limit from before its first request to the archive. */
+  async #admitReport(query: PastQuery, book: AccountBook, grant: Grant | undefined): Promise<Steps | Refusal> {
+    if (this.#summingReports >= PAST_REPORTS_MAX) return TOO_MANY_REPORTS;
+    this.#summingReports++;
+    let isCounted = true;
+    const release = (): void => {
+      if (isCounted) this.#summingReports--;
+      isCounted = false;
+    };
+    try {
+      const steps = await this.#pastSteps(query, { book, grant, onSummed: release });
+      if ('kind' in steps) release();
+      return steps;
+    } catch (error) {
+      release();
+      return this.#refusalOf(error, query.kind);
+    }
+  }
+
   async #pastSteps(
     { asOf, effectiveBefore = Number.POSITIVE_INFINITY, report }: PastQuery,
-    book: AccountBook,
-    grant: Grant | undefined,
+    parts: Pick<PastParts, 'book' | 'grant' | 'onSummed'>,
   ): Promise<Steps | Refusal> {
+    const { book } = parts;
     const appliedLog = (): AppliedLog => this.#appliedLog({ ms: ARCHIVE_REQUEST_MS });
     // With `asOf`, the result ignores what commits from now on, so a later close does not make it final.
     const wasClosed = effectiveBefore <= book.closedBefore;
@@ -192,10 +216,13 @@ export class AccountReads {
     if ('kind' in resolved) return resolved;
     const bounds = { asOf: asOf === undefined ? Number.POSITIVE_INFINITY : resolved.offset, effectiveBefore };
     const isFinal = (): boolean => resolved.isFinal || (asOf === undefined ? effectiveBefore <= book.closedBefore : wasClosed);
-    const earlier = this.#kept?.undone.maybeReuseFor(bounds) ? this.#kept.undone : undefined;
+    const kept = this.#kept?.sums;
+    // Stored balances were chosen for one `asOf`.
+    const earlier = kept?.undone.maybeReuseFor(bounds, { isExact: kept.stored !== undefined }) ? kept : undefined;
     if (earlier !== undefined) this.#keep(undefined);
-    const keep = (undone: UndonePostings): void => this.#keep(undone);
-    const steps = new PastSteps(report, bounds, { book, grant, pacer: this.#pacer, appliedLog, isFinal, earlier, keep });
+    const keep = (sums: PastSums): void => this.#keep(sums);
+    const now = (): number => this.#context.timers.monotonic();
+    const steps = new PastSteps(report, bounds, { ...parts, pacer: this.#pacer, appliedLog, now, isFinal, earlier, keep });
     return {
       get memoryBytes() {
         return steps.memoryBytes;
@@ -208,11 +235,11 @@ export class AccountReads {
     };
   }
 
-  #keep(undone: UndonePostings | undefined): void {
+  #keep(sums: PastSums | undefined): void {
     this.#kept?.cancel();
     this.#kept = undefined;
-    if (undone === undefined || this.#unavailability() !== undefined) return;
-    this.#kept = { undone, cancel: this.#context.timers.after(UNDONE_KEPT_MS, () => this.#keep(undefined)) };
+    if (sums === undefined || this.#unavailability() !== undefined) return;
+    this.#kept = { sums, cancel: this.#context.timers.after(UNDONE_KEPT_MS, () => this.#keep(undefined)) };
   }
 
   async #catchUp(kind: Kind, timeoutMs: number): Promise<Refusal | undefined> {

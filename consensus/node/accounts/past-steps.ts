@@ -1,35 +1,53 @@
-// A listing, totals or a tree over past counters. It first sums the postings to undo from the log, step by step, and
-// then runs the ordinary scan over a view without them.
+// A listing, totals or a tree over past counters. It first sums the postings to undo from the log, step by step, up
+// to the next stored balances or else to the present. It then runs the ordinary scan over a view without them.
 import type { AccountBook } from '../../accounts/account-book.ts';
 import type { Grant } from '../../accounts/grant.ts';
 import { FUTURE_DATE_MS_MAX } from '../../accounts/rules.ts';
 import type { TableView } from '../../accounts/table-view.ts';
 import { type PastBounds, UndonePostings } from '../../accounts/undone-postings.ts';
 import type { ReportQuery, ScanPart } from '../../ports/account-reads.ts';
+import { type AccountCounters, ArchiveUnavailableError, type StoredBalances } from '../../ports/archive.ts';
+import { defined } from '../../vocabulary/assert.ts';
 import { entriesFrom } from './log-scan.ts';
 import { type AppliedLog, firstOffsetAt } from './offset-at-time.ts';
 import type { ReadPacer } from './read-pacer.ts';
 import { PROGRESS, type ScannedView, ScanSteps } from './scan-steps.ts';
+
+/** A report that has found no stored balances searches again after this time. The archive may have been unavailable. */
+const SEARCH_INTERVAL_MS = 20_000;
+
+/** The work of a report, which the next page or a retry continues. */
+export interface PastSums {
+  readonly undone: UndonePostings;
+  readonly firstOffset: number;
+  /** The balances up to which the log is read. `groups` has the counters that are not in `undone` yet, if any. */
+  stored?: Pick<StoredBalances, 'offset' | 'bytes'> & { groups: Iterator<readonly AccountCounters[]> | undefined };
+}
 
 export interface PastParts {
   readonly book: AccountBook;
   readonly grant?: Grant | undefined;
   readonly pacer: ReadPacer;
   readonly appliedLog: () => AppliedLog;
+  /** A monotonic clock in milliseconds. */
+  readonly now: () => number;
   /** Whether the result can never change. Called when the view opens. */
   readonly isFinal: () => boolean;
+  /** Called when the report has finished reading the log, and when it is closed. */
+  readonly onSummed: () => void;
   /** The sums of an earlier report with equivalent bounds, which this one continues. */
-  readonly earlier: UndonePostings | undefined;
+  readonly earlier: PastSums | undefined;
   /** Receives the sums when the scan is closed, for the next page or a retry. */
-  readonly keep: (undone: UndonePostings) => void;
+  readonly keep: (sums: PastSums) => void;
 }
 
 export class PastSteps {
   readonly #report: ReportQuery;
   readonly #bounds: PastBounds;
   readonly #parts: PastParts;
-  #undone: UndonePostings | undefined;
-  /** The sums must reach this offset. The view opens only near the end, so that it keeps few before-images. */
+  #sums: PastSums | undefined;
+  #searchAt = Number.NEGATIVE_INFINITY;
+  /** The offset of the view. It opens only near the end, so that it keeps few before-images. */
   #lastOffset: number;
   #view: TableView | undefined;
   #final = false;
@@ -40,12 +58,14 @@ export class PastSteps {
     this.#report = report;
     this.#bounds = bounds;
     this.#parts = parts;
-    this.#undone = parts.earlier;
+    this.#sums = parts.earlier;
     this.#lastOffset = parts.appliedLog().lastOffset;
   }
 
   get memoryBytes(): number {
-    return (this.#undone?.memoryBytes ?? 0) + (this.#steps?.memoryBytes ?? this.#view?.memoryBytes ?? 0);
+    const { undone, stored } = this.#sums ?? {};
+    const storedBytes = stored?.groups === undefined ? 0 : stored.bytes;
+    return (undone?.memoryBytes ?? 0) + storedBytes + (this.#steps?.memoryBytes ?? this.#view?.memoryBytes ?? 0);
   }
 
   /** The view is open, and the sums are being extended to its offset. */
@@ -56,24 +76,28 @@ export class PastSteps {
   /** Rejects with `HistoryError` or `ArchiveUnavailableError`. The result is meaningless once the scan is closed. */
   async next(): Promise<ScanPart> {
     if (this.#steps !== undefined) return { ...this.#steps.next(), final: this.#final };
-    const { book, grant, pacer, appliedLog, isFinal } = this.#parts;
+    const { book, grant, appliedLog, now, isFinal } = this.#parts;
     const log = appliedLog();
-    const undone = this.#undone;
-    if (undone === undefined) this.#undone = new UndonePostings(this.#bounds, await this.#firstOffset(log));
-    else if (undone.nextOffset <= this.#lastOffset) {
-      const entries = await entriesFrom(log, undone.nextOffset);
-      // Another scan may own the sums by now.
-      if (this.#isClosed) return PROGRESS;
-      const bytes = entries.reduce((sum, { payload }) => sum + payload.length, 0);
-      pacer.charge('logByte', bytes);
-      pacer.timed(() => {
-        for (const entry of entries) undone.add(entry, { lastOffset: this.#lastOffset, accountCount: book.table.count });
-      });
-    } else if (this.#view === undefined) {
+    const sums = this.#sums;
+    if (sums === undefined) {
+      const firstOffset = await this.#firstOffset(log);
+      this.#sums = { undone: new UndonePostings(this.#bounds, firstOffset), firstOffset };
+      return PROGRESS;
+    }
+    const { undone, stored, firstOffset } = sums;
+    if (undone.nextOffset <= this.#endOf(sums)) {
+      const maySearch = stored === undefined && undone.excludesRest && this.#view === undefined && now() >= this.#searchAt;
+      if (maySearch) await this.#searchBalances(sums, log);
+      if (undone.nextOffset <= this.#endOf(sums)) await this.#readLog(sums, log);
+      return { ...PROGRESS, progress: { done: undone.nextOffset - firstOffset, total: this.#endOf(sums) + 1 - firstOffset } };
+    }
+    if (stored?.groups !== undefined) this.#addStored(undone, stored);
+    else if (this.#view === undefined) {
       this.#view = book.table.openView();
       this.#lastOffset = log.lastOffset;
       this.#final = isFinal();
     } else {
+      this.#parts.onSummed();
       const offset = Math.min(this.#lastOffset, this.#bounds.asOf);
       this.#steps = new ScanSteps(this.#report, book, () => offset, { view: pastView(this.#view, undone, offset), grant });
     }
@@ -82,10 +106,55 @@ export class PastSteps {
 
   close(): void {
     this.#isClosed = true;
+    this.#parts.onSummed();
     this.#steps?.close();
     this.#view?.close();
-    if (this.#undone !== undefined) this.#parts.keep(this.#undone);
-    this.#undone = undefined;
+    if (this.#sums !== undefined) this.#parts.keep(this.#sums);
+    this.#sums = undefined;
+  }
+
+  /** The offset that the sums must reach. */
+  #endOf({ stored }: PastSums): number {
+    return stored?.offset ?? this.#lastOffset;
+  }
+
+  /** Stored balances only save time, so the report continues without them if the archive is unavailable. */
+  async #searchBalances(sums: PastSums, { reader, wait }: AppliedLog): Promise<void> {
+    const found = await reader.firstBalancesIn({ from: sums.undone.nextOffset - 1, to: this.#lastOffset }, wait).catch((error: unknown) => {
+      if (error instanceof ArchiveUnavailableError) return undefined;
+      throw error;
+    });
+    this.#searchAt = this.#parts.now() + SEARCH_INTERVAL_MS;
+    if (found !== undefined && !this.#isClosed) sums.stored = { offset: found.offset, bytes: found.bytes, groups: found.groups() };
+  }
+
+  async #readLog(sums: PastSums, log: AppliedLog): Promise<void> {
+    const { book, pacer } = this.#parts;
+    const entries = await entriesFrom(log, sums.undone.nextOffset);
+    // Another scan may own the sums by now.
+    if (this.#isClosed) return;
+    const bytes = entries.reduce((sum, { payload }) => sum + payload.length, 0);
+    pacer.charge('logByte', bytes);
+    pacer.timed(() => {
+      for (const entry of entries) sums.undone.add(entry, { lastOffset: this.#endOf(sums), accountCount: book.table.count });
+    });
+  }
+
+  #addStored(undone: UndonePostings, stored: NonNullable<PastSums['stored']>): void {
+    const { table } = this.#parts.book;
+    const sums = this.#sums;
+    // After a failure, the sums have only some of the counters, and must not be kept.
+    this.#sums = undefined;
+    undone.useStoredCounters(table.count);
+    const { done, value } = defined(stored.groups, 'the remaining counters').next();
+    if (done) stored.groups = undefined;
+    for (const counters of done ? [] : value) {
+      const account = table.find(counters.id);
+      if (account === undefined)
+        throw new ArchiveUnavailableError(`the balances stored at offset ${stored.offset} have an unknown account`);
+      undone.addStored(account, counters);
+    }
+    this.#sums = sums;
   }
 
   /** No posting is dated much later than its timestamp, and none precedes the first account. */

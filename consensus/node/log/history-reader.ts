@@ -2,7 +2,7 @@
 // entry that is compacted during a read is fetched from the archive. Replication, repair and the applier use
 // `EntryReader` directly, so they never depend on the archive.
 
-import type { ArchivedHistory, ArchiveUnavailableError } from '../../ports/archive.ts';
+import type { ArchivedHistory, ArchiveUnavailableError, StoredBalances } from '../../ports/archive.ts';
 import type { EntryRange } from '../../ports/partition-storage.ts';
 import { type Entry, type LogBase, ZERO_DIGEST } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
@@ -79,8 +79,9 @@ export class HistoryReader {
 
   /** The batch that holds the applied transaction at `offset`, if it is still in the history. */
   async batchAtOffset(offset: number, wait: ArchiveWait): Promise<Entry | undefined> {
-    const local = await this.#local.batchAtOffset(offset);
-    if (local !== undefined) return local;
+    const recent = offset < this.base.nextOffset ? this.#context.archive?.history.recentBatchAt?.(offset) : undefined;
+    const found = recent ?? (await this.#local.batchAtOffset(offset));
+    if (found !== undefined) return found;
     const index = await this.indexOfOffset(offset, wait);
     return index === undefined ? undefined : (await this.read({ from: index, to: index, bytesMax: 1 }, wait))[0];
   }
@@ -97,6 +98,12 @@ export class HistoryReader {
     if (start === undefined) throw this.#fetches.error("it does not reach this node's log yet");
     const { index, firstOffset } = entry ?? { index: to + 1, firstOffset: base.nextOffset };
     return index > start.index + 1 || start.nextOffset === 1 ? firstOffset : undefined;
+  }
+
+  /** See `ArchivedHistory.firstBalancesIn`. */
+  firstBalancesIn({ from, to }: { readonly from: number; readonly to: number }, wait: ArchiveWait): Promise<StoredBalances | undefined> {
+    const request = async (history: ArchivedHistory) => history.firstBalancesIn?.({ from, to });
+    return this.#fetch(`balances ${from} ${to}`, request, wait, () => false);
   }
 
   /** See `ArchiveFetches.slowError`. */

@@ -1,6 +1,6 @@
 // Rebuilds a lost key index up to the newest thin snapshot, while no peer can supply a snapshot for the local log. It
-// replays the archive and then the log, from an older snapshot of a peer or from entry 1. The thin snapshots are kept,
-// and become usable when the index has reached them. An interrupted rebuild starts over.
+// replays the archive and then the log, from an older snapshot of the archive or a peer, or else from entry 1. The thin
+// snapshots are kept, and become usable when the index has reached them. An interrupted rebuild starts over.
 //
 // Archived entries are known to be of this history only once their chain of digests has reached the base of the log.
 // Until then, the index stays behind the offset of that base, so that no startup can use it.
@@ -9,12 +9,15 @@ import { Ledger } from '../../ledger/ledger.ts';
 import { type ArchivedHistory, type ArchiveFailureCode, type ArchiveStatus, ArchiveUnavailableError } from '../../ports/archive.ts';
 import { isSameDigest } from '../../ports/binding.ts';
 import { DamagedEntriesError } from '../../ports/errors.ts';
+import { AssertionError } from '../../vocabulary/assert.ts';
 import { READ_BYTES_MAX } from '../../vocabulary/limits.ts';
-import { type Entry, type SnapshotInfo, ZERO_DIGEST } from '../../vocabulary/types.ts';
+import { messageOf } from '../../vocabulary/message-of.ts';
+import { type Entry, type LogBase, type SnapshotInfo, ZERO_DIGEST } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { ArchiveFetches } from '../log/archive-fetches.ts';
 import { isSnapshotInLog } from '../log/starting-log.ts';
 import type { CoveringSnapshot } from './covering-snapshot.ts';
+import { fetchArchivedSnapshot } from './snapshot-fetching.ts';
 import { clearKeyIndex, loadSnapshot, UnusableSnapshotError } from './snapshot-loading.ts';
 
 /** The duration of a step, and of a read of the archive. Between steps, the caller asks the peers again. */
@@ -35,6 +38,8 @@ export class KeyRecovery {
   readonly #cover: CoveringSnapshot;
   readonly #fetches: ArchiveFetches;
   #replay: Replay | undefined;
+  /** The archive's snapshots after this index have been tried. */
+  #untriedIndex = Number.POSITIVE_INFINITY;
 
   constructor(context: PartitionContext, history: ArchivedHistory, cover: CoveringSnapshot, fetches: ArchiveFetches) {
     this.#context = context;
@@ -49,7 +54,7 @@ export class KeyRecovery {
     const [thin] = snapshots.thin.list();
     if (thin === undefined || !isSnapshotInLog(storage, thin)) return false;
     try {
-      const replay = await this.#advanceStart();
+      const replay = await this.#advanceStart(thin);
       if (replay === undefined) {
         // The read reveals why the start of the archive is unknown.
         if (this.#history.startBefore(storage.base) === undefined) await this.#read(1, 1);
@@ -69,7 +74,7 @@ export class KeyRecovery {
       return replay.index >= thin.index;
     } catch (error) {
       if (error instanceof ArchiveUnavailableError) this.#reportStall(error.failureCode, error.message);
-      else if (error instanceof UnusableSnapshotError) this.#reportStall('DAMAGED', `the snapshot of a peer is unusable: ${error.message}`);
+      else if (error instanceof UnusableSnapshotError) this.#reportStall('DAMAGED', `a downloaded snapshot is unusable: ${error.message}`);
       else if (!(error instanceof DamagedEntriesError)) throw error;
       // The next step tries again. The repairer reports corrupt entries.
       return false;
@@ -83,10 +88,11 @@ export class KeyRecovery {
     this.failure = { code, message };
   }
 
-  /** Skips to a peer's snapshot if that is ahead of the replay. Returns `undefined` if no replay can start yet. */
-  async #advanceStart(): Promise<Replay | undefined> {
+  /** Skips to a snapshot if that is ahead of the replay. Returns `undefined` if no replay can start yet. */
+  async #advanceStart(thin: SnapshotInfo): Promise<Replay | undefined> {
     const { partition, storage, genesis, seed, closableTimers, observe } = this.#context;
-    const found = await this.#cover.findMatching(async (info) => info.index > (this.#replay?.index ?? 0) && (await this.#isArchived(info)));
+    const isAhead = async (info: SnapshotInfo) => info.index > (this.#replay?.index ?? 0) && (await this.#isArchived(info));
+    const found = (await this.#fetchFromArchive(thin)) ?? (await this.#cover.findMatching(isAhead));
     closableTimers.check();
     const snapshot = typeof found === 'string' ? undefined : found;
     if (snapshot === undefined && (this.#replay !== undefined || this.#history.startBefore(storage.base)?.index !== 0)) return this.#replay;
@@ -105,6 +111,45 @@ export class KeyRecovery {
       this.#replay = { index, digest: snapshot.digest, ledger };
     }
     return this.#replay;
+  }
+
+  /** Stores the archive's newest usable snapshot up to `thin`, if that is ahead of the replay. Each is returned once. */
+  async #fetchFromArchive(thin: SnapshotInfo): Promise<SnapshotInfo | undefined> {
+    const { partition, snapshots, closableTimers, space, observe } = this.#context;
+    while (this.#untriedIndex > (this.#replay?.index ?? 0) && !space.isFull) {
+      const indexMax = Math.min(this.#untriedIndex, thin.index);
+      const search = async () => this.#history.newestSnapshotUpTo?.(indexMax);
+      const snapshot = await this.#fetches.run(`snapshot ${indexMax}`, search, { ms: STEP_MS });
+      if (snapshot === undefined || snapshot.info.index <= (this.#replay?.index ?? 0)) {
+        this.#untriedIndex = 0;
+        return undefined;
+      }
+      const { info } = snapshot;
+      try {
+        if (await this.#leadsToLog(info)) {
+          if (!snapshots.list().some(({ index }) => index === info.index)) await fetchArchivedSnapshot(this.#context, snapshot);
+          this.#untriedIndex = info.index - 1;
+          return snapshots.list().find(({ index, digest }) => index === info.index && isSameDigest(digest, info.digest));
+        }
+      } catch (error) {
+        closableTimers.check();
+        if (error instanceof AssertionError || (error instanceof ArchiveUnavailableError && error.failureCode === 'STORE')) throw error;
+        observe({ kind: 'store-rebuilding', partition, store: 'key-index', why: `an archived snapshot is skipped: ${messageOf(error)}` });
+      }
+      this.#untriedIndex = info.index - 1;
+    }
+    return undefined;
+  }
+
+  /** Whether an archived snapshot matches the log, or else precedes its base in an archive that has that base. */
+  async #leadsToLog(info: SnapshotInfo): Promise<boolean> {
+    const { base } = this.#context.storage;
+    const matches = async ({ index, digest }: LogBase): Promise<boolean> => {
+      const [entry] = await this.#read(index, index);
+      return entry !== undefined && isSameDigest(entry.digest, digest);
+    };
+    if (info.index >= base.index) return info.index === base.index ? isSameDigest(info.digest, base.digest) : matches(info);
+    return info.nextOffset < base.nextOffset && (await matches(base)) && (await this.#isArchived(info));
   }
 
   /** Whether the snapshot precedes the log, and the archive continues it up to there. */

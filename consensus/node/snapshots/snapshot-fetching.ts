@@ -1,6 +1,7 @@
-// Downloads one snapshot from a peer in chunks, resuming an earlier partial download. The result is verified and
+// Downloads one snapshot from a peer or the archive, resuming an earlier partial download. The result is verified and
 // durable. The callers decide which snapshot to fetch and how to use it.
 
+import type { ArchivedSnapshot } from '../../ports/archive.ts';
 import { SNAPSHOT_FETCH_BYTES } from '../../vocabulary/limits.ts';
 import type { NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
@@ -23,6 +24,26 @@ export async function fetchSnapshot(context: PartitionContext, from: NodeId, inf
       await receiver.write(position, bytes);
       space.wrote(bytes.length);
       position += bytes.length;
+    }
+    return await receiver.finish();
+  } finally {
+    await receiver.close();
+  }
+}
+
+/** Like `fetchSnapshot`. The archive verifies a whole object, so a resumed download skips what it already has. */
+export async function fetchArchivedSnapshot(context: PartitionContext, snapshot: ArchivedSnapshot): Promise<SnapshotInfo> {
+  const { snapshots, closableTimers, space } = context;
+  const receiver = await snapshots.receive(snapshot.info);
+  try {
+    const { received } = receiver;
+    let position = 0;
+    for await (const piece of snapshot.bytes()) {
+      closableTimers.check();
+      const bytes = piece.subarray(Math.max(0, received - position));
+      position += piece.length;
+      if (bytes.length > 0) await receiver.write(position - bytes.length, bytes);
+      space.wrote(bytes.length);
     }
     return await receiver.finish();
   } finally {

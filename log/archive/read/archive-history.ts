@@ -1,16 +1,23 @@
 // The archived history of one partition: the cluster's archive, preceded by its previous ones and by those of the
 // clusters from which it was restored. It opens each on first use, and selects the one that holds an entry.
 
-import { type ArchivedHistory, ArchiveUnavailableError } from '../../../consensus/ports/archive.ts';
+import {
+  type ArchivedHistory,
+  type ArchivedSnapshot,
+  ArchiveUnavailableError,
+  type StoredBalances,
+} from '../../../consensus/ports/archive.ts';
 import { AssertionError, defined } from '../../../consensus/vocabulary/assert.ts';
-import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { hasCode } from '../../format/errors.ts';
 import { isLossAccepted, type LostThrough, needsEarlierHistory } from '../accepted-loss.ts';
+import { unavailableError } from '../archive-errors.ts';
 import { type Archive, ArchiveError, type ArchiveIdentity, type EarlierArchive } from '../archive-types.ts';
 import type { ChunkCache } from './chunk-cache.ts';
 import { FailedReads } from './failed-reads.ts';
+import { BALANCES_TRANSACTIONS_MIN, findBalances } from './find-balances.ts';
 import type { ChunkTarget } from './find-chunk.ts';
+import { findSnapshot } from './find-snapshot.ts';
 import { DamagedChunkError, PartitionReader } from './partition-reader.ts';
 import { SharedRequests } from './shared-requests.ts';
 
@@ -32,6 +39,10 @@ export interface ArchiveHistoryOptions {
   readonly recordedStart?: (url: string) => number | undefined;
   /** Opens an earlier archive, and is called until it succeeds. */
   readonly openEarlier: (earlier: EarlierArchive) => Promise<Archive | undefined>;
+  /** Reports a derived object that a read could not use. */
+  readonly onSkipped?: (kind: 'pack' | 'balances', error: ArchiveError) => void;
+  /** Replaces `BALANCES_TRANSACTIONS_MIN`. */
+  readonly balancesTransactionsMin?: number;
 }
 
 /** An earlier archive, and its span. */
@@ -103,6 +114,46 @@ export class ArchiveHistory implements ArchivedHistory {
     return this.#watched({ offset }, () => this.#indexOfOffset(offset));
   }
 
+  recentBatchAt(offset: number): Entry | undefined {
+    for (const { after, through, reader } of this.#spans ?? []) {
+      const isInSpan = offset >= (after?.nextOffset ?? 1) && (through === undefined || offset < through.nextOffset);
+      const entry = isInSpan ? reader?.recentBatchAt(offset) : undefined;
+      if (entry !== undefined) return entry;
+    }
+    return undefined;
+  }
+
+  /** Searches the own archive, and the source of a restore if the range starts there. */
+  async firstBalancesIn({ from, to }: { readonly from: number; readonly to: number }): Promise<StoredBalances | undefined> {
+    const { partition, openOwn, onSkipped, balancesTransactionsMin = BALANCES_TRANSACTIONS_MIN } = this.#options;
+    if (to - from < balancesTransactionsMin) return undefined;
+    try {
+      const source = (await this.#allSpans()).find(({ after }) => from >= (after?.nextOffset ?? 0));
+      for (const span of new Set([source ?? this.#own, this.#own])) {
+        if (span === this.#own && openOwn === undefined) continue;
+        const found = await findBalances((await this.#open(span)).archive.partition(partition).balances, {
+          from,
+          to: Math.min(to, (span.through?.nextOffset ?? Number.POSITIVE_INFINITY) - 1),
+          entryAt: async (index) => (await this.#read({ from: index, to: index, bytesMax: 0 }))[0],
+          onSkipped: (error) => onSkipped?.('balances', error),
+        });
+        if (found !== undefined) return found;
+      }
+      return undefined;
+    } catch (error) {
+      throw unavailableError(error);
+    }
+  }
+
+  async newestSnapshotUpTo(index: number): Promise<ArchivedSnapshot | undefined> {
+    const { partition, openOwn } = this.#options;
+    try {
+      return openOwn && (await findSnapshot((await this.#open(this.#own)).archive.partition(partition), index));
+    } catch (error) {
+      throw unavailableError(error);
+    }
+  }
+
   /** The number of the chunk, if this error is about a missing or corrupt one in the own archive. */
   ownChunkOf(error: unknown): number | undefined {
     return error instanceof DamagedChunkError && error.chunk.url === this.#own.reader?.archive.url ? error.chunk.number : undefined;
@@ -117,8 +168,7 @@ export class ArchiveHistory implements ArchivedHistory {
       // A read beyond the base of the local log only probes how far the archive reaches.
       if (this.#localBase !== undefined && !isAfter(target, this.#localBase))
         this.failedReads.add({ error, repeat: async () => (await this.#isExpected(target)) && read() });
-      if (!(error instanceof ArchiveError)) throw new ArchiveUnavailableError(messageOf(error), { cause: error });
-      throw new ArchiveUnavailableError(`${error.message.replace(/\.$/, '')}. ${error.next}`, { cause: error, failureCode: error.code });
+      throw unavailableError(error);
     }
   }
 
@@ -320,7 +370,7 @@ export class ArchiveHistory implements ArchivedHistory {
   }
 
   #readerOf(span: Span, archive: Archive, cluster: string): PartitionReader {
-    const { partition, cache } = this.#options;
+    const { partition, cache, onSkipped } = this.#options;
     if (archive.identity.cluster !== cluster || archive.identity.partitions < partition) {
       throw new ArchiveError('OTHER_HISTORY', {
         what: `${archive.url} is the archive of cluster ${archive.identity.cluster.slice(0, 12)}, not of cluster ${cluster.slice(0, 12)}`,
@@ -329,7 +379,7 @@ export class ArchiveHistory implements ArchivedHistory {
     }
     // After `through`, an earlier archive may continue with entries that the restore discarded.
     const anchors = (): LogBase[] => [span.after, span.through ?? this.#localBase].filter((anchor) => anchor !== undefined);
-    return new PartitionReader(archive, { partition, cache, anchors });
+    return new PartitionReader(archive, { partition, cache, anchors, onSkipped: (error) => onSkipped?.('pack', error) });
   }
 }
 

@@ -1,5 +1,5 @@
-// The node's cache of verified chunks, which evicts the least recently used. It shares loads among readers, and limits
-// their concurrency and the read-ahead. It does not know which chunk holds which entry.
+// The cache of verified chunks and blocks of packs, which evicts the least recently used. It shares loads among readers,
+// and limits their concurrency and the read-ahead. It does not know which chunk holds which entry.
 
 import { type ArchivedPartition, ArchiveError, type Chunk } from '../archive-types.ts';
 import { SharedRequests } from './shared-requests.ts';
@@ -11,11 +11,14 @@ const LOAD_BYTES = 8 * 1024 * 1024;
 const LOADS_MAX = 8;
 /** Beyond this many queued loads, a read fails instead of waiting. */
 const WAITING_MAX = 1024;
-const READ_AHEAD_CHUNKS_MAX = 6;
+export const READ_AHEAD_CHUNKS_MAX = 6;
 /** The share of the cache that chunks may occupy between their read-ahead and their first use. */
 const READ_AHEAD_SHARE = 0.25;
 /** A chunk that is still unused this long after its read-ahead no longer counts against that share. */
 const READ_AHEAD_ABANDONED_MS = 10_000;
+
+/** A partition, or one of its packs. */
+type ChunkSource = Pick<ArchivedPartition, 'chunk'>;
 
 /** The memory that a chunk occupies. */
 function memoryOf(chunk: Chunk): number {
@@ -31,7 +34,7 @@ export class ChunkCache {
   readonly now: () => number;
   readonly #bytesMax: number;
   readonly #loadsMax: number;
-  readonly #sourceIds = new WeakMap<ArchivedPartition, number>();
+  readonly #sourceIds = new WeakMap<ChunkSource, number>();
   /** Least recently used first. */
   readonly #chunks = new Map<string, Chunk>();
   readonly #unused = new Map<string, { readonly bytes: number; readonly until: number }>();
@@ -57,7 +60,7 @@ export class ChunkCache {
   }
 
   /** Like `source.chunk(number)`. Chunks are shared only among callers that pass the same `source` object. */
-  async get(source: ArchivedPartition, number: number): Promise<Chunk | undefined> {
+  async get(source: ChunkSource, number: number): Promise<Chunk | undefined> {
     const key = this.#keyOf(source, number);
     const chunk =
       this.#chunks.get(key) ??
@@ -71,15 +74,22 @@ export class ChunkCache {
     return chunk;
   }
 
-  /** Starts loading the chunks that follow `chunk`, as far as memory allows. One load stays free for other reads. */
-  readAhead(source: ArchivedPartition, chunk: Chunk): void {
+  /**
+   * Starts loading chunks of about the size of `chunk`, by default those that follow it, as far as memory allows. One
+   * load stays free for other reads.
+   */
+  readAhead(
+    source: ChunkSource,
+    chunk: Chunk,
+    numbers = Array.from({ length: READ_AHEAD_CHUNKS_MAX }, (_, at) => chunk.number + 1 + at),
+  ): void {
     const bytes = memoryOf(chunk);
     let bytesLeft = this.#bytesMax * READ_AHEAD_SHARE;
     for (const [key, unused] of this.#unused) {
       if (unused.until > this.now()) bytesLeft -= unused.bytes;
       else this.#unused.delete(key);
     }
-    for (let number = chunk.number + 1; number <= chunk.number + READ_AHEAD_CHUNKS_MAX; number++) {
+    for (const number of numbers) {
       if (bytes > bytesLeft || this.#loads + 1 >= this.#loadsMax) return;
       const key = this.#keyOf(source, number);
       if (this.#chunks.has(key) || (this.#demands.peek(key) ?? this.#readAheads.peek(key)) !== undefined) continue;
@@ -93,12 +103,12 @@ export class ChunkCache {
     }
   }
 
-  #keyOf(source: ArchivedPartition, number: number): string {
+  #keyOf(source: ChunkSource, number: number): string {
     if (!this.#sourceIds.has(source)) this.#sourceIds.set(source, this.#sources++);
     return `${this.#sourceIds.get(source)}/${number}`;
   }
 
-  async #load(source: ArchivedPartition, number: number): Promise<Chunk | undefined> {
+  async #load(source: ChunkSource, number: number): Promise<Chunk | undefined> {
     if (this.#loads < this.#loadsMax) this.#loads++;
     else if (this.#waiting.length < WAITING_MAX) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     else throw new ArchiveError('STORE', { what: 'too many reads are waiting for the archive', next: 'Retry the read later.' });

@@ -16,13 +16,16 @@ const DAMAGED_MAX = 64;
 
 export type ChunkTarget = { readonly index: number } | { readonly offset: number } | { readonly time: number };
 
+/** Chunks, or packs, which are numbered and ordered in the same way. */
+type HeadSource = Pick<ArchivedPartition, 'partition' | 'chunkHead' | 'lastChunkNumber'>;
+
 /** A head, and the end of its chunk if that has been loaded. */
 interface Known extends ChunkHead {
   readonly last?: LogBase;
 }
 
 /** How far the target is after the start of a chunk. Negative if it precedes the chunk. */
-function distance(head: ChunkHead, target: ChunkTarget): number {
+export function distance(head: ChunkHead, target: ChunkTarget): number {
   if ('index' in target) return target.index - head.base.index - 1;
   return 'offset' in target ? target.offset - head.base.nextOffset : target.time - head.timestamp - 1;
 }
@@ -35,14 +38,14 @@ function holds({ last }: Known, target: ChunkTarget): boolean {
 
 /** Finds chunks, with a cache of heads. */
 export class ChunkFinder {
-  readonly #source: ArchivedPartition;
+  readonly #source: HeadSource;
   /** Oldest first. */
   readonly #known = new Map<number, Known>();
   readonly #heads: SharedRequests<number, ChunkHead | undefined>;
   readonly #listings: SharedRequests<number | undefined, number | undefined>;
   #lastNumber = 0;
 
-  constructor(source: ArchivedPartition, now: () => number) {
+  constructor(source: HeadSource, now: () => number) {
     this.#source = source;
     this.#heads = new SharedRequests(now);
     this.#listings = new SharedRequests(now);

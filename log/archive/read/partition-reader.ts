@@ -1,6 +1,8 @@
-// Reads the entries of one partition from one archive, through the node's cache. Every method rejects with
-// `ArchiveError`. The choice among a cluster's archives is left to archive-history.ts.
+// Reads the entries of one partition from one archive, through the node's cache: from a pack if one has them, and
+// otherwise from the chunks. Every method rejects with `ArchiveError`.
+// The choice among a cluster's archives is left to archive-history.ts.
 
+import type { ArchivedHistory } from '../../../consensus/ports/archive.ts';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { equalBytes } from '../../format/bytes.ts';
@@ -8,6 +10,12 @@ import { hasCode } from '../../format/errors.ts';
 import { type Archive, type ArchivedPartition, ArchiveError, type Chunk } from '../archive-types.ts';
 import type { ChunkCache } from './chunk-cache.ts';
 import { ChunkFinder, type ChunkTarget } from './find-chunk.ts';
+import { PackReader, type PackReaderOptions } from './pack-reader.ts';
+
+/** A statement reads around the boundary of two blocks, and a few statements run at once. */
+const RECENT_BLOCKS_MAX = 4;
+
+type EntryRange = Parameters<ArchivedHistory['read']>[0];
 
 /** A chunk that a read needs is missing or corrupt. */
 export class DamagedChunkError extends ArchiveError {
@@ -25,17 +33,18 @@ export class PartitionReader {
   readonly #cache: ChunkCache;
   #finder: ChunkFinder;
   readonly #anchors: () => readonly LogBase[];
+  readonly #packs: PackReader;
+  /** Newest first. */
+  #recentBlocks: readonly Chunk[] = [];
   #start: LogBase | undefined;
 
   /** `anchors` are positions that are known from elsewhere. A chunk that contradicts one is refused. */
-  constructor(
-    archive: Archive,
-    options: { readonly partition: number; readonly cache: ChunkCache; readonly anchors: () => readonly LogBase[] },
-  ) {
+  constructor(archive: Archive, options: PackReaderOptions & { readonly partition: number; readonly anchors: () => readonly LogBase[] }) {
     this.archive = archive;
     this.#source = archive.partition(options.partition);
     this.#cache = options.cache;
     this.#finder = new ChunkFinder(this.#source, options.cache.now);
+    this.#packs = new PackReader(this.#source, options);
     this.#anchors = options.anchors;
   }
 
@@ -61,21 +70,17 @@ export class PartitionReader {
     if (found !== undefined && !equalBytes(found.digest, position.digest)) throw this.#otherHistory(index);
   }
 
-  /** Reads from one chunk. */
-  async read({ from, to, bytesMax }: { readonly from: number; readonly to: number; readonly bytesMax: number }): Promise<Entry[]> {
+  /** Reads from one block or chunk. */
+  async read(range: EntryRange): Promise<Entry[]> {
+    const { from, to } = range;
     const target = { index: from };
+    const block = await this.#blockWith(target);
+    if (block !== undefined) return entriesIn(block, range);
     const chunk = await this.#retrying(async () =>
       this.#scan(this.#finder.knownNumberOf(from) ?? (await this.#find(target)), target, ({ last }) => last.index >= from),
     );
     if (chunk.base.index >= from) throw this.#notArchived(target);
-    const entries: Entry[] = [];
-    let bytes = 0;
-    for (let index = from; index <= Math.min(to, chunk.last.index); index++) {
-      const entry = defined(chunk.entries[index - chunk.base.index - 1], 'an entry within a chunk');
-      bytes += entry.payload.length;
-      if (bytes > bytesMax && entries.length > 0) break;
-      entries.push(detached(entry));
-    }
+    const entries = entriesIn(chunk, range).map(detached);
     const isSequential = from + entries.length > chunk.last.index || this.#finder.hasLoaded(chunk.number - 1);
     if (isSequential && to > chunk.last.index) this.#cache.readAhead(this.#source, chunk);
     return entries;
@@ -83,23 +88,42 @@ export class PartitionReader {
 
   async indexOfOffset(offset: number): Promise<number> {
     const target = { offset };
-    const chunk = await this.#retrying(async () => this.#scan(await this.#find(target), target, ({ last }) => last.nextOffset > offset));
-    const entry = chunk.entries.find(({ firstOffset, count }) => firstOffset <= offset && offset < firstOffset + count);
+    const chunk =
+      (await this.#blockWith(target)) ??
+      (await this.#retrying(async () => this.#scan(await this.#find(target), target, ({ last }) => last.nextOffset > offset)));
+    const entry = batchIn(chunk, offset);
     if (entry === undefined) throw this.#notArchived(target);
     return entry.index;
+  }
+
+  /** See `ArchivedHistory.recentBatchAt`. */
+  recentBatchAt(offset: number): Entry | undefined {
+    for (const block of this.#recentBlocks) {
+      const entry = batchIn(block, offset);
+      if (entry !== undefined) return entry;
+    }
+    return undefined;
   }
 
   /** The first entry of this archive, up to the index `to`, whose timestamp is `time` or later. */
   async firstEntryAt({ time, to }: { readonly time: number; readonly to: number }): Promise<Entry | undefined> {
     const target = { time };
     const isLate = ({ timestamp }: Entry): boolean => timestamp >= time;
-    const chunk = await this.#retrying(async () => {
+    const search = async () => {
       const head = await this.#finder.find(target);
       if (head !== undefined && head.base.index >= to) return undefined;
       return this.#scan(head?.number ?? 1, target, ({ last, entries }) => last.index >= to || entries.some(isLate));
-    });
-    const entry = chunk?.entries.find(isLate);
+    };
+    const entry = ((await this.#blockWith(target)) ?? (await this.#retrying(search)))?.entries.find(isLate);
     return entry === undefined || entry.index > to ? undefined : detached(entry);
+  }
+
+  async #blockWith(target: ChunkTarget): Promise<Chunk | undefined> {
+    const block = await this.#packs.blockWith(target);
+    if (block === undefined) return undefined;
+    this.#checkAnchors(block);
+    this.#recentBlocks = [block, ...this.#recentBlocks.filter((recent) => recent !== block)].slice(0, RECENT_BLOCKS_MAX);
+    return block;
   }
 
   /** Repeats a search once if it failed because of outdated cached chunks, which `#add` has then discarded. */
@@ -172,6 +196,32 @@ export class PartitionReader {
       next: 'Read from a later offset.',
     });
   }
+}
+
+/** At least the entry at `from`, which the chunk must have. */
+function entriesIn(chunk: Chunk, { from, to, bytesMax }: EntryRange): Entry[] {
+  const entries: Entry[] = [];
+  let bytes = 0;
+  for (let index = from; index <= Math.min(to, chunk.last.index); index++) {
+    const entry = defined(chunk.entries[index - chunk.base.index - 1], 'an entry within a chunk');
+    bytes += entry.payload.length;
+    if (bytes > bytesMax && entries.length > 0) break;
+    entries.push(entry);
+  }
+  return entries;
+}
+
+/** The entry that has the transaction at `offset`, if the chunk has it. */
+function batchIn({ base, last, entries }: Chunk, offset: number): Entry | undefined {
+  if (offset < base.nextOffset || offset >= last.nextOffset) return undefined;
+  let [low, high] = [0, entries.length - 1];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const { firstOffset, count } = entries[middle] as Entry;
+    if (offset < firstOffset + count) high = middle;
+    else low = middle + 1;
+  }
+  return entries[low];
 }
 
 function describe(target: ChunkTarget): string {

@@ -1,5 +1,5 @@
-// Reads every object of a partition, and reports all that are missing, damaged, or off the digest chain, and the
-// snapshots in cold storage.
+// Reads the objects of a partition, and reports all that are missing, damaged, or off the digest chain, and the snapshots
+// in cold storage. Chunks that an intact pack covers are only listed, unless the caller asks to read them too.
 import type { LogBase, SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
 import type { HistoryGap } from '../../backup/generations.ts';
 import { unmetGoal } from '../../backup/save-goal.ts';
@@ -7,7 +7,8 @@ import { baseOf, logEndAfter } from '../../format/log-end.ts';
 import type { Archive, Chunk } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
 import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
-import { ChunkWalk, isUnusableSnapshot, readAhead, UnusableChunkError } from './chunk-walk.ts';
+import { ChunkWalk, isUnusableSnapshot, numbersIn, readAhead, UnusableChunkError } from './chunk-walk.ts';
+import { type ChunkRange, checkBalances, checkPacks } from './derived-check.ts';
 
 export interface ArchiveFinding {
   /** The URL of the object. */
@@ -19,7 +20,14 @@ export interface ArchiveFinding {
 export interface PartitionCheck {
   readonly partition: number;
   readonly chunks: number;
+  /** The chunks that were read. The others were listed, and their entries were read from packs. */
+  readonly chunksRead: number;
   readonly snapshots: number;
+  /** The intact packs and stored balances. */
+  readonly packs: number;
+  readonly balances: number;
+  /** The problems of the other ones. They slow reads down, but lose no history. */
+  readonly warnings: readonly string[];
   /** The size of the intact objects. */
   readonly bytes: number;
   /** The size of the newest snapshot and the chunks after it. */
@@ -39,13 +47,12 @@ export async function checkPartition(
   archive: Archive,
   partition: number,
   onProgress: (bytes: number) => void,
-  { goals }: KnownGoals = {},
+  { goals, readsAllChunks = false }: KnownGoals & { readonly readsAllChunks?: boolean } = {},
 ): Promise<PartitionCheck> {
   const goalOffset = goals?.[partition - 1] ?? (await archive.partition(partition).goalOffset());
   // A snapshot is uploaded after its chunk, so in this order of listings a growing archive is consistent.
   const indexes = new Set<number>();
   for await (const index of archive.partition(partition).snapshotIndexes()) indexes.add(index);
-  const walk = await ChunkWalk.open(archive, partition);
   let bytes = 0;
   const onBytes = (count: number): void => {
     bytes += count;
@@ -54,7 +61,26 @@ export async function checkPartition(
   let newestBytes = 0;
   const [earlier] = archive.identity.earlier;
   const through = earlier?.through[partition - 1];
-  const { findings, positions, tailBytes, start } = await checkChunks(walk, { partition, goalOffset, indexes, onBytes });
+  const [newestIndex = 0] = indexes;
+  const balances = await checkBalances(archive.partition(partition), onBytes);
+  const wanted = new Set([...indexes, ...balances.intact.map(({ position }) => position.index)]);
+  const positions = new Map<number, LogBase>();
+  let tailBytes = 0;
+  const onEntries = ({ base, entries, last, bytes: size }: Chunk): void => {
+    if (wanted.has(base.index)) positions.set(base.index, base);
+    for (const entry of entries) if (wanted.has(entry.index)) positions.set(entry.index, baseOf(logEndAfter(entry)));
+    if (last.index > newestIndex) tailBytes += size;
+  };
+  const packs = await checkPacks(archive.partition(partition), { onBytes, onBlock: readsAllChunks ? () => undefined : onEntries });
+  const walk = await ChunkWalk.open(archive, partition);
+  const skipped = readsAllChunks ? [] : packs.covered;
+  const { findings, start, chunksRead } = await checkChunks(walk, { partition, goalOffset, newestIndex, skipped, onBytes, onEntries });
+  const foreign = balances.intact.filter(({ position }) => !isSamePosition(positions.get(position.index) ?? position, position));
+  const warnings = [
+    ...packs.warnings,
+    ...balances.warnings,
+    ...foreign.map(({ url }) => `${url} does not match the chain digest of the log`),
+  ];
   if (start !== undefined && start.index === through?.index && !isSamePosition(start, through)) {
     const { object, message } = walk.unusable(1, `does not continue the earlier archive ${earlier?.url}`);
     findings.push({ object, what: message });
@@ -77,51 +103,57 @@ export async function checkPartition(
       findings.push({ object, what: error.message });
     }
   }
-  return { partition, chunks: walk.lastNumber, snapshots: indexes.size, bytes, restoreBytes: newestBytes + tailBytes, findings, gap };
+  const counts = {
+    chunks: walk.lastNumber,
+    chunksRead,
+    snapshots: indexes.size,
+    packs: packs.intact,
+    balances: balances.intact.length - foreign.length,
+  };
+  return { partition, ...counts, warnings, bytes, restoreBytes: newestBytes + tailBytes, findings, gap };
 }
 
 interface ChunksInput {
   readonly partition: number;
   readonly goalOffset: number;
-  /** The indexes of the snapshots, newest first. */
-  readonly indexes: ReadonlySet<number>;
+  /** The index of the newest snapshot, or 0. */
+  readonly newestIndex: number;
+  /** The chunks that are not read, in ascending order. */
+  readonly skipped: readonly ChunkRange[];
   readonly onBytes: (bytes: number) => void;
+  readonly onEntries: (chunk: Chunk) => void;
 }
 
 interface ChunksCheck {
   readonly findings: ArchiveFinding[];
-  /** The state of the log at each requested index that a readable chunk contains. */
-  readonly positions: ReadonlyMap<number, LogBase>;
-  readonly tailBytes: number;
+  readonly chunksRead: number;
   /** The base of chunk 1, if it is readable. */
   readonly start: LogBase | undefined;
 }
 
-async function checkChunks(walk: ChunkWalk, { partition, goalOffset, indexes, onBytes }: ChunksInput): Promise<ChunksCheck> {
+async function checkChunks(walk: ChunkWalk, input: ChunksInput): Promise<ChunksCheck> {
+  const { partition, goalOffset, newestIndex, skipped, onBytes, onEntries } = input;
   const errors: UnusableChunkError[] = [];
-  const positions = new Map<number, LogBase>();
   const read = (number: number) =>
     walk.chunk(number).catch((error: unknown) => {
       if (error instanceof UnusableChunkError) return error;
       throw error;
     });
-  const [newestIndex = 0] = indexes;
-  let tailBytes = 0;
+  let chunksRead = 0;
   let start: LogBase | undefined;
   let previous: Chunk | undefined;
-  for await (const chunk of readAhead({ from: 1, to: walk.lastNumber }, read)) {
+  for await (const chunk of readAhead(numbersExcept(walk.lastNumber, skipped), read)) {
+    chunksRead++;
     if (chunk instanceof UnusableChunkError) {
       errors.push(chunk);
       previous = undefined;
       continue;
     }
-    if (previous !== undefined && !isSamePosition(chunk.base, previous.last))
+    if (previous?.number === chunk.number - 1 && !isSamePosition(chunk.base, previous.last))
       errors.push(walk.unusable(chunk.number, `does not continue chunk ${previous.number}`));
     if (chunk.number === 1) start = chunk.base;
-    if (indexes.has(chunk.base.index)) positions.set(chunk.base.index, chunk.base);
-    for (const entry of chunk.entries) if (indexes.has(entry.index)) positions.set(entry.index, baseOf(logEndAfter(entry)));
     previous = chunk;
-    if (chunk.last.index > newestIndex) tailBytes += chunk.bytes;
+    onEntries(chunk);
     onBytes(chunk.bytes);
   }
   // Every partition of a cluster has entries, even if it has no transactions.
@@ -131,7 +163,15 @@ async function checkChunks(walk: ChunkWalk, { partition, goalOffset, indexes, on
     errors.push(walk.unusable(previous.number + 1, 'is missing: the archive has a later snapshot'));
   else if (unmet !== undefined)
     errors.push(walk.unusable(walk.lastNumber + 1, `is missing, so the archive is incomplete: ${unmet}. Let it finish, or run it again`));
-  return { findings: errors.map(({ object, message }) => ({ object, what: message })), positions, tailBytes, start };
+  return { findings: errors.map(({ object, message }) => ({ object, what: message })), chunksRead, start };
+}
+
+function* numbersExcept(last: number, skipped: readonly ChunkRange[]): Generator<number, void, undefined> {
+  let next = 1;
+  for (const { from, to } of [...skipped, { from: last + 1, to: last }]) {
+    yield* numbersIn({ from: next, to: Math.min(from - 1, last) });
+    next = Math.max(next, to + 1);
+  }
 }
 
 async function readSnapshot(

@@ -1,13 +1,17 @@
-// Searches and reads the chunks of one partition for a restore. A search passes over missing and damaged chunks, so
-// that they affect only the restores that need their entries.
+// Searches and reads the chunks of one partition for a restore, and uses packs for long runs of entries. A search passes
+// over missing and damaged chunks, so that they affect only the restores that need their entries.
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { ignoreDamage, isCold } from '../archive-errors.ts';
 import { type Archive, type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
 import { CHUNKS, objectName } from '../numbered-objects.ts';
+import { ChunkCache } from '../read/chunk-cache.ts';
+import { PackReader } from '../read/pack-reader.ts';
 
 /** Chunks that are downloaded concurrently. Most are small, so the latency of a request limits a restore. */
 export const READ_AHEAD_CHUNKS = 8;
+/** The smallest cache that allows the full read-ahead of blocks. */
+const CACHE_BYTES = 128 * 1024 * 1024;
 
 /** A chunk is missing, is damaged, or does not continue its predecessor. */
 export class UnusableChunkError extends Error {
@@ -52,16 +56,25 @@ export class ChunkWalk {
   readonly #url: string;
   readonly #partition: ArchivedPartition;
   readonly #heads = new Map<number, ChunkHead | undefined>();
+  readonly #packs: PackReader;
 
-  private constructor(url: string, partition: ArchivedPartition, lastNumber: number) {
+  private constructor(url: string, partition: ArchivedPartition, { lastNumber, packs }: { lastNumber: number; packs: PackReader }) {
     this.#url = url;
     this.#partition = partition;
     this.lastNumber = lastNumber;
+    this.#packs = packs;
   }
 
-  static async open(archive: Archive, number: number): Promise<ChunkWalk> {
+  /** `onNote` reports each unusable pack once. */
+  static async open(archive: Archive, number: number, onNote?: (text: string) => void): Promise<ChunkWalk> {
     const partition = archive.partition(number);
-    return new ChunkWalk(archive.url, partition, await partition.lastChunkNumber());
+    const reported = new Set<string>();
+    const onSkipped = ({ message }: ArchiveError): void => {
+      if (!reported.has(message)) onNote?.(`reading chunks instead of a pack: ${message}`);
+      reported.add(message);
+    };
+    const packs = new PackReader(partition, { cache: new ChunkCache({ bytesMax: CACHE_BYTES }), onSkipped });
+    return new ChunkWalk(archive.url, partition, { lastNumber: await partition.lastChunkNumber(), packs });
   }
 
   unusable(number: number, problem: string): UnusableChunkError {
@@ -82,7 +95,7 @@ export class ChunkWalk {
   /** Yields a range of chunks, each of which continues the previous one. Throws as `chunk` does. */
   async *chunks(range: { readonly from: number; readonly to: number }): AsyncGenerator<Chunk, void, undefined> {
     let previous: Chunk | undefined;
-    for await (const chunk of readAhead(range, (number) => this.chunk(number))) {
+    for await (const chunk of readAhead(numbersIn(range), (number) => this.chunk(number))) {
       if (previous !== undefined && !isSamePosition(chunk.base, previous.last))
         throw this.unusable(chunk.number, `does not continue chunk ${previous.number}`);
       yield chunk;
@@ -117,12 +130,36 @@ export class ChunkWalk {
     return this.#chunkWith((base) => base.nextOffset <= offset);
   }
 
-  /** Yields the entries after `base` up to chunk `to`. Throws as `chunk` does, also if they do not continue `base`. */
+  /**
+   * Yields the entries after `base`, at least up to the end of chunk `to`. Throws as `chunk` does, also if they do not
+   * continue `base`.
+   */
   async *entriesAfter(base: Pick<LogBase, 'index'>, to = this.lastNumber): AsyncGenerator<Entry, void, undefined> {
-    const neighbours = await this.search((head) => head.base.index <= base.index);
-    for await (const chunk of this.chunks({ from: firstToRead(neighbours), to })) {
-      for (const entry of chunk.entries) if (entry.index > base.index) yield entry;
+    let { index } = base;
+    for await (const { entries, last } of this.#runsAfter(index, to)) {
+      for (const entry of entries) if (entry.index > index) yield entry;
+      index = Math.max(index, last.index);
     }
+  }
+
+  /** Yields blocks where packs have the next entry, and chunks elsewhere. A block and a chunk may overlap. */
+  async *#runsAfter(start: number, to: number): AsyncGenerator<Chunk, void, undefined> {
+    let index = start;
+    const nextBlock = () => this.#packs.blockWith({ index: index + 1 });
+    let block = await nextBlock();
+    do {
+      for (; block !== undefined; block = await nextBlock()) {
+        yield block;
+        index = block.last.index;
+      }
+      const neighbours = await this.search((head) => head.base.index <= index);
+      for await (const chunk of this.chunks({ from: firstToRead(neighbours), to })) {
+        yield chunk;
+        index = Math.max(index, chunk.last.index);
+        block = chunk.number < to ? await nextBlock() : undefined;
+        if (block !== undefined) break;
+      }
+    } while (block !== undefined);
   }
 
   /** `precedes` states whether a position in the log is before the wanted item. */
@@ -166,21 +203,19 @@ export function firstToRead({ before, after }: Neighbours): number {
   return before?.number ?? Math.max(1, (after?.number ?? 1) - 1);
 }
 
+export function* numbersIn({ from, to }: { readonly from: number; readonly to: number }): Generator<number, void, undefined> {
+  for (let number = from; number <= to; number++) yield number;
+}
+
 /** Yields `read` of each number in order, with several reads in flight. */
-export async function* readAhead<T>(
-  { from, to }: { readonly from: number; readonly to: number },
-  read: (number: number) => Promise<T>,
-): AsyncGenerator<T, void, undefined> {
+export async function* readAhead<T>(numbers: Iterable<number>, read: (number: number) => Promise<T>): AsyncGenerator<T, void, undefined> {
   const pending: Promise<T>[] = [];
-  for (let next = from; ; ) {
-    for (; next <= to && pending.length < READ_AHEAD_CHUNKS; next++) {
-      const result = read(next);
-      // A rejection is reported when its turn comes, and is irrelevant if the consumer stops before that.
-      result.catch(() => undefined);
-      pending.push(result);
-    }
-    const first = pending.shift();
-    if (first === undefined) return;
-    yield await first;
+  for (const number of numbers) {
+    const result = read(number);
+    // A rejection is reported when its turn comes, and is irrelevant if the consumer stops before that.
+    result.catch(() => undefined);
+    pending.push(result);
+    if (pending.length === READ_AHEAD_CHUNKS) yield await (pending.shift() as Promise<T>);
   }
+  for (const result of pending) yield await result;
 }

@@ -61,7 +61,7 @@ export class DamagedSnapshotError extends Error {
 export async function planPartition(archive: Archive, number: number, options: PartitionTarget & PlanOptions): Promise<PartitionPlan> {
   // A snapshot is uploaded after its chunk. In this order of listings, one beyond the last chunk proves a loss.
   const newestIndex = await firstOf(archive.partition(number).snapshotIndexes());
-  const planner = new Planner(archive, { ...options, number, newestIndex, walk: await ChunkWalk.open(archive, number) });
+  const planner = new Planner(archive, { ...options, number, newestIndex, walk: await ChunkWalk.open(archive, number, options.onNote) });
   try {
     return await planner.plan();
   } catch (error) {
@@ -81,7 +81,7 @@ export interface NewestPlan {
 /** Finds the start of a partition's newest state, even if later chunks are unusable. Throws `ArchiveError`. */
 export async function planNewest(archive: Archive, number: number, options: PlanOptions): Promise<NewestPlan> {
   const newestIndex = await firstOf(archive.partition(number).snapshotIndexes());
-  const walk = await ChunkWalk.open(archive, number);
+  const walk = await ChunkWalk.open(archive, number, options.onNote);
   const snapshot = await new Planner(archive, { ...options, point: undefined, number, newestIndex, walk }).newestSnapshot();
   return { walk, newestIndex: newestIndex ?? 0, snapshot };
 }

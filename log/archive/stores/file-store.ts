@@ -156,9 +156,9 @@ export class FileStore implements ObjectStore {
     await this.#publish({ action, name, content }, (temporary) => rename(temporary, join(this.#root, name)));
   }
 
-  async get(name: string, bytesMax: number): Promise<Uint8Array | undefined> {
+  async get(name: string, bytesMax: number, position = 0): Promise<Uint8Array | undefined> {
     const size = await this.#sizeOf(name);
-    return size === undefined ? undefined : this.#read(name, { position: 0, bytes: Math.min(size, bytesMax) });
+    return size === undefined ? undefined : this.#read(name, { position, bytes: Math.max(0, Math.min(size - position, bytesMax)) });
   }
 
   async stream(name: string): Promise<AsyncIterable<Uint8Array> | undefined> {

@@ -85,8 +85,8 @@ export interface ObjectStore {
    * back. After a rejection, the object has either content.
    */
   replace(name: string, content: Uint8Array): Promise<void>;
-  /** Reads an object, or its first `bytesMax` bytes. Returns `undefined` if it does not exist. */
-  get(name: string, bytesMax: number): Promise<Uint8Array | undefined>;
+  /** Reads at most `bytesMax` bytes of an object, from `position` on. Returns `undefined` if it does not exist. */
+  get(name: string, bytesMax: number, position?: number): Promise<Uint8Array | undefined>;
   /** Streams an object of any size, and resumes after a broken connection. Returns `undefined` if it does not exist. */
   stream(name: string): Promise<AsyncIterable<Uint8Array> | undefined>;
   /** Lists a directory, where `''` is the root. A missing directory is empty; a missing bucket is an error. */

@@ -90,12 +90,12 @@ export class S3Store implements ObjectStore {
     await replaceObject(upload, content);
   }
 
-  async get(name: string, bytesMax: number): Promise<Uint8Array | undefined> {
+  async get(name: string, bytesMax: number, position = 0): Promise<Uint8Array | undefined> {
     // A range cannot be empty.
-    const limit = Math.max(1, bytesMax);
-    const first = await this.#readRange(name, { from: 0, limit });
+    const limit = position + Math.max(1, bytesMax);
+    const first = await this.#readRange(name, { from: position, limit });
     if (first === undefined) return undefined;
-    const bytes = new Uint8Array(Math.min(bytesMax, first.objectBytes));
+    const bytes = new Uint8Array(Math.min(bytesMax, first.objectBytes - position));
     if (bytes.length === 0) return bytes;
     let filled = 0;
     for await (const piece of this.#pieces(name, first, limit)) {
@@ -228,8 +228,8 @@ export class S3Store implements ObjectStore {
         throw new ColdObjectError(
           `cannot read ${this.url}/${name}: it is in cold storage (${error.status} ${error.code}). ${nextStepOf(error)}`,
         );
-      // No range of an empty object is satisfiable.
-      if (error.status === 416 && from === 0) return { pieces: [], end: 0, objectBytes: 0, etag };
+      // The object ends at or before `from`. In a resumed read, that means that it has changed.
+      if (error.status === 416 && etag === undefined) return { pieces: [], end: from, objectBytes: from, etag };
       throw error;
     }
   }

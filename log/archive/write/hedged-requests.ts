@@ -27,6 +27,8 @@ export function hedgedPartition(archive: Archive, partition: number, timers: Tim
   const isLarge = (entries: readonly Entry[]): boolean => entries.reduce((sum, { payload }) => sum + payload.length, 0) >= LARGE_BYTES;
   return {
     partition,
+    packs: inner.packs,
+    balances: inner.balances,
     earlierIndex: earlier.find((source) => source.cluster !== cluster)?.through[partition - 1]?.index ?? 0,
     isUploading: createLarge.isWaiting,
     checkIdentity: hedged(() => archive.checkIdentity(), timers),

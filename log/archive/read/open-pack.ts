@@ -1,0 +1,59 @@
+// One pack whose index has been read. It loads blocks, and returns none until a chunk has confirmed that the pack
+// belongs to the archived history. Every function rejects with `ArchiveError`.
+
+import { equalBytes } from '../../format/bytes.ts';
+import { ignoreDamage, objectDamaged } from '../archive-errors.ts';
+import type { ArchivedPartition, Chunk } from '../archive-types.ts';
+import { decodeBlock, decodePackIndex, PACK_INDEX_BYTES, type PackIndex } from '../pack-format.ts';
+import { ChunkFinder } from './find-chunk.ts';
+
+/** Returns `undefined` if the pack does not exist. */
+export async function openPack(partition: ArchivedPartition, number: number): Promise<OpenPack | undefined> {
+  const bytes = await partition.packs.part(number, [PACK_INDEX_BYTES]);
+  return bytes && new OpenPack(partition, decodePackIndex(bytes, partition.packs.locate(number)));
+}
+
+export class OpenPack {
+  readonly index: PackIndex;
+  readonly url: string;
+  readonly #partition: ArchivedPartition;
+  #confirmation: Promise<void> | undefined;
+
+  constructor(partition: ArchivedPartition, index: PackIndex) {
+    this.index = index;
+    this.url = partition.packs.locate(index.number).url;
+    this.#partition = partition;
+  }
+
+  /** The block with this number, counted from 1, in the form of a chunk. `undefined` if the pack has no such block. */
+  async chunk(number: number): Promise<Chunk | undefined> {
+    const { index, url } = this;
+    const block = index.blocks[number - 1];
+    if (block === undefined) return undefined;
+    const sizes = [PACK_INDEX_BYTES, ...index.blocks.slice(0, number).map(({ storedBytes }) => storedBytes)];
+    const [stored] = await Promise.all([this.#partition.packs.part(index.number, sizes), this.confirm()]);
+    if (stored === undefined) throw objectDamaged(url, 'it is missing');
+    return decodeBlock(stored, block, { number, url });
+  }
+
+  /** Compares the last chain digest, which covers all earlier entries, with the chunks. Only a success is remembered. */
+  confirm(): Promise<void> {
+    this.#confirmation ??= this.#compareLastEntry().catch((error: unknown) => {
+      this.#confirmation = undefined;
+      throw error;
+    });
+    return this.#confirmation;
+  }
+
+  async #compareLastEntry(): Promise<void> {
+    const { last, lastChunk } = this.index;
+    const entryIn = async (number: number) => {
+      const chunk = await this.#partition.chunk(number).catch(ignoreDamage);
+      return chunk?.entries[last.index - chunk.base.index - 1];
+    };
+    const search = async () => (await new ChunkFinder(this.#partition, () => 0).find({ index: last.index }))?.number ?? 1;
+    const entry = (await entryIn(lastChunk)) ?? (await entryIn(await search()));
+    if (entry === undefined) throw objectDamaged(this.url, `no readable chunk confirms its last entry, ${last.index}`);
+    if (!equalBytes(entry.digest, last.digest)) throw objectDamaged(this.url, 'it does not match the chain digest of the chunks');
+  }
+}

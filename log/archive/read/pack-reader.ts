@@ -1,0 +1,150 @@
+// Finds and loads the block of a pack that holds an index, an offset or a time, and reads ahead of a sequential reader.
+// It never rejects: if no usable pack has the target, the caller reads the chunks.
+
+import { AssertionError, defined } from '../../../consensus/vocabulary/assert.ts';
+import { objectDamaged } from '../archive-errors.ts';
+import type { ArchivedPartition, ArchiveError, Chunk } from '../archive-types.ts';
+import { isUnusable, lastNumberOf } from '../derived-objects.ts';
+import type { PackBlock, PackIndex } from '../pack-format.ts';
+import { type ChunkCache, READ_AHEAD_CHUNKS_MAX } from './chunk-cache.ts';
+import { ChunkFinder, type ChunkTarget, distance } from './find-chunk.ts';
+import { type OpenPack, openPack } from './open-pack.ts';
+import { SharedRequests } from './shared-requests.ts';
+
+/** How long a listing of the packs, or the failure of a read, is relied on. */
+const VALID_MS = 10_000;
+/** An index takes about 20 KiB of memory. */
+const OPEN_PACKS_MAX = 32;
+/** The number of recent blocks by which sequential readers are recognized. */
+const USED_BLOCKS_MAX = 32;
+
+export interface PackReaderOptions {
+  readonly cache: ChunkCache;
+  /** Reports a pack that is missing or unusable. It is called again while reads need that pack. */
+  readonly onSkipped: (error: ArchiveError) => void;
+}
+
+export class PackReader {
+  readonly #partition: ArchivedPartition;
+  readonly #options: PackReaderOptions;
+  /** By number, least recently used first. */
+  readonly #open = new Map<number, OpenPack>();
+  readonly #opening: SharedRequests<number, OpenPack | undefined>;
+  /** Until when the block that starts after an index is not read again. */
+  readonly #failedBlocks = new Map<number, number>();
+  /** Newest first. */
+  #used: readonly PackBlock[] = [];
+  #search: { readonly finder: ChunkFinder; readonly until: number } | undefined;
+  #pausedUntil = Number.NEGATIVE_INFINITY;
+
+  constructor(partition: ArchivedPartition, options: PackReaderOptions) {
+    this.#partition = partition;
+    this.#options = options;
+    this.#opening = new SharedRequests(options.cache.now);
+  }
+
+  /** For a time, the block has the first entry of the archive with that timestamp or a later one. */
+  async blockWith(target: ChunkTarget): Promise<Chunk | undefined> {
+    const { now } = this.#options.cache;
+    if (now() < this.#pausedUntil) return undefined;
+    try {
+      const pack = await this.#packWith(target);
+      return pack && (await this.#load(pack, blockNumberOf(pack.index, target)));
+    } catch (error) {
+      if (error instanceof AssertionError) throw error;
+      // The read of the chunks reports a failure of the store.
+      this.#pausedUntil = now() + VALID_MS;
+      return undefined;
+    }
+  }
+
+  async #packWith(target: ChunkTarget): Promise<OpenPack | undefined> {
+    const holds = ({ index }: OpenPack): boolean => blockNumberOf(index, target) > 0;
+    const number = [...this.#open.values()].findLast(holds)?.index.number ?? (await this.#finder().find(target))?.number;
+    const pack = number === undefined ? undefined : await this.#pack(number);
+    return pack !== undefined && holds(pack) ? pack : undefined;
+  }
+
+  /** It is replaced regularly, because packs are added, and an operator may delete them to have them written again. */
+  #finder(): ChunkFinder {
+    const { now } = this.#options.cache;
+    if (this.#search !== undefined && now() < this.#search.until) return this.#search.finder;
+    const { packs, partition } = this.#partition;
+    // The first search awaits this listing.
+    const last = lastNumberOf(packs);
+    const source = {
+      partition,
+      lastChunkNumber: (numberMax?: number) => (numberMax === undefined ? last : lastNumberOf(packs, numberMax)),
+      chunkHead: async (number: number) => {
+        try {
+          const pack = await this.#pack(number);
+          if (pack === undefined) throw objectDamaged(packs.locate(number).url, 'it is missing');
+          return pack.index;
+        } catch (error) {
+          if (!isUnusable(error)) throw error;
+          this.#options.onSkipped(error);
+          return undefined;
+        }
+      },
+    };
+    this.#search = { finder: new ChunkFinder(source, now), until: now() + VALID_MS };
+    return this.#search.finder;
+  }
+
+  async #pack(number: number): Promise<OpenPack | undefined> {
+    const pack = this.#open.get(number) ?? (await this.#opening.run(number, () => openPack(this.#partition, number)));
+    if (pack === undefined) return undefined;
+    this.#open.delete(number);
+    this.#open.set(number, pack);
+    if (this.#open.size > OPEN_PACKS_MAX) this.#open.delete(this.#open.keys().next().value as number);
+    return pack;
+  }
+
+  async #load(pack: OpenPack, number: number): Promise<Chunk | undefined> {
+    const { cache, onSkipped } = this.#options;
+    const block = defined(pack.index.blocks[number - 1], 'a block of the pack');
+    for (const [index, until] of this.#failedBlocks) if (until <= cache.now()) this.#failedBlocks.delete(index);
+    if (this.#failedBlocks.has(block.base.index)) return undefined;
+    try {
+      const loaded = await cache.get(pack, number);
+      if (loaded !== undefined) this.#maybeReadAhead(pack, loaded);
+      this.#used = [block, ...this.#used.filter((used) => used !== block)].slice(0, USED_BLOCKS_MAX);
+      return loaded;
+    } catch (error) {
+      if (!isUnusable(error)) throw error;
+      onSkipped(error);
+      this.#failedBlocks.set(block.base.index, cache.now() + VALID_MS);
+      // The object may have been replaced since its index was read.
+      this.#open.delete(pack.index.number);
+      return undefined;
+    }
+  }
+
+  /** Reads ahead, in either direction, if a neighbour of this block was used recently. */
+  #maybeReadAhead(pack: OpenPack, block: Chunk): void {
+    const { cache } = this.#options;
+    const isForward = this.#used.some(({ last }) => last.index === block.base.index);
+    if (!isForward && !this.#used.some(({ base }) => base.index === block.last.index)) return;
+    const count = pack.index.blocks.length;
+    const numbers = Array.from({ length: READ_AHEAD_CHUNKS_MAX }, (_, at) => block.number + (isForward ? at + 1 : -at - 1));
+    const own = numbers.filter((number) => number >= 1 && number <= count);
+    cache.readAhead(pack, block, own);
+    if (!isForward || own.length === numbers.length) return;
+    const following = numbers.slice(own.length).map((number) => number - count);
+    // A failure is reported by the read that needs the pack.
+    this.#pack(pack.index.number + 1).then(
+      (next) => next && cache.readAhead(next, block, following),
+      () => undefined,
+    );
+  }
+}
+
+/** The number of the block that holds the target, or 0. */
+function blockNumberOf(pack: PackIndex, target: ChunkTarget): number {
+  if (distance(pack, target) < 0) return 0;
+  const reaches = ({ last, lastTimestamp }: PackBlock): boolean => {
+    if ('index' in target) return target.index <= last.index;
+    return 'offset' in target ? target.offset < last.nextOffset : target.time <= lastTimestamp;
+  };
+  return 1 + pack.blocks.findIndex(reaches);
+}

@@ -1,0 +1,81 @@
+// Reads every pack and all stored balances of a partition for a verification. An unusable one is only a warning, because
+// the chunks have the same history. Both functions reject with `ArchiveError` if the store fails.
+import { defined } from '../../../consensus/vocabulary/assert.ts';
+import { objectDamaged } from '../archive-errors.ts';
+import type { ArchivedPartition, Chunk } from '../archive-types.ts';
+import { type BalancesObject, readBalances } from '../balances-object.ts';
+import { isUnusable, lastNumberOf } from '../derived-objects.ts';
+import { type OpenPack, openPack } from '../read/open-pack.ts';
+import { numbersIn, readAhead } from './chunk-walk.ts';
+
+/** An inclusive range of chunk numbers. */
+export interface ChunkRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface PacksCheck {
+  readonly intact: number;
+  /** The chunks that exist, and lie strictly inside an intact pack. In ascending order. */
+  readonly covered: readonly ChunkRange[];
+  readonly warnings: readonly string[];
+}
+
+interface PacksObserver {
+  readonly onBytes: (bytes: number) => void;
+  readonly onBlock: (block: Chunk) => void;
+}
+
+export async function checkPacks(partition: ArchivedPartition, { onBytes, onBlock }: PacksObserver): Promise<PacksCheck> {
+  const covered: ChunkRange[] = [];
+  const warnings: string[] = [];
+  const lastNumber = await lastNumberOf(partition.packs);
+  for await (const found of readAhead(numbersIn({ from: 1, to: lastNumber }), (number) => prepare(partition, number))) {
+    try {
+      if (found instanceof Error) throw found;
+      const { pack, inner } = found;
+      const { blocks } = pack.index;
+      for await (const block of readAhead(numbersIn({ from: 1, to: blocks.length }), (number) => pack.chunk(number)))
+        onBlock(defined(block, 'a block of the pack'));
+      onBytes(blocks.reduce((sum, { storedBytes }) => sum + storedBytes, 0));
+      covered.push(...inner);
+    } catch (error) {
+      if (!isUnusable(error)) throw error;
+      warnings.push(`${error.message}. Its chunks are read instead. To have it rebuilt, delete it and all later packs`);
+    }
+  }
+  return { intact: lastNumber - warnings.length, covered: covered.sort((left, right) => left.from - right.from), warnings };
+}
+
+/** Opens a pack, and lists the chunks inside it. A missing chunk is not in `inner`, so the caller reads and reports it. */
+async function prepare(partition: ArchivedPartition, number: number): Promise<{ pack: OpenPack; inner: ChunkRange[] } | Error> {
+  try {
+    const pack = await openPack(partition, number);
+    if (pack === undefined) return objectDamaged(partition.packs.locate(number).url, 'it is missing');
+    const { firstChunk, lastChunk } = pack.index;
+    await pack.confirm();
+    const gaps = [firstChunk, ...(await partition.missingChunks(firstChunk + 1, lastChunk - 1)), lastChunk];
+    const inner = gaps.slice(1).map((gap, at) => ({ from: (gaps[at] as number) + 1, to: gap - 1 }));
+    return { pack, inner: inner.filter(({ from, to }) => from <= to) };
+  } catch (error) {
+    if (isUnusable(error)) return error;
+    throw error;
+  }
+}
+
+/** The caller compares the positions of the intact objects with the log. */
+export async function checkBalances({ balances }: ArchivedPartition, onBytes: (bytes: number) => void) {
+  const intact: Pick<BalancesObject, 'position' | 'url'>[] = [];
+  const warnings: string[] = [];
+  for await (const offset of balances.numbers()) {
+    try {
+      const { position, url, bytes } = await readBalances(balances, offset);
+      intact.push({ position, url });
+      onBytes(bytes);
+    } catch (error) {
+      if (!isUnusable(error)) throw error;
+      warnings.push(`${error.message}. Reports read more of the log instead. To have it rebuilt, delete it`);
+    }
+  }
+  return { intact, warnings };
+}
