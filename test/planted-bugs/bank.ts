@@ -7,6 +7,7 @@ import {
   FIRST_CARDS_SEED,
   FIRST_GRANTS_SEED,
   FIRST_KEY_RUNS_SEED,
+  FIRST_PACKS_SEED,
   FIRST_SCOPED_TAILS_SEED,
 } from '../simulation/plan.ts';
 import { ACCOUNT_BUGS } from './account-bugs.ts';
@@ -23,6 +24,7 @@ import { GROUP_BUGS } from './group-bugs.ts';
 import { KEY_INDEX_BUGS } from './key-index-bugs.ts';
 import { LOG_BUGS } from './log-bugs.ts';
 import { NODE_BUGS } from './node-bugs.ts';
+import { PACK_BUGS } from './pack-bugs.ts';
 import { RAFT_BUGS } from './raft-bugs.ts';
 import { SCOPED_READ_BUGS } from './scoped-read-bugs.ts';
 import { SCOPED_TAIL_BUGS } from './scoped-tail-bugs.ts';
@@ -52,6 +54,7 @@ export const BANK: readonly PlantedBug[] = [
   SCOPED_READ_BUGS,
   GROUP_BUGS,
   SCOPED_TAIL_BUGS,
+  PACK_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** Whether each suite plants all of its bugs, instead of the sample of `make test-all`. */
@@ -59,6 +62,7 @@ export const isWholeBank = process.env.BANK === 'all';
 
 /** The seed from which the simulator searches for this bug. */
 export function firstSeedOf({ name }: PlantedBug): number {
+  if (name in PACK_BUGS) return FIRST_PACKS_SEED;
   if (name in CARD_BUGS) return FIRST_CARDS_SEED;
   if (name in SCOPED_TAIL_BUGS) return FIRST_SCOPED_TAILS_SEED;
   if (name in GRANT_BUGS) return FIRST_GRANTS_SEED;

@@ -9,7 +9,7 @@ import { type ArchivePlan, type Plan, SUDDEN_FAULTS, type SuddenFault } from './
  * `beyond` causes more corruption than the fault model allows. `members` is a membership change by the operator.
  * `lost-disk` destroys a member's disk. In a history with an archive, `store-outage` disturbs the object store,
  * `store-damage` makes it lose data, `lost-keys` deletes a key index, and `archive-start` restarts all nodes with the
- * archive in their configuration.
+ * archive in their configuration. `derived-damage` damages a pack or stored balances.
  */
 export type ActionKind =
   | SuddenFault
@@ -20,6 +20,7 @@ export type ActionKind =
   | 'store-outage'
   | 'store-damage'
   | 'lost-keys'
+  | 'derived-damage'
   | 'archive-start';
 
 export interface PlannedAction {
@@ -70,12 +71,13 @@ export function planActions(options: {
   return [...faults, ...exceeding, ...members, ...lost, ...copies, ...archive].sort((left, right) => left.at - right.at);
 }
 
-function archiveActions({ hasOutages, damage, losesKeys, startsAtMs }: ArchivePlan, ms: number, random: Random): PlannedAction[] {
+function archiveActions({ hasOutages, damage, losesKeys, startsAtMs, hasPacks }: ArchivePlan, ms: number, random: Random): PlannedAction[] {
   return [
     ...(hasOutages ? spread(ms, STORE_OUTAGE_MS, random.fork('store-outage'), () => 'store-outage') : []),
     ...(losesKeys ? spread(ms, LOST_KEYS_MS, random.fork('lost-keys'), () => 'lost-keys') : []),
     ...(startsAtMs === undefined ? [] : [{ at: startsAtMs, fault: 'archive-start' as const, node: undefined, seed: random.next() }]),
     ...(damage.length > 0 ? spread(ms, STORE_DAMAGE_MS, random.fork('store-damage'), () => 'store-damage') : []),
+    ...(hasPacks ? spread(ms, STORE_DAMAGE_MS, random.fork('derived-damage'), () => 'derived-damage') : []),
   ];
 }
 

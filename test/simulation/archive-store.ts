@@ -1,19 +1,21 @@
 // The archive of a simulated cluster: chunks and snapshots in memory, behind requests that are slow, refused, lose
-// their responses or reach a faulty store. It implements `Archive`, so the real archiver and reader run on it. The
-// object formats are left out, because their codecs yield to the real event loop, so a corrupt object is only marked.
+// their responses or reach a faulty store. It implements `Archive`, so the real archiver and reader run on it. Their
+// formats are left out, because those codecs yield to the real event loop, so a corrupt object is only marked.
 
 import type { Random } from '../../cmd/shared/random.ts';
 import { NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { Entry, Genesis, NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { objectDamaged } from '../../log/archive/archive-errors.ts';
-import { type Archive, type ArchivedPartition, ArchiveError, type Chunk } from '../../log/archive/archive-types.ts';
+import { type Archive, type ArchivedPartition, ArchiveError, type Chunk, type DerivedObjects } from '../../log/archive/archive-types.ts';
 import { ByteReader } from '../../log/archive/byte-reader.ts';
 import { verifiedSnapshotFile } from '../../log/archive/snapshot-object.ts';
 import type { StreamedContent } from '../../log/archive/stores/object-store.ts';
 import { baseOf, logEndAfter } from '../../log/format/log-end.ts';
 import type { ArchiveChecker } from './archive-checker.ts';
 import { ArchivedObjects, type Corruption } from './archived-objects.ts';
+import type { Coverage } from './coverage.ts';
+import { type DerivedStoreOptions, simulatedDerivedObjects } from './derived-store.ts';
 import type { ArchivePlan } from './plan.ts';
 import type { SimProcess } from './process.ts';
 
@@ -74,9 +76,16 @@ export class ArchiveStore {
   failedAt = Number.NEGATIVE_INFINITY;
   readonly #random: Random;
   readonly #plan: ArchivePlan;
+  readonly #coverage: Coverage;
   #isCreated = false;
 
-  constructor(options: { readonly checkers: ReadonlyMap<number, ArchiveChecker>; readonly random: Random; readonly plan: ArchivePlan }) {
+  constructor(options: {
+    readonly checkers: ReadonlyMap<number, ArchiveChecker>;
+    readonly random: Random;
+    readonly plan: ArchivePlan;
+    readonly coverage: Coverage;
+  }) {
+    this.#coverage = options.coverage;
     this.checkers = options.checkers;
     this.isConfigured = options.plan.startsAtMs === undefined;
     this.#random = options.random;
@@ -98,13 +107,13 @@ export class ArchiveStore {
   /** A request that was sent takes effect even if the process dies. */
   connect(node: NodeId, process: SimProcess, { clusterId, partitions, limits }: Genesis): StoreConnection {
     const request: Request = (act, body) => this.#request({ node, process, body }, act);
-    const random = this.#random;
+    const shared = { cluster: clusterId, request, random: this.#random, coverage: this.#coverage, hasPacks: this.#plan.hasPacks === true };
     const archive: Archive = {
       url: ARCHIVE_URL,
       identity: { cluster: clusterId, partitions, limits, earlier: [] },
       isEncrypted: false,
       partition: (partition) =>
-        new SimArchivedPartition({ partition, checker: defined(this.checkers.get(partition), 'a partition'), request, random }),
+        new SimArchivedPartition({ partition, checker: defined(this.checkers.get(partition), 'a partition'), ...shared }),
       clusterFormat: () => request(() => NEWEST_CLUSTER_FORMAT),
       raiseFormat: () => request(() => undefined),
       checkIdentity: () => request((fault) => (isAbsence(fault) ? objectDamaged('archive.json', 'it is missing') : undefined)),
@@ -152,20 +161,29 @@ function kept<T>(object: T, fault: StoreFault | undefined): (T & { corruption?: 
   return fault?.kind === 'dropping' ? undefined : { ...object, ...(fault?.kind === 'truncating' && { corruption: 'body' }) };
 }
 
-interface PartitionOptions {
-  readonly partition: number;
+interface PartitionOptions extends Omit<DerivedStoreOptions, 'request'> {
+  readonly hasPacks: boolean;
   readonly checker: ArchiveChecker;
   readonly request: Request;
-  readonly random: Random;
 }
 
 class SimArchivedPartition implements ArchivedPartition {
   readonly partition: number;
+  readonly packs: DerivedObjects;
+  readonly balances: DerivedObjects;
   readonly #checker: ArchiveChecker;
   readonly #request: Request;
   readonly #random: Random;
 
-  constructor({ partition, checker, request, random }: PartitionOptions) {
+  constructor(options: PartitionOptions) {
+    const { partition, checker, request, random, hasPacks } = options;
+    // Without packs, these requests take no time, so that the other ranges of seeds keep their recorded histories.
+    const derived: DerivedStoreOptions['request'] = async (act) => {
+      const inStore = (fault: StoreFault | undefined) => act({ objects: this.#objects(fault), fault: fault?.kind });
+      return hasPacks ? request(inStore) : (inStore(undefined) as never);
+    };
+    this.packs = simulatedDerivedObjects('packs', { ...options, request: derived });
+    this.balances = simulatedDerivedObjects('balances', { ...options, request: derived });
     this.partition = partition;
     this.#checker = checker;
     this.#request = request;

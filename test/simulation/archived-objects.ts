@@ -31,6 +31,9 @@ export class ArchivedObjects {
   readonly chunks = new Map<number, StoredChunk>();
   /** By index. */
   readonly snapshots = new Map<number, StoredSnapshot>();
+  /** The derived objects, by number. A restore does not depend on them. */
+  readonly packs = new Map<number, Uint8Array>();
+  readonly balances = new Map<number, Uint8Array>();
 
   lastNumber(numberMax = Number.POSITIVE_INFINITY): number {
     return Math.max(0, ...[...this.chunks.keys()].filter((number) => number <= numberMax));

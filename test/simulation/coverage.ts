@@ -334,6 +334,16 @@ export const MUST_HAPPEN_TO_ARCHIVES: readonly string[] = [
   'members: a new node begins with a snapshot',
 ];
 
+/** Events that must occur at least once in the seeds with packs. */
+export const MUST_HAPPEN_TO_PACKS: readonly string[] = [
+  ...['packs', 'balances'].flatMap((kind) => ['read', 'lost', 'corrupt', 'half written'].map((what) => `${kind}: ${what}`)),
+  'packer: pack-uploaded',
+  'packer: balances-uploaded',
+  'reader: skips pack',
+  'reader: skips balances',
+  'archiver: chunk-refilled',
+];
+
 /** The required events that did not occur. */
 export function missingOf(total: ReadonlyMap<string, unknown>, wanted = MUST_HAPPEN): string[] {
   return wanted.filter((what) => !total.has(what));

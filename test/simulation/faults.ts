@@ -7,6 +7,7 @@ import type { ActionKind } from './actions.ts';
 import { OUTAGE_KINDS } from './archive-store.ts';
 import type { Cluster } from './cluster.ts';
 import type { Coverage } from './coverage.ts';
+import { damageDerived } from './derived-store.ts';
 import { chainOf, cutBetween, type FailedLink, starAround } from './links.ts';
 import type { Operator } from './operator.ts';
 import type { Plan } from './plan.ts';
@@ -105,6 +106,7 @@ export class Faults {
     else if (fault === 'lost-keys') this.#loseKeys(node, random);
     else if (fault === 'store-outage') this.#disturbStore(node, random);
     else if (fault === 'store-damage') this.#damageStore(node, random);
+    else if (fault === 'derived-damage') this.#damageDerived(random);
     else if (fault === 'archive-start') this.#startArchive(random);
     else if (fault === 'members') {
       if (this.#active) this.#options.operator?.act(random);
@@ -203,6 +205,14 @@ export class Faults {
     coverage.hit(`store: ${kind}`);
     trace.add(scheduler.now, 'store-damage', kind, what);
     for (const each of random.pick([[], [], [node], cluster.nodes])) this.#crashAs('kill', each, random);
+  }
+
+  #damageDerived(random: Random): void {
+    const { cluster, scheduler, trace, coverage } = this.#options;
+    const what = cluster.archive && damageDerived(random.pick([...cluster.archive.checkers.values()]).objects, random);
+    if (what === undefined) return;
+    coverage.hit(what);
+    trace.add(scheduler.now, 'derived-damage', what);
   }
 
   #startArchive(random: Random): void {

@@ -10,12 +10,20 @@ import {
   MUST_HAPPEN_TO_ARCHIVES,
   MUST_HAPPEN_TO_CARDS,
   MUST_HAPPEN_TO_GRANTS,
+  MUST_HAPPEN_TO_PACKS,
   MUST_HAPPEN_TO_SCOPED_TAILS,
   missingOf,
   SELDOM,
 } from './coverage.ts';
 import { describeResult } from './describe.ts';
-import { FIRST_ACCOUNTS_SEED, FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_GRANTS_SEED, FIRST_SCOPED_TAILS_SEED } from './plan.ts';
+import {
+  FIRST_ACCOUNTS_SEED,
+  FIRST_ARCHIVE_SEED,
+  FIRST_CARDS_SEED,
+  FIRST_GRANTS_SEED,
+  FIRST_PACKS_SEED,
+  FIRST_SCOPED_TAILS_SEED,
+} from './plan.ts';
 import { runSeeds } from './seeds.ts';
 import { shrinkSeed } from './shrink-command.ts';
 import type { SimulationResult } from './simulation.ts';
@@ -29,6 +37,7 @@ const REQUIRED_EVENTS = [
   [FIRST_GRANTS_SEED, MUST_HAPPEN_TO_GRANTS],
   [FIRST_CARDS_SEED, MUST_HAPPEN_TO_CARDS],
   [FIRST_SCOPED_TAILS_SEED, MUST_HAPPEN_TO_SCOPED_TAILS],
+  [FIRST_PACKS_SEED, MUST_HAPPEN_TO_PACKS],
 ] as const;
 
 const { values } = parseArgs({

@@ -9,6 +9,8 @@ import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { Genesis, NodeId } from '../../consensus/vocabulary/types.ts';
 import type { Archive } from '../../log/archive/archive-types.ts';
 import { compactionOf, KnownArchives } from '../../log/archive/known-archives.ts';
+import { PackPacer } from '../../log/archive/pack/pack-pacer.ts';
+import { Packer } from '../../log/archive/pack/packer.ts';
 import { ArchiveHistory } from '../../log/archive/read/archive-history.ts';
 import { ChunkCache } from '../../log/archive/read/chunk-cache.ts';
 import type { ArchiverEvent } from '../../log/archive/write/archiver-parts.ts';
@@ -16,6 +18,7 @@ import { PartitionArchiver } from '../../log/archive/write/partition-archiver.ts
 import { openSnapshotFile } from '../../log/archive/write/snapshot-file.ts';
 import { type DataDirectory, partitionName } from '../../log/data-directory.ts';
 import { ARCHIVE_URL, type ArchiveStore, type StoreConnection } from './archive-store.ts';
+import { SMALL_PACK_LIMITS } from './derived-store.ts';
 import type { SimProcess } from './process.ts';
 import type { SimNodeOptions } from './sim-node-options.ts';
 
@@ -42,6 +45,7 @@ export class NodeArchive {
   readonly #cache: ChunkCache;
   readonly #known: KnownArchives;
   readonly #archivers = new Map<number, PartitionArchiver>();
+  readonly #packers = new Map<number, Packer>();
   readonly #connection: StoreConnection;
   /** The partitions share one attempt, and a failed one is not remembered. */
   #writable: Promise<Archive> | undefined;
@@ -68,19 +72,30 @@ export class NodeArchive {
     const { id, genesis, timers, plan, disk, path, peerRequests } = this.#options;
     const { open } = this.#connection;
     const cluster = genesis.clusterId;
-    const history = new ArchiveHistory({ partition, cluster, cache: this.#cache, openOwn: open, earlier: [], openEarlier: open });
+    const { coverage } = this.#options;
+    const history = new ArchiveHistory({
+      partition,
+      cluster,
+      cache: this.#cache,
+      openOwn: open,
+      earlier: [],
+      openEarlier: open,
+      onSkipped: (kind) => coverage.hit(`reader: skips ${kind}`),
+      balancesTransactionsMin: SMALL_PACK_LIMITS.balancesTransactionsMin,
+    });
+    const openWritable = (): Promise<Archive> => {
+      this.#writable ??= this.#openOrCreate().catch((error: unknown) => {
+        this.#writable = undefined;
+        throw error;
+      });
+      return this.#writable;
+    };
     const progress = new PartitionArchiver({
       partition,
       url: ARCHIVE_URL,
       timers,
       segmentBytes: plan.segmentBytes,
-      open: () => {
-        this.#writable ??= this.#openOrCreate().catch((error: unknown) => {
-          this.#writable = undefined;
-          throw error;
-        });
-        return this.#writable;
-      },
+      open: openWritable,
       openSnapshot: (info) => openSnapshotFile(disk, `${path}/${partitionName(partition)}`, info),
       history,
       record: this.#known.partition(partition),
@@ -94,12 +109,18 @@ export class NodeArchive {
       observe: (event) => this.#observe(partition, event),
     });
     this.#archivers.set(partition, progress);
+    if (plan.archive?.hasPacks) {
+      const shared = { partition, timers, history, lostThrough: undefined, open: openWritable, archiver: progress };
+      const observe = ({ kind }: { readonly kind: string }) => coverage.hit(`packer: ${kind}`);
+      this.#packers.set(partition, new Packer({ ...shared, pacer: new PackPacer(timers), limits: SMALL_PACK_LIMITS, observe }));
+    }
     return { history, progress };
   };
 
   start(node: Node): void {
     this.#node = node;
     for (const [partition, archiver] of this.#archivers) archiver.start(defined(node.partition(partition), 'a partition of the node'));
+    for (const [partition, packer] of this.#packers) packer.start(defined(node.partition(partition), 'a partition of the node'));
   }
 
   /** Whether this process knows that the archive is restorable, and has the entries up to `index`. */
@@ -110,6 +131,7 @@ export class NodeArchive {
 
   /** Uploads what is not archived yet, for a bounded time. The node must still be open. */
   async close(): Promise<void> {
+    for (const packer of this.#packers.values()) packer.close();
     const archivers = [...this.#archivers.values()];
     await Promise.all(archivers.map((archiver) => archiver.flush(FLUSH_MS)));
     await Promise.all(archivers.map((archiver) => archiver.close()));

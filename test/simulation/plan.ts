@@ -3,6 +3,7 @@
 
 import type { Random } from '../../cmd/shared/random.ts';
 import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
+import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { ClusterLimits } from '../../consensus/vocabulary/types.ts';
 import { SCOPED_CALLERS } from '../support/grant-requests.ts';
 import { DAMAGE_KINDS, type DamageKind } from './store-damage.ts';
@@ -117,6 +118,8 @@ export interface ArchivePlan {
   readonly losesKeys: boolean;
   /** When the nodes are restarted with the archive. If absent, they have it from the start. */
   readonly startsAtMs?: number;
+  /** Whether leaders write packs and stored balances, which the store then damages. */
+  readonly hasPacks?: true;
 }
 
 export interface MembershipPlan {
@@ -140,10 +143,13 @@ export const FIRST_GRANTS_SEED = 4_000_000;
 export const FIRST_CARDS_SEED = 5_000_000;
 /** Seeds from this one on have scoped callers that also tail the log. Many of them have an archive. */
 export const FIRST_SCOPED_TAILS_SEED = 6_000_000;
+/** Seeds from this one on have an archive with packs. Half of them have accounts, and so stored balances. */
+export const FIRST_PACKS_SEED = 7_000_000;
 
 /** The plan of a seed. Each range of seeds draws its additions from a generator of its own. */
 export function planOf(seed: number, random: Random): Plan {
   const usual = makePlan(random.fork('plan'));
+  if (seed >= FIRST_PACKS_SEED) return withPacks(usual, random.fork('packs'));
   if (seed >= FIRST_SCOPED_TAILS_SEED) return withScopedTails(usual, random.fork('scoped tails'));
   if (seed >= FIRST_CARDS_SEED) return withCards(usual, random.fork('cards'));
   if (seed >= FIRST_GRANTS_SEED) return withGrants(usual, random.fork('grants'));
@@ -191,6 +197,13 @@ function withScopedTails(usual: Plan, random: Random): Plan {
   // The archive exists from the start and is slow, so that grants change while a tail waits for it.
   const { startsAtMs: _, ...archive } = archived.archive;
   return { ...archived, archive: { ...archive, delayMs: 150 } };
+}
+
+function withPacks(usual: Plan, random: Random): Plan {
+  const { finalizesAtMs: _, ...base } = random.chance(0.5) ? withAccounts(usual, random) : usual;
+  const plan = withArchive(base, random);
+  const { startsAtMs: _later, ...archive } = defined(plan.archive, 'the plan of the archive');
+  return { ...plan, archive: { ...archive, hasPacks: true } };
 }
 
 /** The fraction of seeds with an archive whose store loses data. */

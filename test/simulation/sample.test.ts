@@ -2,7 +2,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeResult } from './describe.ts';
-import { FIRST_ARCHIVE_SEED, FIRST_CARDS_SEED, FIRST_GRANTS_SEED, FIRST_KEY_RUNS_SEED, FIRST_SCOPED_TAILS_SEED } from './plan.ts';
+import {
+  FIRST_ARCHIVE_SEED,
+  FIRST_CARDS_SEED,
+  FIRST_GRANTS_SEED,
+  FIRST_KEY_RUNS_SEED,
+  FIRST_PACKS_SEED,
+  FIRST_SCOPED_TAILS_SEED,
+} from './plan.ts';
 import { runSeeds } from './seeds.ts';
 import type { SimulationResult } from './simulation.ts';
 
@@ -15,6 +22,7 @@ const FIRST_SEEDS = {
   'scoped callers': FIRST_GRANTS_SEED,
   'card payments across an upgrade': FIRST_CARDS_SEED + 3,
   'scoped tails': FIRST_SCOPED_TAILS_SEED,
+  'packs and stored balances': FIRST_PACKS_SEED,
 };
 
 for (const [kind, first] of Object.entries(FIRST_SEEDS)) {

@@ -11,6 +11,7 @@ import {
   MUST_HAPPEN_TO_ACCOUNTS,
   MUST_HAPPEN_TO_CARDS,
   MUST_HAPPEN_TO_GRANTS,
+  MUST_HAPPEN_TO_PACKS,
   MUST_HAPPEN_TO_SCOPED_TAILS,
   MUST_HAPPEN_TO_THIN_LOGS,
   missingOf,
@@ -22,6 +23,7 @@ import {
   FIRST_CARDS_SEED,
   FIRST_GRANTS_SEED,
   FIRST_KEY_RUNS_SEED,
+  FIRST_PACKS_SEED,
   FIRST_SCOPED_TAILS_SEED,
 } from './plan.ts';
 import { runSeeds } from './seeds.ts';
@@ -54,6 +56,7 @@ const KEY_RUNS_SEEDS = runsOf(4);
 const ARCHIVE_FIRST = FIRST_ARCHIVE_SEED + 6;
 const ARCHIVE_SEEDS = runsOf(4);
 const ARCHIVE_ROUNDS_MAX = 20;
+const PACKS_MISSING_MAX = 2;
 const SEEDS_BEYOND = 8;
 /** The number of seeds that are rerun in fresh processes: one with the usual limits, and one with small limits. */
 const SEEDS_AGAIN = 2;
@@ -169,6 +172,21 @@ test('random histories with an archive keep every entry and key, and the logs re
   context.diagnostic(`${rounds * ARCHIVE_SEEDS} seeds from ${ARCHIVE_FIRST} on`);
   assert.equal(failed.map(describeResult).join('\n\n'), '');
   assert.deepEqual(missing(), [], 'events that never occurred');
+});
+
+test('in random histories with damaged packs and stored balances, every read and report equals the log', async (context) => {
+  const failed: SimulationResult[] = [];
+  const counts = new Map<string, { hits: number; runs: number }>();
+  const missing = () => missingOf(counts, MUST_HAPPEN_TO_PACKS);
+  for (let round = 0; round < ARCHIVE_ROUNDS_MAX && missing().length > PACKS_MISSING_MAX && failed.length === 0; round++) {
+    await runSeeds({ first: FIRST_PACKS_SEED + round * ARCHIVE_SEEDS, count: ARCHIVE_SEEDS, jobs: availableParallelism() }, (result) => {
+      addCounts(counts, result.counts);
+      if (result.violation !== undefined) failed.push(result);
+    });
+  }
+  assert.equal(failed.map(describeResult).join('\n\n'), '');
+  context.diagnostic(`did not happen: ${missing().join('; ') || 'nothing'}`);
+  assert.ok(missing().length <= PACKS_MISSING_MAX, missing().join('; '));
 });
 
 test('beyond the fault model, the cluster stops or waits, reports why, and serves no wrong data', async () => {

@@ -117,6 +117,7 @@ export class World {
         checkers: archiveCheckers,
         random: random.fork('archive-store'),
         plan: plan.archive,
+        coverage,
       });
     const network = new SimNetwork({ scheduler, random: random.fork('network'), conditions: this.network, carry: carrier() });
     this.cluster = new Cluster({

@@ -75,6 +75,14 @@ const CONTRACT: Record<string, (open: Open) => Promise<void>> = {
     }
     await assertHolds(store, 'empty', new Uint8Array());
   },
+  async 'get returns a range, which ends with the object'(open) {
+    const store = await open();
+    await store.create('five', bytesOf('12345'));
+    for (const position of [1, 4, 5, 6])
+      for (const bytesMax of [0, 2, 9])
+        assert.deepEqual(await store.get('five', bytesMax, position), bytesOf('12345'.slice(position, position + bytesMax)));
+    assert.equal(await store.get('missing', 1, 1), undefined);
+  },
   async 'a missing object is undefined, and a missing directory is empty'(open) {
     const store = await open();
     await store.create('directory/object', bytesOf('x'));

@@ -96,6 +96,8 @@ export class Site {
   readonly path: string;
   readonly store: ObjectStore;
   readonly requests = { heads: 0, chunks: 0, lists: 0 };
+  /** The names of the packs, stored balances and snapshots that were read. */
+  readonly otherReads: string[] = [];
   isDown = false;
 
   private constructor(path: string, real: ObjectStore, isDurable: boolean) {
@@ -111,13 +113,14 @@ export class Site {
           await this.put(name, content);
           return 'created';
         }),
-      get: (name, bytesMax) => {
+      get: (name, bytesMax, position) => {
         if (name.endsWith('.chunk')) this.requests[bytesMax < 10_000 ? 'heads' : 'chunks']++;
-        return call(() => real.get(name, bytesMax));
+        else if (!name.endsWith('.json')) this.otherReads.push(name);
+        return call(() => real.get(name, bytesMax, position));
       },
       stream: (name) => call(() => real.stream(name)),
       list: (directory) => {
-        this.requests.lists++;
+        if (!directory.includes('/packs')) this.requests.lists++;
         return call(() => real.list(directory));
       },
       close: () => real.close(),

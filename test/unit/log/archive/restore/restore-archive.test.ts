@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defined } from '../../../../../consensus/vocabulary/assert.ts';
 import type { NodeId } from '../../../../../consensus/vocabulary/types.ts';
-import { READ_AHEAD_CHUNKS, readAhead } from '../../../../../log/archive/restore/chunk-walk.ts';
+import { numbersIn, READ_AHEAD_CHUNKS, readAhead } from '../../../../../log/archive/restore/chunk-walk.ts';
 import { type PartitionTarget, planPartition } from '../../../../../log/archive/restore/partition-plan.ts';
 import { type PlannedHistory, plannedHistory, restoreArchive } from '../../../../../log/archive/restore/restore-archive.ts';
 import { type CutPoint, cutPartition } from '../../../../../log/backup/cutting.ts';
@@ -85,7 +85,7 @@ test('a restore reads one snapshot and the chunks after it, whatever precedes th
 
 test('several chunks are requested at once, and are returned in order', async () => {
   const requested: number[] = [];
-  const chunks = readAhead({ from: 1, to: 100 }, async (number) => requested.push(number));
+  const chunks = readAhead(numbersIn({ from: 1, to: 100 }), async (number) => requested.push(number));
   assert.deepEqual([(await chunks.next()).value, (await chunks.next()).value, requested.length], [1, 2, READ_AHEAD_CHUNKS + 1]);
 });
 

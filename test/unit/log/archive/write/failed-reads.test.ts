@@ -14,7 +14,7 @@ import { type Fault, IDENTITY, World } from './archiver-world.ts';
 type Read = (history: ArchivedHistory, entry: Entry) => Promise<unknown>;
 
 /** The compiler requires an entry for each read method. */
-const READS: Record<Exclude<keyof ArchivedHistory, 'startBefore'>, Read> = {
+const READS: Record<'read' | 'indexOfOffset' | 'firstEntryAt', Read> = {
   read: (history, { index }) => history.read({ from: index, to: index, bytesMax: 1 }),
   indexOfOffset: (history, { firstOffset }) => history.indexOfOffset(firstOffset),
   firstEntryAt: (history, { timestamp }) => history.firstEntryAt({ time: timestamp, to: 4 }),

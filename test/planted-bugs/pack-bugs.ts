@@ -1,0 +1,33 @@
+// Planted bugs of packs and stored balances. Each makes a read or a report differ from the log.
+import type { Bug } from './bug.ts';
+
+export const PACK_BUGS = {
+  'block-not-verified': {
+    story: 'A block of a pack is returned without a check of its chain digest.',
+    file: 'log/archive/pack-format.js',
+    find: '!isSamePosition(baseOf(logEndAfter(last)), block.last)',
+    replace: 'false',
+    simulator: ['state-machine-safety', 'node-failed', 'answer'],
+  },
+  'foreign-pack-trusted': {
+    story: 'A pack of another history is used, although the chunks contradict it.',
+    file: 'log/archive/read/open-pack.js',
+    find: '!equalBytes(entry.digest, last.digest)',
+    replace: 'false',
+    unit: 'unit/log/archive/packs: a pack of another history with the same cluster id is not used',
+  },
+  'balances-used-before-the-close': {
+    story: 'A report by value date starts from stored balances that precede a backdated posting.',
+    file: 'consensus/accounts/undone-postings.js',
+    find: 'this.#hasPassedClose || this.nextOffset > this.#bounds.asOf',
+    replace: 'true',
+    simulator: ['accounts'],
+  },
+  'balances-stored-one-offset-early': {
+    story: 'Stored balances lack the last transaction of their day.',
+    file: 'log/archive/pack/balances-writer.js',
+    find: 'countersAt(context, offset)',
+    replace: 'countersAt(context, offset - 1)',
+    simulator: ['accounts'],
+  },
+} as const satisfies Readonly<Record<string, Bug>>;

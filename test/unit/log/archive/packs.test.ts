@@ -1,0 +1,172 @@
+// Packs on the file store: when they are written, what a read costs, and that no fault of a pack changes a result.
+import assert from 'node:assert/strict';
+import { rm } from 'node:fs/promises';
+import { type TestContext, test } from 'node:test';
+import { checkPartition } from '../../../../log/archive/restore/archive-check.ts';
+import { ChunkWalk } from '../../../../log/archive/restore/chunk-walk.ts';
+import { LIMITS, pack, packName, readerOf } from './packed-archive.ts';
+import { at, chain, chunkName, listed, MODES, refused, Site, uniform } from './sample-archive.ts';
+
+/** Three entries to a chunk. Every seventh has no transaction, and two share each timestamp. */
+const ENTRIES = chain(Array.from({ length: 90 }, (_, number) => ({ count: number % 7 === 6 ? 0 : 2, afterMs: 10 * (number % 2) })));
+
+async function packed(t: TestContext, key?: Uint8Array) {
+  const site = await Site.open(t, { isDurable: true });
+  const archive = await site.fill(ENTRIES, { size: 3, key });
+  assert.deepEqual(await pack(archive), [10, 10, 10]);
+  site.takeRequests();
+  site.otherReads.length = 0;
+  return { site, archive };
+}
+
+for (const [mode, key] of MODES) {
+  test(`${mode}: reads by index, offset and time use packs, and one chunk of each to confirm it`, async (t) => {
+    const { site, archive } = await packed(t, key);
+    const { history, readAll, skipped } = readerOf(archive);
+    assert.deepEqual(await readAll(90), ENTRIES);
+    for (const { index, firstOffset, count } of ENTRIES)
+      if (count > 0) assert.equal(await history.indexOfOffset(firstOffset + count - 1), index);
+    assert.deepEqual([site.takeRequests(), skipped], [{ heads: 0, chunks: 3, lists: 0 }, []]);
+    for (let time = 995; time < 1460; time += 5) {
+      const expected = ENTRIES.find(({ timestamp }) => timestamp >= time);
+      assert.deepEqual(await history.firstEntryAt({ time, to: 90 }), expected);
+    }
+  });
+
+  test(`${mode}: an entry of an open pack takes one request`, async (t) => {
+    const { site, archive } = await packed(t, key);
+    const { history } = readerOf(archive);
+    await history.read({ from: 31, to: 31, bytesMax: 0 });
+    site.otherReads.length = 0;
+    assert.deepEqual(await history.read({ from: 50, to: 50, bytesMax: 0 }), [at(ENTRIES, 50)]);
+    assert.deepEqual(site.otherReads, [packName(2)]);
+    assert.deepEqual(history.recentBatchAt(at(ENTRIES, 48).firstOffset + 1), at(ENTRIES, 48));
+  });
+
+  test(`${mode}: a missing, corrupt or truncated pack is reported, and reads and restores use its chunks`, async (t) => {
+    const { site, archive } = await packed(t, key);
+    const intact = await site.read(packName(2));
+    const faults = [
+      () => site.remove(packName(2)),
+      ...[9, 100, 4000, -300, -10].map((position) => () => site.flip(packName(2), position)),
+      ...[0, 4000, intact.length - 1].map((length) => () => site.put(packName(2), intact.subarray(0, length))),
+      async () => site.put(packName(2), await site.read(packName(1))),
+    ];
+    for (const fault of faults) {
+      await fault();
+      const { readAll, skipped } = readerOf(archive);
+      assert.deepEqual(await readAll(90), ENTRIES);
+      assert.match(skipped.join(), /00000002\.pack is damaged/);
+      const notes: string[] = [];
+      const walk = await ChunkWalk.open(archive, 1, (note) => notes.push(note));
+      assert.deepEqual(await listed(walk.entriesAfter({ index: 4 })), ENTRIES.slice(4));
+      assert.match(notes.join(), /reading chunks instead of a pack: .*00000002\.pack/);
+      const { findings, warnings, packs, chunksRead } = await checkPartition(archive, 1, () => undefined);
+      assert.deepEqual([findings, warnings.length, packs, chunksRead], [[], 1, 2, 14]);
+      await site.put(packName(2), intact);
+    }
+  });
+}
+
+test('a sequential reader finds the next blocks loaded, also in the next pack and when it reads backward', async (t) => {
+  const { site, archive } = await packed(t);
+  for (const [indexes, requests] of [
+    [[21, 25], { [packName(1)]: 3, [packName(2)]: 5 }],
+    [[85, 81], { [packName(3)]: 7 }],
+  ] as const) {
+    const { history } = readerOf(archive);
+    site.otherReads.length = 0;
+    for (const index of indexes) await history.read({ from: index, to: index, bytesMax: 0 });
+    const isLoaded = () =>
+      Object.entries(requests).every(([name, count]) => site.otherReads.filter((read) => read === name).length > count);
+    for (let turns = 0; !isLoaded(); turns++) {
+      assert.ok(turns < 1000, site.otherReads.join());
+      await site.read(packName(1));
+    }
+  }
+});
+
+test('a pack of another history with the same cluster id is not used', async (t) => {
+  const { site, archive } = await packed(t);
+  for (const size of [3, 2]) {
+    const other = await Site.open(t);
+    await pack(await other.fill(chain(uniform(90, { bytes: 30 })), { size }));
+    await site.put(packName(1), await other.read(packName(1)));
+    const { readAll, skipped } = readerOf(archive);
+    assert.deepEqual(await readAll(90), ENTRIES);
+    assert.match(skipped.join(), /does not match the chain digest of the chunks/);
+  }
+});
+
+test('packs stay usable if a repair divides the chunks beneath them differently', async (t) => {
+  const { site, archive } = await packed(t);
+  await archive.partition(1).replaceChunk(10, ENTRIES.slice(27, 28));
+  await archive.partition(1).replaceChunk(11, ENTRIES.slice(28, 33));
+  const { readAll, skipped } = readerOf(archive);
+  assert.deepEqual([await readAll(90), skipped], [ENTRIES, []]);
+  assert.ok(site.takeRequests().chunks <= 4);
+});
+
+test('a short pack is written only once enough of its chunks have left the local log', async (t) => {
+  const archive = await (await Site.open(t)).fill(ENTRIES.slice(0, 51), { size: 3 });
+  assert.deepEqual(await pack(archive, { baseIndex: 0 }), [10]);
+  assert.deepEqual(await pack(archive, { baseIndex: 35 }), []);
+  assert.deepEqual(await pack(archive, { baseIndex: 36 }), [7]);
+  assert.deepEqual(await pack(archive), []);
+});
+
+test('a pack with the maximum number of blocks ends inside a chunk, and the next one continues there', async (t) => {
+  const archive = await (await Site.open(t)).fill(ENTRIES, { size: 3 });
+  assert.deepEqual(await pack(archive, { limits: { ...LIMITS, chunksMax: 100, blockBytes: 1 } }), [22, 9]);
+  assert.deepEqual(await readerOf(archive).readAll(90), ENTRIES);
+});
+
+test('the packer leaves out lost and corrupt chunks, and continues before a corrupt newest pack', async (t) => {
+  const site = await Site.open(t);
+  const archive = await site.fill(ENTRIES, { size: 3 });
+  await site.remove(chunkName(5));
+  await site.flip(chunkName(6), -100);
+  assert.deepEqual(await pack(archive), [4, 10, 10, 4]);
+  await site.flip(packName(4), 20);
+  assert.deepEqual(await pack(archive), [4]);
+  const { history } = readerOf(archive);
+  assert.deepEqual(await history.read({ from: 90, to: 90, bytesMax: 0 }), [at(ENTRIES, 90)]);
+  await assert.rejects(history.read({ from: 14, to: 14, bytesMax: 0 }), /has no chunk 5/);
+});
+
+test('racing packers write each pack once, and none writes into a location without the archive', async (t) => {
+  const site = await Site.open(t, { isDurable: true });
+  const archive = await site.fill(ENTRIES, { size: 3 });
+  const identity = await site.read('archive.json');
+  await site.remove('archive.json');
+  await refused(pack(archive), 'DAMAGED', /archive\.json is missing/);
+  await site.put('archive.json', identity);
+  assert.deepEqual((await Promise.all([pack(archive), pack(archive), pack(archive)])).flat(), [10, 10, 10]);
+  assert.deepEqual(await readerOf(archive).readAll(90), ENTRIES);
+});
+
+test('a reader uses packs that were deleted and written again with other boundaries', async (t) => {
+  const { site, archive } = await packed(t);
+  const { history, clock, readAll } = readerOf(archive);
+  await history.read({ from: 31, to: 31, bytesMax: 0 });
+  await rm(`${site.path}/partition-0001/packs`, { recursive: true });
+  await pack(archive, { limits: { ...LIMITS, chunksMax: 6, blockEntries: 5 } });
+  assert.deepEqual(await readAll(90), ENTRIES);
+  clock.ms += 10_000;
+  site.takeRequests();
+  assert.deepEqual(await readAll(90), ENTRIES);
+  assert.ok(site.takeRequests().chunks <= 5);
+});
+
+test('a verification lists the chunks beneath packs, and reads them on request', async (t) => {
+  const { site, archive } = await packed(t);
+  const check = async (readsAllChunks: boolean) => {
+    const { findings, chunks, chunksRead, packs } = await checkPartition(archive, 1, () => undefined, { readsAllChunks });
+    return { damaged: findings.map(({ object }) => Number(/(\d+)\.chunk/.exec(object)?.[1])), chunks, chunksRead, packs };
+  };
+  assert.deepEqual(await check(false), { damaged: [], chunks: 30, chunksRead: 6, packs: 3 });
+  await site.remove(chunkName(15));
+  await site.flip(chunkName(25), -100);
+  assert.deepEqual(await check(false), { damaged: [15], chunks: 30, chunksRead: 7, packs: 3 });
+  assert.deepEqual(await check(true), { damaged: [15, 25], chunks: 30, chunksRead: 30, packs: 3 });
+});
