@@ -31,7 +31,7 @@ LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cut
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
   bench-log bench-storage bench-webhook bank chaos-bank strangers chaos crash views replacement packages console-million \
-  bench-mirror
+  bench-mirror bench-aged
 
 ### First steps
 
@@ -269,6 +269,13 @@ AGAINST_FLAGS = --against '$(AGAINST)' $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $
 ## FILE=1 archives to a directory instead. SHORT=1 is a smoke test
 bench-archive: build
 	@$(NODE) build/test/bench/archive.js $(if $(FILE),--file) $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
+
+## Reads of an old archive on SeaweedFS with 30 ms of latency: CHUNKS=10000,100000 ENTRY=1
+## ENTRY is the payments in each log entry. ONLY is a list of sheet, statement, tail, verify,
+## restore, writers. KEEP=DIR saves the packed ledgers, or reuses them. PACKS=0 does not wait for
+## packs. AGAINST=PATH runs the nodes and commands of another built checkout
+bench-aged: build
+	@$(NODE) build/test/bench/aged/main.js $(if $(CHUNKS),--chunks $(CHUNKS)) $(if $(ENTRY),--entry $(ENTRY)) $(if $(ONLY),--only $(ONLY)) $(if $(KEEP),--keep '$(KEEP)') $(if $(filter 0,$(PACKS)),--without-packs) $(if $(AGAINST),--against '$(AGAINST)')
 
 ## Webhooks to a local receiver, with --concurrency 32 and 1. SHORT=1 is a smoke test
 ## The checkpoint is in PostgreSQL, or with SQLITE=1 in a file, which needs Node.js 22.13

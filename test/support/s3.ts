@@ -36,9 +36,18 @@ const IDENTITIES = [
   { name: 'reader', credentials: [READER], actions: ['Read', 'List'] },
 ];
 
+export interface TestS3Options {
+  /** An existing directory for the server's files, which may be those of an earlier server. The caller removes it. */
+  readonly directory?: string;
+  /** Further arguments of `weed server`. */
+  readonly flags?: readonly string[];
+}
+
 /** In all methods, `url` is an `s3://` URL: that of an archive, or of an object in it. */
 export class TestS3 {
   readonly endpoint: string;
+  /** The HTTP API of the filer, which has the objects below `/buckets` and needs no credentials. */
+  readonly filerEndpoint: string;
   /** The variables that give a process write access to this server, and direct it nowhere else. */
   readonly env: Readonly<Record<string, string>>;
   /** The same with credentials that cannot write. */
@@ -48,8 +57,9 @@ export class TestS3 {
   readonly #admin: S3Client;
   #archives = 0;
 
-  private constructor(endpoint: string, pid: number) {
+  private constructor(endpoint: string, filerEndpoint: string, pid: number) {
     this.endpoint = endpoint;
+    this.filerEndpoint = filerEndpoint;
     this.pid = pid;
     const variables = ({ accessKey, secretKey }: typeof ADMIN): Record<string, string> => ({
       AWS_ENDPOINT_URL_S3: endpoint,
@@ -76,13 +86,13 @@ export class TestS3 {
   }
 
   /** Starts a server with one empty bucket. All tests of a file can share it. */
-  static async start(scope: CleanupScope): Promise<TestS3> {
+  static async start(scope: CleanupScope, options: TestS3Options = {}): Promise<TestS3> {
     const missing = needs('SeaweedFS');
     if (missing) throw new Error(`an S3 server ${missing}`);
-    const directory = await mkdtemp(join(tmpdir(), 'ledgerline-s3-'));
+    const directory = options.directory ?? (await mkdtemp(join(tmpdir(), 'ledgerline-s3-')));
     await writeFile(join(directory, 's3.json'), JSON.stringify({ identities: IDENTITIES }));
     const ports = await freePorts(2 * SERVICES.length);
-    const server = spawn('setpriv', ['--pdeathsig=KILL', 'weed', ...argumentsOf(directory, ports)], {
+    const server = spawn('setpriv', ['--pdeathsig=KILL', 'weed', ...argumentsOf(directory, ports), ...(options.flags ?? [])], {
       cwd: directory,
       // By default, it allocates seven volumes at once.
       env: { PATH: process.env.PATH, HOME: directory, TMPDIR: directory, WEED_MASTER_VOLUME_GROWTH_COPY_1: '1' },
@@ -94,12 +104,12 @@ export class TestS3 {
     });
     await once(server, 'spawn');
     const exited = once(server, 'exit');
-    const s3 = new TestS3(`http://${HOST}:${ports[0]}`, server.pid ?? 0);
+    const s3 = new TestS3(`http://${HOST}:${ports[0]}`, `http://${HOST}:${ports[2 * SERVICES.indexOf('filer')]}`, server.pid ?? 0);
     scope.after(async () => {
       s3.#admin.destroy();
       server.kill('SIGKILL');
       await exited;
-      await rm(directory, { recursive: true, force: true });
+      if (options.directory === undefined) await rm(directory, { recursive: true, force: true });
       // SeaweedFS has no option for the location of these sockets.
       for (const [at, name] of SERVICES.entries()) await rm(`/tmp/seaweedfs-${name}-grpc-${ports[2 * at + 1]}.sock`, { force: true });
     });
