@@ -47,7 +47,7 @@ const PROCESS_LINES = {
     'warn',
     'failed to write a pack or stored balances: will retry, and reads of old history may be slow meanwhile',
   ],
-  'archive-pack-skipped': ['warn', 'a pack is missing or unusable, so its chunks are read: delete it and all later packs to rebuild them'],
+  'archive-pack-skipped': ['warn', 'a pack is missing or unusable, so its chunks are read: run ledgerline backup verify'],
   'archive-balances-skipped': ['warn', 'stored balances are unusable, so a report reads more of the log: delete the object to rebuild it'],
   'acknowledge-received': [
     'warn',

@@ -52,7 +52,9 @@ export interface ArchivedHistory {
   firstEntryAt(options: { readonly time: number; readonly to: number }): Promise<Entry | undefined>;
   /** The batch that holds the transaction at `offset`, if it is next to one that was just read. Makes no request. */
   recentBatchAt?(offset: number): Entry | undefined;
-  /** The earliest usable balances with an offset in this inclusive range, unless the range is too short to need them. */
+  /**
+   * The earliest usable balances with an offset in this inclusive range, unless the range is too short to need them.
+   */
   firstBalancesIn?(offsets: { readonly from: number; readonly to: number }): Promise<StoredBalances | undefined>;
   /** The newest snapshot of the cluster's archive up to this index whose description is readable. */
   newestSnapshotUpTo?(index: number): Promise<ArchivedSnapshot | undefined>;

@@ -1,5 +1,6 @@
 // What packs and stored balances share: their storage as objects of separately readable parts, and their header. Both
-// are derived from the chunks, so a reader that cannot use one reads the log instead. See FORMAT.md ("Derived objects").
+// are derived from the chunks, so a reader that cannot use one reads the log instead. See FORMAT.md ("Derived
+// objects").
 
 import { checksum, equalBytes, fromHex, getUint64, setUint64, toHex, viewOf } from '../format/bytes.ts';
 import { isCold, objectDamaged, objectTooNew } from './archive-errors.ts';
@@ -29,6 +30,12 @@ export async function lastNumberOf(objects: DerivedObjects, numberMax?: number):
 /** Whether an error is about one object, which a retry will not make usable. Others are failures of the store. */
 export function isUnusable(error: unknown): error is ArchiveError {
   return isCold(error) || (error instanceof ArchiveError && (error.code === 'DAMAGED' || error.code === 'VERSION'));
+}
+
+/** A rejection handler that treats an unusable object as a missing one. */
+export function ignoreUnusable(error: unknown): undefined {
+  if (isUnusable(error)) return undefined;
+  throw error;
 }
 
 /** Fills in the first 64 bytes of a first part, whose other bytes are final. */

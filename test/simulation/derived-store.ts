@@ -12,7 +12,7 @@ export const SMALL_PACK_LIMITS: PackLimits = {
   ...PACK_LIMITS,
   chunksMax: 4,
   chunksMin: 1,
-  blockBytes: 1500,
+  blockBytes: 4096,
   dayMs: 700,
   balancesTransactionsMin: 2,
   reviewMs: 500,

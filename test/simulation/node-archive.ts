@@ -24,6 +24,9 @@ import type { SimNodeOptions } from './sim-node-options.ts';
 
 /** A few chunks, so that reads evict them. */
 const CACHE_BYTES = 64 * 1024;
+/** Packs in a slow store are read through a cache that is large enough to read ahead. */
+const SLOW_STORE_MS = 100;
+const READ_AHEAD_CACHE_BYTES = 128 * 1024 * 1024;
 /** The timeout of the last upload at shutdown. */
 const FLUSH_MS = 300;
 
@@ -64,7 +67,9 @@ export class NodeArchive {
         store.records.set(incarnation, archives[0]?.starts ?? []);
       },
     });
-    this.#cache = new ChunkCache({ bytesMax: CACHE_BYTES, now: () => options.timers.monotonic() });
+    const { hasPacks, delayMs = 0 } = options.plan.archive ?? {};
+    const bytesMax = hasPacks && delayMs > SLOW_STORE_MS ? READ_AHEAD_CACHE_BYTES : CACHE_BYTES;
+    this.#cache = new ChunkCache({ bytesMax, now: () => options.timers.monotonic() });
   }
 
   /** See `NodeOptions.archiveOf`. */

@@ -12,7 +12,7 @@ import type { AccountReadOptions, PartitionService, ReleaseBudget } from '../../
 import { allSnapshots } from '../../ports/snapshot-store.ts';
 import type { Cancel } from '../../ports/timers.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
-import { ACCOUNT_HISTORY_CALL_MS, PAST_REPORTS_MAX } from '../../vocabulary/limits.ts';
+import { ACCOUNT_HISTORY_CALL_MS, ACCOUNT_SCAN_IDLE_MS, PAST_REPORTS_MAX } from '../../vocabulary/limits.ts';
 import type { Refusal } from '../../vocabulary/types.ts';
 import type { PartitionContext, RunningReplica } from '../background/context.ts';
 import { Deadline } from '../background/deadline.ts';
@@ -84,8 +84,8 @@ export class AccountReads {
   readonly #placements = new HoldPlacements();
   readonly #grantIndex: GrantIndex;
   #kept: { readonly sums: PastSums; readonly cancel: Cancel } | undefined;
-  /** The number of reports over past counters that are reading the log. */
-  #summingReports = 0;
+  /** The reports over past counters that have yet to finish reading the log, and until when each counts as active. */
+  readonly #summing = new Set<{ activeUntil: number }>();
 
   constructor(context: PartitionContext, replica: ReadReplica, service: PartitionService) {
     this.#context = context;
@@ -185,29 +185,46 @@ export class AccountReads {
     this.#keep(undefined);
   }
 
-  /** A report counts toward the limit from before its first request to the archive. */
+  /** A report counts toward the limit from before its first request to the archive, unless its reader has stalled. */
   async #admitReport(query: PastQuery, book: AccountBook, grant: Grant | undefined): Promise<Steps | Refusal> {
-    if (this.#summingReports >= PAST_REPORTS_MAX) return TOO_MANY_REPORTS;
-    this.#summingReports++;
-    let isCounted = true;
-    const release = (): void => {
-      if (isCounted) this.#summingReports--;
-      isCounted = false;
+    const { timers } = this.#context;
+    if ([...this.#summing].filter(({ activeUntil }) => activeUntil > timers.monotonic()).length >= PAST_REPORTS_MAX)
+      return TOO_MANY_REPORTS;
+    const slot = { activeUntil: 0 };
+    const whileActive = async <T>(step: Promise<T>): Promise<T | Refusal> => {
+      slot.activeUntil = Number.POSITIVE_INFINITY;
+      try {
+        return await step;
+      } catch (error) {
+        this.#summing.delete(slot);
+        return this.#refusalOf(error, query.kind);
+      } finally {
+        slot.activeUntil = timers.monotonic() + ACCOUNT_SCAN_IDLE_MS;
+      }
     };
-    try {
-      const steps = await this.#pastSteps(query, { book, grant, onSummed: release });
-      if ('kind' in steps) release();
+    this.#summing.add(slot);
+    const onSummed = (): void => void this.#summing.delete(slot);
+    const steps = await whileActive(this.#pastSteps(query, { book, grant, onSummed }));
+    if ('kind' in steps) {
+      onSummed();
       return steps;
-    } catch (error) {
-      release();
-      return this.#refusalOf(error, query.kind);
     }
+    return {
+      get memoryBytes() {
+        return steps.memoryBytes;
+      },
+      get isCatchingUp() {
+        return steps.isCatchingUp;
+      },
+      next: () => whileActive(steps.next()),
+      close: () => steps.close(),
+    };
   }
 
   async #pastSteps(
     { asOf, effectiveBefore = Number.POSITIVE_INFINITY, report }: PastQuery,
     parts: Pick<PastParts, 'book' | 'grant' | 'onSummed'>,
-  ): Promise<Steps | Refusal> {
+  ): Promise<PastSteps | Refusal> {
     const { book } = parts;
     const appliedLog = (): AppliedLog => this.#appliedLog({ ms: ARCHIVE_REQUEST_MS });
     // With `asOf`, the result ignores what commits from now on, so a later close does not make it final.
@@ -221,18 +238,8 @@ export class AccountReads {
     const earlier = kept?.undone.maybeReuseFor(bounds, { isExact: kept.stored !== undefined }) ? kept : undefined;
     if (earlier !== undefined) this.#keep(undefined);
     const keep = (sums: PastSums): void => this.#keep(sums);
-    const now = (): number => this.#context.timers.monotonic();
-    const steps = new PastSteps(report, bounds, { ...parts, pacer: this.#pacer, appliedLog, now, isFinal, earlier, keep });
-    return {
-      get memoryBytes() {
-        return steps.memoryBytes;
-      },
-      get isCatchingUp() {
-        return steps.isCatchingUp;
-      },
-      next: () => steps.next().catch((error: unknown) => this.#refusalOf(error, 'past')),
-      close: () => steps.close(),
-    };
+    const { timers, closableTimers } = this.#context;
+    return new PastSteps(report, bounds, { ...parts, pacer: this.#pacer, timers, closableTimers, appliedLog, isFinal, earlier, keep });
   }
 
   #keep(sums: PastSums | undefined): void {

@@ -8,6 +8,7 @@ import { type PastBounds, UndonePostings } from '../../accounts/undone-postings.
 import type { ReportQuery, ScanPart } from '../../ports/account-reads.ts';
 import { type AccountCounters, ArchiveUnavailableError, type StoredBalances } from '../../ports/archive.ts';
 import { defined } from '../../vocabulary/assert.ts';
+import type { PartitionContext } from '../background/context.ts';
 import { entriesFrom } from './log-scan.ts';
 import { type AppliedLog, firstOffsetAt } from './offset-at-time.ts';
 import type { ReadPacer } from './read-pacer.ts';
@@ -15,6 +16,11 @@ import { PROGRESS, type ScannedView, ScanSteps } from './scan-steps.ts';
 
 /** A report that has found no stored balances searches again after this time. The archive may have been unavailable. */
 const SEARCH_INTERVAL_MS = 20_000;
+/**
+ * A search that takes longer continues in the background, so that a hung store does not delay reads of the local log.
+ */
+const SEARCH_WAIT_MS = 1_000;
+const SEARCH_MS_MAX = 120_000;
 
 /** The work of a report, which the next page or a retry continues. */
 export interface PastSums {
@@ -24,13 +30,11 @@ export interface PastSums {
   stored?: Pick<StoredBalances, 'offset' | 'bytes'> & { groups: Iterator<readonly AccountCounters[]> | undefined };
 }
 
-export interface PastParts {
+export interface PastParts extends Pick<PartitionContext, 'timers' | 'closableTimers'> {
   readonly book: AccountBook;
   readonly grant?: Grant | undefined;
   readonly pacer: ReadPacer;
   readonly appliedLog: () => AppliedLog;
-  /** A monotonic clock in milliseconds. */
-  readonly now: () => number;
   /** Whether the result can never change. Called when the view opens. */
   readonly isFinal: () => boolean;
   /** Called when the report has finished reading the log, and when it is closed. */
@@ -76,7 +80,7 @@ export class PastSteps {
   /** Rejects with `HistoryError` or `ArchiveUnavailableError`. The result is meaningless once the scan is closed. */
   async next(): Promise<ScanPart> {
     if (this.#steps !== undefined) return { ...this.#steps.next(), final: this.#final };
-    const { book, grant, appliedLog, now, isFinal } = this.#parts;
+    const { book, grant, appliedLog, timers, closableTimers, isFinal } = this.#parts;
     const log = appliedLog();
     const sums = this.#sums;
     if (sums === undefined) {
@@ -86,8 +90,8 @@ export class PastSteps {
     }
     const { undone, stored, firstOffset } = sums;
     if (undone.nextOffset <= this.#endOf(sums)) {
-      const maySearch = stored === undefined && undone.excludesRest && this.#view === undefined && now() >= this.#searchAt;
-      if (maySearch) await this.#searchBalances(sums, log);
+      const maySearch = stored === undefined && undone.excludesRest && this.#view === undefined && timers.monotonic() >= this.#searchAt;
+      if (maySearch) await Promise.race([this.#searchBalances(sums, log), closableTimers.wait(SEARCH_WAIT_MS)]);
       if (undone.nextOffset <= this.#endOf(sums)) await this.#readLog(sums, log);
       return { ...PROGRESS, progress: { done: undone.nextOffset - firstOffset, total: this.#endOf(sums) + 1 - firstOffset } };
     }
@@ -119,13 +123,14 @@ export class PastSteps {
   }
 
   /** Stored balances only save time, so the report continues without them if the archive is unavailable. */
-  async #searchBalances(sums: PastSums, { reader, wait }: AppliedLog): Promise<void> {
-    const found = await reader.firstBalancesIn({ from: sums.undone.nextOffset - 1, to: this.#lastOffset }, wait).catch((error: unknown) => {
-      if (error instanceof ArchiveUnavailableError) return undefined;
-      throw error;
-    });
-    this.#searchAt = this.#parts.now() + SEARCH_INTERVAL_MS;
-    if (found !== undefined && !this.#isClosed) sums.stored = { offset: found.offset, bytes: found.bytes, groups: found.groups() };
+  async #searchBalances(sums: PastSums, { reader }: AppliedLog): Promise<void> {
+    this.#searchAt = Number.POSITIVE_INFINITY;
+    const offsets = { from: sums.undone.nextOffset - 1, to: this.#lastOffset };
+    const found = await reader.firstBalancesIn(offsets, { ms: SEARCH_MS_MAX }).catch(() => undefined);
+    this.#searchAt = this.#parts.timers.monotonic() + (found === undefined ? SEARCH_INTERVAL_MS : 0);
+    // The report may have passed the balances meanwhile.
+    if (found === undefined || found.offset < sums.undone.nextOffset - 1 || this.#view !== undefined || this.#isClosed) return;
+    sums.stored = { offset: found.offset, bytes: found.bytes, groups: found.groups() };
   }
 
   async #readLog(sums: PastSums, log: AppliedLog): Promise<void> {

@@ -6,7 +6,13 @@
 // Until then, the index stays behind the offset of that base, so that no startup can use it.
 
 import { Ledger } from '../../ledger/ledger.ts';
-import { type ArchivedHistory, type ArchiveFailureCode, type ArchiveStatus, ArchiveUnavailableError } from '../../ports/archive.ts';
+import {
+  type ArchivedHistory,
+  type ArchivedSnapshot,
+  type ArchiveFailureCode,
+  type ArchiveStatus,
+  ArchiveUnavailableError,
+} from '../../ports/archive.ts';
 import { isSameDigest } from '../../ports/binding.ts';
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import { AssertionError } from '../../vocabulary/assert.ts';
@@ -38,8 +44,8 @@ export class KeyRecovery {
   readonly #cover: CoveringSnapshot;
   readonly #fetches: ArchiveFetches;
   #replay: Replay | undefined;
-  /** The archive's snapshots after this index have been tried. */
-  #untriedIndex = Number.POSITIVE_INFINITY;
+  /** The indexes of the archive's snapshots that have been used, or have proved unusable. */
+  readonly #tried = new Set<number>();
 
   constructor(context: PartitionContext, history: ArchivedHistory, cover: CoveringSnapshot, fetches: ArchiveFetches) {
     this.#context = context;
@@ -113,32 +119,40 @@ export class KeyRecovery {
     return this.#replay;
   }
 
-  /** Stores the archive's newest usable snapshot up to `thin`, if that is ahead of the replay. Each is returned once. */
+  /**
+   * Stores the archive's newest untried snapshot up to `thin`, if that is ahead of the replay. If the archive is
+   * unavailable, the next step searches again, and the replay reports the cause.
+   */
   async #fetchFromArchive(thin: SnapshotInfo): Promise<SnapshotInfo | undefined> {
-    const { partition, snapshots, closableTimers, space, observe } = this.#context;
-    while (this.#untriedIndex > (this.#replay?.index ?? 0) && !space.isFull) {
-      const indexMax = Math.min(this.#untriedIndex, thin.index);
-      const search = async () => this.#history.newestSnapshotUpTo?.(indexMax);
-      const snapshot = await this.#fetches.run(`snapshot ${indexMax}`, search, { ms: STEP_MS });
-      if (snapshot === undefined || snapshot.info.index <= (this.#replay?.index ?? 0)) {
-        this.#untriedIndex = 0;
-        return undefined;
+    try {
+      for (let indexMax = thin.index; !this.#context.space.isFull; ) {
+        const search = async () => this.#history.newestSnapshotUpTo?.(indexMax);
+        const snapshot = await this.#fetches.run(`snapshot ${indexMax}`, search, { ms: STEP_MS });
+        if (snapshot === undefined || snapshot.info.index <= (this.#replay?.index ?? 0)) break;
+        const { info } = snapshot;
+        const isStored = !this.#tried.has(info.index) && (await this.#leadsToLog(info)) && (await this.#maybeStore(snapshot));
+        this.#tried.add(info.index);
+        if (isStored) return info;
+        indexMax = info.index - 1;
       }
-      const { info } = snapshot;
-      try {
-        if (await this.#leadsToLog(info)) {
-          if (!snapshots.list().some(({ index }) => index === info.index)) await fetchArchivedSnapshot(this.#context, snapshot);
-          this.#untriedIndex = info.index - 1;
-          return snapshots.list().find(({ index, digest }) => index === info.index && isSameDigest(digest, info.digest));
-        }
-      } catch (error) {
-        closableTimers.check();
-        if (error instanceof AssertionError || (error instanceof ArchiveUnavailableError && error.failureCode === 'STORE')) throw error;
-        observe({ kind: 'store-rebuilding', partition, store: 'key-index', why: `an archived snapshot is skipped: ${messageOf(error)}` });
-      }
-      this.#untriedIndex = info.index - 1;
+    } catch (error) {
+      if (!(error instanceof ArchiveUnavailableError)) throw error;
     }
     return undefined;
+  }
+
+  /** Returns false if the snapshot is corrupt, or cannot be written. Rejects if the store fails. */
+  async #maybeStore(snapshot: ArchivedSnapshot): Promise<boolean> {
+    const { partition, snapshots, closableTimers, observe } = this.#context;
+    const stored = snapshots.list().find(({ index }) => index === snapshot.info.index);
+    try {
+      return isSameDigest((stored ?? (await fetchArchivedSnapshot(this.#context, snapshot))).digest, snapshot.info.digest);
+    } catch (error) {
+      closableTimers.check();
+      if (error instanceof AssertionError || (error instanceof ArchiveUnavailableError && error.failureCode === 'STORE')) throw error;
+      observe({ kind: 'store-rebuilding', partition, store: 'key-index', why: `an archived snapshot is skipped: ${messageOf(error)}` });
+      return false;
+    }
   }
 
   /** Whether an archived snapshot matches the log, or else precedes its base in an archive that has that base. */

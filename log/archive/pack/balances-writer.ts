@@ -2,7 +2,6 @@
 // report, newest day first, so that each starts from the balances of the day after it, or from the present.
 import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
-import type { LostThrough } from '../accepted-loss.ts';
 import { createBalances, encodeGroup } from '../balances-object.ts';
 import type { JobContext } from './pack-job.ts';
 
@@ -11,24 +10,19 @@ const ACCOUNTS_PER_TRANSACTION = 8;
 const REPORT_START_MS = 10_000;
 
 export class BalancesWriter {
-  readonly #lostThrough: number;
   /** By the offset of stored balances: an earlier offset, such that no balances are due between the two. */
   readonly #settled = new Map<number, number>();
 
-  constructor(lostThrough: LostThrough) {
-    this.#lostThrough = lostThrough ?? 0;
-  }
-
   /** Stores all balances that are due. Returns false if the start of the history is not known yet. */
   async writeAll(context: JobContext, end: ChunkEnd): Promise<boolean> {
-    const { archive, history, service, limits } = context;
+    const { archive, history, service, limits, lostThrough = 0 } = context;
     const accounts = service.accountStats()?.accounts ?? 0;
     const distance = Math.max(limits.balancesTransactionsMin, Math.ceil(accounts / ACCOUNTS_PER_TRANSACTION));
     const lastOffset = end.last.nextOffset - 1;
     if (accounts === 0 || lastOffset < 2 * distance) return true;
     const start = history.startBefore(service.logBase());
     if (start === undefined) return false;
-    const firstOffset = Math.max(start.nextOffset - 1, this.#lostThrough);
+    const firstOffset = Math.max(start.nextOffset - 1, lostThrough);
     const stored: number[] = [];
     for await (const offset of archive.balances.numbers(lastOffset)) if (offset > firstOffset) stored.push(offset);
     let later = lastOffset;

@@ -1,6 +1,7 @@
 // The limits of packing, and what its two jobs need of the packer that runs them.
 import type { ArchivedHistory } from '../../../consensus/ports/archive.ts';
 import type { PartitionService } from '../../../consensus/ports/service.ts';
+import type { LostThrough } from '../accepted-loss.ts';
 import type { ArchivedPartition } from '../archive-types.ts';
 import { BALANCES_TRANSACTIONS_MIN } from '../read/find-balances.ts';
 import type { Work } from './pack-pacer.ts';
@@ -34,6 +35,7 @@ export interface JobContext {
   readonly archive: ArchivedPartition;
   readonly history: ArchivedHistory;
   readonly service: PackedService;
+  readonly lostThrough?: LostThrough;
   /** Rejects if the location does not hold the archive at present. */
   checkIdentity(): Promise<void>;
   /** Waits until the work since the last call is earned. Rejects if this node must stop packing. */

@@ -1,5 +1,5 @@
-// Limits the packers of all partitions to a share of the node's time. Their work is spread over I/O callbacks and cannot
-// be timed, so each step is charged an estimate.
+// Limits the packers of all partitions to a share of the node's time. Their work is spread over I/O callbacks and
+// cannot be timed, so each step is charged an estimate.
 import type { Timers } from '../../../consensus/ports/timers.ts';
 
 /** The milliseconds that a unit of work takes on a slow core. */

@@ -1,12 +1,12 @@
 // Combines the chunks after the newest pack into the next one. It reads the chunks, not the local log, so that a pack
-// never has an entry that the archive lacks. Missing and corrupt chunks are left out, and end a pack.
+// never has an entry that the archive lacks. Unreadable chunks are left out, and end a pack.
 import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
-import type { Entry } from '../../../consensus/vocabulary/types.ts';
-import { logEndAfter, mismatch } from '../../format/log-end.ts';
-import { ignoreDamage } from '../archive-errors.ts';
+import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
+import { emptyBase, endOf, logEndAfter, mismatch } from '../../format/log-end.ts';
 import type { Chunk, ObjectLocation } from '../archive-types.ts';
-import { isUnusable } from '../derived-objects.ts';
-import { encodeBlock, encodePackIndex, PACK_BLOCKS_MAX, type PackBlock, type PackIndex, packedBytesOf } from '../pack-format.ts';
+import { ignoreUnusable, lastNumberOf } from '../derived-objects.ts';
+import { encodeBlock, encodePackIndex, PACK_BLOCKS_MAX, type PackBlock, packedBytesOf } from '../pack-format.ts';
+import { ChunkFinder } from '../read/find-chunk.ts';
 import { openPack } from '../read/open-pack.ts';
 import type { JobContext, PackLimits } from './pack-job.ts';
 
@@ -17,9 +17,9 @@ const READ_BYTES = 4 * 1024 * 1024;
 /** Where the next pack starts. */
 interface NextPack {
   readonly number: number;
-  /** It has the entries after `afterIndex`, from this chunk on. */
+  /** It has the entries after `after`, from this chunk on. */
   readonly firstChunk: number;
-  readonly afterIndex: number;
+  readonly after: LogBase;
   /** A short pack is due once the local log is compacted up to this index. `undefined` until that chunk exists. */
   dueIndex?: number;
 }
@@ -41,7 +41,7 @@ export class PackWriter {
     this.#next = undefined;
     const pack = await collect(context, next, end);
     if (pack.isEmpty) {
-      this.#next = { number: next.number, firstChunk: end.number + 1, afterIndex: next.afterIndex };
+      this.#next = { number: next.number, firstChunk: end.number + 1, after: next.after };
       return false;
     }
     const { packs } = context.archive;
@@ -53,32 +53,36 @@ export class PackWriter {
   }
 }
 
-/** The next pack continues the newest readable one. */
-async function findNext({ archive, checkIdentity }: JobContext): Promise<NextPack> {
+/** The next pack continues the newest usable one, or starts after an accepted loss. */
+async function findNext({ archive, checkIdentity, lostThrough = 0 }: JobContext): Promise<NextPack> {
   await checkIdentity();
-  let lastNumber = 0;
-  let previous: PackIndex | undefined;
-  for await (const number of archive.packs.numbers()) {
-    lastNumber ||= number;
-    previous = (await openPack(archive, number).catch((error: unknown) => (isUnusable(error) ? undefined : Promise.reject(error))))?.index;
-    if (previous !== undefined) break;
+  const number = (await lastNumberOf(archive.packs)) + 1;
+  let previous = { firstChunk: 1, after: emptyBase() };
+  for await (const older of archive.packs.numbers(number - 1)) {
+    const pack = await openPack(archive, older).catch(ignoreUnusable);
+    const firstChunk = await pack?.confirm().catch(ignoreUnusable);
+    if (pack === undefined || firstChunk === undefined) continue;
+    previous = { firstChunk, after: pack.index.last };
+    break;
   }
-  return { number: lastNumber + 1, firstChunk: previous?.lastChunk ?? 1, afterIndex: previous?.last.index ?? 0 };
+  if (previous.after.nextOffset > lostThrough) return { number, ...previous };
+  const kept = await new ChunkFinder(archive, () => 0).find({ offset: lostThrough + 1 }).catch(ignoreUnusable);
+  return { number, ...previous, firstChunk: Math.max(previous.firstChunk, kept?.number ?? 1) };
 }
 
 async function isDue({ archive, limits, service }: JobContext, next: NextPack, end: ChunkEnd): Promise<boolean> {
   const waiting = end.number - next.firstChunk;
   if (waiting < limits.chunksMin || waiting >= limits.chunksMax) return waiting >= limits.chunksMax;
-  next.dueIndex ??= (await archive.chunkHead(next.firstChunk + limits.chunksMin).catch(ignoreDamage))?.base.index ?? 0;
+  next.dueIndex ??= (await archive.chunkHead(next.firstChunk + limits.chunksMin).catch(ignoreUnusable))?.base.index ?? 0;
   return next.dueIndex <= service.logBase().index;
 }
 
 async function collect(context: JobContext, next: NextPack, end: ChunkEnd): Promise<PackBuilder> {
   const { archive, limits } = context;
-  const pack = new PackBuilder(limits, next.afterIndex);
+  const pack = new PackBuilder(limits, next.after);
   for (let from = next.firstChunk, length = 1; from <= end.number; ) {
     const numbers = Array.from({ length: Math.min(length, end.number + 1 - from) }, () => from++);
-    const chunks = await Promise.all(numbers.map((number) => archive.chunk(number).catch(ignoreDamage)));
+    const chunks = await Promise.all(numbers.map((number) => archive.chunk(number).catch(ignoreUnusable)));
     // All chunks look lost while a volume is not mounted.
     if (chunks.includes(undefined)) await context.checkIdentity();
     for (const chunk of chunks) {
@@ -92,7 +96,7 @@ async function collect(context: JobContext, next: NextPack, end: ChunkEnd): Prom
 
 class PackBuilder {
   readonly #limits: PackLimits;
-  readonly #afterIndex: number;
+  readonly #after: LogBase;
   readonly #blocks: PackBlock[] = [];
   readonly #stored: Uint8Array[] = [];
   #entries: Entry[] = [];
@@ -100,9 +104,9 @@ class PackBuilder {
   #last: Entry | undefined;
   #span = { firstChunk: 0, lastChunk: 0, timestamp: 0 };
 
-  constructor(limits: PackLimits, afterIndex: number) {
+  constructor(limits: PackLimits, after: LogBase) {
     this.#limits = limits;
-    this.#afterIndex = afterIndex;
+    this.#after = after;
   }
 
   get isEmpty(): boolean {
@@ -113,7 +117,9 @@ class PackBuilder {
   async maybeAdd({ number, entries }: Chunk, onBlock: (bytes: number) => Promise<void>): Promise<boolean> {
     const { blockBytes, blockEntries, chunksMax } = this.#limits;
     for (const entry of entries) {
-      if (entry.index <= this.#afterIndex) continue;
+      if (entry.index <= this.#after.index) continue;
+      // A chunk that contradicts the previous pack is left out, so that a read finds the contradiction.
+      if (entry.index === this.#after.index + 1 && mismatch(endOf(this.#after), entry) !== undefined) return true;
       if (this.#last === undefined) this.#span = { firstChunk: number, lastChunk: number, timestamp: entry.timestamp };
       else if (mismatch(logEndAfter(this.#last), entry) !== undefined) return false;
       this.#last = entry;

@@ -1,5 +1,5 @@
-// Writes the derived objects of one partition in the background, while this node leads it: first the packs, and then the
-// stored balances. Nothing depends on them, so a failure is logged, and does not affect the status of the archive.
+// Writes the derived objects of one partition in the background, while this node leads it: first the packs, and then
+// the stored balances. Nothing depends on them, so a failure to write them is only logged.
 import type { ArchivedHistory, ArchiveProgress, ChunkEnd } from '../../../consensus/ports/archive.ts';
 import type { Cancel, Timers } from '../../../consensus/ports/timers.ts';
 import type { LostThrough } from '../accepted-loss.ts';
@@ -32,7 +32,7 @@ export class Packer {
   readonly #options: PackerOptions;
   readonly #lane: Lane;
   readonly #packs = new PackWriter();
-  readonly #balances: BalancesWriter;
+  readonly #balances = new BalancesWriter();
   /** `undefined` before `start` and after `close`. */
   #service: PackedService | undefined;
   #cancelTick: Cancel | undefined;
@@ -42,7 +42,6 @@ export class Packer {
   constructor(options: PackerOptions) {
     const { timers, observe } = options;
     this.#options = options;
-    this.#balances = new BalancesWriter(options.lostThrough);
     this.#lane = new Lane({
       timers,
       backoffMsMax: BACKOFF_MS_MAX,
@@ -76,13 +75,14 @@ export class Packer {
   }
 
   async #writeDue(service: PackedService, end: ChunkEnd): Promise<void> {
-    const { partition, timers, open, history, observe, limits = PACK_LIMITS } = this.#options;
+    const { partition, timers, open, history, lostThrough, observe, limits = PACK_LIMITS } = this.#options;
     const archive = await open();
     const context: JobContext = {
       limits,
       archive: archive.partition(partition),
       history,
       service,
+      lostThrough,
       checkIdentity: () => archive.checkIdentity(),
       pause: (work) => this.#pause(work),
       observe,

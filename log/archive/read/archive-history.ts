@@ -18,7 +18,7 @@ import { FailedReads } from './failed-reads.ts';
 import { BALANCES_TRANSACTIONS_MIN, findBalances } from './find-balances.ts';
 import type { ChunkTarget } from './find-chunk.ts';
 import { findSnapshot } from './find-snapshot.ts';
-import { DamagedChunkError, PartitionReader } from './partition-reader.ts';
+import { DamagedChunkError, type EntryRange, PartitionReader } from './partition-reader.ts';
 import { SharedRequests } from './shared-requests.ts';
 
 /** How long the finding that the own archive is another cluster's remains valid. An operator may correct it. */
@@ -65,8 +65,6 @@ interface Span {
   reader: PartitionReader | undefined;
 }
 
-type Range = Parameters<ArchivedHistory['read']>[0];
-
 export class ArchiveHistory implements ArchivedHistory {
   readonly failedReads: FailedReads;
   readonly #options: ArchiveHistoryOptions;
@@ -106,7 +104,7 @@ export class ArchiveHistory implements ArchivedHistory {
     return position;
   }
 
-  read(range: Range): Promise<Entry[]> {
+  read(range: EntryRange): Promise<Entry[]> {
     return this.#watched({ index: range.from }, () => this.#read(range));
   }
 
@@ -129,17 +127,18 @@ export class ArchiveHistory implements ArchivedHistory {
     if (to - from < balancesTransactionsMin) return undefined;
     try {
       const source = (await this.#allSpans()).find(({ after }) => from >= (after?.nextOffset ?? 0));
+      let earliest: StoredBalances | undefined;
       for (const span of new Set([source ?? this.#own, this.#own])) {
         if (span === this.#own && openOwn === undefined) continue;
         const found = await findBalances((await this.#open(span)).archive.partition(partition).balances, {
           from,
-          to: Math.min(to, (span.through?.nextOffset ?? Number.POSITIVE_INFINITY) - 1),
+          to: Math.min(to + 1, span.through?.nextOffset ?? to + 1, earliest?.offset ?? to + 1) - 1,
           entryAt: async (index) => (await this.#read({ from: index, to: index, bytesMax: 0 }))[0],
           onSkipped: (error) => onSkipped?.('balances', error),
         });
-        if (found !== undefined) return found;
+        earliest = found ?? earliest;
       }
-      return undefined;
+      return earliest;
     } catch (error) {
       throw unavailableError(error);
     }
@@ -186,10 +185,11 @@ export class ArchiveHistory implements ArchivedHistory {
     return (await this.#read({ from, to: from, bytesMax: 0 })).some(({ timestamp }) => timestamp < target.time);
   }
 
-  #read({ from, to, bytesMax }: Range): Promise<Entry[]> {
+  #read(range: EntryRange): Promise<Entry[]> {
+    const { from, to } = range;
     return this.#fromFirst(
       (position) => position.index < from,
-      (reader, span) => reader.read({ from, to: Math.min(to, span.through?.index ?? to), bytesMax }),
+      (reader, span) => reader.read({ ...range, to: Math.min(to, span.through?.index ?? to) }),
     );
   }
 

@@ -1,5 +1,5 @@
-// The cache of verified chunks and blocks of packs, which evicts the least recently used. It shares loads among readers,
-// and limits their concurrency and the read-ahead. It does not know which chunk holds which entry.
+// The cache of verified chunks and blocks of packs, which evicts the least recently used. It shares loads among
+// readers, and limits their concurrency and the read-ahead. It does not know which chunk holds which entry.
 
 import { type ArchivedPartition, ArchiveError, type Chunk } from '../archive-types.ts';
 import { SharedRequests } from './shared-requests.ts';

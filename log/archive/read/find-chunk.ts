@@ -180,7 +180,7 @@ export class ChunkFinder {
   #disjoint(number: number): ArchiveError {
     return new ArchiveError('DAMAGED', {
       what: `chunk ${number} of partition ${this.#source.partition} does not continue chunk ${number - 1}`,
-      next: 'Run ledgerline backup verify on the archive, and put the wrong object back from a copy.',
+      next: 'Run ledgerline backup verify --all-chunks on the archive, and put the wrong object back from a copy.',
     });
   }
 }

@@ -17,7 +17,7 @@ export class OpenPack {
   readonly index: PackIndex;
   readonly url: string;
   readonly #partition: ArchivedPartition;
-  #confirmation: Promise<void> | undefined;
+  #confirmation: Promise<number> | undefined;
 
   constructor(partition: ArchivedPartition, index: PackIndex) {
     this.index = index;
@@ -36,8 +36,11 @@ export class OpenPack {
     return decodeBlock(stored, block, { number, url });
   }
 
-  /** Compares the last chain digest, which covers all earlier entries, with the chunks. Only a success is remembered. */
-  confirm(): Promise<void> {
+  /**
+   * Compares the last chain digest, which covers all earlier entries, with the chunks. Returns the number of the chunk
+   * that has the last entry now. Only a success is remembered.
+   */
+  confirm(): Promise<number> {
     this.#confirmation ??= this.#compareLastEntry().catch((error: unknown) => {
       this.#confirmation = undefined;
       throw error;
@@ -45,15 +48,20 @@ export class OpenPack {
     return this.#confirmation;
   }
 
-  async #compareLastEntry(): Promise<void> {
+  async #compareLastEntry(): Promise<number> {
     const { last, lastChunk } = this.index;
     const entryIn = async (number: number) => {
       const chunk = await this.#partition.chunk(number).catch(ignoreDamage);
       return chunk?.entries[last.index - chunk.base.index - 1];
     };
-    const search = async () => (await new ChunkFinder(this.#partition, () => 0).find({ index: last.index }))?.number ?? 1;
-    const entry = (await entryIn(lastChunk)) ?? (await entryIn(await search()));
+    let number = lastChunk;
+    let entry = await entryIn(number);
+    if (entry === undefined) {
+      number = (await new ChunkFinder(this.#partition, () => 0).find({ index: last.index }))?.number ?? 1;
+      entry = await entryIn(number);
+    }
     if (entry === undefined) throw objectDamaged(this.url, `no readable chunk confirms its last entry, ${last.index}`);
     if (!equalBytes(entry.digest, last.digest)) throw objectDamaged(this.url, 'it does not match the chain digest of the chunks');
+    return number;
   }
 }

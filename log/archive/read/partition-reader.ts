@@ -8,6 +8,7 @@ import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { equalBytes } from '../../format/bytes.ts';
 import { hasCode } from '../../format/errors.ts';
 import { type Archive, type ArchivedPartition, ArchiveError, type Chunk } from '../archive-types.ts';
+import { isSamePosition } from '../chunk-format.ts';
 import type { ChunkCache } from './chunk-cache.ts';
 import { ChunkFinder, type ChunkTarget } from './find-chunk.ts';
 import { PackReader, type PackReaderOptions } from './pack-reader.ts';
@@ -15,7 +16,7 @@ import { PackReader, type PackReaderOptions } from './pack-reader.ts';
 /** A statement reads around the boundary of two blocks, and a few statements run at once. */
 const RECENT_BLOCKS_MAX = 4;
 
-type EntryRange = Parameters<ArchivedHistory['read']>[0];
+export type EntryRange = Parameters<ArchivedHistory['read']>[0] & { readonly ignoresPacks?: boolean };
 
 /** A chunk that a read needs is missing or corrupt. */
 export class DamagedChunkError extends ArchiveError {
@@ -74,7 +75,7 @@ export class PartitionReader {
   async read(range: EntryRange): Promise<Entry[]> {
     const { from, to } = range;
     const target = { index: from };
-    const block = await this.#blockWith(target);
+    const block = range.ignoresPacks ? undefined : await this.#blockWith(target);
     if (block !== undefined) return entriesIn(block, range);
     const chunk = await this.#retrying(async () =>
       this.#scan(this.#finder.knownNumberOf(from) ?? (await this.#find(target)), target, ({ last }) => last.index >= from),
@@ -119,9 +120,12 @@ export class PartitionReader {
   }
 
   async #blockWith(target: ChunkTarget): Promise<Chunk | undefined> {
-    const block = await this.#packs.blockWith(target);
+    // A read by offset is followed by one by index, and a small cache may have evicted the block in between.
+    const isRecent = ({ base, last }: Chunk): boolean => 'index' in target && base.index < target.index && target.index <= last.index;
+    const block = this.#recentBlocks.find(isRecent) ?? (await this.#packs.blockWith(target));
     if (block === undefined) return undefined;
     this.#checkAnchors(block);
+    this.#checkJoins(block);
     this.#recentBlocks = [block, ...this.#recentBlocks.filter((recent) => recent !== block)].slice(0, RECENT_BLOCKS_MAX);
     return block;
   }
@@ -142,6 +146,7 @@ export class PartitionReader {
     for (let number = first; ; number++) {
       const chunk = await this.#load(number, target);
       this.#checkAnchors(chunk);
+      this.#checkJoins(chunk);
       this.#add(chunk);
       if (number === 1) this.#start = chunk.base;
       if (reaches(chunk)) return chunk;
@@ -176,6 +181,18 @@ export class PartitionReader {
     }
   }
 
+  /** The finder compares neighbouring chunks. This compares a block or a chunk with the blocks next to it. */
+  #checkJoins(chunk: Chunk): void {
+    const differs = (one: LogBase, other: LogBase): boolean => one.index === other.index && !isSamePosition(one, other);
+    const neighbour = this.#recentBlocks.find(({ base, last }) => differs(last, chunk.base) || differs(base, chunk.last));
+    if (neighbour === undefined) return;
+    const index = Math.max(neighbour.base.index, chunk.base.index);
+    throw new ArchiveError('DAMAGED', {
+      what: `entry ${index + 1} of partition ${this.#source.partition} in ${this.archive.url} does not continue entry ${index}`,
+      next: 'Run ledgerline backup verify --all-chunks on the archive, and put the wrong object back from a copy.',
+    });
+  }
+
   #otherHistory(index: number): ArchiveError {
     return new ArchiveError('OTHER_HISTORY', {
       what: `entry ${index} of partition ${this.#source.partition} in ${this.archive.url} is not part of this cluster's history`,
@@ -186,7 +203,7 @@ export class PartitionReader {
   #missing(number: number, target: ChunkTarget): ArchiveError {
     return new ArchiveError('DAMAGED', {
       what: `${this.archive.url} has no chunk ${number} of partition ${this.#source.partition}, which is needed to find ${describe(target)}`,
-      next: 'It may not be uploaded yet. If this persists, run ledgerline backup verify on the archive.',
+      next: 'It may not be uploaded yet. If this persists, run ledgerline backup verify --all-chunks on the archive.',
     });
   }
 

@@ -1,5 +1,6 @@
-// Reads the objects of a partition, and reports all that are missing, damaged, or off the digest chain, and the snapshots
-// in cold storage. Chunks that an intact pack covers are only listed, unless the caller asks to read them too.
+// Reads the objects of a partition, and reports all that are missing, damaged, or off the digest chain, and the
+// snapshots in cold storage. Chunks that an intact pack covers are only listed, unless the caller asks to read them
+// too.
 import type { LogBase, SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
 import type { HistoryGap } from '../../backup/generations.ts';
 import { unmetGoal } from '../../backup/save-goal.ts';
@@ -74,7 +75,15 @@ export async function checkPartition(
   const packs = await checkPacks(archive.partition(partition), { onBytes, onBlock: readsAllChunks ? () => undefined : onEntries });
   const walk = await ChunkWalk.open(archive, partition);
   const skipped = readsAllChunks ? [] : packs.covered;
-  const { findings, start, chunksRead } = await checkChunks(walk, { partition, goalOffset, newestIndex, skipped, onBytes, onEntries });
+  const { findings, start, chunksRead } = await checkChunks(walk, {
+    partition,
+    goalOffset,
+    newestIndex,
+    packedIndex: packs.lastIndex,
+    skipped,
+    onBytes,
+    onEntries,
+  });
   const foreign = balances.intact.filter(({ position }) => !isSamePosition(positions.get(position.index) ?? position, position));
   const warnings = [
     ...packs.warnings,
@@ -118,6 +127,8 @@ interface ChunksInput {
   readonly goalOffset: number;
   /** The index of the newest snapshot, or 0. */
   readonly newestIndex: number;
+  /** The last entry of any pack, or 0. */
+  readonly packedIndex: number;
   /** The chunks that are not read, in ascending order. */
   readonly skipped: readonly ChunkRange[];
   readonly onBytes: (bytes: number) => void;
@@ -132,7 +143,7 @@ interface ChunksCheck {
 }
 
 async function checkChunks(walk: ChunkWalk, input: ChunksInput): Promise<ChunksCheck> {
-  const { partition, goalOffset, newestIndex, skipped, onBytes, onEntries } = input;
+  const { partition, goalOffset, newestIndex, packedIndex, skipped, onBytes, onEntries } = input;
   const errors: UnusableChunkError[] = [];
   const read = (number: number) =>
     walk.chunk(number).catch((error: unknown) => {
@@ -161,6 +172,8 @@ async function checkChunks(walk: ChunkWalk, input: ChunksInput): Promise<ChunksC
   const unmet = previous && unmetGoal({ partition, last: previous.last }, goalOffset);
   if (previous !== undefined && newestIndex > previous.last.index)
     errors.push(walk.unusable(previous.number + 1, 'is missing: the archive has a later snapshot'));
+  else if (previous !== undefined && packedIndex > previous.last.index)
+    errors.push(walk.unusable(previous.number + 1, 'is missing: a pack has later entries, and may be their only copy'));
   else if (unmet !== undefined)
     errors.push(walk.unusable(walk.lastNumber + 1, `is missing, so the archive is incomplete: ${unmet}. Let it finish, or run it again`));
   return { findings: errors.map(({ object, message }) => ({ object, what: message })), chunksRead, start };

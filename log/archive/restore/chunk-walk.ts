@@ -1,5 +1,5 @@
-// Searches and reads the chunks of one partition for a restore, and uses packs for long runs of entries. A search passes
-// over missing and damaged chunks, so that they affect only the restores that need their entries.
+// Searches and reads the chunks of one partition for a restore, and uses packs for long runs of entries. A search
+// passes over missing and damaged chunks, so that they affect only the restores that need their entries.
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { ignoreDamage, isCold } from '../archive-errors.ts';
 import { type Archive, type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead } from '../archive-types.ts';

@@ -1,5 +1,5 @@
-// Reads every pack and all stored balances of a partition for a verification. An unusable one is only a warning, because
-// the chunks have the same history. Both functions reject with `ArchiveError` if the store fails.
+// Reads every pack and all stored balances of a partition for a verification. An unusable one is only a warning,
+// because the chunks have the same history. Both functions reject with `ArchiveError` if the store fails.
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { objectDamaged } from '../archive-errors.ts';
 import type { ArchivedPartition, Chunk } from '../archive-types.ts';
@@ -18,6 +18,8 @@ export interface PacksCheck {
   readonly intact: number;
   /** The chunks that exist, and lie strictly inside an intact pack. In ascending order. */
   readonly covered: readonly ChunkRange[];
+  /** The last entry of any pack whose index is readable, or 0. The chunks have reached it once. */
+  readonly lastIndex: number;
   readonly warnings: readonly string[];
 }
 
@@ -30,7 +32,11 @@ export async function checkPacks(partition: ArchivedPartition, { onBytes, onBloc
   const covered: ChunkRange[] = [];
   const warnings: string[] = [];
   const lastNumber = await lastNumberOf(partition.packs);
-  for await (const found of readAhead(numbersIn({ from: 1, to: lastNumber }), (number) => prepare(partition, number))) {
+  let lastIndex = 0;
+  const onOpen = ({ index }: OpenPack): void => {
+    lastIndex = Math.max(lastIndex, index.last.index);
+  };
+  for await (const found of readAhead(numbersIn({ from: 1, to: lastNumber }), (number) => prepare(partition, number, onOpen))) {
     try {
       if (found instanceof Error) throw found;
       const { pack, inner } = found;
@@ -41,19 +47,26 @@ export async function checkPacks(partition: ArchivedPartition, { onBytes, onBloc
       covered.push(...inner);
     } catch (error) {
       if (!isUnusable(error)) throw error;
-      warnings.push(`${error.message}. Its chunks are read instead. To have it rebuilt, delete it and all later packs`);
+      warnings.push(`${error.message}. If all chunks are intact, delete it and all later packs to have them rebuilt`);
     }
   }
-  return { intact: lastNumber - warnings.length, covered: covered.sort((left, right) => left.from - right.from), warnings };
+  return { intact: lastNumber - warnings.length, lastIndex, covered: covered.sort((left, right) => left.from - right.from), warnings };
 }
 
-/** Opens a pack, and lists the chunks inside it. A missing chunk is not in `inner`, so the caller reads and reports it. */
-async function prepare(partition: ArchivedPartition, number: number): Promise<{ pack: OpenPack; inner: ChunkRange[] } | Error> {
+/**
+ * Opens a pack, and lists the chunks inside it. A missing chunk is not in `inner`, so the caller reads and reports it.
+ */
+async function prepare(
+  partition: ArchivedPartition,
+  number: number,
+  onOpen: (pack: OpenPack) => void,
+): Promise<{ pack: OpenPack; inner: ChunkRange[] } | Error> {
   try {
     const pack = await openPack(partition, number);
     if (pack === undefined) return objectDamaged(partition.packs.locate(number).url, 'it is missing');
-    const { firstChunk, lastChunk } = pack.index;
-    await pack.confirm();
+    onOpen(pack);
+    const { firstChunk } = pack.index;
+    const lastChunk = await pack.confirm();
     const gaps = [firstChunk, ...(await partition.missingChunks(firstChunk + 1, lastChunk - 1)), lastChunk];
     const inner = gaps.slice(1).map((gap, at) => ({ from: (gaps[at] as number) + 1, to: gap - 1 }));
     return { pack, inner: inner.filter(({ from, to }) => from <= to) };

@@ -281,7 +281,7 @@ function chunkFailure(
 ): ArchiveError {
   const { partition, lastOffset } = reach;
   const shorter = lastOffset === undefined ? '' : `, or restore only the transactions before it with --to ${partition}:${lastOffset}`;
-  const next = `Recover the object from a copy or an earlier version${shorter}. ledgerline backup verify lists all damage.`;
+  const next = `Recover the object from a copy or an earlier version${shorter}. ledgerline backup verify --all-chunks lists all damage.`;
   return new ArchiveError('DAMAGED', { what: error.message, next, cause: error });
 }
 

@@ -1,6 +1,6 @@
 // Reads back the archived copy of the entries that retention is about to delete, or accepts that a peer has just done
 // so. It works on demand, because a check at the time of the upload would miss everything that happens afterwards.
-import type { ArchivedHistory, ChunkEnd, VerifiedRange } from '../../../consensus/ports/archive.ts';
+import type { ChunkEnd, VerifiedRange } from '../../../consensus/ports/archive.ts';
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
@@ -8,6 +8,7 @@ import { acceptLoss, type LostThrough, needsEarlierHistory } from '../accepted-l
 import { ignoreDamage } from '../archive-errors.ts';
 import { ArchiveError } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
+import type { ArchiveHistory } from '../read/archive-history.ts';
 import { ChunkFinder } from '../read/find-chunk.ts';
 import type { ChunkRepair } from './chunk-repair.ts';
 import { CHUNK_TARGET_BYTES, type ChunkWriter } from './chunk-writer.ts';
@@ -28,7 +29,7 @@ export interface VerifierOptions {
   readonly writer: ChunkWriter;
   readonly repair: ChunkRepair;
   readonly peers: PeerReports;
-  readonly history: Pick<ArchivedHistory, 'read'>;
+  readonly history: Pick<ArchiveHistory, 'read'>;
   readonly timers: Timers;
   /** The first index of the local log. */
   readonly firstIndex: () => number;
@@ -154,7 +155,7 @@ export class ChunkVerifier {
     if (first > start.index || !needsEarlierHistory(start, lostThrough)) return;
     try {
       for (let from = first; from <= start.index; ) {
-        const last = (await history.read({ from, to: start.index, bytesMax: CHUNK_TARGET_BYTES })).at(-1);
+        const last = (await history.read({ from, to: start.index, bytesMax: CHUNK_TARGET_BYTES, ignoresPacks: true })).at(-1);
         if (last === undefined) throw new Error(`entry ${from} is not readable`);
         await writer.compare(last);
         from = last.index + 1;

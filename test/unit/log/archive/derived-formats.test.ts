@@ -1,4 +1,5 @@
-// The formats of packs and stored balances: their fixture, the choice among stored balances, and fuzzing of the parsers.
+// The formats of packs and stored balances: their fixture, the choice among stored balances, and fuzzing of the
+// parsers.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';

@@ -40,11 +40,15 @@ export function readerOf(archive: Archive) {
 }
 
 /** Writes all packs that are due on a node whose log is compacted up to `baseIndex`. Returns the chunks of each. */
-export async function pack(archive: Archive, { baseIndex = Number.POSITIVE_INFINITY, limits = LIMITS } = {}): Promise<number[]> {
+export async function pack(
+  archive: Archive,
+  { baseIndex = Number.POSITIVE_INFINITY, limits = LIMITS, lostThrough = 0 } = {},
+): Promise<number[]> {
   const partition = archive.partition(1);
   const events: PackerEvent[] = [];
   const context: JobContext = {
     limits,
+    lostThrough,
     archive: partition,
     history: readerOf(archive).history,
     service: { logBase: () => ({ ...emptyBase(), index: baseIndex }) } as PackedService,

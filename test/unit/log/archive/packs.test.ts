@@ -107,6 +107,43 @@ test('packs stay usable if a repair divides the chunks beneath them differently'
   assert.ok(site.takeRequests().chunks <= 4);
 });
 
+test('a read that must prove the chunks ignores packs', async (t) => {
+  const { site, archive } = await packed(t);
+  await site.flip(chunkName(5), -100);
+  const { history } = readerOf(archive);
+  const range = { from: 14, to: 14, bytesMax: 0 };
+  assert.deepEqual(await history.read(range), [at(ENTRIES, 14)]);
+  await assert.rejects(history.read({ ...range, ignoresPacks: true }), /0005\.chunk is damaged/);
+});
+
+test('packs do not hide chunks of another history', async (t) => {
+  const site = await Site.open(t);
+  const archive = await site.fill(ENTRIES, { size: 3 });
+  const fork = chain(uniform(90, { bytes: 30 }));
+  for (const number of [11, 12]) await archive.partition(1).replaceChunk(number, fork.slice(3 * number - 3, 3 * number));
+  assert.deepEqual(await pack(archive), [10, 1, 10, 7]);
+  await assert.rejects(readerOf(archive).readAll(90), /does not continue/);
+});
+
+test('a verification reports chunks that are lost at the end, and accepts fewer that a repair has uploaded', async (t) => {
+  const { site, archive } = await packed(t);
+  for (let number = 25; number <= 30; number++) await site.remove(chunkName(number));
+  const check = async () => (await checkPartition(archive, 1, () => undefined)).findings.map(({ what }) => what).join();
+  assert.match(await check(), /0025\.chunk is missing: a pack has later entries/);
+  await archive.partition(1).createChunk(25, ENTRIES.slice(72));
+  assert.equal(await check(), '');
+  const more = chain(uniform(9), at(ENTRIES, 90));
+  for (const [position, entry] of more.entries()) await archive.partition(1).createChunk(26 + position, [entry]);
+  assert.deepEqual(await pack(archive), [9]);
+});
+
+test('packing starts after an accepted loss', async (t) => {
+  const site = await Site.open(t);
+  const archive = await site.fill(ENTRIES, { size: 3 });
+  assert.deepEqual(await pack(archive, { lostThrough: at(ENTRIES, 61).firstOffset - 1 }), [10]);
+  assert.ok(site.takeRequests().chunks < 20);
+});
+
 test('a short pack is written only once enough of its chunks have left the local log', async (t) => {
   const archive = await (await Site.open(t)).fill(ENTRIES.slice(0, 51), { size: 3 });
   assert.deepEqual(await pack(archive, { baseIndex: 0 }), [10]);

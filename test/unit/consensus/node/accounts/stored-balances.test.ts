@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { AccountScan, PastQuery } from '../../../../../consensus/ports/account-reads.ts';
 import { type ArchivedHistory, ArchiveUnavailableError, type StoredBalances } from '../../../../../consensus/ports/archive.ts';
-import { PAST_REPORTS_MAX } from '../../../../../consensus/vocabulary/limits.ts';
+import { ACCOUNT_SCAN_IDLE_MS, PAST_REPORTS_MAX } from '../../../../../consensus/vocabulary/limits.ts';
 import { worldOf } from '../../../../support/account-cluster.ts';
 import { collect } from '../../../../support/account-journal.ts';
 import { RecordedArchive } from '../../../../support/recorded-archive.ts';
@@ -13,8 +13,9 @@ type Bounds = Partial<Pick<PastQuery, 'asOf' | 'effectiveBefore'>>;
 const HUGE = 2n ** 70n;
 
 async function ledgerOf(t: TestContext) {
-  const archive = { stored: [] as StoredBalances[], isDown: false };
+  const archive = { stored: [] as StoredBalances[], isDown: false, isHung: false };
   const firstBalancesIn: ArchivedHistory['firstBalancesIn'] = async ({ from, to }) => {
+    if (archive.isHung) await new Promise(() => undefined);
     if (archive.isDown) throw new ArchiveUnavailableError('the store is down');
     return archive.stored.find(({ offset }) => from <= offset && offset <= to);
   };
@@ -52,7 +53,7 @@ async function ledgerOf(t: TestContext) {
 }
 
 test('a report as of an offset reads the log only to the next stored balances, or to its end without them', async (t) => {
-  const { archive, pay, storeAt, report } = await ledgerOf(t);
+  const { cluster, archive, pay, storeAt, report } = await ledgerOf(t);
   const offsets: number[] = [];
   for (const amount of [HUGE, 1n, 2n, 4n, 8n, 16n]) {
     offsets.push(await pay(amount));
@@ -69,6 +70,10 @@ test('a report as of an offset reads the log only to the next stored balances, o
   );
   archive.isDown = true;
   assert.deepEqual(await asOf(1), [HUGE + 1n, 4]);
+  archive.isHung = true;
+  const startedAt = cluster.time.now;
+  assert.deepEqual(await asOf(0), [HUGE, 5]);
+  assert.ok(cluster.time.now - startedAt < 2_000);
 });
 
 test('a report by value date uses only stored balances from after the close of its period', async (t) => {
@@ -96,7 +101,7 @@ test('a report by value date uses only stored balances from after the close of i
 });
 
 test('a node refuses a past report at once while the maximum number read the log', async (t) => {
-  const { pay, open, finish } = await ledgerOf(t);
+  const { cluster, pay, open, finish } = await ledgerOf(t);
   const bounds = { asOf: { kind: 'offset', offset: await pay(1n) } } as const;
   const scans: AccountScan[] = [];
   for (let count = 0; count < PAST_REPORTS_MAX; count++) scans.push((await open(bounds)) as AccountScan);
@@ -108,4 +113,7 @@ test('a node refuses a past report at once while the maximum number read the log
   // A report that is refused for its bounds does not count.
   assert.equal((await open({ asOf: { kind: 'offset', offset: 99 } })).kind, 'refused');
   assert.deepEqual([(await open(bounds)).kind, (await open(bounds)).kind, (await open(bounds)).kind], ['scan', 'scan', 'refused']);
+  // Nor does one whose reader has stalled.
+  await cluster.time.pass(ACCOUNT_SCAN_IDLE_MS);
+  assert.equal((await open(bounds)).kind, 'scan');
 });
