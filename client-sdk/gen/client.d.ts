@@ -3053,6 +3053,8 @@ export namespace ledgerline {
 					isLast: boolean;
 					children: ledgerline.client.v1.ScanAccountsMessage.Child[];
 					final: boolean;
+					closedBefore: (number|null);
+					progress: ledgerline.client.v1.ScanAccountsMessage.Progress;
 					static encode(message: ledgerline.client.v1.ScanAccountsMessage.Part.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ScanAccountsMessage.Part & ledgerline.client.v1.ScanAccountsMessage.Part.$Shape;
 				}
@@ -3065,9 +3067,27 @@ export namespace ledgerline {
 						isLast?: boolean;
 						children?: ledgerline.client.v1.ScanAccountsMessage.Child.$Properties[];
 						final?: boolean;
+						closedBefore?: (number|null);
+						progress?: ledgerline.client.v1.ScanAccountsMessage.Progress.$Properties;
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = ledgerline.client.v1.ScanAccountsMessage.Part.$Properties;
+				}
+				class Progress {
+					constructor(properties?: ledgerline.client.v1.ScanAccountsMessage.Progress.$Properties);
+					$unknowns?: Uint8Array[];
+					done: number;
+					total: number;
+					static encode(message: ledgerline.client.v1.ScanAccountsMessage.Progress.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ScanAccountsMessage.Progress & ledgerline.client.v1.ScanAccountsMessage.Progress.$Shape;
+				}
+				namespace Progress {
+					interface $Properties {
+						done?: number;
+						total?: number;
+						$unknowns?: Uint8Array[];
+					}
+					type $Shape = ledgerline.client.v1.ScanAccountsMessage.Progress.$Properties;
 				}
 				class Child {
 					constructor(properties?: ledgerline.client.v1.ScanAccountsMessage.Child.$Properties);

@@ -14610,6 +14610,15 @@ export const ledgerline = $root.ledgerline = (() => {
 					Part.prototype.isLast = false;
 					Part.prototype.children = $util.emptyArray;
 					Part.prototype.final = false;
+					Part.prototype.closedBefore = null;
+					Part.prototype.progress = null;
+					// OneOf field names bound to virtual getters and setters
+					let $oneOfFields;
+					// Virtual OneOf for proto3 optional field
+					$Object.defineProperty(Part.prototype, "_closedBefore", {
+						get: $util.oneOfGetter($oneOfFields = ["closedBefore"]),
+						set: $util.oneOfSetter($oneOfFields)
+					});
 					Part.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -14635,6 +14644,10 @@ export const ledgerline = $root.ledgerline = (() => {
 								$root.ledgerline.client.v1.ScanAccountsMessage.Child.encode(message.children[i], writer.uint32(50).fork(), _depth + 1).ldelim();
 						if (message.final != null && $Object.hasOwnProperty.call(message, "final") && message.final !== false)
 							writer.uint32(56).bool(message.final);
+						if (message.closedBefore != null && $Object.hasOwnProperty.call(message, "closedBefore"))
+							writer.uint32(64).sint64(message.closedBefore);
+						if (message.progress != null && $Object.hasOwnProperty.call(message, "progress"))
+							$root.ledgerline.client.v1.ScanAccountsMessage.Progress.encode(message.progress, writer.uint32(74).fork(), _depth + 1).ldelim();
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -14726,6 +14739,19 @@ export const ledgerline = $root.ledgerline = (() => {
 										delete message.final;
 									continue;
 								}
+							case 8: {
+									if (wireType !== 0)
+										break;
+									message.closedBefore = reader.sint64();
+									message._closedBefore = "closedBefore";
+									continue;
+								}
+							case 9: {
+									if (wireType !== 2)
+										break;
+									message.progress = $root.ledgerline.client.v1.ScanAccountsMessage.Progress.decode(reader, reader.size(), $undefined, _depth + 1, message.progress);
+									continue;
+								}
 							}
 							reader.skipType(wireType, _depth, tag);
 							if (!reader.discardUnknown) {
@@ -14743,6 +14769,94 @@ export const ledgerline = $root.ledgerline = (() => {
 						return message;
 					};
 					return Part;
+				})();
+				ScanAccountsMessage.Progress = (function() {
+					const Progress = function (properties) {
+						if (properties)
+							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+								if (properties[keys[i]] != null && keys[i] !== "__proto__")
+									this[keys[i]] = properties[keys[i]];
+					};
+					Progress.prototype.done = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+					Progress.prototype.total = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+					Progress.encode = function (message, writer, _depth) {
+						if (!writer)
+							writer = $Writer.create();
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $util.recursionLimit)
+							throw $Error("max depth exceeded");
+						if (message.done != null && $Object.hasOwnProperty.call(message, "done") && (typeof message.done === "object" ? message.done.low || message.done.high : message.done !== 0))
+							writer.uint32(8).uint64(message.done);
+						if (message.total != null && $Object.hasOwnProperty.call(message, "total") && (typeof message.total === "object" ? message.total.low || message.total.high : message.total !== 0))
+							writer.uint32(16).uint64(message.total);
+						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+							for (let i = 0; i < message.$unknowns.length; ++i)
+								writer.raw(message.$unknowns[i]);
+						return writer;
+					};
+					Progress.decode = function (reader, length, _end, _depth, _target) {
+						if (!(reader instanceof $Reader))
+							reader = $Reader.create(reader);
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $Reader.recursionLimit)
+							throw $Error("max depth exceeded");
+						let end, message, value;
+						if (length === $undefined)
+							end = reader.len;
+						else {
+							end = reader.pos + length;
+							if (end > reader.len)
+								throw $RangeError("index out of range");
+							length = reader.len;
+							reader.len = end;
+						}
+						message = _target || new $root.ledgerline.client.v1.ScanAccountsMessage.Progress();
+						while (reader.pos < end) {
+							let start = reader.pos;
+							let tag = reader.tag();
+							if (tag === _end) {
+								_end = $undefined;
+								break;
+							}
+							let wireType = tag & 7;
+							switch (tag >>>= 3) {
+							case 1: {
+									if (wireType !== 0)
+										break;
+									if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+										message.done = value;
+									else
+										delete message.done;
+									continue;
+								}
+							case 2: {
+									if (wireType !== 0)
+										break;
+									if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+										message.total = value;
+									else
+										delete message.total;
+									continue;
+								}
+							}
+							reader.skipType(wireType, _depth, tag);
+							if (!reader.discardUnknown) {
+								$util.makeProp(message, "$unknowns", false);
+								(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+							}
+						}
+						if (length !== $undefined) {
+							if (reader.pos !== end)
+								throw $RangeError("index out of range");
+							reader.len = length;
+						}
+						if (_end !== $undefined)
+							throw $Error("missing end group");
+						return message;
+					};
+					return Progress;
 				})();
 				ScanAccountsMessage.Child = (function() {
 					const Child = function (properties) {

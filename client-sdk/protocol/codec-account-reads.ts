@@ -307,6 +307,8 @@ const part = message({
   children: repeated(child),
   isLast: bool,
   final: bool,
+  closedBefore: optionalKey(omitted(optional(time))),
+  progress: optionalKey(omitted(optional(message({ done: uint64, total: uint64 })))),
 });
 
 /** A message without content is a heartbeat. */

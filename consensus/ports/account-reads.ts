@@ -203,6 +203,8 @@ export interface ScanPart {
   readonly totals: readonly AssetTotal[];
   readonly children: readonly TreeChild[];
   readonly isLast: boolean;
+  /** With totals: the end of the closed period at the time of the read, even in a report over past counters. */
+  readonly closedBefore?: number;
   readonly final: boolean;
   /** The transactions that a report over past counters has read, and its present estimate of all that it needs. */
   readonly progress?: { readonly done: number; readonly total: number };

@@ -194,8 +194,9 @@ export class BookkeepingReads {
       list: await collect(this.#accounts.list({ ...bounds, prefix })),
       tree: await this.#accounts.tree({ ...bounds, prefix }),
     };
+    const { closedBefore } = model.books;
     const expected = {
-      totals: { offset, final, assets: totalsOf({ accounts }, prefix) },
+      totals: { offset, final, ...(Number.isFinite(closedBefore) && { closedBefore }), assets: totalsOf({ accounts }, prefix) },
       get: balances,
       list: balances.filter((balance) => balance?.id.startsWith(prefix)),
       tree: { offset, final, children: treeOf(accounts, prefix) },

@@ -17,7 +17,7 @@ export interface KnownLog {
 }
 
 /** The model does not predict these fields, which do not depend on a grant. */
-const UNMODELLED = ['cursor', 'place', 'type', 'timestamp', 'final'];
+const UNMODELLED = ['cursor', 'place', 'type', 'timestamp', 'final', 'closedBefore'];
 
 /** Drops the unmodelled and the undefined fields, and replaces generated keys and data with markers. */
 export function comparable(value: unknown): unknown {

@@ -11,7 +11,8 @@ import {
 } from '../../protocol/codec-account-reads.ts';
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { CallOptions } from '../api/api.ts';
-import { unexpectedAnswer } from '../api/errors.ts';
+import type { AccountPrefixOptions } from '../api/api-account-reads.ts';
+import { LedgerlineError, unexpectedAnswer } from '../api/errors.ts';
 import { type CallScope, type ClientContext, READ_RETRY, withScope } from '../cluster/call-scope.ts';
 import { type NodeConnection, transportError } from '../cluster/connection.ts';
 import { callLeader, callNode } from '../cluster/leader-call.ts';
@@ -34,7 +35,7 @@ const EMPTY_ATTEMPTS_MAX = 5;
 const EMPTY_PAST_ATTEMPTS_MAX = 100;
 const BUSY = 'has not applied all committed transactions yet';
 
-export interface AccountReadOptions extends CallOptions {
+export interface AccountReadOptions extends CallOptions, Pick<AccountPrefixOptions, 'onProgress'> {
   readonly partition: number;
 }
 
@@ -116,7 +117,7 @@ class ScanRefused extends Error {
  * Yields the parts of a scan. `nextQuery` is called before each attempt, and returns what remains to be read. Rejects
  * with LedgerlineError.
  */
-export function scanAccounts(
+export async function* scanAccounts(
   context: ClientContext,
   nextQuery: () => WireAccountScan,
   options: AccountReadOptions,
@@ -151,7 +152,16 @@ export function scanAccounts(
       return true;
     },
   };
-  return readAll(context, reading, { ...options, node: undefined });
+  for await (const part of readAll(context, reading, { ...options, node: undefined })) {
+    if (part.progress !== undefined) options.onProgress?.(part.progress);
+    checkNotAborted(options);
+    yield part;
+  }
+}
+
+/** Checked before each item, so that an abort also stops iteration over a page that has already arrived. */
+export function checkNotAborted({ signal }: CallOptions): void {
+  if (signal?.aborted) throw new LedgerlineError('ABORTED', 'the call was aborted by its signal', { cause: signal.reason });
 }
 
 /** Throws the rejection, unless a later attempt can succeed. */

@@ -14,13 +14,15 @@ import { type ByteString, byteStringOf } from '../../protocol/messages-accounts.
 import type { CallOptions } from '../api/api.ts';
 import type {
   AccountGetOptions,
+  AccountMovementsOptions,
+  AccountPrefixOptions,
   AccountStatementOptions,
   AccountTransactionsOptions,
   AccountTreeOptions,
 } from '../api/api-account-reads.ts';
 import { invalid } from '../api/errors.ts';
 import { checkDeadline } from '../cluster/call-scope.ts';
-import { checkAnnotationNames, checkDateBound, checkTags } from '../input/annotations.ts';
+import { checkAnnotationNames, checkDate, checkDateBound, checkTags } from '../input/annotations.ts';
 import { checkOptions, shown } from '../input/arguments.ts';
 import { checkAsOfSpelling } from '../input/as-of.ts';
 import { ON_SEARCH_END, type ParsedCursor, parseCursor as parseLogCursor, STATEMENT_OFFSET } from '../input/cursor.ts';
@@ -72,6 +74,15 @@ export function checkReadOptions(options: CallOptions, partition: number): Accou
   if (given !== undefined && given !== partition)
     throw invalid(`this handle reads partition ${partition}: use \`accounts({ partition: ${shown(given)} })\``);
   return { partition, deadlineMs: deadlineMs === undefined ? undefined : checkDeadline(deadlineMs), signal };
+}
+
+/** Like `checkReadOptions`, for a report over the accounts with a prefix. */
+export function checkReportOptions(options: AccountPrefixOptions, partition: number): AccountReadOptions {
+  const call = checkReadOptions(options, partition);
+  const { onProgress } = options;
+  if (onProgress !== undefined && typeof onProgress !== 'function')
+    throw invalid(`onProgress: expected a function, found ${shown(onProgress)}`);
+  return { ...call, onProgress };
 }
 
 export function checkAccountId(id: unknown, what = 'an account id'): ByteString {
@@ -129,6 +140,16 @@ export function checkPast(options: AccountGetOptions, { allowsNull = false } = {
   const asOf = allowsNull && options.asOf === null ? undefined : checkBound(options.asOf, 'asOf');
   const effectiveBefore = checkDateBound(options.effectiveBefore, 'effectiveBefore');
   return effectiveBefore === undefined ? asOf && { asOf, effectiveBefore } : { asOf, effectiveBefore };
+}
+
+/** Returns the bounds of the listings at the start and at the end of a period. */
+export function checkPeriod(options: AccountMovementsOptions): { readonly opening: PastBounds; readonly closing: PastBounds } {
+  checkAsOfSpelling(options);
+  checkAnnotationNames(options, []);
+  const { since, until, asOf } = options;
+  if (checkDate(since, 'since') > checkDate(until, 'until')) throw invalid('since is later than until: swap them');
+  const boundsAt = (effectiveBefore: Date) => checkPast({ asOf, effectiveBefore }, { allowsNull: true }) as PastBounds;
+  return { opening: boundsAt(since), closing: boundsAt(until) };
 }
 
 export function checkStatement(id: unknown, options: AccountStatementOptions, partition: number): StatementQuery {

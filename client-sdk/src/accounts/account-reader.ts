@@ -1,4 +1,5 @@
 // Implements the account reads of one partition, and paginates them. account-results.ts converts the responses.
+
 import { withJson } from '../../protocol/account-json.ts';
 import type {
   WireAccountScan,
@@ -24,6 +25,8 @@ import type {
   AccountHoldDetails,
   AccountHoldsOptions,
   AccountListOptions,
+  AccountMovement,
+  AccountMovementsOptions,
   AccountPrefixOptions,
   AccountStatementLine,
   AccountStatementOptions,
@@ -33,7 +36,7 @@ import type {
   AccountTree,
   AccountTreeOptions,
 } from '../api/api-account-reads.ts';
-import { invalid, LedgerlineError, unexpectedAnswer } from '../api/errors.ts';
+import { invalid, unexpectedAnswer } from '../api/errors.ts';
 import { type ClientContext, withScope } from '../cluster/call-scope.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
 import { checkAnnotationNames } from '../input/annotations.ts';
@@ -42,10 +45,12 @@ import { boundToCluster, CursorFormatter, positionInCluster } from '../input/cur
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
 import { namedKey } from '../input/transaction-input.ts';
 import { BatchedReads } from '../read/batched-reads.ts';
+import { type Listing, listAccounts, listMovements } from './account-listings.ts';
 import {
   type AccountReadOptions,
   type Answered,
   checkCursorHistory,
+  checkNotAborted,
   queryAccounts,
   queryInScope,
   scanAccounts,
@@ -56,7 +61,9 @@ import {
   checkIdPart,
   checkLimit,
   checkPast,
+  checkPeriod,
   checkReadOptions,
+  checkReportOptions,
   checkSearch,
   checkStatement,
   checkTree,
@@ -113,11 +120,11 @@ export class AccountReader {
 
   list(options: AccountListOptions & AccountGetOptions = {}): AsyncIterable<Account | AccountBalance> {
     this.#context.guards.checkOptions('accounts.list', options);
-    const call = checkReadOptions(options, this.#partition);
+    const call = checkReportOptions(options, this.#partition);
     const past = checkPast(options, { allowsNull: true });
     const prefix = checkIdPart(options.prefix, 'prefix');
     const page = { after: checkIdPart(options.after, 'after'), limit: checkLimit(options.limit), past };
-    return { [Symbol.asyncIterator]: () => this.#list(prefix, page, call) };
+    return { [Symbol.asyncIterator]: () => this.#list({ prefix, ...page }, call) };
   }
 
   holds(id: string, options: AccountHoldsOptions = {}): AsyncIterable<AccountHold> {
@@ -172,17 +179,18 @@ export class AccountReader {
 
   async totals(options: AccountPrefixOptions & AccountGetOptions = {}): Promise<AccountTotals> {
     this.#context.guards.checkOptions('accounts.totals', options);
-    const call = checkReadOptions(options, this.#partition);
+    const call = checkReportOptions(options, this.#partition);
     const past = checkPast(options, { allowsNull: true });
     const prefix = checkIdPart(options.prefix, 'prefix');
     let totals: WireAssetTotal[] = [];
-    let end = { offset: 0 };
+    let end: Omit<AccountTotals, 'assets'> = { offset: 0 };
     const restart = () => {
       totals = [];
       return reportOf({ kind: 'totals', prefix }, past);
     };
     for await (const part of scanAccounts(this.#context, restart, call)) {
-      end = endOf(part, past);
+      const { closedBefore } = part;
+      end = { ...endOf(part, past), ...(closedBefore !== undefined && { closedBefore }) };
       totals.push(...part.totals);
     }
     return { ...end, assets: assetsOf(totals) };
@@ -190,7 +198,7 @@ export class AccountReader {
 
   async tree(options: AccountTreeOptions = {}): Promise<AccountTree> {
     this.#context.guards.checkOptions('accounts.tree', options);
-    const call = checkReadOptions(options, this.#partition);
+    const call = checkReportOptions(options, this.#partition);
     const past = checkPast(options, { allowsNull: true });
     const query = checkTree(options);
     let found: (WireTreeChild & { readonly totals: WireAssetTotal[] })[] = [];
@@ -214,6 +222,15 @@ export class AccountReader {
       assets: assetsOf(totals),
     }));
     return { ...end, children };
+  }
+
+  movements(options: AccountMovementsOptions): AsyncIterable<AccountMovement> {
+    this.#context.guards.checkOptions('accounts.movements', options);
+    const call = checkReportOptions(options, this.#partition);
+    const period = checkPeriod(options);
+    const prefix = checkIdPart(options.prefix, 'prefix');
+    const page = { prefix, after: checkIdPart(options.after, 'after'), limit: checkLimit(options.limit) };
+    return { [Symbol.asyncIterator]: () => listMovements(this.#context, { ...page, ...period }, call) };
   }
 
   async grants(options: CallOptions = {}): Promise<AccountGrant[]> {
@@ -269,30 +286,13 @@ export class AccountReader {
     return balances;
   }
 
-  /** A past listing resumes at the offset of its first account, and keeps the `final` that was reported with it. */
-  async *#list(
-    prefix: ByteString,
-    page: Page<ByteString> & { readonly past: PastBounds | undefined },
-    call: AccountReadOptions,
-  ): AsyncGenerator<Account | AccountBalance, void> {
-    let { after, past, limit: left = Number.POSITIVE_INFINITY } = page;
-    let final: boolean | undefined;
-    if (left === 0) return;
-    const rest = () => reportOf({ kind: 'list', prefix, after, limit: left > UINT32_MAX ? undefined : left }, past);
-    for await (const part of scanAccounts(this.#context, rest, call)) {
-      const { offset } = part;
-      for (const account of part.accounts) {
-        if (account === undefined) throw unexpectedAnswer();
+  async *#list(listing: Listing, call: AccountReadOptions): AsyncGenerator<Account | AccountBalance, void> {
+    for await (const batch of listAccounts(this.#context, listing, call)) {
+      for (const { account, offset, final } of batch) {
         checkNotAborted(call);
-        after = account.id;
-        if (past === undefined) yield accountOf(account, offset);
-        else {
-          past = { ...past, asOf: { kind: 'offset', offset } };
-          final ??= part.final;
-          const balance = account.credits - account.debits;
-          yield withJson({ id: textOfBytes(account.id), asset: textOfBytes(account.asset), balance, offset, final });
-        }
-        if (--left === 0) return;
+        const { id, asset, debits, credits } = account;
+        if (listing.past === undefined) yield accountOf(account, offset);
+        else yield withJson({ id: textOfBytes(id), asset: textOfBytes(asset), balance: credits - debits, offset, final });
       }
     }
   }
@@ -407,11 +407,6 @@ function reportOf(report: WireReport, past: PastBounds | undefined): WireAccount
 
 function endOf({ offset, final }: WireScanPart, past: PastBounds | undefined): Pick<AccountTotals, 'offset' | 'final'> {
   return past === undefined ? { offset } : { offset, final };
-}
-
-/** Checked before each item, so that an abort also stops iteration over a page that has already arrived. */
-function checkNotAborted({ signal }: CallOptions): void {
-  if (signal?.aborted) throw new LedgerlineError('ABORTED', 'the call was aborted by its signal', { cause: signal.reason });
 }
 
 /**

@@ -108,6 +108,7 @@ export class LedgerAccounts implements AccountReads {
   readonly transactions: AccountReads['transactions'];
   readonly totals: AccountReads['totals'];
   readonly tree: AccountReads['tree'];
+  readonly movements: AccountReads['movements'];
   readonly grants: AccountReads['grants'];
   readonly #context: ClientContext;
   readonly #submits: Submits;
@@ -127,6 +128,7 @@ export class LedgerAccounts implements AccountReads {
     this.transactions = reader.transactions.bind(reader);
     this.totals = reader.totals.bind(reader);
     this.tree = reader.tree.bind(reader);
+    this.movements = reader.movements.bind(reader);
     this.grants = reader.grants.bind(reader);
   }
 

@@ -1,4 +1,4 @@
-// The public types of account reads: balances, listings, open holds, statements, transactions, totals and the tree.
+// The public types of account reads: balances, listings, holds, statements, transactions and reports.
 
 import type { AccountStatus } from '../../model/account-operations.gen.ts';
 import type { AccountDecline, AccountEffects, AccountHoldChange } from '../../protocol/types/account-effects.ts';
@@ -51,6 +51,26 @@ export interface AccountBalance {
    * closed up to `effectiveBefore`. It is always set. It is optional so that an `Account` also has this type.
    */
   readonly final?: boolean;
+}
+
+/** The postings of an account in a period, by value date. Amounts are in the smallest unit of the asset. */
+export interface AccountMovement {
+  /** The id of the account. */
+  readonly id: string;
+  /** The unit of the account, such as `EUR/2`. */
+  readonly asset: string;
+  /** The balance of the postings before `since`. */
+  readonly opening: bigint;
+  /** The sum of the debits in the period. */
+  readonly debits: bigint;
+  /** The sum of the credits in the period. */
+  readonly credits: bigint;
+  /** The balance of the postings before `until`: `opening + credits - debits`. */
+  readonly closing: bigint;
+  /** The log offset at which all accounts of the report were read. */
+  readonly offset: number;
+  /** Whether the figures can never change: the cluster has committed past `asOf`, or the period is closed. */
+  readonly final: boolean;
 }
 
 /** A hold that is open as of `offset`. */
@@ -166,6 +186,11 @@ export interface AccountTotals {
   readonly offset: number;
   /** Set with `asOf` or `effectiveBefore`: whether the result can never change. See `AccountBalance.final`. */
   readonly final?: boolean;
+  /**
+   * The time before which the books are closed now, even with `asOf`, in milliseconds since 1970. Absent if no period
+   * is closed, or if the node is too old to report it.
+   */
+  readonly closedBefore?: number;
   /** The totals by asset. Assets without a matching account are absent. */
   readonly assets: Readonly<Record<string, AccountAssetTotals>>;
 }
@@ -240,6 +265,11 @@ export interface AccountGetOptions extends CallOptions {
 export interface AccountPrefixOptions extends CallOptions {
   /** Selects the accounts whose id starts with this string. Default: all accounts. */
   readonly prefix?: string | undefined;
+  /**
+   * Called repeatedly while a past report reads the log, with the number of transactions that it has read and an
+   * estimate of their total. Both can decrease after a retry. If it throws, the report fails with that error.
+   */
+  readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
 }
 
 /** The options of `accounts.list()`. */
@@ -248,6 +278,16 @@ export interface AccountListOptions extends AccountPrefixOptions {
   readonly after?: string | undefined;
   /** The maximum number of accounts. Default: no limit. */
   readonly limit?: number | undefined;
+}
+
+/** The options of `accounts.movements()`. */
+export interface AccountMovementsOptions extends AccountListOptions {
+  /** The first value date of the period, inclusive. */
+  readonly since: Date;
+  /** The end of the period, exclusive. */
+  readonly until: Date;
+  /** Ignores the transactions after this offset or time. Default: the end of the log when the report starts. */
+  readonly asOf?: number | Date | undefined;
 }
 
 /** The options of `accounts.holds()`. */
@@ -383,6 +423,11 @@ export interface AccountReads {
    * delimiter after the prefix belongs to the group whose name is the id up to and including the first such delimiter.
    */
   tree(options?: AccountTreeOptions): Promise<AccountTree>;
+  /**
+   * Yields the opening balance, debits, credits and closing balance of each account for a period, ordered like `list`.
+   * It includes accounts without postings. It costs two past listings, and rejects with COMPACTED as they do.
+   */
+  movements(options: AccountMovementsOptions): AsyncIterable<AccountMovement>;
   /** Returns the grants of this partition, sorted by name. It needs the role admin. */
   grants(options?: CallOptions): Promise<AccountGrant[]>;
 }

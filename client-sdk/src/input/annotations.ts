@@ -51,7 +51,7 @@ export function checkDateBound(date: unknown, what: string): number | undefined 
   return date === undefined ? undefined : Math.min(Math.max(checkDate(date, what), TIME_MIN), TIME_MAX);
 }
 
-function checkDate(date: unknown, what: string): number {
+export function checkDate(date: unknown, what: string): number {
   if (types.isDate(date) && !Number.isNaN(date.getTime())) return date.getTime();
   const advice = typeof date === 'string' || typeof date === 'number' ? '; convert a time with `new Date(value)`' : '';
   throw invalid(`${what} is ${date === undefined ? 'missing' : shown(date)}: expected a valid Date${advice}`);

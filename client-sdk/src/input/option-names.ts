@@ -30,6 +30,7 @@ const CALL = ['deadlineMs', 'signal'] as const;
 const PARTITION = [...CALL, 'partition'] as const;
 const PAST = [...PARTITION, 'asOf', 'effectiveBefore'] as const;
 const PAGE = ['after', 'limit'] as const;
+const REPORT = ['prefix', 'onProgress'] as const;
 const ANNOTATIONS = ['tags', 'effectiveAt'] as const;
 const TRANSACTION = ['type', 'header', 'locks', 'data', 'payload', 'key', 'seen', 'commitBefore', 'partition'] as const;
 const FILTER = ['types', 'accounts', 'accountPrefixes', 'callers', 'tags'] as const;
@@ -84,9 +85,10 @@ export const OPTION_NAMES = {
 
   // An account read accepts `partition` if it is that of its handle.
   'accounts.get': namesOf<reads.AccountGetOptions & Partitioned>()(...PAST),
-  'accounts.list': namesOf<reads.AccountListOptions & reads.AccountGetOptions & Partitioned>()(...PAST, ...PAGE, 'prefix'),
-  'accounts.totals': namesOf<reads.AccountPrefixOptions & reads.AccountGetOptions & Partitioned>()(...PAST, 'prefix'),
-  'accounts.tree': namesOf<reads.AccountTreeOptions & Partitioned>()(...PAST, ...PAGE, 'prefix', 'delimiters'),
+  'accounts.list': namesOf<reads.AccountListOptions & reads.AccountGetOptions & Partitioned>()(...PAST, ...PAGE, ...REPORT),
+  'accounts.totals': namesOf<reads.AccountPrefixOptions & reads.AccountGetOptions & Partitioned>()(...PAST, ...REPORT),
+  'accounts.tree': namesOf<reads.AccountTreeOptions & Partitioned>()(...PAST, ...PAGE, ...REPORT, 'delimiters'),
+  'accounts.movements': namesOf<reads.AccountMovementsOptions & Partitioned>()(...PARTITION, ...PAGE, ...REPORT, 'since', 'until', 'asOf'),
   'accounts.holds': namesOf<reads.AccountHoldsOptions & Partitioned>()(...PARTITION, ...PAGE),
   'accounts.statement': namesOf<reads.AccountStatementOptions & Partitioned>()(
     ...PARTITION,

@@ -209,12 +209,14 @@ export class ScanSteps {
     // The trial balance needs no index, and reads memory sequentially.
     const isWholeTable = prefix === '' && this.#grant === undefined;
     const { view, offset } = isWholeTable ? this.#openView() : yield* this.#openOrderedView();
+    const { closedBefore } = this.#book;
+    const closed = Number.isFinite(closedBefore) ? { closedBefore } : {};
     for (const batch of isWholeTable ? this.#inTableOrder(view) : this.#inIdOrder(view, prefixRange(prefix))) {
       sums.add(view, batch);
       if (this.#isStepOver) yield PROGRESS;
     }
     view.close();
-    for (const { items, isLast } of partsOf(sums.totals())) yield { ...PROGRESS, offset, totals: items, isLast };
+    for (const { items, isLast } of partsOf(sums.totals())) yield { ...PROGRESS, ...closed, offset, totals: items, isLast };
   }
 
   *#tree(query: Query<'tree'>): Steps {

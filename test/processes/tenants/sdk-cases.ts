@@ -92,6 +92,7 @@ export const ACCOUNT_METHOD_CASES: Readonly<Record<string, Case<Ledgerline>>> = 
   list: report('list'),
   totals: report('totals'),
   tree: report('tree'),
+  movements: filteredRead((accounts) => accounts.movements({ since: new Date(0), until: FUTURE })),
 };
 
 /** grpc-cases.ts has the complete list of the calls behind these. */

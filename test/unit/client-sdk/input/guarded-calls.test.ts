@@ -28,7 +28,7 @@ test('every account write of a strict client rejects a key that was built from a
     grant: { name: 'cards', keyPrefix: 'card:' },
     revoke: { name: 'cards' },
   };
-  const reads = ['get', 'list', 'holds', 'getHold', 'statement', 'transaction', 'transactions', 'totals', 'tree', 'grants'];
+  const reads = ['get', 'list', 'holds', 'getHold', 'statement', 'transaction', 'transactions', 'totals', 'tree', 'movements', 'grants'];
   const names = [...Object.keys(accounts), ...Object.getOwnPropertyNames(Object.getPrototypeOf(accounts))];
   const methods = names.filter((name) => name !== 'constructor' && typeof Reflect.get(accounts, name) === 'function');
   assert.deepEqual(methods.sort(), [...Object.keys(writes), 'transferMany', ...reads].sort());

@@ -94,7 +94,7 @@ test('an unknown option causes one warning with the nearest name, unless it is u
     'connect: unknown option `ssl`. Did you mean `tls`?',
     'tail: unknown option `account`. Did you mean `accounts`?',
     'begin: unknown option `effective_at`. Did you mean `effectiveAt`?',
-    'accounts.totals: unknown option `until`. The options are deadlineMs, signal, partition, asOf, effectiveBefore, prefix',
+    'accounts.totals: unknown option `until`. The options are deadlineMs, signal, partition, asOf, effectiveBefore, prefix, onProgress',
   ]);
 });
 
