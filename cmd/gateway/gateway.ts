@@ -123,6 +123,7 @@ function createApp({ settings, log, audit, tokens, https, identity, pool, readin
     deadlineMs: settings.cluster.deadlineMs,
     requestsMax: limits.requestsMax,
     streamsMax: limits.streamsMax,
+    timeZone: settings.timeZone,
     closing,
   };
   const hosts = {

@@ -66,6 +66,8 @@ export interface GatewaySettings {
   /** Lowercase names without ports, or `*`. */
   readonly allowedHosts: readonly string[];
   readonly limits: GatewayLimits;
+  /** The name of the console's time zone. */
+  readonly timeZone?: string | undefined;
 }
 
 export function hasAuthentication({ tokensFile, https }: GatewaySettings): boolean {

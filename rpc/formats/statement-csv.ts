@@ -1,7 +1,9 @@
-// The columns of an account statement, and its CSV form for spreadsheets: RFC 4180 with a byte-order mark, and text
+// The columns of an account statement, and the CSV form of reports: RFC 4180 with a byte-order mark, and text
 // that cannot be evaluated as a formula.
+
 import type { AccountStatementLine } from '@ledgerline/client';
 import { decimalText } from './amounts.ts';
+import { type TimeZone, timeText } from './time-zone.ts';
 import { keyText } from './transaction-json.ts';
 
 /** Without it, Excel decodes the file with the system code page instead of UTF-8. */
@@ -15,16 +17,18 @@ const FORMULA_START = /(?<=^|[;\t\r\n])(?=[\s"\p{C}]*[=+\-@＝＋－＠])|^(?=[\
 /** An apostrophe at such a position. Further apostrophes may follow it. */
 const FORMULA_GUARD = /(?<=^|[;\t\r\n])'(?=['\s"\p{C}]*[=+\-@＝＋－＠])|^'(?='*[\t\r])/gu;
 
-export interface StatementColumn {
+export interface Column<Row> {
   readonly name: string;
   readonly isNumber?: true;
-  readonly cell: (line: AccountStatementLine) => string;
+  readonly cell: (row: Row) => string;
 }
 
-export function statementColumns(asset: string): readonly StatementColumn[] {
+export type StatementColumn = Column<AccountStatementLine>;
+
+export function statementColumns(asset: string, timeZone?: TimeZone): readonly StatementColumn[] {
   return [
     { name: 'offset', isNumber: true, cell: ({ offset }) => String(offset) },
-    { name: 'timestamp', cell: ({ timestamp }) => new Date(timestamp).toISOString() },
+    { name: 'timestamp', cell: ({ timestamp }) => timeText(timestamp, timeZone) },
     { name: 'key', cell: ({ key }) => keyText(key) },
     { name: 'type', cell: ({ type }) => type },
     { name: 'counterparty', cell: ({ counterparty }) => counterparty },
@@ -32,29 +36,28 @@ export function statementColumns(asset: string): readonly StatementColumn[] {
     { name: 'balance', isNumber: true, cell: ({ balance }) => decimalText(balance, asset) },
     { name: 'asset', cell: () => asset },
     { name: 'cursor', cell: ({ cursor }) => cursor },
-    { name: 'effectiveAt', cell: ({ effectiveAt }) => new Date(effectiveAt).toISOString() },
+    { name: 'effectiveAt', cell: ({ effectiveAt }) => timeText(effectiveAt, timeZone) },
     { name: 'tags', cell: ({ tags = {} }) => (Object.keys(tags).length === 0 ? '' : JSON.stringify(tags)) },
     { name: 'reverses', cell: ({ reverses }) => reverses.map(({ key, offset }) => keyText(key ?? `offset ${offset}`)).join(', ') },
   ];
 }
 
-function csvHeader(columns: readonly StatementColumn[]): string {
-  return `${BYTE_ORDER_MARK}${columns.map(({ name }) => name).join(',')}\r\n`;
-}
-
-function csvRow(line: AccountStatementLine, columns: readonly StatementColumn[], quote: typeof textCell): string {
-  return `${columns.map(({ cell, isNumber }) => (isNumber ? cell(line) : quote(cell(line)))).join(',')}\r\n`;
-}
-
-/** Yields nothing until the first line has been read, so that a failure does not look like an empty statement. */
-export async function* statementCsv(lines: AsyncIterable<AccountStatementLine>, asset: string, quote = textCell): AsyncGenerator<string> {
-  const columns = statementColumns(asset);
-  let header = csvHeader(columns);
-  for await (const line of lines) {
-    yield header + csvRow(line, columns, quote);
+/** Yields nothing until the first row has been read, so that a failure does not look like an empty file. */
+export async function* csvLines<Row>(
+  rows: AsyncIterable<Row> | Iterable<Row>,
+  columns: readonly Column<Row>[],
+  quote = textCell,
+): AsyncGenerator<string> {
+  let header = `${BYTE_ORDER_MARK}${columns.map(({ name }) => name).join(',')}\r\n`;
+  for await (const row of rows) {
+    yield `${header}${columns.map(({ cell, isNumber }) => (isNumber ? cell(row) : quote(cell(row)))).join(',')}\r\n`;
     header = '';
   }
   if (header !== '') yield header;
+}
+
+export function statementCsv(lines: AsyncIterable<AccountStatementLine>, asset: string, timeZone?: TimeZone): AsyncGenerator<string> {
+  return csvLines(lines, statementColumns(asset, timeZone));
 }
 
 /** Escapes untrusted text as a CSV cell. Inserts an apostrophe before anything that could start a formula. */

@@ -1,7 +1,9 @@
 // An account statement as an Excel workbook. Its cells have types, so a spreadsheet converts neither ids nor keys.
+
 import type { AccountStatementLine } from '@ledgerline/client';
 import { decimalsOf } from './amounts.ts';
 import { type StatementColumn, statementColumns } from './statement-csv.ts';
+import type { TimeZone } from './time-zone.ts';
 
 export const XLSX_TYPE = 'application/vnd.openxmlformats-officedocument.spreadsheetml.sheet';
 
@@ -23,9 +25,13 @@ type Cell = string | number | Date;
  * Yields the bytes of the file, in constant memory, and nothing until the first line has been read. A sheet has at most
  * 1,048,576 rows, so a longer statement continues on further sheets.
  */
-export async function* statementXlsx(lines: AsyncIterable<AccountStatementLine>, asset: string): AsyncGenerator<Uint8Array> {
+export async function* statementXlsx(
+  lines: AsyncIterable<AccountStatementLine>,
+  asset: string,
+  timeZone?: TimeZone,
+): AsyncGenerator<Uint8Array> {
   const { writeXlsxStream } = await import('hucre/xlsx');
-  const columns = statementColumns(asset);
+  const columns = statementColumns(asset, timeZone);
   const source = lines[Symbol.asyncIterator]();
   const first = await source.next();
   // Node's `CompressionStream` queues thousands of chunks, so the rows themselves wait for the consumer.
@@ -57,7 +63,8 @@ export async function* statementXlsx(lines: AsyncIterable<AccountStatementLine>,
 
 function cellOf(line: AccountStatementLine, { name, isNumber, cell }: StatementColumn): Cell {
   const text = cell(line);
-  if (TIME_COLUMNS.includes(name)) return text < FIRST_DATE ? text : new Date(text);
+  // A spreadsheet has no time zones, so the cell holds the wall-clock time.
+  if (TIME_COLUMNS.includes(name)) return text < FIRST_DATE ? text : new Date(text.replace(/[+-]\d\d:\d\d$/, 'Z'));
   if (!isNumber) return text.replace(UNESCAPED, (found) => `_x${found.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}_`);
   const [whole = '', fraction = ''] = text.split('.');
   const significant = (whole + fraction).replace(/^-?0*|0*$/g, '');

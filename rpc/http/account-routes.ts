@@ -1,6 +1,6 @@
-// The routes that read accounts: balances, lists, holds, statements and totals.
+// The routes that read accounts: balances, lists, holds, statements and reports.
 
-import type { Account, Accounts, CallOptions } from '@ledgerline/client';
+import type { Account, Accounts, CallOptions, Ledgerline } from '@ledgerline/client';
 import { boundToCluster, positionInCluster, STATEMENT_OFFSET } from '@ledgerline/client/internal';
 import { z } from 'zod';
 import { ACCOUNT_TREE_CHILDREN_MAX } from '#protocol';
@@ -17,16 +17,19 @@ import {
   partitionParameter as partition,
   segmentOr,
   shown,
+  timeZoneParameter,
 } from './fields.ts';
 import { Problem } from './problem.ts';
+import { type ReportOptions, reportHandler } from './report-progress.ts';
 import { nameCursor, nameOfCursor, Page } from './response-json.ts';
 import * as schemas from './response-schemas.ts';
-import { type Call, json, type Route, route, untilDisconnected } from './route.ts';
-import { sendStatement } from './statement-export.ts';
+import { type Call, json, type Route, route } from './route.ts';
+import { sendMovements, sendStatement } from './statement-export.ts';
 
 const COMPACTED =
   'the retained log begins at `offset`: pass a later `since`, `asOf` or `effectiveBefore`, or restore a backup to read the earlier history';
 const READ = { method: 'GET', permission: GRANTED_READ, tag: 'Accounts', hints: { COMPACTED } } as const;
+const PROGRESS = ' With `Accept: text/event-stream`, it sends `progress` events, and then the body as a `result` event.';
 const ONE_ACCOUNT = { ...READ, params: z.object({ id: accountId }) } as const;
 const prefix = z.string().optional().describe('Selects the accounts whose ids start with this text. Default: all accounts.');
 const past = {
@@ -34,6 +37,15 @@ const past = {
   effectiveBefore: instant.optional().describe('Counts only the postings with an earlier value date.'),
 };
 const ListQuery = z.strictObject({ prefix, ...pageParameters, partition, ...past });
+const MovementsQuery = z.strictObject({
+  since: instant.describe('The first value date of the period, inclusive.'),
+  until: instant.describe('The end of the period, exclusive.'),
+  prefix,
+  asOf: past.asOf,
+  format: z.enum(['json', 'csv']).optional().describe('Default: `json`.'),
+  ...pageParameters,
+  partition,
+});
 /** The position in a past list: a name, and the `offset` and `final` of the first page. */
 const PAST_POSITION = /^(.*)\.(\d{1,15})\.(true|false)$/;
 /** The position in a statement by value date: the cursor of a line, and the offset of the first page. */
@@ -57,8 +69,24 @@ function listPage(call: Call<unknown, z.infer<typeof ListQuery>>, cluster: strin
     const pin = read?.final === undefined ? '' : `.${read.offset}.${read.final}`;
     return page.text(last === undefined ? undefined : boundToCluster(nameCursor(last) + pin, cluster), read);
   };
-  const options = { ...untilDisconnected(call), prefix, after, effectiveBefore, asOf: offset === undefined ? asOf : Number(offset) };
+  const options = { prefix, after, effectiveBefore, asOf: offset === undefined ? asOf : Number(offset) };
   return { page, options, readAt, text };
+}
+
+async function movementsPage(
+  ledger: Ledgerline,
+  call: Call<unknown, z.infer<typeof MovementsQuery>>,
+  running: ReportOptions,
+): Promise<string> {
+  const { since, until, limit, partition } = call.query;
+  const { page, options, readAt, text } = listPage(call, ledger.cluster);
+  let read: ReadAt | undefined;
+  const rows = ledger.accounts({ partition }).movements({ ...running, ...options, since, until, limit: limit + 1 });
+  const last = await page.fill(rows, (row) => {
+    read = readAt(row);
+    return jsonText({ ...row, ...read });
+  });
+  return text(last?.id, read);
 }
 
 function notFound(id: string, { partition }: Accounts, verb = 'has'): Problem {
@@ -93,19 +121,19 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
     path: '/v1/accounts',
     operationId: 'listAccounts',
     summary: 'List accounts',
-    description: 'Lists accounts, ordered by the UTF-8 bytes of their ids. All pages of a past list have the same `offset`.',
+    description: `Lists accounts, ordered by the UTF-8 bytes of their ids. All pages of a past list have the same \`offset\`.${PROGRESS}`,
     query: ListQuery,
     responses: json(schemas.AccountPage),
-    handle: async (ledger, call) => {
+    handle: reportHandler(async (ledger, call, running) => {
       const { limit, partition } = call.query;
       const { page, options, readAt, text } = listPage(call, ledger.cluster);
       let read: ReadAt | undefined;
-      const last = await page.fill(ledger.accounts({ partition }).list({ ...options, limit: limit + 1 }), (account) => {
+      const last = await page.fill(ledger.accounts({ partition }).list({ ...running, ...options, limit: limit + 1 }), (account) => {
         if ('final' in account) read = readAt(account);
         return jsonText({ ...account, ...read });
       });
       return text(last?.id, read);
-    },
+    }),
   }),
   route({
     ...ONE_ACCOUNT,
@@ -159,6 +187,7 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
       id: idParameter,
       partition,
       by: z.enum(['effectiveAt']).optional().describe('Orders by value date, which `since` and `until` then refer to. Default: log order.'),
+      timeZone: timeZoneParameter.optional().describe('The time zone of the times in a file, such as `Europe/Berlin`. Default: UTC.'),
     }),
     responses: { ...json(schemas.StatementPage), 'text/csv': z.string(), [XLSX_TYPE]: z.string().meta({ format: 'binary' }) },
     handle: async (ledger, { params, query, options, request, stream }) => {
@@ -173,7 +202,7 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
         return stream(async (out) => {
           const call = { ...range, signal: out.signal };
           const account = await existingAccount(accounts, id, call);
-          const file = { account, format, httpVersion: request.raw.httpVersion, isRepeatable: by === undefined };
+          const file = { account, format, timeZone: query.timeZone, httpVersion: request.raw.httpVersion, isRepeatable: by === undefined };
           await sendStatement(out, { ...file, read: (end) => accounts.statement(id, { ...call, ...end }) });
         });
       }
@@ -190,20 +219,20 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
     path: '/v1/totals',
     operationId: 'getTotals',
     summary: 'Sum accounts by asset',
-    description: 'Without a prefix this is the trial balance, in which every `balance` is zero.',
+    description: `Without a prefix this is the trial balance, in which every \`balance\` is zero.${PROGRESS}`,
     query: z.strictObject({ prefix, partition, ...past }),
     responses: json(schemas.Totals),
-    handle: async (ledger, call) => {
+    handle: reportHandler(async (ledger, call, running) => {
       const { partition, ...selection } = call.query;
-      return jsonText(await ledger.accounts({ partition }).totals({ ...untilDisconnected(call), ...selection }));
-    },
+      return jsonText(await ledger.accounts({ partition }).totals({ ...running, ...selection }));
+    }),
   }),
   route({
     ...READ,
     path: '/v1/account-tree',
     operationId: 'getAccountTree',
     summary: 'Browse accounts by prefix',
-    description: 'Groups the accounts under `prefix` by the next delimiter in their ids, and sums each group.',
+    description: `Groups the accounts under \`prefix\` by the next delimiter in their ids, and sums each group.${PROGRESS}`,
     query: z.strictObject({
       prefix,
       delimiters: z.string().optional().describe('The characters that end a group. Default: `:/`.'),
@@ -212,14 +241,32 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
       ...past,
     }),
     responses: json(schemas.TreePage),
-    handle: async (ledger, call) => {
+    handle: reportHandler(async (ledger, call, running) => {
       const { delimiters, limit, partition } = call.query;
       const { page, options, readAt, text } = listPage(call, ledger.cluster);
       // An extra child shows whether more follow. The largest page has no room for one, and may precede an empty page.
       const asked = Math.min(limit + 1, ACCOUNT_TREE_CHILDREN_MAX);
-      const tree = await ledger.accounts({ partition }).tree({ ...options, delimiters, limit: asked });
+      const tree = await ledger.accounts({ partition }).tree({ ...running, ...options, delimiters, limit: asked });
       const last = (await page.fill(tree.children, jsonText)) ?? tree.children[asked - 1];
       return text(last?.name, readAt(tree));
+    }),
+  }),
+  route({
+    ...READ,
+    path: '/v1/movements',
+    operationId: 'listMovements',
+    summary: 'Report a period',
+    description: `Lists the opening balance, debits, credits and closing balance of each account, by value date. All pages have the same \`offset\`. With \`format=csv\`, it streams all accounts with decimal amounts, and ignores \`limit\`.${PROGRESS}`,
+    query: MovementsQuery,
+    responses: { ...json(schemas.MovementPage), 'text/csv': z.string() },
+    handle: (ledger, call) => {
+      if (call.query.format !== 'csv') return reportHandler(movementsPage)(ledger, call);
+      const { since, until, partition } = call.query;
+      const { options } = listPage(call, ledger.cluster);
+      return call.stream((out) => {
+        const rows = ledger.accounts({ partition }).movements({ ...call.options, ...options, since, until, signal: out.signal });
+        return sendMovements(out, rows, call.request.raw.httpVersion);
+      });
     },
   }),
 ];

@@ -44,6 +44,8 @@ export interface ApiContext {
   readonly streamsMax: number;
   /** The maximum number of requests in flight, including streams, for each caller. */
   readonly requestsMax: number;
+  /** The name of the console's time zone, if the operator has chosen one. */
+  readonly timeZone?: string | undefined;
   /** Aborted when the gateway starts to shut down, which ends the open streams. */
   readonly closing: AbortSignal;
 }

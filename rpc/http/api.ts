@@ -188,7 +188,7 @@ function addRoute(
         if ('handle' in route) {
           const ledger = context.ledgerFor(call.caller, request);
           body = await route.handle(ledger instanceof Promise ? await connected(ledger) : ledger, call);
-        } else body = route.handleLocally(call);
+        } else body = route.handleLocally(call, context);
       } finally {
         release();
       }

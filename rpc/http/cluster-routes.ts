@@ -136,6 +136,7 @@ const Caller = z
   .object({
     name: optionalText.describe('Absent if the gateway runs without authentication.'),
     role: z.enum(CALLER_ROLES),
+    timeZone: optionalText.describe('The time zone of the console. Absent unless the gateway has `--time-zone`.'),
   })
   .meta({ id: 'Caller', description: 'The authenticated sender of the request.' });
 
@@ -170,6 +171,6 @@ export const CLUSTER_ROUTES: readonly Route[] = [
     summary: 'Identify the caller',
     description: 'Returns the name and role of the token or certificate. It works while the cluster is down.',
     responses: json(Caller),
-    handleLocally: ({ caller: { name, role } }) => JSON.stringify({ name, role }),
+    handleLocally: ({ caller: { name, role } }, { timeZone }) => JSON.stringify({ name, role, timeZone }),
   }),
 ];

@@ -1,7 +1,10 @@
 // The schemas of the fields and parameters that several requests share, and the conversion of a failed validation to a
 // problem. Limits that the SDK checks, such as the length of an id, are described here but not checked again.
+
 import type { KeyInput } from '@ledgerline/client';
 import { z } from 'zod';
+import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { timeZoneNamed } from '../formats/time-zone.ts';
 import { Problem } from './problem.ts';
 
 const UINT32_MAX = 2 ** 32 - 1;
@@ -84,6 +87,15 @@ export const instant = z
   .custom<string>(isTime, { error: ({ input }) => `is ${shown(input)}: expected ${TIME_EXAMPLE} (in a URL, write + as %2B)` })
   .transform((time) => new Date(time))
   .meta({ type: 'string', format: 'date-time' });
+
+export const timeZoneParameter = z.string().transform((name, context) => {
+  try {
+    return timeZoneNamed(name);
+  } catch (error) {
+    context.addIssue(`is ${shown(name)}, which ${messageOf(error)}: expected a name such as Europe/Berlin`);
+    return z.NEVER;
+  }
+});
 
 export const partitionField = uint32.min(1).optional().describe('The partition, numbered from 1. Default: the query parameter, or 1.');
 

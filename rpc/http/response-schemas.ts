@@ -183,8 +183,27 @@ const AssetTotals = z
   .meta({ id: 'AssetTotals', description: 'The sums of one asset.' });
 const assets = z.record(z.string(), AssetTotals).describe('The totals by asset.');
 export const Totals = z
-  .object({ offset: readAt, assets, final })
+  .object({
+    offset: readAt,
+    assets,
+    final,
+    closedBefore: time
+      .optional()
+      .describe('The end of the closed period now, even with `asOf`, in milliseconds since 1970. Absent if there is none.'),
+  })
   .meta({ id: 'Totals', description: 'The totals of the selected accounts.' });
+const Movement = z
+  .object({
+    id: z.string(),
+    asset: z.string(),
+    opening: amount,
+    debits: amount,
+    credits: amount,
+    closing: amount,
+    offset: readAt,
+    final: z.boolean().describe('True if the figures can never change.'),
+  })
+  .meta({ id: 'Movement', description: 'The postings of an account in a period: `closing = opening + credits - debits`.' });
 const TreeItem = z
   .object({ name: z.string(), isGroup: z.boolean(), accounts: integer.describe('The number of accounts.'), assets })
   .meta({ id: 'TreeItem', description: 'An account, or the group of the accounts whose ids start with `name`.' });
@@ -279,6 +298,7 @@ export const AccountTransactionPage = page('AccountTransactionPage', AccountTran
       'The position up to which the log was searched. Pass it as `cursor` to poll for more. If it is absent, repeat the same request. It is always absent with `newestFirst`.',
     ),
 });
+export const MovementPage = page('MovementPage', Movement, { offset: readAt.optional(), final });
 export const HoldPage = page('HoldPage', Hold);
 export const StatementPage = page('StatementPage', StatementLine);
 export const TreePage = page('TreePage', TreeItem, { offset: readAt, final });

@@ -136,9 +136,12 @@ export class ResponseStream {
     this.#response.strictContentLength = true;
     this.#response.writeHead(200).flushHeaders();
     if (heartbeat === undefined) return;
-    this.#heartbeat = setInterval(() => {
-      if (!this.#response.writableNeedDrain) this.#response.write(heartbeat);
-    }, this.#timing.heartbeatMs);
+    this.#heartbeat = setInterval(() => this.sendOrDrop(heartbeat), this.#timing.heartbeatMs);
+  }
+
+  /** Sends an item at once, unless the reader is behind. */
+  sendOrDrop(item: string): void {
+    if (!this.#response.writableNeedDrain) this.#response.write(item);
   }
 
   /** Waits until the stream may start to read from the cluster. The returned function ends its reservation. */

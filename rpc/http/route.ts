@@ -3,7 +3,7 @@ import type { CallOptions, Ledgerline } from '@ledgerline/client';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import type { Permission } from '../roles.ts';
-import type { HttpCaller } from './api-context.ts';
+import type { ApiContext, HttpCaller } from './api-context.ts';
 import type { RouteHints } from './hints.ts';
 import type { ResponseStream } from './response-stream.ts';
 
@@ -52,7 +52,7 @@ export type Route<Params = unknown, Query = unknown, Body = unknown> = RouteFiel
   (
     | { handle(ledger: Ledgerline, call: Call<Params, Query, Body>): Promise<Result> }
     /** For a route that works while the cluster is down. */
-    | { handleLocally(call: Call<Params, Query, Body>): Result }
+    | { handleLocally(call: Call<Params, Query, Body>, context: ApiContext): Result }
   );
 
 /** A GET route outside /v1, which /openapi.json does not describe. */

@@ -7,13 +7,19 @@ import type { ResponseStream } from './response-stream.ts';
 export const EVENTS_TYPE = 'text/event-stream';
 /** The connection is not reused, so that a stream that ends during shutdown does not leave it idle. */
 const HEADERS = { 'content-type': `${EVENTS_TYPE}; charset=utf-8`, connection: 'close' };
+const HEARTBEAT = ': heartbeat\n\n';
 /** How long a browser waits before it reconnects. */
 const RECONNECT_MS = 1_000;
 
 type Position = Pick<TailPage, 'offset' | 'place'>;
 
+/** Starts a finite stream, to which a client must not reconnect. */
+export function beginReportEvents(stream: ResponseStream): void {
+  stream.begin(HEADERS, { heartbeat: HEARTBEAT });
+}
+
 export function beginEvents(stream: ResponseStream): Promise<void> {
-  stream.begin(HEADERS, { heartbeat: ': heartbeat\n\n' });
+  stream.begin(HEADERS, { heartbeat: HEARTBEAT });
   return stream.write(`retry: ${RECONNECT_MS}\n\n`);
 }
 

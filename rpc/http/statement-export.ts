@@ -1,7 +1,10 @@
-// Sends a whole statement as a file, framed so that a reader or a proxy can detect a file that was cut short.
-import type { Account, AccountStatementLine } from '@ledgerline/client';
-import { statementCsv } from '../formats/statement-csv.ts';
+// Sends a statement or a report as a file, framed so that a reader or a proxy can detect a file that was cut short.
+
+import type { Account, AccountMovement, AccountStatementLine } from '@ledgerline/client';
+import { MOVEMENT_COLUMNS } from '../formats/movement-columns.ts';
+import { csvLines, statementCsv } from '../formats/statement-csv.ts';
 import { statementXlsx, XLSX_TYPE } from '../formats/statement-xlsx.ts';
+import type { TimeZone } from '../formats/time-zone.ts';
 import type { ResponseStream } from './response-stream.ts';
 
 const FORMATS = {
@@ -18,6 +21,7 @@ type Lines = AsyncIterable<AccountStatementLine>;
 export interface StatementExport {
   readonly account: Account;
   readonly format: keyof typeof FORMATS;
+  readonly timeZone: TimeZone | undefined;
   readonly httpVersion: string;
   /** False if `until` cannot exclude later postings, as in a statement by value date. */
   readonly isRepeatable: boolean;
@@ -25,13 +29,27 @@ export interface StatementExport {
   read(range?: { readonly until: number }): Lines;
 }
 
-/** The headers wait for the first line, so that an early failure is an ordinary problem. */
 export async function sendStatement(stream: ResponseStream, file: StatementExport): Promise<void> {
   const { account, format } = file;
   const { type, encode } = FORMATS[format];
   const { framing, lines } = file.httpVersion === '1.0' ? await measure(file) : { framing: {}, lines: file.read() };
   const name = `statement-${account.id.replace(/[^\w.-]+/g, '_').slice(0, 100)}.${format}`;
-  for await (const part of encode(lines, account.asset)) {
+  await sendFile(stream, encode(lines, account.asset, file.timeZone), { type, name, framing });
+}
+
+/** The report is too costly to measure first, so HTTP/1.0 gets chunks. */
+export function sendMovements(stream: ResponseStream, rows: AsyncIterable<AccountMovement>, httpVersion: string): Promise<void> {
+  const framing = httpVersion === '1.0' ? CHUNKED : {};
+  return sendFile(stream, csvLines(rows, MOVEMENT_COLUMNS), { type: FORMATS.csv.type, name: 'movements.csv', framing });
+}
+
+/** The headers wait for the first part, so that an early failure is an ordinary problem. */
+async function sendFile(
+  stream: ResponseStream,
+  parts: AsyncIterable<string | Uint8Array>,
+  { type, name, framing }: { readonly type: string; readonly name: string; readonly framing: Record<string, string> },
+): Promise<void> {
+  for await (const part of parts) {
     if (!stream.hasBegun) stream.begin({ 'content-type': type, 'content-disposition': `attachment; filename="${name}"`, ...framing });
     await stream.write(part);
   }
@@ -46,6 +64,7 @@ export async function sendStatement(stream: ResponseStream, file: StatementExpor
 async function measure({
   account,
   format,
+  timeZone,
   isRepeatable,
   read,
 }: StatementExport): Promise<{ framing: Record<string, string>; lines: Lines }> {
@@ -59,7 +78,7 @@ async function measure({
     }
   }
   let bytes = 0;
-  for await (const part of FORMATS[format].encode(observed(), account.asset)) {
+  for await (const part of FORMATS[format].encode(observed(), account.asset, timeZone)) {
     if (performance.now() > deadline) return { framing: CHUNKED, lines: read() };
     bytes += Buffer.byteLength(part);
   }

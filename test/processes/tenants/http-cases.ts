@@ -96,6 +96,7 @@ export const ROUTE_CASES: Readonly<Record<string, Case<HttpClient>>> = {
   ),
   'GET /v1/holds/{id}': ownGet('/v1/holds/TARGET%2Fhold'),
   'GET /v1/totals': filteredGet('/v1/totals', `/v1/totals?${PAST}`),
+  'GET /v1/movements': filteredGet('/v1/movements?since=2020-01-01T00:00:00Z&until=2100-01-01T00:00:00Z'),
   'GET /v1/account-tree': filteredGet('/v1/account-tree', `/v1/account-tree?${PAST}`),
   'GET /v1/account-transactions/{key}': ownGet('/v1/account-transactions/TARGET%2Fpaid'),
   'GET /v1/account-transactions': all(

@@ -84,7 +84,7 @@ test('every route of the gateway declares what a scoped caller may do', () => {
     'reader, granted': get(
       ...['', '/:id', '/:id/holds', '/:id/statement'].map((path) => `/v1/accounts${path}`),
       ...['/v1/account-transactions', '/v1/account-transactions/:key', '/v1/account-tree', '/v1/holds/:id', '/v1/keys/:key', '/v1/totals'],
-      ...['/v1/log', '/v1/log/events'],
+      ...['/v1/log', '/v1/log/events', '/v1/movements'],
     ),
     'reader, denied': get(
       ...['/metrics', '/v1/activity', '/v1/receipts/:place'],
