@@ -1,12 +1,13 @@
 // The flags of `accounts`, and of the commands for transfers and holds. Every value is declared as a string, so that
 // the parser never converts an amount, an id or a key to a number.
 import { command, type ValuesOf } from '../common/declaration.ts';
-import { KEY, KEY_FORMS, PARTITION, SHARED, TAG_FILTER, text, texts, toggle } from '../common/flags.ts';
+import { KEY, KEY_FORMS, PARTITION, SHARED, TAG_FILTER, TIME_ZONE, text, texts, toggle } from '../common/flags.ts';
 
 export const CONNECTION = { ...SHARED, partition: PARTITION } as const;
 const ANY_WRITE = {
   tag: texts('Tag as NAME=VALUE, such as order=17, which can never be erased; repeatable'),
   'commit-before': text('Commit only before this time of the cluster, e.g. 2026-12-23T14:03Z'),
+  ...TIME_ZONE,
 } as const;
 export const KEYED_WRITE = {
   key: { ...text('Idempotency key, at most 64 bytes: a retry with the same key commits only once'), demandOption: true },
@@ -23,6 +24,7 @@ const FORCE = { force: toggle('Ignore limits and the status frozen, for money th
 const PAST = {
   'as-of': text('Print the balances at this offset or time, e.g. 1200, 2h or 2026-12-23T14:03Z; a date is the start of that day'),
   'effective-before': text('Count only postings with a value date before this time, e.g. 2026-02-01T00:00Z'),
+  ...TIME_ZONE,
 } as const;
 const RANGE = {
   since: text('First time or offset, inclusive, e.g. 2026-12-01, 2h or 1200'),
@@ -30,7 +32,9 @@ const RANGE = {
   after: text('Continue after the line with this cursor'),
   limit: text('Maximum number of lines'),
   'newest-first': toggle('Begin with the newest line'),
+  ...TIME_ZONE,
 } as const;
+const WITH_CSV = { output: { ...SHARED.output, describe: 'Output format: table, json, ndjson or csv (default table)' } } as const;
 const FROM = 'Account to debit';
 const TO = 'Account to credit';
 const AMOUNT = 'Decimal amount, e.g. 12.00; the point is required if the asset has decimals';
@@ -74,7 +78,9 @@ export const UPDATE = command('update [account]', 'Change the limits, status or 
 
 export const CLOSE_PERIOD = command('close-period', 'Decline all further postings with an earlier value date; this cannot be undone', {
   before: { ...text('End of the period, exclusive, e.g. 2026-02-01T00:00Z'), demandOption: true },
+  'dry-run': toggle('Print the boundary that would be in force, and close nothing; needs no --key'),
   ...KEYED_WRITE,
+  key: { ...KEYED_WRITE.key, demandOption: false },
   ...CONNECTION,
 });
 
@@ -87,10 +93,11 @@ export const SHOW = command('show [accounts..]', 'Print accounts and their open 
 
 export const SHOW_HOLD = command('hold <hold-id>', 'Print the present state of a hold, even if it has ended; exit 1 if it does not exist', {
   'hold-id': { ...HOLD_ID, demandOption: true },
+  ...TIME_ZONE,
   ...CONNECTION,
 });
 
-export const LIST = command('list', 'Print all accounts, ordered by id', { prefix: PREFIX, ...PAST, ...CONNECTION });
+export const LIST = command('list', 'Print all accounts, ordered by id', { prefix: PREFIX, ...PAST, ...CONNECTION, ...WITH_CSV });
 
 export const TOTALS = command('totals', 'Print debits, credits and balance by asset; without --prefix this is the trial balance', {
   prefix: PREFIX,
@@ -101,8 +108,23 @@ export const TOTALS = command('totals', 'Print debits, credits and balance by as
 export const TREE = command(
   'tree',
   'Print the totals of the accounts and groups one level below --prefix; a colon or a slash ends a group',
-  { prefix: PREFIX, after: text('Continue after this name'), ...PAST, ...CONNECTION },
+  { prefix: PREFIX, after: text('Continue after this name'), ...PAST, ...CONNECTION, ...WITH_CSV },
 );
+
+export const MOVEMENTS = command(
+  'movements',
+  'Print the opening balance, debits, credits and closing balance of each account for a period',
+  {
+    since: { ...text('First value date, inclusive, e.g. 2026-01-01'), demandOption: true },
+    until: { ...text('End of the period, exclusive, e.g. 2026-02-01'), demandOption: true },
+    prefix: PREFIX,
+    depth: text('Sum the accounts whose ids have the same first N levels; a colon or a slash ends a level'),
+    'as-of': text('Ignore the transactions after this offset or time'),
+    ...TIME_ZONE,
+    ...CONNECTION,
+    ...WITH_CSV,
+  },
+).example('$0 accounts movements --since 2026-01-01 --until 2026-02-01 --prefix expenses: --depth 2 -o csv', '');
 
 export const STATEMENT = command('statement [account]', 'Print the posted legs of an account with its running balance', {
   account: ID,
@@ -116,7 +138,7 @@ export const STATEMENT = command('statement [account]', 'Print the posted legs o
 export const TRANSACTION = command(
   'transaction <key>',
   'Print the transaction with this key; exit 0 if it is committed, 8 if declined, 5 if void, and 7 if the key is unused',
-  { key: KEY, ...KEY_FORMS, ...CONNECTION },
+  { key: KEY, ...KEY_FORMS, ...TIME_ZONE, ...CONNECTION },
 );
 
 export const TRANSACTIONS = command('transactions', 'Print account transactions in log order, or search them by tag or hold', {
@@ -131,7 +153,7 @@ export const EXPORT = command('export', 'Print every posting with its value date
   since: text('First value date, inclusive, e.g. 2026-01-01'),
   until: text('Last value date, exclusive'),
   tag: TAG_FILTER,
-  'time-zone': text('Time zone of --since, --until and the days of a journal, e.g. Europe/Berlin (default: UTC)'),
+  'time-zone': text('Time zone of --since, --until and the days of a journal, e.g. Europe/Berlin (LEDGERLINE_TIME_ZONE; default UTC)'),
   ...CONNECTION,
   output: { ...SHARED.output, describe: 'Output format', choices: ['csv', 'ndjson', 'hledger'], default: 'csv' },
 });

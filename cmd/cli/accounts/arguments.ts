@@ -1,7 +1,9 @@
 // Parses the arguments that several account commands share: ids, amounts, limits, metadata and positions in the log.
+
 import type { AccountStatus } from '@ledgerline/client';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { AmountError, decimalText, parseDecimal, parseUnits, paymentUnitsOf, unitsOf } from '../../../rpc/formats/amounts.ts';
+import { timeText } from '../../../rpc/formats/time-zone.ts';
 import { usageError } from '../../shared/exit.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import { parseTime, type TimeOptions } from '../common/parse-time.ts';
@@ -9,6 +11,8 @@ import type { RangeFlags } from './account-commands.ts';
 
 const STATUSES: readonly AccountStatus[] = ['open', 'frozen', 'closed'];
 const USE_UNITS = 'nothing was sent: give the amount in the smallest unit with --units';
+
+type Zoned = Pick<TimeOptions, 'timeZone'>;
 
 interface AmountFlags {
   readonly amount?: string | undefined;
@@ -138,24 +142,32 @@ export function parsePosition(text: string | undefined, options: TimeOptions): n
   return new Date(parseTime(text, { ...options, now: Date.now() }));
 }
 
+/** Without a time zone, a value date is in UTC. It may be in the future. */
+export function parseValueDate(text: string, name: string, { timeZone }: Zoned): Date {
+  return new Date(parseTime(text, { name, now: Date.now(), mayBeFuture: true, isUtc: true, timeZone }));
+}
+
 /** Parses a time that a write sends. One that depends on the clock would make a retry a different request. */
-export function parseFixedTime(text: string, name: string): Date;
-export function parseFixedTime(text: string | undefined, name: string): Date | undefined;
-export function parseFixedTime(text: string | undefined, name: string): Date | undefined {
+export function parseFixedTime(text: string, name: string, context: Zoned): Date;
+export function parseFixedTime(text: string | undefined, name: string, context: Zoned): Date | undefined;
+export function parseFixedTime(text: string | undefined, name: string, { timeZone }: Zoned): Date | undefined {
   if (text === undefined) return undefined;
-  const date = new Date(parseTime(text, { name, now: Date.now(), mayBeFuture: true, isUtc: true }));
+  const date = parseValueDate(text, name, { timeZone });
   if (/^\s*(\d{4}[-/]|@?\d+\s*$)/.test(text)) return date;
   throw usageError(
     `${name} '${text}' has no date, so a retry could mean another time`,
-    `write a date and a time; at present it means ${date.toISOString()}`,
+    `write a date and a time; at present it means ${timeText(date.getTime(), timeZone)}`,
   );
 }
 
-export function parseRange({ since, until, after, limit, newestFirst }: RangeFlags, { isUtc = false } = {}) {
+export function parseRange(
+  { since, until, after, limit, newestFirst }: RangeFlags,
+  { isUtc = false, timeZone }: Omit<TimeOptions, 'name'>,
+) {
   return {
-    since: parsePosition(since, { name: '--since', isUtc }),
+    since: parsePosition(since, { name: '--since', isUtc, timeZone }),
     // The statement of the current month ends on the first of the next one.
-    until: parsePosition(until, { name: '--until', mayBeFuture: true, isUtc }),
+    until: parsePosition(until, { name: '--until', mayBeFuture: true, isUtc, timeZone }),
     after,
     limit: limit === undefined ? undefined : parseInteger(limit, { name: '--limit', min: 1, max: Number.MAX_SAFE_INTEGER }),
     newestFirst,

@@ -1,12 +1,14 @@
 // `ledgerline accounts open`, `update` and `close-period`.
+
 import { hasKnownDecimals } from '../../../rpc/formats/amounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
+import { timeText } from '../../../rpc/formats/time-zone.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import type { CLOSE_PERIOD, OPEN, UPDATE } from './account-commands.ts';
 import { accountIds, either, parseFixedTime, parseLimit, parseMetadata, parseStatus, type TypedAmount } from './arguments.ts';
-import { withAccounts } from './connection.ts';
+import { type AccountsContext, withAccounts } from './connection.ts';
 import { parseAnyWrite, receiptJson, runWrite } from './write.ts';
 
 const STRAY = 'has control characters, or white space at an end';
@@ -20,7 +22,7 @@ export async function runOpen(args: ArgumentsOf<typeof OPEN>, context: CommandCo
   const min = limitIn(asset, parseLimit(args.min, { flag: '--min' }));
   const max = limitIn(asset, parseLimit(args.max, { flag: '--max' }));
   const metadata = parseMetadata(args.metadata);
-  const common = parseAnyWrite(args);
+  const common = parseAnyWrite(args, context);
   const opened = ids.map((id) => ({ id, asset, min, max, metadata }));
   return withAccounts(args, context, async ({ accounts, render, signal, send }) => {
     for (const id of ids.filter(hasStrayCharacters)) render.note(`warning: the id '${id}' ${STRAY}`);
@@ -48,8 +50,39 @@ export async function runUpdate(args: ArgumentsOf<typeof UPDATE>, context: Comma
 }
 
 export async function runClosePeriod(args: ArgumentsOf<typeof CLOSE_PERIOD>, context: CommandContext): Promise<ExitCode> {
-  const before = parseFixedTime(args.before, '--before');
-  return runWrite(args, context, async () => ['closePeriod', { before }], [`closed before ${before.toISOString()}`]);
+  const before = parseFixedTime(args.before, '--before', context);
+  if (args.dryRun) return withAccounts(args, context, (client) => previewClose(before.getTime(), client));
+  const { key } = args;
+  if (key === undefined) throw usageError('--key is missing', 'give an idempotency key, e.g. --key close-2026-01');
+  const readBoundary = async ({ accounts, signal, timeZone }: AccountsContext) => {
+    // A node of an earlier release reports the boundary only in the transaction. The write has committed, so a failed
+    // read must not fail the command.
+    const read = async () =>
+      (await accounts.totals({ signal })).closedBefore ?? (await accounts.transaction(key, { signal }))?.closedBefore;
+    const closedBefore = await read().catch(() => undefined);
+    const remark =
+      closedBefore === undefined ? ' or later: the boundary in force could not be read' : laterRemark(closedBefore, before.getTime());
+    return { json: { closedBefore }, line: `closed before ${timeText(closedBefore ?? before.getTime(), timeZone)}${remark}` };
+  };
+  return runWrite({ ...args, key }, context, async () => ['closePeriod', { before }], readBoundary);
+}
+
+async function previewClose(before: number, { accounts, render, signal, timeZone }: AccountsContext): Promise<undefined> {
+  if (before > Date.now())
+    throw usageError(`--before is ${timeText(before, timeZone)}, which is in the future`, 'close a period after it has ended');
+  const current = (await accounts.totals({ signal })).closedBefore;
+  const closedBefore = Math.max(before, current ?? before);
+  render.document({ dryRun: true, closedBefore }, () =>
+    [
+      ...(current === undefined ? [] : [`now closed before ${timeText(current, timeZone)}`]),
+      `would be closed before ${timeText(closedBefore, timeZone)}${laterRemark(closedBefore, before)}`,
+      'dry run: nothing was sent',
+    ].join('\n'),
+  );
+}
+
+function laterRemark(closedBefore: number, requested: number): string {
+  return closedBefore > requested ? ', which is later than --before: a closed period cannot be reopened' : '';
 }
 
 function hasStrayCharacters(text: string): boolean {

@@ -2,20 +2,21 @@
 
 import { descriptionOf, EXPORT_FORMATS } from '../../../rpc/formats/posting-export.ts';
 import { escapedText } from '../../../rpc/formats/printable.ts';
+import { type TimeZone, timeText, UTC, wallClockAt } from '../../../rpc/formats/time-zone.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import { parseTags } from '../common/flags.ts';
-import { FUTURE_DATE_MS_MAX, parseDate, parseTimeZone, type TimeZone } from '../common/written-dates.ts';
+import { FUTURE_DATE_MS_MAX, parseDate } from '../common/written-dates.ts';
 import type { EXPORT } from './account-commands.ts';
-import { withAccounts } from './connection.ts';
+import { withReport } from './report.ts';
 
 /** Output is written in chunks of this size, each after the previous one has been consumed. */
 const CHUNK_CHARACTERS = 65_536;
 
 export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: CommandContext): Promise<ExitCode> {
   const format = EXPORT_FORMATS[args.output];
-  const timeZone = parseTimeZone(args.timeZone);
+  const { timeZone = UTC } = context;
   const since = parseBound(args.since, { flag: '--since', timeZone }) ?? Number.NEGATIVE_INFINITY;
   const until = parseBound(args.until, { flag: '--until', timeZone }) ?? Number.POSITIVE_INFINITY;
   if (since > until) throw usageError('--since is later than --until', 'swap them');
@@ -25,20 +26,23 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Comma
     if (isStdoutTerminal) streams.out(escapedText(text.replaceAll('\r\n', '\n')));
     else await (writeBytes === undefined ? streams.out(text) : writeBytes(Buffer.from(text)));
   };
-  return withAccounts({ ...args, output: 'table' }, context, async ({ accounts, render, signal }) => {
+  return withReport({ ...args, output: 'table' }, context, async ({ accounts, render, progress, signal }) => {
     // A posting may be backdated by any amount, so only the start of the range narrows the read.
     const start = since > FUTURE_DATE_MS_MAX ? new Date(since - FUTURE_DATE_MS_MAX) : undefined;
     let text = format.header;
     let omitted = 0;
     for await (const transaction of accounts.transactions({ tags, since: start, signal })) {
-      const { effectiveAt, legs } = transaction;
+      const { effectiveAt, legs, offset, timestamp } = transaction;
+      progress.showText(() => `reading: offset ${offset}, committed at ${timeText(timestamp, timeZone)}`);
       if (legs.length === 0 || effectiveAt < since || effectiveAt >= until) continue;
       if (descriptionOf(transaction) === undefined) omitted++;
-      text += format.text(transaction, new Date(effectiveAt + timeZone(effectiveAt)).toISOString().slice(0, 10));
+      text += format.text(transaction, wallClockAt(effectiveAt, timeZone).toISOString().slice(0, 10));
       if (text.length < CHUNK_CHARACTERS) continue;
+      if (isStdoutTerminal) progress.clear();
       await write(text);
       text = '';
     }
+    progress.clear();
     await write(text);
     if (omitted > 0) render.note(`warning: the data of ${omitted} transactions is not exported, because it is binary or too long`);
   });

@@ -1,4 +1,5 @@
 // `ledgerline grants set`, `list` and `revoke`.
+import { type Column } from '../../../rpc/formats/statement-csv.ts';
 import { randomUUID } from 'node:crypto';
 import type { AccountGrant, SubmitReceipt } from '@ledgerline/client';
 import { COUNT_VALUE_MAX } from '#protocol';
@@ -13,7 +14,7 @@ import type { ArgumentsOf } from '../common/declaration.ts';
 import type { AccountFlags } from './account-commands.ts';
 import { type AccountsContext, withAccounts } from './connection.ts';
 import type { REVOKE, SET } from './grant-commands.ts';
-import { type Column, printListing } from './listing.ts';
+import { printListing } from './listing.ts';
 import { parseAnyWrite, receiptJson } from './write.ts';
 
 /** An unavailable partition must not delay a revocation in another one for long. */
@@ -58,7 +59,7 @@ export function runRevoke(args: ArgumentsOf<typeof REVOKE>, context: CommandCont
 /** Sets `grant`, or revokes the grant without one. The previous grant is read first, because a receipt lacks it. */
 function change(args: ArgumentsOf<typeof REVOKE>, context: CommandContext, grant: AccountGrant | undefined): Promise<ExitCode> {
   const { name, type, data, key = `grants-${randomUUID()}` } = args;
-  const common = { key, type, data, ...parseAnyWrite(args) };
+  const common = { key, type, data, ...parseAnyWrite(args, context) };
   // The command that retries an unknown outcome must have the same key.
   const { words } = context;
   const end = words.includes('--') ? words.indexOf('--') : words.length;

@@ -1,17 +1,12 @@
 // Prints any number of records in bounded memory: as JSON, or as a table with a header and right-aligned numbers.
 
 import { escapedLine } from '../../../rpc/formats/printable.ts';
+import type { Column } from '../../../rpc/formats/statement-csv.ts';
 import { jsonText } from '../../../rpc/formats/transaction-json.ts';
 import type { Renderer } from '../common/render.ts';
 
 /** The number of rows that are buffered and aligned together. Columns never shrink from one page to the next. */
 const PAGE_ROWS = 1_000;
-
-export interface Column<Row> {
-  readonly name: string;
-  readonly isNumber?: true;
-  readonly cell: (row: Row) => string;
-}
 
 export interface Listing<Row> {
   readonly columns: readonly Column<Row>[];
@@ -63,9 +58,4 @@ class Table<Row> {
       this.#columns[at]?.isNumber ? cell.padStart(this.#widths[at] ?? 0) : cell.padEnd(this.#widths[at] ?? 0);
     return this.#rows.splice(0).map((cells) => cells.map(padded).join('  ').trimEnd());
   }
-}
-
-/** ISO 8601 in UTC. */
-export function timeText(ms: number): string {
-  return new Date(ms).toISOString();
 }

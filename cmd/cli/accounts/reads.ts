@@ -1,17 +1,29 @@
 // `ledgerline accounts show`, `hold`, `list`, `totals` and `tree`.
-import type { Account, AccountAssetTotals, AccountBalance, AccountHold, AccountTotals } from '@ledgerline/client';
+
+import type {
+  Account,
+  AccountAssetTotals,
+  AccountBalance,
+  AccountHold,
+  AccountTotals,
+  AccountTree,
+  AccountTreeChild,
+} from '@ledgerline/client';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
+import type { Column } from '../../../rpc/formats/statement-csv.ts';
+import { type TimeZone, timeText } from '../../../rpc/formats/time-zone.ts';
 import { jsonText } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, type ExitCode } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
-import { parseTime } from '../common/parse-time.ts';
+import { maybeReadProgress } from '../common/progress.ts';
 import { HIDDEN } from '../common/transaction-text.ts';
-import type { LIST, SHOW, SHOW_HOLD, TREE } from './account-commands.ts';
-import { accountIds, parsePosition } from './arguments.ts';
+import type { LIST, SHOW, SHOW_HOLD, TOTALS, TREE } from './account-commands.ts';
+import { accountIds, parsePosition, parseValueDate } from './arguments.ts';
 import { type AccountsContext, withAccounts } from './connection.ts';
-import { type Column, type Listing, printListing, tableOf, timeText } from './listing.ts';
+import { type Listing, printListing, tableOf } from './listing.ts';
+import { withReport } from './report.ts';
 
 /** The largest page that the SDK allows. */
 const TREE_CHILDREN_MAX = 1_000;
@@ -21,28 +33,33 @@ interface Past {
   readonly effectiveBefore: Date | undefined;
 }
 
-function parsePast({ asOf, effectiveBefore }: ArgumentsOf<typeof LIST>): Past | undefined {
+function parsePast({ asOf, effectiveBefore }: Pick<ArgumentsOf<typeof LIST>, 'asOf' | 'effectiveBefore'>, { timeZone }: CommandContext): Past | undefined {
   if (asOf === undefined && effectiveBefore === undefined) return undefined;
-  const options = { name: '--effective-before', now: Date.now(), mayBeFuture: true, isUtc: true };
   return {
-    asOf: parsePosition(asOf, { name: '--as-of' }),
-    effectiveBefore: effectiveBefore === undefined ? undefined : new Date(parseTime(effectiveBefore, options)),
+    asOf: parsePosition(asOf, { name: '--as-of', timeZone }),
+    effectiveBefore: effectiveBefore === undefined ? undefined : parseValueDate(effectiveBefore, '--effective-before', { timeZone }),
   };
 }
 
 /** A date means the start of that day, and a time may be local or relative, so the output names the instants. */
-function instantsOf(past: Past | undefined) {
-  return { asOf: past?.asOf instanceof Date ? past.asOf.toISOString() : undefined, effectiveBefore: past?.effectiveBefore?.toISOString() };
+function instantsOf(past: Past | undefined, timeZone?: TimeZone) {
+  const textOf = (bound: Past['asOf']) => (bound instanceof Date ? timeText(bound.getTime(), timeZone) : undefined);
+  return { asOf: textOf(past?.asOf), effectiveBefore: textOf(past?.effectiveBefore) };
 }
 
-function pastColumns(past: Past | undefined): Column<{ readonly offset: number; readonly final?: boolean | undefined }>[] {
+type ReadAt = Pick<AccountTotals, 'offset'> & { readonly final?: boolean | undefined };
+
+export const OFFSET_COLUMN: Column<ReadAt> = { name: 'offset', isNumber: true, cell: ({ offset }) => String(offset) };
+export const FINAL_COLUMN: Column<ReadAt> = { name: 'final', cell: ({ final }) => (final ? 'yes' : 'no') };
+
+function pastColumns(past: Past | undefined, { timeZone }: AccountsContext): Column<ReadAt>[] {
   if (past === undefined) return [];
-  const { asOf, effectiveBefore } = instantsOf(past);
+  const { asOf, effectiveBefore } = instantsOf(past, timeZone);
   return [
-    { name: 'offset', isNumber: true, cell: ({ offset }) => String(offset) },
+    OFFSET_COLUMN,
     ...(asOf === undefined ? [] : [{ name: 'as of', cell: () => asOf }]),
     ...(effectiveBefore === undefined ? [] : [{ name: 'effective before', cell: () => effectiveBefore }]),
-    { name: 'final', cell: ({ final }) => (final ? 'yes' : 'no') },
+    FINAL_COLUMN,
   ];
 }
 
@@ -73,12 +90,12 @@ const DETAIL_COLUMNS: readonly Column<Account>[] = [
   amountColumn('credits', ({ credits }) => credits),
   { name: 'metadata', cell: ({ metadata }) => JSON.stringify(metadata) },
 ];
-const HOLD_COLUMNS: readonly Column<Omit<AccountHold, 'cursor'> & { readonly asset: string }>[] = [
+const holdColumns = (timeZone: TimeZone | undefined): Column<Omit<AccountHold, 'cursor'> & { readonly asset: string }>[] => [
   { name: 'hold', cell: ({ id = HIDDEN }) => id },
   { name: 'from', cell: ({ from }) => from },
   { name: 'to', cell: ({ to }) => to },
   amountColumn('amount', ({ amount }) => amount),
-  { name: 'expires', cell: ({ expiresAt }) => (expiresAt === undefined ? 'never' : timeText(expiresAt)) },
+  { name: 'expires', cell: ({ expiresAt }) => (expiresAt === undefined ? 'never' : timeText(expiresAt, timeZone)) },
 ];
 const TOTALS_COLUMNS: readonly Column<AccountAssetTotals & { readonly asset: string }>[] = [
   { name: 'asset', cell: ({ asset }) => asset },
@@ -90,17 +107,17 @@ const TOTALS_COLUMNS: readonly Column<AccountAssetTotals & { readonly asset: str
 /** Prints the accounts that exist, and then fails if one does not. */
 export async function runShow(args: ArgumentsOf<typeof SHOW>, context: CommandContext): Promise<ExitCode> {
   const ids = accountIds(args);
-  const past = parsePast(args);
+  const past = parsePast(args, context);
   return withAccounts(args, context, async (client) => {
     const shown = past === undefined ? await showCurrent(client, ids) : await showPast(client, ids, past);
     const found = new Set(shown.map(({ id }) => id));
     const missing = ids.filter((id) => !found.has(id));
     if (missing.length > 0)
-      throw unknownAccounts(missing, { partition: client.accounts.partition, asOf: instantsOf(past).asOf ?? args.asOf });
+      throw unknownAccounts(missing, { partition: client.accounts.partition, asOf: instantsOf(past, context.timeZone).asOf ?? args.asOf });
   });
 }
 
-async function showCurrent({ accounts, render, signal }: AccountsContext, ids: readonly string[]): Promise<readonly Account[]> {
+async function showCurrent({ accounts, render, signal, timeZone }: AccountsContext, ids: readonly string[]): Promise<readonly Account[]> {
   const rows: (Account & { readonly holds: readonly AccountHold[] })[] = [];
   for (const account of await accounts.get(ids, { signal })) {
     if (account === undefined) continue;
@@ -116,18 +133,19 @@ async function showCurrent({ accounts, render, signal }: AccountsContext, ids: r
   const holds = rows.flatMap(({ id, asset, holds }) =>
     holds.filter(({ from }) => from === id || !ids.includes(from)).map((hold) => ({ ...hold, asset })),
   );
-  if (render.format === 'table' && holds.length > 0) render.jsonDocument('', () => `\n${tableOf(holds, HOLD_COLUMNS)}`);
+  if (render.format === 'table' && holds.length > 0) render.jsonDocument('', () => `\n${tableOf(holds, holdColumns(timeZone))}`);
   return rows;
 }
 
-async function showPast({ accounts, render, signal }: AccountsContext, ids: readonly string[], past: Past): Promise<AccountBalance[]> {
+async function showPast(client: AccountsContext, ids: readonly string[], past: Past): Promise<AccountBalance[]> {
+  const { accounts, render, signal } = client;
   const rows = (await accounts.get(ids, { ...past, signal })).filter((row) => row !== undefined);
-  await printListing(render, rows, pastBalances(past));
+  await printListing(render, rows, pastBalances(past, client));
   return rows;
 }
 
-function pastBalances(past: Past): Listing<AccountBalance> {
-  return { columns: [...BALANCE_COLUMNS, ...pastColumns(past)], json: (row) => ({ ...row, ...instantsOf(past) }) };
+function pastBalances(past: Past, client: AccountsContext): Listing<AccountBalance> {
+  return { columns: [...BALANCE_COLUMNS, ...pastColumns(past, client)], json: (row) => ({ ...row, ...instantsOf(past) }) };
 }
 
 export async function runShowHold(args: ArgumentsOf<typeof SHOW_HOLD>, context: CommandContext): Promise<ExitCode> {
@@ -146,7 +164,7 @@ export async function runShowHold(args: ArgumentsOf<typeof SHOW_HOLD>, context: 
     const table = tableOf(
       [{ ...hold, asset }],
       [
-        ...HOLD_COLUMNS,
+        ...holdColumns(context.timeZone),
         { name: 'state', cell: () => state },
         { name: 'captured', isNumber: true, cell: () => (captured === undefined ? 'unknown' : decimalText(captured, asset)) },
         { name: 'asset', cell: () => asset },
@@ -158,34 +176,48 @@ export async function runShowHold(args: ArgumentsOf<typeof SHOW_HOLD>, context: 
 }
 
 export async function runList(args: ArgumentsOf<typeof LIST>, context: CommandContext): Promise<ExitCode> {
-  const past = parsePast(args);
-  return withAccounts(args, context, async ({ accounts, render, signal }) => {
-    const options = { prefix: args.prefix, signal };
-    if (past === undefined) await printListing(render, accounts.list(options), { columns: ACCOUNT_COLUMNS, json: (row) => row });
-    else await printListing(render, accounts.list({ ...options, ...past }), pastBalances(past));
+  const past = parsePast(args, context);
+  return withReport(args, context, async (client) => {
+    const { accounts, print, progress, signal } = client;
+    const options = { prefix: args.prefix, onProgress: progress.onProgress, signal };
+    if (past === undefined) await print(accounts.list(options), { columns: ACCOUNT_COLUMNS, json: (row) => row });
+    else await print(accounts.list({ ...options, ...past }), pastBalances(past, client));
   });
 }
 
-export async function runTotals(args: ArgumentsOf<typeof LIST>, context: CommandContext): Promise<ExitCode> {
-  const past = parsePast(args);
-  return withAccounts(args, context, async ({ accounts, render, signal }) => {
-    const totals = await accounts.totals({ prefix: args.prefix, ...past, signal });
-    const table = () => tableOf(rowsByAsset(totals), [...TOTALS_COLUMNS, ...pastColumns(past)]);
+export async function runTotals(args: ArgumentsOf<typeof TOTALS>, context: CommandContext): Promise<ExitCode> {
+  const past = parsePast(args, context);
+  return withAccounts(args, context, async (client) => {
+    const { accounts, render, signal } = client;
+    using progress = await maybeReadProgress(client);
+    const totals = await accounts.totals({ prefix: args.prefix, ...past, onProgress: progress.onProgress, signal });
+    progress.clear();
+    const table = () => tableOf(rowsByAsset(totals), [...TOTALS_COLUMNS, ...pastColumns(past, client)]);
     render.jsonDocument(jsonText({ ...totals, ...instantsOf(past) }), table);
   });
 }
 
-/** Prints one page, so that all totals are from one offset. */
+/** All totals are from one offset. A table or JSON has one page, and CSV has all of them. */
 export async function runTree(args: ArgumentsOf<typeof TREE>, context: CommandContext): Promise<ExitCode> {
-  const past = parsePast(args);
-  return withAccounts(args, context, async ({ accounts, render, signal }) => {
-    const page = { prefix: args.prefix, after: args.after, limit: TREE_CHILDREN_MAX };
-    const tree = await accounts.tree({ ...page, ...past, signal });
-    const rows = tree.children.flatMap((child) => rowsByAsset({ ...tree, ...child }));
-    const table = () => tableOf(rows, [{ name: 'name', cell: ({ name }) => name }, ...TOTALS_COLUMNS, ...pastColumns(past)]);
-    render.jsonDocument(jsonText({ ...tree, ...instantsOf(past) }), table);
-    const last = tree.children[TREE_CHILDREN_MAX - 1];
-    if (last !== undefined) render.note(`-- there may be more: continue with ${shellLine([`--after=${last.name}`])} --`);
+  const past = parsePast(args, context);
+  return withReport(args, context, async (client) => {
+    const { accounts, render, print, progress, signal } = client;
+    const options = { prefix: args.prefix, after: args.after, limit: TREE_CHILDREN_MAX, ...past, onProgress: progress.onProgress, signal };
+    const tree = await accounts.tree(options);
+    progress.clear();
+    const rowsOf = ({ children }: AccountTree) => children.flatMap((child) => rowsByAsset({ ...tree, ...child }));
+    const lastOf = ({ children }: AccountTree) => children[TREE_CHILDREN_MAX - 1]?.name;
+    async function* allRows() {
+      for (let page = tree; ; page = await accounts.tree({ ...options, after: lastOf(page), asOf: tree.offset })) {
+        yield* rowsOf(page);
+        if (lastOf(page) === undefined) return;
+      }
+    }
+    const columns = [{ name: 'name', cell: ({ name }: AccountTreeChild) => name }, ...TOTALS_COLUMNS, ...pastColumns(past, client)];
+    if (args.output === 'csv') return print(allRows(), { columns, json: (row) => row });
+    render.jsonDocument(jsonText({ ...tree, ...instantsOf(past) }), () => tableOf(rowsOf(tree), columns));
+    const last = lastOf(tree);
+    if (last !== undefined) render.note(`-- there may be more: continue with ${shellLine([`--after=${last}`])} --`);
   });
 }
 

@@ -1,5 +1,8 @@
 // `ledgerline accounts transaction` and `ledgerline accounts transactions`.
+
 import type { AccountTransaction } from '@ledgerline/client';
+import type { Column } from '../../../rpc/formats/statement-csv.ts';
+import { type TimeZone, timeText } from '../../../rpc/formats/time-zone.ts';
 import { accountTransactionFields, dataText, jsonText, keyText } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { parseKey } from '../client/key-arguments.ts';
@@ -11,23 +14,25 @@ import { accountRows, annotationRows, HIDDEN, summaryText } from '../common/tran
 import type { TRANSACTION, TRANSACTIONS } from './account-commands.ts';
 import { parseRange } from './arguments.ts';
 import { withAccounts } from './connection.ts';
-import { type Column, printListing, timeText } from './listing.ts';
+import { printListing } from './listing.ts';
 
 /** The status with which the write itself, or its retry, exits. */
 const EXIT_OF_STATUS = { committed: EXIT.ok, declined: EXIT.declined, void: EXIT.conflict } as const;
 
-const COLUMNS: readonly Column<AccountTransaction>[] = [
-  { name: 'offset', isNumber: true, cell: ({ offset }) => String(offset) },
-  { name: 'timestamp', cell: ({ timestamp }) => timeText(timestamp) },
-  { name: 'key', cell: ({ key }) => keyText(key ?? HIDDEN) },
-  { name: 'type', cell: ({ type }) => type },
-  { name: 'status', cell: ({ status }) => status },
-  { name: 'cursor', cell: ({ cursor }) => cursor },
-];
+function columnsIn(timeZone: TimeZone | undefined): Column<AccountTransaction>[] {
+  return [
+    { name: 'offset', isNumber: true, cell: ({ offset }) => String(offset) },
+    { name: 'timestamp', cell: ({ timestamp }) => timeText(timestamp, timeZone) },
+    { name: 'key', cell: ({ key }) => keyText(key ?? HIDDEN) },
+    { name: 'type', cell: ({ type }) => type },
+    { name: 'status', cell: ({ status }) => status },
+    { name: 'cursor', cell: ({ cursor }) => cursor },
+  ];
+}
 
 export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, context: CommandContext): Promise<ExitCode> {
   const key = parseKey(args.key, args);
-  return withAccounts(args, context, async ({ accounts, render, signal }) => {
+  return withAccounts(args, context, async ({ accounts, render, signal, timeZone }) => {
     const found = await accounts.transaction(key, { signal });
     // Not EXIT.failed, which a script could not distinguish from a committed payment that is no longer retained.
     if (found === undefined)
@@ -36,8 +41,8 @@ export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, cont
         code: 'NOT_FOUND',
         hint: 'a write in flight can still commit: retry it under the same key, or get the final outcome with `ledgerline resolve`',
       });
-    const fields = COLUMNS.map(({ name, cell }) => [name, cell(found)]);
-    const rows = [...fields, ['data', dataText(found.data)], ...accountRows(found), ...annotationRows(found)];
+    const fields = columnsIn(timeZone).map(({ name, cell }) => [name, cell(found)]);
+    const rows = [...fields, ['data', dataText(found.data)], ...accountRows(found, timeZone), ...annotationRows(found, timeZone)];
     render.jsonDocument(jsonText(accountTransactionFields(found)), () => tableText({ columns: ['field', 'value'], rows }));
     // A `transact` that refused its request is committed, but a script must not mistake it for a payment.
     return found.type === 'transact.answer' ? EXIT.declined : EXIT_OF_STATUS[found.status];
@@ -45,10 +50,10 @@ export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, cont
 }
 
 export async function runTransactions(args: ArgumentsOf<typeof TRANSACTIONS>, context: CommandContext): Promise<ExitCode> {
-  const search = { ...parseRange(args), tags: parseTags(args.tag), hold: args.hold, declined: args.declined };
-  return withAccounts(args, context, async ({ accounts, render, signal }) => {
+  const search = { ...parseRange(args, context), tags: parseTags(args.tag), hold: args.hold, declined: args.declined };
+  return withAccounts(args, context, async ({ accounts, render, signal, timeZone }) => {
     const rows = accounts.transactions({ ...search, signal });
-    const summary: Column<AccountTransaction> = { name: 'summary', cell: (row) => summaryText(row, dataText(row.data)) };
-    await printListing(render, rows, { columns: [...COLUMNS, summary], json: accountTransactionFields });
+    const summary: Column<AccountTransaction> = { name: 'summary', cell: (row) => summaryText(row, dataText(row.data), timeZone) };
+    await printListing(render, rows, { columns: [...columnsIn(timeZone), summary], json: accountTransactionFields });
   });
 }

@@ -1,6 +1,8 @@
 // Shared code of the account write commands: their common flags, their conditions and the printed receipt.
+
 import type { AccountClosePeriod, AccountHoldChange, AccountOperations, SubmitReceipt } from '@ledgerline/client';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
+import { type TimeZone, timeText } from '../../../rpc/formats/time-zone.ts';
 import { jsonText, keyJson } from '../../../rpc/formats/transaction-json.ts';
 import type { ExitCode } from '../../shared/exit.ts';
 import { receiptText } from '../client/submit.ts';
@@ -9,14 +11,13 @@ import { parseTags } from '../common/flags.ts';
 import { moneyText } from '../common/transaction-text.ts';
 import type { AnyWriteFlags, WriteFlags } from './account-commands.ts';
 import { parseFixedTime } from './arguments.ts';
-import type { Assets } from './assets.ts';
 import { parseConditions } from './conditions.ts';
 import { type AccountsContext, withAccounts } from './connection.ts';
-import { tableOf, timeText } from './listing.ts';
+import { tableOf } from './listing.ts';
 
 /** Parses the flags that every write takes, including `accounts open`. */
-export function parseAnyWrite({ tag, commitBefore }: AnyWriteFlags) {
-  return { tags: parseTags(tag), commitBefore: parseFixedTime(commitBefore, '--commit-before') };
+export function parseAnyWrite({ tag, commitBefore }: AnyWriteFlags, context: CommandContext) {
+  return { tags: parseTags(tag), commitBefore: parseFixedTime(commitBefore, '--commit-before', context) };
 }
 
 /** The kinds of write that can be combined with conditions. */
@@ -30,10 +31,16 @@ export function runWrite(
   flags: WriteFlags,
   context: CommandContext,
   operation: (client: AccountsContext) => Promise<Operation>,
-  moreLines: readonly string[] = [],
+  readMore?: (client: AccountsContext) => Promise<{ readonly json: object; readonly line: string }>,
 ): Promise<ExitCode> {
   const { key, type, data } = flags;
-  const common = { key, type, data, effectiveAt: parseFixedTime(flags.effectiveAt, '--effective-at'), ...parseAnyWrite(flags) };
+  const common = {
+    key,
+    type,
+    data,
+    effectiveAt: parseFixedTime(flags.effectiveAt, '--effective-at', context),
+    ...parseAnyWrite(flags, context),
+  };
   const conditions = parseConditions(flags.require);
   const write = async (client: AccountsContext): Promise<SubmitReceipt> => {
     const { ledger, accounts, assets, signal } = client;
@@ -49,8 +56,9 @@ export function runWrite(
     const { render, assets } = client;
     // The write has committed, so a failed read must not fail the command. Amounts then appear in the smallest unit.
     if (render.format === 'table') await assets.load(Object.keys(receipt.balances ?? {})).catch(() => undefined);
-    const text = () => [escapedLine(receiptText(receipt)), ...effectLines(receipt, assets), ...moreLines].join('\n');
-    render.jsonDocument(receiptJson(receipt), text);
+    const more = await readMore?.(client);
+    const text = () => [escapedLine(receiptText(receipt)), ...effectLines(receipt, client), ...(more ? [more.line] : [])].join('\n');
+    render.jsonDocument(receiptJson(receipt, more?.json), text);
   });
 }
 
@@ -60,12 +68,12 @@ export function receiptJson(receipt: SubmitReceipt, more: object = {}): string {
   return jsonText({ partition, offset, place, duplicate, durable, key: keyJson(key), legs, balances, holds: changed, created, ...more });
 }
 
-function effectLines({ legs = [], holds = [], balances = {} }: SubmitReceipt, assets: Assets): string[] {
+function effectLines({ legs = [], holds = [], balances = {} }: SubmitReceipt, { assets, timeZone }: AccountsContext): string[] {
   // A scoped caller may be able to read only one account of a leg.
   const money = (amount: bigint, id: string, other = id): string => moneyText(amount, assets.of(id) ?? assets.of(other));
   const changes = [
     ...legs.map(({ from, to, amount }) => `moved ${money(amount, from, to)} from ${from} to ${to}`),
-    ...holds.map((hold) => holdText(hold, money(hold.amount, hold.from, hold.to))),
+    ...holds.map((hold) => holdText(hold, money(hold.amount, hold.from, hold.to), timeZone)),
   ].map(escapedLine);
   const rows = Object.entries(balances);
   if (rows.length === 0) return changes;
@@ -76,7 +84,7 @@ function effectLines({ legs = [], holds = [], balances = {} }: SubmitReceipt, as
   return [...changes, table];
 }
 
-function holdText({ id, from, to, state, amount, expiresAt }: AccountHoldChange, money: string): string {
+function holdText({ id, from, to, state, amount, expiresAt }: AccountHoldChange, money: string, timeZone: TimeZone | undefined): string {
   if (state !== 'open') return `hold ${id} is ${state}${amount === 0n ? '' : `, ${money} freed`}`;
-  return `hold ${id} reserves ${money} from ${from} to ${to}${expiresAt === undefined ? '' : ` until ${timeText(expiresAt)}`}`;
+  return `hold ${id} reserves ${money} from ${from} to ${to}${expiresAt === undefined ? '' : ` until ${timeText(expiresAt, timeZone)}`}`;
 }

@@ -82,6 +82,7 @@ export const RESTORE = command(
     until: text('Instead of --to: omit what was committed at this time or later, e.g. 14:03 or 2026-12-23T14:03Z'),
     output: OUTPUT,
     ...ARCHIVE,
+    'time-zone': text('Time zone of --until, e.g. Europe/Berlin (LEDGERLINE_TIME_ZONE; default that of this machine)'),
   },
 )
   .example('$0 restore /backup/ledger --config node.yaml', 'on every node, then start them')

@@ -5,6 +5,7 @@
 import type { CutPoint, OffsetTime } from '../../../log/backup/cutting.ts';
 import type { HistorySource } from '../../../log/backup/history-source.ts';
 import type { PartitionRange, StateMark } from '../../../log/backup/manifest.ts';
+import type { TimeZone } from '../../../rpc/formats/time-zone.ts';
 import { CommandError, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { parseInteger } from '../common/client-settings.ts';
@@ -16,6 +17,8 @@ export interface CutArguments {
   readonly to?: readonly string[] | undefined;
   /** Alternative to `to`: omit everything that committed at or after this time. */
   readonly until?: string | undefined;
+  /** The zone of `until`. Default: that of this machine. */
+  readonly zone?: TimeZone | undefined;
 }
 
 /** A history to restore, and its description in the output of a command. */
@@ -51,12 +54,12 @@ export function endText({ partition, lastOffset, leftOut }: CutEnd): string {
 
 /** Returns the recovery target of each partition, or `undefined` if none was requested. Throws a usage error. */
 export function recoveryTargetsOf(
-  { to = [], until }: CutArguments,
+  { to = [], until, zone }: CutArguments,
   partitions: number,
 ): ((partition: number) => CutPoint | undefined) | undefined {
   if (until !== undefined && to.length > 0) throw usageError('--to and --until are mutually exclusive', 'give one of them');
   if (until !== undefined) {
-    const before = parseTime(until, { name: '--until', now: Date.now() });
+    const before = parseTime(until, { name: '--until', now: Date.now(), timeZone: zone });
     return () => ({ kind: 'time', before });
   }
   if (to.length === 0) return undefined;

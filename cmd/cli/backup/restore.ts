@@ -53,7 +53,7 @@ async function restoreFromBackup(directory: string, args: RestoreArguments, outp
   if (backup.manifest.archive === undefined) checkNoArchiveFlags(directory, args);
   const config = await loadConfig(args.config, output.context.env);
   const others = await checkTarget(config, { location: backup.path, partitions: partitions.length, limits });
-  const { source, ends } = await cutBackup(backup, args);
+  const { source, ends } = await cutBackup(backup, { ...args, zone: output.context.timeZone });
   const uneven = ends.length === 0 ? await unevenPartitionsWarning(backup) : undefined;
   if (uneven !== undefined) output.render.note(uneven);
   const archive = await resolveLink(source, { flags: args, config }, output);
@@ -75,7 +75,7 @@ async function restoreFromArchive(url: ArchiveUrl, args: RestoreArguments, outpu
   };
   return withArchive(access, { ...context, render }, async (archive) => {
     const others = await checkTarget(config, { ...archive.identity, location: archive.url });
-    const targets = archiveTargetsOf(args, archive.identity.partitions);
+    const targets = archiveTargetsOf({ ...args, zone: output.context.timeZone }, archive.identity.partitions);
     const source = {
       earlier: archive.identity.earlier,
       settings: await effectiveSettings(access.settings, context.env),

@@ -1,6 +1,6 @@
 // Declares the commands that connect to a running cluster, and their flags.
 import { type ArgumentsOf, command } from '../common/declaration.ts';
-import { KEY, KEY_FORMS, NODE, PARTITION, SHARED, TAG_FILTER, text, texts, toggle } from '../common/flags.ts';
+import { KEY, KEY_FORMS, NODE, PARTITION, SHARED, TAG_FILTER, TIME_ZONE, text, texts, toggle } from '../common/flags.ts';
 
 /** Does not default to partition 1, because a key would appear unused in the wrong partition. */
 const KEY_PARTITION = text('Partition that the key was submitted to (default: all partitions)');
@@ -19,7 +19,7 @@ const IMPORT_FLAGS = {
   'open-accounts': { type: 'boolean', describe: 'With --postings: open the accounts that do not exist, without limits' },
   real: { type: 'boolean', describe: 'With --postings: omit the virtual postings of a file from hledger' },
   'key-prefix': text('Text to put before each id, so that the ids of several files differ'),
-  'time-zone': text('Time zone of dates that have none, e.g. Europe/Berlin or +01:00 (default: UTC)'),
+  'time-zone': text('Time zone of dates that have none, e.g. Europe/Berlin or +01:00 (LEDGERLINE_TIME_ZONE; default UTC)'),
   'date-order': text('How to read a date such as 01/02/2026: dmy or mdy'),
   'decimal-separator': text('With --transfers, --postings or --accounts: point or comma; also allows 12 for 12.00'),
   'dry-run': { type: 'boolean', describe: 'With --transfers, --postings or --accounts: validate the file, and send nothing' },
@@ -90,6 +90,7 @@ export const TAIL = command('tail', 'Print the committed log up to its current e
   assets: { type: 'boolean', describe: 'Add the assets of legs and holds, and print their amounts as decimals' },
   node: NODE,
   partition: text('Partition, from 1 (default: that of --after, or 1)'),
+  ...TIME_ZONE,
 });
 export type TailArguments = ArgumentsOf<typeof TAIL>;
 
@@ -98,6 +99,7 @@ export const GET = command('get <offset>', 'Print the transaction at an offset',
   ...SHARED,
   node: NODE,
   partition: PARTITION,
+  ...TIME_ZONE,
 });
 export type GetArguments = ArgumentsOf<typeof GET>;
 

@@ -1,6 +1,6 @@
 // Declares `receipt save` and `receipt verify`, and their flags.
 import { type ArgumentsOf, command } from '../common/declaration.ts';
-import { SHARED } from '../common/flags.ts';
+import { SHARED, TIME_ZONE } from '../common/flags.ts';
 
 const FILE = { type: 'string', demandOption: true, describe: 'The receipt file; compressed if the name ends in .gz' } as const;
 const DIGEST = { type: 'string', requiresArg: true } as const;
@@ -31,6 +31,7 @@ export const VERIFY = command(
     file: { ...FILE, describe: 'The receipt file; - is standard input' },
     digest: { ...DIGEST, describe: 'A chain digest or a cursor that you obtained independently of the file' },
     output: SHARED.output,
+    ...TIME_ZONE,
   },
 );
 export type ReceiptVerifyArguments = ArgumentsOf<typeof VERIFY>;

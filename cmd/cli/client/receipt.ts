@@ -1,5 +1,6 @@
 // `ledgerline receipt`: saves an inclusion proof (the entries from a transaction up to a chain digest), and verifies
 // such a file offline.
+
 import { readFile, writeFile } from 'node:fs/promises';
 import { inspect } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -8,6 +9,7 @@ import { type HistoryEnd, parseTrustedDigest, readReceipt, trustedEnd } from '@l
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { deltaText } from '../../../rpc/formats/delta-json.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
+import { timeText } from '../../../rpc/formats/time-zone.ts';
 import { dataText, keyText, transactionJson } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
@@ -54,7 +56,7 @@ export async function runReceiptVerify({ file, digest, output }: ReceiptVerifyAr
   // Copy the payload's JSON verbatim, to keep every digit of a bigint.
   const payload = transaction.payload === undefined ? '' : `,"payload":${payloadText(transaction)}`;
   const json = `{"proven":true,"index":${index},"transaction":${transactionJson(transaction)}${payload}}`;
-  render.jsonDocument(json, () => provenText(transaction, index));
+  render.jsonDocument(json, () => provenText(transaction, index, context));
   return EXIT.ok;
 }
 
@@ -96,10 +98,10 @@ function payloadText({ deltas: [first], data }: CommittedTransaction): string {
   return Buffer.from(first?.kind === 'record' ? first.data : data).toString();
 }
 
-function provenText(transaction: ReturnType<typeof verifyReceipt>, index: number): string {
+function provenText(transaction: ReturnType<typeof verifyReceipt>, index: number, { timeZone }: Context): string {
   const { offset, type, key, timestamp, data, deltas, isVoid, payload } = transaction;
   const whole = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Number.POSITIVE_INFINITY, compact: true };
-  const effects = accountRows(transaction).map(([label, text]) => `  ${label.padEnd(7)} ${text}`);
+  const effects = accountRows(transaction, timeZone).map(([label, text]) => `  ${label.padEnd(7)} ${text}`);
   const content = deltas.length > 0 ? deltas.map(deltaText) : [`data ${dataText(data)}`];
   if (effects.length > 0 && deltas.length === 0 && data.length === 0) content.pop();
   return [
@@ -107,7 +109,7 @@ function provenText(transaction: ReturnType<typeof verifyReceipt>, index: number
     `  offset  ${offset}`,
     `  type    ${type}`,
     `  key     ${keyText(key)}`,
-    `  time    ${new Date(timestamp).toISOString()}`,
+    `  time    ${timeText(timestamp, timeZone)}`,
     ...(payload === undefined ? [] : [`  payload ${inspect(payload, whole)}`]),
     ...effects,
     ...(isVoid

@@ -3,6 +3,7 @@
 import type { CommittedTransaction, TailFilter, TailState } from '@ledgerline/client';
 import { parseCursor, TailOverload } from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import type { TimeZone } from '../../../rpc/formats/time-zone.ts';
 import { transactionJson } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
@@ -39,7 +40,7 @@ export interface TailPlan {
   readonly node: string | undefined;
 }
 
-export function parseTail(args: TailArguments): TailPlan {
+export function parseTail(args: TailArguments, timeZone?: TimeZone): TailPlan {
   const starts = (['from', 'after', 'since', 'last'] as const).filter((name) => args[name] !== undefined);
   if (starts.length > 1) throw usageError(`--${starts.join(' and --')} are mutually exclusive`, 'give one of them');
   const place = args.after === undefined ? undefined : parseCursor(args.after);
@@ -57,7 +58,7 @@ export function parseTail(args: TailArguments): TailPlan {
     from,
     isFromBeginning,
     after,
-    begin: parseBegin(args),
+    begin: parseBegin(args, timeZone),
     to,
     follow,
     filter: parseFilter(args),
@@ -72,15 +73,15 @@ function parseFilter({ type, account, accountPrefix, tag, caller }: TailArgument
   return { types: type === undefined ? undefined : [type], accounts, accountPrefixes, tags: parseTags(tag), callers };
 }
 
-function parseBegin({ since, last }: TailArguments): TailPlan['begin'] {
-  if (since !== undefined) return { since: parseTime(since, { name: '--since', now: Date.now() }) };
+function parseBegin({ since, last }: TailArguments, timeZone: TimeZone | undefined): TailPlan['begin'] {
+  if (since !== undefined) return { since: parseTime(since, { name: '--since', now: Date.now(), timeZone }) };
   if (last !== undefined) return { last: parseInteger(last, { name: '--last', min: 0, max: Number.MAX_SAFE_INTEGER }) };
   return undefined;
 }
 
 /** Without `follow`, the tail stops at the offset that was committed when the command started (by ReadIndex). */
 export async function runTail(args: TailArguments, context: Context): Promise<ExitCode> {
-  const requested = parseTail(args);
+  const requested = parseTail(args, context.timeZone);
   return withClient(context, args, async (connected) => {
     const client = await tailClient(connected);
     const records = client.render.records();
@@ -92,7 +93,7 @@ export async function runTail(args: TailArguments, context: Context): Promise<Ex
       // A cursor is validated even if no transaction follows it.
       if (to === undefined || to >= plan.from || plan.after !== undefined) {
         for await (const transaction of readFromBeginning(client, { ...plan, to }))
-          records.record(transactionJson(transaction), () => transactionLine(transaction, truncation));
+          records.record(transactionJson(transaction), () => transactionLine(transaction, context.timeZone, truncation));
       } else if (client.isScoped) await checkGrant(client, plan, to);
       return context.signal.aborted ? EXIT.interrupted : EXIT.ok;
     } finally {
@@ -161,7 +162,7 @@ export async function runGet(args: GetArguments, context: Context): Promise<Exit
       node === undefined || client.isScoped ? undefined : await client.ledger.get(offset, { partition, node, signal: client.signal });
     const transaction = known ?? (await getCommitted(client, { partition, offset, node }));
     if (transaction !== undefined)
-      client.render.jsonDocument(transactionJson(transaction, { isExact: true }), () => transactionTable(transaction));
+      client.render.jsonDocument(transactionJson(transaction, { isExact: true }), () => transactionTable(transaction, context.timeZone));
     return context.signal.aborted ? EXIT.interrupted : EXIT.ok;
   });
 }

@@ -1,5 +1,7 @@
 // The context of every command: its output streams, its abort signal, and its connection to the cluster.
+
 import type { Ledgerline } from '@ledgerline/client';
+import type { TimeZone } from '../../../rpc/formats/time-zone.ts';
 import { type ClientFlags, type ClientSettings, clientSettings, outputFormat } from './client-settings.ts';
 import { namingOmitted } from './omitted-partitions.ts';
 import { Renderer, type Streams } from './render.ts';
@@ -23,6 +25,8 @@ export interface Context {
   readonly writes?: SentWrites;
   /** True if the command must name the partitions other than 1, which it leaves out. */
   readonly omitsPartitions?: boolean;
+  /** From `--time-zone` or its variable, if the command has that flag. */
+  readonly timeZone?: TimeZone | undefined;
 }
 
 /** The context that the parser passes to a handler. */

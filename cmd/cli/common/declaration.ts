@@ -1,8 +1,10 @@
 // Declares a command as data. Its parser, its help and the type of its handler's arguments all follow from that.
+
 import type { Argv, Options, PositionalOptions } from 'yargs';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { checkSingle } from './argument-checks.ts';
 import type { CommandContext, Context } from './context.ts';
+import { parseTimeZone } from './flags.ts';
 import { omitsPartitions } from './omitted-partitions.ts';
 
 /** The arguments, context and exit code callback that are passed to every command declaration. */
@@ -79,7 +81,8 @@ export function route<D extends Declaration>(
       (inner) => declare(inner, host),
       async (argv) => {
         checkSingle(argv, lists);
-        const context = { ...host.context, words: host.args, omitsPartitions: omitsPartitions(argv, host.args) };
+        const timeZone = 'time-zone' in flags ? parseTimeZone(argv.timeZone as string | undefined, host.context.env) : undefined;
+        const context = { ...host.context, timeZone, words: host.args, omitsPartitions: omitsPartitions(argv, host.args) };
         host.done(await (await load())(argv as ArgumentsOf<D>, context));
       },
     );

@@ -1,5 +1,7 @@
 // The yargs definitions of flags that several commands share, and their parsing.
 
+import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { type TimeZone, timeZoneNamed } from '../../../rpc/formats/time-zone.ts';
 import { usageError } from '../../shared/exit.ts';
 import { DEFAULT_TIMEOUT, DEFAULT_URL, parseInteger } from './client-settings.ts';
 import { OUTPUT_FORMATS } from './render.ts';
@@ -26,6 +28,10 @@ export const SHARED = {
 /** `--output` of the commands that do not read the client settings. */
 export const OUTPUT = { ...text('Output format (default: table)'), alias: 'o', choices: OUTPUT_FORMATS } as const;
 export const PARTITION = { ...text('Partition number, from 1'), default: '1' } as const;
+export const TIME_ZONE = {
+  'time-zone': text('Time zone in which dates are read and printed, e.g. Europe/Berlin or +01:00 (LEDGERLINE_TIME_ZONE)'),
+} as const;
+export const CONSOLE_TIME_ZONE = text('Time zone of the console, e.g. Europe/Berlin or +01:00 (LEDGERLINE_TIME_ZONE; default UTC)');
 export const NODE = text('Read only from the node with this id');
 export const KEY = { type: 'string', demandOption: true, describe: 'The idempotency key' } as const;
 export const KEY_FORMS = {
@@ -38,6 +44,17 @@ export const TAG_FILTER = texts('Only transactions with this tag, as NAME=VALUE;
 /** Parses a partition number. The cluster checks whether the partition exists. */
 export function parsePartition(value: string): number {
   return parseInteger(value, { name: '--partition', min: 1, max: 0xffff_ffff });
+}
+
+/** Parses `--time-zone`, or else its variable. Without either, each date has its own default. */
+export function parseTimeZone(flag: string | undefined, env: NodeJS.ProcessEnv): TimeZone | undefined {
+  const name = flag ?? (env.LEDGERLINE_TIME_ZONE || undefined);
+  try {
+    return name === undefined ? undefined : timeZoneNamed(name);
+  } catch (error) {
+    const origin = flag === undefined ? 'LEDGERLINE_TIME_ZONE' : '--time-zone';
+    throw usageError(`${origin} '${name}' ${messageOf(error)}`, 'give a name such as Europe/Berlin, or an offset such as +01:00');
+  }
 }
 
 /** Parses a repeatable flag of the form `NAME=VALUE`. The value may be empty. */

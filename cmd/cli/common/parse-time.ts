@@ -1,9 +1,18 @@
 // Parses time arguments such as `14:03`, `2h` or `2026-12-23T14:03`. Accepts the unambiguous forms that `journalctl
 // --since` and `docker logs --since` do.
+import {
+  DAY_MS,
+  type Readings,
+  startOfDay,
+  type TimeZone,
+  UTC,
+  wallClockAt,
+  wallClockInstants,
+  zoneMinutes,
+} from '../../../rpc/formats/time-zone.ts';
 import { usageError } from '../../shared/exit.ts';
 
 const EXAMPLES = 'write e.g. 14:03 (today), 2h (ago), 2026-12-23T14:03 or 2026-12-23T14:03Z; the default time zone is';
-const DAY_MS = 86_400_000;
 /** Tolerance for a timestamp that was copied from a cluster whose clock is ahead of this machine's. */
 const AHEAD_MS_MAX = 60_000;
 const DATE = '(?<year>\\d{4})[-/](?<month>\\d\\d)[-/](?<day>\\d\\d)';
@@ -20,16 +29,11 @@ const UNITS: readonly (readonly [names: string, ms: number])[] = [
   ['w week weeks', 604_800_000],
 ];
 
-/** The possible meanings of a time, in ascending order: none for invalid text, and two around a clock change. */
-interface Readings {
-  readonly instants: readonly number[];
-  /** The clocks never showed this time. */
-  readonly isSkipped?: boolean;
-}
+const LOCAL: TimeZone = { name: 'that of this machine', offsetMsAt: (instant) => new Date(instant).getTimezoneOffset() * -60_000 };
 
 interface Clock {
   readonly now: number;
-  readonly isUtc: boolean;
+  readonly timeZone: TimeZone;
 }
 
 export interface TimeOptions {
@@ -39,17 +43,20 @@ export interface TimeOptions {
   readonly mayBeFuture?: boolean;
   /** A time without a zone is UTC instead of local. Value dates are, because they must match those of an import. */
   readonly isUtc?: boolean;
+  /** The zone that the user has chosen. It replaces both UTC and local time. */
+  readonly timeZone?: TimeZone | undefined;
 }
 
 /**
  * Returns Unix time in milliseconds. Throws a usage error if the time is malformed, is skipped or repeated by a
  * daylight saving change, or is in the future: `14:03`, entered in the morning, may mean yesterday.
  */
-export function parseTime(text: string, { name, now, mayBeFuture = false, isUtc = false }: TimeOptions & { readonly now: number }): number {
-  const examples = `${EXAMPLES} ${isUtc ? 'UTC' : 'that of this machine'}`;
+export function parseTime(text: string, options: TimeOptions & { readonly now: number }): number {
+  const { name, now, mayBeFuture = false, isUtc = false, timeZone = isUtc ? UTC : LOCAL } = options;
+  const examples = `${EXAMPLES} ${timeZone.name}`;
   const input = text.trim().replace(/\s+/g, ' ');
-  const known = parseEpoch(input) ?? parseRelative(input, now) ?? namedDay(input, { now, isUtc });
-  const { instants, isSkipped } = known === undefined ? parseDateTime(input, { now, isUtc }) : { instants: [known] };
+  const known = parseEpoch(input) ?? parseRelative(input, now) ?? namedDay(input, { now, timeZone });
+  const { instants, isSkipped } = known === undefined ? parseDateTime(input, { now, timeZone }) : { instants: [known] };
   const [instant, later] = instants;
   if (instant === undefined) throw usageError(`${name} '${text}' is not a time`, examples);
   if (later !== undefined) {
@@ -85,48 +92,28 @@ function parseRelative(input: string, now: number): number | undefined {
   return instant >= 0 ? instant : undefined;
 }
 
-function namedDay(input: string, { now, isUtc }: Clock): number | undefined {
+function namedDay(input: string, { now, timeZone }: Clock): number | undefined {
   const word = input.toLowerCase();
   if (word === 'now') return now;
   if (word !== 'today' && word !== 'yesterday') return undefined;
   const daysAgo = word === 'today' ? 0 : 1;
-  if (isUtc) return (Math.floor(now / DAY_MS) - daysAgo) * DAY_MS;
-  const day = new Date(now);
-  return new Date(day.getFullYear(), day.getMonth(), day.getDate() - daysAgo).getTime();
+  return startOfDay((Math.floor(wallClockAt(now, timeZone).getTime() / DAY_MS) - daysAgo) * DAY_MS, timeZone);
 }
 
 /** Parses a date, a time of day, or both. A date alone is the first instant of that day, which may not be midnight. */
-function parseDateTime(input: string, { now, isUtc }: Clock): Readings {
+function parseDateTime(input: string, clock: Clock): Readings {
   const parts = input === '' ? undefined : DATE_TIME.exec(input)?.groups;
   if (parts === undefined) return { instants: [] };
-  const { year, month, day, hour = '0', minute = '0', second = '0', fraction = '0', zone = isUtc ? 'Z' : undefined } = parts;
-  const offset = zone === undefined ? undefined : zoneMinutes(zone.trim());
-  const here = new Date(offset === undefined ? now : now + offset * 60_000);
-  const today =
-    offset === undefined
-      ? [here.getFullYear(), here.getMonth() + 1, here.getDate()]
-      : [here.getUTCFullYear(), here.getUTCMonth() + 1, here.getUTCDate()];
+  const { year, month, day, hour = '0', minute = '0', second = '0', fraction = '0', zone } = parts;
+  const timeZone = zone === undefined ? clock.timeZone : { name: zone, offsetMsAt: () => zoneMinutes(zone.trim()) * 60_000 };
+  const here = wallClockAt(clock.now, timeZone);
+  const today = [here.getUTCFullYear(), here.getUTCMonth() + 1, here.getUTCDate()];
   const [y = 0, m = 0, d = 0] = year === undefined ? today : [Number(year), Number(month), Number(day)];
   const ms = Number(fraction.padEnd(3, '0').slice(0, 3));
   const fields = [y, m - 1, d, Number(hour), Number(minute), Number(second), ms] as const;
   const asUtc = new Date(Date.UTC(...fields));
   const isDate = asUtc.getUTCFullYear() === y && asUtc.getUTCMonth() === m - 1 && asUtc.getUTCDate() === d;
   if (!isDate || Number(hour) >= 24 || Number(minute) >= 60 || Number(second) >= 60) return { instants: [] };
-  if (offset !== undefined) return { instants: [asUtc.getTime() - offset * 60_000] };
-  if (parts.hour === undefined) return { instants: [new Date(y, m - 1, d).getTime()] };
-  return wallClockInstants(asUtc.getTime(), (instant) => new Date(instant).getTimezoneOffset() * -60_000);
-}
-
-/** Converts a wall-clock time, encoded as if it were UTC, to Unix time. `offsetMsAt` is positive to the east. */
-export function wallClockInstants(wallMs: number, offsetMsAt: (instant: number) => number): Readings {
-  const around = new Set([offsetMsAt(wallMs - DAY_MS), offsetMsAt(wallMs + DAY_MS)]);
-  const candidates = [...around].map((offsetMs) => wallMs - offsetMs).sort((left, right) => left - right);
-  const instants = candidates.filter((instant) => instant + offsetMsAt(instant) === wallMs);
-  return instants.length > 0 ? { instants } : { instants: candidates, isSkipped: true };
-}
-
-/** The zone's offset from UTC, positive to the east. */
-export function zoneMinutes(zone: string): number {
-  const [, sign, hours = '0', minutes = '0'] = /^([+-])(\d\d):?(\d\d)?$/.exec(zone) ?? [];
-  return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
+  if (parts.hour === undefined) return { instants: [startOfDay(asUtc.getTime(), timeZone)] };
+  return wallClockInstants(asUtc.getTime(), timeZone);
 }

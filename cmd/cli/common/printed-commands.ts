@@ -50,7 +50,11 @@ export function repeatedCommand(args: readonly string[], flags: ClientFlags, env
   const end = args.includes('--') ? args.indexOf('--') : args.length;
   const isConnectionFlag = (word = ''): boolean => /^--(?:url|config|tls[\w-]+)$/.test(word);
   const others = args.slice(0, end).filter((word, at) => !isConnectionFlag(word.split('=')[0]) && !isConnectionFlag(args[at - 1]));
-  return [...connectionVariables(env), shellLine(['ledgerline', ...others, ...connectionFlags(flags), ...args.slice(end)])].join(' ');
+  // In another time zone, the same dates would make another request.
+  const zone = env.LEDGERLINE_TIME_ZONE ? [`LEDGERLINE_TIME_ZONE=${shellLine([env.LEDGERLINE_TIME_ZONE])}`] : [];
+  return [...connectionVariables(env), ...zone, shellLine(['ledgerline', ...others, ...connectionFlags(flags), ...args.slice(end)])].join(
+    ' ',
+  );
 }
 
 /** Redacts credentials, which appear only in an invalid URL. */

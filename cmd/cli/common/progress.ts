@@ -1,4 +1,5 @@
 // Progress bars on stderr, shown only on a terminal and with table output.
+import type { SingleBar } from 'cli-progress';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import type { ClientContext } from './context.ts';
 
@@ -9,6 +10,18 @@ export interface Progress extends Disposable {
   stop(): void;
 }
 
+/** The progress of a read that is usually quick. Disposing of it clears it. */
+export interface ReadProgress extends Disposable {
+  /** Shows a bar. */
+  readonly onProgress: (progress: { readonly done: number; readonly total: number }) => void;
+  /** Shows a text in place of the bar. `text` is called only if the progress is visible. */
+  readonly showText: (text: () => string) => void;
+  /** Must precede any output to the same terminal. The progress reappears if the read continues without output. */
+  readonly clear: () => void;
+}
+
+/** A read shows its progress after this time without output, so that a quick one does not flicker. */
+const READ_DELAY_MS = 500;
 const NONE: Progress = { update: () => {}, stop: () => {}, [Symbol.dispose]: () => {} };
 
 /** Returns a bar up to `total`, or a no-op if stderr is not a terminal or the output is machine-readable. */
@@ -16,19 +29,44 @@ export async function maybeProgress(
   client: Pick<ClientContext, 'isTerminal' | 'render'>,
   options: { readonly label: string; readonly total: number; readonly unit: string },
 ): Promise<Progress> {
-  if (!client.isTerminal || client.render.format !== 'table') return NONE;
-  // When bundled, a CommonJS package has only a default export.
-  const { default: cliProgress } = await import('cli-progress');
-  const bar = new cliProgress.SingleBar({
-    format: `${options.label} {bar} {percentage}% | {value}/{total} ${options.unit} | {eta_formatted}{note}`,
-    stream: process.stderr,
-    clearOnComplete: true,
-    hideCursor: true,
-  });
-  bar.start(options.total, 0, { note: '' });
+  const bar = await maybeBar(client);
+  if (bar === undefined) return NONE;
+  bar.start(options.total, 0, { label: options.label, unit: options.unit, note: '' });
   return {
     update: (value, note) => bar.update(value, { note: note === undefined ? '' : ` | ${escapedLine(note)}` }),
     stop: () => bar.stop(),
     [Symbol.dispose]: () => bar.stop(),
   };
+}
+
+/** Like `maybeProgress`, for a read whose length is not known at its start. */
+export async function maybeReadProgress(client: Pick<ClientContext, 'isTerminal' | 'render'>): Promise<ReadProgress> {
+  const bar = await maybeBar(client);
+  let visibleFrom = performance.now() + READ_DELAY_MS;
+  const show = (done: number, total: number, text?: () => string): void => {
+    if (bar === undefined || performance.now() < visibleFrom) return;
+    const payload = { label: 'reading', unit: 'transactions', note: '', text: text?.() };
+    if (!bar.isActive) bar.start(total, done, payload);
+    bar.setTotal(total);
+    bar.update(done, payload);
+  };
+  const clear = (): void => {
+    if (bar === undefined) return;
+    bar.stop();
+    visibleFrom = performance.now() + READ_DELAY_MS;
+  };
+  return { onProgress: ({ done, total }) => show(done, total), showText: (text) => show(0, 1, text), clear, [Symbol.dispose]: clear };
+}
+
+async function maybeBar({ isTerminal, render }: Pick<ClientContext, 'isTerminal' | 'render'>): Promise<SingleBar | undefined> {
+  if (!isTerminal || render.format !== 'table') return undefined;
+  // When bundled, a CommonJS package has only a default export.
+  const { default: cliProgress } = await import('cli-progress');
+  const format = '{label} {bar} {percentage}% | {value}/{total} {unit} | {eta_formatted}{note}';
+  return new cliProgress.SingleBar({
+    format: (options, values, payload) => payload.text ?? cliProgress.Format.Formatter({ ...options, format }, values, payload),
+    stream: process.stderr,
+    clearOnComplete: true,
+    hideCursor: true,
+  });
 }

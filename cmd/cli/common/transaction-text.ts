@@ -1,8 +1,10 @@
 // Formats a committed transaction for display.
+
 import type { AccountHoldChange, AccountTransaction, CommittedTransaction } from '@ledgerline/client';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
 import { maybeText } from '../../../rpc/formats/bytes-text.ts';
 import { deltaText } from '../../../rpc/formats/delta-json.ts';
+import { type TimeZone, timeText } from '../../../rpc/formats/time-zone.ts';
 import { dataText, keyText, type VisibleTransaction } from '../../../rpc/formats/transaction-json.ts';
 import { tableText } from './table.ts';
 
@@ -16,10 +18,10 @@ export interface Truncation {
 }
 
 /** One line with the offset, time, type, account effects, data, locks and key. */
-export function transactionLine(transaction: VisibleTransaction, truncation?: Truncation): string {
-  const time = new Date(transaction.timestamp).toISOString();
+export function transactionLine(transaction: VisibleTransaction, timeZone?: TimeZone, truncation?: Truncation): string {
+  const time = timeText(transaction.timestamp, timeZone);
   const locks = transaction.locks?.length ? `   locks ${transaction.locks.map(lockText).join(' ')}` : '';
-  const summary = summaryText(transaction, contentText(transaction));
+  const summary = summaryText(transaction, contentText(transaction), timeZone);
   const content = truncation === undefined ? summary : truncatedSummary(summary, transaction, truncation);
   return `${String(transaction.offset).padStart(8)}  ${time}  ${transaction.type}  ${content}${locks}   key ${keyText(transaction.key ?? HIDDEN)}`;
 }
@@ -33,7 +35,7 @@ function truncatedSummary(text: string, { offset, partition }: VisibleTransactio
 }
 
 /** A table of all fields. */
-export function transactionTable(transaction: VisibleTransaction): string {
+export function transactionTable(transaction: VisibleTransaction, timeZone?: TimeZone): string {
   const { partition, offset, index, term, timestamp, type, header, key, seen, locks, deltas = [], data } = transaction;
   return tableText({
     columns: ['field', 'value'],
@@ -42,15 +44,15 @@ export function transactionTable(transaction: VisibleTransaction): string {
       ['offset', String(offset)],
       ['index', String(index)],
       ['term', String(term)],
-      ['timestamp', new Date(timestamp).toISOString()],
+      ['timestamp', timeText(timestamp, timeZone)],
       ['type', type],
       ['header', String(header ?? HIDDEN)],
       ['key', keyText(key ?? HIDDEN)],
       ['seen', key === undefined ? HIDDEN : String(seen ?? 'blind')],
       ['locks', locks?.map(lockText).join(' ') ?? HIDDEN],
       [deltas.length > 0 ? 'deltas' : 'data', data === undefined ? HIDDEN : contentText(transaction)],
-      ...accountRows(transaction),
-      ...annotationRows(transaction),
+      ...accountRows(transaction, timeZone),
+      ...annotationRows(transaction, timeZone),
     ],
   });
 }
@@ -65,7 +67,8 @@ export function moneyText(amount: bigint, asset: string | undefined): string {
 }
 
 /** The account effects or the decline. */
-export function accountRows({ legs = [], balances = {}, holds = [], created = [], declined, assets = {}, forcedLegs }: Described): Row[] {
+export function accountRows(transaction: Described, timeZone?: TimeZone): Row[] {
+  const { legs = [], balances = {}, holds = [], created = [], declined, assets = {}, forcedLegs } = transaction;
   const money = (amount: bigint, id = ''): string => moneyText(amount, Object.hasOwn(assets, id) ? assets[id] : undefined);
   if (declined !== undefined) {
     const { reason, leg, account, from, to, amount }: Partial<AccountTransaction['declined']> = declined;
@@ -77,13 +80,13 @@ export function accountRows({ legs = [], balances = {}, holds = [], created = []
     ...legs.map(
       ({ from, to, amount }, at): Row => [forcedLegs?.includes(at) ? 'forced leg' : 'leg', `${from} -> ${to} ${money(amount, from)}`],
     ),
-    ...holds.map((hold): Row => ['hold', holdText(hold, money(hold.amount, hold.from))]),
+    ...holds.map((hold): Row => ['hold', holdText(hold, money(hold.amount, hold.from), timeZone)]),
     ...Object.entries(balances).map(([id, balance]): Row => ['balance', `${id} ${money(balance, id)}`]),
   ];
 }
 
 /** The fields that cluster format 3 records. The value date is omitted if it is the timestamp. */
-export function annotationRows(transaction: Described): Row[] {
+export function annotationRows(transaction: Described, timeZone?: TimeZone): Row[] {
   const { timestamp, effectiveAt = timestamp, tags = {}, caller, via, changed = [], reverses = [], reversedBy, closedBefore } = transaction;
   const rows: Row[] = [];
   for (const { id, asset, min, max, status, metadata } of changed) {
@@ -92,25 +95,25 @@ export function annotationRows(transaction: Described): Row[] {
   }
   for (const { key, offset } of reverses) rows.push(['reverses', `${keyText(key ?? HIDDEN)} at offset ${offset}`]);
   if (reversedBy !== undefined) rows.push(['reversed by', `${keyText(reversedBy.key ?? HIDDEN)} at offset ${reversedBy.offset}`]);
-  if (closedBefore !== undefined) rows.push(['closed before', new Date(closedBefore).toISOString()]);
-  if (effectiveAt !== timestamp) rows.push(['effective', new Date(effectiveAt).toISOString()]);
+  if (closedBefore !== undefined) rows.push(['closed before', timeText(closedBefore, timeZone)]);
+  if (effectiveAt !== timestamp) rows.push(['effective', timeText(effectiveAt, timeZone)]);
   for (const [name, value] of Object.entries(tags)) rows.push(['tag', `${name}=${value}`]);
   if (caller !== undefined) rows.push(['caller', via === undefined ? caller : `${caller} via ${via}`]);
   return rows;
 }
 
-function holdText({ id = HIDDEN, from, to, state, expiresAt }: AccountHoldChange, money: string): string {
-  const expiry = state === 'open' && expiresAt !== undefined ? ` until ${new Date(expiresAt).toISOString()}` : '';
+function holdText({ id = HIDDEN, from, to, state, expiresAt }: AccountHoldChange, money: string, timeZone?: TimeZone): string {
+  const expiry = state === 'open' && expiresAt !== undefined ? ` until ${timeText(expiresAt, timeZone)}` : '';
   return `${id} ${state}: ${from} -> ${to} ${money} ${state === 'open' ? 'reserved' : 'freed'}${expiry}`;
 }
 
 /** The account effects without the balances, then the annotations, and then `content`. */
-export function summaryText(transaction: Described, content: string): string {
-  const effects = accountRows(transaction).filter(([label]) => label !== 'balance');
+export function summaryText(transaction: Described, content: string, timeZone?: TimeZone): string {
+  const effects = accountRows(transaction, timeZone).filter(([label]) => label !== 'balance');
   const touched = Object.keys(transaction.balances ?? {});
   // An account update, or a request to open accounts that already exist.
   if (effects.length === 0 && touched.length > 0) effects.push(['account', touched.join(' ')]);
-  const parts = [effects, annotationRows(transaction)].map((rows) => rows.map((row) => row.join(' ')).join(', '));
+  const parts = [effects, annotationRows(transaction, timeZone)].map((rows) => rows.map((row) => row.join(' ')).join(', '));
   return [...parts, content].filter((part) => part !== '').join('   ');
 }
 

@@ -1,14 +1,11 @@
 // Parses value dates as files and accountants write them. Unlike `parseTime`, it has no relative times, and never uses
 // the time zone of the machine: a file must give the same requests wherever it is imported.
-import { usageError } from '../../shared/exit.ts';
-import { parseEpoch, wallClockInstants, zoneMinutes } from './parse-time.ts';
+import { type TimeZone, wallClockInstants, ZONE_OFFSET, zoneMinutes } from '../../../rpc/formats/time-zone.ts';
+import { parseEpoch } from './parse-time.ts';
 
 /** The most by which the cluster lets a value date be later than the commit time. */
 export const FUTURE_DATE_MS_MAX = 60_000;
 export const DATE_ORDERS = ['dmy', 'mdy'] as const;
-
-/** Returns the offset from UTC at an instant, in milliseconds and positive to the east. */
-export type TimeZone = (instant: number) => number;
 
 export interface DateOptions {
   /** Applies to a date without a zone. */
@@ -19,37 +16,13 @@ export interface DateOptions {
 
 const MONTHS = 'january february march april may june july august september october november december'.split(' ');
 const TIME = String.raw`(?<hour>\d\d?):(?<minute>[0-5]\d)(?::(?<second>[0-5]\d)(?:[.,](?<fraction>\d+))?)? ?(?<half>[ap]m)?`;
-const ZONE = String.raw`(?<zone>Z|UTC|GMT|[+-](?:0\d|1[0-5])(?::?[0-5]\d)?)`;
 const FORMS = [
   String.raw`(?<year>\d{4})[-/.](?<month>\d\d?)[-/.](?<day>\d\d?)`,
   String.raw`(?<year>\d{4})(?<month>\d\d)(?<day>\d\d)`,
   String.raw`(?<left>\d\d?)[-/.] ?(?<right>\d\d?)[-/.] ?(?<year>\d{4})`,
   String.raw`(?<day>\d\d?)\.?[- ](?<name>[a-z]{3,9})\.?[- ](?<year>\d{4})`,
   String.raw`(?<name>[a-z]{3,9})\.? (?<day>\d\d?),? (?<year>\d{4})`,
-].map((date) => new RegExp(`^${date}(?:(?:T|,? )${TIME} ?${ZONE}?)?$`, 'i'));
-
-/**
- * The three-letter names in the IANA database, and those that have only one meaning. `Intl` accepts more, and reads
- * `BST` as Bangladesh and `AST` as Alaska.
- */
-const SHORT_ZONE_NAMES = 'CET EET EST GMT HST MET MST PRC ROC ROK UCT UTC WET CAT EAT JST'.split(' ');
-const ZONE_HINT = 'give a name such as Europe/Berlin, or an offset such as +01:00';
-
-/** Parses `--time-zone`: an IANA name or a fixed offset. */
-export function parseTimeZone(name = 'UTC'): TimeZone {
-  if (new RegExp(`^${ZONE}$`).test(name)) return () => zoneMinutes(name) * 60_000;
-  if (/^[a-z]{3}$/i.test(name) && !SHORT_ZONE_NAMES.includes(name.toUpperCase()))
-    throw usageError(`--time-zone '${name}' is an abbreviation, which can mean several zones`, ZONE_HINT);
-  try {
-    const { format } = new Intl.DateTimeFormat('en', { timeZone: name, timeZoneName: 'longOffset' });
-    return (instant) => {
-      const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT([+-])(\d\d):(\d\d)(?::(\d\d))?/.exec(format(instant)) ?? [];
-      return (sign === '-' ? -1000 : 1000) * (Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds));
-    };
-  } catch {
-    throw usageError(`--time-zone '${name}' is not recognized`, ZONE_HINT);
-  }
-}
+].map((date) => new RegExp(`^${date}(?:(?:T|,? )${TIME} ?${ZONE_OFFSET}?)?$`, 'i'));
 
 /** Returns Unix time in milliseconds. A date alone is the first instant of that day. Throws a `RangeError`. */
 export function parseDate(text: string, { timeZone, order }: DateOptions): number {

@@ -29,7 +29,11 @@ export interface DevGateway {
 }
 
 /** Listens on the base port, or on a free port if that is unavailable. */
-export async function startDevGateway(url: string, { directory, basePort, isTls }: DevClusterOptions): Promise<DevGateway> {
+export async function startDevGateway(
+  url: string,
+  { directory, basePort, isTls }: DevClusterOptions,
+  timeZone?: string,
+): Promise<DevGateway> {
   const tls = isTls === true ? await ensureGatewayCertificate(directory) : undefined;
   const tokensFile = join(directory, 'tokens.txt');
   const token = tls === undefined ? undefined : await replaceToken(tokensFile);
@@ -40,6 +44,7 @@ export async function startDevGateway(url: string, { directory, basePort, isTls 
     isStrict: false,
     allowedHosts: [],
     limits: DEFAULT_LIMITS,
+    timeZone,
   };
   const log = openGatewayLog(process.stderr.fd, 'warn');
   const listenOn = (port: number) => startGateway({ ...settings, listen: { host: HOST, port } }, log);

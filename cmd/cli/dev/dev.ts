@@ -35,8 +35,9 @@ export async function runDev(args: DevArguments, context: Context): Promise<Exit
   const isTemporary = args.data === undefined && !args.keep;
   const { restart, takeOrders } = args;
   const signal = takeOrders ? AbortSignal.any([context.signal, parentGone()]) : context.signal;
+  const devContext = { render, signal, restart, takeOrders, isTemporary, timeZone: context.timeZone?.name };
   const runIn = (directory: string): Promise<void> =>
-    runCluster({ directory, nodes, partitions, basePort, isTls: args.tls === true }, { render, signal, restart, takeOrders, isTemporary });
+    runCluster({ directory, nodes, partitions, basePort, isTls: args.tls === true }, devContext);
   const prefix = join(tmpdir(), 'ledgerline-');
   if (isTemporary) await withTemporaryDirectory(prefix, runIn);
   else await runIn(args.data === undefined ? await mkdtemp(prefix) : pathOf(args.data));
@@ -50,10 +51,12 @@ interface DevContext {
   readonly restart: boolean;
   readonly takeOrders: boolean;
   readonly isTemporary: boolean;
+  readonly timeZone: string | undefined;
 }
 
 /** Runs the nodes until the signal is aborted, then stops them. */
-async function runCluster(options: DevClusterOptions, { render, signal, restart, takeOrders, isTemporary }: DevContext): Promise<void> {
+async function runCluster(options: DevClusterOptions, context: DevContext): Promise<void> {
+  const { render, signal, restart, takeOrders, isTemporary, timeZone } = context;
   let isStopping = false;
   const handleExit = ({ id, code, signal: killedBy }: NodeExit): void => {
     const how = killedBy === null ? `with exit status ${code}` : `by ${killedBy}`;
@@ -74,7 +77,7 @@ async function runCluster(options: DevClusterOptions, { render, signal, restart,
     // Loaded while the nodes start.
     const { startDevGateway } = await import('./dev-gateway.ts');
     const status = await ready(cluster, signal);
-    gateway = await startDevGateway(cluster.url, options);
+    gateway = await startDevGateway(cluster.url, options, timeZone);
     const gatewayLines = gateway.lines;
     if (takeOrders) handleParentRequests(cluster);
     const described = { url: cluster.url, ...gateway.described, nodes: cluster.nodes(), ...cluster.connectTls };

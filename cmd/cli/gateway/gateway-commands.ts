@@ -2,7 +2,7 @@
 import { CALLER_ROLES } from '../../../rpc/roles.ts';
 import { DEFAULT_LIMITS } from '../../gateway/settings.ts';
 import { command } from '../common/declaration.ts';
-import { OUTPUT, SHARED, text, texts } from '../common/flags.ts';
+import { CONSOLE_TIME_ZONE, OUTPUT, SHARED, TIME_ZONE, text, texts } from '../common/flags.ts';
 
 const TOKENS = text('File of token hashes (LEDGERLINE_GATEWAY_TOKENS)');
 const NAME = { type: 'string', demandOption: true, describe: 'Name of the caller, as the audit log shows it' } as const;
@@ -18,6 +18,7 @@ export const GATEWAY = command('gateway', 'Serve the HTTP API and the console', 
   'behind-tls-proxy': { type: 'boolean', describe: 'A proxy terminates TLS; authentication is still required' },
   'allow-host': texts('Another name to accept in the Host header, or *; repeatable'),
   strict: { type: 'boolean', describe: 'Refuse numbers with a decimal point or an exponent, and null as a limit' },
+  'time-zone': CONSOLE_TIME_ZONE,
   'max-body': text(`Size of a request body (default ${DEFAULT_LIMITS.bodyBytesMax / 1024 ** 2}MiB)`),
   'max-rate': text(`Requests per second of one caller (default ${DEFAULT_LIMITS.requestsPerSecondMax})`),
   'max-in-flight': text(`Requests in flight of one caller (default ${DEFAULT_LIMITS.requestsMax})`),
@@ -44,7 +45,7 @@ export const CREATE_TOKEN = command('create <name>', 'Create a token and print i
   output: OUTPUT,
 }).example('$0 gateway token create shop --role scoped --tokens tokens.txt', 'for a payment service');
 
-export const LIST_TOKENS = command('list', 'List the names and roles of the tokens', { tokens: TOKENS, output: OUTPUT });
+export const LIST_TOKENS = command('list', 'List the names and roles of the tokens', { tokens: TOKENS, output: OUTPUT, ...TIME_ZONE });
 
 export const REVOKE_TOKEN = command('revoke <name>', 'Revoke a token; gateways that read the file reject it within a second', {
   name: NAME,

@@ -1,4 +1,5 @@
 // `ledgerline gateway token create`, `list` and `revoke`. They edit the tokens file, and do not contact a gateway.
+import { timeText } from '../../../rpc/formats/time-zone.ts';
 import { createToken, revokeToken } from '../../gateway/token-edits.ts';
 import { readTokenFile } from '../../gateway/token-file.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
@@ -23,7 +24,10 @@ export async function runCreate(args: ArgumentsOf<typeof CREATE_TOKEN>, context:
 export async function runList(args: ArgumentsOf<typeof LIST_TOKENS>, context: Context): Promise<ExitCode> {
   const { file, render } = prepare(args, context);
   const tokens = (await readTokenFile(file)).entries.map(({ name, role, created }) => ({ name, role, created }));
-  const rows = tokens.map(({ name, role, created = '' }) => [name, role, created]);
+  const { timeZone } = context;
+  const shown = (time: string): string =>
+    timeZone === undefined || Number.isNaN(Date.parse(time)) ? time : timeText(Date.parse(time), timeZone);
+  const rows = tokens.map(({ name, role, created = '' }) => [name, role, shown(created)]);
   render.document({ tokens }, () =>
     rows.length === 0 ? `${file} has no tokens` : tableText({ columns: ['name', 'role', 'created'], rows }),
   );

@@ -1,15 +1,17 @@
 // Opens the file of `import --accounts`, `--transfers` or `--postings`: checks the flags, detects the format, and finds
 // the columns.
+
 import type { Accounts } from '@ledgerline/client';
 import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
 import { originalText } from '../../../rpc/formats/statement-csv.ts';
+import { UTC } from '../../../rpc/formats/time-zone.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { Assets } from '../accounts/assets.ts';
 import type { ImportFlags } from '../client/client-commands.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import { parsePairs } from '../common/flags.ts';
 import { maybeProgress } from '../common/progress.ts';
-import { DATE_ORDERS, type DateOptions, parseTimeZone } from '../common/written-dates.ts';
+import { DATE_ORDERS, type DateOptions } from '../common/written-dates.ts';
 import { Currencies } from './currencies.ts';
 import { type Field, positionsOf } from './field-path.ts';
 import { checkImport, withProgress } from './import.ts';
@@ -84,7 +86,7 @@ export async function withRowFile(
   const { kind } = args;
   const headers = parseColumns(args);
   const tagHeaders = parsePairs(args.tag, '--tag');
-  const values = parseValueFlags(args);
+  const values = parseValueFlags(args, context.timeZone);
   const id = headers.get('id');
   // Summary row detection is off: a total has no accounts, so it is reported as a bad line.
   const common = { ...args, type: args.type ?? 'import', summaryRows: 'keep', keyField: id === undefined ? args.keyField : [id] };
@@ -152,12 +154,12 @@ function parseColumns({ kind, column, keyField }: RowArguments): ReadonlyMap<str
   return commodity ? new Map([...headers, ['asset', commodity]]) : headers;
 }
 
-function parseValueFlags(args: RowArguments): Pick<RowFile, 'decimalSeparator' | 'dates' | 'keyPrefix'> {
+function parseValueFlags(args: RowArguments, timeZone = UTC): Pick<RowFile, 'decimalSeparator' | 'dates' | 'keyPrefix'> {
   const separator = args.decimalSeparator === '.' ? 'point' : args.decimalSeparator === ',' ? 'comma' : args.decimalSeparator;
   const order = args.dateOrder === undefined ? undefined : oneOf(args.dateOrder, DATE_ORDERS, '--date-order');
   return {
     decimalSeparator: separator === undefined ? undefined : oneOf(separator, ['point', 'comma'] as const, '--decimal-separator'),
-    dates: { timeZone: parseTimeZone(args.timeZone), order },
+    dates: { timeZone, order },
     keyPrefix: args.keyPrefix ?? '',
   };
 }

@@ -1,7 +1,7 @@
 // Declares the offline `log` commands and their flags.
 import { DEFAULT_TIMEOUT } from '../common/client-settings.ts';
 import { type ArgumentsOf, command } from '../common/declaration.ts';
-import { SHARED as CLIENT, OUTPUT, text, toggle } from '../common/flags.ts';
+import { SHARED as CLIENT, OUTPUT, TIME_ZONE, text, toggle } from '../common/flags.ts';
 
 const SHARED = {
   output: OUTPUT,
@@ -28,6 +28,7 @@ export const DUMP = command('dump <dir>', 'Print every write and frame with its 
   since: text('Only entries at or after this time, e.g. 14:03 or 2h (ago)'),
   payload: toggle('Decode the transactions'),
   void: toggle('Include superseded (void) segments'),
+  ...TIME_ZONE,
 })
   .example('$0 log dump /var/lib/ledgerline -o ndjson', 'one line of JSON per frame')
   .example('$0 log dump DIR --from 731 --to 731 --payload', 'one entry with its transactions');
@@ -44,6 +45,7 @@ export const VERIFY = command(
 export const STATS = command('stats <dir>', 'Count entries, transactions, bytes, batch sizes, terms and times', {
   dir: DIR,
   ...SHARED,
+  ...TIME_ZONE,
 }).example('$0 log stats /var/lib/ledgerline --partition 1', 'one partition');
 
 export const REPAIR = command(

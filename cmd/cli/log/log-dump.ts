@@ -14,6 +14,7 @@ import { chainDigest } from '../../../log/format/chain-digest.ts';
 import type { SegmentInventory } from '../../../log/inspect/partition-inventory.ts';
 import type { WalkedDamage, WalkedFrame, WalkedWrite } from '../../../log/inspect/segment-walk.ts';
 import { type DirectoryRecord, isSupersededEntry, walkDirectory } from '../../../log/inspect/walk-directory.ts';
+import { type TimeZone, timeText } from '../../../rpc/formats/time-zone.ts';
 import { transactionJson } from '../../../rpc/formats/transaction-json.ts';
 import { EnvelopeError } from '../../../rpc/protocol/envelope.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
@@ -34,6 +35,7 @@ interface DumpPlan {
   /** Unix time in milliseconds. */
   readonly since: number;
   readonly payload: boolean;
+  readonly timeZone: TimeZone | undefined;
 }
 
 export async function runLogDump(args: DumpArguments, context: Context): Promise<ExitCode> {
@@ -42,9 +44,10 @@ export async function runLogDump(args: DumpArguments, context: Context): Promise
   const from = args.from === undefined ? 1 : parseInteger(args.from, { name: '--from', ...bounds });
   const to = args.to === undefined ? bounds.max : parseInteger(args.to, { name: '--to', ...bounds });
   if (to < from) throw usageError(`--to ${to} is before --from ${from}`, 'both ends of the range are inclusive');
-  const since = args.since === undefined ? 0 : parseTime(args.since, { name: '--since', now: Date.now() });
+  const { timeZone } = context;
+  const since = args.since === undefined ? 0 : parseTime(args.since, { name: '--since', now: Date.now(), timeZone });
   const inventory = await inventoryOf(log);
-  const plan: DumpPlan = { path: log.path, from, to, since, payload: args.payload };
+  const plan: DumpPlan = { path: log.path, from, to, since, payload: args.payload, timeZone };
   const records = log.render.records();
   /** The header of the current write. It is held back until one of the write's records is printed. */
   let write: OutputRecord[] = [];
@@ -182,10 +185,10 @@ function formatFrame(
   const text = (): readonly string[] => {
     const offsets = count === 0 ? '' : `, offsets ${firstOffset} to ${firstOffset + count - 1}`;
     const sums = `crc ${hex(headerChecksum)} ${hex(payloadChecksum)}${payloadChecksumHolds ? '' : ' MISMATCH'}`;
-    const time = new Date(timestamp).toISOString();
+    const time = timeText(timestamp, plan.timeZone);
     const head = `    ${at(position)}    ${type} ${index}, term ${term}, ${time}${offsets}, ${payloadBytes} bytes, ${sums}${voidText(isVoid)}`;
     const chain = `                    digest ${digest ?? 'unknown'} after ${toHex(previousDigest)}`;
-    return [head, chain, ...payloadLines(decoded, payload)];
+    return [head, chain, ...payloadLines(decoded, payload, plan)];
   };
   return { json: decoded === undefined ? json : `${json.slice(0, -1)},${payloadMember(decoded)}}`, text };
 }
@@ -196,7 +199,7 @@ function payloadMember(decoded: DecodedPayload): string {
   return `"transactions":[${decoded.transactions.map((transaction) => transactionJson(transaction)).join(',')}]`;
 }
 
-function payloadLines(decoded: DecodedPayload | undefined, payload: Uint8Array): string[] {
+function payloadLines(decoded: DecodedPayload | undefined, payload: Uint8Array, { timeZone }: DumpPlan): string[] {
   if (decoded === undefined) return [];
   if (decoded.kind === 'unreadable') return [`                    payload: ${decoded.why}`];
   if (decoded.kind === 'membership') {
@@ -204,7 +207,7 @@ function payloadLines(decoded: DecodedPayload | undefined, payload: Uint8Array):
   }
   const rows = batchRows(payload, decoded.transactions.length);
   return decoded.transactions.flatMap((transaction, at) => [
-    `                ${transactionLine(transaction)}`,
+    `                ${transactionLine(transaction, timeZone)}`,
     ...grantChanges(rows[at]).map((words) => `                          ${shellLine(words.map(textOf))}`),
   ]);
 }

@@ -6,6 +6,7 @@ import type { PartitionInventory, SegmentInventory } from '../../../log/inspect/
 import type { SegmentRecord } from '../../../log/inspect/segment-walk.ts';
 import { type Distribution, PartitionStats } from '../../../log/inspect/stats.ts';
 import { isSupersededEntry, walkDirectory } from '../../../log/inspect/walk-directory.ts';
+import { timeText } from '../../../rpc/formats/time-zone.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import type { Context } from '../common/context.ts';
@@ -37,7 +38,9 @@ export async function runLogStats(args: LogArguments, context: Context): Promise
     if (found.kind === 'record') current?.accounts.add(found.segment, found.record);
     if (found.kind === 'unreadable') current?.stats.addUnreadable();
   }
-  log.render.document({ path: log.path, partitions: counted.map(statsJson) }, () => counted.map(statsText).join('\n\n'));
+  log.render.document({ path: log.path, partitions: counted.map(statsJson) }, () =>
+    counted.map((report) => statsText(report, context)).join('\n\n'),
+  );
   const damaged = counted.flatMap(({ stats }) => stats.segments).reduce((sum, { corruptions }) => sum + corruptions, 0);
   if (damaged > 0)
     log.render.note(`${damaged} regions could not be read and are not counted: ${shellLine(['ledgerline', 'log', 'verify', log.path])}`);
@@ -80,13 +83,13 @@ function sizesOf(partition: PartitionInventory): { live: number; void: number; s
   return sizes;
 }
 
-function statsText({ partition, stats, accounts }: PartitionReport): string {
+function statsText({ partition, stats, accounts }: PartitionReport, { timeZone }: Context): string {
   const { entries, transactions, writes, payloadBytes, transactionBytes, framingBytes, terms, segments } = stats;
   const sizes = sizesOf(partition);
   const used = segments.filter((segment) => segment.entries > 0);
   const first = used[0]?.firstTimestamp;
   const last = used.at(-1)?.lastTimestamp;
-  const times = first === undefined || last === undefined ? '-' : `${new Date(first).toISOString()} to ${new Date(last).toISOString()}`;
+  const times = first === undefined || last === undefined ? '-' : `${timeText(first, timeZone)} to ${timeText(last, timeZone)}`;
   const overhead =
     transactionBytes === 0 ? '-' : `${percent(framingBytes + payloadBytes - transactionBytes, transactionBytes)} of the transactions`;
   const rows: [string, string][] = [

@@ -52,6 +52,7 @@ test('every command that connects uses the certificates of its flags', { timeout
     'accounts transactions': [[], /earlier/],
     'accounts export': [[], /earlier/],
     'accounts tree': [[], /EUR\/2/],
+    'accounts movements': [['--since', '2026-01-01', '--until', '2026-02-01'], /EUR\/2/],
     'accounts close-period': [['--key', 'close', '--before', '2026-01-01T00:00Z'], /committed at/],
     'grants set': [['other', '--key-prefix', 'other:'], /granted other/],
     'grants list': [[], /KEY PREFIX/],

@@ -13,6 +13,7 @@ const PARTIAL = {
   'accounts export': '',
   'accounts hold': 'absent',
   'accounts list': '',
+  'accounts movements': '--since 2020-01-01 --until 2020-02-01',
   'accounts show': 'bank',
   'accounts statement': 'bank',
   'accounts totals': '-o json',

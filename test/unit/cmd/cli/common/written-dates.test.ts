@@ -1,10 +1,13 @@
 // Value dates in files: their forms, their time zones, and the dates that have two meanings.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseDate, parseTimeZone } from '../../../../../cmd/cli/common/written-dates.ts';
+import { parseTimeZone } from '../../../../../cmd/cli/common/flags.ts';
+import { parseDate } from '../../../../../cmd/cli/common/written-dates.ts';
+import { UTC } from '../../../../../rpc/formats/time-zone.ts';
 
 function read(text: string, { zone, order }: { zone?: string; order?: 'dmy' | 'mdy' } = {}): string {
-  return new Date(parseDate(text, { timeZone: parseTimeZone(zone), order })).toISOString();
+  return new Date(parseDate(text, { timeZone: parseTimeZone(zone, {}) ?? UTC, order })).toISOString();
 }
 
 test('a date without a zone is in UTC, however it is written', () => {
@@ -26,7 +29,7 @@ test('a date whose day and month could be swapped needs their order', () => {
 test('text that is not a date is refused', () => {
   for (const text of ['2026-02-29', '2026-13-01', '2026-01-30 24:00', '0026-01-30', '30/01/26', '46052', '30 Foo 2026', 'today', '14:03'])
     assert.throws(() => read(text), RangeError, text);
-  assert.throws(() => parseTimeZone('Europe/Berln'), /--time-zone 'Europe\/Berln'/);
+  assert.throws(() => parseTimeZone('Europe/Berln', {}), /--time-zone 'Europe\/Berln'/);
 });
 
 test('a time zone applies only to dates that have none', () => {

@@ -1,0 +1,42 @@
+// Runs a read that can take long: shows its progress, and prints its rows in any output format, including CSV.
+import { escapedLine } from '../../../rpc/formats/printable.ts';
+import { csvLines, textCell } from '../../../rpc/formats/statement-csv.ts';
+import type { ExitCode } from '../../shared/exit.ts';
+import type { CommandContext } from '../common/context.ts';
+import { maybeReadProgress, type ReadProgress } from '../common/progress.ts';
+import type { AccountFlags } from './account-commands.ts';
+import { type AccountsContext, withAccounts } from './connection.ts';
+import { type Listing, printListing } from './listing.ts';
+
+export interface ReportContext extends AccountsContext {
+  readonly progress: ReadProgress;
+  readonly print: <Row>(rows: AsyncIterable<Row> | Iterable<Row>, listing: Listing<Row>) => Promise<void>;
+}
+
+export function withReport(
+  flags: AccountFlags,
+  context: CommandContext,
+  body: (client: ReportContext) => Promise<void>,
+): Promise<ExitCode> {
+  const isCsv = flags.output === 'csv';
+  const { streams, isStdoutTerminal } = context;
+  const quote = (text: string): string => textCell(isStdoutTerminal ? escapedLine(text) : text);
+  return withAccounts(isCsv ? { ...flags, output: 'table' } : flags, context, async (client) => {
+    using progress = await maybeReadProgress(client);
+    const print: ReportContext['print'] = async (all, listing) => {
+      const rows = isStdoutTerminal ? clearing(all, progress) : all;
+      if (!isCsv) return printListing(client.render, rows, listing);
+      for await (const text of csvLines(rows, listing.columns, quote)) streams.out(text);
+    };
+    await body({ ...client, progress, print });
+    return undefined;
+  });
+}
+
+async function* clearing<Row>(rows: AsyncIterable<Row> | Iterable<Row>, progress: ReadProgress): AsyncGenerator<Row> {
+  for await (const row of rows) {
+    progress.clear();
+    yield row;
+  }
+  progress.clear();
+}
