@@ -1,10 +1,13 @@
 // The frame of the console: signs the user in, selects the view that the URL names, and manages the focus.
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { timeZoneNamed } from '../../rpc/formats/time-zone.ts';
 import { AccountView } from './accounts/account-view.tsx';
 import { AccountsView } from './accounts/accounts-view.tsx';
 import { GrantsView } from './accounts/grants-view.tsx';
 import { HoldView } from './accounts/hold-view.tsx';
-import { type Caller, CallerContext, useIsScoped } from './api/caller.ts';
+import { PeriodView } from './accounts/period-view.tsx';
+import { type Caller, CallerContext, TimeZoneContext, useIsScoped } from './api/caller.ts';
 import { storeToken, UNAUTHENTICATED_EVENT } from './api/session.ts';
 import { useJson } from './api/use-resource.ts';
 import { ClusterView } from './cluster/cluster-view.tsx';
@@ -46,6 +49,7 @@ function Frame(props: Pick<Parameters<typeof Header>[0], 'theme' | 'onSignOut'>)
   const route = useRoute();
   const cluster = useCluster();
   const { value: caller, problem } = useJson<Caller>('v1/caller');
+  const timeZone = useMemo(() => timeZoneNamed(caller?.timeZone ?? 'UTC'), [caller?.timeZone]);
   const main = useRef<HTMLElement>(null);
   // Filters and paging change only the query. They keep the focus and the scroll position.
   const page = JSON.stringify([route.view, route.id, route.query.get('q') ?? '']);
@@ -63,13 +67,15 @@ function Frame(props: Pick<Parameters<typeof Header>[0], 'theme' | 'onSignOut'>)
       </button>
       <Header route={route} cluster={cluster} caller={caller} {...props} />
       <main ref={main} tabIndex={-1}>
-        {caller === undefined ? (
-          <ProblemNotice problem={problem} />
-        ) : route.view === 'cluster' && caller.role !== 'scoped' ? (
-          <ClusterView cluster={cluster} route={route} />
-        ) : (
-          <View key={`${page} ${route.partition}`} route={route} status={cluster} />
-        )}
+        <TimeZoneContext.Provider value={timeZone}>
+          {caller === undefined ? (
+            <ProblemNotice problem={problem} />
+          ) : route.view === 'cluster' && caller.role !== 'scoped' ? (
+            <ClusterView cluster={cluster} route={route} />
+          ) : (
+            <View key={`${page} ${route.partition}`} route={route} status={cluster} />
+          )}
+        </TimeZoneContext.Provider>
       </main>
     </CallerContext.Provider>
   );
@@ -84,6 +90,7 @@ function View({ route, status }: { readonly route: Route; readonly status: Clust
   if (isScoped && view === 'cluster') return <NoView title="Not available" text="The role scoped may not read the cluster's activity" />;
   if (view === 'grants') return <GrantsView partition={partition} />;
   if (view === 'accounts') return id === '' ? <AccountsView route={route} /> : <AccountView route={route} />;
+  if (view === 'period') return <PeriodView route={route} />;
   if (view === 'holds' && id !== '') return <HoldView route={route} />;
   if (view === 'transactions' && id !== '') return <TransactionView route={route} committed={committed} />;
   if (view === '' && text !== '')

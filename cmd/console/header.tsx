@@ -7,7 +7,7 @@ import type { useTheme } from './theme.ts';
 import { linkTo, navigate, type Route } from './ui/route.ts';
 import { Text } from './ui/text.tsx';
 
-const SCOPED_SECTIONS = { '': 'Search', accounts: 'Accounts', log: 'Log' };
+const SCOPED_SECTIONS = { '': 'Search', accounts: 'Accounts', period: 'Period', log: 'Log' };
 const SECTIONS = { ...SCOPED_SECTIONS, cluster: 'Cluster' };
 const ADMIN_SECTIONS = { ...SECTIONS, grants: 'Grants' };
 const SUN = 'M11 8a3 3 0 1 1-6 0 3 3 0 0 1 6 0M8 1v1m0 12v1M1 8h1m12 0h1M3 3l.8.8m8.4 8.4.8.8M3 13l.8-.8m8.4-8.4L13 3';

@@ -1,4 +1,5 @@
 // The page of one account: its balances, limits, metadata, history, open holds and statement.
+import { useTimeZone } from '../api/caller.ts';
 import { type Account, accountPath, type Hold, type List } from '../api/ledger.ts';
 import { useJson, useResource } from '../api/use-resource.ts';
 import { Card, Empty, Fact, Loaded, PageHeading, Table } from '../ui/page.tsx';
@@ -15,6 +16,7 @@ const SAMPLED_REFRESH_MS = 60_000;
 
 export function AccountView({ route }: { readonly route: Route }) {
   const { id, partition } = route;
+  const timeZone = useTimeZone();
   const account = useJson<Account>(accountPath(id, '', { partition }), REFRESH_MS);
   return (
     <>
@@ -33,7 +35,7 @@ export function AccountView({ route }: { readonly route: Route }) {
           <>
             <Figures account={value} />
             <div class="columns">
-              <HistoryCard period={periodOf(route)} asset={value.asset} />
+              <HistoryCard period={periodOf(route, timeZone)} asset={value.asset} />
               <Details account={value} />
             </div>
             <Holds route={route} asset={value.asset} />
@@ -119,13 +121,14 @@ function Holds({ route, asset }: { readonly route: Route; readonly asset: string
   const { id, partition, query } = route;
   const path = accountPath(id, '/holds', { partition, limit: HOLDS_PAGE_ROWS, cursor: query.get('holds') ?? undefined });
   const holds = useJson<List<Hold>>(path, REFRESH_MS);
+  const timeZone = useTimeZone();
   const isEmpty = holds.value?.items.length === 0;
   return (
     <Card title="Open holds" actions={isEmpty && <span class="muted">None</span>}>
       {!isEmpty && (
         <Loaded resource={holds}>
           {({ items }) => (
-            <Table label="Open holds" columns={['Hold', 'From', 'To', 'Expires (UTC)', '>Reserved']}>
+            <Table label="Open holds" columns={['Hold', 'From', 'To', `Expires (${timeZone.name})`, '>Reserved']}>
               {items.map((hold) => (
                 <tr key={hold.cursor}>
                   <td class="name">

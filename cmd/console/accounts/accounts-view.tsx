@@ -2,9 +2,10 @@
 // loaded one page at a time.
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { useIsScoped } from '../api/caller.ts';
+import { useIsScoped, useTimeZone } from '../api/caller.ts';
 import { withQuery } from '../api/http.ts';
 import type { List, Totals, TreeItem } from '../api/ledger.ts';
+import { useReport } from '../api/use-report.ts';
 import { type Resource, useScan } from '../api/use-resource.ts';
 import { firstPayment } from '../ui/examples.ts';
 import { type FilterField, FilterForm } from '../ui/filter-form.tsx';
@@ -25,18 +26,17 @@ interface Place {
   readonly prefix: string;
   readonly depth: number;
   /** Set in a balance sheet. Every level is read as of the offset of the totals, so that they add up. */
-  readonly sheet?: { readonly date: string; readonly asOf: number } | undefined;
+  readonly sheet?: { readonly date: string; readonly asOf: number; readonly effectiveBefore: string | undefined } | undefined;
 }
 
 export function AccountsView({ route: { partition, query } }: { readonly route: Route }) {
   const prefix = query.get('prefix') ?? '';
   const date = query.get('date');
-  const totals = useScan<Totals>(
-    withQuery('v1/totals', { partition, prefix, effectiveBefore: timeOfDate(date, 'end') }),
-    () => date === null,
-  );
+  const timeZone = useTimeZone();
+  const effectiveBefore = timeOfDate(date, 'end', timeZone);
+  const totals = useReport<Totals>(withQuery('v1/totals', { partition, prefix, effectiveBefore }), date === null ? () => true : undefined);
   const { offset, final } = totals.value ?? {};
-  const sheet = date === null || offset === undefined ? undefined : { date, asOf: offset };
+  const sheet = date === null || offset === undefined ? undefined : { date, asOf: offset, effectiveBefore };
   return (
     <>
       <PageHeading title={date === null ? 'Accounts' : 'Balance sheet'}>
@@ -47,7 +47,7 @@ export function AccountsView({ route: { partition, query } }: { readonly route: 
       </PageHeading>
       {final !== undefined && (
         <p class="match">
-          Postings with a value date up to the end of <strong class="time">{date}</strong> UTC.{' '}
+          Postings with a value date up to the end of <strong class="time">{date}</strong> {timeZone.name}.{' '}
           {final ? 'The period is closed, so these figures cannot change.' : 'The period is open, so a late posting can still change them.'}
         </p>
       )}
@@ -59,7 +59,7 @@ export function AccountsView({ route: { partition, query } }: { readonly route: 
 
 function TreeCard({ place }: { readonly place: Place }) {
   const path = treePath(place);
-  const first = useScan<List<TreeItem>>(path, ({ next }) => next === null && place.sheet === undefined);
+  const first = useReport<List<TreeItem>>(path, place.sheet === undefined ? ({ next }) => next === null : undefined);
   return (
     <Card title="Accounts by prefix">
       <Loaded resource={first}>
@@ -80,7 +80,7 @@ function TreeCard({ place }: { readonly place: Place }) {
 }
 
 function treePath({ partition, prefix, sheet }: Place, cursor?: string): string {
-  const past = sheet && { asOf: sheet.asOf, effectiveBefore: timeOfDate(sheet.date, 'end') };
+  const past = sheet && { asOf: sheet.asOf, effectiveBefore: sheet.effectiveBefore };
   return withQuery('v1/account-tree', { partition, prefix, ...past, cursor, limit: PAGE_ROWS });
 }
 

@@ -1,8 +1,11 @@
 // Charts the balance of an account over time. Only the coordinates are floating-point: the readout is exact.
+
 import { useEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
+import type { TimeZone } from '../../../rpc/formats/time-zone.ts';
+import { useTimeZone } from '../api/caller.ts';
 import { amountText, parseAsset, timeText } from '../ui/format.ts';
-import { Amount, Time } from '../ui/values.tsx';
+import { Amount, ZonedTime } from '../ui/values.tsx';
 import type { History } from './history.ts';
 
 const HEIGHT_PIXELS = 200;
@@ -12,11 +15,12 @@ const DAY_SECONDS = 86_400;
 export function BalanceChart({ history: { points, isSampled }, asset }: { readonly history: History; readonly asset: string }) {
   const root = useRef<HTMLDivElement>(null);
   const chart = useRef<uPlot>(null);
+  const timeZone = useTimeZone();
   const [hovered, setHovered] = useState<number>();
   useEffect(() => {
     const element = root.current;
     if (element === null) return;
-    const plot = new uPlot(chartOptions({ width: element.clientWidth, isSampled, onHover: setHovered }), [[], []], element);
+    const plot = new uPlot(chartOptions({ width: element.clientWidth, isSampled, timeZone, onHover: setHovered }), [[], []], element);
     chart.current = plot;
     const size = new ResizeObserver(() => plot.setSize({ width: element.clientWidth, height: HEIGHT_PIXELS }));
     size.observe(element);
@@ -34,7 +38,7 @@ export function BalanceChart({ history: { points, isSampled }, asset }: { readon
   }, [points]);
   const shown = points[hovered ?? points.length - 1];
   const ends = [points[0], points.at(-1)].flatMap((point) =>
-    point ? `${amountText(point.balance, asset)} at ${timeText(point.timestamp)}` : [],
+    point ? `${amountText(point.balance, asset)} at ${timeText(point.timestamp, timeZone)}` : [],
   );
   return (
     <div class="card-body chart">
@@ -43,7 +47,7 @@ export function BalanceChart({ history: { points, isSampled }, asset }: { readon
           <span>
             <Amount units={shown.balance} asset={asset} />{' '}
             <span class="muted">
-              at <Time at={shown.timestamp} /> UTC
+              at <ZonedTime at={shown.timestamp} />
             </span>
           </span>
         )}
@@ -54,7 +58,14 @@ export function BalanceChart({ history: { points, isSampled }, asset }: { readon
   );
 }
 
-function chartOptions({ width, isSampled, onHover }: { width: number; isSampled: boolean; onHover: (at?: number) => void }): uPlot.Options {
+interface ChartSettings {
+  readonly width: number;
+  readonly isSampled: boolean;
+  readonly timeZone: TimeZone;
+  readonly onHover: (at?: number) => void;
+}
+
+function chartOptions({ width, isSampled, timeZone, onHover }: ChartSettings): uPlot.Options {
   const colour =
     (name: string, alpha = '') =>
     () =>
@@ -62,14 +73,18 @@ function chartOptions({ width, isSampled, onHover }: { width: number; isSampled:
   const axis = { stroke: colour('--muted'), font: AXIS_FONT, ticks: { show: false } };
   const stepped = isSampled ? undefined : uPlot.paths.stepped?.({ align: 1 });
   const timeLabel = (seconds: number, step: number): string =>
-    timeText(seconds * 1000).slice(step >= DAY_SECONDS ? 0 : step >= 60 ? 5 : 11, step >= DAY_SECONDS ? 10 : step >= 60 ? 16 : 19);
+    timeText(seconds * 1000, timeZone).slice(
+      step >= DAY_SECONDS ? 0 : step >= 60 ? 5 : 11,
+      step >= DAY_SECONDS ? 10 : step >= 60 ? 16 : 19,
+    );
   return {
     width,
     height: HEIGHT_PIXELS,
     padding: [8, 28, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false } },
-    tzDate: (seconds) => uPlot.tzDate(new Date(seconds * 1000), 'Etc/UTC'),
+    // This only places the ticks, and the library takes no fixed offset.
+    tzDate: (seconds) => uPlot.tzDate(new Date(seconds * 1000), timeZone.name.includes('/') ? timeZone.name : 'Etc/UTC'),
     scales: {
       x: { range: (_, min, max) => (max - min < 2 ? [min - 1, max + 1] : [min, max]) },
       y: { range: (_, min, max) => uPlot.rangeNum(Math.min(0, min), Math.max(0, max), 0.1, true) },

@@ -1,5 +1,5 @@
 // The page of one hold: its present state, and the transactions that placed and changed it.
-import { useIsScoped } from '../api/caller.ts';
+import { useIsScoped, useTimeZone } from '../api/caller.ts';
 import { getJson, withQuery } from '../api/http.ts';
 import { type AccountTransaction, type HoldDetails, holdPath, type List } from '../api/ledger.ts';
 import { useAssets } from '../api/use-assets.ts';
@@ -70,20 +70,21 @@ export function HoldFigures({ hold, partition }: Props) {
         <Fact name="To">
           <AccountLink id={to} partition={partition} />
         </Fact>
-        <Fact name="Expiry (UTC)">{expiresAt === undefined ? 'Never' : <Time at={expiresAt} />}</Fact>
+        <Fact name={`Expiry (${useTimeZone().name})`}>{expiresAt === undefined ? 'Never' : <Time at={expiresAt} />}</Fact>
       </dl>
     </div>
   );
 }
 
 function History({ hold, route, path }: { readonly hold: HoldDetails; readonly route: Route; readonly path: string }) {
+  const timeZone = useTimeZone();
   const page = useJson<List<AccountTransaction>>(path, REFRESH_MS);
   return (
     <Card title="History">
       <Loaded resource={page}>
         {({ items }) => (
           <div class="statement stacked">
-            <Table label="History" columns={['Offset', 'Time (UTC)', 'Key', 'Type', 'Change', '>Posted', '>Still reserved']}>
+            <Table label="History" columns={['Offset', `Time (${timeZone.name})`, 'Key', 'Type', 'Change', '>Posted', '>Still reserved']}>
               {items.map((transaction) => (
                 <Change key={transaction.offset} transaction={transaction} hold={hold} partition={route.partition} />
               ))}

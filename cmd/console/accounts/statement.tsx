@@ -1,5 +1,7 @@
 // The statement of an account: newest first by commit time or value date, in pages, limited to a range of dates, and
 // exported as a file.
+import type { TimeZone } from '../../../rpc/formats/time-zone.ts';
+import { useTimeZone } from '../api/caller.ts';
 import { accountPath, type StatementLine } from '../api/ledger.ts';
 import { useResource } from '../api/use-resource.ts';
 import { DownloadButton } from '../ui/download.tsx';
@@ -20,15 +22,22 @@ const FIELDS: readonly FilterField[] = [
   { name: 'to', label: 'To', isDate: true },
 ];
 
-/** The URL has inclusive dates in UTC. The API takes times, and its end is exclusive. */
-export function periodOf({ id, partition, query }: Route): Period {
+/** The URL has inclusive dates. The API takes times, and its end is exclusive. */
+export function periodOf({ id, partition, query }: Route, timeZone: TimeZone): Period {
   const by = query.get('by') ?? undefined;
-  return { id, partition, by, since: timeOfDate(query.get('from'), 'start'), until: timeOfDate(query.get('to'), 'end') };
+  return {
+    id,
+    partition,
+    by,
+    since: timeOfDate(query.get('from'), 'start', timeZone),
+    until: timeOfDate(query.get('to'), 'end', timeZone),
+  };
 }
 
 export function Statement({ route, asset }: { readonly route: Route; readonly asset: string }) {
   const { id, partition, query } = route;
-  const period = periodOf(route);
+  const timeZone = useTimeZone();
+  const period = periodOf(route, timeZone);
   const cursor = query.get('cursor') ?? undefined;
   const page = useResource(
     JSON.stringify([period, cursor]),
@@ -36,10 +45,11 @@ export function Statement({ route, asset }: { readonly route: Route; readonly as
     cursor === undefined ? REFRESH_MS : undefined,
   );
   const retainedFrom = page.value?.retainedFrom;
-  const exportPath = (format: string): string => accountPath(id, '/statement', { ...period, since: retainedFrom ?? period.since, format });
+  const exportPath = (format: string): string =>
+    accountPath(id, '/statement', { ...period, since: retainedFrom ?? period.since, format, timeZone: timeZone.name === 'UTC' ? undefined : timeZone.name });
   const columns = [
     'Offset',
-    period.by === undefined ? 'Time (UTC)' : 'Value date (UTC)',
+    `${period.by === undefined ? 'Time' : 'Value date'} (${timeZone.name})`,
     'Key',
     'Type',
     'Counterparty',
@@ -79,8 +89,9 @@ export function Statement({ route, asset }: { readonly route: Route; readonly as
 }
 
 function NoLines({ id, partition, since, until }: Period) {
+  const timeZone = useTimeZone();
   if (since !== undefined || until !== undefined)
-    return <Empty title="No payments on these dates">Widen the range, or clear it. Dates are in UTC.</Empty>;
+    return <Empty title="No payments on these dates">Widen the range, or clear it. Dates are in {timeZone.name}.</Empty>;
   const command = curlCommand('v1/transfers', { partition, key: 'NEW-KEY', body: { from: 'OTHER-ACCOUNT', to: id, amount: '100' } });
   return (
     <Empty title="No payments yet" command={command}>
@@ -99,6 +110,7 @@ function Line({
   readonly period: Period;
 }) {
   const [time, otherTime] = by === undefined ? [line.timestamp, line.effectiveAt] : [line.effectiveAt, line.timestamp];
+  const timeZone = useTimeZone();
   const [original] = line.reverses ?? [];
   const isCredit = BigInt(line.amount) > 0n;
   return (
@@ -110,7 +122,7 @@ function Line({
         <Time at={time} />
         {otherTime !== time && (
           <div class="footnote">
-            {by === undefined ? 'Value date' : 'Committed'} <span class="time">{timeText(otherTime).slice(0, 10)}</span>
+            {by === undefined ? 'Value date' : 'Committed'} <span class="time">{timeText(otherTime, timeZone).slice(0, 10)}</span>
           </div>
         )}
       </td>

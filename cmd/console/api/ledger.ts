@@ -10,6 +10,7 @@ export type Account = Json<sdk.Account>;
 export type Hold = Json<sdk.AccountHold>;
 export type HoldDetails = Json<sdk.AccountHoldDetails>;
 export type Totals = Json<sdk.AccountTotals>;
+export type Movement = Json<sdk.AccountMovement>;
 export type TreeItem = Json<sdk.AccountTree['children'][number]>;
 export type StatementLine = Json<Omit<sdk.AccountStatementLine, 'key' | 'reverses'>> & Keys;
 export type AccountTransaction = Json<Omit<sdk.AccountTransaction, 'key' | 'data' | 'reverses' | 'reversedBy'>> &

@@ -7,10 +7,20 @@ const RETRY_MS = { min: 500, max: 5000 };
 /** The pause before the refresh of a scan is a multiple of the last request's duration, to bound the load. */
 const SCAN_REFRESH = { minMs: 3000, durations: 100 };
 
-/** Both fields are absent during the first load. After a failed refresh, `value` is the last known one. */
+/** `value` and `problem` are absent during the first load. A failed refresh keeps the last `value`. */
 export interface Resource<T> {
   readonly value?: T | undefined;
   readonly problem?: ProblemDocument | undefined;
+  /** Set for a past report. */
+  readonly run?: ReportRun | undefined;
+}
+
+export interface ReportRun {
+  /** In transactions. Absent until the node reports it. */
+  readonly progress: { readonly done: number; readonly total: number } | undefined;
+  readonly isCancelled: boolean;
+  /** Cancels the report, or starts it again. */
+  readonly toggle: () => void;
 }
 
 export function retryDelayMs(failures: number): number {

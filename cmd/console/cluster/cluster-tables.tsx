@@ -1,7 +1,10 @@
 // The tables of the cluster view: partitions, nodes and connected clients.
+
 import type { ClusterStatus, NodeActivity, NodeStatus } from '@ledgerline/client';
+import { wallClockAt } from '../../../rpc/formats/time-zone.ts';
 import { lagOf } from '../../shared/status/concerns.ts';
 import { bytesAmount } from '../../shared/units.ts';
+import { useTimeZone } from '../api/caller.ts';
 import { Badge, Card, Empty, Table } from '../ui/page.tsx';
 import { linkTo } from '../ui/route.ts';
 import { Text } from '../ui/text.tsx';
@@ -138,11 +141,12 @@ function ClientRow({ group, now, isExpiring }: { readonly group: ClientGroup; re
 }
 
 function Expiry({ at, now, isExpiring }: { readonly at: number; readonly now: number; readonly isExpiring: boolean }) {
+  const date = wallClockAt(at, useTimeZone()).toISOString().slice(0, 10);
   const days = Math.floor((at - now) / DAY_MS);
   const warning = days < 0 ? 'Expired' : days === 0 ? 'Within a day' : `In ${days} ${days === 1 ? 'day' : 'days'}`;
   return (
     <>
-      {new Date(at).toISOString().slice(0, 10)} {(isExpiring || days < 0) && <Badge tone={days < 7 ? 'bad' : 'unsure'}>{warning}</Badge>}
+      {date} {(isExpiring || days < 0) && <Badge tone={days < 7 ? 'bad' : 'unsure'}>{warning}</Badge>}
     </>
   );
 }

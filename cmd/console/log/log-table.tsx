@@ -1,12 +1,13 @@
 // A table of transactions, one row each.
+
 import type { ComponentChildren } from 'preact';
-import { useIsScoped } from '../api/caller.ts';
+import { useIsScoped, useTimeZone } from '../api/caller.ts';
 import type { ProblemDocument } from '../api/http.ts';
 import type { Transaction } from '../api/ledger.ts';
 import { type AssetOf, useAssets } from '../api/use-assets.ts';
 import { DeclineText, GRANT_CHANGES, type Outcome, verdictOf } from '../transactions/verdict.tsx';
 import { firstPayment } from '../ui/examples.ts';
-import { counted, countText, timeText } from '../ui/format.ts';
+import { counted, countText } from '../ui/format.ts';
 import { Badge, Empty, Loaded, Table } from '../ui/page.tsx';
 import { Text } from '../ui/text.tsx';
 import { AccountLink, Amount, ForcedBadge, KeyText, OffsetLink, Tags, Time, TypeText } from '../ui/values.tsx';
@@ -23,6 +24,7 @@ interface Props {
 }
 
 export function LogTable({ log, partition, empty }: Props) {
+  const timeZone = useTimeZone();
   const assetOf = useAssets(
     partition,
     (log.rows ?? []).map(assetGroup),
@@ -35,7 +37,7 @@ export function LogTable({ log, partition, empty }: Props) {
           (empty ?? <NoTransactions partition={partition} />)
         ) : (
           <div class="log stacked">
-            <Table label="Transactions" columns={['Offset', 'Time (UTC)', 'Key', 'Type', 'Outcome', 'Summary', '>Amount']}>
+            <Table label="Transactions" columns={['Offset', `Time (${timeZone.name})`, 'Key', 'Type', 'Outcome', 'Summary', '>Amount']}>
               {rows.map((row) => (
                 <Row key={row.offset} transaction={row} assetOf={assetOf} />
               ))}
@@ -133,7 +135,12 @@ function Summary({ transaction }: { readonly transaction: LogRow }) {
         {others > 0 && <span class="muted"> and {counted(others, legs.length > 0 ? 'more leg' : 'more hold')}</span>}
       </>
     );
-  if (transaction.closedBefore !== undefined) return <>Closed before {timeText(transaction.closedBefore)}</>;
+  if (transaction.closedBefore !== undefined)
+    return (
+      <>
+        Closed before <Time at={transaction.closedBefore} />
+      </>
+    );
   if (created.length > 1) return <>{counted(created.length, 'account')}</>;
   const id = created[0] ?? Object.keys(balances)[0];
   if (id !== undefined) return <AccountLink id={id} partition={partition} />;

@@ -8,7 +8,19 @@ import { DownloadButton } from '../ui/download.tsx';
 import { countText } from '../ui/format.ts';
 import { Fact, Part } from '../ui/page.tsx';
 import { Text, TextBlock } from '../ui/text.tsx';
-import { AccountLink, Amount, ForcedBadge, Hidden, HoldBadge, HoldLink, OffsetLink, Tags, Time, TransactionLink } from '../ui/values.tsx';
+import {
+  AccountLink,
+  Amount,
+  ForcedBadge,
+  Hidden,
+  HoldBadge,
+  HoldLink,
+  OffsetLink,
+  Tags,
+  Time,
+  TransactionLink,
+  ZonedTime,
+} from '../ui/values.tsx';
 import { AccountChanges } from './account-changes.tsx';
 import { Explanation, type Outcome, Verdict, verdictOf } from './verdict.tsx';
 
@@ -185,11 +197,11 @@ function Details({ transaction }: Props) {
         {key === undefined ? <Hidden /> : <Text value={keyText(key)} />}
       </Fact>
       <Fact name="Time">
-        <Time at={timestamp} /> UTC
+        <ZonedTime at={timestamp} />
       </Fact>
       {effectiveAt !== undefined && (
         <Fact name="Value date">
-          <Time at={effectiveAt} /> UTC
+          <ZonedTime at={effectiveAt} />
         </Fact>
       )}
       {Object.keys(tags).length > 0 && (

@@ -5,7 +5,7 @@ import type { AccountTransaction, HoldDetails, Transaction, TransactionRef } fro
 import type { AssetOf } from '../api/use-assets.ts';
 import { counted } from '../ui/format.ts';
 import type { Tone } from '../ui/page.tsx';
-import { AccountLink, Amount, HoldLink, Time, TransactionLink } from '../ui/values.tsx';
+import { AccountLink, Amount, HoldLink, TransactionLink, ZonedTime } from '../ui/values.tsx';
 
 /** Each text continues a sentence that begins with the account, if the decline names one. */
 const REASONS: Readonly<Record<AccountDeclineReason, string>> = {
@@ -135,7 +135,7 @@ export function Explanation({ outcome, assetOf }: { readonly outcome: Outcome; r
   if (closedBefore !== undefined)
     return (
       <>
-        The books are closed for value dates before <Time at={closedBefore} /> UTC.
+        The books are closed for value dates before <ZonedTime at={closedBefore} />.
       </>
     );
   if (GRANT_CHANGES.has(outcome.type)) return <>{GRANT_CHANGES.get(outcome.type)}. The audit log has its name and rights.</>;

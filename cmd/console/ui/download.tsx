@@ -1,6 +1,8 @@
 // Downloads a file from the gateway. A plain link would not send the bearer token.
-import { useState } from 'preact/hooks';
+
+import { useRef, useState } from 'preact/hooks';
 import { ApiError, type ProblemDocument, problemOf, request } from '../api/http.ts';
+import { countText } from './format.ts';
 import { Text } from './text.tsx';
 
 /** The browser must have started to save the file before its URL is revoked. */
@@ -21,25 +23,38 @@ interface Props {
   readonly confirmation?: string;
 }
 
-async function fetchFile(path: string): Promise<Blob> {
-  const response = await request(path);
-  return response.blob().catch((cause: unknown) => {
+async function fetchFile(path: string, signal: AbortSignal, onBytes: (bytes: number) => void): Promise<Blob> {
+  const { body, headers } = await request(path, signal);
+  let bytes = 0;
+  const counter = new TransformStream<Uint8Array, Uint8Array>({
+    transform(chunk, controller) {
+      bytes += chunk.length;
+      onBytes(bytes);
+      controller.enqueue(chunk);
+    },
+  });
+  return new Response(body?.pipeThrough(counter), { headers }).blob().catch((cause: unknown) => {
     throw new ApiError(CUT_SHORT, { cause });
   });
 }
 
 export function DownloadButton({ path, file, label, confirmation }: Props) {
   const [state, setState] = useState<'idle' | 'busy' | ProblemDocument>('idle');
+  const [bytes, setBytes] = useState(0);
+  const abort = useRef<AbortController | undefined>(undefined);
   const download = async (): Promise<void> => {
     if (state === 'busy' || (confirmation !== undefined && !confirm(confirmation))) return;
     setState('busy');
+    setBytes(0);
+    abort.current = new AbortController();
+    const { signal } = abort.current;
     try {
-      const href = URL.createObjectURL(await fetchFile(path));
+      const href = URL.createObjectURL(await fetchFile(path, signal, setBytes));
       Object.assign(document.createElement('a'), { href, download: file.replace(/[^\w.-]+/g, '-') }).click();
       setTimeout(() => URL.revokeObjectURL(href), REVOKE_AFTER_MS);
       setState('idle');
     } catch (error) {
-      setState(problemOf(error));
+      setState(signal.aborted ? 'idle' : problemOf(error));
     }
   };
   return (
@@ -55,6 +70,12 @@ export function DownloadButton({ path, file, label, confirmation }: Props) {
         </svg>
         {state === 'busy' ? 'Downloading…' : label}
       </button>
+      {state === 'busy' && bytes > 0 && <span class="muted">{countText(Math.ceil(bytes / 1000))} kB</span>}
+      {state === 'busy' && (
+        <button type="button" onClick={() => abort.current?.abort()}>
+          Cancel
+        </button>
+      )}
     </>
   );
 }

@@ -1,6 +1,8 @@
-// Formats amounts, counts and times. Amounts are never rounded, and times are in UTC.
+// Formats amounts, counts and times. Amounts are never rounded.
+import { DAY_MS, startOfDay, type TimeZone, wallClockAt } from '../../../rpc/formats/time-zone.ts';
 
-const DAY_MS = 86_400_000;
+/** The range of a `Date`, in both directions. */
+const DATE_MS_MAX = 8.64e15;
 
 /** Splits `EUR/2` into its symbol and its number of decimals. */
 export function parseAsset(asset: string): { readonly symbol: string; readonly decimals: number } {
@@ -25,13 +27,15 @@ export function counted(count: number, noun: string): string {
   return `${countText(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** The start or end of a date in UTC. A malformed date is returned unchanged, for the gateway to report. */
-export function timeOfDate(date: string | null, edge: 'start' | 'end'): string | undefined {
-  return date === null ? undefined : (new Date(Date.parse(`${date}T00:00:00Z`) + (edge === 'end' ? DAY_MS : 0)).toJSON() ?? date);
+/** The start or end of a date. A malformed date is returned unchanged, for the gateway to report. */
+export function timeOfDate(date: string | null, edge: 'start' | 'end', timeZone: TimeZone): string | undefined {
+  if (date === null) return undefined;
+  const midnightMs = Date.parse(`${date}T00:00:00Z`) + (edge === 'end' ? DAY_MS : 0);
+  return Number.isNaN(midnightMs) ? date : new Date(startOfDay(midnightMs, timeZone)).toJSON();
 }
 
 /** `2026-01-31 12:00:00`. */
-export function timeText(timeMs: number): string {
-  const date = new Date(timeMs);
-  return Number.isNaN(date.getTime()) ? `${timeMs} ms` : date.toISOString().replace('T', ' ').slice(0, -5);
+export function timeText(timeMs: number, timeZone: TimeZone): string {
+  const isValid = Math.abs(timeMs) < DATE_MS_MAX - DAY_MS;
+  return isValid ? wallClockAt(timeMs, timeZone).toISOString().replace('T', ' ').slice(0, -5) : `${timeMs} ms`;
 }

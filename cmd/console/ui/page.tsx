@@ -1,9 +1,11 @@
 // The building blocks of every view: heading, card, badge, list of facts, and the loading, empty and error states.
+
 import type { ComponentChildren } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { useIsScoped } from '../api/caller.ts';
 import { isTransient, type ProblemDocument } from '../api/http.ts';
-import type { Resource } from '../api/use-resource.ts';
+import type { ReportRun, Resource } from '../api/use-resource.ts';
+import { countText } from './format.ts';
 import { Text, visibleText } from './text.tsx';
 
 export type Tone = 'good' | 'bad' | 'unsure' | 'neutral';
@@ -146,12 +148,29 @@ export function ProblemNotice({ problem }: { readonly problem: ProblemDocument |
 
 /** Renders the value of a resource once it has one, below any problem. */
 export function Loaded<T>({ resource, children }: { readonly resource: Resource<T>; readonly children: (value: T) => ComponentChildren }) {
-  const { value, problem } = resource;
+  const { value, problem, run } = resource;
   return (
     <>
       <ProblemNotice problem={problem} />
-      {value !== undefined ? children(value) : problem === undefined && <p class="loading">Loading…</p>}
+      {value !== undefined && children(value)}
+      {value === undefined && run === undefined && problem === undefined && <p class="loading">Loading…</p>}
+      {value === undefined && run !== undefined && (problem === undefined || isTransient(problem)) && <Running {...run} />}
     </>
+  );
+}
+
+function Running({ progress, isCancelled, toggle }: ReportRun) {
+  const read = progress && `Read ${countText(progress.done)} of about ${countText(progress.total)} transactions`;
+  return (
+    <p class="loading running">
+      {!isCancelled && progress !== undefined && (
+        <progress aria-label="Progress of the report" value={progress.done} max={progress.total} />
+      )}
+      <span>{isCancelled ? 'The report was cancelled.' : (read ?? 'Loading…')}</span>
+      <button type="button" onClick={toggle}>
+        {isCancelled ? 'Run again' : 'Cancel'}
+      </button>
+    </p>
   );
 }
 

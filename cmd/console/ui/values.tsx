@@ -1,4 +1,5 @@
 // Displays the values that all views share: amounts, times, and links to accounts and transactions.
+import { useTimeZone } from '../api/caller.ts';
 import type { Account, HoldDetails, Key, TransactionRef } from '../api/ledger.ts';
 import { amountText, parseAsset, timeText } from './format.ts';
 import { Badge } from './page.tsx';
@@ -20,7 +21,16 @@ export function Limit({ units, asset }: { readonly units: string | null; readonl
 }
 
 export function Time({ at }: { readonly at: number }) {
-  return <span class="time">{timeText(at)}</span>;
+  return <span class="time">{timeText(at, useTimeZone())}</span>;
+}
+
+/** A time, followed by the name of its zone. */
+export function ZonedTime({ at }: { readonly at: number }) {
+  return (
+    <>
+      <Time at={at} /> {useTimeZone().name}
+    </>
+  );
 }
 
 export function AccountLink({ id, partition }: { readonly id: string; readonly partition: number }) {

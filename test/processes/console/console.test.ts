@@ -345,6 +345,29 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     assert.ok(width > 0 && x + width <= 360, `the balance ends at ${x + width} px`);
   });
 
+  test("a period has the figures and the closed date in the gateway's time zone, and is exported", async (t) => {
+    const gateway = await startGateway(t, url, { args: ['--time-zone', 'Europe/Berlin'] });
+    origins.push(gateway.http);
+    await open('period?partition=2&prefix=books:c&from=2020-02-01&to=2020-02-29', gateway.http);
+    // The last millisecond of January in UTC is in February in Berlin.
+    const figures = '0.00 GBP 0.00 GBP 6,100.00 GBP 6,100.00 GBP';
+    await shows(rowsOf('Movements'), [`books:carol ${figures}`, `Total ${figures}`]);
+    await page.getByText('closed before 2020-02-01 01:00:00 Europe/Berlin').waitFor();
+    assert.match(await download('Export CSV'), /\r\nbooks:carol,GBP\/2,0.00,0.00,6100.00,6100.00\r\n$/);
+    assert.deepEqual(await accessibilityViolations(page), []);
+    await page.goto('about:blank');
+  });
+
+  test('a report can be cancelled, and run again', async () => {
+    await page.route('**/v1/movements*', () => undefined, { times: 1 });
+    await open('period?partition=2&prefix=books:c&from=2020-01-01&to=2020-01-31');
+    const aborted = page.waitForEvent('requestfailed');
+    await button('Cancel').click();
+    await aborted;
+    await button('Run again').click();
+    await shows(page.locator('.card-heading .badge'), ['Final']);
+  });
+
   test('a search works without cluster format 3, but a failed read of a reversal is reported', async () => {
     await page.route(/v1\/(account-transactions|holds)/, (route) => route.fulfill({ status: 409, json: { code: 'NOT_FINALIZED' } }));
     await open('?q=invoice-4711');
@@ -540,7 +563,7 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await accounts.transfer({ key: 'card:1', from: 'wallets:ann', to: 'network', amount: 1200n, tags: { order: 'C-1' } });
     await accounts.hold({ key: 'card:2', from: 'network', to: 'treasury', amount: 70n });
     await open('grants?partition=3');
-    await shows(page.getByRole('navigation').getByRole('link'), ['Search', 'Accounts', 'Log', 'Cluster', 'Grants']);
+    await shows(page.getByRole('navigation').getByRole('link'), ['Search', 'Accounts', 'Period', 'Log', 'Cluster', 'Grants']);
     await shows(rowsOf('Grants'), ['cards card: wallets:* network network treasury wallets:* None None None None No limit']);
     assert.deepEqual(await accessibilityViolations(page), []);
     await page.setViewportSize({ width: 360, height: 700 });
@@ -558,7 +581,7 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await open('?partition=3', gateway.http);
     await page.getByLabel('Token').fill(token);
     await page.keyboard.press('Enter');
-    await shows(page.getByRole('navigation').getByRole('link'), ['Search', 'Accounts', 'Log']);
+    await shows(page.getByRole('navigation').getByRole('link'), ['Search', 'Accounts', 'Period', 'Log']);
     await shows(rowsOf('Transactions').locator('td:nth-child(3)'), ['card:2', 'card:1', 'Hidden', 'Hidden', 'Hidden']);
     for (const [fragment, table, rows] of [
       ['?partition=3', 'Transactions', /network → treasury 0.70 SEK/],
