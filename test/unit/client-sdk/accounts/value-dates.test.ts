@@ -67,12 +67,13 @@ test('a value date is a Date from the year 1 to a minute after the time of the c
 
 test('get, list, totals and tree agree on past balances and on whether they are final', async (t) => {
   const { accounts, memory } = await booksOf(t);
+  let closed = {};
   const check = async (options: AccountGetOptions, balance: bigint, offset: number, final: boolean): Promise<void> => {
     const expected = { id: 'shop', asset: 'EUR/2', balance, offset, final };
     assert.deepEqual(await accounts.get('shop', options), expected);
     assert.deepEqual(await collect(accounts.list({ prefix: 's', ...options })), [expected]);
     const assets = { 'EUR/2': { debits: 0n, credits: balance, balance } };
-    assert.deepEqual(await accounts.totals({ prefix: 's', ...options }), { offset, final, assets });
+    assert.deepEqual(await accounts.totals({ prefix: 's', ...options }), { offset, final, assets, ...closed });
     const children = [{ name: 'shop', isGroup: false, accounts: 1, assets }];
     assert.deepEqual(await accounts.tree({ prefix: 's', ...options }), { offset, final, children });
   };
@@ -87,6 +88,7 @@ test('get, list, totals and tree agree on past balances and on whether they are 
   await check({ asOf: soon }, 31n, 6, false);
   await memory.clock.advance(61_000);
   await accounts.closePeriod({ key: 'close', before: FEBRUARY });
+  closed = { closedBefore: FEBRUARY.getTime() };
   await check({ asOf: soon }, 31n, 6, true);
   await check({ effectiveBefore: FEBRUARY }, 28n, 7, true);
   await check({ effectiveBefore: shifted(FEBRUARY, 1) }, 30n, 7, false);

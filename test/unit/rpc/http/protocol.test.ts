@@ -104,7 +104,8 @@ test('the OpenAPI document describes a transfer with named components and typed 
   for (const { path, method } of ROUTES) {
     for (const { name, in: place, required, schema } of document.paths[path][method.toLowerCase()].parameters) {
       assert.ok(schema.type, `${name} of ${path} has no type`);
-      assert.equal(required, place === 'path' || name === 'Idempotency-Key', `${name} of ${path}`);
+      const isPeriod = path === '/v1/movements' && ['since', 'until'].includes(name);
+      assert.equal(required, place === 'path' || name === 'Idempotency-Key' || isPeriod, `${name} of ${path}`);
     }
   }
 });

@@ -114,7 +114,7 @@ test('wrong arguments exit with 2 and write nothing', async (context) => {
     ['accounts open x --asset EUR/2 --metadata {"n":12345678901234567890}', /lose digits/],
     ['accounts update alice --key k', /no change/],
     ['accounts update alice --key k --status locked', /open, frozen, closed/],
-    ['accounts list -o csv', /unknown output format/],
+    ['accounts totals -o csv', /unknown output format/],
   ] as const;
   for (const [line, message] of cases) {
     const { code, err } = await run(line);

@@ -51,8 +51,14 @@ test('text shows times in the zone, and JSON does not change', async (context) =
 
 test('list and tree write CSV that contains no formula', async (context) => {
   const { out } = await openBooks(context);
-  assert.equal(await out('accounts list --prefix = -o csv'), csv('id,asset,balance,available,min,max,status', "'=1+1,EUR/2,0.00,0.00,0.00,none,open"));
-  assert.equal(await out('accounts tree --prefix costs:r -o csv'), csv('name,asset,debits,credits,balance', 'costs:rent,EUR/2,0.00,9.00,9.00'));
+  assert.equal(
+    await out('accounts list --prefix = -o csv'),
+    csv('id,asset,balance,available,min,max,status', "'=1+1,EUR/2,0.00,0.00,0.00,none,open"),
+  );
+  assert.equal(
+    await out('accounts tree --prefix costs:r -o csv'),
+    csv('name,asset,debits,credits,balance', 'costs:rent,EUR/2,0.00,9.00,9.00'),
+  );
 });
 
 test('the CSV of a tree has all of its pages', async (context) => {
@@ -65,7 +71,10 @@ test('the CSV of a tree has all of its pages', async (context) => {
 test('close-period prints the boundary in force, and a dry run closes nothing', async (context) => {
   const { out, json, offset } = await openBank(context);
   const before = await offset();
-  assert.match(await out(`accounts close-period --before 2020-04-01 --dry-run ${BERLIN}`), /^would be closed before 2020-04-01T00:00:00.000\+02:00\n/);
+  assert.match(
+    await out(`accounts close-period --before 2020-04-01 --dry-run ${BERLIN}`),
+    /^would be closed before 2020-04-01T00:00:00.000\+02:00\n/,
+  );
   assert.equal(await offset(), before);
   await out('accounts close-period --key march --before 2020-04-01');
   for (const flags of ['--dry-run', '--key february'])
