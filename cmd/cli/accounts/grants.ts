@@ -1,10 +1,11 @@
 // `ledgerline grants set`, `list` and `revoke`.
-import { type Column } from '../../../rpc/formats/statement-csv.ts';
+
 import { randomUUID } from 'node:crypto';
 import type { AccountGrant, SubmitReceipt } from '@ledgerline/client';
 import { COUNT_VALUE_MAX } from '#protocol';
 import { type GrantFields, RIGHTS } from '../../../consensus/vocabulary/accounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
+import type { Column } from '../../../rpc/formats/statement-csv.ts';
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { receiptText } from '../client/submit.ts';

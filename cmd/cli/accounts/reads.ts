@@ -33,7 +33,10 @@ interface Past {
   readonly effectiveBefore: Date | undefined;
 }
 
-function parsePast({ asOf, effectiveBefore }: Pick<ArgumentsOf<typeof LIST>, 'asOf' | 'effectiveBefore'>, { timeZone }: CommandContext): Past | undefined {
+function parsePast(
+  { asOf, effectiveBefore }: Pick<ArgumentsOf<typeof LIST>, 'asOf' | 'effectiveBefore'>,
+  { timeZone }: CommandContext,
+): Past | undefined {
   if (asOf === undefined && effectiveBefore === undefined) return undefined;
   return {
     asOf: parsePosition(asOf, { name: '--as-of', timeZone }),

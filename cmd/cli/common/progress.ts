@@ -46,9 +46,9 @@ export async function maybeReadProgress(client: Pick<ClientContext, 'isTerminal'
   const show = (done: number, total: number, text?: () => string): void => {
     if (bar === undefined || performance.now() < visibleFrom) return;
     const payload = { label: 'reading', unit: 'transactions', note: '', text: text?.() };
-    if (!bar.isActive) bar.start(total, done, payload);
     bar.setTotal(total);
-    bar.update(done, payload);
+    if (bar.isActive) bar.update(done, payload);
+    else bar.start(total, done, payload);
   };
   const clear = (): void => {
     if (bar === undefined) return;

@@ -46,7 +46,12 @@ export function Statement({ route, asset }: { readonly route: Route; readonly as
   );
   const retainedFrom = page.value?.retainedFrom;
   const exportPath = (format: string): string =>
-    accountPath(id, '/statement', { ...period, since: retainedFrom ?? period.since, format, timeZone: timeZone.name === 'UTC' ? undefined : timeZone.name });
+    accountPath(id, '/statement', {
+      ...period,
+      since: retainedFrom ?? period.since,
+      format,
+      timeZone: timeZone.name === 'UTC' ? undefined : timeZone.name,
+    });
   const columns = [
     'Offset',
     `${period.by === undefined ? 'Time' : 'Value date'} (${timeZone.name})`,
