@@ -67,6 +67,7 @@ test('no successful call of the SDK resets a stream', async (t) => {
     transactions: reading(() => accounts.transactions({ tags: { order: '1' } })),
     totals: () => accounts.totals(),
     tree: () => accounts.tree(),
+    movements: reading(() => accounts.movements({ since: new Date(0), until: new Date(), limit: 1 })),
     grants: () => accounts.grants(),
   });
   const transact = () => ledger.transact({ type: 't', key: 'transact' }, (decision) => void decision.put('a', 'b'));
@@ -131,6 +132,7 @@ test('no successful request to the gateway resets a stream', async (t) => {
     '/v1/log': ['', '?limit=1', '?limit=1&account=shop', '?since=0', `?after=${place}`, '?from=1000'],
     '/v1/accounts': ['', '?limit=1'],
     '/v1/accounts/{id}/statement': ['', '?limit=1', '?format=csv'],
+    '/v1/movements': ['&limit=1', '&format=csv'].map((more) => `?since=2001-01-01T00:00:00Z&until=2002-01-01T00:00:00Z${more}`),
     '/v1/account-transactions': ['?tag=order:1'],
   };
   const calls: Calls = {};

@@ -66,7 +66,8 @@ for (const [name, list] of Object.entries(STATEMENTS)) {
 test('the `next` of every list route is refused in another history, and a 0.3.0 gateway can read it', async () => {
   const routes = ROUTES.filter(({ query }) => query instanceof z.ZodObject && 'cursor' in query.shape);
   const variants = ['/v1/accounts?asOf=5&', '/v1/account-tree?asOf=5&', '/v1/accounts/shop/statement?by=effectiveAt&'];
-  for (const url of [...routes.map(({ path }) => `${path.replace('{id}', 'shop')}?`), ...variants]) {
+  const required = (path: string) => (path === '/v1/movements' ? 'since=2020-01-01T00:00:00Z&until=2021-01-01T00:00:00Z&' : '');
+  for (const url of [...routes.map(({ path }) => `${path.replace('{id}', 'shop')}?${required(path)}`), ...variants]) {
     const { next } = (await own.api.get(`${url}limit=1`)).json;
     assertProblem(await other.api.get(`${url}cursor=${next}`), [409, 'OTHER_HISTORY']);
     const released = JSON.parse(Buffer.from(next.slice('q1-'.length), 'base64url').toString());
