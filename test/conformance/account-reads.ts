@@ -28,9 +28,10 @@ export async function compareReads(accounts: AccountReads, history: ReplayedHist
   };
   const ids = [...all.map(({ id }) => id), 'unknown'];
   assert.deepEqual(await accounts.get(ids), [...all.map(asRead), undefined]);
+  const closed = Number.isFinite(books.closedBefore) && { closedBefore: books.closedBefore };
   for (const prefix of PREFIXES) {
     assert.deepEqual(await collect(accounts.list({ prefix })), all.filter(({ id }) => id.startsWith(prefix)).map(asRead));
-    assert.deepEqual(await accounts.totals({ prefix }), { offset, assets: totalsOf(books, prefix) });
+    assert.deepEqual(await accounts.totals({ prefix }), { offset, ...closed, assets: totalsOf(books, prefix) });
   }
   for (const id of ids) {
     const holds = openHoldsOf(books, id).map(({ state: _, ...hold }) => ({ ...hold, offset }));
