@@ -66,6 +66,8 @@ const ARCHIVE_CALL_MS = 1_200;
 const ARCHIVE_REQUEST_MS = 10_000;
 /** How long the sums of a report over past counters are kept for its next page. */
 const UNDONE_KEPT_MS = 120_000;
+/** A page of movements consists of two reports. */
+const UNDONE_KEPT_MAX = 2;
 
 export interface ReadReplica extends RunningReplica {
   readonly ledger: Ledger;
@@ -83,7 +85,8 @@ export class AccountReads {
   readonly #datedStatements = new DatedStatements();
   readonly #placements = new HoldPlacements();
   readonly #grantIndex: GrantIndex;
-  #kept: { readonly sums: PastSums; readonly cancel: Cancel } | undefined;
+  /** The sums of recent reports, oldest first, and the timers that drop them. */
+  readonly #kept = new Map<PastSums, Cancel>();
   /** The reports over past counters that have yet to finish reading the log, and until when each counts as active. */
   readonly #summing = new Set<{ activeUntil: number }>();
 
@@ -182,7 +185,7 @@ export class AccountReads {
   close(): void {
     this.#scans.close();
     this.#grantIndex.dropCache();
-    this.#keep(undefined);
+    for (const sums of this.#kept.keys()) this.#drop(sums);
   }
 
   /** A report counts toward the limit from before its first request to the archive, unless its reader has stalled. */
@@ -233,20 +236,24 @@ export class AccountReads {
     if ('kind' in resolved) return resolved;
     const bounds = { asOf: asOf === undefined ? Number.POSITIVE_INFINITY : resolved.offset, effectiveBefore };
     const isFinal = (): boolean => resolved.isFinal || (asOf === undefined ? effectiveBefore <= book.closedBefore : wasClosed);
-    const kept = this.#kept?.sums;
     // Stored balances were chosen for one `asOf`.
-    const earlier = kept?.undone.maybeReuseFor(bounds, { isExact: kept.stored !== undefined }) ? kept : undefined;
-    if (earlier !== undefined) this.#keep(undefined);
+    const earlier = [...this.#kept.keys()].find(({ undone, stored }) => undone.maybeReuseFor(bounds, { isExact: stored !== undefined }));
+    if (earlier !== undefined) this.#drop(earlier);
     const keep = (sums: PastSums): void => this.#keep(sums);
     const { timers, closableTimers } = this.#context;
     return new PastSteps(report, bounds, { ...parts, pacer: this.#pacer, timers, closableTimers, appliedLog, isFinal, earlier, keep });
   }
 
-  #keep(sums: PastSums | undefined): void {
-    this.#kept?.cancel();
-    this.#kept = undefined;
-    if (sums === undefined || this.#unavailability() !== undefined) return;
-    this.#kept = { sums, cancel: this.#context.timers.after(UNDONE_KEPT_MS, () => this.#keep(undefined)) };
+  #keep(sums: PastSums): void {
+    if (this.#unavailability() !== undefined) return;
+    const cancel = this.#context.timers.after(UNDONE_KEPT_MS, () => this.#drop(sums));
+    this.#kept.set(sums, cancel);
+    for (const oldest of [...this.#kept.keys()].slice(0, -UNDONE_KEPT_MAX)) this.#drop(oldest);
+  }
+
+  #drop(sums: PastSums): void {
+    this.#kept.get(sums)?.();
+    this.#kept.delete(sums);
   }
 
   async #catchUp(kind: Kind, timeoutMs: number): Promise<Refusal | undefined> {

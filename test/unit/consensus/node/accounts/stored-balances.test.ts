@@ -14,8 +14,9 @@ const HUGE = 2n ** 70n;
 
 async function ledgerOf(t: TestContext) {
   const archive = { stored: [] as StoredBalances[], isDown: false, isHung: false };
+  const hung: (() => void)[] = [];
   const firstBalancesIn: ArchivedHistory['firstBalancesIn'] = async ({ from, to }) => {
-    if (archive.isHung) await new Promise(() => undefined);
+    if (archive.isHung) await new Promise<void>((resume) => hung.push(resume));
     if (archive.isDown) throw new ArchiveUnavailableError('the store is down');
     return archive.stored.find(({ offset }) => from <= offset && offset <= to);
   };
@@ -49,11 +50,20 @@ async function ledgerOf(t: TestContext) {
       if (part.isLast) return [part.accounts[0]?.credits, read];
     }
   };
-  return { ...world, archive, pay, storeAt, open, finish, report: async (bounds: Bounds) => finish((await open(bounds)) as AccountScan) };
+  return {
+    ...world,
+    archive,
+    hung,
+    pay,
+    storeAt,
+    open,
+    finish,
+    report: async (bounds: Bounds) => finish((await open(bounds)) as AccountScan),
+  };
 }
 
 test('a report as of an offset reads the log only to the next stored balances, or to its end without them', async (t) => {
-  const { cluster, archive, pay, storeAt, report } = await ledgerOf(t);
+  const { cluster, archive, hung, pay, storeAt, report } = await ledgerOf(t);
   const offsets: number[] = [];
   for (const amount of [HUGE, 1n, 2n, 4n, 8n, 16n]) {
     offsets.push(await pay(amount));
@@ -74,6 +84,8 @@ test('a report as of an offset reads the log only to the next stored balances, o
   const startedAt = cluster.time.now;
   assert.deepEqual(await asOf(0), [HUGE, 5]);
   assert.ok(cluster.time.now - startedAt < 2_000);
+  for (const resume of hung) resume();
+  await cluster.time.pass(1);
 });
 
 test('a report by value date uses only stored balances from after the close of its period', async (t) => {
@@ -116,4 +128,13 @@ test('a node refuses a past report at once while the maximum number read the log
   // Nor does one whose reader has stalled.
   await cluster.time.pass(ACCOUNT_SCAN_IDLE_MS);
   assert.equal((await open(bounds)).kind, 'scan');
+});
+
+test('the next page of two reports continues from their sums', async (t) => {
+  const { pay, report } = await ledgerOf(t);
+  const bounds = [await pay(1n), await pay(2n)].map((offset) => ({ asOf: { kind: 'offset', offset } }) as const);
+  await pay(4n);
+  const reports = async () => [await report(bounds[0] as Bounds), await report(bounds[1] as Bounds)].flat();
+  assert.deepEqual(await reports(), [1n, 2, 3n, 1]);
+  assert.deepEqual(await reports(), [1n, 0, 3n, 0]);
 });
