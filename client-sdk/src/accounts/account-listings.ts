@@ -3,7 +3,7 @@ import { withJson } from '../../protocol/account-json.ts';
 import type { WireAccountState } from '../../protocol/codec-account-reads.ts';
 import { type ByteString, textOfBytes } from '../../protocol/messages-accounts.ts';
 import type { AccountMovement } from '../api/api-account-reads.ts';
-import { unexpectedAnswer } from '../api/errors.ts';
+import { LedgerlineError, unexpectedAnswer } from '../api/errors.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import { type AccountReadOptions, checkNotAborted, scanAccounts } from './account-read-calls.ts';
 import type { PastBounds } from './account-read-input.ts';
@@ -52,7 +52,7 @@ export async function* listAccounts(context: ClientContext, listing: Listing, ca
 
 /**
  * The listing at the end of the period determines the offset and `final`. The one at its start is read at that offset,
- * so it has the same accounts, unless the caller's grant changes in between. An account that is in only one is omitted.
+ * so it has the same accounts, unless the caller's grant changes in between.
  */
 export async function* listMovements(
   context: ClientContext,
@@ -61,17 +61,14 @@ export async function* listMovements(
 ): AsyncGenerator<AccountMovement, void> {
   const { closingCall, openingCall } = withCombinedProgress(call);
   let starts: AsyncGenerator<Listed, void> | undefined;
-  let start: Listed | undefined;
   try {
     for await (const { account, offset, final } of oneByOne(listAccounts(context, { ...page, past: closing }, closingCall))) {
       starts ??= oneByOne(listAccounts(context, { ...page, past: { ...opening, asOf: { kind: 'offset', offset } } }, openingCall));
-      while (start === undefined || start.account.id < account.id) {
-        const next = await starts.next();
-        if (next.done) return;
-        start = next.value;
-      }
+      const { done, value: start } = await starts.next();
       checkNotAborted(call);
-      if (start.account.id === account.id) yield withJson({ ...movementBetween(start.account, account), offset, final });
+      if (done || start.account.id !== account.id)
+        throw new LedgerlineError('OVERLOADED', "the caller's grant changed during the report", { hint: 'request the movements again' });
+      yield withJson({ ...movementBetween(start.account, account), offset, final });
     }
   } finally {
     await starts?.return();

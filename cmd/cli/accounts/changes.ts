@@ -76,6 +76,7 @@ async function previewClose(before: number, { accounts, render, signal, timeZone
     [
       ...(current === undefined ? [] : [`now closed before ${timeText(current, timeZone)}`]),
       `would be closed before ${timeText(closedBefore, timeZone)}${laterRemark(closedBefore, before)}`,
+      ...(current === undefined ? ['no earlier close is reported, but nodes before version 0.4.0 report none'] : []),
       'dry run: nothing was sent',
     ].join('\n'),
   );

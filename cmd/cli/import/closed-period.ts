@@ -1,5 +1,5 @@
-// Finds out which value dates of an import are in a closed period. No call returns the end of that period, but a
-// balance by value date is `final` exactly if the period is closed up to that date.
+// Finds out which value dates of an import are in a closed period. Nodes of 0.3.0 do not report the end of that period,
+// but a balance by value date is `final` exactly if the period is closed up to that date.
 import { type Accounts, LedgerlineError } from '@ledgerline/client';
 import type { ClientContext } from '../common/context.ts';
 

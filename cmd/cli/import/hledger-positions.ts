@@ -8,7 +8,7 @@ import { type FileTransfer, legsText } from './transfer-rows.ts';
 /** The number of reads in flight. */
 const READS_MAX = 64;
 const HINT =
-  'nothing was sent: move new entries to the end of the journal, and correct an imported entry with a new one. Pass another --key-prefix only for another journal, because it posts every entry again';
+  'nothing was sent: move new entries to the end of the journal, and correct an imported entry with a new one. A rerun needs the same --time-zone or LEDGERLINE_TIME_ZONE. Pass another --key-prefix only for another journal, because it posts every entry again';
 
 /** Throws a `CommandError` if the id of an entry is committed with other legs or another date. */
 export async function checkPositions(file: RowFile, entries: AsyncIterable<readonly FileTransfer[]>, signal: AbortSignal): Promise<void> {

@@ -279,7 +279,7 @@ export class TransferSender {
     const { code, message, hint, exit } = describeError(error);
     const rerun = 'run the same command again: it skips the committed rows, and continues in file order';
     const next = TAKEN_ID_CODES.includes(code)
-      ? `${hint}. A rerun needs the same --force, --tag and date flags as the first run, and the same --column description. A row that was imported without --transfers has moved no money. Correct the row and run the same command again, or skip such rows with --skip-bad. Another --key-prefix posts every row again, so pass it only if the ids are those of another file`
+      ? `${hint}. A rerun needs the same --force, --tag and date flags as the first run, and the same --column description. Date flags include --time-zone and LEDGERLINE_TIME_ZONE. A row that was imported without --transfers has moved no money. Correct the row and run the same command again, or skip such rows with --skip-bad. Another --key-prefix posts every row again, so pass it only if the ids are those of another file`
       : error.outcome === 'unknown' || ['DEADLINE', 'ABORTED'].includes(code)
         ? rerun
         : `${hint}. Then ${rerun}`;

@@ -13,7 +13,7 @@ import { linkTo, type Route } from '../ui/route.ts';
 import { Text } from '../ui/text.tsx';
 import { Amount, ZonedTime } from '../ui/values.tsx';
 
-/** Each page reads the log again, so pages are large. */
+/** A page may have to read the log again, so pages are large. */
 const PAGE_ROWS = 500;
 const AMOUNTS = ['opening', 'debits', 'credits', 'closing'] as const;
 const FIELDS: readonly FilterField[] = [

@@ -9,7 +9,7 @@ import type { Archive, Chunk } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
 import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
 import { ChunkWalk, isUnusableSnapshot, numbersIn, readAhead, UnusableChunkError } from './chunk-walk.ts';
-import { type ChunkRange, checkBalances, checkPacks } from './derived-check.ts';
+import { type ChunkRange, checkBalances, checkPacks, lastPackedIndex, PACKED_BEYOND_CHUNKS } from './derived-check.ts';
 
 export interface ArchiveFinding {
   /** The URL of the object. */
@@ -73,13 +73,14 @@ export async function checkPartition(
     if (last.index > newestIndex) tailBytes += size;
   };
   const packs = await checkPacks(archive.partition(partition), { onBytes, onBlock: readsAllChunks ? () => undefined : onEntries });
+  const packedIndex = await lastPackedIndex(archive.partition(partition));
   const walk = await ChunkWalk.open(archive, partition);
   const skipped = readsAllChunks ? [] : packs.covered;
   const { findings, start, chunksRead } = await checkChunks(walk, {
     partition,
     goalOffset,
     newestIndex,
-    packedIndex: packs.lastIndex,
+    packedIndex,
     skipped,
     onBytes,
     onEntries,
@@ -127,7 +128,7 @@ interface ChunksInput {
   readonly goalOffset: number;
   /** The index of the newest snapshot, or 0. */
   readonly newestIndex: number;
-  /** The last entry of any pack, or 0. */
+  /** The last entry of the newest readable pack, or 0. */
   readonly packedIndex: number;
   /** The chunks that are not read, in ascending order. */
   readonly skipped: readonly ChunkRange[];
@@ -173,7 +174,7 @@ async function checkChunks(walk: ChunkWalk, input: ChunksInput): Promise<ChunksC
   if (previous !== undefined && newestIndex > previous.last.index)
     errors.push(walk.unusable(previous.number + 1, 'is missing: the archive has a later snapshot'));
   else if (previous !== undefined && packedIndex > previous.last.index)
-    errors.push(walk.unusable(previous.number + 1, 'is missing: a pack has later entries, and may be their only copy'));
+    errors.push(walk.unusable(previous.number + 1, PACKED_BEYOND_CHUNKS));
   else if (unmet !== undefined)
     errors.push(walk.unusable(walk.lastNumber + 1, `is missing, so the archive is incomplete: ${unmet}. Let it finish, or run it again`));
   return { findings: errors.map(({ object, message }) => ({ object, what: message })), chunksRead, start };

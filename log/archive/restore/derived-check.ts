@@ -1,10 +1,10 @@
 // Reads every pack and all stored balances of a partition for a verification. An unusable one is only a warning,
-// because the chunks have the same history. Both functions reject with `ArchiveError` if the store fails.
+// because the chunks have the same history. Every function rejects with `ArchiveError` if the store fails.
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { objectDamaged } from '../archive-errors.ts';
 import type { ArchivedPartition, Chunk } from '../archive-types.ts';
 import { type BalancesObject, readBalances } from '../balances-object.ts';
-import { isUnusable, lastNumberOf } from '../derived-objects.ts';
+import { ignoreUnusable, isUnusable, lastNumberOf } from '../derived-objects.ts';
 import { type OpenPack, openPack } from '../read/open-pack.ts';
 import { numbersIn, readAhead } from './chunk-walk.ts';
 
@@ -18,8 +18,6 @@ export interface PacksCheck {
   readonly intact: number;
   /** The chunks that exist, and lie strictly inside an intact pack. In ascending order. */
   readonly covered: readonly ChunkRange[];
-  /** The last entry of any pack whose index is readable, or 0. The chunks have reached it once. */
-  readonly lastIndex: number;
   readonly warnings: readonly string[];
 }
 
@@ -28,15 +26,23 @@ interface PacksObserver {
   readonly onBlock: (block: Chunk) => void;
 }
 
+/** The problem of the chunk after the last one, if `lastPackedIndex` is beyond it. */
+export const PACKED_BEYOND_CHUNKS = 'is missing: a pack has later entries, and may be their only copy';
+
+/** The last entry of the newest readable pack, or 0. The chunks have reached it once. */
+export async function lastPackedIndex(partition: ArchivedPartition): Promise<number> {
+  for await (const number of partition.packs.numbers()) {
+    const pack = await openPack(partition, number).catch(ignoreUnusable);
+    if (pack !== undefined) return pack.index.last.index;
+  }
+  return 0;
+}
+
 export async function checkPacks(partition: ArchivedPartition, { onBytes, onBlock }: PacksObserver): Promise<PacksCheck> {
   const covered: ChunkRange[] = [];
   const warnings: string[] = [];
   const lastNumber = await lastNumberOf(partition.packs);
-  let lastIndex = 0;
-  const onOpen = ({ index }: OpenPack): void => {
-    lastIndex = Math.max(lastIndex, index.last.index);
-  };
-  for await (const found of readAhead(numbersIn({ from: 1, to: lastNumber }), (number) => prepare(partition, number, onOpen))) {
+  for await (const found of readAhead(numbersIn({ from: 1, to: lastNumber }), (number) => prepare(partition, number))) {
     try {
       if (found instanceof Error) throw found;
       const { pack, inner } = found;
@@ -50,21 +56,16 @@ export async function checkPacks(partition: ArchivedPartition, { onBytes, onBloc
       warnings.push(`${error.message}. If all chunks are intact, delete it and all later packs to have them rebuilt`);
     }
   }
-  return { intact: lastNumber - warnings.length, lastIndex, covered: covered.sort((left, right) => left.from - right.from), warnings };
+  return { intact: lastNumber - warnings.length, covered: covered.sort((left, right) => left.from - right.from), warnings };
 }
 
 /**
  * Opens a pack, and lists the chunks inside it. A missing chunk is not in `inner`, so the caller reads and reports it.
  */
-async function prepare(
-  partition: ArchivedPartition,
-  number: number,
-  onOpen: (pack: OpenPack) => void,
-): Promise<{ pack: OpenPack; inner: ChunkRange[] } | Error> {
+async function prepare(partition: ArchivedPartition, number: number): Promise<{ pack: OpenPack; inner: ChunkRange[] } | Error> {
   try {
     const pack = await openPack(partition, number);
     if (pack === undefined) return objectDamaged(partition.packs.locate(number).url, 'it is missing');
-    onOpen(pack);
     const { firstChunk } = pack.index;
     const lastChunk = await pack.confirm();
     const gaps = [firstChunk, ...(await partition.missingChunks(firstChunk + 1, lastChunk - 1)), lastChunk];

@@ -11,6 +11,7 @@ import { type Archive, type ArchivedPartition, ArchiveError, type Chunk } from '
 import { isSamePosition } from '../chunk-format.ts';
 import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
 import { ChunkWalk, firstToRead, isUnusableSnapshot, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
+import { lastPackedIndex, PACKED_BEYOND_CHUNKS } from './derived-check.ts';
 
 export interface PartitionTarget {
   /** `undefined` for the end of the archive. */
@@ -59,9 +60,11 @@ export class DamagedSnapshotError extends Error {
 
 /** Throws `ArchiveError`. For an unusable chunk, its next step has the last offset that can be restored. */
 export async function planPartition(archive: Archive, number: number, options: PartitionTarget & PlanOptions): Promise<PartitionPlan> {
-  // A snapshot is uploaded after its chunk. In this order of listings, one beyond the last chunk proves a loss.
+  // Snapshots and packs follow their chunks. In this order of listings, one beyond the last chunk proves a loss.
   const newestIndex = await firstOf(archive.partition(number).snapshotIndexes());
-  const planner = new Planner(archive, { ...options, number, newestIndex, walk: await ChunkWalk.open(archive, number, options.onNote) });
+  const packedIndex = options.point?.kind === 'offset' ? 0 : await lastPackedIndex(archive.partition(number));
+  const walk = await ChunkWalk.open(archive, number, options.onNote);
+  const planner = new Planner(archive, { ...options, number, newestIndex, packedIndex, walk });
   try {
     return await planner.plan();
   } catch (error) {
@@ -89,6 +92,7 @@ export async function planNewest(archive: Archive, number: number, options: Plan
 interface PlannerInput extends PartitionTarget, PlanOptions {
   readonly number: number;
   readonly newestIndex: number | undefined;
+  readonly packedIndex?: number;
   readonly walk: ChunkWalk;
 }
 
@@ -169,13 +173,14 @@ class Planner {
   }
 
   async #lastOffset(): Promise<number> {
-    const { newestIndex, number, onNote } = this.#input;
+    const { newestIndex, packedIndex = 0, number, onNote } = this.#input;
     const { lastNumber } = this.#walk;
-    if (lastNumber === 0) {
+    const last = lastNumber === 0 ? undefined : (await this.#walk.chunk(lastNumber)).last;
+    if (packedIndex > (last?.index ?? 0)) throw this.#walk.unusable(lastNumber + 1, PACKED_BEYOND_CHUNKS);
+    if (last === undefined) {
       onNote(`WARNING: partition ${number} has no archived log, and is restored ${newestIndex ? 'from a snapshot alone' : 'empty'}`);
       return ((await this.#newestSnapshot(undefined, () => true))?.nextOffset ?? 1) - 1;
     }
-    const { last } = await this.#walk.chunk(lastNumber);
     if ((newestIndex ?? 0) > last.index) throw this.#walk.unusable(lastNumber + 1, 'is missing: the archive has a later snapshot');
     return last.nextOffset - 1;
   }

@@ -33,6 +33,16 @@ describe('account reads', () => {
     assert.deepEqual(served, [served[0], served[0], cluster.leader]);
   });
 
+  test('movements reject instead of omitting accounts if a change of the grant separates their two listings', async () => {
+    for (const opening of [['a', 'b'], ['b'], []]) {
+      const listings = [['b', 'c'], opening];
+      for (const node of cluster.nodes.values())
+        node.accountScanScript = () => [{ ...PROGRESS, offset: 7, accounts: (listings.shift() ?? []).map(accountOf), isLast: true }];
+      const movements = accounts.movements({ since: new Date(1), until: effectiveBefore });
+      await assert.rejects(collect(movements), { code: 'OVERLOADED', message: /grant changed/ });
+    }
+  });
+
   test('a past listing outlasts many aborted attempts, and resumes at its offset with its first `final`', async () => {
     const queries: unknown[] = [];
     const attempts = [

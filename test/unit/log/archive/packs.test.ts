@@ -4,6 +4,7 @@ import { rm } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { checkPartition } from '../../../../log/archive/restore/archive-check.ts';
 import { ChunkWalk } from '../../../../log/archive/restore/chunk-walk.ts';
+import { planPartition } from '../../../../log/archive/restore/partition-plan.ts';
 import { LIMITS, pack, packName, readerOf } from './packed-archive.ts';
 import { at, chain, chunkName, listed, MODES, refused, Site, uniform } from './sample-archive.ts';
 
@@ -125,11 +126,17 @@ test('packs do not hide chunks of another history', async (t) => {
   await assert.rejects(readerOf(archive).readAll(90), /does not continue/);
 });
 
-test('a verification reports chunks that are lost at the end, and accepts fewer that a repair has uploaded', async (t) => {
+test('a verification and a restore report chunks that are lost at the end, and accept fewer that a repair has uploaded', async (t) => {
   const { site, archive } = await packed(t);
   for (let number = 25; number <= 30; number++) await site.remove(chunkName(number));
   const check = async () => (await checkPartition(archive, 1, () => undefined)).findings.map(({ what }) => what).join();
   assert.match(await check(), /0025\.chunk is missing: a pack has later entries/);
+  const options = { damaged: new Set<string>(), onNote: () => undefined };
+  await refused(planPartition(archive, 1, { ...options, point: undefined }), 'DAMAGED', /a pack has later entries/);
+  assert.equal(
+    (await planPartition(archive, 1, { ...options, point: { kind: 'offset', last: at(ENTRIES, 72).firstOffset + 1 } })).kind,
+    'planned',
+  );
   await archive.partition(1).createChunk(25, ENTRIES.slice(72));
   assert.equal(await check(), '');
   const more = chain(uniform(9), at(ENTRIES, 90));
