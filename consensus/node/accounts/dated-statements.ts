@@ -22,6 +22,8 @@ interface ResumePoint {
   readonly undatedEdge: number;
   /** The timestamp of the first of them, if it is known. */
   readonly undatedTime: number | undefined;
+  /** `end` was the end of the log, so the book has seen every later transaction, even if it is from a snapshot. */
+  readonly wasCurrent?: boolean;
 }
 
 /** Offsets from `from` to `end`, exclusive, in which the chain has only undated transactions. */
@@ -57,12 +59,13 @@ export class DatedStatements {
     const known = after && points.get(keyOf(after));
     // A later dated transaction may precede the position. A later undated one cannot, as only past positions are kept.
     const isValid =
-      known !== undefined && (known.end === source.end || (known.end < source.end && book.lastDatedOffset(number) < known.end));
+      known !== undefined &&
+      (known.end === source.end || (known.wasCurrent === true && known.end < source.end && book.lastDatedOffset(number) < known.end));
     const start = isValid ? known : await startAt(source, position);
     const { page, last } = await mergePage(source, { ...query, after, since, until }, { position, start });
     const line = page.lines.at(-1);
     if (page.more && line !== undefined && dateOf(line) <= line.timestamp) {
-      points.set(keyOf({ effectiveAt: dateOf(line), offset: line.offset }), last);
+      points.set(keyOf({ effectiveAt: dateOf(line), offset: line.offset }), { ...last, wasCurrent: last.end > source.log.lastOffset });
       if (points.size > RESUME_POINTS_MAX) points.delete(points.keys().next().value as string);
     }
     return page;

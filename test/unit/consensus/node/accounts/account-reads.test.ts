@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type AccountStatementOptions, type Accounts, Ledgerline } from '@ledgerline/client';
 import { READ_DELAY_MS_MAX } from '../../../../../consensus/node/background/read-throttle.ts';
-import type { AccountScan, AccountScanQuery } from '../../../../../consensus/ports/account-reads.ts';
+import type { AccountScan, AccountScanQuery, DatedStatementQuery } from '../../../../../consensus/ports/account-reads.ts';
 import type { EntryRange } from '../../../../../consensus/ports/partition-storage.ts';
 import type { StorageOptions } from '../../../../../consensus/ports/storage-options.ts';
 import { worldOf } from '../../../../support/account-cluster.ts';
@@ -276,6 +276,29 @@ test('the next page of a statement by value date includes a late posting in its 
   await pay(5);
   const [second] = await run(collect(accounts.statement('b', { by: 'effectiveAt', after: first?.cursor })));
   assert.deepEqual([first?.balance, second?.balance], [10n, 35n]);
+});
+
+test('a page by value date includes a late posting that precedes both a restart and a page of an earlier offset', async (t) => {
+  const { cluster, follower, accounts, connect, run } = await worldOf(t);
+  const pay = (day: number) =>
+    run(accounts.transfer({ key: `day-${day}`, from: 'a', to: 'b', amount: day, effectiveAt: new Date(Date.UTC(1969, 0, day)) }));
+  for (const day of [10, 20]) await pay(day);
+  const late = await pay(5);
+  await cluster.snapshot();
+  await cluster.stop(follower);
+  await cluster.start(follower);
+  await run((await connect([follower])).get('b'));
+  const page = async (position: Pick<DatedStatementQuery, 'after' | 'untilOffset'>) => {
+    const query = { kind: 'datedStatement', account: 'b', since: undefined, until: undefined, limit: 1, newestFirst: false } as const;
+    const answer = await run(
+      cluster.partition(follower).readAccounts({ ...query, ...position }, { timeoutMs: 1_000, schedule: (read) => read() }),
+    );
+    assert.ok(answer.kind === 'statement' && answer.lines[0] !== undefined);
+    return answer.lines[0];
+  };
+  const { offset, leg, effectiveAt = 0, balance } = await page({ after: undefined, untilOffset: late.offset });
+  const second = await page({ after: { offset, leg, effectiveAt }, untilOffset: undefined });
+  assert.deepEqual([balance, second.balance], [10n, 35n]);
 });
 
 test('a past report is refused if an entry does not hold the offset at which it continues', async (t) => {
