@@ -80,6 +80,7 @@ const SLOW = [
   'unit/consensus/node/snapshots/thin-faults.test.ts',
   'unit/consensus/node/snapshots/thin-recovery.test.ts',
   'unit/deploy/alerts.test.ts',
+  'unit/log/archive/packs.test.ts',
   'unit/log/archive/restore/restore-archive.test.ts',
   'unit/log/archive/write/archive-start.test.ts',
   'unit/log/archive/write/lost-archives.test.ts',

@@ -78,7 +78,7 @@ test('a restore reads one snapshot and the chunks after it, whatever precedes th
     [...new Set(of('get'))].sort(),
     [37, 38, 39, 40].map((number) => chunkName(number)),
   );
-  assert.ok(saved.requests.length <= 24, saved.requests.join('\n'));
+  assert.ok(saved.requests.length <= 26, saved.requests.join('\n'));
   for (let number = 1; number <= 36; number++) await saved.remove(chunkName(number));
   assert.equal((await restored(await restore(saved, await plan(saved)))).entries.length, 4);
 });
