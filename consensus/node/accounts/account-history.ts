@@ -42,7 +42,7 @@ interface ParsedEntry {
 
 /** Consecutive lines of a statement, and consecutive duplicates, are often in the same entry. */
 const PARSED_ENTRIES_MAX = 4;
-/** Enough for 500 concurrent statements, each between two checkpoints. About 1 MiB. */
+/** The size of a generation: enough for 500 concurrent statements, each between two checkpoints. About 1 MiB. */
 const ARCHIVED_LINKS_MAX = 16 * 1024;
 /** A slice has about this number squared of the records in the memtable, which take a few milliseconds to sort. */
 const SAMPLE_ROWS = 64;
@@ -52,8 +52,11 @@ export class AccountHistory {
   readonly #parts: AccountHistoryParts;
   /** The newest first. Committed entries never change. */
   #parsed: readonly ParsedEntry[] = [];
-  /** The previous offset of archived links, by account number and offset. The oldest first. */
-  readonly #archivedLinks = new Map<string, number>();
+  /**
+   * The previous offset of archived links, by account number and offset. They are dropped a generation at a time,
+   * because finding the oldest key of a `Map` takes longer with each deletion.
+   */
+  #archivedLinks = { newer: new Map<string, number>(), older: new Map<string, number>() };
 
   constructor(context: PartitionContext, parts: AccountHistoryParts) {
     this.#context = context;
@@ -72,14 +75,16 @@ export class AccountHistory {
 
   /** The offset that precedes this one in an account's chain, if `rememberLink` has recorded it. */
   knownPrevious(link: { readonly account: number; readonly offset: number }): number | undefined {
-    return this.#archivedLinks.get(`${link.account} ${link.offset}`);
+    const key = `${link.account} ${link.offset}`;
+    return this.#archivedLinks.newer.get(key) ?? this.#archivedLinks.older.get(key);
   }
 
   /** Records a link if it is archived, so that a retry or the next page does not fetch it only to follow the chain. */
   rememberLink({ account, offset, previous }: { readonly account: number; readonly offset: number; readonly previous: number }): void {
     if (!this.isArchived(offset)) return;
-    this.#archivedLinks.set(`${account} ${offset}`, previous);
-    if (this.#archivedLinks.size > ARCHIVED_LINKS_MAX) this.#archivedLinks.delete(this.#archivedLinks.keys().next().value as string);
+    const { newer } = this.#archivedLinks;
+    newer.set(`${account} ${offset}`, previous);
+    if (newer.size >= ARCHIVED_LINKS_MAX) this.#archivedLinks = { newer: new Map(), older: newer };
   }
 
   /** The transaction at an applied offset. Rejects with `ArchiveUnavailableError`. */
