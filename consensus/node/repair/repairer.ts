@@ -60,6 +60,7 @@ export class Repairer implements KnownDamage {
   readonly #listener: RepairListener;
   readonly #copies: DamagedCopies;
   #running: Promise<void> | undefined;
+  #stopWatching: (() => void) | undefined;
   /** Set while the current repair holds the node's permit for large repairs. */
   #releasePermit: (() => void) | undefined;
   /** The ranges that have been reported, keyed by their first and last index. */
@@ -128,6 +129,7 @@ export class Repairer implements KnownDamage {
     // Clear `#running` asynchronously, after it has been set: without corruption, the repair finishes immediately.
     const running = this.#repairAll().finally(() => {
       this.#running = undefined;
+      this.#stopWatching?.();
     });
     this.#context.background(() => running);
     this.#running = running;
@@ -146,8 +148,10 @@ export class Repairer implements KnownDamage {
   }
 
   async #repairAll(): Promise<void> {
-    const { storage, closableTimers } = this.#context;
+    const { storage, timers, closableTimers } = this.#context;
     if (storage.damage.length === 0) return;
+    // A pass waits long for silent peers. Meanwhile, the corrupt entries may be compacted or overwritten.
+    this.#stopWatching = timers.every(REPAIR_RETRY_MS, () => this.#maybeRelease());
     while (!closableTimers.isClosed && storage.damage.length > 0) {
       this.#reportNewDamage();
       const outcomes = new Set<Outcome>();
@@ -161,8 +165,15 @@ export class Repairer implements KnownDamage {
       if (outcomes.has('no-space')) await closableTimers.wait(REPAIR_SPACE_RETRY_MS);
       else if (!outcomes.has('repaired')) await this.#backOff();
     }
+    this.#maybeRelease();
+  }
+
+  /** Lets this node lead again if no corruption remains. */
+  #maybeRelease(): void {
+    const { storage, closableTimers } = this.#context;
+    if (closableTimers.isClosed || storage.damage.length > 0) return;
     this.#forgetResolved();
-    if (!closableTimers.isClosed) this.#holdBack(false);
+    this.#holdBack(false);
   }
 
   #returnPermit(): void {

@@ -76,3 +76,30 @@ test('damage after the snapshot holds a node back, even alongside covered damage
   assert.equal(await leads(later.cluster), false);
   await later.cluster.close();
 });
+
+test('a node whose damage has been compacted campaigns, although its repair still waits for a silent peer', async () => {
+  const cluster = await TestCluster.started(3, { scrubBytesPerSecond: 1_000_000, retention: { keep: 'snapshot' } });
+  await cluster.commitMany(8);
+  await cluster.caughtUp();
+  const host = await cluster.follower();
+  const others = cluster.hosts.filter((other) => other !== host);
+  const timeouts: (() => void)[] = [];
+  const entries = () => new Promise<never>((_, reject) => timeouts.push(() => reject(new Error('timed out'))));
+  for (const { id } of others) cluster.peerStubs.set(id, { entries });
+  corrupt([host], 3, 4);
+  await cluster.time.until(() => timeouts.length > 0);
+  for (let snapshots = 0; host.log.damage.length > 0; snapshots++) {
+    assert.ok(snapshots < 10, 'the damage is compacted');
+    await cluster.commitMany(8);
+    await cluster.snapshot();
+    await cluster.time.pass(1_000);
+  }
+  const earlierEvents = host.events.length;
+  cluster.isolated.add(host.id);
+  await cluster.time.pass(3_000);
+  const events = host.events.slice(earlierEvents);
+  cluster.peerStubs.clear();
+  for (const timeOut of timeouts) timeOut();
+  await cluster.close();
+  assert.ok(events.some((event) => event.kind === 'core' && event.event.kind === 'became-pre-candidate'));
+});
