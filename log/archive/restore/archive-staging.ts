@@ -14,7 +14,8 @@ import { type DataDirectory, openDataDirectory } from '../../data-directory.ts';
 import { baseOf, logEndAfter } from '../../format/log-end.ts';
 import type { Archive } from '../archive-types.ts';
 import { type ChunkWalk, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
-import { DamagedSnapshotError, fallbackNote, planNewest } from './partition-plan.ts';
+import { PACKED_BEYOND_CHUNKS } from './derived-check.ts';
+import { DamagedSnapshotError, fallbackNote, type NewestPlan, planNewest } from './partition-plan.ts';
 
 const DATA = 'data';
 
@@ -76,29 +77,34 @@ interface PartitionStaging extends Pick<StagingOptions, 'onNote'> {
 async function stagePartition(archive: Archive, staging: PartitionStaging): Promise<StagedPartition> {
   const { target, partition, onProgress } = staging;
   const storage = await target.openPartition(partition);
-  const { walk, newestIndex, base } = await stageSnapshot(archive, { ...staging, snapshots: await target.openSnapshots(partition) });
+  const { walk, newestIndex, packedIndex, base } = await stageSnapshot(archive, {
+    ...staging,
+    snapshots: await target.openSnapshots(partition),
+  });
   if (base !== undefined) await startAfter(storage, base);
   const problem = await stageEntries(walk, { storage, onProgress, url: archive.url });
   const last = await lastOf(storage);
   const range = { partition, base: storage.base, last };
-  if (problem === undefined && newestIndex <= last.index)
+  const provenIndex = Math.max(newestIndex, packedIndex);
+  if (problem === undefined && provenIndex <= last.index)
     return { ...range, committedIndex: last.index, lastReadable: last, damage: undefined };
-  const damage = problem ?? walk.unusable(walk.lastNumber + 1, 'is missing: the archive has a later snapshot').message;
+  const evidence = newestIndex > last.index ? 'is missing: the archive has a later snapshot' : PACKED_BEYOND_CHUNKS;
+  const damage = problem ?? walk.unusable(walk.lastNumber + 1, evidence).message;
   const { committedIndex, lastReadable } = await endBeyond(walk, last);
-  return { ...range, committedIndex: Math.max(newestIndex, committedIndex), lastReadable, damage };
+  return { ...range, committedIndex: Math.max(provenIndex, committedIndex), lastReadable, damage };
 }
 
 /** Damage inside a snapshot shows only during its download. An older snapshot is then used. */
 async function stageSnapshot(
   archive: Archive,
   { partition, snapshots, onProgress, onNote }: PartitionStaging & { readonly snapshots: SnapshotStore },
-): Promise<{ readonly walk: ChunkWalk; readonly newestIndex: number; readonly base: LogBase | undefined }> {
+): Promise<Omit<NewestPlan, 'snapshot'> & { readonly base: LogBase | undefined }> {
   const damaged = new Set<string>();
   for (;;) {
-    const { walk, newestIndex, snapshot } = await planNewest(archive, partition, { damaged, onNote });
+    const { snapshot, ...plan } = await planNewest(archive, partition, { damaged, onNote });
     try {
       if (snapshot !== undefined) await receiveSnapshot(snapshots, snapshot, onProgress);
-      return { walk, newestIndex, base: snapshot?.info };
+      return { ...plan, base: snapshot?.info };
     } catch (error) {
       if (!(error instanceof DamagedSnapshotError)) throw error;
       damaged.add(error.object);

@@ -3,8 +3,10 @@ import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { checkPartition } from '../../../../log/archive/restore/archive-check.ts';
+import { stageArchive } from '../../../../log/archive/restore/archive-staging.ts';
 import { ChunkWalk } from '../../../../log/archive/restore/chunk-walk.ts';
 import { planPartition } from '../../../../log/archive/restore/partition-plan.ts';
+import { diskWith } from '../../../support/log-fixture.ts';
 import { LIMITS, pack, packName, readerOf } from './packed-archive.ts';
 import { at, chain, chunkName, listed, MODES, refused, Site, uniform } from './sample-archive.ts';
 
@@ -137,6 +139,17 @@ test('a verification and a restore report chunks that are lost at the end, and a
     (await planPartition(archive, 1, { ...options, point: { kind: 'offset', last: at(ENTRIES, 72).firstOffset + 1 } })).kind,
     'planned',
   );
+  await refused(
+    planPartition(archive, 1, { ...options, point: { kind: 'offset', last: at(ENTRIES, 80).firstOffset } }),
+    'DAMAGED',
+    /a pack has/,
+  );
+  const disk = await diskWith([]);
+  await disk.makeDirectory('/staged');
+  const [staged] = (await stageArchive(archive, { disk, path: '/staged', onProgress: () => undefined, onNote: () => undefined }))
+    .partitions;
+  assert.deepEqual([staged?.last.index, staged?.committedIndex], [72, 90]);
+  assert.match(staged?.damage ?? '', /a pack has later entries/);
   await archive.partition(1).createChunk(25, ENTRIES.slice(72));
   assert.equal(await check(), '');
   const more = chain(uniform(9), at(ENTRIES, 90));
