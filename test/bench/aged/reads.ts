@@ -128,11 +128,11 @@ async function restore(site: Site, history: BuiltHistory): Promise<Row[]> {
   const [fixed, snapshot, log] = [await measure(1), await measure(history.payments), await measure(history.payments - 1)];
   const [keysFactor, logFactor] = [YEAR_PAYMENTS / history.payments, (YEAR_PAYMENTS * KEY_BYTES) / history.logBytes];
   const row = (what: string, part: 'cost' | 'startup', from: typeof log): Row => {
-    const seconds = extrapolate(from[part], from === log ? logFactor : keysFactor, fixed[part]);
+    // A restore to an early offset also reads the log that it omits, so only its start shows a fixed cost.
+    const seconds = extrapolate(from[part], from === log ? logFactor : keysFactor, part === 'startup' ? fixed.startup : undefined);
     return { what, cost: from[part], extrapolated: { seconds, to: 'after a year' } };
   };
   return [
-    { what: '`restore`, fixed cost', cost: fixed.cost },
     { ...row('`restore`, log after the snapshot', 'cost', log), goal: '30 min' },
     row('`restore`, snapshot', 'cost', snapshot),
     row('first start, replay of the log', 'startup', log),
