@@ -204,7 +204,7 @@ export function linkedSource(
   const [candidate] =
     archive === undefined
       ? linkedDirectories(directories)
-      : [{ link: archive.link, ends: archive.partitions.map(({ committedIndex }) => committedIndex) }];
+      : [{ link: archive.link, ends: archive.partitions.map(({ archivedIndex }) => archivedIndex) }];
   if (candidate === undefined) return source;
   const { link, ends } = candidate;
   const isArchived = (partition: number, index: number): boolean => index <= (ends?.[partition - 1] ?? index);

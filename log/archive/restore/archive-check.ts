@@ -9,7 +9,7 @@ import type { Archive, Chunk } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
 import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
 import { ChunkWalk, isUnusableSnapshot, numbersIn, readAhead, UnusableChunkError } from './chunk-walk.ts';
-import { type ChunkRange, checkBalances, checkPacks, lastPackedIndex, PACKED_BEYOND_CHUNKS } from './derived-check.ts';
+import { type ChunkRange, checkBalances, checkPacks, PACKED_BEYOND_CHUNKS, packedEnd } from './derived-check.ts';
 
 export interface ArchiveFinding {
   /** The URL of the object. */
@@ -73,7 +73,7 @@ export async function checkPartition(
     if (last.index > newestIndex) tailBytes += size;
   };
   const packs = await checkPacks(archive.partition(partition), { onBytes, onBlock: readsAllChunks ? () => undefined : onEntries });
-  const packedIndex = await lastPackedIndex(archive.partition(partition));
+  const { index: packedIndex } = await packedEnd(archive.partition(partition));
   const walk = await ChunkWalk.open(archive, partition);
   const skipped = readsAllChunks ? [] : packs.covered;
   const { findings, start, chunksRead } = await checkChunks(walk, {

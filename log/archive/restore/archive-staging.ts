@@ -32,8 +32,10 @@ export interface StagingOptions {
 export interface StagedPartition extends PartitionRange {
   /** The archive proves that the log is committed up to this index. It exceeds `last.index` only if there is damage. */
   readonly committedIndex: number;
-  /** The last position that can be read from the archive, including the chunks beyond any damage. */
+  /** The last position whose digest the archive has, including the chunks beyond any damage, and the packs. */
   readonly lastReadable: LogBase;
+  /** Like `committedIndex`, without the entries that only a pack has, which no read can use. */
+  readonly archivedIndex: number;
   /** Why the entries after `last` could not be downloaded. It names the object. */
   readonly damage: string | undefined;
 }
@@ -77,7 +79,7 @@ interface PartitionStaging extends Pick<StagingOptions, 'onNote'> {
 async function stagePartition(archive: Archive, staging: PartitionStaging): Promise<StagedPartition> {
   const { target, partition, onProgress } = staging;
   const storage = await target.openPartition(partition);
-  const { walk, newestIndex, packedIndex, base } = await stageSnapshot(archive, {
+  const { walk, newestIndex, packed, base } = await stageSnapshot(archive, {
     ...staging,
     snapshots: await target.openSnapshots(partition),
   });
@@ -85,13 +87,14 @@ async function stagePartition(archive: Archive, staging: PartitionStaging): Prom
   const problem = await stageEntries(walk, { storage, onProgress, url: archive.url });
   const last = await lastOf(storage);
   const range = { partition, base: storage.base, last };
-  const provenIndex = Math.max(newestIndex, packedIndex);
-  if (problem === undefined && provenIndex <= last.index)
-    return { ...range, committedIndex: last.index, lastReadable: last, damage: undefined };
+  if (problem === undefined && Math.max(newestIndex, packed.index) <= last.index)
+    return { ...range, archivedIndex: last.index, committedIndex: last.index, lastReadable: last, damage: undefined };
   const evidence = newestIndex > last.index ? 'is missing: the archive has a later snapshot' : PACKED_BEYOND_CHUNKS;
   const damage = problem ?? walk.unusable(walk.lastNumber + 1, evidence).message;
   const { committedIndex, lastReadable } = await endBeyond(walk, last);
-  return { ...range, committedIndex: Math.max(provenIndex, committedIndex), lastReadable, damage };
+  const archivedIndex = Math.max(newestIndex, committedIndex);
+  const lastKnown = packed.index > lastReadable.index ? packed : lastReadable;
+  return { ...range, archivedIndex, committedIndex: Math.max(archivedIndex, packed.index), lastReadable: lastKnown, damage };
 }
 
 /** Damage inside a snapshot shows only during its download. An older snapshot is then used. */

@@ -1,6 +1,8 @@
 // Reads every pack and all stored balances of a partition for a verification. An unusable one is only a warning,
 // because the chunks have the same history. Every function rejects with `ArchiveError` if the store fails.
 import { defined } from '../../../consensus/vocabulary/assert.ts';
+import type { LogBase } from '../../../consensus/vocabulary/types.ts';
+import { emptyBase } from '../../format/log-end.ts';
 import { objectDamaged } from '../archive-errors.ts';
 import type { ArchivedPartition, Chunk } from '../archive-types.ts';
 import { type BalancesObject, readBalances } from '../balances-object.ts';
@@ -26,16 +28,16 @@ interface PacksObserver {
   readonly onBlock: (block: Chunk) => void;
 }
 
-/** The problem of the chunk after the last one, if `lastPackedIndex` is beyond it. */
+/** The problem of the chunk after the last one, if `packedEnd` is beyond it. */
 export const PACKED_BEYOND_CHUNKS = 'is missing: a pack has later entries, and may be their only copy';
 
-/** The last entry of the newest readable pack, or 0. The chunks have reached it once. */
-export async function lastPackedIndex(partition: ArchivedPartition): Promise<number> {
+/** The end of the newest readable pack, or else of an empty log. The chunks have reached it once. */
+export async function packedEnd(partition: ArchivedPartition): Promise<LogBase> {
   for await (const number of partition.packs.numbers()) {
     const pack = await openPack(partition, number).catch(ignoreUnusable);
-    if (pack !== undefined) return pack.index.last.index;
+    if (pack !== undefined) return pack.index.last;
   }
-  return 0;
+  return emptyBase();
 }
 
 export async function checkPacks(partition: ArchivedPartition, { onBytes, onBlock }: PacksObserver): Promise<PacksCheck> {

@@ -11,7 +11,7 @@ import { type Archive, type ArchivedPartition, ArchiveError, type Chunk } from '
 import { isSamePosition } from '../chunk-format.ts';
 import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
 import { ChunkWalk, firstToRead, isUnusableSnapshot, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
-import { lastPackedIndex, PACKED_BEYOND_CHUNKS } from './derived-check.ts';
+import { PACKED_BEYOND_CHUNKS, packedEnd } from './derived-check.ts';
 
 export interface PartitionTarget {
   /** `undefined` for the end of the archive. */
@@ -62,7 +62,7 @@ export class DamagedSnapshotError extends Error {
 export async function planPartition(archive: Archive, number: number, options: PartitionTarget & PlanOptions): Promise<PartitionPlan> {
   // Snapshots and packs follow their chunks. In this order of listings, one beyond the last chunk proves a loss.
   const newestIndex = await firstOf(archive.partition(number).snapshotIndexes());
-  const packedIndex = await lastPackedIndex(archive.partition(number));
+  const { index: packedIndex } = await packedEnd(archive.partition(number));
   const walk = await ChunkWalk.open(archive, number, options.onNote);
   const planner = new Planner(archive, { ...options, number, newestIndex, packedIndex, walk });
   try {
@@ -77,8 +77,8 @@ export interface NewestPlan {
   readonly walk: ChunkWalk;
   /** The index of the newest snapshot object, usable or not, or 0. */
   readonly newestIndex: number;
-  /** The last entry of the newest readable pack, or 0. */
-  readonly packedIndex: number;
+  /** See `packedEnd`. */
+  readonly packed: LogBase;
   /** The newest usable snapshot. */
   readonly snapshot: SnapshotSource | undefined;
 }
@@ -86,10 +86,10 @@ export interface NewestPlan {
 /** Finds the start of a partition's newest state, even if later chunks are unusable. Throws `ArchiveError`. */
 export async function planNewest(archive: Archive, number: number, options: PlanOptions): Promise<NewestPlan> {
   const newestIndex = await firstOf(archive.partition(number).snapshotIndexes());
-  const packedIndex = await lastPackedIndex(archive.partition(number));
+  const packed = await packedEnd(archive.partition(number));
   const walk = await ChunkWalk.open(archive, number, options.onNote);
   const snapshot = await new Planner(archive, { ...options, point: undefined, number, newestIndex, walk }).newestSnapshot();
-  return { walk, newestIndex: newestIndex ?? 0, packedIndex, snapshot };
+  return { walk, newestIndex: newestIndex ?? 0, packed, snapshot };
 }
 
 interface PlannerInput extends PartitionTarget, PlanOptions {

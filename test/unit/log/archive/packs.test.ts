@@ -148,7 +148,7 @@ test('a verification and a restore report chunks that are lost at the end, and a
   await disk.makeDirectory('/staged');
   const [staged] = (await stageArchive(archive, { disk, path: '/staged', onProgress: () => undefined, onNote: () => undefined }))
     .partitions;
-  assert.deepEqual([staged?.last.index, staged?.committedIndex], [72, 90]);
+  assert.deepEqual([staged?.archivedIndex, staged?.committedIndex, staged?.lastReadable.digest], [72, 90, at(ENTRIES, 90).digest]);
   assert.match(staged?.damage ?? '', /a pack has later entries/);
   await archive.partition(1).createChunk(25, ENTRIES.slice(72));
   assert.equal(await check(), '');
