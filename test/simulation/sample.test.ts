@@ -33,3 +33,12 @@ for (const [kind, first] of Object.entries(FIRST_SEEDS)) {
     assert.equal(results.filter(({ committed }) => committed > 0).length, SEEDS);
   });
 }
+
+test('a node survives receiving a snapshot while it starts to complete the thin one of the same entry', async () => {
+  const results: SimulationResult[] = [];
+  await runSeeds({ first: 900_294, count: 1, jobs: 1 }, (result) => results.push(result));
+  assert.deepEqual(
+    results.map((result) => result.violation && describeResult(result)),
+    [undefined],
+  );
+});

@@ -162,6 +162,7 @@ export class SnapshotCompleter {
   }
 
   async #write({ partition, index, term, nextOffset, digest, timestamp }: SnapshotInfo): Promise<SnapshotInfo> {
+    if (this.#context.snapshots.list().some((info) => info.index === index)) throw new ClosedError('a peer has just supplied the snapshot');
     const writer = await PacedWriter.create(this.#context, { partition, index, term, nextOffset, digest, timestamp }, () => this.#check());
     const { thin } = this.#context.snapshots;
     const records = thin.read(index)[Symbol.asyncIterator]();
