@@ -30,6 +30,7 @@ export class PackReader {
   /** By number, least recently used first. */
   readonly #open = new Map<number, OpenPack>();
   readonly #opening: SharedRequests<number, OpenPack | undefined>;
+  readonly #listings: SharedRequests<undefined, ChunkFinder>;
   /** Until when the block that starts after an index is not read again. */
   readonly #failedBlocks = new Map<number, number>();
   /** Newest first. */
@@ -41,6 +42,7 @@ export class PackReader {
     this.#partition = partition;
     this.#options = options;
     this.#opening = new SharedRequests(options.cache.now);
+    this.#listings = new SharedRequests(options.cache.now);
   }
 
   /** For a time, the block has the first entry of the archive with that timestamp or a later one. */
@@ -60,21 +62,33 @@ export class PackReader {
 
   async #packWith(target: ChunkTarget): Promise<OpenPack | undefined> {
     const holds = ({ index }: OpenPack): boolean => blockNumberOf(index, target) > 0;
-    const number = [...this.#open.values()].findLast(holds)?.index.number ?? (await this.#finder().find(target))?.number;
+    const number = [...this.#open.values()].findLast(holds)?.index.number ?? (await (await this.#finder()).find(target))?.number;
     const pack = number === undefined ? undefined : await this.#pack(number);
     return pack !== undefined && holds(pack) ? pack : undefined;
   }
 
-  /** It is replaced regularly, because packs are added, and an operator may delete them to have them written again. */
-  #finder(): ChunkFinder {
+  /**
+   * It is replaced regularly, because packs are added, and an operator may delete them to have them written again. That
+   * happens in the background, because some callers wait only briefly for a chunk that they have read before.
+   */
+  async #finder(): Promise<ChunkFinder> {
     const { now } = this.#options.cache;
-    if (this.#search !== undefined && now() < this.#search.until) return this.#search.finder;
+    const search = this.#search;
+    if (search !== undefined && now() < search.until) return search.finder;
+    this.#search = search && { ...search, until: now() + VALID_MS };
+    const renewal = this.#listings.run(undefined, async () => {
+      this.#search = { finder: this.#newFinder(await lastNumberOf(this.#partition.packs)), until: now() + VALID_MS };
+      return this.#search.finder;
+    });
+    renewal.catch(() => undefined);
+    return search?.finder ?? renewal;
+  }
+
+  #newFinder(lastNumber: number): ChunkFinder {
     const { packs, partition } = this.#partition;
-    // The first search awaits this listing.
-    const last = lastNumberOf(packs);
     const source = {
       partition,
-      lastChunkNumber: (numberMax?: number) => (numberMax === undefined ? last : lastNumberOf(packs, numberMax)),
+      lastChunkNumber: async (numberMax?: number) => (numberMax === undefined ? lastNumber : lastNumberOf(packs, numberMax)),
       chunkHead: async (number: number) => {
         try {
           const pack = await this.#pack(number);
@@ -87,8 +101,7 @@ export class PackReader {
         }
       },
     };
-    this.#search = { finder: new ChunkFinder(source, now), until: now() + VALID_MS };
-    return this.#search.finder;
+    return new ChunkFinder(source, this.#options.cache.now);
   }
 
   async #pack(number: number): Promise<OpenPack | undefined> {

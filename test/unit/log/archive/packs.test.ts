@@ -210,6 +210,8 @@ test('a reader uses packs that were deleted and written again with other boundar
   await pack(archive, { limits: { ...LIMITS, chunksMax: 6, blockEntries: 5 } });
   assert.deepEqual(await readAll(90), ENTRIES);
   clock.ms += 10_000;
+  // This read starts the next listing.
+  await readAll(90);
   site.takeRequests();
   assert.deepEqual(await readAll(90), ENTRIES);
   assert.ok(site.takeRequests().chunks <= 5);
