@@ -2,6 +2,7 @@
 // entries must chain from the digest before the range to the digest at its end. It retries until no corruption remains,
 // and reports each unrepairable range once.
 
+import { isSameDigest } from '../../ports/binding.ts';
 import { DamagedEntriesError, NoSpaceError } from '../../ports/errors.ts';
 import type { PartitionStorage } from '../../ports/partition-storage.ts';
 import type { LostEntries } from '../../ports/service.ts';
@@ -266,7 +267,8 @@ export class Repairer implements KnownDamage {
     const { storage, lock } = this.#context;
     try {
       return await lock.run(async () => {
-        if (!storage.damage.some((other) => keyOf(other) === keyOf(range))) return 'not-now';
+        // Other entries at the same indexes may have become corrupt in the meantime.
+        if (!storage.damage.some((other) => keyOf(other) === keyOf(range) && isSameDigest(other.digest, range.digest))) return 'not-now';
         await storage.repair(entries);
         return 'repaired';
       });
@@ -372,7 +374,7 @@ export class Repairer implements KnownDamage {
       entries.push({ ...body, index, previousDigest, digest });
       previousDigest = digest;
     }
-    return previousDigest.every((byte, at) => byte === range.digest[at]) ? entries : undefined;
+    return isSameDigest(previousDigest, range.digest) ? entries : undefined;
   }
 
   /** Reads the apparently valid entries within the local corrupt range. */

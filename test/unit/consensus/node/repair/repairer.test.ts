@@ -100,6 +100,28 @@ test('a repairer that first ran without damage still repairs later damage', asyn
   assert.deepEqual(heldBack, [true, false]);
 });
 
+test('fetched entries are discarded if other entries at the same indexes became corrupt during the fetch', async () => {
+  const rangeOf = (term: number): DamagedRange => ({ ...RANGE, digest: chainDigest(DIGEST, 3, { ...BODY, term }) });
+  const written: number[] = [];
+  const storage = {
+    ...EMPTY,
+    damage: [rangeOf(1)],
+    repair: async (entries: readonly Entry[]) => void written.push(...entries.map(({ term }) => term)),
+  };
+  const entries = async () => {
+    storage.damage = written.length === 0 ? [rangeOf(2)] : [];
+    return [BODY];
+  };
+  const repairer = repairerOf({
+    storage: storage as Partial<PartitionStorage> as PartitionStorage,
+    peerRequests: { entries } as Partial<PeerRequests> as PeerRequests,
+    chainDigest,
+  });
+  void repairer.repair();
+  await setImmediate();
+  assert.deepEqual([repairer.attempts, written], [1, []]);
+});
+
 test('an attempt does not wait for the peers that are found to be removed while it runs', async () => {
   let peers = ['n2', 'n3', 'n4', 'n5'] as NodeId[];
   const asked: NodeId[] = [];
