@@ -12,8 +12,8 @@ import { SalvagedDirectory } from '../../backup/salvaged-directory.ts';
 import { BACKUP_NODE } from '../../backup/saving.ts';
 import { type DataDirectory, openDataDirectory } from '../../data-directory.ts';
 import { baseOf, logEndAfter } from '../../format/log-end.ts';
-import type { Archive } from '../archive-types.ts';
-import { type ChunkWalk, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
+import type { Archive, ArchivedPartition } from '../archive-types.ts';
+import { type ChunkWalk, isUnusableSnapshot, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
 import { PACKED_BEYOND_CHUNKS } from './derived-check.ts';
 import { DamagedSnapshotError, fallbackNote, type NewestPlan, planNewest } from './partition-plan.ts';
 
@@ -32,7 +32,7 @@ export interface StagingOptions {
 export interface StagedPartition extends PartitionRange {
   /** The archive proves that the log is committed up to this index. It exceeds `last.index` only if there is damage. */
   readonly committedIndex: number;
-  /** The last position whose digest the archive has, including the chunks beyond any damage, and the packs. */
+  /** The last position whose digest the archive has, including later chunks, packs and unusable snapshots. */
   readonly lastReadable: LogBase;
   /** Like `committedIndex`, without the entries that only a pack has, which no read can use. */
   readonly archivedIndex: number;
@@ -93,8 +93,22 @@ async function stagePartition(archive: Archive, staging: PartitionStaging): Prom
   const damage = problem ?? walk.unusable(walk.lastNumber + 1, evidence).message;
   const { committedIndex, lastReadable } = await endBeyond(walk, last);
   const archivedIndex = Math.max(newestIndex, committedIndex);
-  const lastKnown = packed.index > lastReadable.index ? packed : lastReadable;
+  const known = [lastReadable, packed, (await newestDescribed(archive.partition(partition), newestIndex)) ?? lastReadable];
+  const lastKnown = known.reduce((latest, position) => (position.index > latest.index ? position : latest));
   return { ...range, archivedIndex, committedIndex: Math.max(archivedIndex, packed.index), lastReadable: lastKnown, damage };
+}
+
+/** The position of the newest snapshot up to `indexMax` whose description is readable. Its body may be corrupt. */
+async function newestDescribed(partition: ArchivedPartition, indexMax: number): Promise<LogBase | undefined> {
+  for await (const index of partition.snapshotIndexes(indexMax)) {
+    try {
+      const info = await partition.snapshotInfo(index);
+      if (info !== undefined) return info;
+    } catch (error) {
+      if (!isUnusableSnapshot(error)) throw error;
+    }
+  }
+  return undefined;
 }
 
 /** Damage inside a snapshot shows only during its download. An older snapshot is then used. */

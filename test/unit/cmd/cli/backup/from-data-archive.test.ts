@@ -177,6 +177,18 @@ test('an unusable chunk is not replaced by uncommitted entries that conflict wit
   assert.match(err, /has a different entry 6 than the archive.*recover the object/s);
 });
 
+test('lost chunks are not replaced by uncommitted entries that conflict with the description of a corrupt snapshot', async (context) => {
+  const saved = await archiveOf(context, { snapshots: [2, 6] });
+  for (const number of [4, 5, 6]) await saved.remove(chunkName(number));
+  await saved.flip(snapshotName(6), -200);
+  saved.cluster.log().length = 3;
+  for (let second = 4; second <= 8; second++) commit(saved.cluster, { count: 1, second });
+  await leaveNode(saved, { base: 2 });
+  const { code, err } = await save(saved);
+  assert.equal(code, 6, err);
+  assert.match(err, /has a different entry 6 than the archive/);
+});
+
 test('a damaged snapshot is skipped for an older one', async (context) => {
   const saved = await archiveOf(context, { snapshots: [1, 2, 3] });
   await saved.flip(snapshotName(3), 20);
