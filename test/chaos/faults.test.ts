@@ -52,7 +52,8 @@ async function inject(name: string, { holdMs = 0, controls = {} as Controls } = 
   const options = { target: changed, monitor, ledger, services: undefined, record, signal, subscribe: () => () => {}, onActive: () => {} };
   await runSchedule([{ atMs: 0, faults: [{ name, seed: 1, holdMs }] }], options);
   const [fault, ...rest] = events.slice(from).filter(({ kind }) => kind !== 'node');
-  assert.ok(fault?.kind === 'fault' && rest.map(({ kind }) => kind).join() === 'recovered', JSON.stringify([fault, ...rest]));
+  assert.ok(fault?.kind === 'fault', JSON.stringify([fault, ...rest]));
+  assert.equal(rest.map(({ kind }) => kind).join(), fault.tookEffect ? 'recovered' : 'recovered,fault,recovered', JSON.stringify(rest));
   return fault;
 }
 

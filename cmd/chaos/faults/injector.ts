@@ -31,33 +31,34 @@ export async function runSchedule(schedule: readonly Step[], options: InjectorOp
   const { target, monitor, record, signal } = options;
   const startedAt = now();
   const occurred = new Set<string>();
-  /** The service may have the traffic for these faults by the end of the schedule. */
+  /** Each is injected again after the last step, alone. By then, the service may have the traffic that it needs. */
   const postponed = new Map<string, PostponedFault>();
-  const postpone = (fault: PostponedFault): void => void postponed.set(fault.name, fault);
+  const postpone = (fault: PostponedFault): void => {
+    if (postponed.get(fault.name)?.isUnproven !== true) postponed.set(fault.name, fault);
+  };
   let names: string[] = [];
+  const runAndRecover = async (step: number, faults: Step['faults'], handlers: StepHandlers): Promise<void> => {
+    names = faults.map(({ name }) => name);
+    await runStep(step, faults, { ...options, ...handlers });
+    for (const name of names) occurred.add(name);
+    await monitor.recovered(signal);
+    await options.writesResumed?.();
+    signal.throwIfAborted();
+    record({ kind: 'recovered', time: now(), step });
+  };
   try {
     for (const [step, { atMs, faults }] of schedule.entries()) {
-      names = faults.map(({ name }) => name);
       const latenessMs = now() - startedAt - atMs;
-      if (latenessMs > LATENESS_MS_MAX && names.every((name) => occurred.has(name))) {
+      if (latenessMs > LATENESS_MS_MAX && faults.every(({ name }) => occurred.has(name))) {
         record({ kind: 'skipped', time: now(), step });
         continue;
       }
       await sleep(Math.max(0, -latenessMs), undefined, { signal });
-      await runStep(step, faults, { ...options, onInapplicable: postpone, onPartial: postpone });
-      for (const name of names) occurred.add(name);
-      await monitor.recovered(signal);
-      await options.writesResumed?.();
-      signal.throwIfAborted();
-      record({ kind: 'recovered', time: now(), step });
+      await runAndRecover(step, faults, { onInapplicable: postpone, onIncomplete: postpone });
     }
-    for (const [at, fault] of [...postponed.values()].filter(({ shouldRepeat }) => shouldRepeat?.() ?? true).entries()) {
-      names = [fault.name];
-      await runStep(schedule.length + at, [fault], {
-        ...options,
-        onInapplicable: ({ name }) => record({ kind: 'inapplicable', time: now(), name }),
-      });
-    }
+    const onInapplicable = ({ name }: PostponedFault): void => record({ kind: 'inapplicable', time: now(), name });
+    for (const [at, fault] of [...postponed.values()].filter(({ shouldRepeat }) => shouldRepeat?.() ?? true).entries())
+      await runAndRecover(schedule.length + at, [fault], { onInapplicable });
   } catch (error) {
     if (!signal.aborted) recordFailure(error, names.join(' and '), record);
     await target.heal().catch((cause: unknown) => recordFailure(cause, 'healing the cluster', record));
@@ -72,12 +73,15 @@ function recordFailure(error: unknown, activity: string, record: RecordEvent): v
   } else record({ kind: 'error', time: now(), message: `${activity} failed: ${message}` });
 }
 
-type PostponedFault = Step['faults'][number] & Pick<FaultOutcome, 'shouldRepeat'>;
+type PostponedFault = Step['faults'][number] & Pick<FaultOutcome, 'shouldRepeat'> & { readonly isUnproven?: true };
 
-interface StepOptions extends InjectorOptions {
+interface StepHandlers {
   onInapplicable(fault: PostponedFault): void;
-  onPartial?(fault: PostponedFault): void;
+  /** The fault had no proven effect, or skipped a part. A slow machine or another fault of the step can be the cause. */
+  onIncomplete?(fault: PostponedFault): void;
 }
+
+type StepOptions = InjectorOptions & StepHandlers;
 
 /** Starts each fault once the previous one has begun. If one throws, the others are aborted and awaited. */
 async function runStep(step: number, faults: Step['faults'], options: StepOptions): Promise<void> {
@@ -130,7 +134,8 @@ async function inject({ name, seed, holdMs, step, setActive }: Injection, option
   try {
     outcome = await fault.inject({ ...options, random: new Random(seed), holdMs, begin, end, onCall });
     if (outcome === undefined) options.onInapplicable({ name, seed, holdMs });
-    else if (outcome.shouldRepeat !== undefined) options.onPartial?.({ name, seed, holdMs, shouldRepeat: outcome.shouldRepeat });
+    else if (!outcome.tookEffect) options.onIncomplete?.({ name, seed, holdMs, isUnproven: true });
+    else if (outcome.shouldRepeat !== undefined) options.onIncomplete?.({ name, seed, holdMs, shouldRepeat: outcome.shouldRepeat });
   } finally {
     for (const unsubscribe of subscriptions) unsubscribe();
     end();

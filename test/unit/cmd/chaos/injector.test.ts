@@ -152,11 +152,24 @@ test('a fault that does not apply yet is tried again after the last step', async
   let attempts = 0;
   const later = async (context: FaultContext) => (attempts++ === 0 ? undefined : brief(context));
   const trace = await run([stepOf(['later', 'never'])], { later, never: async () => undefined });
-  assert.deepEqual(trace, ['step 0: recovered', 'step 1: later on n1: observed', 'inapplicable']);
+  assert.deepEqual(trace, ['step 0: recovered', 'step 1: later on n1: observed', 'step 1: recovered', 'inapplicable', 'step 2: recovered']);
 });
 
 test('a fault is repeated once after the last step if a skipped part of it applies by then', async () => {
   const faultWith = (applies: boolean) => async (context: FaultContext) => ({ ...(await brief(context)), shouldRepeat: () => applies });
   const trace = await run([stepOf(['complete']), stepOf(['partial'])], { complete: faultWith(false), partial: faultWith(true) });
-  assert.deepEqual(trace.slice(3), ['step 1: recovered', 'step 2: partial on n1: observed']);
+  assert.deepEqual(trace.slice(3), ['step 1: recovered', 'step 2: partial on n1: observed', 'step 2: recovered']);
+});
+
+test('a fault without a proven effect is repeated once, alone, after the last step', async () => {
+  const masked = async (context: FaultContext) => ({ ...(await brief(context)), tookEffect: false, evidence: 'unproven' });
+  const trace = await run([stepOf(['masked', 'brief'])], { masked, brief });
+  assert.deepEqual(trace.slice(2), ['step 0: recovered', 'step 1: masked on n1: unproven', 'step 1: recovered']);
+});
+
+test('a later occurrence of a fault does not cancel the repetition of one without a proven effect', async () => {
+  let attempts = 0;
+  const masked = async (context: FaultContext) => ({ ...(await brief(context)), tookEffect: attempts++ > 0, shouldRepeat: () => false });
+  await run([stepOf(['masked']), stepOf(['masked'])], { masked });
+  assert.equal(attempts, 3);
 });

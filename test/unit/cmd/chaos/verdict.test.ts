@@ -210,6 +210,22 @@ describe('missing evidence', () => {
     });
   }
 
+  it('accepts one occurrence of a fault without effect if its repetition after the schedule took effect', () => {
+    const verdictOf = (scheduled: readonly boolean[], repeated: readonly boolean[]): string => {
+      const run = new ValidRun(1).generate(50);
+      const records = run.finish();
+      for (const [step, tookEffect] of [...scheduled, ...repeated].entries())
+        records.events.push(run.fault({ name: 'pause', step, tookEffect }));
+      records.run.schedule = scheduled.map(() => ({ atMs: 0, faults: [{ name: 'pause', seed: 1, holdMs: 1 }] }));
+      return checkEvidence(records).verdict;
+    };
+    assert.equal(verdictOf([false, true], [true]), 'PASS');
+    assert.equal(verdictOf([false, true], []), 'INCONCLUSIVE');
+    assert.equal(verdictOf([false], [false]), 'INCONCLUSIVE');
+    assert.equal(verdictOf([true], [false]), 'INCONCLUSIVE');
+    assert.equal(verdictOf([false, false], [true]), 'INCONCLUSIVE');
+  });
+
   it('is inconclusive if no write was acknowledged', () => {
     const run = new ValidRun(1);
     for (const call of run.calls.slice(1)) call.outcome = 'unknown';
