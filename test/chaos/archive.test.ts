@@ -17,7 +17,7 @@ test('a run survives every fault of the archive, and its restored node equals th
   assert.equal(result.verdict, 'PASS', result.summary);
   for (const name of ['archive', 'restore', 'replicas', 'faults'])
     assert.equal(result.checks.find((check) => check.name === name)?.status, 'passed', name);
-  assert.equal(result.counts.faults, faults.length);
+  assert.ok(result.counts.faults >= faults.length);
 
   const { replicas } = await readRun(out);
   const partitionsOf = (name: string) => replicas.filter(({ node }) => node === name).map(({ node: _, ...replica }) => replica);

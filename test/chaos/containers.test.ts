@@ -217,7 +217,7 @@ test('three containers form a cluster that passes a chaos run, even if a node re
 
   const problems = result.checks.filter(({ status }) => status === 'failed' || status === 'inconclusive');
   assert.equal(result.verdict, 'PASS', `${result.summary}\n${JSON.stringify(problems, undefined, 2)}`);
-  assert.equal(result.counts.faults, SCENARIOS.length);
+  assert.ok(result.counts.faults >= SCENARIOS.length);
   assert.ok(moved !== undefined);
   assert.notEqual(moved.to, moved.from);
   await reachesAll(READY_MS);

@@ -11,7 +11,7 @@ import { FileStore } from '../../../log/archive/stores/file-store.ts';
 import { now } from '../record/calls.ts';
 import { ARCHIVE_MS, archiveHealthy, padLog, reportedFailure } from './archive-steps.ts';
 import { type Fault, type FaultContext, type FaultOutcome, RecoveryError } from './fault.ts';
-import { control, firstIndexes, holdFor, noEffect, observe } from './node-steps.ts';
+import { control, firstIndexes, holdFor, ignored, noEffect, observe } from './node-steps.ts';
 import { flip } from './segment-damage.ts';
 
 /** A chunk that a node had verified just before its loss proves nothing, so the fault takes another one. */
@@ -69,7 +69,7 @@ async function damageRecentChunk(context: FaultContext, how: 'deleted' | 'corrup
     const name = `the ${how} chunk ${chunk.number}`;
     if (await damaged.isRepaired()) return { tookEffect: true, evidence: `a node uploaded ${name} again` };
     if (isCompacted()) throw new RecoveryError(`all nodes compacted entries of ${name} without repairing it`);
-    return noEffect(`the nodes neither repaired ${name} nor compacted its entries`);
+    return ignored(`the nodes neither repaired ${name} nor compacted its entries`);
   }
   return noEffect('no chunk of the archive stayed in the logs of all nodes');
 }

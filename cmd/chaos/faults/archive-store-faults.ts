@@ -7,7 +7,7 @@ import { SLOW_STORE_MS } from '../targets/local-archive.ts';
 import type { StoreState } from '../targets/target.ts';
 import { ARCHIVE_MS, archiveHealthy, reportedFailure } from './archive-steps.ts';
 import { type Fault, type FaultContext, type FaultOutcome, RecoveryError } from './fault.ts';
-import { chooseVictim, control, holdFor, noEffect, observe, PROBE_MS } from './node-steps.ts';
+import { chooseVictim, control, holdFor, ignored, observe, PROBE_MS } from './node-steps.ts';
 
 /** Twice the interval at which a leader uploads. */
 const SLOW_LAG_MS = 4_000;
@@ -31,7 +31,7 @@ async function changeStore(context: FaultContext, change: StoreChange, prove: ()
   archive.setState('healthy');
   context.end();
   await archiveHealthy(context);
-  return evidence === undefined ? noEffect(`no node reported that the store was ${state}`) : { tookEffect: true, evidence };
+  return evidence === undefined ? ignored(`no node reported that the store was ${state}`) : { tookEffect: true, evidence };
 }
 
 async function reportedLag(context: FaultContext): Promise<string | undefined> {

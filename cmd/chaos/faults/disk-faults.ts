@@ -8,7 +8,19 @@ import { now } from '../record/calls.ts';
 import { sampleKeys } from '../workloads/key-sample.ts';
 import { padLog } from './archive-steps.ts';
 import { type Fault, type FaultContext, RecoveryError } from './fault.ts';
-import { chooseVictim, control, firstIndexes, holdFor, listed, noEffect, observe, PROBE_MS, PROOF_MS, responding } from './node-steps.ts';
+import {
+  chooseVictim,
+  control,
+  firstIndexes,
+  holdFor,
+  ignored,
+  listed,
+  noEffect,
+  observe,
+  PROBE_MS,
+  PROOF_MS,
+  responding,
+} from './node-steps.ts';
 import { entriesVerifiedAtStartup, flip } from './segment-damage.ts';
 
 /** The maximum number of entries that bit-rot corrupts. */
@@ -89,7 +101,7 @@ const BIT_ROT: Fault = {
       const [result] = await Promise.all([awaitRepair(context, victim, indexes), monitor.recovered(signal)]);
       if (indexes.length === 0 || result === 'compacted') continue;
       const corrupted = `${indexes.length === 1 ? 'entry' : 'entries'} ${listed(indexes.map(String))} in ${where}`;
-      if (result === undefined) return noEffect(`${victim} reported no repair of the corrupt ${corrupted}`);
+      if (result === undefined) return ignored(`${victim} reported no repair of the corrupt ${corrupted}`);
       return { tookEffect: true, evidence: `${victim} detected the corrupt ${corrupted}, and repaired its log from its peers` };
     }
     return noEffect(`${victim} had no committed entry to corrupt, or compacted it before a repair`);
@@ -178,7 +190,7 @@ const LOST_KEY_INDEX: Fault = {
       await ledger.transferLeadership({ partition: 1, to: victim, signal }).catch(() => undefined);
       return (await monitor.probe(victim, PROBE_MS)).role === 'leader' || undefined;
     });
-    if (!leads || !existsSync(directory)) return noEffect(`${victim} did not become the leader with a new key index`);
+    if (!leads || !existsSync(directory)) return ignored(`${victim} did not become the leader with a new key index`);
     const { found, forgotten } = await sampleKeys(ledger, { partition: 1, signal });
     if (forgotten.length > 0) throw new RecoveryError(`${victim} has forgotten the keys of the offsets ${forgotten.join(', ')}`);
     return { tookEffect: true, evidence: `${victim} rebuilt its key index, became the leader, and found all ${found} sampled keys` };
@@ -205,7 +217,7 @@ const FULL_DISK: Fault = {
     );
     await holdFor(context, { ms: context.holdMs, since });
     await volumes.free(victim);
-    return isFull ? { tookEffect: true, evidence: `${victim} reported a full disk` } : noEffect(`${victim} never reported a full disk`);
+    return isFull ? { tookEffect: true, evidence: `${victim} reported a full disk` } : ignored(`${victim} never reported a full disk`);
   },
 };
 

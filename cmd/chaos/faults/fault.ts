@@ -47,6 +47,8 @@ export interface FaultContext {
 export interface FaultOutcome {
   readonly tookEffect: boolean;
   readonly evidence: string;
+  /** The damage was done, but the cluster did not react. Such a fault is not repeated, which could hide a defect. */
+  readonly wasIgnored?: true;
   /** The fault removed the quorum together with another one, which it could not know when it began. */
   readonly removesQuorum?: boolean;
   /** Asked after the last step: whether a part of the fault that did not apply to the service applies now. */

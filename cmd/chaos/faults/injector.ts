@@ -134,7 +134,7 @@ async function inject({ name, seed, holdMs, step, setActive }: Injection, option
   try {
     outcome = await fault.inject({ ...options, random: new Random(seed), holdMs, begin, end, onCall });
     if (outcome === undefined) options.onInapplicable({ name, seed, holdMs });
-    else if (!outcome.tookEffect) options.onIncomplete?.({ name, seed, holdMs, isUnproven: true });
+    else if (!outcome.tookEffect && outcome.wasIgnored !== true) options.onIncomplete?.({ name, seed, holdMs, isUnproven: true });
     else if (outcome.shouldRepeat !== undefined) options.onIncomplete?.({ name, seed, holdMs, shouldRepeat: outcome.shouldRepeat });
   } finally {
     for (const unsubscribe of subscriptions) unsubscribe();

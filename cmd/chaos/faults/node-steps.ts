@@ -20,6 +20,10 @@ export function noEffect(evidence: string): FaultOutcome {
   return { tookEffect: false, evidence };
 }
 
+export function ignored(evidence: string): FaultOutcome {
+  return { tookEffect: false, evidence, wasIgnored: true };
+}
+
 /** Chooses the leader or a follower with equal probability. `title` is, for example, "the leader n2". */
 export async function chooseVictim({
   monitor,

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { test } from 'node:test';
 import { type Fault, type FaultContext, RecoveryError } from '../../../../cmd/chaos/faults/fault.ts';
 import { type InjectorOptions, runSchedule } from '../../../../cmd/chaos/faults/injector.ts';
+import { ignored } from '../../../../cmd/chaos/faults/node-steps.ts';
 import type { RunEvent, Step } from '../../../../cmd/chaos/record/run-record.ts';
 
 const PROVEN = { tookEffect: true, evidence: 'observed' };
@@ -165,6 +166,11 @@ test('a fault without a proven effect is repeated once, alone, after the last st
   const masked = async (context: FaultContext) => ({ ...(await brief(context)), tookEffect: false, evidence: 'unproven' });
   const trace = await run([stepOf(['masked', 'brief'])], { masked, brief });
   assert.deepEqual(trace.slice(2), ['step 0: recovered', 'step 1: masked on n1: unproven', 'step 1: recovered']);
+});
+
+test('damage that the cluster ignored is not repeated', async () => {
+  const undetected = async (context: FaultContext) => ({ ...(await brief(context)), ...ignored('no repair') });
+  assert.deepEqual(await run([stepOf(['undetected'])], { undetected }), ['step 0: undetected on n1: no repair', 'step 0: recovered']);
 });
 
 test('a later occurrence of a fault does not cancel the repetition of one without a proven effect', async () => {
