@@ -249,8 +249,8 @@ export const NODE_BUGS = {
     also: [
       {
         file: 'consensus/node/repair/repairer.js',
-        find: 'digest[at]) ? entries : undefined;',
-        replace: 'digest[at]) ? entries : entries;',
+        find: 'range.digest) ? entries : undefined;',
+        replace: 'range.digest) ? entries : entries;',
       },
       {
         file: 'log/repair/segment-repair.js',
