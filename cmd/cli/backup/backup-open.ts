@@ -56,8 +56,11 @@ export async function openBackup(directory: string): Promise<BackupSource> {
     () => true,
     () => false,
   );
-  const why = exists ? `${path} holds no complete backup: there is no manifest` : `there is no directory ${path}`;
-  throw usageError(why, 'name a directory written by ledgerline backup save; if that was interrupted, run it again');
+  if (!exists) throw usageError(`there is no directory ${path}`, 'check the path, and that the volume of the backup or archive is mounted');
+  throw usageError(
+    `${path} holds no complete backup: there is no manifest`,
+    'name a directory written by ledgerline backup save; if that was interrupted, run it again',
+  );
 }
 
 /** The manifest still describes a complete earlier save, so this is no reason to refuse the backup. */
