@@ -49,11 +49,16 @@ export const BACKGROUND: Phase = {
   timeoutMs: 30 * MINUTE_MS,
 };
 
+/**
+ * These deterministic files start many short processes, which need a third less CPU time on the newest Node.js. They
+ * use it if it is installed.
+ */
+const COMPILER_BOUND = ['simulation/simulation.test.ts', 'planted-bugs/bank.test.ts'];
+
 /** The slowest files. They start first in their phase, in this order, so that none of them runs alone at its end. */
 const LONG = [
   'checking/crash-states/crash-states.test.ts',
-  'simulation/simulation.test.ts',
-  'planted-bugs/bank.test.ts',
+  ...COMPILER_BOUND,
   // These start the groups that mostly wait, which should run beside the busy ones.
   'unit/rpc/tls/chains.test.ts',
   'unit/cmd/cli/backup/from-data-archive.test.ts',
@@ -121,6 +126,7 @@ export function jobsOf(phase: Phase, sources: readonly string[], coverage: strin
       isSeeded: together > 1,
       tracksPromises,
       isBackground: phase === BACKGROUND,
+      prefersNewerNode: COMPILER_BOUND.includes(source),
       timeoutMs,
       coverage: measured,
     });

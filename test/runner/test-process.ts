@@ -24,6 +24,8 @@ export interface Job {
   /** Whether node:test tracks promises while the tests run: see promise-tracking.ts. */
   readonly tracksPromises: boolean;
   readonly isBackground: boolean;
+  /** Whether to run on the Node.js that `LEDGERLINE_NEWER_NODE` names, if it is set. */
+  readonly prefersNewerNode?: boolean;
   readonly timeoutMs: number;
   /** The folder to which the process writes V8's coverage data. */
   readonly coverage: string | undefined;
@@ -99,7 +101,8 @@ async function execute(
   ];
   // The output goes to a file, because a leftover child of the test would keep a pipe open.
   const output = openSync(files.log, 'w');
-  const child = spawn(process.execPath, [...reporters, files.entry], {
+  const node = (job.prefersNewerNode === true && process.env.LEDGERLINE_NEWER_NODE) || process.execPath;
+  const child = spawn(node, [...reporters, files.entry], {
     stdio: [turn === undefined ? 'ignore' : 'pipe', output, output],
     env: {
       ...process.env,
