@@ -77,7 +77,9 @@ type PostponedFault = Step['faults'][number] & Pick<FaultOutcome, 'shouldRepeat'
 
 interface StepHandlers {
   onInapplicable(fault: PostponedFault): void;
-  /** The fault had no proven effect, or skipped a part. A slow machine or another fault of the step can be the cause. */
+  /**
+   * The fault had no proven effect, or skipped a part. A slow machine or another fault of the step can be the cause.
+   */
   onIncomplete?(fault: PostponedFault): void;
 }
 
