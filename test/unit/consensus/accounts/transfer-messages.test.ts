@@ -2,6 +2,7 @@
 // other parses each transaction alone, and leaves all of them to the general rules.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { encodeTransaction, type WireAccountOperation } from '@ledgerline/client/internal';
 import { TransferRow } from '#model/transfer-row.js';
 import { Random } from '../../../../cmd/shared/random.ts';
 import type { AdmissionDecision } from '../../../../consensus/ledger/ledger.ts';
@@ -16,6 +17,7 @@ import {
   type CommittedBatch,
   decisionText,
   effectsOf,
+  type HistoryEvent,
   hex,
   type Implementation,
   MESSAGE_LIMITS,
@@ -94,11 +96,50 @@ test('whole messages get the decisions and the rows of the general rules', () =>
   assert.ok((counts.get('transfer row') ?? 0) > 200 * HISTORIES, JSON.stringify([...counts]));
 });
 
-function payment(key: string, to: string): Uint8Array {
+function fieldsOf(key: string, operation: WireAccountOperation) {
   const fields = { type: 'ledgerline.account.transfer', header: 0, locks: [], seen: undefined, data: new Uint8Array(0) };
-  const accountOperations = [{ kind: 'leg', from: 'bank', to, amount: 1n, upTo: false }] as const;
-  return encodePacked({ ...fields, key: { kind: 'named', bytes: Buffer.from(key) }, accountOperations });
+  return { ...fields, key: { kind: 'named', bytes: Buffer.from(key) }, accountOperations: [operation] } as const;
 }
+
+function payment(key: string, to: string): Uint8Array {
+  return encodePacked(fieldsOf(key, { kind: 'leg', from: 'bank', to, amount: 1n, upTo: false }));
+}
+
+test('a change of a limit or a grant, and a lost leadership, apply to the rest of a group', () => {
+  const requests = new RandomRequests(new Random(1));
+  const [columns, rules] = [new MessageLeader(COLUMNS, 0), new MessageLeader(GENERAL_RULES, 0)];
+  const play = (event: HistoryEvent): string[] => {
+    const [played, expected] = [columns.play(event), rules.play(event)];
+    assert.deepEqual(played.decisions.map(decisionText), expected.decisions.map(decisionText));
+    assert.deepEqual(readingsOf(played.batch), readingsOf(expected.batch));
+    return played.decisions.map(kindOf);
+  };
+  const admit = (stream: number, count: number) => play({ kind: 'admit', stream, count, timestamp: requests.timestamp });
+  const commit = () => play({ kind: 'commit', count: Number.POSITIVE_INFINITY });
+  const change = (key: string, operation: WireAccountOperation): void => {
+    play({ kind: 'receive', stream: 0, message: { transactions: [encodeTransaction(fieldsOf(key, operation))] } });
+    assert.deepEqual(admit(0, 1), ['general row']);
+  };
+  const rights = { name: 'checkout', keyPrefix: 'own:', debit: ['*'], read: ['*'], manage: [], force: [], readTags: [], readKeys: [] };
+  play({ kind: 'finalize' });
+  play({ kind: 'receive', stream: 0, message: { transactions: [...requests.setup(), requests.firstGrant()] } });
+  admit(0, Number.POSITIVE_INFINITY);
+  change('grant', { kind: 'grant', ...rights, credit: ['*'] });
+  commit();
+
+  const transactions = [1, 2, 3, 4, 5].map((number) => payment(`own:${number}`, 'shop:1'));
+  play({ kind: 'receive', stream: 1, message: { transactions, scope: 'checkout', caller: { name: 'checkout', via: '' } } });
+  assert.deepEqual(admit(1, 1), ['transfer row']);
+  // The account was funded with 40.
+  change('limit', { kind: 'update', id: 'shop:1', min: undefined, max: 42n, status: undefined, metadata: undefined });
+  assert.deepEqual(admit(1, 2), ['transfer row', 'declined LIMIT_EXCEEDED']);
+  play({ kind: 'lose-leadership', count: 0 });
+  assert.deepEqual(admit(1, 1), ['transfer row']);
+  change('narrower grant', { kind: 'grant', ...rights, credit: ['user:*'] });
+  assert.deepEqual(admit(1, 1), ['waits FORBIDDEN']);
+  commit();
+  assert.deepEqual(stateOf(columns), stateOf(rules));
+});
 
 test('a key twice in a group commits once, although an entry is applied in the middle of the group', () => {
   const leader = new MessageLeader(COLUMNS, 0);
