@@ -20,11 +20,12 @@ export function checkEvents({ run, events, problems }: Evidence, history: Histor
 
   const faults = events.filter((event) => event.kind === 'fault');
   findings.examined('faults', faults.length);
-  // After the schedule, a run repeats the first occurrence of each fault that had no proven effect.
-  const provenLater = new Set(faults.filter(({ step, tookEffect }) => tookEffect && step >= run.schedule.length).map(({ name }) => name));
-  for (const { name, step, tookEffect, evidence } of faults) {
-    if (!tookEffect && !provenLater.delete(name))
-      findings.doubt('faults', `The fault ${name} of step ${step + 1} had no proven effect: ${evidence}`);
+  const unproven = faults.filter(({ tookEffect }) => !tookEffect);
+  for (const { name, step, evidence } of unproven) {
+    // After the schedule, a run repeats each fault that had no proven effect. That makes up for one occurrence.
+    const isProvenLater = faults.some((other) => other.name === name && other.tookEffect && other.step >= run.schedule.length);
+    if (isProvenLater && unproven.filter((other) => other.name === name).length === 1) continue;
+    findings.doubt('faults', `The fault ${name} of step ${step + 1} had no proven effect: ${evidence}`);
   }
   const missing = new Set(run.schedule.flatMap((step) => step.faults.map(({ name }) => name)));
   for (const event of events) if (event.kind === 'fault' || event.kind === 'inapplicable') missing.delete(event.name);
