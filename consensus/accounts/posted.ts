@@ -1,4 +1,4 @@
-// One view of a committed transaction for statements, searches, filters and grants, whichever row it came from. A
+// One view of a committed transaction for statements, searches and grants, whichever row it came from. A
 // transfer row is read from its columns, and a general row from its postings and its encoded outcome.
 
 import { ByteReader, type ByteString, bytesOf, textOf } from '#model/bytes.js';
