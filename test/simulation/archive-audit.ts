@@ -125,7 +125,8 @@ class Audit {
     const [newest, previous] = objects.runs().reverse();
     // A node replaces the newest chunk only if it knows where that ended.
     if (objects.newest?.corruption !== undefined) return { what: 'the newest chunk is corrupt' };
-    if (newest === undefined) return { what: 'the archive has no chunks', refill: { from: 1, to: 1 } };
+    // A log with a gap does not start the archive again, because its chunks would take the names of the lost ones.
+    if (newest === undefined) return { what: 'the archive has no chunks', refill: { from: 1, to: Number.POSITIVE_INFINITY } };
     const end = newest.last.last;
     if (end.nextOffset <= lastOffset)
       return { what: `the archive ends at entry ${end.index}`, refill: { from: end.index + 1, to: end.index + 1 } };
