@@ -3,7 +3,15 @@
 import { type Decline, HOLD_STATES } from './account-codes.ts';
 import { ByteReader, type ByteString, byteString, bytesOf, safeBigint, unzigzag } from './bytes.ts';
 import { declineReasonOf } from './compat.ts';
-import { emptyOutcome, type Outcome, type OutcomeAccount, type OutcomeHold, type OutcomeLeg, type TransactionRef } from './outcome.ts';
+import {
+  appended,
+  emptyOutcome,
+  type Outcome,
+  type OutcomeAccount,
+  type OutcomeHold,
+  type OutcomeLeg,
+  type TransactionRef,
+} from './outcome.ts';
 import { bytesTag, type FieldReader, readText, varintTag } from './protobuf-fields.ts';
 
 const TAG = {
@@ -65,14 +73,6 @@ export function readOutcome(reader: FieldReader, onlyAccount?: ByteString): Outc
 /** Decodes an outcome that this node has written or stored. */
 export function storedOutcome(bytes: Uint8Array, onlyAccount?: ByteString): Outcome {
   return readOutcome(new ByteReader(bytes), onlyAccount);
-}
-
-/** An empty list is shared. Most lists have one item, and `push` would allocate capacity for 17. */
-function appended<T>(list: readonly T[], item: T): readonly T[] {
-  if (list.length === 0) return [item];
-  if (list.length === 1) return [list[0] as T, item];
-  (list as T[]).push(item);
-  return list;
 }
 
 function readAccount(reader: FieldReader): OutcomeAccount {

@@ -63,7 +63,15 @@ export interface Outcome {
   tags: EncodedTags;
 }
 
-const NONE: readonly never[] = [];
+export const NONE: readonly never[] = [];
+
+/** An empty list is shared. Most lists have one item, and `push` would allocate capacity for 17. */
+export function appended<T>(list: readonly T[], item: T): readonly T[] {
+  if (list.length === 0) return [item];
+  if (list.length === 1) return [list[0] as T, item];
+  (list as T[]).push(item);
+  return list;
+}
 
 export function emptyOutcome(): Outcome {
   return {

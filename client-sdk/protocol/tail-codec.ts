@@ -1,4 +1,5 @@
 // The client's side of the tail stream, hand-written for speed like stream-codec.ts. Transactions remain byte ranges.
+import { appended, NONE } from '../model/outcome.ts';
 import { decodeServerHello, encodeClientHello, helloParts } from './codec-parts.ts';
 import { digestOf } from './fields.ts';
 import { encodeFilter } from './filter.ts';
@@ -133,8 +134,8 @@ function skipTransactions(reader: WireReader): void {
 
 /** Nodes write the transactions of a batch consecutively, so one subarray holds them all. Otherwise they are copied. */
 function decodeBatch(reader: WireReader): TailBatch {
-  const runs: Uint8Array[] = [];
-  const outcomes: Uint8Array[] = [];
+  let runs: readonly Uint8Array[] = NONE;
+  let outcomes: readonly Uint8Array[] = NONE;
   const selectionParts = new MessageParts('a selection');
   const scopeParts = new MessageParts('a scope');
   const assets: WireAccountAsset[] = [];
@@ -149,8 +150,8 @@ function decodeBatch(reader: WireReader): TailBatch {
     const fieldTag = reader.varint();
     if (fieldTag === TRANSACTION_TAG) {
       skipTransactions(reader);
-      runs.push(reader.bytes.subarray(start, reader.at));
-    } else if (fieldTag === F8_BYTES) outcomes.push(reader.view());
+      runs = appended(runs, reader.bytes.subarray(start, reader.at));
+    } else if (fieldTag === F8_BYTES) outcomes = appended(outcomes, reader.view());
     else if (fieldTag === F1_VARINT) firstOffset = reader.varint();
     else if (fieldTag === F2_VARINT) index = reader.varint();
     else if (fieldTag === F3_VARINT) term = reader.varint();
@@ -165,19 +166,28 @@ function decodeBatch(reader: WireReader): TailBatch {
   if (firstOffset < 1 || count < 1) throw new WireError('a batch has no first offset or no count');
   const digest = digestBytes?.length ? digestOf(digestBytes, 'the digest of a batch') : undefined;
   const selection = selectionParts.decode(decodeSelection);
-  const [first] = runs;
+  const first = runs[0];
   const transactions = first !== undefined && runs.length === 1 ? first : Buffer.concat(runs);
   if (transactions.length === 0 && selection === undefined) throw new WireError('a batch has no transactions');
   if (selection !== undefined && (selection.fromOffset > firstOffset || (selection.positions.at(-1) ?? 0) >= count))
     throw new WireError('the selection is outside its batch');
   const scope = scopeParts.decode(decodeScope);
-  const batch = withOutcomes({ firstOffset, index, term, timestamp, count, digest, selection, transactions }, outcomes);
-  return assets.length === 0 && scope === undefined ? batch : { ...batch, ...(assets.length > 0 && { assets }), ...(scope && { scope }) };
-}
-
-function withOutcomes(batch: TailBatch, outcomes: readonly Uint8Array[]): TailBatch {
-  if (outcomes.length === 0) return batch;
-  const count = batch.selection?.positions.length ?? batch.count;
-  if (outcomes.length !== count) throw new WireError(`a batch has ${outcomes.length} account outcomes for ${count} transactions`);
-  return { ...batch, outcomes };
+  const sent = selection?.positions.length ?? count;
+  if (outcomes.length > 0 && outcomes.length !== sent)
+    throw new WireError(`a batch has ${outcomes.length} account outcomes for ${sent} transactions`);
+  // In Node.js 20, a copy that is extended by a spread gets its own hidden class, which slows down every later access.
+  const batch: { -readonly [Name in keyof TailBatch]: TailBatch[Name] } = {
+    firstOffset,
+    index,
+    term,
+    timestamp,
+    count,
+    digest,
+    selection,
+    transactions,
+  };
+  if (outcomes.length > 0) batch.outcomes = outcomes;
+  if (assets.length > 0) batch.assets = assets;
+  if (scope !== undefined) batch.scope = scope;
+  return batch;
 }

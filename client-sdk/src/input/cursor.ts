@@ -1,5 +1,6 @@
 // The cursor (`place`) of a transaction: its offset, and a digest that distinguishes its history from any other.
 // Programs store cursors, so the format must not change. client.proto ("Places") defines it.
+import { asBuffer } from '../../protocol/wire.ts';
 import type { TailOptions } from '../api/api-tail.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 
@@ -31,7 +32,7 @@ const TEXT = /^p1-([0-9a-f]{16})-([1-9]\d{0,9})-([1-9]\d{0,15})-([1-9]\d{0,15})-
 
 /** Truncates a chain digest to the form that cursors use. */
 export function shortenedDigest(digest: Uint8Array): string {
-  return Buffer.from(digest.buffer, digest.byteOffset, DIGEST_DIGITS / 2).toString('hex');
+  return asBuffer(digest).toString('hex', 0, DIGEST_DIGITS / 2);
 }
 
 export function isOfCluster(cursor: Pick<ParsedCursor, 'cluster'>, cluster: string): boolean {

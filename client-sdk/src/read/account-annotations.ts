@@ -19,13 +19,17 @@ export function withAnnotations<Target extends object>(
   const result = target as { -readonly [Name in keyof AccountAnnotations]: AccountAnnotations[Name] };
   result.effectiveAt = effectiveAt ?? timestamp;
   result.tags = publicTags(tags);
-  result.changed = changed.map((change) => withJson({ ...change, metadata: JSON.parse(change.metadata || '{}') }));
-  result.reverses = reverses.map((original) => publicRef(original, partition));
+  result.changed = changed.length === 0 ? [] : changed.map(publicChange);
+  result.reverses = reverses.length === 0 ? [] : reverses.map((original) => publicRef(original, partition));
   if (caller) result.caller = caller;
   if (caller && via) result.via = via;
   if (forcedLegs.length > 0) result.forcedLegs = forcedLegs;
   if (closedBefore !== undefined) result.closedBefore = closedBefore;
   return result as Target & AccountAnnotations;
+}
+
+function publicChange(change: OutcomeAnnotations['changed'][number]) {
+  return withJson({ ...change, metadata: JSON.parse(change.metadata || '{}') });
 }
 
 /** Unlike an assignment, `Object.fromEntries` can define a tag that is named `__proto__`. */

@@ -51,6 +51,11 @@ interface LogRange {
   readonly payloads: Payloads;
 }
 
+interface Failure {
+  readonly batch: TailBatch;
+  readonly cause: unknown;
+}
+
 export class LogPages implements PageSource {
   readonly #reader: TailReader;
   readonly #range: LogRange;
@@ -59,6 +64,8 @@ export class LogPages implements PageSource {
   readonly #isWanted: FilterPredicate | undefined;
   /** The last offset of the last page. */
   #offset: number;
+  /** An unreadable batch ends a page, and fails the next call. */
+  #failure: Failure | undefined;
 
   constructor(reader: TailReader, range: LogRange) {
     this.#reader = reader;
@@ -85,44 +92,42 @@ export class LogPages implements PageSource {
   }
 
   async next(transactionsMin: number): Promise<TailPage | undefined> {
-    let last = await this.#reader.next();
-    if (last === undefined) return undefined;
-    const transactions = this.#transactionsOf(last);
-    while (transactions.length < transactionsMin) {
-      const batch = this.#reader.take();
-      if (batch === undefined) break;
-      transactions.push(...this.#transactionsOf(batch));
+    if (this.#failure !== undefined && !this.isCancelled) throw this.#cancelled(this.#failure);
+    const transactions: CommittedTransaction[] = [];
+    let last: TailBatch | undefined;
+    for (let batch = await this.#reader.next(); batch !== undefined; batch = this.#reader.take()) {
+      const { length } = transactions;
+      try {
+        this.#parse(batch, transactions);
+      } catch (cause) {
+        transactions.length = length;
+        this.#failure = { batch, cause };
+        if (last === undefined) throw this.#cancelled(this.#failure);
+        break;
+      }
+      this.#offset = Math.min(batch.firstOffset + batch.count - 1, this.#range.to ?? Number.POSITIVE_INFINITY);
       last = batch;
+      if (transactions.length >= transactionsMin) break;
     }
+    if (last === undefined) return undefined;
     const { partition } = this.#range;
     const page = { partition, transactions, offset: this.#offset, place: this.#cursors.cursorAt(this.#offset, last) };
     return last.scope === undefined ? page : asScopedPage(page, last.timestamp);
   }
 
-  /** Returns the transactions of the batch that are in range and were not delivered yet. */
-  #transactionsOf(batch: TailBatch): CommittedTransaction[] {
-    try {
-      const transactions = this.#parse(batch);
-      const { to = Number.POSITIVE_INFINITY } = this.#range;
-      this.#offset = Math.min(batch.firstOffset + batch.count - 1, to);
-      return transactions;
-    } catch (cause) {
-      // Discard the buffered batches, which would otherwise be delivered after a gap.
-      this.#reader.cancel();
-      if (!(cause instanceof WireError)) throw cause;
-      throw new LedgerlineError('PROTOCOL', `the entry at index ${batch.index} is unreadable: ${cause.message}`, {
-        offset: batch.firstOffset,
-        cause,
-      });
-    }
+  /** Discards the buffered batches, which would otherwise be delivered after a gap, and returns the error to throw. */
+  #cancelled({ batch, cause }: Failure): unknown {
+    this.#reader.cancel();
+    if (!(cause instanceof WireError)) return cause;
+    const text = `the entry at index ${batch.index} is unreadable: ${cause.message}`;
+    return new LedgerlineError('PROTOCOL', text, { offset: batch.firstOffset, cause });
   }
 
-  /** Throws WireError. */
-  #parse(batch: TailBatch): CommittedTransaction[] {
+  /** Appends the transactions of the batch that are in range and were not delivered yet. Throws WireError. */
+  #parse(batch: TailBatch, transactions: CommittedTransaction[]): void {
     const { partition, to = Number.POSITIVE_INFINITY, omitData, filter, payloads, isRaw } = this.#range;
     const { index, term, timestamp, selection, outcomes, scope, transactions: bytes } = batch;
     const assets = this.#range.assets ? assetsOf(batch, isRaw ? String : textOfBytes) : undefined;
-    const transactions: CommittedTransaction[] = [];
     const reader = new WireReader(bytes);
     let position = 0;
     for (; !reader.isAtEnd; position++) {
@@ -142,7 +147,6 @@ export class LogPages implements PageSource {
     }
     const count = selection === undefined ? batch.count : selection.positions.length;
     if (position !== count) throw new WireError(`it holds ${position} transactions, not ${count}`);
-    return transactions;
   }
 
   /** The transaction in the range of `reader`, or `undefined` if the filter rejects it. Throws WireError. */

@@ -417,7 +417,9 @@ export class TailReader implements TailStreamEvents, Abortable {
 
 /** The approximate memory that a buffered batch holds, in bytes. */
 function memoryOf({ transactions, outcomes }: TailBatch): number {
-  return BATCH_BYTES + transactions.length + (outcomes?.reduce((bytes, { length }) => bytes + length, 0) ?? 0);
+  let bytes = BATCH_BYTES + transactions.length;
+  for (const outcome of outcomes ?? []) bytes += outcome.length;
+  return bytes;
 }
 
 /** Nodes before `PROTOCOL_FOLLOW` refuse every scoped tail. Only the text distinguishes that from a missing grant. */

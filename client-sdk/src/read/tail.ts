@@ -8,6 +8,8 @@ import { SerialCalls } from './serial-calls.ts';
 
 /** A page is full at this many transactions. It can exceed the limit, because log entries are not split. */
 const PAGE_TRANSACTIONS = 1_000;
+/** Small entries are decoded together up to this many transactions, because each page costs several promises. */
+const DECODED_TRANSACTIONS = 64;
 
 /**
  * A subscription to the committed log, as returned by `ledger.tail()`. Iterate over it once, with `for await`. After a
@@ -29,7 +31,7 @@ export class Tail<Transaction = CommittedTransaction> implements AsyncIterable<T
     let position = 0;
     const calls = new SerialCalls();
     const refill = async (): Promise<IteratorResult<Transaction, undefined>> => {
-      const batch = await this.#nextBatch();
+      const batch = await this.#nextTransactions(DECODED_TRANSACTIONS);
       const value = batch?.[0];
       if (batch === undefined || value === undefined) return { value: undefined, done: true };
       transactions = batch;
@@ -52,7 +54,7 @@ export class Tail<Transaction = CommittedTransaction> implements AsyncIterable<T
 
   /** Yields the transactions in the batches in which they were committed. A batch is never empty. */
   batches(): AsyncIterableIterator<readonly Transaction[], undefined> {
-    return this.#iterate(() => this.#nextBatch());
+    return this.#iterate(() => this.#nextTransactions(1));
   }
 
   /**
@@ -105,10 +107,10 @@ export class Tail<Transaction = CommittedTransaction> implements AsyncIterable<T
     if (this.#source.isComplete) this.#source.close();
   }
 
-  /** Returns the matching transactions of the next entry that has any. */
-  async #nextBatch(): Promise<readonly Transaction[] | undefined> {
+  /** Returns the transactions of the next page that has any. With a minimum of 1, they are those of one entry. */
+  async #nextTransactions(transactionsMin: number): Promise<readonly Transaction[] | undefined> {
     for (;;) {
-      const page = await this.#source.next(1);
+      const page = await this.#source.next(transactionsMin);
       if (page === undefined || page.transactions.length > 0) return page?.transactions;
     }
   }
