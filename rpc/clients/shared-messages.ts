@@ -3,7 +3,7 @@
 
 import type { TailBatch } from '#protocol';
 import type { PartitionStatus } from '../../consensus/ports/service.ts';
-import { batchOutcomes, batchTransactions } from '../../consensus/vocabulary/batch.ts';
+import { batchContent } from '../../consensus/vocabulary/batch.ts';
 import { TAIL_SHARED_MESSAGES_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { Entry } from '../../consensus/vocabulary/types.ts';
 import { encodeTailMessage } from '../protocol/tail-codec.ts';
@@ -31,6 +31,6 @@ export class SharedMessages {
 /** Converts a whole entry, unfiltered, to a tail batch. */
 export function tailBatchOf(entry: Entry): TailBatch {
   const { firstOffset, index, term, timestamp, count, digest, payload } = entry;
-  const outcomes = batchOutcomes(payload, count);
-  return { firstOffset, index, term, timestamp, count, digest, selection: undefined, outcomes, transactions: batchTransactions(payload) };
+  const { transactions, outcomes } = batchContent(payload, count);
+  return { firstOffset, index, term, timestamp, count, digest, selection: undefined, outcomes, transactions };
 }

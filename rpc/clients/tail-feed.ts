@@ -22,7 +22,7 @@ export class TailFeed {
   #cancelApplied: () => void = () => undefined;
   /** Results cached for the current event-loop iteration. */
   #status: PartitionStatus | undefined;
-  readonly #reads = new Map<number, SharedRead>();
+  #reads = new Map<number, SharedRead>();
   #isClearScheduled = false;
 
   /** `pauseMs` returns the minimum time between two calls of a paced subscriber. */
@@ -105,6 +105,7 @@ export class TailFeed {
 
   #clearCache(): void {
     this.#status = undefined;
-    this.#reads.clear();
+    // After `clear`, the old tables of a Map would keep all their entries alive until a major garbage collection.
+    if (this.#reads.size > 0) this.#reads = new Map();
   }
 }

@@ -146,14 +146,15 @@ export function encodeTailMessage(message: TailMessage): Buffer {
   let bytes = hello === undefined ? 0 : bytesField(hello.length);
   bytes += numberField(checkUint32(message.partition, 'partition')) + numberField(checkUint(message.appliedOffset, 'applied_offset'));
   if (leader.length > 0) bytes += bytesField(leader.length);
-  for (const batch of message.batches) bytes += bytesField(batchBytes(batch));
+  const sizes = message.batches.map(batchBytes);
+  for (const size of sizes) bytes += bytesField(size);
   const writer = new WireWriter(bytes);
   if (hello !== undefined) writer.bytes(F1_BYTES, hello);
   writer.number(F2_VARINT, message.partition);
   writer.number(F3_VARINT, message.appliedOffset);
   if (leader.length > 0) writer.bytes(F4_BYTES, leader);
-  for (const batch of message.batches) {
-    writer.head(REPEATED_TAG, batchBytes(batch));
+  for (const [at, batch] of message.batches.entries()) {
+    writer.head(REPEATED_TAG, sizes[at] as number);
     writer.number(F1_VARINT, batch.firstOffset);
     writer.number(F2_VARINT, batch.index);
     writer.number(F3_VARINT, batch.term);
