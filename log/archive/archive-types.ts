@@ -47,13 +47,17 @@ export interface ChunkHead {
   readonly timestamp: number;
 }
 
-/** A chunk of which every byte has been verified. */
-export interface Chunk extends ChunkHead {
-  /** At least one. */
-  readonly entries: readonly Entry[];
+/** A chunk, or a block of a pack, of which every byte has been verified. entry-run.ts has its lookups. */
+export interface EntryRun extends ChunkHead {
+  /** At least one. A block creates an entry on each access, so that the cache holds no object for it. */
+  readonly entries: { readonly length: number; at(position: number): Entry | undefined };
   /** The state of the log after the last entry. */
   readonly last: LogBase;
   readonly bytes: number;
+}
+
+export interface Chunk extends EntryRun {
+  readonly entries: readonly Entry[];
 }
 
 /** Where an object belongs. `url` is used only in errors. */

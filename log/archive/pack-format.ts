@@ -8,7 +8,7 @@ import { chainDigest } from '../format/chain-digest.ts';
 import { codeOfType, typeOfCode } from '../format/entry-codes.ts';
 import { baseOf, logEndAfter } from '../format/log-end.ts';
 import { objectDamaged, objectTooNew } from './archive-errors.ts';
-import type { Chunk, ChunkHead, ObjectLocation } from './archive-types.ts';
+import type { ChunkHead, EntryRun, ObjectLocation } from './archive-types.ts';
 import { CHUNK_BYTES_MAX, isSamePosition } from './chunk-format.ts';
 import { checkHeader, sealHeader } from './derived-objects.ts';
 
@@ -66,8 +66,8 @@ export function encodeBlock(entries: readonly Entry[]): { readonly block: PackBl
   return { block: { base, last: baseOf(logEndAfter(last)), lastTimestamp: last.timestamp, ...sizes }, stored };
 }
 
-/** Recomputes the digest chain through the block. The payloads share one buffer. Throws `DAMAGED`, `VERSION`. */
-export function decodeBlock(stored: Uint8Array, block: PackBlock, { number, url }: Pick<ObjectLocation, 'number' | 'url'>): Chunk {
+/** Recomputes the digest chain through the block. Its entries share memory. Throws `DAMAGED`, `VERSION`. */
+export function decodeBlock(stored: Uint8Array, block: PackBlock, { number, url }: Pick<ObjectLocation, 'number' | 'url'>): EntryRun {
   const damaged = (why: string, cause?: unknown) => objectDamaged(url, `block ${number} ${why}`, cause);
   let plain: Uint8Array;
   try {
@@ -78,29 +78,83 @@ export function decodeBlock(stored: Uint8Array, block: PackBlock, { number, url 
     throw damaged('cannot be decompressed', error);
   }
   const view = viewOf(plain);
-  const entries: Entry[] = [];
-  let { index, nextOffset: firstOffset, digest: previousDigest } = block.base;
-  for (let at = 0; at < plain.length; ) {
+  const starts = [0];
+  for (let at = 0; at < plain.length; starts.push(at)) {
     const payloadAt = at + ENTRY_AT.payload;
     const end = payloadAt + (payloadAt > plain.length ? 0 : view.getUint32(at + ENTRY_AT.payloadBytes, true));
     if (end > plain.length) throw damaged('ends inside an entry');
-    const type = typeOfCode(view.getUint8(at + ENTRY_AT.type));
-    if (type === undefined) throw objectTooNew(url, `an entry of block ${number} has an unknown type`);
-    const term = getUint64(view, at + ENTRY_AT.term);
-    const timestamp = getUint64(view, at + ENTRY_AT.timestamp);
-    if (!Number.isSafeInteger(term) || !Number.isSafeInteger(timestamp)) throw damaged('has a number above 2^53');
-    const count = view.getUint32(at + ENTRY_AT.count, true);
-    const payload = plain.subarray(payloadAt, end);
-    const digest = chainDigest(previousDigest, ++index, { term, type, timestamp, firstOffset, count, payload });
-    entries.push({ index, term, type, timestamp, firstOffset, count, payload, previousDigest, digest });
-    firstOffset += count;
-    previousDigest = digest;
+    if (typeOfCode(view.getUint8(at + ENTRY_AT.type)) === undefined)
+      throw objectTooNew(url, `an entry of block ${number} has an unknown type`);
+    if (Math.max(getUint64(view, at + ENTRY_AT.term), getUint64(view, at + ENTRY_AT.timestamp)) > Number.MAX_SAFE_INTEGER)
+      throw damaged('has a number above 2^53');
     at = end;
   }
-  const [first, last] = [entries[0], entries.at(-1)];
+  const entries = new BlockEntries(plain, starts, block.base);
+  const [first, last] = [entries.at(0), entries.at(entries.length - 1)];
   if (first === undefined || last?.timestamp !== block.lastTimestamp || !isSamePosition(baseOf(logEndAfter(last)), block.last))
     throw damaged('does not lead to its chain digest');
-  return { number, base: block.base, timestamp: first.timestamp, entries, last: baseOf(logEndAfter(last)), bytes: plain.length };
+  const end = { ...baseOf(logEndAfter(last)), digest: last.digest.slice() };
+  return { number, base: block.base, timestamp: first.timestamp, entries, last: end, bytes: plain.length };
+}
+
+/** The entries of a block, with the offsets and chain digests that it does not store. */
+class BlockEntries {
+  readonly length: number;
+  readonly #plain: Uint8Array;
+  readonly #view: DataView;
+  readonly #baseIndex: number;
+  /** Each of these has one more item than there are entries. */
+  readonly #starts: readonly number[];
+  readonly #firstOffsets: Float64Array;
+  readonly #previousDigests: Uint8Array;
+  #recent: { readonly end: number; readonly digest: Uint8Array };
+
+  /** `starts` has the position of each entry in `plain`, and its length. */
+  constructor(plain: Uint8Array, starts: readonly number[], base: LogBase) {
+    this.length = starts.length - 1;
+    this.#plain = plain;
+    this.#view = viewOf(plain);
+    this.#baseIndex = base.index;
+    this.#starts = starts;
+    this.#firstOffsets = new Float64Array(starts.length).fill(base.nextOffset);
+    this.#previousDigests = new Uint8Array(starts.length * DIGEST_BYTES);
+    this.#previousDigests.set(base.digest);
+    this.#recent = { end: 0, digest: base.digest };
+    for (let position = 0, { digest } = base; position < this.length; position++) {
+      const entry = this.#entry(position, digest, digest);
+      digest = chainDigest(digest, entry.index, entry);
+      this.#firstOffsets[position + 1] = entry.firstOffset + entry.count;
+      this.#previousDigests.set(digest, (position + 1) * DIGEST_BYTES);
+    }
+  }
+
+  at(position: number): Entry | undefined {
+    if (position < 0 || position >= this.length) return undefined;
+    // Consecutive entries share the view of a digest, which spares the comparison of its bytes.
+    const previousDigest = this.#recent.end === position ? this.#recent.digest : this.#digestBefore(position);
+    this.#recent = { end: position + 1, digest: this.#digestBefore(position + 1) };
+    return this.#entry(position, previousDigest, this.#recent.digest);
+  }
+
+  #digestBefore(position: number): Uint8Array {
+    return this.#previousDigests.subarray(position * DIGEST_BYTES, (position + 1) * DIGEST_BYTES);
+  }
+
+  #entry(position: number, previousDigest: Uint8Array, digest: Uint8Array): Entry {
+    const view = this.#view;
+    const at = this.#starts[position] as number;
+    return {
+      index: this.#baseIndex + position + 1,
+      term: getUint64(view, at + ENTRY_AT.term),
+      type: typeOfCode(view.getUint8(at + ENTRY_AT.type)) as Entry['type'],
+      timestamp: getUint64(view, at + ENTRY_AT.timestamp),
+      firstOffset: this.#firstOffsets[position] as number,
+      count: view.getUint32(at + ENTRY_AT.count, true),
+      payload: this.#plain.subarray(at + ENTRY_AT.payload, this.#starts[position + 1]),
+      previousDigest,
+      digest,
+    };
+  }
 }
 
 export function encodePackIndex(pack: Omit<PackIndex, 'number' | 'base' | 'last'>, location: ObjectLocation): Uint8Array {

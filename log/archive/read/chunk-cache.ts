@@ -1,11 +1,13 @@
 // The cache of verified chunks and blocks of packs, which evicts the least recently used. It shares loads among
 // readers, and limits their concurrency and the read-ahead. It does not know which chunk holds which entry.
 
-import { type ArchivedPartition, ArchiveError, type Chunk } from '../archive-types.ts';
+import { ArchiveError, type EntryRun } from '../archive-types.ts';
 import { SharedRequests } from './shared-requests.ts';
 
 /** The heap that a decoded entry occupies: the object, a view of its payload, and two digests. */
 const ENTRY_BYTES = 768;
+/** What a block keeps for each entry: its position, its offset and its digest. */
+const BLOCK_ENTRY_BYTES = 48;
 /** Reserved for each load: a chunk of the usual maximum size, as ciphertext and as plaintext. */
 const LOAD_BYTES = 8 * 1024 * 1024;
 const LOADS_MAX = 8;
@@ -18,11 +20,13 @@ const READ_AHEAD_SHARE = 0.25;
 const READ_AHEAD_ABANDONED_MS = 10_000;
 
 /** A partition, or one of its packs. */
-type ChunkSource = Pick<ArchivedPartition, 'chunk'>;
+interface ChunkSource {
+  chunk(number: number): Promise<EntryRun | undefined>;
+}
 
 /** The memory that a chunk occupies. */
-function memoryOf(chunk: Chunk): number {
-  return chunk.bytes + chunk.entries.length * ENTRY_BYTES;
+function memoryOf({ bytes, entries }: EntryRun): number {
+  return bytes + entries.length * (Array.isArray(entries) ? ENTRY_BYTES : BLOCK_ENTRY_BYTES);
 }
 
 /**
@@ -36,11 +40,11 @@ export class ChunkCache {
   readonly #loadsMax: number;
   readonly #sourceIds = new WeakMap<ChunkSource, number>();
   /** Least recently used first. */
-  readonly #chunks = new Map<string, Chunk>();
+  readonly #chunks = new Map<string, EntryRun>();
   readonly #unused = new Map<string, { readonly bytes: number; readonly until: number }>();
-  readonly #demands: SharedRequests<string, Chunk | undefined>;
+  readonly #demands: SharedRequests<string, EntryRun | undefined>;
   /** Separate from `#demands`, so that a chunk that did not exist at its read-ahead is still found by a read. */
-  readonly #readAheads: SharedRequests<string, Chunk | undefined>;
+  readonly #readAheads: SharedRequests<string, EntryRun | undefined>;
   readonly #waiting: (() => void)[] = [];
   #sources = 0;
   #chunkBytes = 0;
@@ -60,7 +64,7 @@ export class ChunkCache {
   }
 
   /** Like `source.chunk(number)`. Chunks are shared only among callers that pass the same `source` object. */
-  async get(source: ChunkSource, number: number): Promise<Chunk | undefined> {
+  async get(source: ChunkSource, number: number): Promise<EntryRun | undefined> {
     const key = this.#keyOf(source, number);
     const chunk =
       this.#chunks.get(key) ??
@@ -80,7 +84,7 @@ export class ChunkCache {
    */
   readAhead(
     source: ChunkSource,
-    chunk: Chunk,
+    chunk: EntryRun,
     numbers = Array.from({ length: READ_AHEAD_CHUNKS_MAX }, (_, at) => chunk.number + 1 + at),
   ): void {
     const bytes = memoryOf(chunk);
@@ -108,7 +112,7 @@ export class ChunkCache {
     return `${this.#sourceIds.get(source)}/${number}`;
   }
 
-  async #load(source: ChunkSource, number: number): Promise<Chunk | undefined> {
+  async #load(source: ChunkSource, number: number): Promise<EntryRun | undefined> {
     if (this.#loads < this.#loadsMax) this.#loads++;
     else if (this.#waiting.length < WAITING_MAX) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     else throw new ArchiveError('STORE', { what: 'too many reads are waiting for the archive', next: 'Retry the read later.' });

@@ -3,7 +3,7 @@
 
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { hasCode } from '../../format/errors.ts';
-import { type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead } from '../archive-types.ts';
+import { type ArchivedPartition, ArchiveError, type ChunkHead, type EntryRun } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
 import { SharedRequests } from './shared-requests.ts';
 
@@ -61,7 +61,7 @@ export class ChunkFinder {
   }
 
   /** Records a loaded chunk. Throws `DAMAGED` if it contradicts its own head or a neighbour. */
-  add({ number, base, timestamp, last }: Chunk): void {
+  add({ number, base, timestamp, last }: EntryRun): void {
     const next = this.#known.get(number + 1)?.base;
     // The predecessor's digest takes precedence: the head may be that of a wrong object that has since been replaced.
     const [previous = base, own = base] = this.#startsOf(number);
@@ -71,7 +71,7 @@ export class ChunkFinder {
   }
 
   /** Whether a chunk starts or ends at another entry than is cached, as it may after a repair. */
-  hasMoved({ number, base, last }: Chunk): boolean {
+  hasMoved({ number, base, last }: EntryRun): boolean {
     const next = this.#known.get(number + 1)?.base ?? last;
     return this.#startsOf(number).some((start) => start.index !== base.index) || next.index !== last.index;
   }

@@ -3,7 +3,8 @@
 
 import { equalBytes } from '../../format/bytes.ts';
 import { ignoreDamage, objectDamaged } from '../archive-errors.ts';
-import type { ArchivedPartition, Chunk } from '../archive-types.ts';
+import type { ArchivedPartition, EntryRun } from '../archive-types.ts';
+import { entryAtIndex } from '../entry-run.ts';
 import { decodeBlock, decodePackIndex, PACK_INDEX_BYTES, type PackIndex } from '../pack-format.ts';
 import { ChunkFinder } from './find-chunk.ts';
 
@@ -25,8 +26,8 @@ export class OpenPack {
     this.#partition = partition;
   }
 
-  /** The block with this number, counted from 1, in the form of a chunk. `undefined` if the pack has no such block. */
-  async chunk(number: number): Promise<Chunk | undefined> {
+  /** The block with this number, counted from 1. `undefined` if the pack has no such block. */
+  async chunk(number: number): Promise<EntryRun | undefined> {
     const { index, url } = this;
     const block = index.blocks[number - 1];
     if (block === undefined) return undefined;
@@ -52,7 +53,7 @@ export class OpenPack {
     const { last, lastChunk } = this.index;
     const entryIn = async (number: number) => {
       const chunk = await this.#partition.chunk(number).catch(ignoreDamage);
-      return chunk?.entries[last.index - chunk.base.index - 1];
+      return chunk && entryAtIndex(chunk, last.index);
     };
     let number = lastChunk;
     let entry = await entryIn(number);

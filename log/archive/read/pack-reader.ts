@@ -3,7 +3,7 @@
 
 import { AssertionError, defined } from '../../../consensus/vocabulary/assert.ts';
 import { objectDamaged } from '../archive-errors.ts';
-import type { ArchivedPartition, ArchiveError, Chunk } from '../archive-types.ts';
+import type { ArchivedPartition, ArchiveError, EntryRun } from '../archive-types.ts';
 import { isUnusable, lastNumberOf } from '../derived-objects.ts';
 import type { PackBlock, PackIndex } from '../pack-format.ts';
 import { type ChunkCache, READ_AHEAD_CHUNKS_MAX } from './chunk-cache.ts';
@@ -46,7 +46,7 @@ export class PackReader {
   }
 
   /** For a time, the block has the first entry of the archive with that timestamp or a later one. */
-  async blockWith(target: ChunkTarget): Promise<Chunk | undefined> {
+  async blockWith(target: ChunkTarget): Promise<EntryRun | undefined> {
     const { now } = this.#options.cache;
     if (now() < this.#pausedUntil) return undefined;
     try {
@@ -113,7 +113,7 @@ export class PackReader {
     return pack;
   }
 
-  async #load(pack: OpenPack, number: number): Promise<Chunk | undefined> {
+  async #load(pack: OpenPack, number: number): Promise<EntryRun | undefined> {
     const { cache, onSkipped } = this.#options;
     const block = defined(pack.index.blocks[number - 1], 'a block of the pack');
     for (const [index, until] of this.#failedBlocks) if (until <= cache.now()) this.#failedBlocks.delete(index);
@@ -134,7 +134,7 @@ export class PackReader {
   }
 
   /** Reads ahead, in either direction, if a neighbour of this block was used recently. */
-  #maybeReadAhead(pack: OpenPack, block: Chunk): void {
+  #maybeReadAhead(pack: OpenPack, block: EntryRun): void {
     const { cache } = this.#options;
     const isForward = this.#used.some(({ last }) => last.index === block.base.index);
     if (!isForward && !this.#used.some(({ base }) => base.index === block.last.index)) return;

@@ -7,14 +7,17 @@ import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { equalBytes } from '../../format/bytes.ts';
 import { hasCode } from '../../format/errors.ts';
-import { type Archive, type ArchivedPartition, ArchiveError, type Chunk } from '../archive-types.ts';
+import { type Archive, type ArchivedPartition, ArchiveError, type EntryRun } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
+import { entryAtIndex, entryAtOffset, entryAtTime } from '../entry-run.ts';
 import type { ChunkCache } from './chunk-cache.ts';
 import { ChunkFinder, type ChunkTarget } from './find-chunk.ts';
 import { PackReader, type PackReaderOptions } from './pack-reader.ts';
 
 /** A statement reads around the boundary of two blocks, and a few statements run at once. */
 const RECENT_BLOCKS_MAX = 4;
+/** The objects of one read are alive together, so thousands of small entries would slow down garbage collection. */
+const READ_ENTRIES_MAX = 512;
 
 export type EntryRange = Parameters<ArchivedHistory['read']>[0] & { readonly ignoresPacks?: boolean };
 
@@ -36,7 +39,7 @@ export class PartitionReader {
   readonly #anchors: () => readonly LogBase[];
   readonly #packs: PackReader;
   /** Newest first. */
-  #recentBlocks: readonly Chunk[] = [];
+  #recentBlocks: readonly EntryRun[] = [];
   #start: LogBase | undefined;
 
   /** `anchors` are positions that are known from elsewhere. A chunk that contradicts one is refused. */
@@ -92,7 +95,7 @@ export class PartitionReader {
     const chunk =
       (await this.#blockWith(target)) ??
       (await this.#retrying(async () => this.#scan(await this.#find(target), target, ({ last }) => last.nextOffset > offset)));
-    const entry = batchIn(chunk, offset);
+    const entry = entryAtOffset(chunk, offset);
     if (entry === undefined) throw this.#notArchived(target);
     return entry.index;
   }
@@ -100,7 +103,7 @@ export class PartitionReader {
   /** See `ArchivedHistory.recentBatchAt`. */
   recentBatchAt(offset: number): Entry | undefined {
     for (const block of this.#recentBlocks) {
-      const entry = batchIn(block, offset);
+      const entry = entryAtOffset(block, offset);
       if (entry !== undefined) return entry;
     }
     return undefined;
@@ -109,19 +112,19 @@ export class PartitionReader {
   /** The first entry of this archive, up to the index `to`, whose timestamp is `time` or later. */
   async firstEntryAt({ time, to }: { readonly time: number; readonly to: number }): Promise<Entry | undefined> {
     const target = { time };
-    const isLate = ({ timestamp }: Entry): boolean => timestamp >= time;
     const search = async () => {
       const head = await this.#finder.find(target);
       if (head !== undefined && head.base.index >= to) return undefined;
-      return this.#scan(head?.number ?? 1, target, ({ last, entries }) => last.index >= to || entries.some(isLate));
+      return this.#scan(head?.number ?? 1, target, (chunk) => chunk.last.index >= to || entryAtTime(chunk, time) !== undefined);
     };
-    const entry = ((await this.#blockWith(target)) ?? (await this.#retrying(search)))?.entries.find(isLate);
+    const run = (await this.#blockWith(target)) ?? (await this.#retrying(search));
+    const entry = run && entryAtTime(run, time);
     return entry === undefined || entry.index > to ? undefined : detached(entry);
   }
 
-  async #blockWith(target: ChunkTarget): Promise<Chunk | undefined> {
+  async #blockWith(target: ChunkTarget): Promise<EntryRun | undefined> {
     // A read by offset is followed by one by index, and a small cache may have evicted the block in between.
-    const isRecent = ({ base, last }: Chunk): boolean => 'index' in target && base.index < target.index && target.index <= last.index;
+    const isRecent = ({ base, last }: EntryRun): boolean => 'index' in target && base.index < target.index && target.index <= last.index;
     const block = this.#recentBlocks.find(isRecent) ?? (await this.#packs.blockWith(target));
     if (block === undefined) return undefined;
     this.#checkAnchors(block);
@@ -142,7 +145,7 @@ export class PartitionReader {
   }
 
   /** Loads chunks from `first` on until one reaches the target. After a search, that is the first or the second. */
-  async #scan(first: number, target: ChunkTarget, reaches: (chunk: Chunk) => boolean): Promise<Chunk> {
+  async #scan(first: number, target: ChunkTarget, reaches: (chunk: EntryRun) => boolean): Promise<EntryRun> {
     for (let number = first; ; number++) {
       const chunk = await this.#load(number, target);
       this.#checkAnchors(chunk);
@@ -153,7 +156,7 @@ export class PartitionReader {
     }
   }
 
-  async #load(number: number, target: ChunkTarget): Promise<Chunk> {
+  async #load(number: number, target: ChunkTarget): Promise<EntryRun> {
     try {
       const chunk = await this.#cache.get(this.#source, number);
       if (chunk === undefined) throw this.#missing(number, target);
@@ -165,7 +168,7 @@ export class PartitionReader {
   }
 
   /** Throws on a mismatch. Only one that a repair can cause discards what is cached, and another digest never does. */
-  #add(chunk: Chunk): void {
+  #add(chunk: EntryRun): void {
     const finder = this.#finder;
     if (finder.hasMoved(chunk)) {
       this.#source = this.archive.partition(this.#source.partition);
@@ -174,15 +177,15 @@ export class PartitionReader {
     finder.add(chunk);
   }
 
-  #checkAnchors({ base, entries }: Chunk): void {
+  #checkAnchors(run: EntryRun): void {
     for (const { index, digest } of this.#anchors()) {
-      const found = index === base.index ? base : entries[index - base.index - 1];
+      const found = index === run.base.index ? run.base : entryAtIndex(run, index);
       if (found !== undefined && !equalBytes(found.digest, digest)) throw this.#otherHistory(index);
     }
   }
 
   /** The finder compares neighbouring chunks. This compares a block or a chunk with the blocks next to it. */
-  #checkJoins(chunk: Chunk): void {
+  #checkJoins(chunk: EntryRun): void {
     const differs = (one: LogBase, other: LogBase): boolean => one.index === other.index && !isSamePosition(one, other);
     const neighbour = this.#recentBlocks.find(({ base, last }) => differs(last, chunk.base) || differs(base, chunk.last));
     if (neighbour === undefined) return;
@@ -216,29 +219,16 @@ export class PartitionReader {
 }
 
 /** At least the entry at `from`, which the chunk must have. */
-function entriesIn(chunk: Chunk, { from, to, bytesMax }: EntryRange): Entry[] {
+function entriesIn(chunk: EntryRun, { from, to, bytesMax }: EntryRange): Entry[] {
   const entries: Entry[] = [];
   let bytes = 0;
-  for (let index = from; index <= Math.min(to, chunk.last.index); index++) {
-    const entry = defined(chunk.entries[index - chunk.base.index - 1], 'an entry within a chunk');
+  for (let index = from; index <= Math.min(to, chunk.last.index, from + READ_ENTRIES_MAX - 1); index++) {
+    const entry = defined(entryAtIndex(chunk, index), 'an entry within a chunk');
     bytes += entry.payload.length;
     if (bytes > bytesMax && entries.length > 0) break;
     entries.push(entry);
   }
   return entries;
-}
-
-/** The entry that has the transaction at `offset`, if the chunk has it. */
-function batchIn({ base, last, entries }: Chunk, offset: number): Entry | undefined {
-  if (offset < base.nextOffset || offset >= last.nextOffset) return undefined;
-  let [low, high] = [0, entries.length - 1];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const { firstOffset, count } = entries[middle] as Entry;
-    if (offset < firstOffset + count) high = middle;
-    else low = middle + 1;
-  }
-  return entries[low];
 }
 
 function describe(target: ChunkTarget): string {

@@ -1,12 +1,14 @@
 // Reads the objects of a partition, and reports all that are missing, damaged, or off the digest chain, and the
 // snapshots in cold storage. Chunks that an intact pack covers are only listed, unless the caller asks to read them
 // too.
+import { countLeading } from '../../../consensus/vocabulary/binary-search.ts';
 import type { LogBase, SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
 import type { HistoryGap } from '../../backup/generations.ts';
 import { unmetGoal } from '../../backup/save-goal.ts';
 import { baseOf, logEndAfter } from '../../format/log-end.ts';
-import type { Archive, Chunk } from '../archive-types.ts';
+import type { Archive, Chunk, EntryRun } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
+import { entryAtIndex } from '../entry-run.ts';
 import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
 import { ChunkWalk, isUnusableSnapshot, numbersIn, readAhead, UnusableChunkError } from './chunk-walk.ts';
 import { type ChunkRange, checkBalances, checkPacks, PACKED_BEYOND_CHUNKS, packedEnd } from './derived-check.ts';
@@ -64,13 +66,17 @@ export async function checkPartition(
   const through = earlier?.through[partition - 1];
   const [newestIndex = 0] = indexes;
   const balances = await checkBalances(archive.partition(partition), onBytes);
-  const wanted = new Set([...indexes, ...balances.intact.map(({ position }) => position.index)]);
+  const wanted = [...indexes, ...balances.intact.map(({ position }) => position.index)].sort((left, right) => left - right);
   const positions = new Map<number, LogBase>();
   let tailBytes = 0;
-  const onEntries = ({ base, entries, last, bytes: size }: Chunk): void => {
-    if (wanted.has(base.index)) positions.set(base.index, base);
-    for (const entry of entries) if (wanted.has(entry.index)) positions.set(entry.index, baseOf(logEndAfter(entry)));
-    if (last.index > newestIndex) tailBytes += size;
+  const onEntries = (run: EntryRun): void => {
+    const countUpTo = (index: number): number => countLeading(wanted.length, (at) => (wanted[at] as number) <= index);
+    for (const index of wanted.slice(countUpTo(run.base.index - 1), countUpTo(run.last.index))) {
+      const entry = entryAtIndex(run, index);
+      // The digest is copied, because it shares memory with those of a whole block.
+      positions.set(index, entry === undefined ? run.base : { ...baseOf(logEndAfter(entry)), digest: entry.digest.slice() });
+    }
+    if (run.last.index > newestIndex) tailBytes += run.bytes;
   };
   const packs = await checkPacks(archive.partition(partition), { onBytes, onBlock: readsAllChunks ? () => undefined : onEntries });
   const { index: packedIndex } = await packedEnd(archive.partition(partition));

@@ -2,8 +2,9 @@
 // passes over missing and damaged chunks, so that they affect only the restores that need their entries.
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { ignoreDamage, isCold } from '../archive-errors.ts';
-import { type Archive, type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead } from '../archive-types.ts';
+import { type Archive, type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead, type EntryRun } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
+import { entryAtIndex } from '../entry-run.ts';
 import { CHUNKS, objectName } from '../numbered-objects.ts';
 import { ChunkCache } from '../read/chunk-cache.ts';
 import { PackReader } from '../read/pack-reader.ts';
@@ -136,14 +137,14 @@ export class ChunkWalk {
    */
   async *entriesAfter(base: Pick<LogBase, 'index'>, to = this.lastNumber): AsyncGenerator<Entry, void, undefined> {
     let { index } = base;
-    for await (const { entries, last } of this.#runsAfter(index, to)) {
-      for (const entry of entries) if (entry.index > index) yield entry;
-      index = Math.max(index, last.index);
+    for await (const run of this.#runsAfter(index, to)) {
+      index = Math.max(index, run.base.index);
+      while (index < run.last.index) yield entryAtIndex(run, ++index) as Entry;
     }
   }
 
   /** Yields blocks where packs have the next entry, and chunks elsewhere. A block and a chunk may overlap. */
-  async *#runsAfter(start: number, to: number): AsyncGenerator<Chunk, void, undefined> {
+  async *#runsAfter(start: number, to: number): AsyncGenerator<EntryRun, void, undefined> {
     let index = start;
     const nextBlock = () => this.#packs.blockWith({ index: index + 1 });
     let block = await nextBlock();

@@ -4,7 +4,7 @@ import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { emptyBase } from '../../format/log-end.ts';
 import { objectDamaged } from '../archive-errors.ts';
-import type { ArchivedPartition, Chunk } from '../archive-types.ts';
+import type { ArchivedPartition, EntryRun } from '../archive-types.ts';
 import { type BalancesObject, readBalances } from '../balances-object.ts';
 import { ignoreUnusable, isUnusable, lastNumberOf } from '../derived-objects.ts';
 import { type OpenPack, openPack } from '../read/open-pack.ts';
@@ -25,7 +25,7 @@ export interface PacksCheck {
 
 interface PacksObserver {
   readonly onBytes: (bytes: number) => void;
-  readonly onBlock: (block: Chunk) => void;
+  readonly onBlock: (block: EntryRun) => void;
 }
 
 /** The problem of the chunk after the last one, if `packedEnd` is beyond it. */
