@@ -48,13 +48,18 @@ export class EntryAppender {
     return this.#end;
   }
 
+  /** Like `add`, for an entry whose digest was received, and not computed from its contents by this process. */
+  async addReceived(entry: Entry): Promise<void> {
+    const isNext = mismatch(this.#end, entry) === undefined;
+    if (isNext && !equalBytes(chainDigest(entry.previousDigest, entry.index, entry), entry.digest))
+      throw new ChainMismatchError(`the digest of entry ${entry.index} does not match its contents`, entry.index);
+    await this.add(entry);
+  }
+
   /** Buffers the next entry, and flushes when the buffer is full. Throws `ChainMismatchError` or a log error. */
   async add(entry: Entry): Promise<void> {
     const problem = mismatch(this.#end, entry);
     if (problem !== undefined) throw new ChainMismatchError(problem, entry.index);
-    if (!equalBytes(chainDigest(entry.previousDigest, entry.index, entry), entry.digest)) {
-      throw new ChainMismatchError(`the digest of entry ${entry.index} does not match its contents`, entry.index);
-    }
     this.#end = logEndAfter(entry);
     this.#buffered.push(entry);
     this.#bufferedBytes += entry.payload.length;

@@ -23,7 +23,7 @@ export interface SnapshotSource {
 export interface PartitionSource extends PartitionRange {
   /** The snapshot of `base`. Only called if its index is above 0. */
   snapshot(): Promise<SnapshotSource>;
-  /** Yields the verified entries from `from`, which is above `base`, up to `last`. */
+  /** Yields the entries from `from`, which is above `base`, up to `last`, with digests computed from their contents. */
   entries(from: number): AsyncIterable<Entry>;
 }
 

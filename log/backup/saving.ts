@@ -339,7 +339,7 @@ async function copyEntries({ source, path, onEvent }: SaveOptions, { partition, 
   const appender = await EntryAppender.open(storage);
   try {
     for await (const entries of source.entries(partition, storage.lastIndex + 1)) {
-      for (const entry of entries) await appender.add(entry);
+      for (const entry of entries) await appender.addReceived(entry);
       onEvent({ kind: 'added', partition, transactions: entries.reduce((sum, { count }) => sum + count, 0) });
     }
   } catch (error) {

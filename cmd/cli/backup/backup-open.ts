@@ -25,6 +25,9 @@ export interface OutputContext {
   readonly render: Renderer;
 }
 
+/** Formatting the progress of each small entry would take a tenth of a restore. */
+const PROGRESS_STEP_BYTES = 16 * 1024;
+
 /** Printed when a resumable command is interrupted. */
 export const RESUME_NOTE = 'interrupted: run the same command again to resume';
 
@@ -38,10 +41,12 @@ export async function withProgress<T>(
   work: (onProgress: (bytes: number) => void) => Promise<T>,
 ): Promise<T> {
   using progress = await maybeProgress({ ...context, render }, bar);
-  let bytes = 0;
+  let [bytes, shownBytes] = [0, Number.NEGATIVE_INFINITY];
   return await work((added) => {
     context.signal.throwIfAborted();
     bytes += added;
+    if (bytes - shownBytes < PROGRESS_STEP_BYTES) return;
+    shownBytes = bytes;
     if (bar.done === undefined) progress.update(bytes);
     else progress.update(bar.done(), bytesAmount(bytes));
   });
