@@ -1,6 +1,8 @@
 // The binding of a derived store (the key index or the state) to the history from which it was built. Checksums cannot
 // detect a store that was copied from another cluster, or from the time before a restore. See log/FORMAT.md.
 
+import { isSameDigest } from '../vocabulary/digest.ts';
+
 /** The store was built from the history that contains the committed entry `index`, which has the chain `digest`. */
 export interface Binding {
   readonly cluster: string;
@@ -24,8 +26,4 @@ export function whyForeign(binding: Binding | undefined, { cluster, digest }: Ow
   if (digest !== undefined && !isSameDigest(binding.digest, digest))
     return `its chain digest at entry ${binding.index} differs from that of the log`;
   return undefined;
-}
-
-export function isSameDigest(left: Uint8Array, right: Uint8Array): boolean {
-  return left.length === right.length && left.every((byte, at) => byte === right[at]);
 }

@@ -5,7 +5,7 @@
 import { checksum, equalBytes, fromHex, getUint64, setUint64, toHex, viewOf } from '../format/bytes.ts';
 import { isCold, objectDamaged, objectTooNew } from './archive-errors.ts';
 import { ArchiveError, type DerivedObjects, type ObjectLocation } from './archive-types.ts';
-import { listNumbers, type Numbering, objectName } from './numbered-objects.ts';
+import { highestOf, listNumbers, type Numbering, objectName } from './numbered-objects.ts';
 import type { ArchiveObjects } from './objects.ts';
 
 const VERSION = 1;
@@ -23,8 +23,7 @@ export function derivedObjectsOf(objects: ArchiveObjects, numbering: Numbering, 
 
 /** The highest number up to `numberMax`, or 0. */
 export async function lastNumberOf(objects: DerivedObjects, numberMax?: number): Promise<number> {
-  for await (const number of objects.numbers(numberMax)) return number;
-  return 0;
+  return (await highestOf(objects.numbers(numberMax))) ?? 0;
 }
 
 /** Whether an error is about one object, which a retry will not make usable. Others are failures of the store. */

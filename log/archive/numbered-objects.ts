@@ -52,6 +52,12 @@ function rootOf({ directory }: Numbering, partition: number): string {
   return `partition-${String(partition).padStart(4, '0')}/${directory}`;
 }
 
+/** The first number of a listing, which is the highest, or `undefined` if it is empty. */
+export async function highestOf(numbers: AsyncIterable<number>): Promise<number | undefined> {
+  for await (const number of numbers) return number;
+  return undefined;
+}
+
 /** Yields the numbers of the objects in an inclusive range, highest first. It lists only as far as it is iterated. */
 export function listNumbers(
   objects: ArchiveObjects,

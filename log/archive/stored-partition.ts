@@ -8,7 +8,7 @@ import { type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead, type 
 import { ByteReader } from './byte-reader.ts';
 import { CHUNK_BYTES_MAX, CHUNK_HEAD_BYTES, decodeChunk, decodeChunkHead, encodeChunk } from './chunk-format.ts';
 import { derivedObjectsOf } from './derived-objects.ts';
-import { BALANCES, CHUNKS, GOALS, listNumbers, type Numbering, objectName, PACKS, SNAPSHOTS } from './numbered-objects.ts';
+import { BALANCES, CHUNKS, GOALS, highestOf, listNumbers, type Numbering, objectName, PACKS, SNAPSHOTS } from './numbered-objects.ts';
 import type { ArchiveObjects } from './objects.ts';
 import { DESCRIPTION_BYTES, decodeDescription, encodeDescription, verifiedSnapshotFile } from './snapshot-object.ts';
 import type { StreamedContent } from './stores/object-store.ts';
@@ -27,8 +27,7 @@ export class StoredPartition implements ArchivedPartition {
   }
 
   async lastChunkNumber(numberMax = CHUNKS.numberMax): Promise<number> {
-    for await (const number of listNumbers(this.#objects, CHUNKS, { partition: this.partition, from: 1, to: numberMax })) return number;
-    return 0;
+    return (await highestOf(listNumbers(this.#objects, CHUNKS, { partition: this.partition, from: 1, to: numberMax }))) ?? 0;
   }
 
   async missingChunks(from: number, to: number): Promise<number[]> {

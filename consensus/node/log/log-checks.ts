@@ -3,6 +3,7 @@
 
 import type { Status } from '../../core/interface.ts';
 import type { StateProgress } from '../../ports/state-store.ts';
+import { isSameDigest } from '../../vocabulary/digest.ts';
 import type { Message, PeerMessage } from '../../vocabulary/messages.ts';
 import type { Entry, EntryBody, LogBase, LogPosition, NodeId } from '../../vocabulary/types.ts';
 import { DivergenceError, LostEntriesError, RolledBackError } from '../background/events.ts';
@@ -23,7 +24,7 @@ export function checkReceivedAppend(options: {
   const { partition, from, append, previous } = options;
   const { previousIndex, previousTerm } = append.message;
   if (previous?.term !== previousTerm) return undefined;
-  if (!sameBytes(previous.digest, append.digestBefore)) {
+  if (!isSameDigest(previous.digest, append.digestBefore)) {
     throw new DivergenceError(
       `partition ${partition}: the log of this node differs from that of ${from} at index ${previousIndex}, term ${previousTerm}: the chain digest is ` +
         `${hexOf(previous.digest)} here and ${hexOf(append.digestBefore)} there, so one of the two logs is corrupt, was tampered with, or was rolled back`,
@@ -83,12 +84,6 @@ export function baseAfter({ index, term, firstOffset, count, digest }: Entry): L
 
 function hexOf(digest: Uint8Array): string {
   return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
-}
-
-function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  let at = 0;
-  while (at < a.length && a[at] === b[at]) at++;
-  return at === a.length && at === b.length;
 }
 
 /** Checks that the offsets of the entries continue from `nextOffset`. Returns the reason if they do not. */

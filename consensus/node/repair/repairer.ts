@@ -2,11 +2,11 @@
 // entries must chain from the digest before the range to the digest at its end. It retries until no corruption remains,
 // and reports each unrepairable range once.
 
-import { isSameDigest } from '../../ports/binding.ts';
 import { DamagedEntriesError, NoSpaceError } from '../../ports/errors.ts';
 import type { PartitionStorage } from '../../ports/partition-storage.ts';
 import type { LostEntries } from '../../ports/service.ts';
 import { allSnapshots } from '../../ports/snapshot-store.ts';
+import { isSameDigest } from '../../vocabulary/digest.ts';
 import {
   ENTRY_OVERHEAD_BYTES,
   REPAIR_BYTES_MAX,

@@ -13,9 +13,9 @@ import {
   type ArchiveStatus,
   ArchiveUnavailableError,
 } from '../../ports/archive.ts';
-import { isSameDigest } from '../../ports/binding.ts';
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import { AssertionError } from '../../vocabulary/assert.ts';
+import { isSameDigest } from '../../vocabulary/digest.ts';
 import { READ_BYTES_MAX } from '../../vocabulary/limits.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import { type Entry, type LogBase, type SnapshotInfo, ZERO_DIGEST } from '../../vocabulary/types.ts';

@@ -1,10 +1,12 @@
 // Checks that the snapshots, the key index and the state store were derived from this log, and not from another
 // history (docs/internals/storage.md, "Derived data"). start.ts rebuilds the stores that fail the check.
-import { isSameDigest, whyForeign } from '../../ports/binding.ts';
+
+import { whyForeign } from '../../ports/binding.ts';
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import { KeyComparison } from '../../ports/key-comparison.ts';
 import { allSnapshots, storeOf } from '../../ports/snapshot-store.ts';
 import type { StateProgress } from '../../ports/state-store.ts';
+import { isSameDigest } from '../../vocabulary/digest.ts';
 import { READ_BYTES_MAX } from '../../vocabulary/limits.ts';
 import type { Entry, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';

@@ -12,8 +12,8 @@ import { SalvagedDirectory } from '../../backup/salvaged-directory.ts';
 import { BACKUP_NODE } from '../../backup/saving.ts';
 import { type DataDirectory, openDataDirectory } from '../../data-directory.ts';
 import { baseOf, logEndAfter } from '../../format/log-end.ts';
-import type { Archive, ArchivedPartition } from '../archive-types.ts';
-import { type ChunkWalk, isUnusableSnapshot, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
+import type { Archive } from '../archive-types.ts';
+import { type ChunkWalk, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
 import { PACKED_BEYOND_CHUNKS } from './derived-check.ts';
 import { DamagedSnapshotError, fallbackNote, type NewestPlan, planNewest } from './partition-plan.ts';
 
@@ -79,7 +79,7 @@ interface PartitionStaging extends Pick<StagingOptions, 'onNote'> {
 async function stagePartition(archive: Archive, staging: PartitionStaging): Promise<StagedPartition> {
   const { target, partition, onProgress } = staging;
   const storage = await target.openPartition(partition);
-  const { walk, newestIndex, packed, base } = await stageSnapshot(archive, {
+  const { walk, newestIndex, packed, base, newestDescribed } = await stageSnapshot(archive, {
     ...staging,
     snapshots: await target.openSnapshots(partition),
   });
@@ -93,22 +93,9 @@ async function stagePartition(archive: Archive, staging: PartitionStaging): Prom
   const damage = problem ?? walk.unusable(walk.lastNumber + 1, evidence).message;
   const { committedIndex, lastReadable } = await endBeyond(walk, last);
   const archivedIndex = Math.max(newestIndex, committedIndex);
-  const known = [lastReadable, packed, (await newestDescribed(archive.partition(partition), newestIndex)) ?? lastReadable];
+  const known = [lastReadable, packed, (await newestDescribed()) ?? lastReadable];
   const lastKnown = known.reduce((latest, position) => (position.index > latest.index ? position : latest));
   return { ...range, archivedIndex, committedIndex: Math.max(archivedIndex, packed.index), lastReadable: lastKnown, damage };
-}
-
-/** The position of the newest snapshot up to `indexMax` whose description is readable. Its body may be corrupt. */
-async function newestDescribed(partition: ArchivedPartition, indexMax: number): Promise<LogBase | undefined> {
-  for await (const index of partition.snapshotIndexes(indexMax)) {
-    try {
-      const info = await partition.snapshotInfo(index);
-      if (info !== undefined) return info;
-    } catch (error) {
-      if (!isUnusableSnapshot(error)) throw error;
-    }
-  }
-  return undefined;
 }
 
 /** Damage inside a snapshot shows only during its download. An older snapshot is then used. */

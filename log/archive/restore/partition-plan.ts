@@ -7,9 +7,10 @@ import type { CutPoint, OffsetTime } from '../../backup/cutting.ts';
 import type { PartitionSource, SnapshotSource } from '../../backup/history-source.ts';
 import { entryUpTo } from '../../backup/reading.ts';
 import { baseOf, emptyBase, endOf, isSameEnd, logEndAfter } from '../../format/log-end.ts';
-import { type Archive, type ArchivedPartition, ArchiveError, type Chunk } from '../archive-types.ts';
+import { type Archive, type ArchivedPartition, ArchiveError } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
-import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
+import { entryAtOffset, entryAtTime } from '../entry-run.ts';
+import { highestOf, objectName, SNAPSHOTS } from '../numbered-objects.ts';
 import { ChunkWalk, firstToRead, isUnusableSnapshot, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
 import { PACKED_BEYOND_CHUNKS, packedEnd } from './derived-check.ts';
 
@@ -61,7 +62,7 @@ export class DamagedSnapshotError extends Error {
 /** Throws `ArchiveError`. For an unusable chunk, its next step has the last offset that can be restored. */
 export async function planPartition(archive: Archive, number: number, options: PartitionTarget & PlanOptions): Promise<PartitionPlan> {
   // Snapshots and packs follow their chunks. In this order of listings, one beyond the last chunk proves a loss.
-  const newestIndex = await firstOf(archive.partition(number).snapshotIndexes());
+  const newestIndex = await highestOf(archive.partition(number).snapshotIndexes());
   const { index: packedIndex } = await packedEnd(archive.partition(number));
   const walk = await ChunkWalk.open(archive, number, options.onNote);
   const planner = new Planner(archive, { ...options, number, newestIndex, packedIndex, walk });
@@ -81,15 +82,18 @@ export interface NewestPlan {
   readonly packed: LogBase;
   /** The newest usable snapshot. */
   readonly snapshot: SnapshotSource | undefined;
+  /** The position of the newest snapshot whose description is readable. Its body may be corrupt. */
+  readonly newestDescribed: () => Promise<LogBase | undefined>;
 }
 
 /** Finds the start of a partition's newest state, even if later chunks are unusable. Throws `ArchiveError`. */
 export async function planNewest(archive: Archive, number: number, options: PlanOptions): Promise<NewestPlan> {
-  const newestIndex = await firstOf(archive.partition(number).snapshotIndexes());
+  const newestIndex = await highestOf(archive.partition(number).snapshotIndexes());
   const packed = await packedEnd(archive.partition(number));
   const walk = await ChunkWalk.open(archive, number, options.onNote);
-  const snapshot = await new Planner(archive, { ...options, point: undefined, number, newestIndex, walk }).newestSnapshot();
-  return { walk, newestIndex: newestIndex ?? 0, packed, snapshot };
+  const planner = new Planner(archive, { ...options, point: undefined, number, newestIndex, walk });
+  const snapshot = await planner.newestSnapshot();
+  return { walk, newestIndex: newestIndex ?? 0, packed, snapshot, newestDescribed: () => planner.newestDescribed() };
 }
 
 interface PlannerInput extends PartitionTarget, PlanOptions {
@@ -127,7 +131,7 @@ class Planner {
       info === undefined ? emptyBase() : { index: info.index, term: info.term, nextOffset: info.nextOffset, digest: info.digest };
     const chunk = offset < base.nextOffset ? undefined : await this.#walk.chunkWithOffset(offset);
     if (offset >= base.nextOffset && chunk === undefined) return { kind: 'ends-before', lastOffset: await this.#lastOffset() };
-    const entry = chunk && entryUpTo(entryWithOffset(chunk, offset), offset + 1);
+    const entry = chunk && entryUpTo(defined(entryAtOffset(chunk, offset), 'the entry of an offset in its chunk'), offset + 1);
     const range = { partition: this.#input.number, base, last: entry === undefined ? base : baseOf(logEndAfter(entry)) };
     const lastNumber = chunk?.number ?? 0;
     return {
@@ -145,6 +149,14 @@ class Planner {
   async newestSnapshot(): Promise<SnapshotSource | undefined> {
     const info = await this.#newestSnapshot(this.#input.newestIndex, () => true);
     return info && this.#snapshotSource(info);
+  }
+
+  async newestDescribed(): Promise<LogBase | undefined> {
+    for await (const index of this.#partition.snapshotIndexes(this.#input.newestIndex ?? 0)) {
+      const info = await this.#snapshotInfo(index);
+      if (typeof info !== 'string') return info;
+    }
+    return undefined;
   }
 
   /** The last offset up to the target that a restore can reach, or `undefined` if it has nothing to start from. */
@@ -169,7 +181,7 @@ class Planner {
   async #firstEntryAt(time: number): Promise<{ readonly entry: Entry; readonly isPreceded: boolean } | undefined> {
     const neighbours = await this.#walk.search((head) => head.timestamp < time);
     for (let number = firstToRead(neighbours); number <= this.#walk.lastNumber; number++) {
-      const entry = (await this.#walk.chunk(number)).entries.find(({ timestamp }) => timestamp >= time);
+      const entry = entryAtTime(await this.#walk.chunk(number), time);
       if (entry !== undefined) return { entry, isPreceded: neighbours.before !== undefined };
     }
     return undefined;
@@ -191,7 +203,7 @@ class Planner {
   /** Damage after the target does not prevent a restore. */
   async #maybeEntryWithOffset(offset: number): Promise<Entry | undefined> {
     const chunk = await unlessUnusable(this.#walk.chunkWithOffset(offset));
-    return chunk && entryWithOffset(chunk, offset);
+    return chunk && entryAtOffset(chunk, offset);
   }
 
   async #startsAtFirstEntry(): Promise<boolean> {
@@ -291,16 +303,4 @@ function chunkFailure(
   const shorter = lastOffset === undefined ? '' : `, or restore only the transactions before it with --to ${partition}:${lastOffset}`;
   const next = `Recover the object from a copy or an earlier version${shorter}. ledgerline backup verify --all-chunks lists all damage.`;
   return new ArchiveError('DAMAGED', { what: error.message, next, cause: error });
-}
-
-function entryWithOffset({ entries }: Chunk, offset: number): Entry {
-  return defined(
-    entries.find(({ firstOffset, count }) => offset < firstOffset + count),
-    'the entry of an offset in its chunk',
-  );
-}
-
-async function firstOf<T>(items: AsyncIterable<T>): Promise<T | undefined> {
-  for await (const item of items) return item;
-  return undefined;
 }

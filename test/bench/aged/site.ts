@@ -2,6 +2,7 @@
 import { execFile } from 'node:child_process';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
@@ -16,6 +17,8 @@ export const NODE = 'n1';
 export const STEP_MS_MAX = 20 * 60_000;
 /** The filer stores an upload of up to this size in its own database, which is much cheaper than in a volume. */
 const INLINE_BYTES_MAX = 16_384;
+/** The audit that follows a start lists all chunks without such a pause. */
+const QUIET_MS = 1_000;
 
 export class Site {
   readonly directory: string;
@@ -77,9 +80,15 @@ export class Site {
     return running.ledger as Ledgerline;
   }
 
-  /** Restarts the node of the aged ledger, which empties its caches. */
+  /** Restarts the node of the aged ledger, which empties its caches, and waits for its first audit of the archive. */
   async restart(): Promise<Ledgerline> {
-    return this.start(await this.prepareArchiving());
+    const ledger = await this.start(await this.prepareArchiving());
+    const isQuiet = async (): Promise<boolean> => {
+      const { requests } = this.proxy;
+      return (await sleep(QUIET_MS, this.proxy)).requests === requests;
+    };
+    await until('the node has listed the archive', isQuiet, STEP_MS_MAX);
+    return ledger;
   }
 
   async stop(): Promise<void> {
