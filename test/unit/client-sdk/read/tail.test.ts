@@ -289,6 +289,17 @@ describe('tail', () => {
     assert.deepEqual([await iterator.next(), seen], [{ value: undefined, done: true }, [1, 2, 3]]);
   });
 
+  test('a page ends before an unreadable batch, and has none of its transactions', async () => {
+    write(9);
+    for (const node of cluster.nodes.values())
+      node.tailScript = (batch) =>
+        batch.firstOffset === 4 ? { ...batch, transactions: Buffer.concat([batch.transactions, batch.transactions]) } : batch;
+    const pages = ledger.tail({ to: 9 }).pages();
+    const { value } = await pages.next();
+    assert.deepEqual([value?.offset, value?.transactions.map(({ offset }) => offset)], [3, [1, 2, 3]]);
+    assert.equal((await failureOf(pages.next())).code, 'PROTOCOL');
+  });
+
   test('concurrent calls to next each get a value, in order', async () => {
     write(10);
     const iterator = ledger.tail({ to: 10 })[Symbol.asyncIterator]();

@@ -18,6 +18,7 @@ import type { AccountRequest } from '../../../../consensus/vocabulary/accounts.t
 import {
   type BatchItem,
   type BatchRow,
+  batchContent,
   batchOutcomes,
   batchPrefix,
   batchReader,
@@ -88,6 +89,7 @@ function viewOf(row: BatchRow): unknown {
 function readingsOf({ payload, count }: ReturnType<Leader['commit']>): unknown {
   if (count === 0) return [];
   assert.ok(isBatch(payload, count) && !isBatch(payload, count + 1) && !isBatch(payload.subarray(0, -1), count));
+  assert.deepEqual(batchContent(payload, count), { transactions: batchTransactions(payload), outcomes: batchOutcomes(payload, count) });
   const read = batchReader(payload, count);
   return {
     rows: batchRows(payload, count).map((row, at) => [row.keyId, read(at).transaction, ...row.lockIds].map(hex)),

@@ -5,9 +5,10 @@ import { test } from 'node:test';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import fc from 'fast-check';
 import { openArchive } from '../../../../log/archive/archive.ts';
-import { type Archive, ArchiveError } from '../../../../log/archive/archive-types.ts';
+import { type Archive, ArchiveError, type EntryRun } from '../../../../log/archive/archive-types.ts';
 import { createBalances, encodeGroup } from '../../../../log/archive/balances-object.ts';
 import { sealHeader } from '../../../../log/archive/derived-objects.ts';
+import { entryAtIndex, entryAtOffset, entryAtTime } from '../../../../log/archive/entry-run.ts';
 import { BALANCES, objectName } from '../../../../log/archive/numbered-objects.ts';
 import { decodeBlock, decodePackIndex, encodeBlock, encodePackIndex } from '../../../../log/archive/pack-format.ts';
 import { checkPartition } from '../../../../log/archive/restore/archive-check.ts';
@@ -80,12 +81,34 @@ function unlessRefused<T>(decode: () => T): T | undefined {
   }
 }
 
+function entriesOf({ entries }: EntryRun) {
+  return Array.from({ length: entries.length }, (_, position) => entries.at(position));
+}
+
+test('a lookup in a block finds the same entry as a scan of its entries, in any order', () => {
+  const shapes = fc.array(fc.record({ count: fc.nat(5), afterMs: fc.nat(2) }), { minLength: 2, maxLength: 30 });
+  const property = fc.property(shapes, fc.array(fc.nat(100), { minLength: 1 }), (all, targets) => {
+    const entries = chain(all).slice(1);
+    const { block, stored } = encodeBlock(entries);
+    const run = decodeBlock(stored, block, LOCATION);
+    for (const target of targets) {
+      const expected = [
+        entries.find(({ index }) => index === target),
+        entries.find(({ firstOffset, count }) => firstOffset <= target && target < firstOffset + count),
+        entries.find(({ timestamp }) => timestamp >= 1000 + target),
+      ];
+      assert.deepEqual([entryAtIndex(run, target), entryAtOffset(run, target), entryAtTime(run, 1000 + target)], expected);
+    }
+  });
+  fc.assert(property, { seed: 1, numRuns: runsOf(300) });
+});
+
 test('a block that is changed before or after its compression is refused, or has the same entries', () => {
   const { block, stored } = encodeBlock(ENTRIES);
   const property = fc.property(changes, fc.boolean(), fc.nat(30), (flips, isPlain, cut) => {
     const plain = inflateRawSync(stored);
     const bytes = isPlain ? deflateRawSync(changed(plain, flips).subarray(0, plain.length - cut)) : changed(stored, flips);
-    assert.deepEqual(unlessRefused(() => decodeBlock(bytes, block, LOCATION))?.entries ?? ENTRIES, ENTRIES);
+    assert.deepEqual(unlessRefused(() => entriesOf(decodeBlock(bytes, block, LOCATION))) ?? ENTRIES, ENTRIES);
   });
   fc.assert(property, { seed: 1, numRuns: runsOf(500) });
 });
@@ -96,7 +119,7 @@ test('an index with a valid checksum and wrong fields is refused, or never yield
   const property = fc.property(changes, (flips) => {
     const [first] =
       unlessRefused(() => decodePackIndex(sealHeader(changed(index, flips, 300), 'LLARPACK', LOCATION), LOCATION))?.blocks ?? [];
-    assert.deepEqual((first && unlessRefused(() => decodeBlock(stored, first, LOCATION)))?.entries ?? ENTRIES, ENTRIES);
+    assert.deepEqual((first && unlessRefused(() => entriesOf(decodeBlock(stored, first, LOCATION)))) ?? ENTRIES, ENTRIES);
   });
   fc.assert(property, { seed: 1, numRuns: runsOf(500) });
 });
