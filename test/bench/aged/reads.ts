@@ -1,8 +1,11 @@
 // The reads of an aged ledger. Each starts with cold caches, and its result is checked against the history.
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Ledgerline } from '@ledgerline/client';
+import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
+import { until } from '../../support/processes.ts';
 import {
   amountOf,
   type BuiltHistory,
@@ -115,27 +118,30 @@ async function verify(site: Site, history: BuiltHistory): Promise<Row[]> {
  */
 async function restore(site: Site, history: BuiltHistory): Promise<Row[]> {
   await site.stop();
-  const measure = async (count: number): Promise<{ cost: Cost; startup: Cost }> => {
+  const measure = async (count: number): Promise<Record<'planning' | 'cost' | 'startup', Cost>> => {
     const cluster = await site.prepare('restored');
     const target = count === history.payments ? [] : ['--to', String(offsetOf(history, count - 1))];
-    const cost = await costOf(site, () => site.command('restore', ARCHIVE_URL, '--config', cluster.configFile(NODE), ...target));
+    const isPlanned = (): boolean => existsSync(join(cluster.dataDirectory(NODE), RESTORED_FROM_FILE));
+    const [planning, cost] = await Promise.all([
+      costOf(site, () => until('the restore has made its plan', isPlanned, STEP_MS_MAX)),
+      costOf(site, () => site.command('restore', ARCHIVE_URL, '--config', cluster.configFile(NODE), ...target)),
+    ]);
     const startup = await costOf(site, async () => checkTotals(await site.start(cluster), count));
     await site.stop();
     await rm(join(site.directory, 'restored'), { recursive: true });
-    return { cost, startup };
+    return { planning, cost, startup };
   };
   // The only snapshot is at the end of the history, so an earlier target is restored from the log.
-  const [fixed, snapshot, log] = [await measure(1), await measure(history.payments), await measure(history.payments - 1)];
+  const [empty, snapshot, log] = [await measure(1), await measure(history.payments), await measure(history.payments - 1)];
   const [keysFactor, logFactor] = [YEAR_PAYMENTS / history.payments, (YEAR_PAYMENTS * KEY_BYTES) / history.logBytes];
   const row = (what: string, part: 'cost' | 'startup', from: typeof log): Row => {
-    // A restore to an early offset also reads the log that it omits, so only its start shows a fixed cost.
-    const seconds = extrapolate(from[part], from === log ? logFactor : keysFactor, part === 'startup' ? fixed.startup : undefined);
+    const seconds = extrapolate(from[part], from === log ? logFactor : keysFactor, part === 'cost' ? from.planning : empty.startup);
     return { what, cost: from[part], extrapolated: { seconds, to: 'after a year' } };
   };
   return [
-    { ...row('`restore`, log after the snapshot', 'cost', log), goal: '30 min' },
-    row('`restore`, snapshot', 'cost', snapshot),
-    row('first start, replay of the log', 'startup', log),
+    { ...row('`restore`, snapshot', 'cost', snapshot), goal: '30 min, with the next row' },
+    row('`restore`, log after the snapshot', 'cost', log),
     row('first start, load of the snapshot', 'startup', snapshot),
+    row('first start, replay of the log', 'startup', log),
   ];
 }
