@@ -17,7 +17,7 @@ import { PackReader, type PackReaderOptions } from './pack-reader.ts';
 /** A statement reads around the boundary of two blocks, and a few statements run at once. */
 const RECENT_BLOCKS_MAX = 4;
 /** The objects of one read are alive together, so thousands of small entries would slow down garbage collection. */
-const READ_ENTRIES_MAX = 512;
+const BLOCK_READ_ENTRIES_MAX = 512;
 
 export type EntryRange = Parameters<ArchivedHistory['read']>[0] & { readonly ignoresPacks?: boolean };
 
@@ -79,7 +79,7 @@ export class PartitionReader {
     const { from, to } = range;
     const target = { index: from };
     const block = range.ignoresPacks ? undefined : await this.#blockWith(target);
-    if (block !== undefined) return entriesIn(block, range);
+    if (block !== undefined) return entriesIn(block, { ...range, to: Math.min(to, from + BLOCK_READ_ENTRIES_MAX - 1) });
     const chunk = await this.#retrying(async () =>
       this.#scan(this.#finder.knownNumberOf(from) ?? (await this.#find(target)), target, ({ last }) => last.index >= from),
     );
@@ -222,7 +222,7 @@ export class PartitionReader {
 function entriesIn(chunk: EntryRun, { from, to, bytesMax }: EntryRange): Entry[] {
   const entries: Entry[] = [];
   let bytes = 0;
-  for (let index = from; index <= Math.min(to, chunk.last.index, from + READ_ENTRIES_MAX - 1); index++) {
+  for (let index = from; index <= Math.min(to, chunk.last.index); index++) {
     const entry = defined(entryAtIndex(chunk, index), 'an entry within a chunk');
     bytes += entry.payload.length;
     if (bytes > bytesMax && entries.length > 0) break;
