@@ -3,8 +3,8 @@
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { assert, defined } from '../../consensus/vocabulary/assert.ts';
 import { DIGEST_BYTES, type Entry, type LogBase } from '../../consensus/vocabulary/types.ts';
-import { getUint64, setUint64, viewOf } from '../format/bytes.ts';
-import { chainDigest } from '../format/chain-digest.ts';
+import { equalBytes, getUint64, setUint64, viewOf } from '../format/bytes.ts';
+import { ChainDigestQueue } from '../format/chain-digest.ts';
 import { codeOfType, typeOfCode } from '../format/entry-codes.ts';
 import { baseOf, logEndAfter } from '../format/log-end.ts';
 import { objectDamaged, objectTooNew } from './archive-errors.ts';
@@ -20,6 +20,12 @@ const ROW_BYTES = 64;
 /** The first row describes the start of the pack. */
 export const PACK_INDEX_BYTES = INDEX_AT.rows + (1 + PACK_BLOCKS_MAX) * ROW_BYTES;
 const ENTRY_AT = { term: 0, timestamp: 8, count: 16, payloadBytes: 20, type: 24, payload: 25 } as const;
+/** A block begins with the digest before each of its quarters but the first, so that they can be hashed together. */
+const QUARTERS = [0, 1, 2, 3];
+const ENTRIES_AT = (QUARTERS.length - 1) * DIGEST_BYTES;
+
+/** Created by the first read of a block. */
+let digestQueue: ChainDigestQueue | undefined;
 
 /** Consecutive entries that are compressed together. The terms of its positions are not recorded. */
 export interface PackBlock {
@@ -44,13 +50,19 @@ export function packedBytesOf({ payload }: Entry): number {
   return ENTRY_AT.payload + payload.length;
 }
 
+function quarterStarts(count: number): number[] {
+  return QUARTERS.map((quarter) => Math.floor((quarter * count) / QUARTERS.length));
+}
+
 /** The entries must form a chain. */
 export function encodeBlock(entries: readonly Entry[]): { readonly block: PackBlock; readonly stored: Uint8Array } {
   const first = defined(entries[0], 'the first entry of a block');
   const last = defined(entries.at(-1), 'the last entry of a block');
-  const plain = new Uint8Array(entries.reduce((sum, entry) => sum + packedBytesOf(entry), 0));
+  const plain = new Uint8Array(entries.reduce((sum, entry) => sum + packedBytesOf(entry), ENTRIES_AT));
+  for (const [at, position] of quarterStarts(entries.length).slice(1).entries())
+    plain.set((entries[position] as Entry).previousDigest, at * DIGEST_BYTES);
   const view = viewOf(plain);
-  let at = 0;
+  let at = ENTRIES_AT;
   for (const entry of entries) {
     setUint64(view, at + ENTRY_AT.term, entry.term);
     setUint64(view, at + ENTRY_AT.timestamp, entry.timestamp);
@@ -78,8 +90,8 @@ export function decodeBlock(stored: Uint8Array, block: PackBlock, { number, url 
     throw damaged('cannot be decompressed', error);
   }
   const view = viewOf(plain);
-  const starts = [0];
-  for (let at = 0; at < plain.length; starts.push(at)) {
+  const starts = [ENTRIES_AT];
+  for (let at = ENTRIES_AT; at < plain.length; starts.push(at)) {
     const payloadAt = at + ENTRY_AT.payload;
     const end = payloadAt + (payloadAt > plain.length ? 0 : view.getUint32(at + ENTRY_AT.payloadBytes, true));
     if (end > plain.length) throw damaged('ends inside an entry');
@@ -90,8 +102,13 @@ export function decodeBlock(stored: Uint8Array, block: PackBlock, { number, url 
     at = end;
   }
   const entries = new BlockEntries(plain, starts, block.base);
+  const areQuartersLinked = entries.computeDigests();
   const [first, last] = [entries.at(0), entries.at(entries.length - 1)];
-  if (first === undefined || last?.timestamp !== block.lastTimestamp || !isSamePosition(baseOf(logEndAfter(last)), block.last))
+  if (
+    first === undefined ||
+    last?.timestamp !== block.lastTimestamp ||
+    !(areQuartersLinked && isSamePosition(baseOf(logEndAfter(last)), block.last))
+  )
     throw damaged('does not lead to its chain digest');
   const end = { ...baseOf(logEndAfter(last)), digest: last.digest.slice() };
   return { number, base: block.base, timestamp: first.timestamp, entries, last: end, bytes: plain.length };
@@ -116,16 +133,36 @@ class BlockEntries {
     this.#view = viewOf(plain);
     this.#baseIndex = base.index;
     this.#starts = starts;
-    this.#firstOffsets = new Float64Array(starts.length).fill(base.nextOffset);
+    this.#firstOffsets = new Float64Array(starts.length);
+    for (let position = 0, offset = base.nextOffset; position < this.length; position++) {
+      this.#firstOffsets[position] = offset;
+      offset += this.#view.getUint32((starts[position] as number) + ENTRY_AT.count, true);
+    }
     this.#previousDigests = new Uint8Array(starts.length * DIGEST_BYTES);
     this.#previousDigests.set(base.digest);
     this.#recent = { end: 0, digest: base.digest };
-    for (let position = 0, { digest } = base; position < this.length; position++) {
-      const entry = this.#entry(position, digest, digest);
-      digest = chainDigest(digest, entry.index, entry);
-      this.#firstOffsets[position + 1] = entry.firstOffset + entry.count;
-      this.#previousDigests.set(digest, (position + 1) * DIGEST_BYTES);
+  }
+
+  /** Returns whether each quarter leads to the stored digest from which the next one starts. */
+  computeDigests(): boolean {
+    const firsts = quarterStarts(this.length);
+    const stored = firsts
+      .slice(1)
+      .map((position, at) => ({ position, digest: this.#plain.subarray(at * DIGEST_BYTES, (at + 1) * DIGEST_BYTES) }));
+    for (const { position, digest } of stored) if (position > 0) this.#digestBefore(position).set(digest);
+    const target = viewOf(this.#previousDigests);
+    digestQueue ??= new ChainDigestQueue();
+    for (let step = 0; step * QUARTERS.length < this.length; step++) {
+      for (const quarter of QUARTERS) {
+        const position = (firsts[quarter] as number) + step;
+        if (position >= (firsts[quarter + 1] ?? this.length)) continue;
+        const previousDigest = this.#digestBefore(position);
+        digestQueue.add(this.#entry(position, previousDigest, previousDigest), target, (position + 1) * DIGEST_BYTES);
+      }
+      digestQueue.flush();
     }
+    // The last entry of a quarter has replaced the stored digest by the computed one.
+    return stored.every(({ position, digest }) => equalBytes(this.#digestBefore(position), digest));
   }
 
   at(position: number): Entry | undefined {

@@ -2,6 +2,7 @@
 
 import { createHash, hash } from 'node:crypto';
 import type { ChainDigest } from '../../consensus/ports/partition-storage.ts';
+import { DigestQueue, QUEUED_BYTES_MAX } from '../../consensus/vocabulary/digest-queue.ts';
 import { DIGEST_BYTES, type Entry } from '../../consensus/vocabulary/types.ts';
 import { setUint64, viewOf } from './bytes.ts';
 import { codeOfType } from './entry-codes.ts';
@@ -22,20 +23,45 @@ for (let at = 0; at < DOMAIN.length; at++) scratch[at] = DOMAIN.charCodeAt(at);
 /** SHA-256 over the previous digest and the entry's index, fields and payload. */
 export const chainDigest: ChainDigest = (previousDigest, index, body) => {
   const { payload } = body;
-  scratch.set(previousDigest, 8);
-  setUint64(scratchView, 40, index);
-  setUint64(scratchView, 48, body.term);
-  setUint64(scratchView, 56, body.firstOffset);
-  setUint64(scratchView, 64, body.timestamp);
-  scratchView.setUint32(72, body.count, true);
-  scratchView.setUint32(76, payload.length, true);
-  scratch[80] = codeOfType(body.type);
+  writePrefix(previousDigest, index, body);
   if (payload.length > COPY_BYTES_MAX) {
     return new Uint8Array(createHash('sha256').update(scratch.subarray(0, PREFIX_BYTES)).update(payload).digest());
   }
   scratch.set(payload, PREFIX_BYTES);
   return bytesOf(hash('sha256', scratch.subarray(0, PREFIX_BYTES + payload.length), 'binary'));
 };
+
+function writePrefix(previousDigest: Uint8Array, index: number, body: Parameters<ChainDigest>[2]): void {
+  scratch.set(previousDigest, 8);
+  setUint64(scratchView, 40, index);
+  setUint64(scratchView, 48, body.term);
+  setUint64(scratchView, 56, body.firstOffset);
+  setUint64(scratchView, 64, body.timestamp);
+  scratchView.setUint32(72, body.count, true);
+  scratchView.setUint32(76, body.payload.length, true);
+  scratch[80] = codeOfType(body.type);
+}
+
+/** Computes the chain digests of independent entries. Four small ones take about as long as one and a half alone. */
+export class ChainDigestQueue {
+  readonly #queue = DigestQueue.maybeCreatePair({ digestBytes: DIGEST_BYTES, reference: (input) => hash('sha256', input, 'buffer') })?.[0];
+
+  /** The digest is written at `at`, no later than by the next `flush`. */
+  add(entry: Omit<Entry, 'digest'>, target: DataView, at: number): void {
+    const { previousDigest, index, payload } = entry;
+    if (this.#queue === undefined || PREFIX_BYTES + payload.length > QUEUED_BYTES_MAX) {
+      new Uint8Array(target.buffer, target.byteOffset).set(chainDigest(previousDigest, index, entry), at);
+      return;
+    }
+    writePrefix(previousDigest, index, entry);
+    scratch.set(payload, PREFIX_BYTES);
+    this.#queue.add(scratchView, 0, PREFIX_BYTES + payload.length, target, at);
+  }
+
+  flush(): void {
+    this.#queue?.flush();
+  }
+}
 
 /** Converts a binary string to bytes. This is 0.4 µs faster than allocating an off-heap Buffer for the digest. */
 function bytesOf(characters: string): Uint8Array {

@@ -12,7 +12,7 @@ import {
   TYPE_BYTES_MAX,
   writeCanonicalLegs,
 } from '#protocol';
-import { DigestQueue, QUEUED_BYTES_MAX } from './digest-queue.ts';
+import { DigestQueue, QUEUED_BYTES_MAX } from '../../consensus/vocabulary/digest-queue.ts';
 
 export const ID_BYTES = 16;
 /** Above this size, hashing the parts incrementally is cheaper than concatenating them first. */
@@ -132,7 +132,7 @@ export class TransferDigests {
   readonly #contents: DigestQueue | undefined;
 
   constructor() {
-    [this.#keys, this.#contents] = DigestQueue.maybeCreatePair() ?? [];
+    [this.#keys, this.#contents] = DigestQueue.maybeCreatePair({ digestBytes: ID_BYTES, reference: shortDigest }) ?? [];
   }
 
   addKey({ columns, keyAt, keyEnd, digestAt }: TransferRequest): void {

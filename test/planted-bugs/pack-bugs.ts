@@ -5,9 +5,16 @@ export const PACK_BUGS = {
   'block-not-verified': {
     story: 'A block of a pack is returned without a check of its chain digest.',
     file: 'log/archive/pack-format.js',
-    find: '!isSamePosition(baseOf(logEndAfter(last)), block.last)',
+    find: '!(areQuartersLinked && isSamePosition(baseOf(logEndAfter(last)), block.last))',
     replace: 'false',
     simulator: ['state-machine-safety', 'node-failed', 'answer'],
+  },
+  'only-last-quarter-verified': {
+    story: 'The stored digests within a block are trusted, so a change before its last quarter goes unnoticed.',
+    file: 'log/archive/pack-format.js',
+    find: 'areQuartersLinked && ',
+    replace: '',
+    unit: 'unit/log/archive/derived-formats: a change of any byte in a block is refused, or leaves the same entries',
   },
   'foreign-pack-trusted': {
     story: 'A pack of another history is used, although the chunks contradict it.',

@@ -4,13 +4,15 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { RequestColumns, TransferRequest } from '#model/request-columns.js';
 import { Random } from '../../../../cmd/shared/random.ts';
-import { DigestQueue, QUEUED_BYTES_MAX } from '../../../../rpc/protocol/digest-queue.ts';
+import { DigestQueue, QUEUED_BYTES_MAX } from '../../../../consensus/vocabulary/digest-queue.ts';
 import { contentDigest, shortDigest, TransferDigests } from '../../../../rpc/protocol/digests.ts';
 import { hex } from '../../../support/transfer-messages.ts';
 
+const OPTIONS = { digestBytes: 16, reference: shortDigest };
+
 test('inputs of every length get the digest of node:crypto, whichever inputs share their lanes', () => {
   const random = new Random(64_004);
-  const queues = DigestQueue.maybeCreatePair() ?? assert.fail('Node.js runs WebAssembly');
+  const queues = DigestQueue.maybeCreatePair(OPTIONS) ?? assert.fail('Node.js runs WebAssembly');
   const queued: { input: Uint8Array; target: Uint8Array }[] = [];
   for (let length = 0; length <= QUEUED_BYTES_MAX; length++) {
     const other = random.bytes(random.integer(0, QUEUED_BYTES_MAX));
@@ -36,7 +38,7 @@ for (const hasWebAssembly of [true, false]) {
     const { WebAssembly } = globalThis as { WebAssembly?: unknown };
     t.after(() => Object.assign(globalThis, { WebAssembly }));
     if (!hasWebAssembly) Object.assign(globalThis, { WebAssembly: undefined });
-    assert.equal(DigestQueue.maybeCreatePair() !== undefined, hasWebAssembly);
+    assert.equal(DigestQueue.maybeCreatePair(OPTIONS) !== undefined, hasWebAssembly);
     const random = new Random(64_005);
     const digests = new TransferDigests();
     // The type and the three integers take 13 bytes.
@@ -57,5 +59,5 @@ for (const hasWebAssembly of [true, false]) {
 
 test('a module that computes wrong digests is not used', (t) => {
   t.mock.method(Math, 'cbrt', Math.sqrt);
-  assert.equal(DigestQueue.maybeCreatePair(), undefined);
+  assert.equal(DigestQueue.maybeCreatePair(OPTIONS), undefined);
 });

@@ -103,6 +103,20 @@ test('a lookup in a block finds the same entry as a scan of its entries, in any 
   fc.assert(property, { seed: 1, numRuns: runsOf(300) });
 });
 
+test('a change of any byte in a block is refused, or leaves the same entries', () => {
+  // Quarters can be empty, and large entries are hashed one at a time.
+  for (const count of [1, 2, 3, 4, 5, 7, 9]) {
+    const entries = chain(Array.from({ length: count }, (_, at) => ({ bytes: at % 3 === 1 ? 415 + (at % 2) : 30 })));
+    const { block, stored } = encodeBlock(entries);
+    assert.deepEqual(entriesOf(decodeBlock(stored, block, LOCATION)), entries);
+    const plain = inflateRawSync(stored);
+    for (let position = 0; position < plain.length; position++) {
+      const bytes = deflateRawSync(flipped(plain, position, 0));
+      assert.deepEqual(unlessRefused(() => entriesOf(decodeBlock(bytes, block, LOCATION))) ?? entries, entries);
+    }
+  }
+});
+
 test('a block that is changed before or after its compression is refused, or has the same entries', () => {
   const { block, stored } = encodeBlock(ENTRIES);
   const property = fc.property(changes, fc.boolean(), fc.nat(30), (flips, isPlain, cut) => {

@@ -1,7 +1,5 @@
-// Computes the digests of short inputs four at a time. A leader hashes the key of every transfer and the content of
-// many, and for so few bytes the call of node:crypto costs more than the hashing.
-import { hash } from 'node:crypto';
-import { DIGEST_BYTES } from '#model/request-columns.js';
+// Computes the SHA-256 digests of short inputs four at a time: the keys and contents of transfers, and the small entries
+// of a pack. For so few bytes, the call of node:crypto costs more than the hashing.
 import { BLOCK_WORDS, BLOCKS, HASH, INITIAL_HASH, LANES, maybeSha256Lanes, type Sha256Lanes } from './sha256-lanes.ts';
 
 /** Longer inputs would leave the lanes of short ones idle. */
@@ -9,10 +7,18 @@ const BLOCKS_MAX = 8;
 /** The last block also holds one byte of padding, and the length in eight. */
 export const QUEUED_BYTES_MAX = 4 * BLOCK_WORDS * BLOCKS_MAX - 9;
 
+export interface DigestOptions {
+  /** Digests are truncated to this size, a multiple of 4. */
+  readonly digestBytes: number;
+  /** A trusted implementation of SHA-256. */
+  readonly reference: (input: Uint8Array) => Uint8Array;
+}
+
 export class DigestQueue {
   readonly #lanes: Sha256Lanes;
   /** The position of this queue's blocks in the module's memory. */
   readonly #firstBlock: number;
+  readonly #digestWords: number;
   #count = 0;
   /** By lane: the number of blocks, and the destination of the digest. */
   readonly #blocks = new Int32Array(LANES);
@@ -21,32 +27,36 @@ export class DigestQueue {
 
   /**
    * Two queues that share one WebAssembly instance, which reserves 8 GiB of address space. Returns `undefined` if this
-   * process cannot run it, or if it disagrees with node:crypto, as it would on a big-endian machine.
+   * process cannot run it, or if it disagrees with the reference, as it would on a big-endian machine.
    */
-  static maybeCreatePair(): readonly [DigestQueue, DigestQueue] | undefined {
+  static maybeCreatePair(options: DigestOptions): readonly [DigestQueue, DigestQueue] | undefined {
     const lanes = maybeSha256Lanes();
-    const pair = lanes && ([new DigestQueue(lanes, BLOCKS), new DigestQueue(lanes, BLOCKS + BLOCKS_MAX * BLOCK_WORDS)] as const);
-    return pair?.every((queue) => queue.#isCorrect()) ? pair : undefined;
+    if (lanes === undefined) return undefined;
+    const queueAt = (firstBlock: number) => new DigestQueue(lanes, firstBlock, options.digestBytes);
+    const pair = [queueAt(BLOCKS), queueAt(BLOCKS + BLOCKS_MAX * BLOCK_WORDS)] as const;
+    return pair.every((queue) => queue.#isCorrect(options)) ? pair : undefined;
   }
 
-  private constructor(lanes: Sha256Lanes, firstBlock: number) {
+  private constructor(lanes: Sha256Lanes, firstBlock: number, digestBytes: number) {
     this.#lanes = lanes;
     this.#firstBlock = firstBlock;
+    this.#digestWords = digestBytes / 4;
   }
 
-  #isCorrect(): boolean {
+  #isCorrect({ digestBytes, reference }: DigestOptions): boolean {
     const input = Uint8Array.from({ length: QUEUED_BYTES_MAX }, (_, at) => at);
-    const samples = [1, 55, 56, QUEUED_BYTES_MAX].map((length) => ({ length, digest: new Uint8Array(DIGEST_BYTES) }));
+    const samples = [1, 55, 56, QUEUED_BYTES_MAX].map((length) => ({ length, digest: new Uint8Array(digestBytes) }));
     for (const { length, digest } of samples) this.add(new DataView(input.buffer), 0, length, new DataView(digest.buffer), 0);
     this.flush();
-    return samples.every(({ length, digest }) =>
-      hash('sha256', input.subarray(0, length), 'buffer').subarray(0, DIGEST_BYTES).equals(digest),
-    );
+    return samples.every(({ length, digest }) => {
+      const expected = reference(input.subarray(0, length));
+      return digest.every((byte, at) => byte === expected[at]);
+    });
   }
 
   /**
-   * Copies at most `QUEUED_BYTES_MAX` bytes from `start` up to `end`. The first 16 bytes of their SHA-256 are written
-   * at `at`, no later than by the next `flush`.
+   * Copies at most `QUEUED_BYTES_MAX` bytes from `start` up to `end`. Their digest is written at `at`, no later
+   * than by the next `flush`.
    */
   add(source: DataView, start: number, end: number, target: DataView, at: number): void {
     const { words } = this.#lanes;
@@ -73,7 +83,7 @@ export class DigestQueue {
       for (let lane = 0; lane < this.#count; lane++) {
         if (this.#blocks[lane] !== block + 1) continue;
         const [target, at] = [this.#targets[lane] as DataView, this.#positions[lane] as number];
-        for (let word = 0; word < DIGEST_BYTES / 4; word++) target.setInt32(at + 4 * word, words[LANES * (HASH + word) + lane] as number);
+        for (let word = 0; word < this.#digestWords; word++) target.setInt32(at + 4 * word, words[LANES * (HASH + word) + lane] as number);
         left--;
       }
     }

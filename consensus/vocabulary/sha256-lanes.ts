@@ -79,7 +79,7 @@ function isPrime(number: number): boolean {
 
 /** A module with one page of memory and one function. */
 function assemble(): Uint8Array {
-  const text = (characters: string): number[] => [...Buffer.from(characters)];
+  const text = (characters: string): number[] => Array.from(characters, (character) => character.charCodeAt(0));
   const [magicAndVersion, end] = [text('\0asm\x01\0\0\0'), 0x0b];
   const types = section(1, [0x60, 2, I32, I32, 0]);
   const functions = section(3, 0);
