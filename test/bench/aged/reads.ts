@@ -1,8 +1,10 @@
 // The reads of an aged ledger. Each starts with cold caches, and its result is checked against the history.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { Worker } from 'node:worker_threads';
 import type { Ledgerline } from '@ledgerline/client';
 import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
 import { until } from '../../support/processes.ts';
@@ -21,6 +23,7 @@ import {
 } from './history.ts';
 import { type Cost, costOf, extrapolate, type Row, startMeter } from './results.ts';
 import { ARCHIVE_URL, NODE, PARTITION_URL, type Site, STEP_MS_MAX } from './site.ts';
+import type { TailJob } from './tail-worker.ts';
 
 /** The size of a named key in a snapshot. */
 const KEY_BYTES = 41;
@@ -74,20 +77,11 @@ async function statement(site: Site, history: BuiltHistory): Promise<Row[]> {
 }
 
 async function tail(site: Site, history: BuiltHistory): Promise<Row[]> {
-  const ledger = await site.restart();
-  const range = { from: 1, to: offsetOf(history, history.payments - 1), signal: AbortSignal.timeout(STEP_MS_MAX) };
-  let number = 0;
-  const cost = await costOf(site, async () => {
-    for await (const { offset, timestamp, legs } of ledger.tail(range)) {
-      if (offset !== offsetOf(history, number)) continue;
-      assert.ok(
-        timestamp === timeOf(history, number) && legs?.[0]?.amount === BigInt(amountOf(number)),
-        'a transaction matches its payment',
-      );
-      number++;
-    }
-  });
-  assert.equal(number, history.payments);
+  await site.restart();
+  const job: TailJob = { url: site.url, history, timeoutMs: STEP_MS_MAX };
+  const worker = new Worker(new URL('./tail-worker.js', import.meta.url), { workerData: job });
+  await once(worker, 'message');
+  const cost = await costOf(site, () => once(worker, 'exit'));
   const extrapolated = { seconds: extrapolate(cost, YEAR_PAYMENTS / history.payments), to: 'a year' };
   return [{ what: 'tail from offset 1', cost, extrapolated, goal: '1 h' }];
 }

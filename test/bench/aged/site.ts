@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
+import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { type CleanupScope, until } from '../../support/processes.ts';
 import { TestS3 } from '../../support/s3.ts';
 import { LatencyProxy } from './latency-proxy.ts';
@@ -41,6 +42,11 @@ export class Site {
     await mkdir(join(directory, 'store'), { recursive: true });
     const s3 = await TestS3.start(scope, { directory: join(directory, 'store'), flags: [`-filer.saveToFilerLimit=${INLINE_BYTES_MAX}`] });
     return new Site(scope, { directory, s3, proxy: await LatencyProxy.start(scope, s3.endpoint) }, program);
+  }
+
+  /** The URL of the running node. */
+  get url(): string {
+    return defined(this.#running, 'a running node').cluster.url;
   }
 
   get #env(): Record<string, string> {
