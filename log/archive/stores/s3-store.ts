@@ -1,7 +1,7 @@
 // An object store in a bucket of S3 or a compatible service. It writes only after it has verified that the service
 // enforces conditional writes, because one that ignores them would let a node overwrite history.
 import type { Readable } from 'node:stream';
-import { GetObjectCommand, ListObjectsV2Command } from '@aws-sdk/client-s3';
+import { GetObjectCommand } from '@aws-sdk/client-s3';
 import {
   AccessDeniedError,
   ColdObjectError,
@@ -15,6 +15,7 @@ import {
 import { checkName, listingOf } from './objects.ts';
 import { S3Connection } from './s3-connection.ts';
 import { COLD_OBJECT, NEEDS_CONDITIONAL_WRITES, nextStepOf, S3Error } from './s3-failures.ts';
+import { listKeysCommand } from './s3-listing.ts';
 import { type Encryption, resolveSettings, type S3Settings } from './s3-settings.ts';
 import { PART_BYTES, partsOf, putObject, putParts, replaceObject, required, type Upload } from './s3-uploads.ts';
 
@@ -121,7 +122,7 @@ export class S3Store implements ObjectStore {
     for (let token: string | undefined; ; ) {
       const input = { Bucket: this.#location.bucket, Prefix, Delimiter: '/', MaxKeys: pageKeysMax, ContinuationToken: token };
       const page = await this.#connection.request({ action }, async ({ client, options }) => {
-        const response = await client.send(new ListObjectsV2Command(input), options);
+        const response = await client.send(listKeysCommand(input), options);
         if (required(response.IsTruncated, 'IsTruncated')) required(response.NextContinuationToken, 'NextContinuationToken');
         return response;
       });
