@@ -1,5 +1,5 @@
-// Computes the SHA-256 digests of short inputs four at a time: the keys and contents of transfers, and the small entries
-// of a pack. For so few bytes, the call of node:crypto costs more than the hashing.
+// Computes the SHA-256 digests of short inputs four at a time: the keys and contents of transfers, and the small
+// entries of a pack. For so few bytes, the call of node:crypto costs more than the hashing.
 import { BLOCK_WORDS, BLOCKS, HASH, INITIAL_HASH, LANES, maybeSha256Lanes, type Sha256Lanes } from './sha256-lanes.ts';
 
 /** Longer inputs would leave the lanes of short ones idle. */

@@ -1,5 +1,5 @@
-// Reads the whole history of an aged ledger with a tail, and checks it. It has its own thread, because it keeps an event
-// loop busy, which would add to the latency of the proxy. It sends one message when it has connected.
+// Reads the whole history of an aged ledger with a tail, and checks it. It has its own thread, because it keeps an
+// event loop busy, which would add to the latency of the proxy. It sends one message when it has connected.
 import assert from 'node:assert/strict';
 import { parentPort, workerData } from 'node:worker_threads';
 import { Ledgerline } from '@ledgerline/client';
