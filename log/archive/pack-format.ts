@@ -120,9 +120,9 @@ class BlockEntries {
   readonly #plain: Uint8Array;
   readonly #view: DataView;
   readonly #baseIndex: number;
-  /** Each of these has one more item than there are entries. */
-  readonly #starts: readonly number[];
   readonly #firstOffsets: Float64Array;
+  /** These two have one more item than there are entries. */
+  readonly #starts: readonly number[];
   readonly #previousDigests: Uint8Array;
   #recent: { readonly end: number; readonly digest: Uint8Array };
 
@@ -133,7 +133,7 @@ class BlockEntries {
     this.#view = viewOf(plain);
     this.#baseIndex = base.index;
     this.#starts = starts;
-    this.#firstOffsets = new Float64Array(starts.length);
+    this.#firstOffsets = new Float64Array(this.length);
     for (let position = 0, offset = base.nextOffset; position < this.length; position++) {
       this.#firstOffsets[position] = offset;
       offset += this.#view.getUint32((starts[position] as number) + ENTRY_AT.count, true);

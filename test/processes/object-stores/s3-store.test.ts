@@ -217,18 +217,17 @@ s3Test('a listing follows all pages', async ({ s3, proxy, store, url }) => {
   assert.equal(proxy.faults, 1);
 });
 
-s3Test(
-  'a listing keeps a key that looks like the XML around it, and resumes after a stalled response',
-  async ({ s3, proxy, store, url }) => {
-    await s3.overwrite(`${url}/log/one`, ONE);
-    const page = '<ListBucketResult><IsTruncated>false</IsTruncated><Contents><Key>KEY</Key><Size>1</Size></Contents></ListBucketResult>';
-    const prefix = new URL(url).pathname.slice(1);
-    proxy.inject({ kind: 'respond', status: 200, body: page.replace('KEY', `${prefix}/log/é&lt;Size&gt;1&lt;/Size&gt;`) }, { times: 1 });
+s3Test('a listing keeps a key that looks like XML, and survives a stalled response', async ({ s3, proxy, store, url }) => {
+  await s3.overwrite(`${url}/log/one`, ONE);
+  const page = '<ListBucketResult><IsTruncated>false</IsTruncated><Contents><Key>KEY</Key><Size>1</Size></Contents></ListBucketResult>';
+  const prefix = new URL(url).pathname.slice(1);
+  for (const key of [`${prefix}/log/é&lt;Size&gt;1&lt;/Size&gt;`, `<![CDATA[${prefix}/log/é<Size>1</Size>]]>`]) {
+    proxy.inject({ kind: 'respond', status: 200, body: page.replace('KEY', key) }, { times: 1 });
     assert.deepEqual((await store.list('log')).objects, ['é<Size>1</Size>']);
-    proxy.inject({ kind: 'stall-response' }, { times: 1 });
-    assert.deepEqual([(await store.list('log')).objects, proxy.faults], [['one'], 2]);
-  },
-);
+  }
+  proxy.inject({ kind: 'stall-response' }, { times: 1 });
+  assert.deepEqual([(await store.list('log')).objects, proxy.faults], [['one'], 3]);
+});
 
 s3Test('no failure passes for a missing object or an empty directory', async ({ t, s3, proxy, store }) => {
   const missing = await openFor(t, { url: 's3://missing/archive' }, s3);
