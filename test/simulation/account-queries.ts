@@ -5,7 +5,7 @@ import type { Refusal } from '../../consensus/vocabulary/types.ts';
 import type { Format } from '../support/account-books.ts';
 import type { AccountModel } from '../support/account-model.ts';
 import { show } from './account-checker.ts';
-import type { Coverage } from './coverage.ts';
+import { type Coverage, REPORT_ADVANCED } from './coverage.ts';
 import type { Report } from './violation.ts';
 
 const READ_MS = 300;
@@ -69,6 +69,7 @@ export class AccountQueries {
     for (const parts: ScanPart[] = []; ; ) {
       const part = await scan.next();
       if (part.kind === 'refused') return this.#check(part, firstNeeded);
+      if (parts.every(({ progress }) => (progress?.done ?? 0) < (part.progress?.done ?? 0))) this.#options.coverage.hit(REPORT_ADVANCED);
       parts.push(part);
       if (!part.isLast) continue;
       return {

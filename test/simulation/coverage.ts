@@ -20,6 +20,10 @@ export class Coverage {
     this.#counts.set(what, (this.#counts.get(what) ?? 0) + 1);
   }
 
+  countOf(what: string): number {
+    return this.#counts.get(what) ?? 0;
+  }
+
   sent(kind: MessageKind): void {
     this.#sent.set(kind, (this.#sent.get(kind) ?? 0) + 1);
   }
@@ -233,6 +237,7 @@ const MUST_HAPPEN: readonly string[] = [
 ];
 
 /** A message with several transfers in one set of columns. */
+export const REPORT_ADVANCED = 'accounts: a past report reads more of the log';
 export const GROUP_RECEIVED = 'accounts: a leader receives a group of transfers';
 
 /** Events that must occur at least once in the account workloads. */

@@ -11,6 +11,7 @@ import { type Action, type PlannedAction, planActions } from './actions.ts';
 import { checkArchive } from './archive-recovery.ts';
 import { agrees, compareAll, hasConverged } from './comparison.ts';
 import { halvesOf } from './configurations.ts';
+import { REPORT_ADVANCED } from './coverage.ts';
 import { Nemesis } from './nemesis.ts';
 import { Operator, setText } from './operator.ts';
 import { type Plan, planOf } from './plan.ts';
@@ -22,7 +23,7 @@ import { World } from './world.ts';
 
 const FAULTS_MS = 20_000;
 const HEALING_MS = 10_000;
-/** The additional time for a node that still applies entries, and the longest pause that counts as doing so. */
+/** The additional time for a node that still applies or reads entries, and the longest pause in that work. */
 const BACKLOG_MS = 30_000;
 const BACKLOG_PAUSE_MS = 2_000;
 /** The additional time to replace members with lost disks, and for all partitions to reach the intended set. */
@@ -340,13 +341,14 @@ class Simulation {
   }
 
   /**
-   * Waits for agreement until the deadline, and beyond it while the slowest node applies entries. With small limits, a
-   * node that rebuilds a slow key index applies only about 20 entries a second.
+   * Waits for agreement until the deadline, and beyond it while the slowest node applies entries or a report advances.
+   * With small limits, a node that rebuilds a slow key index applies only about 20 entries a second, and concurrent
+   * reports load one archived chunk at a time.
    */
   async #awaitBacklog(deadline: number, agree: () => boolean): Promise<void> {
-    const { scheduler, partitions } = this.#world;
+    const { scheduler, partitions, coverage } = this.#world;
     const lowestIn = (number: number) => Math.min(...this.#members().map((node) => node.door(number)?.service.status().appliedIndex ?? 0));
-    const progress = () => partitions.reduce((sum, { number }) => sum + lowestIn(number), 0);
+    const progress = () => partitions.reduce((sum, { number }) => sum + lowestIn(number), coverage.countOf(REPORT_ADVANCED));
     let applied = progress();
     let end = deadline;
     const isOver = (): boolean => {
