@@ -13,7 +13,6 @@ import { BALANCES, objectName } from '../../../../log/archive/numbered-objects.t
 import { decodeBlock, decodePackIndex, encodeBlock, encodePackIndex } from '../../../../log/archive/pack-format.ts';
 import { checkPartition } from '../../../../log/archive/restore/archive-check.ts';
 import { openStore } from '../../../../log/archive/stores/open-store.ts';
-import { ChainDigestQueue } from '../../../../log/format/chain-digest.ts';
 import { baseAt } from '../../../support/log-fixture.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 import { readerOf } from './packed-archive.ts';
@@ -102,17 +101,6 @@ test('a lookup in a block finds the same entry as a scan of its entries, in any 
     }
   });
   fc.assert(property, { seed: 1, numRuns: runsOf(300) });
-});
-
-test('without WebAssembly, the entries of a block get the same digests', (t) => {
-  const { WebAssembly } = globalThis as { WebAssembly?: unknown };
-  t.after(() => Object.assign(globalThis, { WebAssembly }));
-  Object.assign(globalThis, { WebAssembly: undefined });
-  const queue = new ChainDigestQueue();
-  const digests = new Uint8Array(1 + 32 * ENTRIES.length);
-  for (const [position, entry] of ENTRIES.entries()) queue.add(entry, new DataView(digests.buffer, 1), 32 * position);
-  queue.flush();
-  assert.deepEqual([...digests], [0, ...ENTRIES.flatMap(({ digest }) => [...digest])]);
 });
 
 test('a change of any byte in a block is refused, or leaves the same entries', () => {

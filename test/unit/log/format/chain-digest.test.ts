@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { EntryBody } from '../../../../consensus/vocabulary/types.ts';
-import { chainDigest } from '../../../../log/format/chain-digest.ts';
+import { ChainDigestQueue, chainDigest } from '../../../../log/format/chain-digest.ts';
 
 const CODES = { 'no-op': 1, batch: 2, 'snapshot-point': 3, membership: 4 } as const;
 
@@ -40,3 +40,27 @@ test('the digest is the SHA-256 of the fields in FORMAT.md, for consecutive payl
     { numRuns: 60 },
   );
 });
+
+for (const hasWebAssembly of [true, false]) {
+  test(`a queue computes the same digests ${hasWebAssembly ? 'with' : 'without'} WebAssembly`, (t) => {
+    const { WebAssembly } = globalThis as { WebAssembly?: unknown };
+    t.after(() => Object.assign(globalThis, { WebAssembly }));
+    if (!hasWebAssembly) Object.assign(globalThis, { WebAssembly: undefined });
+    // A payload of 415 bytes is the largest that is queued.
+    const entries = [0, 30, 415, 416, 1, 100, 40_000, 64].map((length, at) => ({
+      index: at + 1,
+      term: 2,
+      type: 'batch' as const,
+      timestamp: 1000 + at,
+      firstOffset: at + 1,
+      count: 1,
+      payload: new Uint8Array(length).fill(at),
+      previousDigest: new Uint8Array(32).fill(100 + at),
+    }));
+    const queue = new ChainDigestQueue();
+    const digests = new Uint8Array(1 + 32 * entries.length);
+    for (const [position, entry] of entries.entries()) queue.add(entry, new DataView(digests.buffer, 1), 32 * position);
+    queue.flush();
+    assert.deepEqual([...digests], [0, ...entries.flatMap((entry) => [...expected(entry.previousDigest, entry.index, entry)])]);
+  });
+}
