@@ -608,8 +608,8 @@ export const SPACE_RESERVE_BYTES = 256 * MiB;
 export const SPACE_CHECK_MS = 500;
 /** Maximum bytes of entries per fsynced write of a backup or restore, which trades memory for fewer fsyncs. */
 export const BACKUP_WRITE_BYTES = 4 * MiB;
-/** Maximum entries per such write, because small entries take memory too. */
-export const BACKUP_WRITE_ENTRIES = 16 * KiB;
+/** Maximum entries per such write. Larger batches survive minor garbage collections, which slows a restore. */
+export const BACKUP_WRITE_ENTRIES = 2 * KiB;
 /**
  * Maximum consecutive polls, 100 ms apart, in which a backup gets nothing new although the cluster has committed more:
  * ten seconds.

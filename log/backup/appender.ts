@@ -33,6 +33,8 @@ export class EntryAppender {
   #end: LogEnd;
   #buffered: Entry[] = [];
   #bufferedBytes = 0;
+  /** The latest write. */
+  #write: Promise<void> = Promise.resolve();
 
   private constructor(storage: PartitionStorage, end: LogEnd) {
     this.#storage = storage;
@@ -56,25 +58,35 @@ export class EntryAppender {
     await this.add(entry);
   }
 
-  /** Buffers the next entry, and flushes when the buffer is full. Throws `ChainMismatchError` or a log error. */
+  /**
+   * Buffers the next entry. A full buffer is written while the next one fills, so the storage must not be used until
+   * `flush` has returned, except to close it. Throws `ChainMismatchError` or a log error.
+   */
   async add(entry: Entry): Promise<void> {
     const problem = mismatch(this.#end, entry);
     if (problem !== undefined) throw new ChainMismatchError(problem, entry.index);
     this.#end = logEndAfter(entry);
     this.#buffered.push(entry);
     this.#bufferedBytes += entry.payload.length;
-    if (this.#bufferedBytes >= BACKUP_WRITE_BYTES || this.#buffered.length >= BACKUP_WRITE_ENTRIES) await this.flush();
+    if (this.#bufferedBytes >= BACKUP_WRITE_BYTES || this.#buffered.length >= BACKUP_WRITE_ENTRIES) await this.#startWrite();
   }
 
-  /** Writes the buffered entries durably. */
+  /** Resolves when all added entries are durable. */
   async flush(): Promise<void> {
-    if (this.#buffered.length === 0) return;
+    if (this.#buffered.length > 0) await this.#startWrite();
+    await this.#write;
+  }
+
+  async #startWrite(): Promise<void> {
+    await this.#write;
     const entries = this.#buffered;
     this.#buffered = [];
     this.#bufferedBytes = 0;
     const { term } = this.#storage.hardState;
     // As on a node, a term must be durable before any of its entries.
     if (this.#end.lastTerm > term) await this.#storage.saveHardState({ term: this.#end.lastTerm, votedFor: undefined });
-    await this.#storage.append(entries);
+    this.#write = this.#storage.append(entries);
+    // The next write or `flush` reports a failure.
+    this.#write.catch(() => undefined);
   }
 }
