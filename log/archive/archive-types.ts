@@ -76,10 +76,10 @@ export interface DerivedObjects {
   /** Uploads an object, unless it exists. */
   create(number: number, parts: readonly Uint8Array[]): Promise<{ readonly isCreated: boolean; readonly bytes: number }>;
   /**
-   * Reads one part with one request. `sizes` are those of all parts up to and including it. Returns `undefined` if the
-   * object does not exist.
+   * Reads the last `count` parts of `sizes` with one request, by default one, and concatenates them. `sizes` begins
+   * with the first part of the object. Returns `undefined` if the object does not exist.
    */
-  part(number: number, sizes: readonly number[]): Promise<Uint8Array | undefined>;
+  part(number: number, sizes: readonly number[], count?: number): Promise<Uint8Array | undefined>;
 }
 
 /** One partition of an archive. Every method rejects with `ArchiveError`, and caches nothing. */

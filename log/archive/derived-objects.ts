@@ -17,7 +17,7 @@ export function derivedObjectsOf(objects: ArchiveObjects, numbering: Numbering, 
     locate: (number) => ({ cluster: objects.cluster, partition, number, url: objects.urlOf(nameOf(number)) }),
     numbers: (to = numbering.numberMax) => listNumbers(objects, numbering, { partition, from: 1, to }),
     create: (number, parts) => objects.createParts(nameOf(number), parts),
-    part: (number, sizes) => objects.getPart(nameOf(number), sizes),
+    part: (number, sizes, count) => objects.getPart(nameOf(number), sizes, count),
   };
 }
 

@@ -36,6 +36,10 @@ export function directoryStartOf(number: number): number {
   return Math.max(1, number - (number % 1_000));
 }
 
+export function directoryEndOf(number: number): number {
+  return Math.min(CHUNKS.numberMax, number - (number % 1_000) + 999);
+}
+
 export function objectName(numbering: Numbering, { partition, number }: { readonly partition: number; readonly number: number }): string {
   assert(Number.isInteger(number) && number >= 1 && number <= numbering.numberMax, 'the number of an object is within its range');
   const digits = String(number).padStart(numbering.digits, '0');

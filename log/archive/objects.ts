@@ -77,15 +77,20 @@ export class ArchiveObjects {
   }
 
   /** See `DerivedObjects.part`. */
-  async getPart(name: string, sizes: readonly number[]): Promise<Uint8Array | undefined> {
-    const object = this.#encrypted(name, sizes.length - 1);
-    const storedSizes = object === undefined ? [...sizes] : sizes.map(encryptedBytes);
-    const bytes = storedSizes.pop() ?? 0;
-    const position = storedSizes.reduce((sum, size) => sum + size, 0);
+  async getPart(name: string, sizes: readonly number[], count = 1): Promise<Uint8Array | undefined> {
+    const startOf = (part: number): number =>
+      sizes.slice(0, part).reduce((sum, size) => sum + (this.#key === undefined ? size : encryptedBytes(size)), 0);
+    const first = sizes.length - count;
+    const position = startOf(first);
+    const bytes = startOf(sizes.length) - position;
     const stored = await fromStore(this.#store.get(name, bytes, position));
     if (stored === undefined) return undefined;
     if (stored.length < bytes) throw objectDamaged(this.urlOf(name), 'it is truncated');
-    return object === undefined ? withoutBuffer(stored) : await collect(decrypt([stored], object), bytes);
+    if (this.#key === undefined) return withoutBuffer(stored);
+    const parts = Array.from({ length: count }, (_, at) => first + at).map((part) =>
+      decrypt([stored.subarray(startOf(part) - position, startOf(part + 1) - position)], this.#encrypted(name, part) as EncryptedObject),
+    );
+    return await collect(concatenated(parts), bytes);
   }
 
   /** Streams an object that must exist. */
@@ -120,6 +125,10 @@ export function urlIn({ url }: { readonly url: string }, name: string): string {
 /** The decoders copy digests with `slice`, which for a `Buffer` would keep the whole object in memory instead. */
 function withoutBuffer(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+}
+
+async function* concatenated(streams: readonly AsyncIterable<Uint8Array>[]): AsyncGenerator<Uint8Array, void, undefined> {
+  for (const stream of streams) yield* stream;
 }
 
 async function collect(pieces: AsyncIterable<Uint8Array>, bytesMax: number): Promise<Uint8Array> {

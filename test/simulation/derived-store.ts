@@ -52,14 +52,14 @@ export function simulatedDerivedObjects(kind: DerivedKind, options: DerivedStore
         else if (fault !== 'dropping') objects[kind].set(number, fault === 'truncating' ? truncated(bytes, random) : bytes);
         return { isCreated, bytes: bytes.length };
       }),
-    part: (number, sizes) =>
+    part: (number, sizes, count = 1) =>
       request(({ objects, fault }) => {
         const end = sizes.reduce((sum, size) => sum + size, 0);
         const bytes = objects[kind].get(number);
         if (bytes === undefined) return undefined;
         if (bytes.length < end) return objectDamaged(locate(number).url, 'it is truncated');
         if (sizes.length > 1) coverage.hit(`${kind}: read`);
-        const part = bytes.slice(end - (sizes.at(-1) ?? 0), end);
+        const part = bytes.slice(end - sizes.slice(-count).reduce((sum, size) => sum + size, 0), end);
         return fault === 'garbled' && random.chance(0.5) ? flipped(part, random) : part;
       }),
   };

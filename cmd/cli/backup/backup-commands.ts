@@ -54,7 +54,7 @@ export type BackupSaveArguments = ArgumentsOf<typeof SAVE>;
 
 export const VERIFY = command(
   'verify <dir>',
-  'Check every transaction of a backup or an archive, then test it by restoring it into a scratch directory; exit 6 if anything differs',
+  'Check every transaction of a backup or an archive, and test it by restoring it into a scratch directory; exit 6 if anything differs',
   {
     dir: GENERATION,
     output: OUTPUT,

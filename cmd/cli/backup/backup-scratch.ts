@@ -32,27 +32,34 @@ export interface Scratch {
   readonly directory: string;
   /** The data directory to restore into. */
   readonly data: string;
+  /** Counts restored bytes. Throws `NO_SPACE` if their sum needs more space than was free at the start. */
+  countRestored(bytes: number): void;
 }
 
-/** Runs `body` with a scratch directory for a restore of `bytes`, which is always removed afterwards. */
+/** Runs `body` with a scratch directory for a restore of at least `bytes`, which is always removed afterwards. */
 export async function withScratch<T>(
   options: { readonly parent: string | undefined; readonly bytes: number },
   body: (scratch: Scratch) => Promise<T>,
 ): Promise<T> {
   const parent = pathOf(options.parent ?? tmpdir());
-  await checkFreeSpace(parent, options.bytes * SPACE_FACTOR + SPACE_MARGIN_BYTES);
-  return withTemporaryDirectory(join(parent, 'ledgerline-verify-'), (directory) =>
-    body({ id: NODE, directory, data: join(directory, NODE, 'data') }),
-  );
-}
-
-async function checkFreeSpace(parent: string, bytes: number): Promise<void> {
   const free = await new FreeSpace(parent).bytes();
-  if (free >= bytes) return;
-  throw new CommandError(`${parent} has ${free} bytes free, and restoring the backup there may take ${bytes}`, {
-    code: 'NO_SPACE',
-    hint: 'name a directory with more free space: --scratch DIR',
-  });
+  const checkFreeSpace = (bytes: number): void => {
+    const needed = bytes * SPACE_FACTOR + SPACE_MARGIN_BYTES;
+    if (free >= needed) return;
+    throw new CommandError(`${parent} has ${free} bytes free, and restoring the backup there may take ${needed} or more`, {
+      code: 'NO_SPACE',
+      hint: 'name a directory with more free space: --scratch DIR',
+    });
+  };
+  checkFreeSpace(options.bytes);
+  let restoredBytes = 0;
+  const countRestored = (bytes: number): void => {
+    restoredBytes += bytes;
+    checkFreeSpace(restoredBytes);
+  };
+  return withTemporaryDirectory(join(parent, 'ledgerline-verify-'), (directory) =>
+    body({ id: NODE, directory, data: join(directory, NODE, 'data'), countRestored }),
+  );
 }
 
 /** What the restored node reports for a partition after it has applied the whole log. */

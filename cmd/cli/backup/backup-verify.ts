@@ -1,7 +1,7 @@
-// `ledgerline backup verify`: checks every file of a backup or the objects of an archive, and then tests the restore
-// of its newest state (trial-restore.ts). The source is not modified.
+// `ledgerline backup verify`: restores the newest state of a backup or an archive (trial-restore.ts), and checks all
+// files or objects while a node starts on it. The source is not modified.
 import type { Archive } from '../../../log/archive/archive-types.ts';
-import { checkPartition, type PartitionCheck } from '../../../log/archive/restore/archive-check.ts';
+import { type CheckOptions, checkPartition, type PartitionCheck } from '../../../log/archive/restore/archive-check.ts';
 import { type BackedUpPartition, historyDigest } from '../../../log/backup/manifest.ts';
 import { type BackupSource, checkBackupFile, readBackupEntries } from '../../../log/backup/reading.ts';
 import { LogError } from '../../../log/format/errors.ts';
@@ -15,7 +15,8 @@ import type { VERIFY } from './backup-commands.ts';
 import { backupPlan } from './backup-cut.ts';
 import { gapText, generationsOf } from './backup-generations.ts';
 import { bytesOf, type OutputContext, openBackup, warnAboutUnfinishedSave, withProgress } from './backup-open.ts';
-import { isSound, type Trial, trialRestore, verdictLines } from './trial-restore.ts';
+import type { RestorePlan } from './restore-plan.ts';
+import { isSound, startTrial, type Trial, verdictLines } from './trial-restore.ts';
 
 /** A corruption finding, in its output format. */
 interface BackupFinding {
@@ -33,48 +34,74 @@ interface SourceCheck {
   /** What was checked, for the JSON result and for the text of an undamaged source. */
   readonly json: Record<string, unknown>;
   readonly lines: readonly string[];
-  /** Called only if there are no findings. */
-  planTrial(): Promise<Trial>;
+}
+
+interface SourceToVerify {
+  readonly planTrial: () => Promise<Trial>;
+  /** `restored` is the plan of the trial, if its restore has succeeded. */
+  readonly check: (restored: RestorePlan | undefined) => Promise<SourceCheck>;
 }
 
 export async function runBackupVerify(args: ArgumentsOf<typeof VERIFY>, context: Context): Promise<ExitCode> {
   const output = { context, render: rendererOf(args, context), parent: args.scratch };
   const location = locationToRead(args);
-  if (location.kind === 'backup') return conclude(await checkBackup(await openBackup(location.directory), output), output);
+  if (location.kind === 'backup') {
+    const source = await openBackup(location.directory);
+    await warnAboutUnfinishedSave(source, output);
+    const planTrial = async () => ({ plan: backupPlan(source), bytes: bytesOf(source.manifest) });
+    return verify({ check: () => checkBackup(source, output), planTrial }, output);
+  }
   return withArchive(accessOf(location.url, args), { ...context, render: output.render }, async (archive) =>
-    conclude(await checkArchive(archive, output, args.allChunks === true), output),
+    verify(await archiveSource(archive, output, args.allChunks === true), output),
   );
 }
 
-/** Reports the damage. If there is none, tests the restore and reports its verdicts. */
-async function conclude(check: SourceCheck, output: OutputContext & { readonly parent: string | undefined }): Promise<ExitCode> {
-  const { findings, damage, json, lines } = check;
-  const { render } = output;
+/** Damage takes precedence over the result of the trial, because it would explain a failure. */
+async function verify(source: SourceToVerify, output: OutputContext & { readonly parent: string | undefined }): Promise<ExitCode> {
+  const { context, render } = output;
+  await using trial = startTrial(source.planTrial, output);
+  const restored = await trial.restored;
+  context.signal.throwIfAborted();
+  const { findings, damage, json, lines } = await source.check(restored);
   if (findings.length > 0) {
     render.document({ sound: false, findings, ...json }, () => damage.map((text) => `damage: ${text}`).join('\n'));
     return EXIT.damage;
   }
-  const trial = await check.planTrial();
-  const { plan } = trial;
-  const verdicts = await trialRestore(trial, output);
+  const { plan, verdicts } = await trial.result;
   render.document({ sound: isSound(verdicts), findings, verdicts, ...json, ...plan.json }, () =>
     [plan.text, ...lines, ...verdictLines(verdicts, historyDigest(plan.history))].join('\n'),
   );
   return isSound(verdicts) ? EXIT.ok : EXIT.damage;
 }
 
-async function checkArchive(archive: Archive, output: OutputContext, readsAllChunks: boolean): Promise<SourceCheck> {
-  const { cluster, partitions, earlier } = archive.identity;
-  const onNote = (text: string): void => output.render.note(text);
+async function archiveSource(archive: Archive, output: OutputContext, readsAllChunks: boolean): Promise<SourceToVerify> {
+  const { partitions } = archive.identity;
   // A verification can take hours, and a save that starts meanwhile must not fail it.
   const goals = await Promise.all(Array.from({ length: partitions }, (_, at) => archive.partition(at + 1).goalOffset()));
+  return {
+    check: (restored) => {
+      const intactSnapshots = restored?.history.partitions.map(({ base }) => base.index) ?? [];
+      return checkArchive(archive, output, { goals, readsAllChunks, intactSnapshots });
+    },
+    planTrial: async () => {
+      const onNote = (text: string): void => output.render.note(text);
+      const plan = await archivePlan(archive, archiveTargetsOf({}, partitions), { damaged: new Set(), onNote, goals });
+      const snapshots = await Promise.all(plan.history.partitions.filter(({ base }) => base.index > 0).map((source) => source.snapshot()));
+      return { plan, bytes: snapshots.reduce((sum, { info }) => sum + info.bytes, 0) };
+    },
+  };
+}
+
+async function checkArchive(archive: Archive, output: OutputContext, options: CheckOptions): Promise<SourceCheck> {
+  const { cluster, partitions, earlier } = archive.identity;
+  const onNote = (text: string): void => output.render.note(text);
   const checks: PartitionCheck[] = [];
   await withProgress(
     output,
     { label: 'checking', total: partitions, unit: 'partitions', done: () => checks.length },
     async (onProgress) => {
       for (let partition = 1; partition <= partitions; partition++)
-        checks.push(await checkPartition(archive, partition, onProgress, { goals, readsAllChunks }));
+        checks.push(await checkPartition(archive, partition, onProgress, options));
     },
   );
   const checked = checks.map(({ partition, chunks, chunksRead, packs, balances, snapshots, bytes }) => ({
@@ -98,10 +125,6 @@ async function checkArchive(archive: Archive, output: OutputContext, readsAllChu
     damage: findings.map(({ what }) => what),
     json: { cluster, archive: archive.url, checked, warnings, gaps, earlierArchives: earlier.map(({ url }) => url) },
     lines: [...checks.flatMap(checkedLines), ...earlier.map(({ url }) => `not checked: the earlier history in ${url}`)],
-    planTrial: async () => ({
-      plan: await archivePlan(archive, archiveTargetsOf({}, partitions), { damaged: new Set(), onNote, goals }),
-      bytes: checks.reduce((sum, { restoreBytes }) => sum + restoreBytes, 0),
-    }),
   };
 }
 
@@ -114,18 +137,10 @@ function checkedLines({ partition, chunks, chunksRead, packs, balances, snapshot
 }
 
 async function checkBackup(source: BackupSource, output: OutputContext): Promise<SourceCheck> {
-  await warnAboutUnfinishedSave(source, output);
   const { earlier, json, lines } = await generationsOf(source);
   const findings: BackupFinding[] = [];
   for (const manifest of [...earlier, source.manifest]) findings.push(...(await checkFiles({ ...source, manifest }, output)));
-  const plan = backupPlan(source);
-  return {
-    findings,
-    damage: findings.map(findingText),
-    json: { ...plan.json, ...json },
-    lines,
-    planTrial: async () => ({ plan, bytes: bytesOf(source.manifest) }),
-  };
+  return { findings, damage: findings.map(findingText), json: { ...backupPlan(source).json, ...json }, lines };
 }
 
 /** Checks every file against its digest. On a mismatch, reads the partition's entries to locate the corruption. */

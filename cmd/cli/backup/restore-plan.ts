@@ -34,6 +34,11 @@ export interface RestorePlan {
   readonly text: string;
 }
 
+/** The number of transactions after the base snapshots. */
+export function transactionsOf({ partitions }: HistorySource): number {
+  return partitions.reduce((sum, { base, last }) => sum + last.nextOffset - base.nextOffset, 0);
+}
+
 /** The end of a partition after the restore. */
 export interface CutEnd {
   readonly partition: number;

@@ -4,7 +4,6 @@
 import { DamagedSnapshotError, fallbackNote } from '../../../log/archive/restore/partition-plan.ts';
 import { restoreArchive } from '../../../log/archive/restore/restore-archive.ts';
 import type { ArchiveUrl } from '../../../log/archive/stores/open-store.ts';
-import type { HistorySource } from '../../../log/backup/history-source.ts';
 import { historyDigest } from '../../../log/backup/manifest.ts';
 import { type RestoreObserver, restoreBackup } from '../../../log/backup/restoring.ts';
 import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
@@ -18,7 +17,7 @@ import { backupPlan, cutBackup } from './backup-cut.ts';
 import { unevenPartitionsWarning } from './backup-generations.ts';
 import { bytesOf, type OutputContext, openBackup, RESUME_NOTE, warnAboutUnfinishedSave, withProgress } from './backup-open.ts';
 import { previousArchives, resolveLink } from './restore-link.ts';
-import { type RestorePlan, toFlags } from './restore-plan.ts';
+import { type RestorePlan, toFlags, transactionsOf } from './restore-plan.ts';
 import { checkTarget, nextStepsText, restoreInto, rootWarning } from './restore-target.ts';
 import { undoneGrantsWarning } from './undone-grants.ts';
 
@@ -127,10 +126,6 @@ async function execute({ config, plan: { history, omitted }, archive, bytes }: R
     const warning = await undoneGrantsWarning(log, context.signal);
     if (warning !== undefined) render.note(warning);
   }
-}
-
-function transactionsOf({ partitions }: HistorySource): number {
-  return partitions.reduce((sum, { base, last }) => sum + last.nextOffset - base.nextOffset, 0);
 }
 
 /** Warns if the configuration would not let the new cluster archive, or keep reading its earlier history. */

@@ -1,19 +1,20 @@
-// The last step of `backup verify`: restores a history into a scratch directory, starts a real node on it, and compares
-// the node's history and state with an independent replay. The node gets no reference to an archive.
+// The trial restore of `backup verify`: restores a history into a scratch directory, starts a real node on it, and
+// compares the node's history and state with an independent replay. The node gets no reference to an archive.
 import type { PartitionRange, StateMark } from '../../../log/backup/manifest.ts';
 import { type RestoreObserver, restoreBackup } from '../../../log/backup/restoring.ts';
 import { equalBytes, toHex } from '../../../log/format/bytes.ts';
+import { FRAME_HEADER_BYTES } from '../../../log/format/frame.ts';
 import { openLevelStateStore } from '../../../log/level/level-state-store.ts';
 import { CommandError } from '../../shared/exit.ts';
 import { type OutputContext, withProgress } from './backup-open.ts';
 import { type LivePartition, queryRestoredNode, type Scratch, withScratch } from './backup-scratch.ts';
 import { StateReplay } from './backup-state.ts';
-import type { RestorePlan } from './restore-plan.ts';
+import { type RestorePlan, transactionsOf } from './restore-plan.ts';
 import { restoreInto } from './restore-target.ts';
 
 export interface Trial {
   readonly plan: RestorePlan;
-  /** The size of what is restored. */
+  /** The known size of what is restored. The size of an archived log is known only once it has been read. */
   readonly bytes: number;
 }
 
@@ -31,9 +32,38 @@ export interface Verdict {
   readonly state: StateVerdict;
 }
 
+/** Disposing of it stops the node, and removes the scratch directory. */
+export interface RunningTrial extends AsyncDisposable {
+  /** Resolves when the restore has finished, before the node starts. `undefined` if the restore has failed. */
+  readonly restored: Promise<RestorePlan | undefined>;
+  readonly result: Promise<{ readonly plan: RestorePlan; readonly verdicts: Verdict[] }>;
+}
+
 /** `parent` is the parent of the scratch directory. */
-export function trialRestore(trial: Trial, options: OutputContext & { readonly parent: string | undefined }): Promise<Verdict[]> {
-  return withScratch({ parent: options.parent, bytes: trial.bytes }, (scratch) => restoreAndCompare(trial, { ...options, scratch }));
+export function startTrial(
+  planTrial: () => Promise<Trial>,
+  options: OutputContext & { readonly parent: string | undefined },
+): RunningTrial {
+  const { context, render, parent } = options;
+  const stopping = new AbortController();
+  const output = { context: { ...context, signal: AbortSignal.any([context.signal, stopping.signal]) }, render };
+  let onRestored: (plan: RestorePlan | undefined) => void;
+  const restored = new Promise<RestorePlan | undefined>((resolve) => {
+    onRestored = resolve;
+  });
+  const result = planTrial().then(async ({ plan, bytes }) => ({
+    plan,
+    verdicts: await withScratch({ parent, bytes }, (scratch) => restoreAndCompare(plan, { ...output, scratch }, () => onRestored(plan))),
+  }));
+  const ended = result.catch(() => onRestored(undefined));
+  return {
+    restored,
+    result,
+    async [Symbol.asyncDispose]() {
+      stopping.abort();
+      await ended;
+    },
+  };
 }
 
 export function isSound(verdicts: readonly Verdict[]): boolean {
@@ -50,21 +80,33 @@ export function verdictLines(verdicts: readonly Verdict[], digest: string): stri
 }
 
 async function restoreAndCompare(
-  { plan: { history, marks }, bytes }: Trial,
+  { history, marks }: RestorePlan,
   { scratch, context, render }: OutputContext & { readonly scratch: Scratch },
+  onRestored: () => void,
 ): Promise<Verdict[]> {
   const { partitions } = history;
   const store = await openLevelStateStore(`${scratch.directory}/replay`);
   try {
     const replays = partitions.map(({ partition }, at) => new StateReplay(store, { partition, markIndex: marks[at]?.index }));
-    const observer: Omit<RestoreObserver, 'onProgress'> = {
-      onSnapshot: async ({ partition, base }, records) => replays[partition - 1]?.load(base, records),
-      onEntry: async (partition, entry) => replays[partition - 1]?.add(entry),
-    };
-    await withProgress({ context, render }, { label: 'restoring', total: bytes, unit: 'bytes' }, (onProgress) =>
-      restoreInto({ ...scratch, partitions: partitions.length }, (target) => restoreBackup(history, target, { ...observer, onProgress })),
-    );
+    let transactions = 0;
+    const bar = { label: 'restoring', total: transactionsOf(history), unit: 'transactions', done: () => transactions };
+    await withProgress({ context, render }, bar, (onProgress) => {
+      const observer: RestoreObserver = {
+        onProgress: (bytes) => {
+          scratch.countRestored(bytes);
+          onProgress(bytes);
+        },
+        onSnapshot: async ({ partition, base }, records) => replays[partition - 1]?.load(base, records),
+        onEntry: async (partition, entry) => {
+          transactions += entry.count;
+          scratch.countRestored(FRAME_HEADER_BYTES);
+          await replays[partition - 1]?.add(entry);
+        },
+      };
+      return restoreInto({ ...scratch, partitions: partitions.length }, (target) => restoreBackup(history, target, observer));
+    });
     render.note('restored; starting a node on the data');
+    onRestored();
     const live = await queryRestoredNode(scratch, { history, signal: context.signal });
     return await Promise.all(partitions.map((range, at) => verdictOf({ ...range, state: marks[at] }, { live, replay: replays[at] })));
   } finally {

@@ -28,13 +28,24 @@ export class OpenPack {
 
   /** The block with this number, counted from 1. `undefined` if the pack has no such block. */
   async chunk(number: number): Promise<EntryRun | undefined> {
+    if (this.index.blocks[number - 1] === undefined) return undefined;
+    const [block] = await this.blocks({ from: number, to: number });
+    return block;
+  }
+
+  /** Reads an inclusive range of blocks with one request. Each is verified when the iteration reaches it. */
+  async blocks({ from, to }: { readonly from: number; readonly to: number }): Promise<Iterable<EntryRun>> {
     const { index, url } = this;
-    const block = index.blocks[number - 1];
-    if (block === undefined) return undefined;
-    const sizes = [PACK_INDEX_BYTES, ...index.blocks.slice(0, number).map(({ storedBytes }) => storedBytes)];
-    const [stored] = await Promise.all([this.#partition.packs.part(index.number, sizes), this.confirm()]);
+    const sizes = [PACK_INDEX_BYTES, ...index.blocks.slice(0, to).map(({ storedBytes }) => storedBytes)];
+    const [stored] = await Promise.all([this.#partition.packs.part(index.number, sizes, to - from + 1), this.confirm()]);
     if (stored === undefined) throw objectDamaged(url, 'it is missing');
-    return decodeBlock(stored, block, { number, url });
+    return (function* () {
+      let at = 0;
+      for (const [position, block] of index.blocks.slice(from - 1, to).entries()) {
+        yield decodeBlock(stored.subarray(at, at + block.storedBytes), block, { number: from + position, url });
+        at += block.storedBytes;
+      }
+    })();
   }
 
   /**

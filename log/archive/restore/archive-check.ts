@@ -2,7 +2,7 @@
 // snapshots in cold storage. Chunks that an intact pack covers are only listed, unless the caller asks to read them
 // too.
 import { countLeading } from '../../../consensus/vocabulary/binary-search.ts';
-import type { LogBase, SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
+import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import type { HistoryGap } from '../../backup/generations.ts';
 import { unmetGoal } from '../../backup/save-goal.ts';
 import { baseOf, logEndAfter } from '../../format/log-end.ts';
@@ -33,8 +33,6 @@ export interface PartitionCheck {
   readonly warnings: readonly string[];
   /** The size of the intact objects. */
   readonly bytes: number;
-  /** The size of the newest snapshot and the chunks after it. */
-  readonly restoreBytes: number;
   readonly findings: readonly ArchiveFinding[];
   /** The transactions between a restored cluster's source and the first chunk. A restore does not need them. */
   readonly gap: HistoryGap | undefined;
@@ -45,12 +43,18 @@ export interface KnownGoals {
   readonly goals?: readonly number[];
 }
 
+export interface CheckOptions extends KnownGoals {
+  readonly readsAllChunks?: boolean;
+  /** For each partition, the index of a snapshot that the caller has verified. Only its description is read. */
+  readonly intactSnapshots?: readonly number[];
+}
+
 /** `onProgress` gets the size of what was read, and may throw to cancel. Throws `ArchiveError` if the store fails. */
 export async function checkPartition(
   archive: Archive,
   partition: number,
   onProgress: (bytes: number) => void,
-  { goals, readsAllChunks = false }: KnownGoals & { readonly readsAllChunks?: boolean } = {},
+  { goals, readsAllChunks = false, intactSnapshots = [] }: CheckOptions = {},
 ): Promise<PartitionCheck> {
   const goalOffset = goals?.[partition - 1] ?? (await archive.partition(partition).goalOffset());
   // A snapshot is uploaded after its chunk, so in this order of listings a growing archive is consistent.
@@ -61,14 +65,12 @@ export async function checkPartition(
     bytes += count;
     onProgress(count);
   };
-  let newestBytes = 0;
   const [earlier] = archive.identity.earlier;
   const through = earlier?.through[partition - 1];
   const [newestIndex = 0] = indexes;
   const balances = await checkBalances(archive.partition(partition), onBytes);
   const wanted = [...indexes, ...balances.intact.map(({ position }) => position.index)].sort((left, right) => left - right);
   const positions = new Map<number, LogBase>();
-  let tailBytes = 0;
   const onEntries = (run: EntryRun): void => {
     const countUpTo = (index: number): number => countLeading(wanted.length, (at) => (wanted[at] as number) <= index);
     for (const index of wanted.slice(countUpTo(run.base.index - 1), countUpTo(run.last.index))) {
@@ -76,7 +78,6 @@ export async function checkPartition(
       // The digest is copied, because it shares memory with those of a whole block.
       positions.set(index, entry === undefined ? run.base : { ...baseOf(logEndAfter(entry)), digest: entry.digest.slice() });
     }
-    if (run.last.index > newestIndex) tailBytes += run.bytes;
   };
   const packs = await checkPacks(archive.partition(partition), { onBytes, onBlock: readsAllChunks ? () => undefined : onEntries });
   const { index: packedIndex } = await packedEnd(archive.partition(partition));
@@ -108,8 +109,9 @@ export async function checkPartition(
   for (const index of [...indexes].reverse()) {
     const object = `${archive.url}/${objectName(SNAPSHOTS, { partition, number: index })}`;
     try {
-      const info = await readSnapshot(archive, { partition, index, onBytes });
-      newestBytes = info?.bytes ?? 0;
+      const info = await archive.partition(partition).snapshotInfo(index);
+      if (index === intactSnapshots[partition - 1]) onBytes(info?.bytes ?? 0);
+      else if (info !== undefined) for await (const piece of archive.partition(partition).snapshotBytes(info)) onBytes(piece.length);
       const position = positions.get(index);
       if (info === undefined) findings.push({ object, what: `${object} is missing` });
       else if (position !== undefined && !isSamePosition(position, info))
@@ -126,7 +128,7 @@ export async function checkPartition(
     packs: packs.intact,
     balances: balances.intact.length - foreign.length,
   };
-  return { partition, ...counts, warnings, bytes, restoreBytes: newestBytes + tailBytes, findings, gap };
+  return { partition, ...counts, warnings, bytes, findings, gap };
 }
 
 interface ChunksInput {
@@ -192,13 +194,4 @@ function* numbersExcept(last: number, skipped: readonly ChunkRange[]): Generator
     yield* numbersIn({ from: next, to: Math.min(from - 1, last) });
     next = Math.max(next, to + 1);
   }
-}
-
-async function readSnapshot(
-  archive: Archive,
-  { partition, index, onBytes }: { readonly partition: number; readonly index: number; readonly onBytes: (bytes: number) => void },
-): Promise<SnapshotInfo | undefined> {
-  const info = await archive.partition(partition).snapshotInfo(index);
-  if (info !== undefined) for await (const piece of archive.partition(partition).snapshotBytes(info)) onBytes(piece.length);
-  return info;
 }

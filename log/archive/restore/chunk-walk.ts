@@ -208,11 +208,11 @@ export function* numbersIn({ from, to }: { readonly from: number; readonly to: n
   for (let number = from; number <= to; number++) yield number;
 }
 
-/** Yields `read` of each number in order, with several reads in flight. */
-export async function* readAhead<T>(numbers: Iterable<number>, read: (number: number) => Promise<T>): AsyncGenerator<T, void, undefined> {
+/** Yields `read` of each item in order, with several reads in flight. */
+export async function* readAhead<Item, T>(items: Iterable<Item>, read: (item: Item) => Promise<T>): AsyncGenerator<T, void, undefined> {
   const pending: Promise<T>[] = [];
-  for (const number of numbers) {
-    const result = read(number);
+  for (const item of items) {
+    const result = read(item);
     // A rejection is reported when its turn comes, and is irrelevant if the consumer stops before that.
     result.catch(() => undefined);
     pending.push(result);

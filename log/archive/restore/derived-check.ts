@@ -1,14 +1,18 @@
 // Reads every pack and all stored balances of a partition for a verification. An unusable one is only a warning,
 // because the chunks have the same history. Every function rejects with `ArchiveError` if the store fails.
-import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { emptyBase } from '../../format/log-end.ts';
 import { objectDamaged } from '../archive-errors.ts';
 import type { ArchivedPartition, EntryRun } from '../archive-types.ts';
 import { type BalancesObject, readBalances } from '../balances-object.ts';
 import { ignoreUnusable, isUnusable, lastNumberOf } from '../derived-objects.ts';
+import { directoryEndOf, directoryStartOf } from '../numbered-objects.ts';
+import type { PackBlock } from '../pack-format.ts';
 import { type OpenPack, openPack } from '../read/open-pack.ts';
 import { numbersIn, readAhead } from './chunk-walk.ts';
+
+/** A request for each block would cost more CPU time than its verification. */
+const REQUEST_BYTES = 1024 * 1024;
 
 /** An inclusive range of chunk numbers. */
 export interface ChunkRange {
@@ -44,13 +48,13 @@ export async function checkPacks(partition: ArchivedPartition, { onBytes, onBloc
   const covered: ChunkRange[] = [];
   const warnings: string[] = [];
   const lastNumber = await lastNumberOf(partition.packs);
-  for await (const found of readAhead(numbersIn({ from: 1, to: lastNumber }), (number) => prepare(partition, number))) {
+  const missingIn = cachedMissingChunks(partition);
+  for await (const found of readAhead(numbersIn({ from: 1, to: lastNumber }), (number) => prepare(partition, number, missingIn))) {
     try {
       if (found instanceof Error) throw found;
       const { pack, inner } = found;
       const { blocks } = pack.index;
-      for await (const block of readAhead(numbersIn({ from: 1, to: blocks.length }), (number) => pack.chunk(number)))
-        onBlock(defined(block, 'a block of the pack'));
+      for await (const group of readAhead(requestsFor(blocks), (range) => pack.blocks(range))) for (const block of group) onBlock(block);
       onBytes(blocks.reduce((sum, { storedBytes }) => sum + storedBytes, 0));
       covered.push(...inner);
     } catch (error) {
@@ -61,16 +65,47 @@ export async function checkPacks(partition: ArchivedPartition, { onBytes, onBloc
   return { intact: lastNumber - warnings.length, covered: covered.sort((left, right) => left.from - right.from), warnings };
 }
 
+/** Divides the blocks into ranges of about `REQUEST_BYTES`. */
+function* requestsFor(blocks: readonly PackBlock[]): Generator<{ from: number; to: number }, void, undefined> {
+  let [from, bytes] = [1, 0];
+  for (const [at, { storedBytes }] of blocks.entries()) {
+    bytes += storedBytes;
+    if (bytes < REQUEST_BYTES && at + 1 < blocks.length) continue;
+    yield { from, to: at + 1 };
+    [from, bytes] = [at + 2, 0];
+  }
+}
+
+type MissingChunks = (range: ChunkRange) => Promise<number[]>;
+
+/** Lists each directory once, although consecutive packs share one. A chunk that is added later counts as missing. */
+function cachedMissingChunks(partition: ArchivedPartition): MissingChunks {
+  const listings = new Map<number, Promise<number[]>>();
+  return async ({ from, to }) => {
+    const missing: number[] = [];
+    for (let start = directoryStartOf(from); start <= to; start = directoryEndOf(start) + 1) {
+      const listing = listings.get(start) ?? partition.missingChunks(start, directoryEndOf(start));
+      listings.set(start, listing);
+      missing.push(...(await listing).filter((number) => from <= number && number <= to));
+    }
+    return missing;
+  };
+}
+
 /**
  * Opens a pack, and lists the chunks inside it. A missing chunk is not in `inner`, so the caller reads and reports it.
  */
-async function prepare(partition: ArchivedPartition, number: number): Promise<{ pack: OpenPack; inner: ChunkRange[] } | Error> {
+async function prepare(
+  partition: ArchivedPartition,
+  number: number,
+  missingIn: MissingChunks,
+): Promise<{ pack: OpenPack; inner: ChunkRange[] } | Error> {
   try {
     const pack = await openPack(partition, number);
     if (pack === undefined) return objectDamaged(partition.packs.locate(number).url, 'it is missing');
     const { firstChunk } = pack.index;
     const lastChunk = await pack.confirm();
-    const gaps = [firstChunk, ...(await partition.missingChunks(firstChunk + 1, lastChunk - 1)), lastChunk];
+    const gaps = [firstChunk, ...(await missingIn({ from: firstChunk + 1, to: lastChunk - 1 })), lastChunk];
     const inner = gaps.slice(1).map((gap, at) => ({ from: (gaps[at] as number) + 1, to: gap - 1 }));
     return { pack, inner: inner.filter(({ from, to }) => from <= to) };
   } catch (error) {

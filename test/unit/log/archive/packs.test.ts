@@ -1,12 +1,18 @@
 // Packs on the file store: when they are written, what a read costs, and that no fault of a pack changes a result.
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
+import type { Entry } from '../../../../consensus/vocabulary/types.ts';
+import type { EntryRun } from '../../../../log/archive/archive-types.ts';
+import { entryAtIndex } from '../../../../log/archive/entry-run.ts';
+import { PACK_LIMITS } from '../../../../log/archive/pack/pack-job.ts';
 import { checkPartition } from '../../../../log/archive/restore/archive-check.ts';
 import { stageArchive } from '../../../../log/archive/restore/archive-staging.ts';
-import { ChunkWalk } from '../../../../log/archive/restore/chunk-walk.ts';
+import { ChunkWalk, numbersIn } from '../../../../log/archive/restore/chunk-walk.ts';
+import { checkPacks } from '../../../../log/archive/restore/derived-check.ts';
 import { planPartition } from '../../../../log/archive/restore/partition-plan.ts';
-import { diskWith } from '../../../support/log-fixture.ts';
+import { assertSameEntries, diskWith, entryAfter } from '../../../support/log-fixture.ts';
 import { LIMITS, pack, packName, readerOf } from './packed-archive.ts';
 import { at, chain, chunkName, listed, MODES, refused, Site, uniform } from './sample-archive.ts';
 
@@ -229,3 +235,36 @@ test('a verification lists the chunks beneath packs, and reads them on request',
   assert.deepEqual(await check(false), { damaged: [15], chunks: 30, chunksRead: 7, packs: 3 });
   assert.deepEqual(await check(true), { damaged: [15, 25], chunks: 30, chunksRead: 30, packs: 3 });
 });
+
+test('a verification lists each directory once, and finds the chunks that are missing at its ends', async (t) => {
+  const site = await Site.open(t);
+  const archive = await site.fill(chain(uniform(2_100)), { size: 1 });
+  assert.deepEqual(await pack(archive, { limits: { ...PACK_LIMITS, chunksMax: 700 } }), [700, 700, 700]);
+  const missing = [2, 699, 702, 999, 1_000, 1_999, 2_000, 2_099];
+  for (const number of missing) await site.remove(chunkName(number));
+  site.takeRequests();
+  const { covered } = await checkPacks(archive.partition(1), { onBytes: () => undefined, onBlock: () => undefined });
+  assert.equal(site.takeRequests().lists, 3);
+  const uncovered = [...numbersIn({ from: 1, to: 2_100 })].filter(
+    (number) => !covered.some(({ from, to }) => from <= number && number <= to),
+  );
+  assert.deepEqual(new Set(uncovered), new Set([...missing, 1, 700, 701, 1_400, 1_401, 2_100]));
+});
+
+for (const [mode, key] of MODES) {
+  test(`${mode}: a verification reads several blocks with each request`, async (t) => {
+    const site = await Site.open(t, { isDurable: true });
+    const entries: Entry[] = [];
+    // Random bytes do not compress.
+    for (let count = 0; count < 10; count++)
+      entries.push(entryAfter(entries.at(-1), { term: 1, payload: new Uint8Array(randomBytes(300_000)) }));
+    const archive = await site.fill(entries, { size: 1, key });
+    await pack(archive);
+    site.otherReads.length = 0;
+    const read: Entry[] = [];
+    const onBlock = (block: EntryRun) => void read.push(entryAtIndex(block, block.last.index) as Entry);
+    assert.deepEqual((await checkPacks(archive.partition(1), { onBytes: () => undefined, onBlock })).warnings, []);
+    assertSameEntries(read, entries);
+    assert.equal(site.otherReads.length, 1 + 3);
+  });
+}

@@ -1,7 +1,7 @@
 // What `restore` and `backup verify` report for archives that are damaged, incomplete or encrypted.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
@@ -165,6 +165,17 @@ test('verify reports every unusable object', async (context) => {
   const { code, out } = await commandInProcess(['backup', 'verify', saved.archive.url, '-o', 'json']);
   const files = JSON.parse(out).findings.map(({ file }: { file: string }) => file);
   assert.deepEqual([code, files], [6, names.map((name) => `${saved.archive.url}/${name}`)]);
+});
+
+test('verify reports damage that its trial restore has met or not needed, and removes the scratch directory', async (context) => {
+  for (const name of [snapshotName(4), snapshotName(2), chunkName(1), chunkName(5)]) {
+    const saved = await regularArchive(context, { entries: 6, snapshots: [2, 4] });
+    await saved.flip(name, -30);
+    const { code, out } = await commandInProcess(['backup', 'verify', saved.archive.url, '-o', 'json', '--scratch', saved.directory]);
+    const files = JSON.parse(out).findings.map(({ file }: { file: string }) => file);
+    assert.deepEqual([code, files], [6, [`${saved.archive.url}/${name}`]]);
+    assert.deepEqual(await readdir(saved.directory), ['archive']);
+  }
 });
 
 test('arguments that do not fit the kind of location are refused', async (context) => {

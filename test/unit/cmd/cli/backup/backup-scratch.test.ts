@@ -1,8 +1,10 @@
-// Requests to a restored node that is still busy.
+// The scratch directory of a trial restore, and requests to a restored node that is still busy.
 import assert from 'node:assert/strict';
+import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { LedgerlineError, type PartitionSnapshots } from '@ledgerline/client';
-import { stateDigest } from '../../../../../cmd/cli/backup/backup-scratch.ts';
+import { stateDigest, withScratch } from '../../../../../cmd/cli/backup/backup-scratch.ts';
+import { FreeSpace } from '../../../../../cmd/server/free-bytes.ts';
 import { BACKUP_START_MS_MAX } from '../../../../../consensus/vocabulary/limits.ts';
 
 /** A node that is busy writing its own snapshot for `busyMs`. */
@@ -26,4 +28,15 @@ test('a node that is writing a snapshot is waited for, but no longer than the st
   const { snapshots, digest } = busyFor(BACKUP_START_MS_MAX);
   assert.deepEqual(await stateDigest(snapshots, signal), digest);
   await assert.rejects(stateDigest(busyFor(BACKUP_START_MS_MAX + 1).snapshots, signal), { code: 'OVERLOADED' });
+});
+
+test('a trial restore is refused when its known size, or the sum of what it has restored, leaves too little space', async () => {
+  const free = await new FreeSpace(tmpdir()).bytes();
+  const restore = (bytes: number, restored: readonly number[]) =>
+    withScratch({ parent: undefined, bytes }, async (scratch) => {
+      for (const part of restored) scratch.countRestored(part);
+    });
+  await restore(0.3 * free, [0.3 * free]);
+  await assert.rejects(restore(0.6 * free, []), { code: 'NO_SPACE' });
+  await assert.rejects(restore(0.3 * free, [0.3 * free, 0.3 * free]), { code: 'NO_SPACE' });
 });

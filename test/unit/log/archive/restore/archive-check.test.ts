@@ -48,3 +48,14 @@ test('a snapshot in cold storage is reported, and the later ones are still check
   assert.deepEqual(findings, [{ object: `${saved.archive.url}/${snapshotName(1)}`, what: `head ${snapshotName(1)} is cold` }]);
   assert.ok(saved.requests.includes(`stream ${snapshotName(2)}`));
 });
+
+test('a snapshot that the caller has verified is counted, but not downloaded again', async (context) => {
+  const saved = await regularArchive(context, { entries: 3, snapshots: [1, 2] });
+  const whole = await checkPartition(saved.archive, 1, () => undefined);
+  saved.requests.length = 0;
+  assert.deepEqual(await checkPartition(saved.archive, 1, () => undefined, { intactSnapshots: [2] }), whole);
+  assert.deepEqual(
+    saved.requests.filter((request) => request.startsWith('stream')),
+    [`stream ${snapshotName(1)}`],
+  );
+});
