@@ -1,10 +1,10 @@
 // The reads of an aged ledger. Each starts with cold caches, and its result is checked against the history.
 import assert from 'node:assert/strict';
+import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { Worker } from 'node:worker_threads';
 import type { Ledgerline } from '@ledgerline/client';
 import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
 import { until } from '../../support/processes.ts';
@@ -23,7 +23,7 @@ import {
 } from './history.ts';
 import { type Cost, costOf, extrapolate, type Row, startMeter } from './results.ts';
 import { ARCHIVE_URL, NODE, PARTITION_URL, type Site, STEP_MS_MAX } from './site.ts';
-import type { TailJob } from './tail-worker.ts';
+import type { TailJob } from './tail-reader.ts';
 
 /** The size of a named key in a snapshot. */
 const KEY_BYTES = 41;
@@ -79,31 +79,29 @@ async function statement(site: Site, history: BuiltHistory): Promise<Row[]> {
 async function tail(site: Site, history: BuiltHistory): Promise<Row[]> {
   await site.restart();
   const job: TailJob = { url: site.url, history, timeoutMs: STEP_MS_MAX };
-  const worker = new Worker(new URL('./tail-worker.js', import.meta.url), { workerData: job });
-  await once(worker, 'message');
-  const cost = await costOf(site, () => once(worker, 'exit'));
+  const reader = fork(new URL('./tail-reader.js', import.meta.url), [JSON.stringify(job)]);
+  const exited = once(reader, 'exit');
+  await Promise.race([once(reader, 'message'), exited]);
+  const cost = await costOf(site, async () => assert.deepEqual(await exited, [0, null], 'the tail matches the payments'));
   const extrapolated = { seconds: extrapolate(cost, YEAR_PAYMENTS / history.payments), to: 'a year' };
   return [{ what: 'tail from offset 1', cost, extrapolated, goal: '1 h' }];
 }
 
-/** The scan of the log lasts from the first request to the first request for a snapshot. */
+/** The fixed cost is the start of the command and its plan, which end with the first request for a snapshot. */
 async function verify(site: Site, history: BuiltHistory): Promise<Row[]> {
   await site.stop();
-  let meter: (() => Cost) | undefined;
-  let scan: Cost | undefined;
+  const meter = startMeter(site);
+  let planning: Cost | undefined;
   site.proxy.onGet = (path) => {
-    meter ??= startMeter(site);
-    if (scan === undefined && path.endsWith('.snapshot')) [scan, meter] = [meter(), startMeter(site)];
+    if (path.endsWith('.snapshot')) planning ??= meter();
     return undefined;
   };
   const { sound } = JSON.parse(await site.command('backup', 'verify', ARCHIVE_URL, '-o', 'json')) as { sound: boolean };
+  const cost = meter();
   site.proxy.onGet = undefined;
-  assert.ok(sound && scan !== undefined && meter !== undefined, 'the archive is sound, and has a snapshot');
-  const year = (cost: Cost) => ({ cost, extrapolated: { seconds: extrapolate(cost, YEAR_PAYMENTS / history.payments), to: 'a year' } });
-  return [
-    { what: '`backup verify`, scan of the log', ...year(scan), goal: '1 h' },
-    { what: '`backup verify`, snapshot and trial restore', ...year(meter()) },
-  ];
+  assert.ok(sound && planning !== undefined, 'the archive is sound, and has a snapshot');
+  const extrapolated = { seconds: extrapolate(cost, YEAR_PAYMENTS / history.payments, planning), to: 'a year' };
+  return [{ what: '`backup verify`', cost, extrapolated, goal: '1 h' }];
 }
 
 /**

@@ -1,7 +1,6 @@
-// Reads the whole history of an aged ledger with a tail, and checks it. It has its own thread, because it keeps an
-// event loop busy, which would add to the latency of the proxy. It sends one message when it has connected.
+// Reads the whole history of an aged ledger with a tail, and checks it. Like a service, it has its own process. Its
+// argument is the job as JSON, and it sends one message when it has connected.
 import assert from 'node:assert/strict';
-import { parentPort, workerData } from 'node:worker_threads';
 import { Ledgerline } from '@ledgerline/client';
 import { amountOf, type History, offsetOf, timeOf } from './history.ts';
 
@@ -11,9 +10,9 @@ export interface TailJob {
   readonly timeoutMs: number;
 }
 
-const { url, history, timeoutMs } = workerData as TailJob;
+const { url, history, timeoutMs } = JSON.parse(process.argv[2] ?? '') as TailJob;
 const ledger = await Ledgerline.connect(url);
-parentPort?.postMessage('connected');
+process.send?.('connected');
 const range = { from: 1, to: offsetOf(history, history.payments - 1), signal: AbortSignal.timeout(timeoutMs) };
 let number = 0;
 for await (const { offset, timestamp, legs } of ledger.tail(range)) {
