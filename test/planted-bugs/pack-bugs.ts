@@ -1,4 +1,4 @@
-// Planted bugs of packs and stored balances. Each makes a read or a report differ from the log.
+// Planted bugs of packs and stored balances. Each makes a read or a report hang, or differ from the log.
 import type { Bug } from './bug.ts';
 
 export const PACK_BUGS = {
@@ -22,6 +22,13 @@ export const PACK_BUGS = {
     find: '!equalBytes(entry.digest, last.digest)',
     replace: 'false',
     unit: 'unit/log/archive/packs: a pack of another history with the same cluster id is not used',
+  },
+  'block-read-never-ends': {
+    story: 'The read of a block neither succeeds nor fails, so every retry of a reader times out.',
+    file: 'log/archive/read/pack-reader.js',
+    find: 'await cache.get(pack, number)',
+    replace: 'await new Promise(() => {})',
+    simulator: ['liveness'],
   },
   'balances-used-before-the-close': {
     story: 'A report by value date starts from stored balances that precede a backdated posting.',

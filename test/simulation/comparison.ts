@@ -106,11 +106,13 @@ async function compareNode(world: World, compared: Compared): Promise<void> {
   for (let next = 1; next <= committed.lastOffset; ) {
     next = Math.max(next, service.firstOffset(), offsetAfterLost(world, compared));
     const entries = await service.readApplied({ fromOffset: next, bytesMax: 64 * 1024 }).catch((error: unknown) => {
-      if (compared.isArchiveWhole !== false || !(error instanceof ArchiveUnavailableError)) throw error;
-      next = Math.max(next, service.logBase().nextOffset);
+      if (!(error instanceof ArchiveUnavailableError)) throw error;
+      if (compared.isArchiveWhole === false) next = Math.max(next, service.logBase().nextOffset);
+      // A search in a slow store can outlast the wait of one read. It continues, and a client retries.
+      else if (!error.message.includes('has not responded in time')) throw error;
       return [];
     });
-    // The entry is corrupt and being repaired, or it has just been compacted.
+    // The entry is corrupt and being repaired, has just been compacted, or is still being fetched.
     if (entries.length === 0) await world.sleep(REPAIR_MS);
     for (const entry of entries) {
       const expected = committed.entries[entry.index];
