@@ -1,4 +1,4 @@
-// Planted bugs of packs and stored balances. Each makes a read or a report hang, or differ from the log.
+// Planted bugs in the reads of an old archive. Each makes a read hang, or its result differ from the log.
 import type { Bug } from './bug.ts';
 
 export const PACK_BUGS = {
@@ -29,6 +29,13 @@ export const PACK_BUGS = {
     find: 'await cache.get(pack, number)',
     replace: 'await new Promise(() => {})',
     simulator: ['liveness'],
+  },
+  'foreign-snapshot-rebuilds-keys': {
+    story: 'A key index is rebuilt from an archived snapshot of another history.',
+    file: 'consensus/node/snapshots/key-recovery.js',
+    find: '(await this.#leadsToLog(info))',
+    replace: 'true',
+    unit: "unit/consensus/node/snapshots/thin-recovery: a replay starts from the archive's previous snapshot if the newest belongs to another history",
   },
   'balances-used-before-the-close': {
     story: 'A report by value date starts from stored balances that precede a backdated posting.',

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import {
   type ArchivedHistory,
+  type ArchivedSnapshot,
   type ArchiveProgress,
   type ArchiveReport,
   type ArchiveStatus,
@@ -18,6 +19,8 @@ export class RecordedArchive implements ArchivedHistory, ArchiveProgress {
   archivedIndex = 0;
   isRestorable = true;
   newestSnapshot: SnapshotInfo | 'none' | undefined = 'none';
+  /** The snapshots that a node can download, oldest first. */
+  snapshots: readonly ArchivedSnapshot[] = [];
   /** `undefined` until the store has responded. */
   start: LogBase | undefined = { index: 0, term: 0, nextOffset: 1, digest: ZERO_DIGEST };
   /** What a request reveals if `start` is unknown. */
@@ -98,6 +101,10 @@ export class RecordedArchive implements ArchivedHistory, ArchiveProgress {
       if (entry !== undefined && entry.timestamp >= time) return entry;
     }
     return undefined;
+  }
+
+  async newestSnapshotUpTo(index: number): Promise<ArchivedSnapshot | undefined> {
+    return this.snapshots.findLast(({ info }) => info.index <= index);
   }
 
   async #fetchChunkOf(index: number): Promise<number> {

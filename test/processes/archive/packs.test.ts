@@ -98,4 +98,6 @@ test('an archive of version 0.3.0 is packed, and both versions restore it', { sk
   await truncate(pack, 5000);
   assert.match(await restore('from-chunks'), /reading chunks instead of a pack: .* it is truncated/);
   assert.match(await verify(), /WARNING: .*00000001\.pack is damaged/);
+  await payments.checkComplete(await startNodes(cleanups, cluster));
+  assert.match(await cluster.lastLines('n1', 100), /archive-pack-skipped.*it is truncated/);
 });

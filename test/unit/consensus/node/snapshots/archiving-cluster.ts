@@ -1,6 +1,7 @@
 // A cluster in virtual time whose nodes share an archive, and compact their logs up to thin snapshots.
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import type { ArchivedSnapshot } from '../../../../../consensus/ports/archive.ts';
 import { SNAPSHOT_CHECK_MS, SNAPSHOT_GRACE_MS } from '../../../../../consensus/vocabulary/limits.ts';
 import { MemoryLog } from '../../../../support/memory-log.ts';
 import { type Host, TestCluster } from '../../../../support/node-cluster.ts';
@@ -15,6 +16,8 @@ export class ArchivingCluster {
   readonly archive: RecordedArchive;
   /** Whether the archive receives the leader's complete snapshots. */
   uploadsSnapshots = true;
+  /** Those snapshots, oldest first. The archive serves them only if a test assigns them to it. */
+  readonly uploaded: ArchivedSnapshot[] = [];
   lastOffset = 0;
   readonly #archived = new MemoryLog();
 
@@ -29,12 +32,24 @@ export class ArchivingCluster {
     for (let done = 0; done < count; done++) {
       this.lastOffset = await this.cluster.commit([], { named: true });
       const leader = await this.cluster.leading();
-      if (this.uploadsSnapshots) this.archive.newestSnapshot = leader.snapshots.list()[0] ?? this.archive.newestSnapshot;
+      if (this.uploadsSnapshots) await this.#maybeUploadSnapshot(leader);
       this.#archived.entries.push(...leader.log.entries.filter(({ index }) => index > this.#archived.lastIndex));
       this.archive.advanceTo(leader.log.lastIndex);
       await this.cluster.time.pass(5);
     }
     await this.cluster.time.pass(300);
+  }
+
+  async #maybeUploadSnapshot({ snapshots }: Host): Promise<void> {
+    const [info] = snapshots.list();
+    if (info === undefined) return;
+    this.archive.newestSnapshot = info;
+    if (this.uploaded.at(-1)?.info.index === info.index) return;
+    const file = await snapshots.readBytes({ index: info.index, position: 0, length: info.bytes });
+    async function* bytes() {
+      yield* [file.subarray(0, 100), file.subarray(100)];
+    }
+    this.uploaded.push({ info, bytes });
   }
 
   /** Continues until no running node has a complete snapshot. */

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { MissingSnapshotError } from '../../../../../consensus/node/background/events.ts';
+import { type ArchivedSnapshot, ArchiveUnavailableError } from '../../../../../consensus/ports/archive.ts';
 import type { AccountOperation, HoldId } from '../../../../../consensus/vocabulary/accounts.ts';
 import { batchRows } from '../../../../../consensus/vocabulary/batch.ts';
 import type { Entry, NodeId, Submission, SubmitResult } from '../../../../../consensus/vocabulary/types.ts';
@@ -204,6 +205,48 @@ test('a node replays the whole archive if no peer has a snapshot, and survives a
   assert.equal(rebuildsOf(site, host).at(-1), 1);
   await site.commit(1);
 });
+
+/** Yields the first piece of the snapshot, and then fails, the first `times` times. */
+function failing({ info, bytes }: ArchivedSnapshot, { code, times }: { code: 'STORE' | 'DAMAGED'; times: number }): ArchivedSnapshot {
+  let failures = 0;
+  async function* download() {
+    for await (const piece of bytes()) {
+      yield piece;
+      if (failures++ < times) throw new ArchiveUnavailableError('the download failed', { failureCode: code });
+    }
+  }
+  return { info, bytes: download };
+}
+
+const NEWEST_SNAPSHOTS: Record<string, { readonly isUsed: boolean; readonly of: (snapshot: ArchivedSnapshot) => ArchivedSnapshot }> = {
+  'is intact': { isUsed: true, of: (snapshot) => snapshot },
+  'is interrupted by the store': { isUsed: true, of: (snapshot) => failing(snapshot, { code: 'STORE', times: 1 }) },
+  'is corrupt': { isUsed: false, of: (snapshot) => failing(snapshot, { code: 'DAMAGED', times: Number.POSITIVE_INFINITY }) },
+  'belongs to another history': {
+    isUsed: false,
+    of: ({ info, bytes }) => ({ info: { ...info, digest: info.digest.map((byte) => ~byte) }, bytes }),
+  },
+};
+
+for (const [what, { isUsed, of }] of Object.entries(NEWEST_SNAPSHOTS)) {
+  test(`a replay starts from the archive's ${isUsed ? 'newest' : 'previous'} snapshot if the newest ${what}`, async (t) => {
+    const site = await started(t, 3);
+    const { cluster, archive } = site;
+    const { host, peer } = await withoutRecentSnapshots(site);
+    const [previous = assert.fail(), newest = assert.fail()] = site.uploaded.slice(-2);
+    archive.snapshots = [previous, of(newest)];
+    // Until a download succeeds, the node replays from entry 1. That must not finish first.
+    archive.delayMs = 50;
+    await cluster.stop(peer);
+    await cluster.start(host);
+    await cluster.time.pass(REPLAY_MS);
+    await cluster.start(peer);
+    await site.assertKnowsKeys(host);
+    const starts = rebuildsOf(site, host).filter((index) => index > 1);
+    assert.deepEqual(starts, [(isUsed ? newest : previous).info.index + 1]);
+    await site.commit(1);
+  });
+}
 
 test('a replay writes the keys of many small chunks at once', async (t) => {
   const site = await started(t, 3);
