@@ -14,7 +14,7 @@ import { accountRows, annotationRows, HIDDEN, summaryText } from '../common/tran
 import type { TRANSACTION, TRANSACTIONS } from './account-commands.ts';
 import { parseRange } from './arguments.ts';
 import { withAccounts } from './connection.ts';
-import { printListing } from './listing.ts';
+import { withReport } from './report.ts';
 
 /** The status with which the write itself, or its retry, exits. */
 const EXIT_OF_STATUS = { committed: EXIT.ok, declined: EXIT.declined, void: EXIT.conflict } as const;
@@ -51,9 +51,14 @@ export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, cont
 
 export async function runTransactions(args: ArgumentsOf<typeof TRANSACTIONS>, context: CommandContext): Promise<ExitCode> {
   const search = { ...parseRange(args, context), tags: parseTags(args.tag), hold: args.hold, declined: args.declined };
-  return withAccounts(args, context, async ({ accounts, render, signal, timeZone }) => {
-    const rows = accounts.transactions({ ...search, signal });
+  return withReport(args, context, async ({ accounts, print, progress, signal, timeZone }) => {
+    async function* rows() {
+      for await (const row of accounts.transactions({ ...search, signal })) {
+        progress.showText(() => `reading: offset ${row.offset}, committed at ${timeText(row.timestamp, timeZone)}`);
+        yield row;
+      }
+    }
     const summary: Column<AccountTransaction> = { name: 'summary', cell: (row) => summaryText(row, dataText(row.data), timeZone) };
-    await printListing(render, rows, { columns: [...columnsIn(timeZone), summary], json: accountTransactionFields });
+    await print(rows(), { columns: [...columnsIn(timeZone), summary], json: accountTransactionFields });
   });
 }
