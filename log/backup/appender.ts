@@ -33,8 +33,7 @@ export class EntryAppender {
   #end: LogEnd;
   #buffered: Entry[] = [];
   #bufferedBytes = 0;
-  /** The latest write. */
-  #write: Promise<void> = Promise.resolve();
+  #pendingWrite: Promise<void> = Promise.resolve();
 
   private constructor(storage: PartitionStorage, end: LogEnd) {
     this.#storage = storage;
@@ -74,19 +73,19 @@ export class EntryAppender {
   /** Resolves when all added entries are durable. */
   async flush(): Promise<void> {
     if (this.#buffered.length > 0) await this.#startWrite();
-    await this.#write;
+    await this.#pendingWrite;
   }
 
   async #startWrite(): Promise<void> {
-    await this.#write;
+    await this.#pendingWrite;
     const entries = this.#buffered;
     this.#buffered = [];
     this.#bufferedBytes = 0;
     const { term } = this.#storage.hardState;
     // As on a node, a term must be durable before any of its entries.
     if (this.#end.lastTerm > term) await this.#storage.saveHardState({ term: this.#end.lastTerm, votedFor: undefined });
-    this.#write = this.#storage.append(entries);
+    this.#pendingWrite = this.#storage.append(entries);
     // The next write or `flush` reports a failure.
-    this.#write.catch(() => undefined);
+    this.#pendingWrite.catch(() => undefined);
   }
 }

@@ -108,7 +108,7 @@ async function compareNode(world: World, compared: Compared): Promise<void> {
     const entries = await service.readApplied({ fromOffset: next, bytesMax: 64 * 1024 }).catch((error: unknown) => {
       if (!(error instanceof ArchiveUnavailableError)) throw error;
       if (compared.isArchiveWhole === false) next = Math.max(next, service.logBase().nextOffset);
-      // A search in a slow store can outlast the wait of one read. It continues, and a client retries.
+      // A search in a slow store can exceed the timeout of a read. It continues, and a client retries.
       else if (!error.message.includes('has not responded in time')) throw error;
       return [];
     });

@@ -236,8 +236,8 @@ const MUST_HAPPEN: readonly string[] = [
   'submit: duplicate',
 ];
 
-/** A message with several transfers in one set of columns. */
 export const REPORT_ADVANCED = 'accounts: a past report reads more of the log';
+/** A message with several transfers in one set of columns. */
 export const GROUP_RECEIVED = 'accounts: a leader receives a group of transfers';
 
 /** Events that must occur at least once in the account workloads. */

@@ -58,7 +58,7 @@ export const VERIFY = command(
   {
     dir: GENERATION,
     output: OUTPUT,
-    scratch: text('Directory with free space for twice the backup (default: the system temporary directory)'),
+    scratch: text('Directory with free space for twice the restored data (default: the system temporary directory)'),
     'all-chunks': toggle('In an archive, also read the chunks whose entries are in packs, instead of only listing them'),
     ...ARCHIVE,
   },

@@ -33,7 +33,7 @@ export interface Scratch {
   /** The data directory to restore into. */
   readonly data: string;
   /** Counts restored bytes. Throws `NO_SPACE` if their sum needs more space than was free at the start. */
-  countRestored(bytes: number): void;
+  reserveSpace(bytes: number): void;
 }
 
 /** Runs `body` with a scratch directory for a restore of at least `bytes`, which is always removed afterwards. */
@@ -53,12 +53,12 @@ export async function withScratch<T>(
   };
   checkFreeSpace(options.bytes);
   let restoredBytes = 0;
-  const countRestored = (bytes: number): void => {
+  const reserveSpace = (bytes: number): void => {
     restoredBytes += bytes;
     checkFreeSpace(restoredBytes);
   };
   return withTemporaryDirectory(join(parent, 'ledgerline-verify-'), (directory) =>
-    body({ id: NODE, directory, data: join(directory, NODE, 'data'), countRestored }),
+    body({ id: NODE, directory, data: join(directory, NODE, 'data'), reserveSpace }),
   );
 }
 

@@ -80,8 +80,8 @@ async function archiveSource(archive: Archive, output: OutputContext, readsAllCh
   const goals = await Promise.all(Array.from({ length: partitions }, (_, at) => archive.partition(at + 1).goalOffset()));
   return {
     check: (restored) => {
-      const intactSnapshots = restored?.history.partitions.map(({ base }) => base.index) ?? [];
-      return checkArchive(archive, output, { goals, readsAllChunks, intactSnapshots });
+      const verifiedSnapshotIndexes = restored?.history.partitions.map(({ base }) => base.index) ?? [];
+      return checkArchive(archive, output, { goals, readsAllChunks, verifiedSnapshotIndexes });
     },
     planTrial: async () => {
       const onNote = (text: string): void => output.render.note(text);

@@ -1,5 +1,6 @@
 // The trial restore of `backup verify`: restores a history into a scratch directory, starts a real node on it, and
 // compares the node's history and state with an independent replay. The node gets no reference to an archive.
+import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import type { PartitionRange, StateMark } from '../../../log/backup/manifest.ts';
 import { type RestoreObserver, restoreBackup } from '../../../log/backup/restoring.ts';
 import { equalBytes, toHex } from '../../../log/format/bytes.ts';
@@ -55,7 +56,11 @@ export function startTrial(
     plan,
     verdicts: await withScratch({ parent, bytes }, (scratch) => restoreAndCompare(plan, { ...output, scratch }, () => onRestored(plan))),
   }));
-  const ended = result.catch(() => onRestored(undefined));
+  const ended = result.catch((error: unknown) => {
+    // The check of the source can take an hour, and the operator may prefer to cancel it.
+    if (!output.context.signal.aborted) render.note(`the trial restore failed: ${messageOf(error)}`);
+    onRestored(undefined);
+  });
   return {
     restored,
     result,
@@ -93,13 +98,13 @@ async function restoreAndCompare(
     await withProgress({ context, render }, bar, (onProgress) => {
       const observer: RestoreObserver = {
         onProgress: (bytes) => {
-          scratch.countRestored(bytes);
+          scratch.reserveSpace(bytes);
           onProgress(bytes);
         },
         onSnapshot: async ({ partition, base }, records) => replays[partition - 1]?.load(base, records),
         onEntry: async (partition, entry) => {
           transactions += entry.count;
-          scratch.countRestored(FRAME_HEADER_BYTES);
+          scratch.reserveSpace(FRAME_HEADER_BYTES);
           await replays[partition - 1]?.add(entry);
         },
       };

@@ -46,7 +46,7 @@ export interface KnownGoals {
 export interface CheckOptions extends KnownGoals {
   readonly readsAllChunks?: boolean;
   /** For each partition, the index of a snapshot that the caller has verified. Only its description is read. */
-  readonly intactSnapshots?: readonly number[];
+  readonly verifiedSnapshotIndexes?: readonly number[];
 }
 
 /** `onProgress` gets the size of what was read, and may throw to cancel. Throws `ArchiveError` if the store fails. */
@@ -54,7 +54,7 @@ export async function checkPartition(
   archive: Archive,
   partition: number,
   onProgress: (bytes: number) => void,
-  { goals, readsAllChunks = false, intactSnapshots = [] }: CheckOptions = {},
+  { goals, readsAllChunks = false, verifiedSnapshotIndexes = [] }: CheckOptions = {},
 ): Promise<PartitionCheck> {
   const goalOffset = goals?.[partition - 1] ?? (await archive.partition(partition).goalOffset());
   // A snapshot is uploaded after its chunk, so in this order of listings a growing archive is consistent.
@@ -110,7 +110,7 @@ export async function checkPartition(
     const object = `${archive.url}/${objectName(SNAPSHOTS, { partition, number: index })}`;
     try {
       const info = await archive.partition(partition).snapshotInfo(index);
-      if (index === intactSnapshots[partition - 1]) onBytes(info?.bytes ?? 0);
+      if (index === verifiedSnapshotIndexes[partition - 1]) onBytes(info?.bytes ?? 0);
       else if (info !== undefined) for await (const piece of archive.partition(partition).snapshotBytes(info)) onBytes(piece.length);
       const position = positions.get(index);
       if (info === undefined) findings.push({ object, what: `${object} is missing` });

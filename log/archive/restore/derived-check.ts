@@ -78,7 +78,7 @@ function* requestsFor(blocks: readonly PackBlock[]): Generator<{ from: number; t
 
 type MissingChunks = (range: ChunkRange) => Promise<number[]>;
 
-/** Lists each directory once, although consecutive packs share one. A chunk that is added later counts as missing. */
+/** Lists each directory once, because consecutive packs can share one. A chunk added later counts as missing. */
 function cachedMissingChunks(partition: ArchivedPartition): MissingChunks {
   const listings = new Map<number, Promise<number[]>>();
   return async ({ from, to }) => {

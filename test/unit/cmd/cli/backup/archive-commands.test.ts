@@ -167,13 +167,14 @@ test('verify reports every unusable object', async (context) => {
   assert.deepEqual([code, files], [6, names.map((name) => `${saved.archive.url}/${name}`)]);
 });
 
-test('verify reports damage that its trial restore has met or not needed, and removes the scratch directory', async (context) => {
+test('verify reports damage whether or not its trial restore reads the object, and removes the scratch directory', async (context) => {
   for (const name of [snapshotName(4), snapshotName(2), chunkName(1), chunkName(5)]) {
     const saved = await regularArchive(context, { entries: 6, snapshots: [2, 4] });
     await saved.flip(name, -30);
-    const { code, out } = await commandInProcess(['backup', 'verify', saved.archive.url, '-o', 'json', '--scratch', saved.directory]);
+    const { code, out, err } = await commandInProcess(['backup', 'verify', saved.archive.url, '-o', 'json', '--scratch', saved.directory]);
     const files = JSON.parse(out).findings.map(({ file }: { file: string }) => file);
     assert.deepEqual([code, files], [6, [`${saved.archive.url}/${name}`]]);
+    if (name === snapshotName(4)) assert.match(err, /the trial restore failed: .* is damaged/);
     assert.deepEqual(await readdir(saved.directory), ['archive']);
   }
 });

@@ -34,7 +34,7 @@ test('a trial restore is refused when its known size, or the sum of what it has 
   const free = await new FreeSpace(tmpdir()).bytes();
   const restore = (bytes: number, restored: readonly number[]) =>
     withScratch({ parent: undefined, bytes }, async (scratch) => {
-      for (const part of restored) scratch.countRestored(part);
+      for (const part of restored) scratch.reserveSpace(part);
     });
   await restore(0.3 * free, [0.3 * free]);
   await assert.rejects(restore(0.6 * free, []), { code: 'NO_SPACE' });

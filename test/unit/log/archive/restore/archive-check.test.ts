@@ -53,7 +53,7 @@ test('a snapshot that the caller has verified is counted, but not downloaded aga
   const saved = await regularArchive(context, { entries: 3, snapshots: [1, 2] });
   const whole = await checkPartition(saved.archive, 1, () => undefined);
   saved.requests.length = 0;
-  assert.deepEqual(await checkPartition(saved.archive, 1, () => undefined, { intactSnapshots: [2] }), whole);
+  assert.deepEqual(await checkPartition(saved.archive, 1, () => undefined, { verifiedSnapshotIndexes: [2] }), whole);
   assert.deepEqual(
     saved.requests.filter((request) => request.startsWith('stream')),
     [`stream ${snapshotName(1)}`],
