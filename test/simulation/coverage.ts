@@ -341,7 +341,7 @@ export const MUST_HAPPEN_TO_ARCHIVES: readonly string[] = [
 
 /** Events that must occur at least once in the seeds with packs. */
 export const MUST_HAPPEN_TO_PACKS: readonly string[] = [
-  ...['packs', 'balances'].flatMap((kind) => ['read', 'lost', 'corrupt', 'half written'].map((what) => `${kind}: ${what}`)),
+  ...['packs', 'balances'].flatMap((kind) => ['read', 'lost', 'corrupt', 'half written', 'raced'].map((what) => `${kind}: ${what}`)),
   'packer: pack-uploaded',
   'packer: balances-uploaded',
   'reader: skips pack',

@@ -4,6 +4,7 @@ import type { Node } from '../../consensus/node/node.ts';
 import type { PartitionArchive } from '../../consensus/ports/archive.ts';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { PeerRequests } from '../../consensus/ports/peer-requests.ts';
+import type { PartitionService } from '../../consensus/ports/service.ts';
 import type { Timers } from '../../consensus/ports/timers.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { Genesis, NodeId } from '../../consensus/vocabulary/types.ts';
@@ -125,7 +126,10 @@ export class NodeArchive {
   start(node: Node): void {
     this.#node = node;
     for (const [partition, archiver] of this.#archivers) archiver.start(defined(node.partition(partition), 'a partition of the node'));
-    for (const [partition, packer] of this.#packers) packer.start(defined(node.partition(partition), 'a partition of the node'));
+    for (const [partition, packer] of this.#packers) {
+      const service = defined(node.partition(partition), 'a partition of the node');
+      packer.start(this.#options.plan.archive?.hasRacingPackers ? asLeader(service) : service);
+    }
   }
 
   /** Whether this process knows that the archive is restorable, and has the entries up to `index`. */
@@ -173,4 +177,15 @@ export class NodeArchive {
     trace.add(process.scheduler.now, id, `archiver ${what}`, partition, event.kind === 'failed' ? event.error.message : undefined);
     if (event.kind === 'failed' && event.error.code === 'OTHER_HISTORY') report('archive', `${id}: ${event.error.message}`);
   }
+}
+
+/** The same service, whose status always has the role of a leader. */
+function asLeader(service: PartitionService): PartitionService {
+  return new Proxy(service, {
+    get(target, name) {
+      if (name === 'status') return () => ({ ...target.status(), role: 'leader' });
+      const member: unknown = Reflect.get(target, name);
+      return typeof member === 'function' ? member.bind(target) : member;
+    },
+  });
 }

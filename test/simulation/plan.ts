@@ -120,6 +120,8 @@ export interface ArchivePlan {
   readonly startsAtMs?: number;
   /** Whether leaders write packs and stored balances, which the store then damages. */
   readonly hasPacks?: true;
+  /** Whether every node packs, as a deposed leader does until it learns of its successor. */
+  readonly hasRacingPackers?: boolean;
 }
 
 export interface MembershipPlan {
@@ -203,7 +205,7 @@ function withPacks(usual: Plan, random: Random): Plan {
   const { finalizesAtMs: _, ...base } = random.chance(0.5) ? withAccounts(usual, random) : usual;
   const plan = withArchive(base, random);
   const { startsAtMs: _later, ...archive } = defined(plan.archive, 'the plan of the archive');
-  return { ...plan, archive: { ...archive, hasPacks: true } };
+  return { ...plan, archive: { ...archive, hasPacks: true, hasRacingPackers: random.chance(0.25) } };
 }
 
 /** The fraction of seeds with an archive whose store loses data. */
