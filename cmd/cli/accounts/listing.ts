@@ -13,8 +13,16 @@ export interface Listing<Row> {
   readonly json: (row: Row) => unknown;
 }
 
-/** If `rows` throws, a JSON array stays unclosed, so a truncated result cannot be parsed as a complete one. */
-export async function printListing<Row>(render: Renderer, rows: AsyncIterable<Row> | Iterable<Row>, listing: Listing<Row>): Promise<void> {
+/**
+ * If `rows` throws, a JSON array stays unclosed, so a truncated result cannot be parsed as a complete one.
+ * `beforePage` is called before each page of a table is printed.
+ */
+export async function printListing<Row>(
+  render: Renderer,
+  rows: AsyncIterable<Row> | Iterable<Row>,
+  listing: Listing<Row>,
+  beforePage?: () => void,
+): Promise<void> {
   const records = render.records();
   if (render.format !== 'table') {
     for await (const row of rows) records.record(jsonText(listing.json(row)), () => '');
@@ -22,10 +30,12 @@ export async function printListing<Row>(render: Renderer, rows: AsyncIterable<Ro
     return;
   }
   const table = new Table(listing.columns);
-  for await (const row of rows) {
-    if (table.add(row) >= PAGE_ROWS) records.record('', () => table.takeLines());
-  }
-  records.record('', () => table.takeLines());
+  const printPage = (): void => {
+    beforePage?.();
+    records.record('', () => table.takeLines());
+  };
+  for await (const row of rows) if (table.add(row) >= PAGE_ROWS) printPage();
+  printPage();
 }
 
 /** A whole table as text. */

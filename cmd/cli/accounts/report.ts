@@ -23,20 +23,15 @@ export function withReport(
   const quote = (text: string): string => textCell(isStdoutTerminal ? escapedLine(text) : text);
   return withAccounts(isCsv ? { ...flags, output: 'table' } : flags, context, async (client) => {
     using progress = await maybeReadProgress(client);
-    const print: ReportContext['print'] = async (all, listing) => {
-      const rows = isStdoutTerminal ? clearing(all, progress) : all;
-      if (!isCsv) return printListing(client.render, rows, listing);
-      for await (const text of csvLines(rows, listing.columns, quote)) streams.out(text);
+    const beforeOutput = isStdoutTerminal ? progress.clear : undefined;
+    const print: ReportContext['print'] = async (rows, listing) => {
+      if (!isCsv) return printListing(client.render, rows, listing, beforeOutput);
+      for await (const text of csvLines(rows, listing.columns, quote)) {
+        beforeOutput?.();
+        streams.out(text);
+      }
     };
     await body({ ...client, progress, print });
     return undefined;
   });
-}
-
-async function* clearing<Row>(rows: AsyncIterable<Row> | Iterable<Row>, progress: ReadProgress): AsyncGenerator<Row> {
-  for await (const row of rows) {
-    progress.clear();
-    yield row;
-  }
-  progress.clear();
 }
