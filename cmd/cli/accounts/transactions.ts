@@ -9,12 +9,13 @@ import { parseKey } from '../client/key-arguments.ts';
 import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import { parseTags } from '../common/flags.ts';
+import { maybeReadProgress } from '../common/progress.ts';
 import { tableText } from '../common/table.ts';
 import { accountRows, annotationRows, HIDDEN, summaryText } from '../common/transaction-text.ts';
 import type { TRANSACTION, TRANSACTIONS } from './account-commands.ts';
 import { parseRange } from './arguments.ts';
 import { withAccounts } from './connection.ts';
-import { withReport } from './report.ts';
+import { printListing } from './listing.ts';
 
 /** The status with which the write itself, or its retry, exits. */
 const EXIT_OF_STATUS = { committed: EXIT.ok, declined: EXIT.declined, void: EXIT.conflict } as const;
@@ -51,7 +52,9 @@ export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, cont
 
 export async function runTransactions(args: ArgumentsOf<typeof TRANSACTIONS>, context: CommandContext): Promise<ExitCode> {
   const search = { ...parseRange(args, context), tags: parseTags(args.tag), hold: args.hold, declined: args.declined };
-  return withReport(args, context, async ({ accounts, print, progress, signal, timeZone }) => {
+  return withAccounts(args, context, async (client) => {
+    const { accounts, render, signal, timeZone } = client;
+    using progress = await maybeReadProgress(client);
     async function* rows() {
       for await (const row of accounts.transactions({ ...search, signal })) {
         progress.showText(() => `reading: offset ${row.offset}, committed at ${timeText(row.timestamp, timeZone)}`);
@@ -59,6 +62,7 @@ export async function runTransactions(args: ArgumentsOf<typeof TRANSACTIONS>, co
       }
     }
     const summary: Column<AccountTransaction> = { name: 'summary', cell: (row) => summaryText(row, dataText(row.data), timeZone) };
-    await print(rows(), { columns: [...columnsIn(timeZone), summary], json: accountTransactionFields });
+    const listing = { columns: [...columnsIn(timeZone), summary], json: accountTransactionFields };
+    await printListing(render, rows(), listing, context.isStdoutTerminal ? progress.clear : undefined);
   });
 }
