@@ -42,7 +42,10 @@ export async function withScratch<T>(
   body: (scratch: Scratch) => Promise<T>,
 ): Promise<T> {
   const parent = pathOf(options.parent ?? tmpdir());
-  const free = await new FreeSpace(parent).bytes();
+  const free = await new FreeSpace(parent).bytes().catch((cause: NodeJS.ErrnoException) => {
+    const hint = 'create the directory, or name another one: --scratch DIR';
+    throw new CommandError(`cannot use the scratch directory: ${cause.message}`, { code: cause.code ?? 'FAILED', hint, cause });
+  });
   const checkFreeSpace = (bytes: number): void => {
     const needed = bytes * SPACE_FACTOR + SPACE_MARGIN_BYTES;
     if (free >= needed) return;

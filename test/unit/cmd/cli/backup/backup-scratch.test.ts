@@ -40,3 +40,8 @@ test('a trial restore is refused when its known size, or the sum of what it has 
   await assert.rejects(restore(0.6 * free, []), { code: 'NO_SPACE' });
   await assert.rejects(restore(0.3 * free, [0.3 * free, 0.3 * free]), { code: 'NO_SPACE' });
 });
+
+test('a scratch directory that does not exist is reported with the next step', async () => {
+  const restore = withScratch({ parent: `${tmpdir()}/absent/scratch`, bytes: 0 }, async () => assert.fail('nothing is restored'));
+  await assert.rejects(restore, { code: 'ENOENT', hint: /--scratch DIR/ });
+});
