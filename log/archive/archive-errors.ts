@@ -32,8 +32,7 @@ export function decodeIn<T>(object: string, decode: () => T): T {
 /** Converts a `StoreError`, and keeps its next step if it has one. Returns other errors unchanged. */
 export function asArchiveError(error: unknown): unknown {
   if (!(error instanceof StoreError)) return error;
-  const [, what = error.message, next = 'Check that the store is reachable, and that the archive settings and credentials are correct'] =
-    /^(.+)\. ([A-Z].+)$/s.exec(error.message) ?? [];
+  const { what, next = 'Check that the store is reachable, and that the archive settings and credentials are correct' } = error;
   return new ArchiveError('STORE', { what, next: `${next}.`, cause: error });
 }
 

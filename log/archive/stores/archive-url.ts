@@ -13,7 +13,7 @@ const PREFIX_BYTES_MAX = 900;
 const BUCKET = /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/;
 
 function invalid(problem: string): StoreError {
-  return new StoreError(`the archive URL ${problem}. Use s3://bucket/prefix or file:///absolute/path`);
+  return new StoreError(`the archive URL ${problem}`, { next: 'Use s3://bucket/prefix or file:///absolute/path' });
 }
 
 /** Throws `StoreError` if the URL is invalid. URLs of the same location have the same `url`, without a trailing `/`. */

@@ -77,7 +77,7 @@ export function fileFailure(action: string, cause: unknown): StoreError {
     isLink && NO_HARD_LINKS.some((code) => hasCode(cause, code))
       ? 'The archive must be on one file system that supports hard links, such as ext4, XFS or NFS'
       : NEXT_STEPS.find(([codes]) => codes.some((code) => hasCode(cause, code)))?.[1];
-  return new StoreError(`cannot ${action}: ${messageOf(cause)}. ${next ?? 'Check that the volume is mounted and healthy'}`, { cause });
+  return new StoreError(`cannot ${action}: ${messageOf(cause)}`, { next: next ?? 'Check that the volume is mounted and healthy', cause });
 }
 
 /** Resolves to `undefined` for a missing or special file. */
@@ -227,11 +227,11 @@ export class FileStore implements ObjectStore {
   async #checkRoot(action: string): Promise<void> {
     const root = await this.#call(action, () => unless('ENOENT', stat(this.#root)));
     const next = 'Check the URL, and that the volume is mounted';
-    if (root === undefined) throw new StoreError(`cannot ${action}: the directory ${this.#root} does not exist. ${next}`);
+    if (root === undefined) throw new StoreError(`cannot ${action}: the directory ${this.#root} does not exist`, { next });
     const seen = this.#rootSeen ?? root;
     const isReplaced = seen.dev !== root.dev || seen.ino !== root.ino;
     if (isReplaced && withoutSystemFiles(await this.#call(action, () => readdir(this.#root))).length === 0)
-      throw new StoreError(`cannot ${action}: the directory ${this.#root} was replaced by an empty one. ${next}`);
+      throw new StoreError(`cannot ${action}: the directory ${this.#root} was replaced by an empty one`, { next });
     this.#rootSeen = root;
   }
 

@@ -44,12 +44,19 @@ export interface RetryPolicy {
   readonly onRetry: (error: StoreError) => void;
 }
 
-/**
- * A request failed, even after retries. The message names the object and the cause, but no secret. If there is a next
- * step, it is the last sentence.
- */
+/** A request failed, even after retries. The message consists of `what` and `next`. */
 export class StoreError extends Error {
   override readonly name = 'StoreError';
+  /** Names the object and the cause, but no secret. */
+  readonly what: string;
+  /** The next step, as a sentence without its full stop. */
+  readonly next: string | undefined;
+
+  constructor(what: string, { next, ...options }: { readonly next?: string | undefined; readonly cause?: unknown } = {}) {
+    super(next === undefined ? what : `${what}. ${next}`, options);
+    this.what = what;
+    this.next = next;
+  }
 }
 
 /** The object exists, but is in a storage class from which an operator must restore it before it can be read. */

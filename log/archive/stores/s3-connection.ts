@@ -173,7 +173,9 @@ export class S3Connection {
       this.#checkOpen(action);
       // A parser's message quotes its input, which here is a document with secrets.
       const detail = /JSON/.test(String(error)) ? 'the response is malformed' : this.#redact(failureOf(error).detail);
-      throw new StoreError(`cannot ${action}: cannot obtain credentials: ${detail}. Check archive.credentials and the attached role`);
+      throw new StoreError(`cannot ${action}: cannot obtain credentials: ${detail}`, {
+        next: 'Check archive.credentials and the attached role',
+      });
     }
     this.#checkOpen(action);
   }
@@ -215,7 +217,7 @@ export class S3Connection {
     const { endpoint, region, proxy } = this.#settings;
     const where = `${endpoint ?? `S3 in ${region}`}${proxy === undefined ? '' : ` through the proxy ${proxy.origin}`}`;
     const what = status === undefined ? `the request to ${where} failed (${code})` : `${where} returned ${status} ${code}`;
-    return new S3Error(`cannot ${action}: ${this.#redact(`${what}: ${detail}`)}. ${nextStepOf(failure, this.#settings)}`, failure);
+    return new S3Error(`cannot ${action}: ${this.#redact(`${what}: ${detail}`)}`, { failure, next: nextStepOf(failure, this.#settings) });
   }
 
   /** A store's error message may quote the request. */

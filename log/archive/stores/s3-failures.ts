@@ -8,8 +8,8 @@ export class S3Error extends StoreError {
   readonly code: string;
   readonly status: number | undefined;
 
-  constructor(message: string, failure: Failure) {
-    super(message);
+  constructor(what: string, { failure, next }: { readonly failure: Failure; readonly next: string }) {
+    super(what, { next });
     this.code = failure.code;
     this.status = failure.status;
   }

@@ -13,7 +13,7 @@ export function roleCredentials(
 ): ReturnType<typeof fromHttp> {
   const logger = SILENT_LOGGER;
   const missing = (variables: string): StoreError =>
-    new StoreError(`${kind} credentials need ${variables}. Attach a role to the task or pod, or change archive.credentials`);
+    new StoreError(`${kind} credentials need ${variables}`, { next: 'Attach a role to the task or pod, or change archive.credentials' });
   if (kind === 'instance') return fromInstanceMetadata({ logger, maxRetries: 1 });
   if (kind === 'container') {
     if (!env.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI && !env.AWS_CONTAINER_CREDENTIALS_FULL_URI)

@@ -44,7 +44,8 @@ export async function resolveSettings(settings: StoreSettings, env: Environment)
   const endpointText = settings.endpoint ?? ambient.endpoint;
   const endpoint = endpointText === undefined ? undefined : checkEndpoint(endpointText);
   const region = settings.region ?? ambient.region ?? 'us-east-1';
-  if (!/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/i.test(region)) throw new StoreError('the S3 region is invalid. Use a name such as eu-west-1');
+  if (!/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/i.test(region))
+    throw new StoreError('the S3 region is invalid', { next: 'Use a name such as eu-west-1' });
   const isPathStyle = settings.pathStyle ?? endpoint !== undefined;
   const { protocol, hostname, port } = new URL(endpoint ?? awsEndpointOf('s3', region));
   const target: Target = { protocol, port, hostname: isPathStyle ? hostname : `${settings.url.split('/')[2]}.${hostname}` };
@@ -76,16 +77,18 @@ function ambientLocation(env: Environment, profile: ReadonlyMap<string, string>)
 
 function encryptionOf({ serverSideEncryption, kmsKeyId }: StoreSettings): Encryption {
   if (kmsKeyId !== undefined && serverSideEncryption === 'AES256')
-    throw new StoreError('the server-side encryption AES256 uses no KMS key. Select aws:kms, or omit the key');
+    throw new StoreError('the server-side encryption AES256 uses no KMS key', { next: 'Select aws:kms, or omit the key' });
   return { ServerSideEncryption: serverSideEncryption ?? (kmsKeyId === undefined ? undefined : 'aws:kms'), SSEKMSKeyId: kmsKeyId };
 }
 
 function checkEndpoint(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || !['http:', 'https:'].includes(url.protocol))
-    throw new StoreError('the S3 endpoint is not an HTTP or HTTPS URL. Use a URL such as https://s3.example.com:9000');
+    throw new StoreError('the S3 endpoint is not an HTTP or HTTPS URL', { next: 'Use a URL such as https://s3.example.com:9000' });
   if (/[@?#]/.test(text))
-    throw new StoreError('the S3 endpoint must not contain credentials, a query or a fragment. Set credentials in the AWS_* variables');
+    throw new StoreError('the S3 endpoint must not contain credentials, a query or a fragment', {
+      next: 'Set credentials in the AWS_* variables',
+    });
   return url.href.replace(/\/$/, '');
 }
 
@@ -93,9 +96,9 @@ async function readCa(path: string | undefined): Promise<string | undefined> {
   if (path === undefined) return undefined;
   const next = 'Set AWS_CA_BUNDLE to a readable file of PEM certificates';
   const text = await readFile(path, 'utf8').catch((cause: unknown) => {
-    throw new StoreError(`cannot read the CA bundle: ${messageOf(cause)}. ${next}`, { cause });
+    throw new StoreError(`cannot read the CA bundle: ${messageOf(cause)}`, { next, cause });
   });
-  if (!text.includes('-----BEGIN CERTIFICATE-----')) throw new StoreError(`the CA bundle ${path} contains no certificate. ${next}`);
+  if (!text.includes('-----BEGIN CERTIFICATE-----')) throw new StoreError(`the CA bundle ${path} contains no certificate`, { next });
   return text;
 }
 
@@ -108,7 +111,10 @@ async function readProfile(env: Environment): Promise<Map<string, string>> {
     return readFile(path, 'utf8').catch((cause: unknown) => {
       // A service often has no access to its home directory.
       if (!chosen || hasCode(cause, 'ENOENT')) return '';
-      throw new StoreError(`cannot read the AWS ${defaultName} file: ${messageOf(cause)}. Make it readable by this user`, { cause });
+      throw new StoreError(`cannot read the AWS ${defaultName} file: ${messageOf(cause)}`, {
+        next: 'Make it readable by this user',
+        cause,
+      });
     });
   };
   const config = await read(env.AWS_CONFIG_FILE, 'config');
@@ -166,8 +172,8 @@ async function staticCredentials(env: Environment): Promise<Credentials> {
     return { accessKeyId, secretAccessKey, ...(sessionToken ? { sessionToken } : {}) };
   const problem =
     indirect === undefined ? 'no S3 credentials were found' : `the AWS profile ${name} uses ${indirect}, which is not supported`;
-  throw new StoreError(
-    `${problem}. Set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or put keys in the profile ${name} of the shared credentials ` +
-      'file, or set archive.credentials to instance, container or web-identity',
-  );
+  const next =
+    `Set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or put keys in the profile ${name} of the shared credentials ` +
+    'file, or set archive.credentials to instance, container or web-identity';
+  throw new StoreError(problem, { next });
 }

@@ -131,7 +131,8 @@ export class S3Store implements ObjectStore {
       // A short or empty page is not necessarily the last.
       if (!page.IsTruncated) return listingOf({ objects, directories });
       token = page.NextContinuationToken ?? '';
-      if (tokens.has(token)) throw new StoreError(`cannot ${action}: the store repeats a page. Check that it supports ListObjectsV2`);
+      if (tokens.has(token))
+        throw new StoreError(`cannot ${action}: the store repeats a page`, { next: 'Check that it supports ListObjectsV2' });
       tokens.add(token);
     }
   }
@@ -142,7 +143,7 @@ export class S3Store implements ObjectStore {
       await this.#probe('single');
       await this.#probe('multipart');
     } catch (error) {
-      throw error instanceof S3Error && error.status === 403 ? new AccessDeniedError(error.message) : error;
+      throw error instanceof S3Error && error.status === 403 ? new AccessDeniedError(error.what, { next: error.next }) : error;
     }
   }
 
@@ -172,7 +173,9 @@ export class S3Store implements ObjectStore {
       if ((await putObject(upload, bytes)) === 'exists' && kind === 'single') return;
       if ((await (kind === 'single' ? putObject(upload, bytes) : putParts(upload, [bytes]))) === 'exists') return;
       const problem = `the store ignores conditional writes${kind === 'single' ? '' : ' in multipart uploads'}`;
-      throw new StoreError(`cannot ${upload.action}: ${problem}, so archived history could be overwritten. ${NEEDS_CONDITIONAL_WRITES}`);
+      throw new StoreError(`cannot ${upload.action}: ${problem}, so archived history could be overwritten`, {
+        next: NEEDS_CONDITIONAL_WRITES,
+      });
     };
     const probe =
       this.#probes.get(kind) ??
@@ -191,7 +194,7 @@ export class S3Store implements ObjectStore {
       if (range.end >= end) return;
       range = await this.#readRange(name, { from: range.end, limit: end, etag: first.etag });
     }
-    throw new StoreError(`cannot read ${this.url}/${name}: it was deleted during the read. Check the bucket's lifecycle rules`);
+    throw new StoreError(`cannot read ${this.url}/${name}: it was deleted during the read`, { next: "Check the bucket's lifecycle rules" });
   }
 
   /** Reads at least one byte, unless the object is empty. If the connection breaks, it returns what has arrived. */
@@ -226,9 +229,9 @@ export class S3Store implements ObjectStore {
       // Any other 404 is a missing bucket or a wrong endpoint. Without s3:ListBucket, a missing object yields 403.
       if (error.code === 'NoSuchKey') return undefined;
       if (error.code === COLD_OBJECT)
-        throw new ColdObjectError(
-          `cannot read ${this.url}/${name}: it is in cold storage (${error.status} ${error.code}). ${nextStepOf(error)}`,
-        );
+        throw new ColdObjectError(`cannot read ${this.url}/${name}: it is in cold storage (${error.status} ${error.code})`, {
+          next: nextStepOf(error),
+        });
       // The object ends at or before `from`. In a resumed read, that means that it has changed.
       if (error.status === 416 && etag === undefined) return { pieces: [], end: from, objectBytes: from, etag };
       throw error;

@@ -39,7 +39,7 @@ export interface Upload {
 /** The part size that keeps an object within the limits of S3. */
 export function partBytesOf(objectBytes: number): number {
   if (objectBytes > OBJECT_BYTES_MAX)
-    throw new StoreError(`an object of ${objectBytes} bytes exceeds the limit of 5 TiB. Use more partitions`);
+    throw new StoreError(`an object of ${objectBytes} bytes exceeds the limit of 5 TiB`, { next: 'Use more partitions' });
   return Math.max(PART_BYTES, Math.ceil(objectBytes / PARTS_MAX));
 }
 

@@ -132,4 +132,5 @@ test('a failure of a store has exactly one next step', () => {
   const cause = Object.assign(new Error('Refused. It is read-only'), { code: 'EROFS' });
   assert.deepEqual(parts(fileFailure('create x', cause)), ['cannot create x: Refused. It is read-only', 'Mount the volume read-write.']);
   assert.match(parts(new StoreError('cannot read x: the store is closed')).join('|'), /is closed\|Check that the store is reachable/);
+  assert.match(parts(new StoreError('cannot read St. Gallen: the store is closed')).join('|'), /St\. Gallen: the store is closed\|Check/);
 });
