@@ -1,5 +1,7 @@
 // Computes the SHA-256 digests of short inputs four at a time: the keys and contents of transfers, and the small
 // entries of a pack. For so few bytes, the call of node:crypto costs more than the hashing.
+
+import { assert } from './assert.ts';
 import { isSameDigest } from './digest.ts';
 import { BLOCK_WORDS, BLOCKS, HASH, INITIAL_HASH, LANES, maybeSha256Lanes, type Sha256Lanes } from './sha256-lanes.ts';
 
@@ -26,30 +28,10 @@ export class DigestQueue {
   readonly #positions = new Int32Array(LANES);
   readonly #targets: DataView[] = [];
 
-  /**
-   * Two queues that share one WebAssembly instance, which reserves 8 GiB of address space. Returns `undefined` if this
-   * process cannot run it, or if it disagrees with the reference, as it would on a big-endian machine.
-   */
-  static maybeCreatePair(options: DigestOptions): readonly [DigestQueue, DigestQueue] | undefined {
-    const lanes = maybeSha256Lanes();
-    if (lanes === undefined) return undefined;
-    const queueAt = (firstBlock: number) => new DigestQueue(lanes, firstBlock, options.digestBytes);
-    const pair = [queueAt(BLOCKS), queueAt(BLOCKS + BLOCKS_MAX * BLOCK_WORDS)] as const;
-    return pair.every((queue) => queue.#isCorrect(options)) ? pair : undefined;
-  }
-
-  private constructor(lanes: Sha256Lanes, firstBlock: number, digestBytes: number) {
+  constructor(lanes: Sha256Lanes, firstBlock: number, digestBytes: number) {
     this.#lanes = lanes;
     this.#firstBlock = firstBlock;
     this.#digestWords = digestBytes / 4;
-  }
-
-  #isCorrect({ digestBytes, reference }: DigestOptions): boolean {
-    const input = Uint8Array.from({ length: QUEUED_BYTES_MAX }, (_, at) => at);
-    const samples = [1, 55, 56, QUEUED_BYTES_MAX].map((length) => ({ length, digest: new Uint8Array(digestBytes) }));
-    for (const { length, digest } of samples) this.add(new DataView(input.buffer), 0, length, new DataView(digest.buffer), 0);
-    this.flush();
-    return samples.every(({ length, digest }) => isSameDigest(digest, reference(input.subarray(0, length)).subarray(0, digestBytes)));
   }
 
   /**
@@ -58,8 +40,10 @@ export class DigestQueue {
    */
   add(source: DataView, start: number, end: number, target: DataView, at: number): void {
     const { words } = this.#lanes;
-    const lane = this.#count++;
     const length = end - start;
+    // A longer input would overwrite the blocks of the next queue.
+    assert(length <= QUEUED_BYTES_MAX, 'an input fits into the blocks of its queue');
+    const lane = this.#count++;
     const blocks = ((length + 8) >> 6) + 1;
     const first = LANES * this.#firstBlock + lane;
     const wholeWords = length >> 2;
@@ -87,4 +71,38 @@ export class DigestQueue {
     }
     this.#count = 0;
   }
+}
+
+/** Creates queues in the memory of one WebAssembly instance, which reserves 8 GiB of address space. */
+export class DigestQueueFactory {
+  readonly #lanes = maybeSha256Lanes();
+  #firstFreeBlock = BLOCKS;
+
+  /**
+   * Returns `undefined` if this process cannot run the instance, or if it disagrees with the reference, as it would on
+   * a big-endian machine. The memory of a queue is never reused, so the caller keeps the queue.
+   */
+  maybeCreate(options: DigestOptions): DigestQueue | undefined {
+    if (this.#lanes === undefined) return undefined;
+    const queue = new DigestQueue(this.#lanes, this.#firstFreeBlock, options.digestBytes);
+    this.#firstFreeBlock += BLOCKS_MAX * BLOCK_WORDS;
+    assert(LANES * this.#firstFreeBlock <= this.#lanes.words.length, 'the instance has memory for another queue');
+    return isCorrect(queue, options) ? queue : undefined;
+  }
+}
+
+function isCorrect(queue: DigestQueue, { digestBytes, reference }: DigestOptions): boolean {
+  const input = Uint8Array.from({ length: QUEUED_BYTES_MAX }, (_, at) => at);
+  const samples = [1, 55, 56, QUEUED_BYTES_MAX].map((length) => ({ length, digest: new Uint8Array(digestBytes) }));
+  for (const { length, digest } of samples) queue.add(new DataView(input.buffer), 0, length, new DataView(digest.buffer), 0);
+  queue.flush();
+  return samples.every(({ length, digest }) => isSameDigest(digest, reference(input.subarray(0, length)).subarray(0, digestBytes)));
+}
+
+let shared: DigestQueueFactory | undefined;
+
+/** Created on first use, because assembling the hash function takes several milliseconds. */
+export function sharedDigestQueueFactory(): DigestQueueFactory {
+  shared ??= new DigestQueueFactory();
+  return shared;
 }

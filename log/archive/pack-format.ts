@@ -2,6 +2,7 @@
 
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { assert, defined } from '../../consensus/vocabulary/assert.ts';
+import { sharedDigestQueueFactory } from '../../consensus/vocabulary/digest-queue.ts';
 import { DIGEST_BYTES, type Entry, type LogBase } from '../../consensus/vocabulary/types.ts';
 import { equalBytes, getUint64, setUint64, viewOf } from '../format/bytes.ts';
 import { ChainDigestQueue } from '../format/chain-digest.ts';
@@ -151,7 +152,7 @@ class BlockEntries {
       .map((position, at) => ({ position, digest: this.#plain.subarray(at * DIGEST_BYTES, (at + 1) * DIGEST_BYTES) }));
     for (const { position, digest } of stored) if (position > 0) this.#digestBefore(position).set(digest);
     const target = viewOf(this.#previousDigests);
-    digestQueue ??= new ChainDigestQueue();
+    digestQueue ??= new ChainDigestQueue(sharedDigestQueueFactory());
     for (let step = 0; step * QUARTERS.length < this.length; step++) {
       for (const quarter of QUARTERS) {
         const position = (firsts[quarter] as number) + step;

@@ -2,7 +2,7 @@
 
 import { createHash, hash } from 'node:crypto';
 import type { ChainDigest } from '../../consensus/ports/partition-storage.ts';
-import { DigestQueue, QUEUED_BYTES_MAX } from '../../consensus/vocabulary/digest-queue.ts';
+import { type DigestQueue, type DigestQueueFactory, QUEUED_BYTES_MAX } from '../../consensus/vocabulary/digest-queue.ts';
 import { DIGEST_BYTES, type Entry } from '../../consensus/vocabulary/types.ts';
 import { setUint64, viewOf } from './bytes.ts';
 import { codeOfType } from './entry-codes.ts';
@@ -44,7 +44,11 @@ function writePrefix(previousDigest: Uint8Array, index: number, body: Parameters
 
 /** Computes the chain digests of independent entries. Four small ones take about as long as one and a half alone. */
 export class ChainDigestQueue {
-  readonly #queue = DigestQueue.maybeCreatePair({ digestBytes: DIGEST_BYTES, reference: (input) => hash('sha256', input, 'buffer') })?.[0];
+  readonly #queue: DigestQueue | undefined;
+
+  constructor(queues: DigestQueueFactory) {
+    this.#queue = queues.maybeCreate({ digestBytes: DIGEST_BYTES, reference: (input) => hash('sha256', input, 'buffer') });
+  }
 
   /** The digest is written at `at`, no later than by the next `flush`. */
   add(entry: Omit<Entry, 'digest'>, target: DataView, at: number): void {

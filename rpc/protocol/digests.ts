@@ -12,7 +12,12 @@ import {
   TYPE_BYTES_MAX,
   writeCanonicalLegs,
 } from '#protocol';
-import { DigestQueue, QUEUED_BYTES_MAX } from '../../consensus/vocabulary/digest-queue.ts';
+import {
+  type DigestQueue,
+  type DigestQueueFactory,
+  QUEUED_BYTES_MAX,
+  sharedDigestQueueFactory,
+} from '../../consensus/vocabulary/digest-queue.ts';
 
 export const ID_BYTES = 16;
 /** Above this size, hashing the parts incrementally is cheaper than concatenating them first. */
@@ -131,8 +136,10 @@ export class TransferDigests {
   readonly #keys: DigestQueue | undefined;
   readonly #contents: DigestQueue | undefined;
 
-  constructor() {
-    [this.#keys, this.#contents] = DigestQueue.maybeCreatePair({ digestBytes: ID_BYTES, reference: shortDigest }) ?? [];
+  constructor(queues: DigestQueueFactory) {
+    const options = { digestBytes: ID_BYTES, reference: shortDigest };
+    this.#keys = queues.maybeCreate(options);
+    this.#contents = queues.maybeCreate(options);
   }
 
   addKey({ columns, keyAt, keyEnd, digestAt }: TransferRequest): void {
@@ -162,7 +169,7 @@ let shared: TransferDigests | undefined;
 
 /** Created on first use, because assembling the hash function takes several milliseconds. */
 export function transferDigests(): TransferDigests {
-  shared ??= new TransferDigests();
+  shared ??= new TransferDigests(sharedDigestQueueFactory());
   return shared;
 }
 

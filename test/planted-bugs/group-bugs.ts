@@ -4,6 +4,8 @@ import type { Bug } from './bug.ts';
 
 const LEDGER = 'consensus/ledger/ledger.js';
 const MESSAGES = 'unit/consensus/accounts/transfer-messages';
+const DIGEST_QUEUE = 'consensus/vocabulary/digest-queue.js';
+const DIGESTS = 'unit/client-sdk/codec/digest-queue';
 export const WHOLE_MESSAGES = `${MESSAGES}: whole messages get the decisions and the rows of the general rules`;
 
 export const GROUP_BUGS = {
@@ -48,5 +50,19 @@ export const GROUP_BUGS = {
     find: 'this.#group.clear();\n        const cursor',
     replace: 'const cursor',
     unit: `${MESSAGES}: a key twice in a group commits once, although an entry is applied in the middle of the group`,
+  },
+  'digest-queues-overlap': {
+    story: 'The last block of a digest queue is also the first of the next queue, so a long input corrupts another digest.',
+    file: DIGEST_QUEUE,
+    find: '+= BLOCKS_MAX * BLOCK_WORDS',
+    replace: '+= (BLOCKS_MAX - 1) * BLOCK_WORDS',
+    unit: `${DIGESTS}: inputs of every length get the digest of node:crypto, whichever inputs share their lanes`,
+  },
+  'digest-self-test-ignored': {
+    story: 'A WebAssembly module hashes idempotency keys although it disagrees with node:crypto.',
+    file: DIGEST_QUEUE,
+    find: 'isCorrect(queue, options) ? queue : undefined',
+    replace: 'queue',
+    unit: `${DIGESTS}: a module that computes wrong digests is not used`,
   },
 } as const satisfies Readonly<Record<string, Bug>>;

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { RequestColumns, TransferRequest } from '#model/request-columns.js';
 import { Random } from '../../../../cmd/shared/random.ts';
-import { DigestQueue, QUEUED_BYTES_MAX } from '../../../../consensus/vocabulary/digest-queue.ts';
+import { DigestQueueFactory, QUEUED_BYTES_MAX } from '../../../../consensus/vocabulary/digest-queue.ts';
 import { contentDigest, shortDigest, TransferDigests } from '../../../../rpc/protocol/digests.ts';
 import { hex } from '../../../support/transfer-messages.ts';
 
@@ -12,7 +12,8 @@ const OPTIONS = { digestBytes: 16, reference: shortDigest };
 
 test('inputs of every length get the digest of node:crypto, whichever inputs share their lanes', () => {
   const random = new Random(64_004);
-  const queues = DigestQueue.maybeCreatePair(OPTIONS) ?? assert.fail('Node.js runs WebAssembly');
+  const factory = new DigestQueueFactory();
+  const queues = Array.from({ length: 3 }, () => factory.maybeCreate(OPTIONS) ?? assert.fail('Node.js runs WebAssembly'));
   const queued: { input: Uint8Array; target: Uint8Array }[] = [];
   for (let length = 0; length <= QUEUED_BYTES_MAX; length++) {
     const other = random.bytes(random.integer(0, QUEUED_BYTES_MAX));
@@ -38,9 +39,9 @@ for (const hasWebAssembly of [true, false]) {
     const { WebAssembly } = globalThis as { WebAssembly?: unknown };
     t.after(() => Object.assign(globalThis, { WebAssembly }));
     if (!hasWebAssembly) Object.assign(globalThis, { WebAssembly: undefined });
-    assert.equal(DigestQueue.maybeCreatePair(OPTIONS) !== undefined, hasWebAssembly);
+    assert.equal(new DigestQueueFactory().maybeCreate(OPTIONS) !== undefined, hasWebAssembly);
     const random = new Random(64_005);
-    const digests = new TransferDigests();
+    const digests = new TransferDigests(new DigestQueueFactory());
     // The type and the three integers take 13 bytes.
     for (const dataBytes of [0, QUEUED_BYTES_MAX - 13, QUEUED_BYTES_MAX - 12, 8_192, 8_193]) {
       const columns = new RequestColumns(random.bytes(64), 1);
@@ -59,5 +60,12 @@ for (const hasWebAssembly of [true, false]) {
 
 test('a module that computes wrong digests is not used', (t) => {
   t.mock.method(Math, 'cbrt', Math.sqrt);
-  assert.equal(DigestQueue.maybeCreatePair(OPTIONS), undefined);
+  assert.equal(new DigestQueueFactory().maybeCreate(OPTIONS), undefined);
+});
+
+test('an input that would reach into the next queue fails an assertion', () => {
+  const queue = new DigestQueueFactory().maybeCreate(OPTIONS) ?? assert.fail('Node.js runs WebAssembly');
+  const view = new DataView(new ArrayBuffer(QUEUED_BYTES_MAX + 1));
+  queue.add(view, 1, view.byteLength, view, 0);
+  assert.throws(() => queue.add(view, 0, view.byteLength, view, 0), /fits into the blocks of its queue/);
 });

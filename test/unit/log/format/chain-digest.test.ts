@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { DigestQueueFactory } from '../../../../consensus/vocabulary/digest-queue.ts';
 import type { EntryBody } from '../../../../consensus/vocabulary/types.ts';
 import { ChainDigestQueue, chainDigest } from '../../../../log/format/chain-digest.ts';
 
@@ -57,7 +58,7 @@ for (const hasWebAssembly of [true, false]) {
       payload: new Uint8Array(length).fill(at),
       previousDigest: new Uint8Array(32).fill(100 + at),
     }));
-    const queue = new ChainDigestQueue();
+    const queue = new ChainDigestQueue(new DigestQueueFactory());
     const digests = new Uint8Array(1 + 32 * entries.length);
     for (const [position, entry] of entries.entries()) queue.add(entry, new DataView(digests.buffer, 1), 32 * position);
     queue.flush();
