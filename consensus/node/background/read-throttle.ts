@@ -1,6 +1,7 @@
 // Limits the long account reads of all partitions to a share of the node's time while it appends entries. A read is
 // charged after it has run, and later reads wait until that time is earned. A node without writes delays no read.
 import type { Timers } from '../../ports/timers.ts';
+import { TimeBudget } from '../../vocabulary/time-budget.ts';
 
 /** Writers keep at least 70% of their rate. A smaller share would make every report beside them take longer. */
 export const READ_SHARE = 0.25;
@@ -14,11 +15,10 @@ export const WRITES_IDLE_MS = 50;
 export class ReadThrottle {
   readonly #timers: Pick<Timers, 'monotonic'>;
   readonly #countEntries: () => number;
+  readonly #budget = new TimeBudget({ creditMs: READ_CREDIT_MS, delayMsMax: READ_DELAY_MS_MAX });
   #entryCount = 0;
   /** When a read last found that the count had changed. */
   #writtenAt = Number.NEGATIVE_INFINITY;
-  /** When all charges so far are earned. */
-  #earnedAt = Number.NEGATIVE_INFINITY;
 
   /** `countEntries` returns the number of entries that the node has appended. */
   constructor(timers: Pick<Timers, 'monotonic'>, countEntries: () => number) {
@@ -29,13 +29,12 @@ export class ReadThrottle {
   /** How long a read must wait if it starts now. */
   delayMs(): number {
     const now = this.#timers.monotonic();
-    return this.#hasWrites(now) ? Math.max(0, this.#earnedAt - now) : 0;
+    return this.#hasWrites(now) ? this.#budget.delayMs(now) : 0;
   }
 
   charge(ms: number): void {
     const now = this.#timers.monotonic();
-    if (!this.#hasWrites(now)) return;
-    this.#earnedAt = Math.min(Math.max(this.#earnedAt, now - READ_CREDIT_MS) + ms / READ_SHARE, now + READ_DELAY_MS_MAX);
+    if (this.#hasWrites(now)) this.#budget.charge(ms, { now, share: READ_SHARE });
   }
 
   #hasWrites(now: number): boolean {

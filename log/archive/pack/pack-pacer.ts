@@ -1,6 +1,7 @@
 // Limits the packers of all partitions to a share of the node's time. Their work is spread over I/O callbacks and
 // cannot be timed, so each step is charged an estimate.
 import type { Timers } from '../../../consensus/ports/timers.ts';
+import { TimeBudget } from '../../../consensus/vocabulary/time-budget.ts';
 
 /** The milliseconds that a unit of work takes on a slow core. */
 const COSTS_MS = { chunks: 1.2, bytes: 40e-6, transactions: 3e-3, accounts: 5e-3 };
@@ -18,9 +19,8 @@ export type Work = Partial<Record<keyof typeof COSTS_MS, number>>;
 export class PackPacer {
   readonly #timers: Pick<Timers, 'monotonic'>;
   readonly #appliedOffsets: (() => number)[] = [];
+  readonly #budget = new TimeBudget({ creditMs: CREDIT_MS, delayMsMax: Number.POSITIVE_INFINITY });
   #sample = { at: Number.NEGATIVE_INFINITY, transactions: 0, isBusy: false };
-  /** When all charges so far are earned. */
-  #earnedAt = Number.NEGATIVE_INFINITY;
 
   constructor(timers: Pick<Timers, 'monotonic'>) {
     this.#timers = timers;
@@ -35,8 +35,8 @@ export class PackPacer {
   charge({ chunks = 0, bytes = 0, transactions = 0, accounts = 0 }: Work): number {
     const costMs = chunks * COSTS_MS.chunks + bytes * COSTS_MS.bytes + transactions * COSTS_MS.transactions + accounts * COSTS_MS.accounts;
     const now = this.#timers.monotonic();
-    this.#earnedAt = Math.max(this.#earnedAt, now - CREDIT_MS) + costMs / (this.#isBusy(now) ? BUSY_SHARE : IDLE_SHARE);
-    return Math.max(0, this.#earnedAt - now);
+    this.#budget.charge(costMs, { now, share: this.#isBusy(now) ? BUSY_SHARE : IDLE_SHARE });
+    return this.#budget.delayMs(now);
   }
 
   #isBusy(now: number): boolean {
