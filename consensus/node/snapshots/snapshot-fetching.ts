@@ -3,6 +3,7 @@
 
 import type { ArchivedSnapshot } from '../../ports/archive.ts';
 import { SNAPSHOT_FETCH_BYTES } from '../../vocabulary/limits.ts';
+import { skipBytes } from '../../vocabulary/skip-bytes.ts';
 import type { NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 
@@ -31,19 +32,17 @@ export async function fetchSnapshot(context: PartitionContext, from: NodeId, inf
   }
 }
 
-/** Like `fetchSnapshot`. The archive verifies a whole object, so a resumed download skips what it already has. */
+/** Like `fetchSnapshot`, for a snapshot in the archive. */
 export async function fetchArchivedSnapshot(context: PartitionContext, snapshot: ArchivedSnapshot): Promise<SnapshotInfo> {
   const { snapshots, closableTimers, space } = context;
   const receiver = await snapshots.receive(snapshot.info);
   try {
-    const { received } = receiver;
-    let position = 0;
-    for await (const piece of snapshot.bytes()) {
+    let position = receiver.received;
+    for await (const bytes of skipBytes(snapshot.bytes(), position)) {
       closableTimers.check();
-      const bytes = piece.subarray(Math.max(0, received - position));
-      position += piece.length;
-      if (bytes.length > 0) await receiver.write(position - bytes.length, bytes);
+      if (bytes.length > 0) await receiver.write(position, bytes);
       space.wrote(bytes.length);
+      position += bytes.length;
     }
     return await receiver.finish();
   } finally {

@@ -2,6 +2,7 @@
 // base snapshot if that is later. Entries without transactions after it are omitted, so an offset and a snapshot
 // determine the same history however much the archive grows. See RECOVERY.md ("Backups").
 import { assert, defined } from '../../../consensus/vocabulary/assert.ts';
+import { skipBytes } from '../../../consensus/vocabulary/skip-bytes.ts';
 import type { Entry, LogBase, SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
 import type { CutPoint, OffsetTime } from '../../backup/cutting.ts';
 import type { PartitionSource, SnapshotSource } from '../../backup/history-source.ts';
@@ -257,14 +258,9 @@ class Planner {
   #snapshotSource(info: SnapshotInfo): SnapshotSource {
     const location = this.#snapshotUrl(info.index);
     const partition = this.#partition;
-    // The digest of an object covers all of it, so a resumed download starts over and skips what is already stored.
     async function* bytes(position: number): AsyncGenerator<Uint8Array, void, undefined> {
-      let skip = position;
       try {
-        for await (const piece of partition.snapshotBytes(info)) {
-          if (skip < piece.length) yield piece.subarray(skip);
-          skip = Math.max(0, skip - piece.length);
-        }
+        for await (const piece of skipBytes(partition.snapshotBytes(info), position)) if (piece.length > 0) yield piece;
       } catch (error) {
         throw isUnusableSnapshot(error) ? new DamagedSnapshotError(location, error) : error;
       }
