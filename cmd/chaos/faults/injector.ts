@@ -33,9 +33,10 @@ export async function runSchedule(schedule: readonly Step[], options: InjectorOp
   const occurred = new Set<string>();
   /** Each is injected again after the last step, alone. By then, the service may have the traffic that it needs. */
   const postponed = new Map<string, PostponedFault>();
-  const postpone = (fault: PostponedFault): void => {
-    if (postponed.get(fault.name)?.isUnproven !== true) postponed.set(fault.name, fault);
-  };
+  const postpone = (fault: PostponedFault): void => void postponed.set(fault.name, fault);
+  /** These are also injected again, whatever the outcome of a later occurrence. */
+  const unproven = new Map<string, PostponedFault>();
+  const onUnproven = (fault: PostponedFault): void => void unproven.set(fault.name, fault);
   let names: string[] = [];
   const runAndRecover = async (step: number, faults: Step['faults'], handlers: StepHandlers): Promise<void> => {
     names = faults.map(({ name }) => name);
@@ -54,11 +55,11 @@ export async function runSchedule(schedule: readonly Step[], options: InjectorOp
         continue;
       }
       await sleep(Math.max(0, -latenessMs), undefined, { signal });
-      await runAndRecover(step, faults, { onInapplicable: postpone, onIncomplete: postpone });
+      await runAndRecover(step, faults, { onInapplicable: postpone, onIncomplete: postpone, onUnproven });
     }
     const onInapplicable = ({ name }: PostponedFault): void => record({ kind: 'inapplicable', time: now(), name });
-    for (const [at, fault] of [...postponed.values()].filter(({ shouldRepeat }) => shouldRepeat?.() ?? true).entries())
-      await runAndRecover(schedule.length + at, [fault], { onInapplicable });
+    const repeated = [...new Map([...postponed, ...unproven]).values()].filter(({ shouldRepeat }) => shouldRepeat?.() ?? true);
+    for (const [at, fault] of repeated.entries()) await runAndRecover(schedule.length + at, [fault], { onInapplicable });
   } catch (error) {
     if (!signal.aborted) recordFailure(error, names.join(' and '), record);
     await target.heal().catch((cause: unknown) => recordFailure(cause, 'healing the cluster', record));
@@ -73,13 +74,13 @@ function recordFailure(error: unknown, activity: string, record: RecordEvent): v
   } else record({ kind: 'error', time: now(), message: `${activity} failed: ${message}` });
 }
 
-type PostponedFault = Step['faults'][number] & Pick<FaultOutcome, 'shouldRepeat'> & { readonly isUnproven?: true };
+type PostponedFault = Step['faults'][number] & Pick<FaultOutcome, 'shouldRepeat'>;
 
 interface StepHandlers {
   onInapplicable(fault: PostponedFault): void;
-  /**
-   * The fault had no proven effect, or skipped a part. A slow machine or another fault of the step can be the cause.
-   */
+  /** The fault had no proven effect. A slow machine or another fault of the step can be the cause. */
+  onUnproven?(fault: PostponedFault): void;
+  /** The fault may have skipped a part. */
   onIncomplete?(fault: PostponedFault): void;
 }
 
@@ -136,7 +137,7 @@ async function inject({ name, seed, holdMs, step, setActive }: Injection, option
   try {
     outcome = await fault.inject({ ...options, random: new Random(seed), holdMs, begin, end, onCall });
     if (outcome === undefined) options.onInapplicable({ name, seed, holdMs });
-    else if (!outcome.tookEffect && outcome.wasIgnored !== true) options.onIncomplete?.({ name, seed, holdMs, isUnproven: true });
+    else if (!outcome.tookEffect && outcome.wasIgnored !== true) options.onUnproven?.({ name, seed, holdMs });
     else if (outcome.shouldRepeat !== undefined) options.onIncomplete?.({ name, seed, holdMs, shouldRepeat: outcome.shouldRepeat });
   } finally {
     for (const unsubscribe of subscriptions) unsubscribe();
