@@ -2,14 +2,14 @@
 
 import { descriptionOf, EXPORT_FORMATS } from '../../../rpc/formats/posting-export.ts';
 import { escapedText } from '../../../rpc/formats/printable.ts';
-import { type TimeZone, timeText, UTC, wallClockAt } from '../../../rpc/formats/time-zone.ts';
+import { type TimeZone, UTC, wallClockAt } from '../../../rpc/formats/time-zone.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import { parseTags } from '../common/flags.ts';
 import { FUTURE_DATE_MS_MAX, parseDate } from '../common/written-dates.ts';
 import type { EXPORT } from './account-commands.ts';
-import { withReport } from './report.ts';
+import { searchProgressText, withReport } from './report.ts';
 
 /** Output is written in chunks of this size, each after the previous one has been consumed. */
 const CHUNK_CHARACTERS = 65_536;
@@ -32,8 +32,8 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Comma
     let text = format.header;
     let omitted = 0;
     for await (const transaction of accounts.transactions({ tags, since: start, signal })) {
-      const { effectiveAt, legs, offset, timestamp } = transaction;
-      progress.showText(() => `reading: offset ${offset}, committed at ${timeText(timestamp, timeZone)}`);
+      const { effectiveAt, legs } = transaction;
+      progress.showText(() => searchProgressText(transaction, timeZone));
       if (legs.length === 0 || effectiveAt < since || effectiveAt >= until) continue;
       if (descriptionOf(transaction) === undefined) omitted++;
       text += format.text(transaction, wallClockAt(effectiveAt, timeZone).toISOString().slice(0, 10));

@@ -1,6 +1,8 @@
 // Runs a read that can take long: shows its progress, and prints its rows in any output format, including CSV.
+import type { AccountTransaction } from '@ledgerline/client';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { csvLines, textCell } from '../../../rpc/formats/statement-csv.ts';
+import { type TimeZone, timeText } from '../../../rpc/formats/time-zone.ts';
 import type { ExitCode } from '../../shared/exit.ts';
 import type { CommandContext } from '../common/context.ts';
 import { maybeReadProgress, type ReadProgress } from '../common/progress.ts';
@@ -34,4 +36,9 @@ export function withReport(
     await body({ ...client, progress, print });
     return undefined;
   });
+}
+
+/** The progress of a search that has reached this transaction. */
+export function searchProgressText({ offset, timestamp }: AccountTransaction, timeZone: TimeZone | undefined): string {
+  return `reading: offset ${offset}, committed at ${timeText(timestamp, timeZone)}`;
 }

@@ -16,6 +16,7 @@ import type { TRANSACTION, TRANSACTIONS } from './account-commands.ts';
 import { parseRange } from './arguments.ts';
 import { withAccounts } from './connection.ts';
 import { printListing } from './listing.ts';
+import { searchProgressText } from './report.ts';
 
 /** The status with which the write itself, or its retry, exits. */
 const EXIT_OF_STATUS = { committed: EXIT.ok, declined: EXIT.declined, void: EXIT.conflict } as const;
@@ -57,7 +58,7 @@ export async function runTransactions(args: ArgumentsOf<typeof TRANSACTIONS>, co
     using progress = await maybeReadProgress(client);
     async function* rows() {
       for await (const row of accounts.transactions({ ...search, signal })) {
-        progress.showText(() => `reading: offset ${row.offset}, committed at ${timeText(row.timestamp, timeZone)}`);
+        progress.showText(() => searchProgressText(row, timeZone));
         yield row;
       }
     }

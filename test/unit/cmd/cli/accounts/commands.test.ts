@@ -115,6 +115,7 @@ test('wrong arguments exit with 2 and write nothing', async (context) => {
     ['accounts update alice --key k', /no change/],
     ['accounts update alice --key k --status locked', /open, frozen, closed/],
     ['accounts totals -o csv', /unknown output format/],
+    ['accounts transactions -o csv', /unknown output format/],
   ] as const;
   for (const [line, message] of cases) {
     const { code, err } = await run(line);
