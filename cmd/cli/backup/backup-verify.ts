@@ -67,7 +67,7 @@ async function verify(source: SourceToVerify, output: OutputContext & { readonly
     render.document({ sound: false, findings, ...json }, () => damage.map((text) => `damage: ${text}`).join('\n'));
     return EXIT.damage;
   }
-  const { plan, verdicts } = await trial.result;
+  const { plan, verdicts } = await trial.result();
   render.document({ sound: isSound(verdicts), findings, verdicts, ...json, ...plan.json }, () =>
     [plan.text, ...lines, ...verdictLines(verdicts, historyDigest(plan.history))].join('\n'),
   );

@@ -13,6 +13,12 @@ import { StateReplay } from './backup-state.ts';
 import { type RestorePlan, transactionsOf } from './restore-plan.ts';
 import { restoreInto } from './restore-target.ts';
 
+/**
+ * A failed trial is reported after this time if the check of the source still runs. That check can take an hour, and
+ * the operator may prefer to cancel it.
+ */
+export const FAILURE_NOTE_DELAY_MS = 5_000;
+
 export interface Trial {
   readonly plan: RestorePlan;
   /** The known size of what is restored. The size of an archived log is known only once it has been read. */
@@ -37,7 +43,8 @@ export interface Verdict {
 export interface RunningTrial extends AsyncDisposable {
   /** Resolves when the restore has finished, before the node starts. `undefined` if the restore has failed. */
   readonly restored: Promise<RestorePlan | undefined>;
-  readonly result: Promise<{ readonly plan: RestorePlan; readonly verdicts: Verdict[] }>;
+  /** The caller reports a rejection. A failure that it requests late, or never, is printed as a note. */
+  result(): Promise<{ readonly plan: RestorePlan; readonly verdicts: Verdict[] }>;
 }
 
 /** `parent` is the parent of the scratch directory. */
@@ -56,17 +63,29 @@ export function startTrial(
     plan,
     verdicts: await withScratch({ parent, bytes }, (scratch) => restoreAndCompare(plan, { ...output, scratch }, () => onRestored(plan))),
   }));
+  let pendingNote: string | undefined;
+  let noteTimer: NodeJS.Timeout | undefined;
+  const printNote = (): void => {
+    if (pendingNote !== undefined) render.note(pendingNote);
+    pendingNote = undefined;
+  };
   const ended = result.catch((error: unknown) => {
-    // The check of the source can take an hour, and the operator may prefer to cancel it.
-    if (!output.context.signal.aborted) render.note(`the trial restore failed: ${messageOf(error)}`);
+    if (!output.context.signal.aborted) pendingNote = `the trial restore failed: ${messageOf(error)}`;
+    noteTimer = setTimeout(printNote, FAILURE_NOTE_DELAY_MS);
     onRestored(undefined);
   });
   return {
     restored,
-    result,
+    async result() {
+      await ended;
+      pendingNote = undefined;
+      return result;
+    },
     async [Symbol.asyncDispose]() {
       stopping.abort();
       await ended;
+      clearTimeout(noteTimer);
+      printNote();
     },
   };
 }
