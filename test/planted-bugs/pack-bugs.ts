@@ -51,4 +51,11 @@ export const PACK_BUGS = {
     replace: 'countersAt(context, offset - 1)',
     simulator: ['accounts'],
   },
+  'past-report-never-advances': {
+    story: 'A report over a past time keeps sending its progress, but reads no more of the log.',
+    file: 'consensus/node/accounts/past-steps.js',
+    find: 'await this.#readLog(sums, log)',
+    replace: 'await closableTimers.wait(500)',
+    simulator: ['liveness'],
+  },
 } as const satisfies Readonly<Record<string, Bug>>;
