@@ -9,13 +9,14 @@ export function foldCase(name: string): string {
 }
 
 export class Currencies {
+  /** It depends only on the runtime, and takes about 600 formatters to build, so all instances share it. */
+  static #codesBySymbol: ReadonlyMap<string, readonly string[]> | undefined;
   /** The package counts MGA and MRU in fifths, for which ISO 4217 has 2 decimals. */
   readonly #minorUnits = new Map<string, number>(
     Object.values(iso4217).map(({ code, base, exponent }) => [code, base === 10 ? exponent : 2]),
   );
   /** `Intl` adds some withdrawn currencies. */
   readonly #codes = new Set([...this.#minorUnits.keys(), ...Intl.supportedValuesOf('currency')]);
-  #codesBySymbol: ReadonlyMap<string, readonly string[]> | undefined;
 
   isCode(name: string): boolean {
     return this.#codes.has(foldCase(name));
@@ -32,8 +33,8 @@ export class Currencies {
   codesOf(symbol: string): readonly string[] {
     // Most files have only codes, and the table is slow to build.
     if (this.isCode(assetCode(symbol))) return [];
-    this.#codesBySymbol ??= codesBySymbol(this.#codes);
-    return this.#codesBySymbol.get(symbol) ?? [];
+    Currencies.#codesBySymbol ??= codesBySymbol(this.#codes);
+    return Currencies.#codesBySymbol.get(symbol) ?? [];
   }
 
   /** True for `$` and `kr`, which several current currencies use. False for `CA$` and `€`. */
