@@ -7,7 +7,7 @@ import { addCommands, SECTIONS } from './commands.ts';
 import { checkEncoding, checkSwitches, checkValues, usageHint } from './common/argument-checks.ts';
 import { type ClientFlags, outputFormat } from './common/client-settings.ts';
 import type { Context } from './common/context.ts';
-import type { CommandHost } from './common/declaration.ts';
+import { type CommandHost, ParsedCommand } from './common/declaration.ts';
 import { takeLiterals, withLiterals, withoutMarks } from './common/literals.ts';
 import { completeCommands } from './common/printed-commands.ts';
 import { Renderer } from './common/render.ts';
@@ -18,17 +18,14 @@ const WITH_NODE_CONFIG: readonly unknown[] = ['serve', 'restore', 'doctor', 'deb
 
 /** Runs one command line; never throws. */
 export async function runCommandLine(args: readonly string[], outer: Context): Promise<ExitCode> {
-  let exit: ExitCode = EXIT.ok;
   let flags: ClientFlags = {};
   const writes = outer.writes ?? new SentWrites();
   const context: Context = { ...outer, writes, streams: { ...outer.streams, completeCommands: (text) => completeCommands(text, flags) } };
-  const done = (code: ExitCode): void => {
-    exit = code;
-  };
+  const report = (error: unknown): ExitCode => reportFailure(writes.failure(error), args, context);
   try {
     checkEncoding(args);
     let help = '';
-    await parser({ args, context, done })
+    await parser({ args, context })
       .middleware((argv) => {
         flags = { ...(argv as ClientFlags), ...(WITH_NODE_CONFIG.includes(argv._[0]) ? { config: undefined } : {}) };
       })
@@ -36,9 +33,9 @@ export async function runCommandLine(args: readonly string[], outer: Context): P
         help = output;
       });
     if (help !== '') context.streams.out(`${withSections(checkedHelp(args, help))}\n`);
-    return exit;
-  } catch (error) {
-    return reportFailure(writes.failure(error), args, context);
+    return EXIT.ok;
+  } catch (thrown) {
+    return thrown instanceof ParsedCommand ? await thrown.run().catch(report) : report(thrown);
   }
 }
 
@@ -72,12 +69,12 @@ function withSections(help: string): string {
   return introduction.replace(/.*\n$/, '') + sections.join('\n') + entries.join('');
 }
 
-/** The parser of all commands. It rejects invalid arguments before it calls a handler. */
+/** The parser of all commands. It throws a usage error for invalid arguments, and a `ParsedCommand` for valid ones. */
 export function parser(host: CommandHost): Argv {
   const { args } = host;
   const base = yargs()
     .scriptName('ledgerline')
-    .usage('$0 <command>\n\nA replicated write-ahead log for ledgers.')
+    .usage('$0 <command>\n\nA replicated double-entry ledger.')
     .parserConfiguration({ 'greedy-arrays': false, 'dot-notation': false })
     // Runs before validation, and after the words that follow `--` have been assigned to positionals.
     .middleware(takeLiterals, true)
@@ -102,9 +99,6 @@ export function parser(host: CommandHost): Argv {
       if (error !== undefined && error?.name !== 'YError') throw error;
       throw usageError(withoutMarks(message), usageHint(args, String(usage.help())));
     });
-  // Runs only if validation passed and no help was requested. yargs then renders the help text anyway, to cache it.
-  // The text is never shown, and rendering it without wrapping takes about half the CPU time.
-  base.middleware(() => void base.wrap(null));
   return addCommands(base, host);
 }
 

@@ -7,12 +7,23 @@ import type { CommandContext, Context } from './context.ts';
 import { parseTimeZone } from './flags.ts';
 import { omitsPartitions } from './omitted-partitions.ts';
 
-/** The arguments, context and exit code callback that are passed to every command declaration. */
+/** The arguments and the context that are passed to every command declaration. */
 export interface CommandHost {
   /** The unparsed arguments. */
   readonly args: readonly string[];
   readonly context: Context;
-  readonly done: (code: ExitCode) => void;
+}
+
+/**
+ * A command with valid arguments, ready to run. It is thrown out of the parser, because yargs renders and caches the
+ * whole help whenever a handler returns, and has no option to prevent that.
+ */
+export class ParsedCommand {
+  readonly run: () => Promise<ExitCode>;
+
+  constructor(run: () => Promise<ExitCode>) {
+    this.run = run;
+  }
 }
 
 /** A flag with `isRepeatable` yields a string if it is given once, and otherwise a list. */
@@ -79,11 +90,11 @@ export function route<D extends Declaration>(
       usage,
       summary,
       (inner) => declare(inner, host),
-      async (argv) => {
+      (argv) => {
         checkSingle(argv, lists);
         const timeZone = 'time-zone' in flags ? parseTimeZone(argv.timeZone as string | undefined, host.context.env) : undefined;
         const context = { ...host.context, timeZone, words: host.args, omitsPartitions: omitsPartitions(argv, host.args) };
-        host.done(await (await load())(argv as ArgumentsOf<D>, context));
+        throw new ParsedCommand(async () => (await load())(argv as ArgumentsOf<D>, context));
       },
     );
   return Object.assign(add, { commandName: usage.replace(/ .*/, '') });
