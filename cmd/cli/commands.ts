@@ -88,7 +88,7 @@ const SQL_AND_WEBHOOKS: readonly AddCommand[] = [
     route(mirror.VERIFY, async () => (await import('./mirror/verify-mirror.ts')).runVerify),
   ]),
   group('webhook', 'Post transactions to a URL, as signed webhooks', [
-    route(webhook.SECRET, async () => (await import('./webhook/secrets.ts')).runSecret),
+    route(webhook.SECRET, async () => (await import('./webhook/print-secret.ts')).runSecret),
     route(webhook.RUN, async () => (await import('./webhook/run-webhook.ts')).runWebhook),
     route(webhook.MOVE, async () => (await import('./webhook/move-webhook.ts')).runMove),
   ]),

@@ -1,5 +1,6 @@
 // Parses time arguments such as `14:03`, `2h` or `2026-12-23T14:03`. Accepts the unambiguous forms that `journalctl
 // --since` and `docker logs --since` do.
+
 import {
   DAY_MS,
   type Readings,
@@ -11,6 +12,7 @@ import {
   zoneMinutes,
 } from '../../../rpc/formats/time-zone.ts';
 import { usageError } from '../../shared/exit.ts';
+import { parseEpoch } from './written-dates.ts';
 
 const EXAMPLES = 'write e.g. 14:03 (today), 2h (ago), 2026-12-23T14:03 or 2026-12-23T14:03Z; the default time zone is';
 /** Tolerance for a timestamp that was copied from a cluster whose clock is ahead of this machine's. */
@@ -69,12 +71,6 @@ export function parseTime(text: string, options: TimeOptions & { readonly now: n
   if (instant > now + AHEAD_MS_MAX && !mayBeFuture)
     throw usageError(`${name} '${text}' is ${new Date(instant).toISOString()}, which is in the future`, examples);
   return instant;
-}
-
-/** Parses Unix time in seconds, or in milliseconds as `tail -o json` prints it. */
-export function parseEpoch(input: string): number | undefined {
-  const [, seconds, ms = '000'] = /^@?(\d{10})(\d{3})?$/.exec(input) ?? [];
-  return seconds === undefined ? undefined : Number(seconds + ms);
 }
 
 /** Parses a relative time: `2h`, `1h30m` or `10 minutes ago`. */

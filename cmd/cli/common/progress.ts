@@ -1,14 +1,9 @@
 // Progress bars on stderr, shown only on a terminal and with table output.
+
 import type { SingleBar } from 'cli-progress';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
+import type { Progress, ProgressOptions } from '../../shared/progress.ts';
 import type { ClientContext } from './context.ts';
-
-/** Disposing of it stops it. */
-export interface Progress extends Disposable {
-  /** `note` is printed after the bar. */
-  update(value: number, note?: string): void;
-  stop(): void;
-}
 
 /** The progress of a read that is usually quick. Disposing of it clears it. */
 export interface ReadProgress extends Disposable {
@@ -25,10 +20,7 @@ const READ_DELAY_MS = 500;
 const NONE: Progress = { update: () => {}, stop: () => {}, [Symbol.dispose]: () => {} };
 
 /** Returns a bar up to `total`, or a no-op if stderr is not a terminal or the output is machine-readable. */
-export async function maybeProgress(
-  client: Pick<ClientContext, 'isTerminal' | 'render'>,
-  options: { readonly label: string; readonly total: number; readonly unit: string },
-): Promise<Progress> {
+export async function maybeProgress(client: Pick<ClientContext, 'isTerminal' | 'render'>, options: ProgressOptions): Promise<Progress> {
   const bar = await maybeBar(client);
   if (bar === undefined) return NONE;
   bar.start(options.total, 0, { label: options.label, unit: options.unit, note: '' });

@@ -1,7 +1,6 @@
 // Parses value dates as files and accountants write them. Unlike `parseTime`, it has no relative times, and never uses
 // the time zone of the machine: a file must give the same requests wherever it is imported.
 import { type TimeZone, wallClockInstants, ZONE_OFFSET, zoneMinutes } from '../../../rpc/formats/time-zone.ts';
-import { parseEpoch } from './parse-time.ts';
 
 /** The most by which the cluster lets a value date be later than the commit time. */
 export const FUTURE_DATE_MS_MAX = 60_000;
@@ -49,4 +48,10 @@ export function parseDate(text: string, { timeZone, order }: DateOptions): numbe
   if (instants.length > 1 && parts.hour !== undefined)
     refuse(`is ${isSkipped ? 'skipped' : 'repeated'} by daylight saving time (add its offset, or pass one such as --time-zone +01:00)`);
   return isSkipped ? Math.max(...instants) : Math.min(...instants);
+}
+
+/** Parses Unix time in seconds, or in milliseconds as `tail -o json` prints it. */
+export function parseEpoch(input: string): number | undefined {
+  const [, seconds, ms = '000'] = /^@?(\d{10})(\d{3})?$/.exec(input) ?? [];
+  return seconds === undefined ? undefined : Number(seconds + ms);
 }

@@ -1,15 +1,14 @@
-// Runs a feed, which is a mirror or a webhook, until it ends or the command is interrupted. It reports the state in the
+// Runs a feed, which is a mirror or a webhook, until it ends or its signal is aborted. It reports the state in the
 // log, on the `--listen` port and in a progress bar.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Consumer, FollowState, PartitionLag } from '@ledgerline/client';
 import type { Logger } from 'pino';
 import { listenForScrapes, type MetricsServer, type ScrapeTarget } from '../../server/metrics/metrics-server.ts';
 import { CommandError, describeError } from '../../shared/exit.ts';
 import { openProcessLog } from '../../shared/process-log.ts';
+import type { Progress, StartProgress } from '../../shared/progress.ts';
 import { RepeatSuppressor } from '../../shared/repeat-suppressor.ts';
-import type { ClientContext } from '../common/context.ts';
-import { maybeProgress, type Progress } from '../common/progress.ts';
-import { parseListen } from '../gateway/gateway-flags.ts';
 import { FeedMetrics } from './feed-metrics.ts';
 
 /** The deadline for measuring the lag. It is below the default scrape timeout of Prometheus. */
@@ -24,17 +23,23 @@ const STATE_MESSAGES = {
 
 export type Feed = Pick<Consumer, 'ended' | 'status' | 'close'>;
 
+type ListenAddress = { readonly host: string; readonly port: number };
+
 export interface FeedOptions {
   /** The label of its metrics and log lines, such as `mirror/ledger`. */
   readonly name: string;
-  /** The value of `--listen`. */
-  readonly listen: string | undefined;
+  /** Where to serve metrics and probes. */
+  readonly listen: ListenAddress | undefined;
+  /** Stops the feed. */
+  readonly signal: AbortSignal;
+  /** Without it, the lag is measured only for scrapes. */
+  readonly startProgress: StartProgress | undefined;
   /** Called once the port is open. Nothing may be written earlier. */
   readonly start: (onState: (state: FollowState) => void, log: Logger) => Feed | Promise<Feed>;
 }
 
 /** Resolves after a clean stop. Rejects with the error that has stopped the feed. */
-export async function runFeed(client: ClientContext, { name, listen, start }: FeedOptions): Promise<void> {
+export async function runFeed({ name, listen, signal, startProgress, start }: FeedOptions): Promise<void> {
   const bar = new CatchUpBar();
   const log = openProcessLog(process.stderr.fd, { onLine: () => bar.clear() }).child({ feed: name });
   // Node.js would print a warning, such as the SDK's about a database outage, as plain text among the JSON lines.
@@ -51,9 +56,9 @@ export async function runFeed(client: ClientContext, { name, listen, start }: Fe
       feed.close().catch(() => {});
       log.info({ event: 'feed-stopping' }, 'stopping after a signal');
     };
-    if (client.signal.aborted) close();
-    else client.signal.addEventListener('abort', close, { signal: ended.signal });
-    const progress = client.isTerminal ? bar.run(client, monitor, ended.signal) : undefined;
+    if (signal.aborted) close();
+    else signal.addEventListener('abort', close, { signal: ended.signal });
+    const progress = startProgress && bar.run(startProgress, monitor, ended.signal);
     await feed.ended.finally(() => {
       ended.abort();
       return progress;
@@ -63,8 +68,7 @@ export async function runFeed(client: ClientContext, { name, listen, start }: Fe
   }
 }
 
-async function openPort(listen: string, target: ScrapeTarget): Promise<MetricsServer> {
-  const { host, port } = parseListen(listen, '--listen');
+async function openPort({ host, port }: ListenAddress, target: ScrapeTarget): Promise<MetricsServer> {
   return listenForScrapes(`${host}:${port}`, target).catch((cause: Error) => {
     throw new CommandError(cause.message, { code: 'LISTEN', hint: 'choose another address with --listen', cause });
   });
@@ -128,12 +132,12 @@ class FeedMonitor implements ScrapeTarget {
 class CatchUpBar {
   #bar: Progress | undefined;
 
-  async run(client: ClientContext, monitor: FeedMonitor, signal: AbortSignal): Promise<void> {
+  async run(startProgress: StartProgress, monitor: FeedMonitor, signal: AbortSignal): Promise<void> {
     while (await sleep(PROGRESS_MS, true, { signal }).catch(() => false)) {
       const lags = monitor.state?.kind === 'catching-up' ? await monitor.lags() : [];
       const sum = (field: 'checkpoint' | 'committed'): number => lags.reduce((total, lag) => total + lag[field], 0);
       if (lags.length > 0) {
-        this.#bar ??= await maybeProgress(client, { label: 'catching up', total: sum('committed'), unit: 'transactions' });
+        this.#bar ??= await startProgress({ label: 'catching up', total: sum('committed'), unit: 'transactions' });
         this.#bar.update(sum('checkpoint'));
       } else this.clear();
     }

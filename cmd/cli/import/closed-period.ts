@@ -1,16 +1,16 @@
 // Finds out which value dates of an import are in a closed period. Nodes of 0.3.0 do not report the end of that period,
 // but a balance by value date is `final` exactly if the period is closed up to that date.
 import { type Accounts, LedgerlineError } from '@ledgerline/client';
-import type { ClientContext } from '../common/context.ts';
+import type { ImportClient } from './import-client.ts';
 
 export class ClosedPeriod {
   readonly #accounts: Accounts;
-  readonly #client: ClientContext;
+  readonly #client: ImportClient;
   #closedBefore = Number.NEGATIVE_INFINITY;
   /** `includes` needs no further read for this date and later ones. */
   #loadedFrom = Number.POSITIVE_INFINITY;
 
-  constructor(accounts: Accounts, client: ClientContext) {
+  constructor(accounts: Accounts, client: ImportClient) {
     this.#accounts = accounts;
     this.#client = client;
   }
@@ -36,9 +36,7 @@ export class ClosedPeriod {
       else low = middle + 1;
     }
     if (!this.includes(earliest))
-      this.#client.render.note(
-        'warning: the earliest dates were not checked against the closed period, because their history cannot be read',
-      );
+      this.#client.note('warning: the earliest dates were not checked against the closed period, because their history cannot be read');
   }
 
   async #stateOf(date: number, account: string | undefined): Promise<'open' | 'closed' | 'compacted' | 'unavailable'> {

@@ -2,14 +2,14 @@
 // requests with a time limit that has passed. The leader checks the grant first, and leaves the key unused.
 import { LedgerlineError } from '@ledgerline/client';
 import { CommandError, describeError } from '../../shared/exit.ts';
-import type { ClientContext } from '../common/context.ts';
+import type { ImportClient } from './import-client.ts';
 import type { RowFile } from './row-file.ts';
 
 export const EXPIRED = { commitBefore: 1 } as const;
 /** The results of a probe that the grant allows. */
 const ALLOWED_CODES = ['TOO_LATE', 'DECLINED', 'KEY_REUSED', 'VOID'];
 
-export async function isScoped({ accounts: { partition } }: RowFile, { ledger, signal }: ClientContext): Promise<boolean> {
+export async function isScoped({ accounts: { partition } }: RowFile, { ledger, signal }: ImportClient): Promise<boolean> {
   try {
     // This key is not UTF-8, so no key prefix covers it.
     await ledger.lookup({ named: Uint8Array.of(0xff) }, { partition, signal });

@@ -2,16 +2,15 @@
 // account.
 import { LedgerlineError } from '@ledgerline/client';
 import { ACCOUNT_METADATA_BYTES_MAX, ASSET_BYTES_MAX } from '#protocol';
-import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { ignoring } from '../accounts/assets.ts';
-import type { Context } from '../common/context.ts';
 import { checkProbe, EXPIRED, isScoped } from './grant-probe.ts';
+import type { ImportClient } from './import-client.ts';
 import type { BadLine, ImportRecord } from './import-records.ts';
 import { RERUN } from './import-sending.ts';
-import { checkedRows, checkRows, orBadLine, reportDryRun, type ValidRow } from './row-check.ts';
-import { type RowArguments, type RowFile, withRowFile } from './row-file.ts';
+import { checkedRows, checkRows, orBadLine, type ValidRow } from './row-check.ts';
+import type { RowFile, RowSettings } from './row-file.ts';
 import { checkSize, RowReader, type Tags } from './row-reader.ts';
-import { type SenderOptions, withTotals } from './transfer-sending.ts';
+import { type CheckedFile, type SenderOptions, withTotals } from './transfer-sending.ts';
 
 /** Accounts per transaction. With ids and metadata of the maximum size, it stays below 512 KiB. */
 const ACCOUNTS_PER_OPEN = 256;
@@ -24,17 +23,15 @@ export interface AccountRow extends ValidRow {
   readonly tags: Tags | undefined;
 }
 
-export async function runAccountImport(args: RowArguments, context: Context): Promise<ExitCode> {
-  return await withRowFile(args, context, async (file, client) => {
-    const check = await checkRows(file, args.dryRun ? accountsWithConflicts : accountsOf, client);
-    if (await isScoped(file, client))
-      for await (const rows of checkedRows(file, accountsOf)) await probeAccounts(rows, file, client.signal);
-    if (args.dryRun) return reportDryRun(check, client);
-    const { declined } = await withTotals(file, { client, check }, async (view, totals) => {
-      for await (const rows of checkedRows(view, accountsOf)) await openAccounts(rows, file, { client, totals, type: args.type });
+/** Throws a `CommandError` if the file cannot be imported. */
+export async function checkAccounts(file: RowFile, settings: RowSettings, client: ImportClient): Promise<CheckedFile> {
+  const check = await checkRows(file, settings.isDryRun ? accountsWithConflicts : accountsOf, client);
+  if (await isScoped(file, client)) for await (const rows of checkedRows(file, accountsOf)) await probeAccounts(rows, file, client.signal);
+  const send: CheckedFile['send'] = (onTotals) =>
+    withTotals(file, { client, check, onTotals }, async (view, totals) => {
+      for await (const rows of checkedRows(view, accountsOf)) await openAccounts(rows, file, { client, totals, type: settings.type });
     });
-    return declined.length > 0 ? EXIT.declined : EXIT.ok;
-  });
+  return { check, send };
 }
 
 async function* accountsOf(file: RowFile): AsyncGenerator<readonly (AccountRow | BadLine)[]> {

@@ -2,8 +2,8 @@
 // waits for all transactions in flight.
 import { type CommittedTransaction, LedgerlineError, type SubmitReceipt, type TransactionInput } from '@ledgerline/client';
 import { CommandError, describeError, EXIT } from '../../shared/exit.ts';
-import type { ClientContext } from '../common/context.ts';
 import { earlierKeys, KeyClaims } from './earlier-keys.ts';
+import type { ImportClient } from './import-client.ts';
 import { withoutPadding } from './import-key.ts';
 import { type ImportPlan, transactionOf } from './import-plan.ts';
 import type { BadLine, ImportLine, ImportRecord } from './import-records.ts';
@@ -30,7 +30,7 @@ export interface ImportTotals {
 }
 
 interface ImporterContext {
-  readonly client: ClientContext;
+  readonly client: ImportClient;
   readonly totals: ImportTotals;
   /** For messages. */
   readonly file: string;
@@ -92,8 +92,8 @@ export class Importer {
     const message = `${file}: line ${line}: ${reason}`;
     this.#firstSummary ??= message;
     totals.summaries++;
-    if (totals.summaries <= REPORTED_BAD_LINES_MAX) client.render.note(`skipped ${message}`);
-    if (totals.summaries === REPORTED_BAD_LINES_MAX) client.render.note('further summary rows are only counted');
+    if (totals.summaries <= REPORTED_BAD_LINES_MAX) client.note(`skipped ${message}`);
+    if (totals.summaries === REPORTED_BAD_LINES_MAX) client.note('further summary rows are only counted');
   }
 
   /** `earlierKey` is the key under which an earlier import committed the record. */
@@ -182,8 +182,8 @@ export class Importer {
     totals.bad++;
     const message = `${this.#context.file}: line ${line}: ${reason}`;
     if (this.#plan.skipBad && isLast === undefined) {
-      if (totals.bad <= REPORTED_BAD_LINES_MAX) client.render.note(`skipped ${message}`);
-      if (totals.bad === REPORTED_BAD_LINES_MAX) client.render.note('further bad lines are only counted');
+      if (totals.bad <= REPORTED_BAD_LINES_MAX) client.note(`skipped ${message}`);
+      if (totals.bad === REPORTED_BAD_LINES_MAX) client.note('further bad lines are only counted');
       return;
     }
     const hint =

@@ -114,6 +114,9 @@ export function openUnnamed(): OpenFile {
 
 const readAt = promisify(read);
 
+/** The part of a source that an import reads. */
+export type ImportInput = Pick<ImportSource, 'name' | 'bytes' | 'position' | 'read'>;
+
 export class ImportSource {
   /** For messages. */
   readonly name: string;

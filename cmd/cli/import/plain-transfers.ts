@@ -2,8 +2,8 @@
 import { LedgerlineError } from '@ledgerline/client';
 import { usageError } from '../../shared/exit.ts';
 import { Assets } from '../accounts/assets.ts';
-import type { ClientContext } from '../common/context.ts';
 import { fieldValues, parseField } from './field-path.ts';
+import type { ImportClient } from './import-client.ts';
 import { trimmed } from './import-key.ts';
 import type { ImportLine } from './import-records.ts';
 
@@ -19,12 +19,12 @@ interface PlainImport {
 }
 
 /** Warns if the records look like transfers. On a terminal, it asks instead if one of their accounts exists. */
-export async function confirmPlainImport({ name, partition, records }: PlainImport, client: ClientContext): Promise<void> {
+export async function confirmPlainImport({ name, partition, records }: PlainImport, client: ImportClient): Promise<void> {
   const ids = await accountIdsIn(records);
   if (ids.length === 0) return;
   const warning = `${name} looks like a file of transfers: without --transfers, no money moves, and its ids are used up`;
   const hint = 'pass --transfers to move the money, or --no-transfers to commit plain records';
-  if (client.ask === undefined || !(await hasAnyAccount(ids, partition, client))) return client.render.note(`warning: ${warning}; ${hint}`);
+  if (client.ask === undefined || !(await hasAnyAccount(ids, partition, client))) return client.note(`warning: ${warning}; ${hint}`);
   const answer = await client.ask(`Warning: ${warning}.\nCommit the rows as plain records? [y/N] `);
   if (!/^y(?:es)?$/i.test(answer.trim())) throw usageError('the import was not confirmed, and nothing was sent', hint);
 }
@@ -45,7 +45,7 @@ async function accountIdsIn(records: PlainImport['records']): Promise<string[]> 
   return ids;
 }
 
-async function hasAnyAccount(ids: readonly string[], partition: number, { ledger, signal }: ClientContext): Promise<boolean> {
+async function hasAnyAccount(ids: readonly string[], partition: number, { ledger, signal }: ImportClient): Promise<boolean> {
   const assets = new Assets(ledger.accounts({ partition }), signal);
   try {
     await assets.load(ids);

@@ -2,8 +2,8 @@
 // use up their ids, unless the cause is an account's status. A status can change, so without a recorded decline, a
 // rerun would pay a row again that has been retried under a new id.
 import type { AccountDeclineReason } from '@ledgerline/client';
-import type { ClientContext } from '../common/context.ts';
 import { ClosedPeriod } from './closed-period.ts';
+import type { ImportClient } from './import-client.ts';
 import type { BadLine } from './import-records.ts';
 import type { RowFile } from './row-file.ts';
 import type { FileTransfer } from './transfer-rows.ts';
@@ -20,13 +20,13 @@ type Page = readonly (FileTransfer | BadLine)[];
 
 export class PredictedDeclines {
   readonly #file: RowFile;
-  readonly #client: ClientContext;
+  readonly #client: ImportClient;
   readonly #force: boolean | undefined;
   readonly #period: ClosedPeriod;
   /** A row whose key is used is always sent, so that a rerun gets its first result. */
   readonly #unusedKeys = new Set<string>();
 
-  constructor(file: RowFile, { client, force }: { readonly client: ClientContext; readonly force: boolean | undefined }) {
+  constructor(file: RowFile, { client, force }: { readonly client: ImportClient; readonly force: boolean | undefined }) {
     this.#file = file;
     this.#client = client;
     this.#force = force;
@@ -81,6 +81,6 @@ export class PredictedDeclines {
   }
 }
 
-export async function isUnused(key: string, { accounts: { partition } }: RowFile, { ledger, signal }: ClientContext): Promise<boolean> {
+export async function isUnused(key: string, { accounts: { partition } }: RowFile, { ledger, signal }: ImportClient): Promise<boolean> {
   return (await ledger.lookup(key, { partition, signal, linearizable: true })).kind === 'not-yet';
 }

@@ -1,10 +1,10 @@
 // Validates the whole file of `import --accounts`, `--transfers` or `--postings` before anything is sent.
 import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
-import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
-import type { ClientContext } from '../common/context.ts';
+import { CommandError } from '../../shared/exit.ts';
 import { AbsentFields } from './absent-fields.ts';
 import { isAssetField } from './declared-assets.ts';
 import { positionsOf } from './field-path.ts';
+import type { ImportReporter } from './import-client.ts';
 import type { BadLine, ImportLine } from './import-records.ts';
 import type { RowFile } from './row-file.ts';
 
@@ -44,8 +44,8 @@ export function orBadLine<In extends { readonly line: number }, Out>(input: In, 
   }
 }
 
-/** Reports every problem on standard error. Throws if a line is bad, unless bad lines are to be skipped. */
-export async function checkRows(file: RowFile, pass: RowPass<ValidRow>, { render }: Pick<ClientContext, 'render'>): Promise<FileCheck> {
+/** Reports every problem as a note. Throws if a line is bad, unless bad lines are to be skipped. */
+export async function checkRows(file: RowFile, pass: RowPass<ValidRow>, { note }: ImportReporter): Promise<FileCheck> {
   const found = { rows: 0, bad: 0, mismatched: 0 };
   let first: BadLine | undefined;
   let warnings = 0;
@@ -56,22 +56,22 @@ export async function checkRows(file: RowFile, pass: RowPass<ValidRow>, { render
     for (const item of items) {
       if (item.kind === 'bad') {
         first ??= item;
-        if (++found.bad <= REPORTED_MAX) render.note(`${file.skipBad ? 'skipped ' : ''}${file.name}: line ${item.line}: ${item.reason}`);
+        if (++found.bad <= REPORTED_MAX) note(`${file.skipBad ? 'skipped ' : ''}${file.name}: line ${item.line}: ${item.reason}`);
         continue;
       }
       found.rows++;
       for (const loss of item.losses ?? []) losses.set(loss, losses.get(loss) ?? item.line);
       if (item.mismatch !== undefined) found.mismatched++;
       const warning = item.mismatch ?? item.warning;
-      if (warning !== undefined && ++warnings <= REPORTED_MAX) render.note(`warning: ${file.name}: line ${item.line}: ${warning}`);
+      if (warning !== undefined && ++warnings <= REPORTED_MAX) note(`warning: ${file.name}: line ${item.line}: ${warning}`);
     }
   }
-  for (const [loss, line] of losses) render.note(`warning: ${file.name}: from line ${line}: ${loss}`);
+  for (const [loss, line] of losses) note(`warning: ${file.name}: from line ${line}: ${loss}`);
   if (BASE_POSTING_COLUMNS.every((name) => names.has(name))) names.delete('reverses');
-  if (found.rows + found.bad === 0) render.note(`warning: ${file.name} has no rows`);
-  else for (const warning of absent.warnings([...names])) render.note(`warning: ${warning}`);
+  if (found.rows + found.bad === 0) note(`warning: ${file.name} has no rows`);
+  else for (const warning of absent.warnings([...names])) note(`warning: ${warning}`);
   const ignored = ignoredFields([...names], file);
-  if (ignored.length > 0) render.note(`ignored ${file.isCsv ? 'columns' : 'fields'}: ${ignored.join(', ')}`);
+  if (ignored.length > 0) note(`ignored ${file.isCsv ? 'columns' : 'fields'}: ${ignored.join(', ')}`);
   if (first === undefined || file.skipBad) return found;
   const more = found.bad === 1 ? '' : ` (${found.bad} bad lines in all)`;
   const hint = 'nothing was sent: correct the file and run the same command again, or skip such lines with --skip-bad';
@@ -89,14 +89,6 @@ export async function* checkedRows<Row extends ValidRow>(file: RowFile, pass: Ro
 
 export function badLineError({ name }: RowFile, { line, reason }: Omit<BadLine, 'kind'>, hint: string): CommandError {
   return new CommandError(`${name}: line ${line}: ${reason}`, { code: 'BAD_LINE', hint });
-}
-
-export function reportDryRun({ rows, bad, mismatched }: FileCheck, { render }: ClientContext, unit = 'rows'): ExitCode {
-  render.document({ rows, bad, mismatched }, () => {
-    const skipped = bad === 0 ? '' : `, ${bad} bad lines skipped`;
-    return `checked ${rows} ${unit}, sent nothing: ${mismatched} would be declined${skipped}`;
-  });
-  return mismatched === 0 ? EXIT.ok : EXIT.failed;
 }
 
 /** Passes the records on, and notes their fields in `names` and `absent`. */

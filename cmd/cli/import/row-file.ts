@@ -1,24 +1,19 @@
-// Opens the file of `import --accounts`, `--transfers` or `--postings`: checks the flags, detects the format, and finds
-// the columns.
+// Prepares the file of `import --accounts`, `--transfers` or `--postings`: detects the format, and finds the columns.
 
 import type { Accounts } from '@ledgerline/client';
 import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
 import { originalText } from '../../../rpc/formats/statement-csv.ts';
-import { UTC } from '../../../rpc/formats/time-zone.ts';
-import { type ExitCode, usageError } from '../../shared/exit.ts';
+import { usageError } from '../../shared/exit.ts';
 import { Assets } from '../accounts/assets.ts';
-import type { ImportFlags } from '../client/client-commands.ts';
-import { type ClientContext, type Context, withClient } from '../common/context.ts';
-import { parsePairs } from '../common/flags.ts';
-import { maybeProgress } from '../common/progress.ts';
-import { DATE_ORDERS, type DateOptions } from '../common/written-dates.ts';
+import type { DateOptions } from '../common/written-dates.ts';
 import { Currencies } from './currencies.ts';
 import { type Field, positionsOf } from './field-path.ts';
 import { checkImport, withProgress } from './import.ts';
-import type { FileFormat } from './import-format.ts';
-import { columnField, type ImportPlan, oneOf, parseFormatOptions, parseImport, parseName } from './import-plan.ts';
+import type { ImportClient, ImportReporter } from './import-client.ts';
+import type { FileFormat, FormatOptions } from './import-format.ts';
+import { columnField, type ImportPlan, parseName } from './import-plan.ts';
 import { type ImportLine, importRecords } from './import-records.ts';
-import { type ImportSource, openImport } from './import-source.ts';
+import type { ImportInput } from './import-source.ts';
 import type { RowCounts } from './import-survey.ts';
 import type { DecimalSeparator } from './written-amounts.ts';
 
@@ -48,7 +43,22 @@ const REPLACED_COLUMNS: Readonly<Record<string, readonly string[]>> = {
   asset: ['commodity'],
 };
 
-export type RowArguments = ImportFlags & { readonly kind: RowKind };
+export interface RowSettings {
+  readonly kind: RowKind;
+  readonly plan: ImportPlan;
+  readonly format: FormatOptions;
+  /** The headers that the user has chosen, by column name. An empty one turns the column off. */
+  readonly headers: ReadonlyMap<string, string>;
+  /** The headers by tag name. */
+  readonly tagHeaders: ReadonlyMap<string, string>;
+  readonly values: Pick<RowFile, 'decimalSeparator' | 'dates' | 'keyPrefix' | 'omitsVirtual'>;
+  /** The type of every transaction. Default: that of its operation. */
+  readonly type: string | undefined;
+  readonly force: boolean | undefined;
+  readonly opensAccounts: boolean;
+  /** True if the caller will only check the file. */
+  readonly isDryRun: boolean;
+}
 
 export interface RowFile extends Pick<ImportPlan, 'keyFields' | 'equalRows' | 'skipBad' | 'window'> {
   /** For messages. */
@@ -77,38 +87,42 @@ export interface RowFile extends Pick<ImportPlan, 'keyFields' | 'equalRows' | 's
   readonly withProgress: (pass: (file: RowFile) => Promise<void>) => Promise<void>;
 }
 
-/** Opens the file, connects, and runs `body`. Throws a `CommandError` if the flags or the header do not fit. */
-export async function withRowFile(
-  args: RowArguments,
-  context: Context,
-  body: (file: RowFile, client: ClientContext) => Promise<ExitCode>,
-): Promise<ExitCode> {
-  const { kind } = args;
-  const headers = parseColumns(args);
-  const tagHeaders = parsePairs(args.tag, '--tag');
-  const values = parseValueFlags(args, context.timeZone);
-  const id = headers.get('id');
-  // Summary row detection is off: a total has no accounts, so it is reported as a bad line.
-  const common = { ...args, type: args.type ?? 'import', summaryRows: 'keep', keyField: id === undefined ? args.keyField : [id] };
+/** The names that `RowSettings.headers` may have. */
+export function columnNames(kind: RowKind): string[] {
+  return ['id', ...Object.values(COLUMNS[kind]).flat()];
+}
+
+/**
+ * Makes the checks that need no cluster, and returns a function that binds the file to a client. Throws a
+ * `CommandError` if the header does not fit the settings.
+ */
+export async function prepareRowFile(
+  source: ImportInput,
+  settings: RowSettings,
+  reporter: ImportReporter,
+): Promise<(client: ImportClient) => RowFile> {
+  const { kind, headers, tagHeaders, values } = settings;
   const required = COLUMNS[kind].required.map((name) => headers.get(name) || name);
   const options = {
-    ...parseFormatOptions(common),
+    ...settings.format,
+    // Summary row detection is off: a total has no accounts, so it is reported as a bad line.
+    keepSummaries: true,
     // hledger has another name for the id, so the header of postings is found by its account column.
     ...(kind === 'postings' ? { keyFields: required.slice(0, 1) } : {}),
     otherFields: [...required, ...headers.values(), ...tagHeaders.values()].filter((header) => header !== ''),
     columnHint: `name the columns '${COLUMNS[kind].required.join("' and '")}' in the header of the file, or pass --column NAME=HEADER`,
   };
   const requested = {
-    plan: { ...parseImport(common), comparesIdPadding: kind === 'transfers' },
+    plan: { ...settings.plan, comparesIdPadding: kind === 'transfers' },
     options,
     hasUniqueKeys: kind !== 'postings',
   };
-  await using source = await openImport(args.file, context.signal);
-  const { plan, fileFormat, counts } = await checkImport(source, { ...requested, output: args.output, context });
+  const { plan, fileFormat, counts } = await checkImport(source, requested, reporter);
   const header = fileFormat.format === 'csv' ? fileFormat.layout.header : [];
   const origin = kind === 'postings' ? originOf(header) : undefined;
   const field = (name: string): Field => columnField(fileFormat, parseName(name, '--column'));
-  const keyFields = origin === 'hledger' && common.keyField.join() === 'id' && !header.includes('id') ? [field('txnidx')] : plan.keyFields;
+  const keyFields =
+    origin === 'hledger' && settings.format.keyFields.join() === 'id' && !header.includes('id') ? [field('txnidx')] : plan.keyFields;
   const columns = columnsOf(kind, headers, field);
   checkHeader(fileFormat, { kind, columns, keyFields, file: source.name });
   const tagColumns = new Map([...tagHeaders].map(([name, text]) => [name, field(text)]));
@@ -116,51 +130,26 @@ export async function withRowFile(
     ...[...headers].flatMap(([name, text]) => (text === '' ? [] : [[`--column ${name}`, field(text)] as const])),
     ...[...tagColumns].map(([name, tag]) => [`--tag ${name}`, tag] as const),
   ]);
-  const recordsIn = (input: Pick<ImportSource, 'read'>) => () => {
+  const recordsIn = (input: Pick<ImportInput, 'read'>) => () => {
     const records = importRecords(input.read(), fileFormat);
     return origin === 'export' ? unescaped(records) : records;
   };
-  return await withClient(context, args, (client) => {
+  return (client) => {
     const accounts = client.ledger.accounts({ partition: plan.partition });
     const file: RowFile = {
       ...{ ...plan, ...values, name: source.name, origin, counts, keyFields, columns, tagColumns, fieldsByFlag, accounts },
       isCsv: fileFormat.format === 'csv',
-      definesCommodities: origin === 'hledger' || args.openAccounts === true,
-      omitsVirtual: args.real === true,
+      definesCommodities: origin === 'hledger' || settings.opensAccounts,
       isSigned: kind !== 'transfers',
       assets: new Assets(accounts, client.signal),
       currencies: new Currencies(),
       records: recordsIn(source),
       async withProgress(pass) {
-        const progress = await maybeProgress(client, { label: 'import', total: source.bytes, unit: 'bytes' });
+        const progress = await client.startProgress({ label: 'import', total: source.bytes, unit: 'bytes' });
         await pass({ ...file, records: recordsIn(withProgress(source, progress)) }).finally(() => progress.stop());
       },
     };
-    return body(file, client);
-  });
-}
-
-/** Parses `--column` into the headers by column name. */
-function parseColumns({ kind, column, keyField }: RowArguments): ReadonlyMap<string, string> {
-  const headers = parsePairs(column, '--column');
-  for (const name of headers.keys()) oneOf(name, ['id', ...Object.values(COLUMNS[kind]).flat()], '--column');
-  if (headers.has('id') && keyField.join() !== 'id') throw usageError('both --column id and --key-field were given', 'give one of them');
-  if (headers.get('direction') && (headers.get('debit') || headers.get('credit')))
-    throw usageError('--column direction does not apply to debit and credit', 'name the unsigned amount with --column amount=HEADER');
-  // `commodity` is another name for `asset`.
-  const commodity = headers.get('commodity');
-  if (commodity && headers.get('asset') && headers.get('asset') !== commodity)
-    throw usageError('both --column asset and --column commodity were given', 'give one of them');
-  return commodity ? new Map([...headers, ['asset', commodity]]) : headers;
-}
-
-function parseValueFlags(args: RowArguments, timeZone = UTC): Pick<RowFile, 'decimalSeparator' | 'dates' | 'keyPrefix'> {
-  const separator = args.decimalSeparator === '.' ? 'point' : args.decimalSeparator === ',' ? 'comma' : args.decimalSeparator;
-  const order = args.dateOrder === undefined ? undefined : oneOf(args.dateOrder, DATE_ORDERS, '--date-order');
-  return {
-    decimalSeparator: separator === undefined ? undefined : oneOf(separator, ['point', 'comma'] as const, '--decimal-separator'),
-    dates: { timeZone, order },
-    keyPrefix: args.keyPrefix ?? '',
+    return file;
   };
 }
 

@@ -16,9 +16,8 @@ export async function runImportOfKind(args: ImportFlags, context: Context): Prom
   const [kind, other] = IMPORT_KINDS.filter((name) => args[name]);
   if (other !== undefined) throw usageError(`--${kind} and --${other} are mutually exclusive`, 'import each file separately');
   checkImportFlags(args, kind ?? 'records');
-  if (kind === 'accounts') return (await import('./import-accounts.ts')).runAccountImport({ ...args, kind }, context);
-  if (kind !== undefined) return (await import('./import-transfers.ts')).runTransferImport({ ...args, kind }, context);
-  return (await import('./import.ts')).runImport({ ...args, type: args.type ?? 'import' }, context);
+  if (kind !== undefined) return (await import('./run-books.ts')).runBookImport({ ...args, kind }, context);
+  return (await import('./run-records.ts')).runImport({ ...args, type: args.type ?? 'import' }, context);
 }
 
 function checkImportFlags(argv: Readonly<Record<string, unknown>>, kind: string): void {

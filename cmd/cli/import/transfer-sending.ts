@@ -5,11 +5,10 @@ import { type AccountDeclineReason, type AccountTransferResult, LedgerlineError 
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { CommandError, describeError } from '../../shared/exit.ts';
 import { ignoring } from '../accounts/assets.ts';
-import { tableOf } from '../accounts/listing.ts';
-import type { ClientContext } from '../common/context.ts';
 import { DependentRows } from './dependent-rows.ts';
 import { UNLINKED_REVERSAL } from './exported-postings.ts';
 import { checkProbe, EXPIRED } from './grant-probe.ts';
+import type { ImportClient, OnTotals } from './import-client.ts';
 import { RERUN } from './import-sending.ts';
 import { isUnused, type PredictedDecline, type PredictedDeclines } from './predicted-declines.ts';
 import type { ReversedRows } from './reversed-rows.ts';
@@ -39,8 +38,14 @@ export interface TransferTotals {
   readonly declined: DeclinedRow[];
 }
 
+/** A file that has passed every check. Nothing is committed until `send` is called. */
+export interface CheckedFile {
+  readonly check: FileCheck;
+  readonly send: (onTotals: OnTotals<TransferTotals>) => Promise<TransferTotals>;
+}
+
 export interface SenderOptions {
-  readonly client: ClientContext;
+  readonly client: ImportClient;
   readonly totals: TransferTotals;
   readonly type: string | undefined;
   readonly force?: boolean | undefined;
@@ -50,10 +55,10 @@ export function noTotals(): TransferTotals {
   return { submitted: 0, committed: 0, duplicates: 0, bad: 0, declined: [] };
 }
 
-/** Runs `send` with a progress bar, and prints the totals even if it fails. */
+/** Runs `send` with a progress bar, and reports the totals even if it fails. */
 export async function withTotals(
   file: RowFile,
-  { client, check }: { readonly client: ClientContext; readonly check: FileCheck },
+  { client, check, onTotals }: { readonly client: ImportClient; readonly check: FileCheck; readonly onTotals: OnTotals<TransferTotals> },
   send: (file: RowFile, totals: TransferTotals) => Promise<void>,
 ): Promise<TransferTotals> {
   const totals = { ...noTotals(), bad: check.bad };
@@ -65,21 +70,8 @@ export async function withTotals(
     if (totals.committed > 0) client.writes.markPartial();
     totals.declined.sort((left, right) => left.line - right.line);
     const seconds = Math.round(performance.now() - started) / 1000;
-    client.render.jsonDocument(JSON.stringify({ ...totals, seconds }), () => totalsText(totals, seconds));
+    onTotals({ ...totals, seconds });
   }
-}
-
-function totalsText({ submitted, committed, duplicates, bad, empty, declined }: TransferTotals, seconds: number): string {
-  const skipped = (bad === 0 ? '' : `, ${bad} bad lines skipped`) + (empty === undefined ? '' : `, ${empty} empty transactions skipped`);
-  const summary = `submitted ${submitted}: ${committed} committed, ${duplicates} duplicates, ${declined.length} declined${skipped}, ${seconds} s`;
-  if (declined.length === 0) return summary;
-  const table = tableOf(declined, [
-    { name: 'line', isNumber: true, cell: ({ line }) => String(line) },
-    { name: 'id', cell: ({ id }) => id },
-    { name: 'declined', cell: ({ reason }) => reason ?? '' },
-    { name: 'account', cell: ({ account }) => account ?? '' },
-  ]);
-  return `${table}\n${summary}`;
 }
 
 function requestOf({ key, legs, effectiveAt, tags, data }: FileTransfer, { type, force }: Pick<SenderOptions, 'type' | 'force'>) {
@@ -142,7 +134,7 @@ export class TransferSender {
       await awaitInFlight();
     }
     if (this.#unsent > 0)
-      client.render.note(
+      client.note(
         `warning: ${this.#unsent} of the declined rows were not sent. Retry UNKNOWN_ACCOUNT, UNKNOWN_TRANSFER, ASSET_MISMATCH and PERIOD_CLOSED under the same ids: a new id pays twice if a later run commits the original row`,
       );
   }
@@ -178,9 +170,7 @@ export class TransferSender {
         await this.#send(queued.splice(0));
         if (await isUnused(row.key, this.#file, client)) cause = await this.#dependents.causeOf(row, []);
         if (cause !== undefined)
-          client.render.note(
-            `warning: ${this.#file.name}: line ${row.line}: it is not sent, because it needs an earlier row that was not sent`,
-          );
+          client.note(`warning: ${this.#file.name}: line ${row.line}: it is not sent, because it needs an earlier row that was not sent`);
       }
       if (cause === undefined && this.#reversed.unpaidOriginalOf(row) !== undefined) {
         // The original may be among the queued rows.
@@ -209,7 +199,7 @@ export class TransferSender {
     if (original === undefined || !(await isUnused(row.key, this.#file, client))) return undefined;
     const cause = `it reverses line ${original.line}, which this import has not paid`;
     const advice = 'correct that line, or repeat the flags of the import that paid it';
-    client.render.note(`warning: ${this.#file.name}: line ${row.line}: it is not sent, because ${cause} (${advice})`);
+    client.note(`warning: ${this.#file.name}: line ${row.line}: it is not sent, because ${cause} (${advice})`);
     return { reason: 'UNKNOWN_TRANSFER', account: undefined };
   }
 
@@ -223,7 +213,7 @@ export class TransferSender {
     const list = chunk.map((row) => requestOf(row, this.#options));
     const reversal = await this.#maybeReverse(first);
     if (first.reverses !== undefined && reversal === undefined)
-      client.render.note(`warning: ${this.#file.name}: line ${first.line}: ${UNLINKED_REVERSAL}`);
+      client.note(`warning: ${this.#file.name}: line ${first.line}: ${UNLINKED_REVERSAL}`);
     const results = reversal ? [reversal] : await this.#file.accounts.transferMany(list, { signal: client.signal });
     this.#dependents.invalidate();
     const failures = chunk.flatMap((row, at) => this.#count(row, defined(results[at], 'a result for each row')) ?? []);
@@ -271,7 +261,7 @@ export class TransferSender {
     }
     if (!this.#file.skipBad || !TAKEN_ID_CODES.includes(error.code)) return { row, error };
     totals.bad++;
-    client.render.note(`skipped ${this.#file.name}: line ${row.line}: ${error.code}: ${error.message}`);
+    client.note(`skipped ${this.#file.name}: line ${row.line}: ${error.code}: ${error.message}`);
     return undefined;
   }
 

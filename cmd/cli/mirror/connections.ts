@@ -1,13 +1,12 @@
 // Checks the flags that both mirror commands take, and connects to the cluster and the database.
-import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { SDK_SPACE } from '@ledgerline/client/internal';
-import type pg from 'pg';
-import { CommandError, usageError } from '../../shared/exit.ts';
+import { usageError } from '../../shared/exit.ts';
 import type { ClientFlags } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import type { ValuesOf } from '../common/declaration.ts';
 import { openDatabase } from '../feeds/database.ts';
 import type { DATABASE_FLAGS } from './mirror-commands.ts';
+import { checkReader, type MirrorConnections } from './prepare-mirror.ts';
 
 /** The name becomes part of statements. PostgreSQL truncates a longer one, and reserves the prefix `pg_`. */
 const SCHEMA_NAME = /^(?!pg_)[a-z_][a-z0-9_]{0,62}$/;
@@ -16,7 +15,7 @@ const SCHEMA_NAME = /^(?!pg_)[a-z_][a-z0-9_]{0,62}$/;
 export async function withConnections<T>(
   context: Context,
   flags: ValuesOf<typeof DATABASE_FLAGS> & ClientFlags & { readonly isReadOnly?: boolean },
-  body: (client: ClientContext, pool: pg.Pool) => Promise<T>,
+  body: (client: ClientContext, connections: MirrorConnections) => Promise<T>,
 ): Promise<T> {
   const { database = context.env.LEDGERLINE_DATABASE, schema, isReadOnly = false } = flags;
   if (!database) throw usageError('no database is given', 'pass --database postgres://USER@HOST/DATABASE, or set LEDGERLINE_DATABASE');
@@ -24,23 +23,14 @@ export async function withConnections<T>(
     throw usageError('--schema is not a valid name', 'use up to 63 characters of a-z, 0-9 and _, and do not start with a digit or pg_');
   if (schema === SDK_SPACE) throw usageError(`the schema ${schema} is reserved for views and consumers`, 'choose another with --schema');
   return withClient(context, flags, async (client) => {
-    await checkReader(client.ledger, client.signal);
-    const pool = await openDatabase(database, { timeoutMs: client.settings.timeoutMs, isReadOnly });
+    const { ledger, signal } = client;
+    const { timeoutMs } = client.settings;
+    await checkReader(ledger, signal);
+    const pool = await openDatabase(database, { timeoutMs, isReadOnly });
     try {
-      return await body(client, pool);
+      return await body(client, { ledger, pool, schema, timeoutMs, signal });
     } finally {
       await pool.end();
     }
   });
-}
-
-/** Reads the state, which no grant allows. A tail would not reveal a scoped caller while the log is empty. */
-async function checkReader(ledger: Ledgerline, signal: AbortSignal): Promise<void> {
-  try {
-    await ledger.state().get('mirror', { signal });
-  } catch (cause) {
-    if (!LedgerlineError.is(cause) || cause.denial !== 'scope') throw cause;
-    const hint = 'use a certificate with the role reader: `ledgerline certs issue mirror --role reader`';
-    throw new CommandError('a scoped caller reads only part of the log, and the mirror needs all of it', { code: 'FORBIDDEN', hint });
-  }
 }

@@ -1,17 +1,16 @@
-// `ledgerline mirror run`: checks the cluster and the schema before anything is written, and then runs the mirror.
+// `ledgerline mirror run`: runs the mirror, and reconnects if a restored cluster replaces the one that it follows.
+
 import { LedgerlineError } from '@ledgerline/client';
-import { postgresStore } from '@ledgerline/client/postgres';
-import type pg from 'pg';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { limitYoungGeneration } from '../../shared/gc-tuning.ts';
 import type { ClientContext, Context } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
+import { feedOptions } from '../feeds/feed-options.ts';
 import { runFeed } from '../feeds/run-feed.ts';
 import { withConnections } from './connections.ts';
-import { checkHistory, withNextStep } from './history.ts';
-import { Mirror } from './mirror.ts';
+import { withNextStep } from './history.ts';
 import type { RUN } from './mirror-commands.ts';
-import { adoptSchema, checkPrivileges, readMirror } from './schema.ts';
+import { type MirrorConnections, prepareMirror } from './prepare-mirror.ts';
 
 type Flags = ArgumentsOf<typeof RUN>;
 
@@ -22,7 +21,7 @@ export async function runMirror(flags: Flags, context: Context): Promise<ExitCod
   limitYoungGeneration();
   for (let isReplaced = false; ; isReplaced = true) {
     try {
-      return await withConnections(context, flags, (client, pool) => follow(flags, client, pool));
+      return await withConnections(context, flags, (client, connections) => follow(flags, client, connections));
     } catch (error) {
       if (context.signal.aborted && LedgerlineError.is(error)) return flags.once ? EXIT.interrupted : EXIT.ok;
       // A client is bound to one cluster id. A new one finds out whether a restored cluster has the mirrored history.
@@ -32,19 +31,10 @@ export async function runMirror(flags: Flags, context: Context): Promise<ExitCod
   }
 }
 
-async function follow({ schema, once, listen }: Flags, client: ClientContext, pool: pg.Pool): Promise<ExitCode> {
-  const { ledger, signal, render } = client;
-  const { timeoutMs } = client.settings;
-  await checkPrivileges(pool, schema, 'write');
-  const logEnds = await checkHistory(await readMirror(pool, schema), { ledger, timeoutMs, signal, isFollowing: true });
-  await runFeed(client, {
-    name: `mirror/${schema}`,
-    listen,
-    start: async (onState) => {
-      await adoptSchema(pool, schema);
-      return new Mirror({ ledger, store: postgresStore({ pool }), schema, timeoutMs, targets: once ? logEnds : undefined, onState });
-    },
-  });
+async function follow({ schema, once, listen }: Flags, client: ClientContext, connections: MirrorConnections): Promise<ExitCode> {
+  const { signal, render } = client;
+  const { logEnds, ...feed } = await prepareMirror(connections, { once });
+  await runFeed({ ...feed, ...feedOptions(client, listen) });
   if (!once) return EXIT.ok;
   if (signal.aborted) return EXIT.interrupted;
   const partitions = logEnds.map(({ partition, offset }) => ({ partition, offset }));

@@ -3,9 +3,8 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
+import { usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
-import type { Context } from '../common/context.ts';
 
 const PREFIX = 'whsec_';
 const KEY_BYTES = 32;
@@ -26,9 +25,8 @@ export interface WebhookMessage {
   readonly body: string;
 }
 
-export function runSecret(_: object, { streams }: Context): ExitCode {
-  streams.out(`${PREFIX}${randomBytes(KEY_BYTES).toString('base64')}\n`);
-  return EXIT.ok;
+export function newSecret(): string {
+  return `${PREFIX}${randomBytes(KEY_BYTES).toString('base64')}`;
 }
 
 /** Returns the keys of the one or two secrets in a file. Throws a usage error. */

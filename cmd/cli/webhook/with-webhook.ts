@@ -1,19 +1,21 @@
 // Connects a webhook command to its cluster and its database.
+
 import { shellLine } from '../../shared/shell.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import { connectionFlags } from '../common/printed-commands.ts';
+import type { Webhook } from './webhook.ts';
 import type { MoveArguments, RunArguments } from './webhook-commands.ts';
-import { locateDatabase, openWebhookDatabase, type WebhookDatabase } from './webhook-database.ts';
-import { type WebhookIdentity, WebhookRecords } from './webhook-records.ts';
+import { locateDatabase, openWebhookDatabase } from './webhook-database.ts';
+import { WebhookRecords } from './webhook-records.ts';
 
-export interface Webhook extends WebhookIdentity {
-  readonly client: ClientContext;
-  readonly records: WebhookRecords;
-  readonly database: WebhookDatabase;
-}
+type ConnectedWebhook = Omit<Webhook, 'client'> & { readonly client: ClientContext };
 
 /** Runs `body`, and always closes both connections. */
-export function withWebhook<T>(args: RunArguments | MoveArguments, context: Context, body: (webhook: Webhook) => Promise<T>): Promise<T> {
+export function withWebhook<T>(
+  args: RunArguments | MoveArguments,
+  context: Context,
+  body: (webhook: ConnectedWebhook) => Promise<T>,
+): Promise<T> {
   const { name } = args;
   const location = locateDatabase(args, context.env);
   // A URL may have a password, so a hint has a placeholder instead.

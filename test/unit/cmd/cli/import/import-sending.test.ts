@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { runCommandLine } from '../../../../../cmd/cli/command-line.ts';
-import { runImport } from '../../../../../cmd/cli/import/import.ts';
+import { runImport } from '../../../../../cmd/cli/import/run-records.ts';
 import { FakeCluster } from '../../../../support/fake-server.ts';
 import { openBank } from '../accounts/bank.ts';
 

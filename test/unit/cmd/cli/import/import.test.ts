@@ -1,7 +1,8 @@
 // How a record becomes a transaction: its key, its locks, its data.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ImportArguments, parseImport, transactionOf } from '../../../../../cmd/cli/import/import-plan.ts';
+import { type ImportArguments, parseImport } from '../../../../../cmd/cli/import/import-flags.ts';
+import { transactionOf } from '../../../../../cmd/cli/import/import-plan.ts';
 import type { ImportRecord } from '../../../../../cmd/cli/import/import-records.ts';
 
 function plan(options: Partial<ImportArguments> = {}): ReturnType<typeof parseImport> {

@@ -1,14 +1,9 @@
 // Computes what an import would send for a file, to test every stage from bytes to transactions.
 
 import { prepareImport } from '../../../../../cmd/cli/import/import.ts';
+import { type ImportArguments, parseFormatOptions, parseImport } from '../../../../../cmd/cli/import/import-flags.ts';
 import { formatDescription } from '../../../../../cmd/cli/import/import-format.ts';
-import {
-  type ImportArguments,
-  type ImportPlan,
-  parseFormatOptions,
-  parseImport,
-  transactionOf,
-} from '../../../../../cmd/cli/import/import-plan.ts';
+import { type ImportPlan, transactionOf } from '../../../../../cmd/cli/import/import-plan.ts';
 import { type ImportLine, importRecords } from '../../../../../cmd/cli/import/import-records.ts';
 import type { RowCounts } from '../../../../../cmd/cli/import/import-survey.ts';
 

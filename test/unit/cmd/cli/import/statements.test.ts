@@ -9,7 +9,7 @@ import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { memoryLedger } from '@ledgerline/client/testing';
 import fc from 'fast-check';
-import { runImport } from '../../../../../cmd/cli/import/import.ts';
+import { runImport } from '../../../../../cmd/cli/import/run-records.ts';
 import { needs } from '../../../../support/prerequisites.ts';
 import { releasedVersion } from '../../../../support/released.ts';
 import { type ImportFlags, imported } from './imported.ts';
