@@ -62,7 +62,7 @@ const SLOW = [
   'unit/cmd/cli/client/storage-commands.test.ts',
   'unit/cmd/cli/doctor/machine.test.ts',
   'unit/cmd/cli/import/postings.test.ts',
-  'unit/cmd/cli/import/statements.test.ts',
+  'unit/cmd/import/formats/statements.test.ts',
   'unit/cmd/cli/import/transfers.test.ts',
   'unit/cmd/cli/members/members.test.ts',
   'unit/cmd/server/tracing/node-tracing.test.ts',

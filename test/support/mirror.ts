@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import type { FollowState, Ledgerline } from '@ledgerline/client';
 import { postgresStore } from '@ledgerline/client/postgres';
 import type { Pool } from 'pg';
-import { Mirror, type MirrorOptions } from '../../cmd/cli/mirror/mirror.ts';
+import { Mirror, type MirrorOptions } from '../../cmd/feeds/mirror/mirror.ts';
 import type { TestPostgres } from './postgres.ts';
 import { postgresDirectory } from './prerequisites.ts';
 import { type CleanupScope, type CommandResult, commandInProcess, READY_MS, until } from './processes.ts';

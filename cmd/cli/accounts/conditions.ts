@@ -1,8 +1,8 @@
 // Parses `--require ACCOUNT:CONDITION,...`. An id may contain colons, so it ends at the last one.
 import type { AccountOperations } from '@ledgerline/client';
+import type { Assets } from '../../shared/assets.ts';
 import { usageError } from '../../shared/exit.ts';
 import { inUnits, parseSigned, parseStatus } from './arguments.ts';
-import type { Assets } from './assets.ts';
 
 const CONDITION = /^\s*(?:status=(\w+)|(balance|available|heldDebits|heldCredits)(=|>=|<=)(\S+))\s*$/;
 const HINT =

@@ -1,11 +1,11 @@
 // Connects an account command to its partition, and names the command that retries a write whose outcome is unknown.
 import type { Accounts, SubmitReceipt } from '@ledgerline/client';
+import { Assets } from '../../shared/assets.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { type ClientContext, type CommandContext, withClient } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
 import { repeatedCommand } from '../common/printed-commands.ts';
 import type { AccountFlags } from './account-commands.ts';
-import { Assets } from './assets.ts';
 
 export interface AccountsContext extends ClientContext {
   readonly accounts: Accounts;

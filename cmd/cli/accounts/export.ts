@@ -4,10 +4,10 @@ import { descriptionOf, EXPORT_FORMATS } from '../../../rpc/formats/posting-expo
 import { escapedText } from '../../../rpc/formats/printable.ts';
 import { type TimeZone, UTC, wallClockAt } from '../../../rpc/formats/time-zone.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
+import { FUTURE_DATE_MS_MAX, parseDate } from '../../shared/written-dates.ts';
 import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import { parseTags } from '../common/flags.ts';
-import { FUTURE_DATE_MS_MAX, parseDate } from '../common/written-dates.ts';
 import type { EXPORT } from './account-commands.ts';
 import { searchProgressText, withReport } from './report.ts';
 

@@ -1,12 +1,12 @@
 // `ledgerline hold`, `adjust`, `capture` and `release`.
 import { decimalsOf, hasKnownDecimals } from '../../../rpc/formats/amounts.ts';
+import { ignoring } from '../../shared/assets.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { parseMilliseconds } from '../../shared/units.ts';
 import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import type { ADJUST, CAPTURE, HOLD, RELEASE } from './account-commands.ts';
 import { either, inUnits, maybeAmount, maybeEither, parseFixedTime, parseSigned, requiredAmount, type TypedAmount } from './arguments.ts';
-import { ignoring } from './assets.ts';
 import type { AccountsContext } from './connection.ts';
 import { runWrite } from './write.ts';
 

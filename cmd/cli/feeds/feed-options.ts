@@ -1,8 +1,9 @@
 // The options of a feed that come from its command: `--listen`, the signal and the progress bar.
+
+import type { FeedOptions } from '../../feeds/run-feed.ts';
 import type { ClientContext } from '../common/context.ts';
 import { maybeProgress } from '../common/progress.ts';
 import { parseListen } from '../gateway/gateway-flags.ts';
-import type { FeedOptions } from './run-feed.ts';
 
 export function feedOptions(client: ClientContext, listen: string | undefined): Omit<FeedOptions, 'name' | 'start'> {
   return {

@@ -1,11 +1,11 @@
 // Parses the flags of `ledgerline import --accounts`, `--transfers` and `--postings` into the importer's settings.
 import { type TimeZone, UTC } from '../../../rpc/formats/time-zone.ts';
+import { columnNames, type RowKind, type RowSettings } from '../../import/books/row-file.ts';
 import { usageError } from '../../shared/exit.ts';
+import { DATE_ORDERS } from '../../shared/written-dates.ts';
 import type { ImportFlags } from '../client/client-commands.ts';
 import { parsePairs } from '../common/flags.ts';
-import { DATE_ORDERS } from '../common/written-dates.ts';
 import { oneOf, parseFormatOptions, parseImport } from './import-flags.ts';
-import { columnNames, type RowKind, type RowSettings } from './row-file.ts';
 
 export type RowArguments = ImportFlags & { readonly kind: RowKind };
 

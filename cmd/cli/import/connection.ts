@@ -1,9 +1,10 @@
 // Connects the importer to the cluster and to the terminal.
+
+import type { ImportClient, ImportReporter } from '../../import/records/import-client.ts';
 import type { ClientFlags } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { maybeProgress } from '../common/progress.ts';
 import type { Renderer } from '../common/render.ts';
-import type { ImportClient, ImportReporter } from './import-client.ts';
 
 export function reporterOf(render: Renderer, { isTerminal }: Context): ImportReporter {
   return { note: (text) => render.note(text), startProgress: (options) => maybeProgress({ isTerminal, render }, options) };

@@ -1,13 +1,13 @@
 // Parses the flags of `ledgerline import` that apply to every kind of file, and those of plain records.
 import { TYPE_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
+import { type FormatOptions, IMPORT_FORMATS, parseDelimiter, parseEncoding } from '../../import/formats/import-format.ts';
+import { TOP_LEVEL } from '../../import/formats/records-path.ts';
+import { type ImportPlan, parseName } from '../../import/records/import-plan.ts';
+import { EQUAL_ROWS } from '../../import/records/import-survey.ts';
 import { usageError } from '../../shared/exit.ts';
 import type { ImportFlags } from '../client/client-commands.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import { parsePartition } from '../common/flags.ts';
-import { type FormatOptions, IMPORT_FORMATS, parseDelimiter, parseEncoding } from './import-format.ts';
-import { type ImportPlan, parseName } from './import-plan.ts';
-import { EQUAL_ROWS } from './import-survey.ts';
-import { TOP_LEVEL } from './records-path.ts';
 
 /** Maximum number of transactions in flight. It bounds memory use here and queue lengths on the nodes. */
 const WINDOW_MAX = 16_384;

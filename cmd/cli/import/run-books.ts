@@ -1,16 +1,17 @@
 // `ledgerline import --accounts`, `--transfers` and `--postings`: checks the file, sends it, and prints the result.
+
+import { checkAccounts } from '../../import/books/import-accounts.ts';
+import { checkTransfers } from '../../import/books/import-transfers.ts';
+import type { FileCheck } from '../../import/books/row-check.ts';
+import { prepareRowFile } from '../../import/books/row-file.ts';
+import type { TransferTotals } from '../../import/books/transfer-sending.ts';
+import { openImport } from '../../import/formats/import-source.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { tableOf } from '../accounts/listing.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import type { Renderer } from '../common/render.ts';
 import { parseRowSettings, type RowArguments } from './book-flags.ts';
 import { reporterOf, withImportClient } from './connection.ts';
-import { checkAccounts } from './import-accounts.ts';
-import { openImport } from './import-source.ts';
-import { checkTransfers } from './import-transfers.ts';
-import type { FileCheck } from './row-check.ts';
-import { prepareRowFile } from './row-file.ts';
-import type { TransferTotals } from './transfer-sending.ts';
 
 export async function runBookImport(args: RowArguments, context: Context): Promise<ExitCode> {
   const settings = parseRowSettings(args, context.timeZone);

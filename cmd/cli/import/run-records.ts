@@ -1,15 +1,16 @@
 // `ledgerline import` of plain records: checks the file, connects, sends it, and prints the totals.
+
+import { importRecords } from '../../import/formats/import-records.ts';
+import { openImport } from '../../import/formats/import-source.ts';
+import { checkImport, sendRecords } from '../../import/records/import.ts';
+import type { ImportPlan } from '../../import/records/import-plan.ts';
+import type { ImportTotals } from '../../import/records/import-sending.ts';
+import { confirmPlainImport } from '../../import/records/plain-transfers.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import type { Renderer } from '../common/render.ts';
 import { reporterOf, withImportClient } from './connection.ts';
-import { checkImport, sendRecords } from './import.ts';
 import { type ImportArguments, parseFormatOptions, parseImport } from './import-flags.ts';
-import type { ImportPlan } from './import-plan.ts';
-import { importRecords } from './import-records.ts';
-import type { ImportTotals } from './import-sending.ts';
-import { openImport } from './import-source.ts';
-import { confirmPlainImport } from './plain-transfers.ts';
 
 export async function runImport(args: ImportArguments, context: Context): Promise<ExitCode> {
   const settings = { plan: parseImport(args), options: parseFormatOptions(args) };

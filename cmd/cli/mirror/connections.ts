@@ -1,12 +1,12 @@
 // Checks the flags that both mirror commands take, and connects to the cluster and the database.
 import { SDK_SPACE } from '@ledgerline/client/internal';
+import { openDatabase } from '../../feeds/database.ts';
+import { checkReader, type MirrorConnections } from '../../feeds/mirror/prepare-mirror.ts';
 import { usageError } from '../../shared/exit.ts';
 import type { ClientFlags } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import type { ValuesOf } from '../common/declaration.ts';
-import { openDatabase } from '../feeds/database.ts';
 import type { DATABASE_FLAGS } from './mirror-commands.ts';
-import { checkReader, type MirrorConnections } from './prepare-mirror.ts';
 
 /** The name becomes part of statements. PostgreSQL truncates a longer one, and reserves the prefix `pg_`. */
 const SCHEMA_NAME = /^(?!pg_)[a-z_][a-z0-9_]{0,62}$/;

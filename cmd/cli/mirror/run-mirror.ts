@@ -1,16 +1,16 @@
 // `ledgerline mirror run`: runs the mirror, and reconnects if a restored cluster replaces the one that it follows.
 
 import { LedgerlineError } from '@ledgerline/client';
+import { withNextStep } from '../../feeds/mirror/history.ts';
+import { type MirrorConnections, prepareMirror } from '../../feeds/mirror/prepare-mirror.ts';
+import { runFeed } from '../../feeds/run-feed.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { limitYoungGeneration } from '../../shared/gc-tuning.ts';
 import type { ClientContext, Context } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import { feedOptions } from '../feeds/feed-options.ts';
-import { runFeed } from '../feeds/run-feed.ts';
 import { withConnections } from './connections.ts';
-import { withNextStep } from './history.ts';
 import type { RUN } from './mirror-commands.ts';
-import { type MirrorConnections, prepareMirror } from './prepare-mirror.ts';
 
 type Flags = ArgumentsOf<typeof RUN>;
 

@@ -1,9 +1,9 @@
 // `ledgerline mirror verify`: prints the differences between the tables and the ledger.
 
+import { compareMirror, type Verdict } from '../../feeds/mirror/compare-mirror.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import type { Context } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
-import { compareMirror, type Verdict } from './compare-mirror.ts';
 import { withConnections } from './connections.ts';
 import type { VERIFY } from './mirror-commands.ts';
 

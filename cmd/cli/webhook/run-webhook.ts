@@ -1,5 +1,10 @@
 // `ledgerline webhook run`: parses the flags, reads the secrets, and runs the webhook as a feed.
 import { VOID_TYPE } from '@ledgerline/client/internal';
+import { runFeed } from '../../feeds/run-feed.ts';
+import { parseDestination } from '../../feeds/webhook/destination.ts';
+import { readSecrets } from '../../feeds/webhook/secrets.ts';
+import { type DeliveryOptions, startWebhook, type WebhookClient } from '../../feeds/webhook/webhook.ts';
+import { KIND } from '../../feeds/webhook/webhook-records.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { checkCursor, checkGrant } from '../client/tail.ts';
 import { type TailClient, tailClient } from '../client/tail-start.ts';
@@ -7,12 +12,7 @@ import { parseInteger } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { parsePartition, parseTags } from '../common/flags.ts';
 import { feedOptions } from '../feeds/feed-options.ts';
-import { runFeed } from '../feeds/run-feed.ts';
-import { parseDestination } from './destination.ts';
-import { readSecrets } from './secrets.ts';
-import { type DeliveryOptions, startWebhook, type WebhookClient } from './webhook.ts';
 import type { RunArguments } from './webhook-commands.ts';
-import { KIND } from './webhook-records.ts';
 import { withWebhook } from './with-webhook.ts';
 
 /** Each request in flight has its own connection. */

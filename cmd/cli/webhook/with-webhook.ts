@@ -1,12 +1,12 @@
 // Connects a webhook command to its cluster and its database.
 
+import type { Webhook } from '../../feeds/webhook/webhook.ts';
+import { locateDatabase, openWebhookDatabase } from '../../feeds/webhook/webhook-database.ts';
+import { WebhookRecords } from '../../feeds/webhook/webhook-records.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import { connectionFlags } from '../common/printed-commands.ts';
-import type { Webhook } from './webhook.ts';
 import type { MoveArguments, RunArguments } from './webhook-commands.ts';
-import { locateDatabase, openWebhookDatabase } from './webhook-database.ts';
-import { WebhookRecords } from './webhook-records.ts';
 
 type ConnectedWebhook = Omit<Webhook, 'client'> & { readonly client: ClientContext };
 

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { type MemoryLedger, memoryLedger } from '@ledgerline/client/testing';
-import { BinaryValues } from '../../../cmd/cli/mirror/binary-values.ts';
+import { BinaryValues } from '../../../cmd/feeds/mirror/binary-values.ts';
 import { Random } from '../../../cmd/shared/random.ts';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { decimalText } from '../../../rpc/formats/amounts.ts';

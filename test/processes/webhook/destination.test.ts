@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { ServerResponse } from 'node:http';
 import { describe, type TestContext, test } from 'node:test';
-import { Destination, Gone } from '../../../cmd/cli/webhook/destination.ts';
+import { Destination, Gone } from '../../../cmd/feeds/webhook/destination.ts';
 import { Cleanups } from '../../support/processes.ts';
 import { until } from '../../support/until.ts';
 import { KEY, Receiver } from './receiver.ts';

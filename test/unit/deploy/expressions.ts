@@ -1,5 +1,5 @@
 // Checks the PromQL expressions of the alerts and the dashboard against the metrics of nodes and feeds.
-import { FeedMetrics } from '../../../cmd/cli/feeds/feed-metrics.ts';
+import { FeedMetrics } from '../../../cmd/feeds/feed-metrics.ts';
 import { NodeMetrics } from '../../../cmd/server/metrics/node-metrics.ts';
 
 /** Returns the metrics that do not exist or have the wrong type. Only counters have a rate. */

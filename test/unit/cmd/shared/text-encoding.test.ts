@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import iconv from 'iconv-lite';
-import { encodingNamed } from '../../../../cmd/cli/import/encoding-names.ts';
+import { encodingNamed } from '../../../../cmd/import/formats/encoding-names.ts';
 import { decoded, decodeText, detectEncoding } from '../../../../cmd/shared/text-encoding.ts';
 
 async function settled(bytes: Buffer): Promise<string> {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { WrittenAmounts } from '../../../../../cmd/cli/import/written-amounts.ts';
+import { WrittenAmounts } from '../../../../../cmd/import/books/written-amounts.ts';
 import { literally } from '../../../../support/literally.ts';
 import { commandInProcess } from '../../../../support/processes.ts';
 import { useSteadyTime } from '../../../../support/steady-time.ts';

@@ -1,0 +1,128 @@
+// One instance of a mirror. While it holds the lease, it writes batches until something fails, and then starts again
+// from the checkpoints in the database. It keeps nothing in memory across such a restart.
+import { type CallOptions, type FollowState, type FollowStatus, type Ledgerline, LedgerlineError, type Store } from '@ledgerline/client';
+import { measureLag, StateReporter, sleep, withLease } from '@ledgerline/client/internal';
+import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { CommandError } from '../../shared/exit.ts';
+import type { Feed } from '../run-feed.ts';
+import type { Batch } from './batch.ts';
+import { BatchReader } from './batch-reader.ts';
+import { checkHistory, type LogEnd } from './history.ts';
+import { allCheckpoints, type Checkpoint, type Database, LEASE_NAME, prepareTables, readCheckpoints, readMirror } from './schema.ts';
+import { CheckpointMoved, writeBatch } from './write-batch.ts';
+
+/** The same as for views and consumers. */
+const TAKEOVER_MS = 5_000;
+/** The pause after a failure. Each attempt reads a batch again, so it is longer than the SDK's backoff. */
+const RETRY_MS = 500;
+
+export interface MirrorOptions {
+  readonly ledger: Ledgerline;
+  readonly store: Store<Database>;
+  readonly schema: string;
+  /** The deadline of each call to the cluster. */
+  readonly timeoutMs: number;
+  /** The mirror closes when the tables have reached these offsets. Default: it never does. */
+  readonly targets?: readonly LogEnd[] | undefined;
+  readonly takeoverMs?: number;
+  readonly onState: (state: FollowState) => void;
+}
+
+export class Mirror implements Feed {
+  readonly ended: Promise<void>;
+  readonly #options: MirrorOptions & { readonly takeoverMs: number };
+  readonly #reporter: StateReporter;
+  readonly #closing = new AbortController();
+
+  constructor({ takeoverMs = TAKEOVER_MS, ...options }: MirrorOptions) {
+    const { store, schema, onState } = options;
+    this.#options = { ...options, takeoverMs };
+    this.#reporter = new StateReporter(`the mirror ${schema}`, onState);
+    const onRetry = (cause: unknown): void => void this.#reporter.report({ kind: 'retrying', cause });
+    // The lease is in the mirror's own schema, because the login may have no privilege outside it.
+    const lease = { store, space: schema, name: LEASE_NAME, takeoverMs, onWait: () => this.#onWait(), onRetry };
+    this.ended = withLease(lease, (signal) => this.#run(signal), this.#closing.signal);
+  }
+
+  async status(options: CallOptions = {}): Promise<FollowStatus> {
+    const offsets = new Map((await this.#storedCheckpoints()).map(({ partition, offset }) => [partition, offset]));
+    return { ...(await measureLag(this.#options.ledger, offsets, options)), state: this.#reporter.last };
+  }
+
+  /** Waits for the batch that is being written, and releases the lease. */
+  close(): Promise<void> {
+    this.#closing.abort();
+    return this.ended;
+  }
+
+  async #storedCheckpoints(): Promise<Checkpoint[]> {
+    const { ledger, store, schema } = this.#options;
+    return allCheckpoints(await store.read(schema, (db) => readCheckpoints(db, schema)), ledger.partitions);
+  }
+
+  #onWait(): void {
+    this.#reporter.report({ kind: 'waiting' });
+    if (this.#options.targets === undefined) return;
+    // The lease holder may reach the targets. After a failure, the next poll of the lease checks again.
+    this.#storedCheckpoints().then(
+      (checkpoints) => this.#closeAtTargets(checkpoints),
+      () => {},
+    );
+  }
+
+  #closeAtTargets(checkpoints: readonly Checkpoint[]): void {
+    const isReached = ({ partition, offset }: LogEnd): boolean => (checkpoints[partition - 1]?.offset ?? 0) >= offset;
+    if (this.#options.targets?.every(isReached)) this.#closing.abort();
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      try {
+        await this.#follow(signal);
+      } catch (cause) {
+        if (signal.aborted) return;
+        if (!this.#isTransient(cause)) throw cause;
+        this.#reporter.report({ kind: 'retrying', cause });
+        await sleep(RETRY_MS, signal);
+      }
+    }
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    const { ledger, store, schema, timeoutMs, takeoverMs } = this.#options;
+    const { cluster, partitions } = ledger;
+    const stored = await store.write(schema, (db) => readMirror(db, schema));
+    // No partition is written before all are checked, so that the tables never mix two histories.
+    const logEnds = await checkHistory(stored, { ledger, timeoutMs, signal, isFollowing: true });
+    await store.write(schema, (db, records) => prepareTables(db, records, { schema, cluster, partitions }), { takeoverMs });
+    // After a failure, the mirror counts as retrying until it has written again.
+    if (this.#reporter.last?.kind !== 'retrying') this.#reporter.report({ kind: 'catching-up' });
+    using reader = new BatchReader({ ledger, checkpoints: allCheckpoints(stored?.checkpoints ?? [], partitions), logEnds, signal });
+    while (!signal.aborted) {
+      const { batch, state } = await reader.take();
+      if (!batch.isEmpty) await this.#write(batch);
+      if (!batch.isEmpty || this.#reporter.last?.kind !== 'retrying' || state.kind === 'retrying') this.#reporter.report(state);
+      this.#closeAtTargets(batch.checkpoints);
+    }
+  }
+
+  async #write(batch: Batch): Promise<void> {
+    const { store, schema, takeoverMs } = this.#options;
+    try {
+      // With `takeoverMs`, the store aborts a previous lease holder that is paused within its transaction.
+      await store.write(schema, (db) => writeBatch(db, schema, batch), { takeoverMs });
+    } catch (cause) {
+      if (this.#isTransient(cause)) throw cause;
+      throw new CommandError(`PostgreSQL rejected ${batch.range || 'the checkpoint'}: ${messageOf(cause)}`, {
+        code: 'REJECTED',
+        hint: 'nothing was skipped: correct the constraint, index, trigger or privilege, and start the mirror again. If rows were changed, rebuild it (docs/mirror.md)',
+        cause,
+      });
+    }
+  }
+
+  #isTransient(error: unknown): boolean {
+    if (LedgerlineError.is(error)) return error.retryable && error.code !== 'FORBIDDEN';
+    return error instanceof CheckpointMoved || this.#options.store.isTransient(error);
+  }
+}

@@ -1,0 +1,136 @@
+// One instance of a webhook: a consumer whose handler posts each transaction. It checks the grant and the checkpoints
+// before anything is written or sent.
+import {
+  type CommittedTransaction,
+  type ConsumeOptions,
+  type HandlerContext,
+  type Ledgerline,
+  LedgerlineError,
+  type TailFilter,
+} from '@ledgerline/client';
+import { CONSUMER_KIND, type ConsumerKind, type ConsumerPlan, consumerPlanOf, isOffsetOnly, offsetOf } from '@ledgerline/client/internal';
+import type { Logger } from 'pino';
+import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { webhookEventText } from '../../../rpc/http/webhook-event.ts';
+import { CommandError } from '../../shared/exit.ts';
+import type { Feed } from '../run-feed.ts';
+import { Destination, Gone } from './destination.ts';
+import type { WebhookDatabase } from './webhook-database.ts';
+import { KIND, type Selection, type WebhookIdentity, type WebhookRecords } from './webhook-records.ts';
+
+/** Turns off the warning about a slow handler, which may be waiting for `Retry-After`. It is the longest timer. */
+const SLOW_MS = 2 ** 31 - 1;
+
+export type DeliveryOptions = Omit<ConsumeOptions, 'store' | 'handle'> & { readonly concurrency: number };
+
+export interface WebhookClient {
+  readonly ledger: Ledgerline;
+  readonly signal: AbortSignal;
+  /** Rejects with OTHER_HISTORY unless the log has the transaction of the cursor. */
+  readonly checkCursor: (cursor: string) => Promise<void>;
+  /** Rejects with FORBIDDEN if the caller is scoped and may not read this tail. `end` is the committed offset. */
+  readonly checkGrant: (tail: { readonly partition: number; readonly filter: TailFilter; readonly end: number }) => Promise<void>;
+}
+
+export interface Webhook extends WebhookIdentity {
+  readonly client: WebhookClient;
+  readonly records: WebhookRecords;
+  readonly database: WebhookDatabase;
+}
+
+interface WebhookSettings {
+  /** The receiver. */
+  readonly url: URL;
+  /** Each key signs every request. */
+  readonly keys: readonly Buffer[];
+  readonly options: DeliveryOptions;
+}
+
+export async function startWebhook(webhook: Webhook, { url, keys, options }: WebhookSettings, log: Logger): Promise<Feed> {
+  const selection = await prepare(webhook, options, log);
+  const fields = { receiver: url.origin, signatures: keys.length, filters: selection.filters };
+  log.info({ event: 'webhook-started', ...fields }, 'starting the webhook');
+  return consume(webhook, { ...options, store: webhook.records.fencedStore(selection) }, new Destination(url, keys));
+}
+
+/** The plan has sorted each list and removed its duplicates. The partitions come last. */
+function filtersOf({ types, accounts, accountPrefixes, tags = {}, callers, declined, partitions }: ConsumerPlan): string[] {
+  const flags = (flag: string, values: readonly (string | number)[] = []): string[] => values.flatMap((value) => [flag, String(value)]);
+  const pairs = Object.entries(tags).map((pair) => pair.join('='));
+  return [
+    ...[flags('--type', types), flags('--account', accounts), flags('--account-prefix', accountPrefixes), flags('--tag', pairs)].flat(),
+    ...[flags('--caller', callers), declined ? ['--declined'] : [], flags('--partition', partitions)].flat(),
+  ];
+}
+
+/** Checks every partition, and only then stores the definition and the missing checkpoints. */
+async function prepare(webhook: Webhook, options: DeliveryOptions, log: Logger): Promise<Selection> {
+  const { records, cluster, database, client } = webhook;
+  const plan = consumerPlanOf({ ...options, store: database.store, handle: () => {} }, client.ledger.partitions);
+  const stored = await records.checkpoints();
+  const first = new Map<number, number>();
+  const proven: number[] = [];
+  for (const partition of plan.partitions) {
+    try {
+      const checkpoint = stored.get(partition);
+      if (checkpoint !== undefined && checkpoint.cluster !== cluster) {
+        const why = `its checkpoint, offset ${offsetOf(checkpoint.position)}, belongs to the cluster ${checkpoint.cluster}`;
+        if (isOffsetOnly(checkpoint.position)) throw records.otherHistory(partition, why);
+        await client.checkCursor(checkpoint.position);
+        proven.push(partition);
+      }
+      const end = await client.ledger.committedOffset({ partition, signal: client.signal });
+      await client.checkGrant({ partition, filter: { accounts: plan.accounts }, end });
+      first.set(partition, plan.from === 'now' ? end : 0);
+    } catch (error) {
+      throw explain(webhook, error, partition);
+    }
+  }
+  const selection = { filters: filtersOf(plan), partitions: plan.partitions };
+  for (const partition of await records.start(selection, first, proven)) {
+    const fields = { event: 'webhook-without-checkpoint', database: database.label, partition, offset: (first.get(partition) ?? 0) + 1 };
+    const skipped = plan.from === 'now' ? ', and earlier transactions are not sent' : '';
+    log.warn(fields, `the database has no checkpoint, so --from ${plan.from} applies${skipped}`);
+  }
+  return selection;
+}
+
+function consume(webhook: Webhook, options: DeliveryOptions & Pick<ConsumeOptions, 'store'>, destination: Destination): Feed {
+  let gone: CommandError | undefined;
+  const handle = async (transaction: CommittedTransaction, { idempotencyKey, signal }: HandlerContext): Promise<void> => {
+    try {
+      await destination.deliver({ id: idempotencyKey, body: webhookEventText(transaction) }, signal);
+    } catch (cause) {
+      const message = `offset ${transaction.offset} of partition ${transaction.partition} was not delivered: ${messageOf(cause)}`;
+      if (cause instanceof Gone) {
+        gone ??= new CommandError(message, { code: 'GONE', hint: 'correct --to or the receiver; the next run sends this event again' });
+        // `ended` reports a failure to close.
+        consumer.close().catch(() => {});
+      }
+      throw new Error(message, { cause });
+    }
+  };
+  // With the usual read-ahead, thousands of events would each be retried against a receiver that is down.
+  const kind: ConsumerKind = { kind: KIND, pendingMax: options.concurrency, explain: (...failure) => explain(webhook, ...failure) };
+  // `prepare` has applied `--from`. If a checkpoint is deleted later, repeating events is safer than skipping them.
+  const fixed = { from: 'beginning', assets: true, attempts: Number.MAX_SAFE_INTEGER, slowMs: SLOW_MS, [CONSUMER_KIND]: kind } as const;
+  const consumer = webhook.client.ledger.consume({ ...options, ...fixed, handle });
+  const ended = consumer.ended.then(() => (gone === undefined ? undefined : Promise.reject(gone)));
+  return { ended, status: (call) => consumer.status(call), close: () => consumer.close() };
+}
+
+/** Gives the errors that need an operator their next step. */
+function explain({ name, records, moveCommand }: Webhook, error: unknown, partition: number): unknown {
+  if (!LedgerlineError.is(error)) return error;
+  const { code, message, offset = 'OFFSET', denial } = error;
+  if (code === 'OTHER_HISTORY') return records.otherHistory(partition, message);
+  const stop = (hint: string): CommandError =>
+    new CommandError(`the webhook ${name} cannot continue in partition ${partition}: ${message}`, { code, hint, cause: error });
+  if (code === 'COMPACTED')
+    return stop(`reconcile what the receiver has missed, run \`${moveCommand(partition, offset)}\`, and start again`);
+  if (code === 'FORBIDDEN' && denial === 'scope')
+    return stop(
+      'add the grant and start again, or change --partition or --account, which after a first run needs `ledgerline webhook move`',
+    );
+  return code === 'WRONG_CLUSTER' ? stop('check --url; if the cluster was restored, start the webhook again') : error;
+}

@@ -1,0 +1,128 @@
+// `ledgerline import --accounts`: validates a file of accounts, then opens those that do not exist. It never changes an
+// account.
+import { LedgerlineError } from '@ledgerline/client';
+import { ACCOUNT_METADATA_BYTES_MAX, ASSET_BYTES_MAX } from '#protocol';
+import { ignoring } from '../../shared/assets.ts';
+import type { BadLine, ImportRecord } from '../formats/import-records.ts';
+import type { ImportClient } from '../records/import-client.ts';
+import { RERUN } from '../records/import-sending.ts';
+import { checkProbe, EXPIRED, isScoped } from './grant-probe.ts';
+import { checkedRows, checkRows, orBadLine, type ValidRow } from './row-check.ts';
+import type { RowFile, RowSettings } from './row-file.ts';
+import { checkSize, RowReader, type Tags } from './row-reader.ts';
+import { type CheckedFile, type SenderOptions, withTotals } from './transfer-sending.ts';
+
+/** Accounts per transaction. With ids and metadata of the maximum size, it stays below 512 KiB. */
+const ACCOUNTS_PER_OPEN = 256;
+/** These fields identify an account that Ledgerline printed as JSON, with its limits in the smallest unit. */
+const LISTED_FIELDS = ['heldDebits', 'heldCredits'];
+const LIMIT_FIXES = { 'no-point': ' (limits are decimals, not the smallest unit: write the decimal point)' };
+
+export interface AccountRow extends ValidRow {
+  readonly account: { id: string; asset: string; min: bigint | null; max: bigint | null; metadata?: object | undefined };
+  readonly tags: Tags | undefined;
+}
+
+/** Throws a `CommandError` if the file cannot be imported. */
+export async function checkAccounts(file: RowFile, settings: RowSettings, client: ImportClient): Promise<CheckedFile> {
+  const check = await checkRows(file, settings.isDryRun ? accountsWithConflicts : accountsOf, client);
+  if (await isScoped(file, client)) for await (const rows of checkedRows(file, accountsOf)) await probeAccounts(rows, file, client.signal);
+  const send: CheckedFile['send'] = (onTotals) =>
+    withTotals(file, { client, check, onTotals }, async (view, totals) => {
+      for await (const rows of checkedRows(view, accountsOf)) await openAccounts(rows, file, { client, totals, type: settings.type });
+    });
+  return { check, send };
+}
+
+async function* accountsOf(file: RowFile): AsyncGenerator<readonly (AccountRow | BadLine)[]> {
+  const reader = new RowReader({ ...file, columns: new Map([...file.columns, ['id', file.keyFields[0]]]) });
+  for await (const items of file.records())
+    yield items.map((item) => (item.kind === 'bad' ? item : orBadLine(item, (record) => accountOf(record, reader))));
+}
+
+/** Only another asset predicts a decline: an account with other limits may have been opened like the row. */
+async function* accountsWithConflicts(file: RowFile): AsyncGenerator<readonly (AccountRow | BadLine)[]> {
+  for await (const items of accountsOf(file)) {
+    await file.assets.load(items.flatMap((item) => (item.kind === 'row' ? item.account.id : [])));
+    yield items.map((item) => {
+      if (item.kind === 'bad') return item;
+      const { id, asset } = item.account;
+      const held = file.assets.of(id) ?? asset;
+      return held === asset ? item : { ...item, mismatch: `the account '${id}' exists, and holds ${held}` };
+    });
+  }
+}
+
+function accountOf(record: ImportRecord, reader: RowReader): AccountRow {
+  const id = reader.account(record, 'id');
+  const asset = checkSize(reader.text(record, 'asset').trim(), { what: "'asset'", bytesMax: ASSET_BYTES_MAX });
+  const fields: Readonly<Record<string, unknown>> = Object(record.value);
+  const isListed = LISTED_FIELDS.every((name) => name in fields);
+  const limit = (name: string, absent: bigint | null): bigint | null => {
+    if (reader.value(record, name) === null || reader.text(record, name).toLowerCase() === 'none') return null;
+    const cell = reader.value(record, name);
+    if (isListed && cell === fields[name] && typeof cell === 'string' && /^-?\d+$/.test(cell)) return BigInt(cell);
+    const amount = reader.amount(record, name);
+    return amount === undefined ? absent : reader.units(amount, asset, LIMIT_FIXES);
+  };
+  const [min, max] = [limit('min', 0n), limit('max', null)];
+  if (min !== null && max !== null && max < min) throw new RangeError("'max' is below 'min'");
+  const metadata = reader.object(record, 'metadata');
+  const json = JSON.stringify(metadata ?? {}, (_name, value: unknown) => {
+    if (typeof value !== 'number' || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return value;
+    throw new RangeError("'metadata' has a number above 2^53, which would lose digits (write it as a string)");
+  });
+  checkSize(json, { what: "'metadata'", bytesMax: ACCOUNT_METADATA_BYTES_MAX });
+  const losses: string[] = [];
+  if (fields.status === 'frozen' || fields.status === 'closed') losses.push('frozen and closed accounts are imported with the status open');
+  if (isListed && fields.heldDebits !== '0') losses.push('holds are not imported, so the money that they reserve becomes available');
+  if ('final' in fields && !('min' in fields)) losses.push('a list of past balances has no limits, so the accounts get the default ones');
+  return { kind: 'row', line: record.line, losses, account: { id, asset, min, max, metadata }, tags: reader.tags([record]) };
+}
+
+/** Throws a `CommandError` if the caller's grant does not allow it to open the missing accounts. It opens none. */
+export async function probeAccounts(rows: readonly AccountRow[], { name, accounts, assets }: RowFile, signal: AbortSignal): Promise<void> {
+  await assets.load(rows.map(({ account }) => account.id));
+  const missing = rows.map(({ account }) => account).filter(({ id }) => assets.statusOf(id) === undefined);
+  for (let at = 0; at < missing.length; at += ACCOUNTS_PER_OPEN)
+    await accounts
+      .open(missing.slice(at, at + ACCOUNTS_PER_OPEN), { ...EXPIRED, signal })
+      .catch((error: unknown) => checkProbe(error, name));
+}
+
+/** Opens the accounts that are missing, and adds every row to the totals. */
+export async function openAccounts(rows: readonly AccountRow[], file: RowFile, options: SenderOptions): Promise<void> {
+  for (let at = 0; at < rows.length; at += ACCOUNTS_PER_OPEN) {
+    const page = rows.slice(at, at + ACCOUNTS_PER_OPEN);
+    const ids = page.map(({ account }) => account.id);
+    // A scoped caller may open accounts that it may not read. The receipt then reports which of them existed.
+    const existing = (await file.accounts.get(ids, { signal: options.client.signal }).catch(ignoring('FORBIDDEN'))) ?? [];
+    const batches = new Map<string | number, AccountRow[]>();
+    options.totals.submitted += page.length;
+    for (const [position, row] of page.entries()) {
+      const found = existing[position];
+      const isSame = (['asset', 'min', 'max'] as const).every((name) => found?.[name] === row.account[name]);
+      // An account that differs now may have been opened like the row. It is sent alone, since a decline is atomic.
+      const batch = found === undefined ? JSON.stringify(row.tags ?? {}) : position;
+      if (isSame || ids.indexOf(row.account.id) < position) options.totals.duplicates++;
+      else batches.set(batch, [...(batches.get(batch) ?? []), row]);
+    }
+    const results = await Promise.allSettled([...batches.values()].map((batch) => openBatch(batch, file, options)));
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
+  }
+}
+
+async function openBatch(rows: readonly AccountRow[], { accounts }: RowFile, { client, totals, type }: SenderOptions): Promise<void> {
+  const [first] = rows;
+  client.writes.record(() => RERUN);
+  try {
+    const list = rows.map(({ account }) => account);
+    const { created = list } = await accounts.open(list, { type, tags: first?.tags, signal: client.signal });
+    totals.committed += created.length;
+    if (created.length > 0) client.writes.markPartial();
+    totals.duplicates += rows.length - created.length;
+  } catch (error) {
+    if (first === undefined || rows.length > 1 || !LedgerlineError.is(error) || error.code !== 'DECLINED') throw error;
+    totals.declined.push({ line: first.line, id: first.account.id, reason: error.reason, account: error.account });
+  }
+}

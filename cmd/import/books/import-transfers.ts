@@ -1,0 +1,45 @@
+// `ledgerline import --transfers` and `--postings`: validates a file, then commits each transaction once and in file
+// order. Its id is its idempotency key.
+
+import type { ImportClient } from '../records/import-client.ts';
+import { isScoped } from './grant-probe.ts';
+import { checkPositions } from './hledger-positions.ts';
+import { openAccounts, probeAccounts } from './import-accounts.ts';
+import { checkFirstUses, missingAccounts } from './missing-accounts.ts';
+import { surveyPostings } from './posting-groups.ts';
+import { postedTransfers } from './posting-rows.ts';
+import { PredictedDeclines } from './predicted-declines.ts';
+import { ReversedRows } from './reversed-rows.ts';
+import { checkedRows, checkRows } from './row-check.ts';
+import type { RowFile, RowSettings } from './row-file.ts';
+import { transfersOf } from './transfer-rows.ts';
+import { type CheckedFile, noTotals, probeTransfers, TransferSender, withTotals } from './transfer-sending.ts';
+
+/** Throws a `CommandError` if the file cannot be imported. */
+export async function checkTransfers(file: RowFile, settings: RowSettings, client: ImportClient): Promise<CheckedFile> {
+  const reversed = new ReversedRows();
+  const surveyed = { ...file, records: () => reversed.survey(file.records()) };
+  const groups = settings.kind === 'postings' ? await surveyPostings(surveyed) : undefined;
+  const pass = groups === undefined ? transfersOf : (view: RowFile) => postedTransfers(view, groups);
+  const missing = settings.opensAccounts ? await missingAccounts(file) : [];
+  const options = { client, type: settings.type, force: settings.force };
+  const predicted = new PredictedDeclines(file, options);
+  const check = await checkRows(file, (view) => predicted.check(pass(view)), client);
+  if (await isScoped(file, client)) {
+    await probeAccounts(missing, file, client.signal);
+    await probeTransfers(checkedRows(file, pass), file, options);
+  }
+  if (file.origin === 'hledger' && file.keyFields[0]?.name === 'txnidx') await checkPositions(file, checkedRows(file, pass), client.signal);
+  if (missing.length > 0 && !file.skipBad) await checkFirstUses(missing, checkedRows(file, pass), { file, signal: client.signal });
+  const assets = [...new Set(missing.map(({ account }) => account.asset))].join(', ');
+  if (missing.length > 0) client.note(`${settings.isDryRun ? 'would open' : 'opening'} ${missing.length} accounts in ${assets}`);
+  const send: CheckedFile['send'] = async (onTotals) => {
+    await reversed.findOriginals(file);
+    return await withTotals(file, { client, check, onTotals }, async (view, totals) => {
+      await openAccounts(missing, file, { client, totals: { ...noTotals(), declined: totals.declined }, type: undefined });
+      if (totals.declined.length > 0) return;
+      await new TransferSender(file, { predicted, reversed }, { ...options, totals }).run(checkedRows(view, pass));
+    });
+  };
+  return { check, send };
+}

@@ -1,0 +1,114 @@
+// Validates the whole file of `import --accounts`, `--transfers` or `--postings` before anything is sent.
+import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
+import { CommandError } from '../../shared/exit.ts';
+import { positionsOf } from '../formats/field-path.ts';
+import type { BadLine, ImportLine } from '../formats/import-records.ts';
+import type { ImportReporter } from '../records/import-client.ts';
+import { AbsentFields } from './absent-fields.ts';
+import { isAssetField } from './declared-assets.ts';
+import type { RowFile } from './row-file.ts';
+
+/** Bad lines and warnings beyond this many are only counted. */
+const REPORTED_MAX = 20;
+/** Limits the memory for field names, which can differ in every line of JSON. */
+const FIELD_NAMES_MAX = 1_000;
+
+export interface ValidRow {
+  readonly kind: 'row';
+  readonly line: number;
+  /** Why the cluster would decline the row. */
+  readonly mismatch?: string | undefined;
+  /** Why the row, which would commit, may be a mistake. */
+  readonly warning?: string | undefined;
+  /** What the import does not preserve. Each text is reported once, with its first line. */
+  readonly losses?: readonly string[];
+}
+
+/** Makes one pass over a file, in order. */
+export type RowPass<Row extends ValidRow> = (file: RowFile) => AsyncIterable<readonly (Row | BadLine)[]>;
+
+export interface FileCheck {
+  readonly rows: number;
+  /** Lines that `--skip-bad` skips. */
+  readonly bad: number;
+  /** Rows that the cluster would decline whatever the balances are. */
+  readonly mismatched: number;
+}
+
+export function orBadLine<In extends { readonly line: number }, Out>(input: In, convert: (input: In) => Out): Out | BadLine {
+  try {
+    return convert(input);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    return { kind: 'bad', line: input.line, reason: error.message };
+  }
+}
+
+/** Reports every problem as a note. Throws if a line is bad, unless bad lines are to be skipped. */
+export async function checkRows(file: RowFile, pass: RowPass<ValidRow>, { note }: ImportReporter): Promise<FileCheck> {
+  const found = { rows: 0, bad: 0, mismatched: 0 };
+  let first: BadLine | undefined;
+  let warnings = 0;
+  const names = new Set<string>();
+  const absent = new AbsentFields(file);
+  const losses = new Map<string, number>();
+  for await (const items of pass({ ...file, records: () => collectingNames(file.records(), names, absent) })) {
+    for (const item of items) {
+      if (item.kind === 'bad') {
+        first ??= item;
+        if (++found.bad <= REPORTED_MAX) note(`${file.skipBad ? 'skipped ' : ''}${file.name}: line ${item.line}: ${item.reason}`);
+        continue;
+      }
+      found.rows++;
+      for (const loss of item.losses ?? []) losses.set(loss, losses.get(loss) ?? item.line);
+      if (item.mismatch !== undefined) found.mismatched++;
+      const warning = item.mismatch ?? item.warning;
+      if (warning !== undefined && ++warnings <= REPORTED_MAX) note(`warning: ${file.name}: line ${item.line}: ${warning}`);
+    }
+  }
+  for (const [loss, line] of losses) note(`warning: ${file.name}: from line ${line}: ${loss}`);
+  if (BASE_POSTING_COLUMNS.every((name) => names.has(name))) names.delete('reverses');
+  if (found.rows + found.bad === 0) note(`warning: ${file.name} has no rows`);
+  else for (const warning of absent.warnings([...names])) note(`warning: ${warning}`);
+  const ignored = ignoredFields([...names], file);
+  if (ignored.length > 0) note(`ignored ${file.isCsv ? 'columns' : 'fields'}: ${ignored.join(', ')}`);
+  if (first === undefined || file.skipBad) return found;
+  const more = found.bad === 1 ? '' : ` (${found.bad} bad lines in all)`;
+  const hint = 'nothing was sent: correct the file and run the same command again, or skip such lines with --skip-bad';
+  throw badLineError(file, { ...first, reason: first.reason + more }, hint);
+}
+
+/** The valid rows of a file that `checkRows` has accepted. */
+export async function* checkedRows<Row extends ValidRow>(file: RowFile, pass: RowPass<Row>): AsyncGenerator<readonly Row[]> {
+  for await (const items of pass(file)) {
+    const bad = file.skipBad ? undefined : items.find((item) => item.kind === 'bad');
+    if (bad !== undefined) throw badLineError(file, bad, 'the file changed after it was validated: run the same command again');
+    yield items.filter((item): item is Row => item.kind === 'row');
+  }
+}
+
+export function badLineError({ name }: RowFile, { line, reason }: Omit<BadLine, 'kind'>, hint: string): CommandError {
+  return new CommandError(`${name}: line ${line}: ${reason}`, { code: 'BAD_LINE', hint });
+}
+
+/** Passes the records on, and notes their fields in `names` and `absent`. */
+async function* collectingNames(
+  records: AsyncIterable<readonly ImportLine[]>,
+  names: Set<string>,
+  absent: AbsentFields,
+): AsyncGenerator<readonly ImportLine[]> {
+  for await (const items of records) {
+    for (const item of items) {
+      if (item.kind === 'bad') continue;
+      absent.add(item);
+      for (const name of Object.keys(item.value ?? {})) if (names.size < FIELD_NAMES_MAX) names.add(name);
+    }
+    yield items;
+  }
+}
+
+function ignoredFields(names: readonly string[], { keyFields, columns, tagColumns }: RowFile): string[] {
+  const fields = [...keyFields, ...columns.values(), ...tagColumns.values()].filter((field) => field !== undefined);
+  const positions = new Set(fields.flatMap(({ name, path }) => [name, path?.[0] ?? name]).flatMap((name) => positionsOf(names, name)));
+  return names.filter((name, at) => !positions.has(at) && (columns.has('asset') || !isAssetField(name)));
+}

@@ -1,0 +1,278 @@
+// Sends the transfers of a file in chunks. `transferMany` keeps the order within a chunk, and a chunk is sent only
+// after every row of the previous one has a final result. Rows therefore commit in file order, even across failovers
+// and reruns, except that a reversal follows its originals. Also reports the totals.
+import { type AccountDeclineReason, type AccountTransferResult, LedgerlineError } from '@ledgerline/client';
+import { defined } from '../../../consensus/vocabulary/assert.ts';
+import { ignoring } from '../../shared/assets.ts';
+import { CommandError, describeError } from '../../shared/exit.ts';
+import type { ImportClient, OnTotals } from '../records/import-client.ts';
+import { RERUN } from '../records/import-sending.ts';
+import { DependentRows } from './dependent-rows.ts';
+import { UNLINKED_REVERSAL } from './exported-postings.ts';
+import { checkProbe, EXPIRED } from './grant-probe.ts';
+import { isUnused, type PredictedDecline, type PredictedDeclines } from './predicted-declines.ts';
+import type { ReversedRows } from './reversed-rows.ts';
+import type { FileCheck } from './row-check.ts';
+import type { RowFile } from './row-file.ts';
+import { type FileTransfer, legsText } from './transfer-rows.ts';
+
+/** The error codes for a row whose id was already used by another transaction, or was voided by `resolve`. */
+const TAKEN_ID_CODES = ['KEY_REUSED', 'VOID'];
+
+export interface DeclinedRow {
+  readonly line: number;
+  readonly id: string;
+  readonly reason: AccountDeclineReason | undefined;
+  readonly account: string | undefined;
+}
+
+export interface TransferTotals {
+  submitted: number;
+  committed: number;
+  /** Rows that an earlier run or an identical earlier row committed. */
+  duplicates: number;
+  /** Lines that `--skip-bad` skipped. */
+  bad: number;
+  /** Transactions of `--postings` that move nothing, and are not sent. */
+  empty?: number;
+  readonly declined: DeclinedRow[];
+}
+
+/** A file that has passed every check. Nothing is committed until `send` is called. */
+export interface CheckedFile {
+  readonly check: FileCheck;
+  readonly send: (onTotals: OnTotals<TransferTotals>) => Promise<TransferTotals>;
+}
+
+export interface SenderOptions {
+  readonly client: ImportClient;
+  readonly totals: TransferTotals;
+  readonly type: string | undefined;
+  readonly force?: boolean | undefined;
+}
+
+export function noTotals(): TransferTotals {
+  return { submitted: 0, committed: 0, duplicates: 0, bad: 0, declined: [] };
+}
+
+/** Runs `send` with a progress bar, and reports the totals even if it fails. */
+export async function withTotals(
+  file: RowFile,
+  { client, check, onTotals }: { readonly client: ImportClient; readonly check: FileCheck; readonly onTotals: OnTotals<TransferTotals> },
+  send: (file: RowFile, totals: TransferTotals) => Promise<void>,
+): Promise<TransferTotals> {
+  const totals = { ...noTotals(), bad: check.bad };
+  const started = performance.now();
+  try {
+    await file.withProgress((view) => send(view, totals));
+    return totals;
+  } finally {
+    if (totals.committed > 0) client.writes.markPartial();
+    totals.declined.sort((left, right) => left.line - right.line);
+    const seconds = Math.round(performance.now() - started) / 1000;
+    onTotals({ ...totals, seconds });
+  }
+}
+
+function requestOf({ key, legs, effectiveAt, tags, data }: FileTransfer, { type, force }: Pick<SenderOptions, 'type' | 'force'>) {
+  return { key, legs, type, tags, data, force, effectiveAt: effectiveAt === undefined ? undefined : new Date(effectiveAt) };
+}
+
+/** Throws a `CommandError` for the first row that the caller's grant does not allow. It commits nothing. */
+export async function probeTransfers(
+  transfers: AsyncIterable<readonly FileTransfer[]>,
+  file: RowFile,
+  options: Omit<SenderOptions, 'totals'>,
+): Promise<void> {
+  for await (const items of transfers) {
+    const rows = items.filter(({ legs, unknownAccount }) => legs.length > 0 && unknownAccount === undefined);
+    const list = rows.map((row) => ({ ...requestOf(row, options), ...EXPIRED }));
+    const results = await file.accounts.transferMany(list, { signal: options.client.signal });
+    for (const [at, result] of results.entries()) if (!result.ok) checkProbe(result.error, `${file.name}: line ${rows[at]?.line}`);
+  }
+}
+
+export class TransferSender {
+  readonly #file: RowFile;
+  readonly #options: SenderOptions;
+  readonly #predicted: PredictedDeclines;
+  readonly #reversed: ReversedRows;
+  readonly #dependents: DependentRows;
+  /** New rows commit at ascending offsets, so a row at or below this offset is a duplicate. */
+  #highestOffset = 0;
+  #unsent = 0;
+
+  constructor(
+    file: RowFile,
+    { predicted, reversed }: { readonly predicted: PredictedDeclines; readonly reversed: ReversedRows },
+    options: SenderOptions,
+  ) {
+    this.#reversed = reversed;
+    this.#predicted = predicted;
+    this.#dependents = new DependentRows(file, { signal: options.client.signal, force: options.force });
+    this.#file = file;
+    this.#options = options;
+  }
+
+  /** Throws a `CommandError` after the first chunk in which a row neither committed nor was declined. */
+  async run(transfers: AsyncIterable<readonly FileTransfer[]>): Promise<void> {
+    const { client } = this.#options;
+    this.#highestOffset = await client.ledger.committedOffset({ partition: this.#file.accounts.partition, signal: client.signal });
+    let inFlight: Promise<unknown> = Promise.resolve();
+    const awaitInFlight = async (): Promise<void> => {
+      const failure = await inFlight;
+      if (failure !== undefined) throw failure;
+    };
+    try {
+      // The next chunk is parsed while the previous one is in flight.
+      for await (const chunk of this.#chunks(this.#reversed.ordered(transfers))) {
+        await awaitInFlight();
+        inFlight = this.#handleChunk(chunk).catch((error: unknown) => error);
+      }
+    } finally {
+      // A failure of the last chunk takes precedence over a read error: its outcome may be unknown.
+      await awaitInFlight();
+    }
+    if (this.#unsent > 0)
+      client.note(
+        `warning: ${this.#unsent} of the declined rows were not sent. Retry UNKNOWN_ACCOUNT, UNKNOWN_TRANSFER, ASSET_MISMATCH and PERIOD_CLOSED under the same ids: a new id pays twice if a later run commits the original row`,
+      );
+  }
+
+  /** The first row is sent alone, so a file that reuses another file's ids fails before it commits anything. */
+  async *#chunks(transfers: AsyncIterable<readonly FileTransfer[]>): AsyncGenerator<readonly FileTransfer[]> {
+    const { totals } = this.#options;
+    let chunk: FileTransfer[] = [];
+    let size = 1;
+    for await (const items of transfers) {
+      for (const item of items) {
+        if (item.legs.length === 0) {
+          totals.empty = (totals.empty ?? 0) + 1;
+          this.#reversed.addPaid(item);
+          continue;
+        }
+        if (chunk.push(item) < size) continue;
+        yield chunk;
+        chunk = [];
+        if (this.#predicted.of(item) === undefined) size = this.#file.window;
+      }
+    }
+    if (chunk.length > 0) yield chunk;
+  }
+
+  /** Sends the rows, except those whose decline is predicted, and those that cannot commit without them. */
+  async #handleChunk(chunk: readonly FileTransfer[]): Promise<void> {
+    const { client, totals } = this.#options;
+    const queued: FileTransfer[] = [];
+    for (const row of chunk) {
+      let cause = this.#predicted.of(row);
+      if (cause === undefined && this.#dependents.mayDepend(row) && (await this.#dependents.causeOf(row, queued))) {
+        await this.#send(queued.splice(0));
+        if (await isUnused(row.key, this.#file, client)) cause = await this.#dependents.causeOf(row, []);
+        if (cause !== undefined)
+          client.note(`warning: ${this.#file.name}: line ${row.line}: it is not sent, because it needs an earlier row that was not sent`);
+      }
+      if (cause === undefined && this.#reversed.unpaidOriginalOf(row) !== undefined) {
+        // The original may be among the queued rows.
+        await this.#send(queued.splice(0));
+        cause = await this.#unpaidOriginalCause(row);
+      }
+      if (cause === undefined) {
+        if (row.reverses === undefined) queued.push(row);
+        else for (const rows of [queued.splice(0), [row]]) await this.#send(rows);
+        continue;
+      }
+      this.#dependents.addUnsent(row, cause);
+      this.#unsent++;
+      totals.submitted++;
+      totals.declined.push({ line: row.line, id: row.key, ...cause });
+    }
+    await this.#send(queued);
+  }
+
+  /**
+   * `undefined` if the row may be sent. A row whose key is used cannot move money, and a rerun gets its first result.
+   */
+  async #unpaidOriginalCause(row: FileTransfer): Promise<PredictedDecline | undefined> {
+    const { client } = this.#options;
+    const original = this.#reversed.unpaidOriginalOf(row);
+    if (original === undefined || !(await isUnused(row.key, this.#file, client))) return undefined;
+    const cause = `it reverses line ${original.line}, which this import has not paid`;
+    const advice = 'correct that line, or repeat the flags of the import that paid it';
+    client.note(`warning: ${this.#file.name}: line ${row.line}: it is not sent, because ${cause} (${advice})`);
+    return { reason: 'UNKNOWN_TRANSFER', account: undefined };
+  }
+
+  /** A row with `reverses` must be the only row. */
+  async #send(chunk: readonly FileTransfer[]): Promise<void> {
+    const [first] = chunk;
+    if (first === undefined) return;
+    const { client, totals } = this.#options;
+    client.writes.record(() => RERUN);
+    totals.submitted += chunk.length;
+    const list = chunk.map((row) => requestOf(row, this.#options));
+    const reversal = await this.#maybeReverse(first);
+    if (first.reverses !== undefined && reversal === undefined)
+      client.note(`warning: ${this.#file.name}: line ${first.line}: ${UNLINKED_REVERSAL}`);
+    const results = reversal ? [reversal] : await this.#file.accounts.transferMany(list, { signal: client.signal });
+    this.#dependents.invalidate();
+    const failures = chunk.flatMap((row, at) => this.#count(row, defined(results[at], 'a result for each row')) ?? []);
+    const failure = failures.find(({ error }) => error.outcome === 'unknown') ?? failures[0];
+    if (failure !== undefined) throw this.#failure(failure.row, failure.error);
+  }
+
+  /** `undefined` if the row must be sent as a transfer: it does not mirror its original, or was imported as one. */
+  async #maybeReverse(row: FileTransfer): Promise<AccountTransferResult | undefined> {
+    if (row.reverses === undefined) return undefined;
+    const { accounts } = this.#file;
+    const { client } = this.#options;
+    const { signal } = client;
+    const { legs, ...request } = requestOf(row, this.#options);
+    const original = await accounts.transaction(row.reverses, { signal }).catch(ignoring('COMPACTED', 'FORBIDDEN', 'INVALID'));
+    const mirrored = original?.legs.toReversed().map(({ from, to, amount }) => ({ from: to, to: from, amount })) ?? [];
+    // A transfer would refund money that was never paid, whereas the reversal is declined.
+    const isUnpaid = original !== undefined && original.status !== 'committed';
+    // A used id may belong to a reversal whose original has been compacted since.
+    if (!isUnpaid && legsText(mirrored) !== legsText(legs) && (original !== undefined || (await isUnused(row.key, this.#file, client))))
+      return undefined;
+    try {
+      return { ok: true, receipt: await accounts.reverse({ ...request, of: row.reverses, signal }) };
+    } catch (error) {
+      if (!LedgerlineError.is(error)) throw error;
+      const isRefused = error.code === 'KEY_REUSED' || (!isUnpaid && ['FORBIDDEN', 'INVALID'].includes(error.code));
+      return isRefused && error.outcome === 'none' ? undefined : { ok: false, error };
+    }
+  }
+
+  /** Adds the row's result to the totals. Returns the failure if it must stop the import. */
+  #count(row: FileTransfer, result: AccountTransferResult): { readonly row: FileTransfer; readonly error: LedgerlineError } | undefined {
+    const { totals, client } = this.#options;
+    if (result.ok) {
+      this.#reversed.addPaid(row);
+      if (result.receipt.offset > this.#highestOffset) totals.committed++;
+      else totals.duplicates++;
+      this.#highestOffset = Math.max(this.#highestOffset, result.receipt.offset);
+      return undefined;
+    }
+    const { error } = result;
+    if (error.code === 'DECLINED') {
+      totals.declined.push({ line: row.line, id: row.key, reason: error.reason, account: error.account });
+      return undefined;
+    }
+    if (!this.#file.skipBad || !TAKEN_ID_CODES.includes(error.code)) return { row, error };
+    totals.bad++;
+    client.note(`skipped ${this.#file.name}: line ${row.line}: ${error.code}: ${error.message}`);
+    return undefined;
+  }
+
+  #failure({ line }: FileTransfer, error: LedgerlineError): CommandError {
+    const { code, message, hint, exit } = describeError(error);
+    const rerun = 'run the same command again: it skips the committed rows, and continues in file order';
+    const next = TAKEN_ID_CODES.includes(code)
+      ? `${hint}. A rerun needs the same --force, --tag and date flags as the first run, and the same --column description. Date flags include --time-zone and LEDGERLINE_TIME_ZONE. A row that was imported without --transfers has moved no money. Correct the row and run the same command again, or skip such rows with --skip-bad. Another --key-prefix posts every row again, so pass it only if the ids are those of another file`
+      : error.outcome === 'unknown' || ['DEADLINE', 'ABORTED'].includes(code)
+        ? rerun
+        : `${hint}. Then ${rerun}`;
+    return new CommandError(`${this.#file.name}: line ${line}: ${message}`, { exit, code, hint: next, cause: error });
+  }
+}

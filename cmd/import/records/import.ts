@@ -1,0 +1,83 @@
+// Submits the records of a file as transactions. Each has a named idempotency key, so it commits once however
+// often the command runs. They are blind writes, submitted in file order with a bounded number in flight. The whole
+// file is checked before anything is sent.
+
+import type { Progress } from '../../shared/progress.ts';
+import { detectFormat, type FileFormat, type FormatOptions, formatDescription } from '../formats/import-format.ts';
+import { importRecords } from '../formats/import-records.ts';
+import type { ImportInput } from '../formats/import-source.ts';
+import type { ImportClient, ImportReporter, OnTotals } from './import-client.ts';
+import { type ImportPlan, planFor } from './import-plan.ts';
+import { Importer, type ImportTotals } from './import-sending.ts';
+import { RowCounts, surveyImport } from './import-survey.ts';
+
+/** The result of checking a file, before anything is sent. */
+export interface PreparedImport {
+  readonly plan: ImportPlan;
+  readonly fileFormat: FileFormat;
+  readonly counts: RowCounts;
+}
+
+interface CheckOptions {
+  readonly plan: ImportPlan;
+  readonly options: FormatOptions;
+  readonly hasUniqueKeys?: boolean;
+}
+
+/** Runs `prepareImport` with a progress bar, and reports the detected format. */
+export async function checkImport(
+  source: ImportInput,
+  { plan, options, hasUniqueKeys }: CheckOptions,
+  reporter: ImportReporter,
+): Promise<PreparedImport> {
+  const progress = await reporter.startProgress({ label: 'check', total: source.bytes, unit: 'bytes' });
+  const prepared = await prepareImport(withProgress(source, progress), plan, { ...options, hasUniqueKeys }).finally(progress.stop);
+  reporter.note(`read as ${formatDescription(prepared.fileFormat)}`);
+  return prepared;
+}
+
+/** Detects the file's format and checks all of it. Throws a `CommandError` if the file cannot be imported. */
+export async function prepareImport(
+  source: Pick<ImportInput, 'name' | 'read'>,
+  requested: ImportPlan,
+  options: FormatOptions & { readonly hasUniqueKeys?: boolean | undefined },
+): Promise<PreparedImport> {
+  const fileFormat = await detectFormat(source, options);
+  const plan = planFor(fileFormat, requested);
+  if (options.hasUniqueKeys === false) return { plan, fileFormat, counts: new RowCounts() };
+  const counts = await surveyImport(() => importRecords(source.read(), fileFormat), { ...plan, file: source.name });
+  return { plan, fileFormat, counts };
+}
+
+/** Wraps the source so that each pass updates the progress bar. */
+export function withProgress(source: ImportInput, progress: Progress): Pick<ImportInput, 'name' | 'read'> {
+  return {
+    name: source.name,
+    async *read() {
+      for await (const chunk of source.read()) {
+        progress.update(source.position);
+        yield chunk;
+      }
+    },
+  };
+}
+
+/** Submits the records of a checked file. */
+export async function sendRecords(
+  source: ImportInput,
+  { plan, fileFormat, counts }: PreparedImport,
+  { client, onTotals }: { readonly client: ImportClient; readonly onTotals: OnTotals<ImportTotals> },
+): Promise<void> {
+  const started = performance.now();
+  const totals: ImportTotals = { submitted: 0, committed: 0, duplicates: 0, notDurable: 0, bad: 0, summaries: 0 };
+  const progress = await client.startProgress({ label: 'import', total: source.bytes, unit: 'bytes' });
+  try {
+    const committedBefore = await client.ledger.committedOffset({ partition: plan.partition, signal: client.signal });
+    const records = importRecords(withProgress(source, progress).read(), fileFormat);
+    await new Importer(plan, { client, totals, file: source.name, counts, committedBefore }).run(records);
+  } finally {
+    progress.stop();
+    onTotals({ ...totals, seconds: Math.round(performance.now() - started) / 1000 });
+    if (totals.committed > 0) client.writes.markPartial();
+  }
+}
