@@ -60,3 +60,13 @@ for (const [flag, lastNote] of [
     assert.deepEqual([code, JSON.parse(last).error.outcome], [7, 'unknown']);
   });
 }
+
+test('--skip-bad skips a record whose key path finds too many values', async (context) => {
+  const { run, file } = await openBank(context);
+  for (const length of [65_537, 200_000]) {
+    const keys = await file(`${JSON.stringify({ ids: Array.from({ length }, () => 0) })}\n{"ids":["a"]}\n`, 'rows');
+    const { code, err } = await run('import --skip-bad --key-field ids.*', keys);
+    assert.equal(code, 0, err);
+    assert.match(err, /line 1: path 'ids\.\*' finds more than 65536 values/);
+  }
+});

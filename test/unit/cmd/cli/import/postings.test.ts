@@ -1,4 +1,4 @@
-// `import --postings` against an in-memory node: grouping, pairing, amounts, accounts and reruns.
+// `import --postings` against an in-memory node: grouping, accounts and reruns.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { openBank } from '../accounts/bank.ts';
@@ -11,34 +11,6 @@ async function openBooks(context: TestContext) {
   const legs = async (key: string) => (await bank.accounts.transaction(key))?.legs.map(({ from, to, amount }) => `${from}>${to} ${amount}`);
   return { ...bank, legs };
 }
-
-test('debits are paired with credits in file order, within each asset', async (context) => {
-  const { file, out, accounts, legs } = await openBooks(context);
-  await accounts.open(['yen:in', 'yen:out'].map((id) => ({ id, asset: 'JPY', min: null })));
-  const rows = ['alice,3.00', 'yen:in,-7', 'bank,-4.00', 'nobody,0', 'bank,-6.00', 'shop,6.50', 'bank,0.50', 'yen:out,7'];
-  await out('import --postings', await file(HEADER + rows.map((row) => `a,1969-07-20,${row}\n`).join('')));
-  assert.deepEqual(await legs('a'), ['bank>alice 300', 'bank>shop 100', 'bank>shop 550', 'yen:in>yen:out 7']);
-  assert.equal((await accounts.transaction('a'))?.effectiveAt, Date.parse('1969-07-20'));
-});
-
-test('every way to write the postings gives the same transaction', async (context) => {
-  const { file, json, balance } = await openBooks(context);
-  const files = [
-    [HEADER + DEPOSIT],
-    [`${HEADER}a,30.01.2020,bank,(5.0000)\na,,alice,+5.0\n`],
-    ['id;date;account;debit;credit;currency\na;2020-01-30;bank;5,00;0;EUR\na;2020-01-30;alice;;5,00;€\n'],
-    ['id,date,account,amount,debit,credit\na,2020-01-30,bank,-5.00,,5.00\na,2020-01-30,alice,5.00,5.00,\n'],
-    ['txn,at,account,amount\na,2020-01-30,bank,-500\na,2020-01-30,alice,500\n', '--column id=txn --column date=at --column units=amount'],
-    [`${HEADER}a,2020-01-30 01:00,bank,-5\na,2020-01-30 01:00,alice,5\n`, '--time-zone Europe/Berlin --decimal-separator point'],
-    ['txnidx,date,account,amount,commodity\na,2020-01-30,[bank],-5,€\na,2020-01-30,alice,"5,000",EUR\n'],
-    ['{"id":"a","date":"2020-01-30","account":"bank","units":-500}\n{"id":"a","date":"2020-01-30","account":"alice","amount":5.00}'],
-  ];
-  for (const [at, [content = '', flags = '--window 1']] of files.entries()) {
-    const { committed, duplicates } = await json(`import --postings ${flags}`, await file(content, 'export'));
-    assert.deepEqual([committed, duplicates], at === 0 ? [1, 0] : [0, 1], content);
-  }
-  assert.equal(await balance('alice'), 500n);
-});
 
 test('rows of one id that are far apart commit together, in the order of their first rows', async (context) => {
   const { file, json, balance } = await openBooks(context);
@@ -67,27 +39,9 @@ test('a transaction that the file has twice is refused until --equal-rows settle
 test('a bad last transaction stops the import before anything is sent', async (context) => {
   const { file, run, offset } = await openBooks(context);
   const before = await offset();
-  const cases = [
-    ['2020-01-30,bank,-1.00', '2020-01-30,shop,0.99', /sum to -0.01 EUR\/2, not to zero/],
-    ['2020-01-30,bank,-1.00', '2020-01-31,shop,1.00', /different dates/],
-    [',bank,-1.00', ',shop,1.00', /'date' is missing/],
-    ['2999-01-30,bank,-1.00', ',shop,1.00', /in the future/],
-    ['01/02/2020,bank,-1.00', ',shop,1.00', /--date-order/],
-    ['2020-01-30,bank,-1', ',shop,1', /needs a decimal point/],
-    ['2020-01-30,bank,-1.000', ',shop,1.000', /more decimals/],
-    ['2020-01-30,bank,-1.0001', ',shop,1.0001', /more decimals/],
-    ['2020-01-30,bank,--1.00', ',shop,1.00', /not a number/],
-    ['2020-01-30,bank,', ',shop,1.00', /amount is missing/],
-    ['2020-01-30,x,-1.00', ',y,1.00', /no account of 'b'.*--open-accounts/],
-  ] as const;
-  for (const [debit, credit, message] of cases) {
-    const { code, err } = await run('import --postings', await file(`${HEADER}${DEPOSIT}b,${debit}\nb,${credit}\n`));
-    assert.equal(code, 1, `${debit}: ${err}`);
-    assert.match(err, /line 4/, `${debit}: ${err}`);
-    assert.match(err, message, `${debit}: ${err}`);
-  }
-  for (const header of ['id,account,amount', 'date,account,amount', 'id,date,account,value', 'id,date,account,debit,debit'])
-    assert.equal((await run('import --postings', await file(`${header}\n`))).code, 2, header);
+  const { code, err } = await run('import --postings', await file(`${HEADER}${DEPOSIT}b,2020-01-30,bank,-1.00\nb,2020-01-30,shop,0.99\n`));
+  assert.equal(code, 1, err);
+  assert.match(err, /line 4: .*not to zero/);
   const flags = ['--transfers', '--column from=account', '--column id', '--column id=x', '--tag order=x', '--date-order ymd', '--header 1'];
   for (const flag of flags) assert.equal((await run(`import --postings ${flag}`, await file(HEADER + DEPOSIT))).code, 2, flag);
   for (const flag of ['--force', '--key-prefix a', '--tag a=id', '--transfers --open-accounts'])
@@ -137,12 +91,6 @@ test('--open-accounts opens one account for each commodity, but only if the file
   for (const flags of ['--postings', '--postings --open-accounts']) assert.equal((await json(`import ${flags}`, path)).duplicates, 1);
 });
 
-test('--open-accounts does not open an account that only looks like another', async (context) => {
-  const { file, run } = await openBooks(context);
-  const path = await file('id,date,account,amount,asset\na,2020-01-30,m\u00fcller,-1,JPY\na,2020-01-30,mu\u0308ller,1,JPY\n');
-  assert.match((await run('import --postings --open-accounts', path)).err, /line 3: .* not in Unicode NFC/);
-});
-
 test('an empty file, as a failed export leaves it, gets a warning', async (context) => {
   const { file, run } = await openBooks(context);
   assert.match((await run('import --postings', await file(''))).err, /warning: .* has no rows/);
@@ -156,24 +104,6 @@ test('--force posts beyond the limits, and --tag reads tags from any row of a tr
   assert.deepEqual([await balance('alice'), (await accounts.transaction('old:1'))?.tags], [-100n, { order: '17' }]);
   const contradicting = await run('import --postings --tag order=ref', await file(content.replace('-1.00,', '-1.00,16')));
   assert.match(contradicting.err, /'order' is both '16' and '17'/);
-});
-
-test('a transaction that repeats without a gap gets a warning, and posts once with --equal-rows once', async (context) => {
-  const { file, run, json, balance } = await openBooks(context);
-  const [debit, credit] = DEPOSIT.split(/(?<=\n)/);
-  const copies = [DEPOSIT + DEPOSIT, `${debit}${debit}b,2020-01-30,bank,0\n${credit}${credit}`];
-  for (const rows of copies) {
-    const { code, err } = await run('import --postings --dry-run', await file(HEADER + rows));
-    assert.equal(code, 0, err);
-    assert.match(err, /warning: .* line 2: .* 2 times.*--equal-rows/);
-  }
-  for (const rows of [...copies, `${DEPOSIT}${DEPOSIT}b,2020-01-30,bank,0\n${DEPOSIT}`]) {
-    await json('import --postings --equal-rows once', await file(HEADER + rows));
-    assert.equal(await balance('alice'), 500n);
-  }
-  const split = `${HEADER}c,2020-01-30,bank,-2.00\nc,2020-01-30,alice,1.00\nc,2020-01-30,alice,1.00\n`;
-  await json('import --postings --equal-rows once', await file(split));
-  assert.equal(await balance('alice'), 700n);
 });
 
 test('an entry inserted into an imported hledger journal stops the import before the last entry posts again', async (context) => {

@@ -1,6 +1,8 @@
 // What a command exports is imported with the same meaning, or the import names the difference.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { stubBooks } from '../../import/books/stub-books.ts';
 import { openBank } from '../accounts/bank.ts';
 
 const PAYMENT = { from: 'bank', to: 'shop', amount: 100n, effectiveAt: new Date('2020-01-05') };
@@ -69,4 +71,35 @@ test('--real omits virtual postings, which otherwise get a warning', async (cont
   assert.match((await run('import --postings --dry-run', await file(content))).err, /warning: .*virtual postings .*--real/);
   await out('import --postings --real --open-accounts', await file(`${content}1,2020-01-05,(budget),1,EUR\n`));
   assert.deepEqual([await balance('alice'), await balance('shop'), await balance('budget')], [500n, 0n, undefined]);
+});
+
+test('--open-accounts keeps the assets of an export, whichever column has the amount', async (context) => {
+  const { accounts, file, out } = await openBank(context);
+  await accounts.open(['HUF', 'huf'].flatMap((asset) => ['from', 'to'].map((side) => ({ id: `${asset}:${side}`, asset, min: null }))));
+  await out('import --transfers', await file('id;from;to;amount;currency\na;HUF:from;HUF:to;7;\nb;huf:from;huf:to;7;\n'));
+  for (const [format, column] of Object.entries({ csv: 'units', ndjson: 'amount' })) {
+    const { imports, holding } = stubBooks();
+    await imports(`--postings --open-accounts --column ${column}=${column}`, await out(`accounts export -o ${format}`));
+    assert.deepEqual([holding('HUF:to'), holding('huf:to')], ['7 HUF', '7 huf']);
+  }
+});
+
+test('the reversal of a payment that was declined refunds nothing', async (context) => {
+  const [source, copy] = [await openBank(context), await openBank(context)];
+  await source.accounts.transfer({ key: 'pay', from: 'alice', to: 'bank', amount: 100n, force: true });
+  await source.accounts.reverse({ key: 'refund', of: 'pay' });
+  const path = await copy.file(await source.out('accounts export'));
+  for (const _ of ['first run', 'rerun']) {
+    const { declined } = JSON.parse((await copy.run('import --postings -o json', path)).out);
+    const reasons = declined.map(({ reason }: { reason: string }) => reason);
+    assert.deepEqual([reasons, await copy.balance('alice')], [['INSUFFICIENT_FUNDS', 'UNKNOWN_TRANSFER'], 0n]);
+  }
+  assert.equal((await copy.json('import --postings --force --key-prefix retry:', path)).committed, 2);
+  assert.equal(await copy.balance('alice'), 0n);
+});
+
+test('the journal of an export has the description of each transaction', async (context) => {
+  const { accounts, out } = await openBank(context);
+  await accounts.transfer({ key: 'pay', type: 'rent.v1', from: 'bank', to: 'shop', amount: 100n, data: 'May; late' });
+  assert.match(await out('accounts export -o hledger'), /^\S+ \(pay\) rent\.v1 \| May%3B late$/m);
 });

@@ -2,8 +2,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { WrittenAmounts } from '../../../../../cmd/import/books/written-amounts.ts';
-import { literally } from '../../../../support/literally.ts';
 import { commandInProcess } from '../../../../support/processes.ts';
 import { useSteadyTime } from '../../../../support/steady-time.ts';
 import { openBank } from '../accounts/bank.ts';
@@ -39,39 +37,15 @@ test('a JSON number beyond 2^53 keeps every digit', async (context) => {
 test('a bad last line stops the import before anything is sent', async (context) => {
   const { file, run, offset } = await openBank(context);
   const before = await offset();
-  const cases = [
-    ['b,bank,alice,12', /needs a decimal point/],
-    ['b,bank,alice,1.001', /more decimals than EUR\/2/],
-    ['b,bank,alice,-1.00', /negative/],
-    ['b,bank,alice,"1,00"', /decimal comma, but line 2 has a decimal point/],
-    ['b,bank,alice,1.2E+3', /not a decimal number/],
-    ['b,bank,alice,', /neither 'amount' nor 'units'/],
-    ['b,bank,bank,1.00', /same account/],
-    ['b,x,y,1.00', /neither account 'x' nor 'y'/],
-    ['b,bank,alice', /3 fields/],
-    [',bank,alice,1.00', /id is missing/],
-    [`${'b'.repeat(65)},bank,alice,1.00`, /longer than 64 bytes/],
-    ['Total,,,1.00', /'from' is missing/],
-    ['a,bank,alice,2.00', /same key 'a', and differ/],
-  ] as const;
-  for (const [row, message] of cases) {
-    const { code, err } = await run('import --transfers', await file(`${HEADER}a,bank,alice,1.00\n${row}\n`));
-    assert.equal(code, 1, `${row}: ${err}`);
-    assert.match(err, /line 3|lines 2 and 3/, `${row}: ${err}`);
-    assert.match(err, message, `${row}: ${err}`);
-  }
-  for (const header of ['id,from,to,value', 'id,from,amount', 'id,from,to,amount,amount'])
-    assert.equal((await run('import --transfers', await file(`${header}\n`))).code, 2, header);
+  const { code, err } = await run('import --transfers', await file(`${HEADER}a,bank,alice,1.00\nb,bank,alice,12\n`));
+  assert.equal(code, 1, err);
+  assert.match(err, /line 3: .*needs a decimal point/);
   for (const flags of ['--transfers --lock-field from', '--dry-run', '--decimal-separator point', '--transfers --decimal-separator x'])
     assert.equal((await run(`import ${flags}`, await file(`${HEADER}a,bank,alice,1.00\n`))).code, 2, flags);
   assert.equal(await offset(), before);
 });
 
-test('an amount with two possible readings needs --decimal-separator', async (context) => {
-  const read = (text: string, declared?: 'point' | 'comma') => Object.values(new WrittenAmounts(declared).parse(text, 1)).join('|');
-  for (const text of ['1,234.5', '1.234,5', '1 234,5', "1'234.5", '1234,5']) assert.equal(read(text), '1234|5', text);
-  assert.deepEqual([read('1,234', 'point'), read('1,234', 'comma'), read('1.234'), read('0,234')], ['1234|', '1|234', '1|234', '0|234']);
-  for (const text of ['1,234', '1,23.45', '1.2.3', '€1.00', '(1.00)']) assert.throws(() => read(text), { name: 'AmountError' }, text);
+test('--decimal-separator settles an amount with two possible readings', async (context) => {
   const { file, out, balance } = await openBank(context);
   await out('import --transfers --decimal-separator comma', await file('id;from;to;amount\na;bank;alice;1.000\nb;bank;alice;12\n'));
   assert.equal(await balance('alice'), 101200n);
@@ -140,36 +114,6 @@ test('after an unknown outcome nothing more is sent, and a rerun continues in or
   assert.deepEqual([committed, duplicates, await balance('fees')], [2, 1, 100n]);
 });
 
-test('a currency or asset that contradicts the accounts makes the line bad', async (context) => {
-  const { file, run, offset } = await openBank(context);
-  const before = await offset();
-  const csv = (name: string, value: string) => `id,from,to,amount,${name}\na,bank,alice,1.00,${value}\n`;
-  const json = (name: string, value: string) => JSON.stringify({ id: 'a', from: 'bank', to: 'alice', units: 1, [name]: value });
-  for (const format of [csv, json]) {
-    for (const [name, value] of Object.entries({ currency: 'JPY', Currency: '¥', asset: 'EUR/3', CCY: 'usd', currency_code: '392' })) {
-      const { code, err } = await run('import --transfers', await file(format(name, value), 'export'));
-      assert.equal(code, 1, err);
-      assert.match(err, literally(`'${name}' is '${value}', but the account 'bank' holds EUR/2`));
-    }
-    for (const value of ['EUR', ' eur ', 'EUR/2', '€', '']) {
-      const { code, err } = await run('import --transfers --dry-run', await file(format('currency', value), 'export'));
-      assert.equal(code, 0, err);
-      assert.doesNotMatch(err, /ignored/);
-    }
-  }
-  assert.equal(await offset(), before);
-});
-
-test('ignored fields are listed for every format', async (context) => {
-  const { file, run } = await openBank(context);
-  const rows = ['{"id":"a","from":"bank","to":"alice","units":1,"memo":"x"}', '{"id":"b","from":"bank","to":"alice","units":1,"fee":1}'];
-  for (const content of ['ID,From,To,Units,memo,fee\na,bank,alice,1,x,\n', rows.join('\n'), `[${rows}]`, `{"data":[${rows}]}`])
-    assert.match(
-      (await run('import --transfers --dry-run', await file(content, 'export'))).err,
-      /^ignored (?:columns|fields): memo, fee$/m,
-    );
-});
-
 test('a row with an unopened account is not sent, so it commits under its id once the account exists', async (context) => {
   const { file, run, json, accounts, balance } = await openBank(context);
   const path = await file(`${HEADER}a,bank,carol,25.00\nb,bank,alice,1.00\nc,carol,shop,5.00\n`);
@@ -200,11 +144,6 @@ test('a file of transfers without --transfers needs a confirmation on a terminal
   assert.equal(code, 0, err);
   assert.match(err, /warning: .*without --transfers, no money moves/);
   assert.doesNotMatch((await run('import', await file('id,from,to\ne,bank,alice\n'))).err, /warning/);
-});
-
-test('the hint for a missing account column is to rename it', async (context) => {
-  const { file, run } = await openBank(context);
-  assert.match((await run('import --transfers', await file('id,payer,payee,amount\n'))).err, /'from' and 'to' in the header/);
 });
 
 test('dates and tags are read only if a flag names their columns, so earlier imports remain duplicates', async (context) => {

@@ -1,7 +1,9 @@
 // An exported reversal refunds nothing unless the import has paid each of its originals that the file has.
+
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { openBank } from '../../cli/accounts/bank.ts';
+import { runImporter } from './run-importer.ts';
 
 const BY_OFFSET = ' --column id=offset';
 
@@ -10,27 +12,34 @@ interface Reversal {
   readonly ids?: readonly string[];
 }
 
-/**
- * The NDJSON rows that `accounts export` prints for `pay` and its reversal, and an empty ledger to import them into.
- */
+/** What `accounts export` prints for `other`, `pay` and the reversal of `pay`. */
+async function exportOfSource(context: TestContext) {
+  const { accounts, out } = await openBank(context);
+  await accounts.transfer({ key: 'other', from: 'bank', to: 'fees', amount: 1n });
+  await accounts.transfer({ key: 'pay', from: 'alice', to: 'bank', amount: 100n, force: true });
+  await accounts.reverse({ key: 'refund', of: 'pay' });
+  return { csv: await out('accounts export'), ndjson: await out('accounts export -o ndjson') };
+}
+
+let source: ReturnType<typeof exportOfSource> | undefined;
+
+/** The NDJSON rows of each exported transaction, and an empty ledger to import them into. */
 async function exported(context: TestContext, { ids = ['pay'] }: Reversal = {}) {
-  const [source, copy] = [await openBank(context), await openBank(context)];
-  await source.accounts.transfer({ key: 'other', from: 'bank', to: 'fees', amount: 1n });
-  await source.accounts.transfer({ key: 'pay', from: 'alice', to: 'bank', amount: 100n, force: true });
-  await source.accounts.reverse({ key: 'refund', of: 'pay' });
-  const text = (await source.out('accounts export -o ndjson')).replaceAll('"reverses":["pay"]', `"reverses":${JSON.stringify(ids)}`);
+  source ??= exportOfSource(context);
+  const { csv, ndjson } = await source;
+  const copy = await openBank(context);
+  const text = ndjson.replaceAll('"reverses":["pay"]', `"reverses":${JSON.stringify(ids)}`);
   const lines = text.trimEnd().split('\n');
   const [other, pay, refund] = [lines.slice(0, 2), lines.slice(2, 4), lines.slice(4)];
   const keyOf = (rows: readonly string[], flags: string): string =>
     String(JSON.parse(rows[0] ?? '')[flags.includes(BY_OFFSET) ? 'offset' : 'id']);
   const load = async (flags: string, ...transactions: readonly (readonly string[])[]) => {
-    const path = await copy.file(`${transactions.flat().join('\n')}\n`, 'export');
-    const { out } = await copy.run(`import --postings -o json${flags}`, path);
-    const { committed, duplicates, declined } = JSON.parse(out);
-    const reasons: string[] = declined.map(({ reason }: { reason: string }) => reason);
+    const content = `${transactions.flat().join('\n')}\n`;
+    const { committed, duplicates, declined } = await runImporter(copy.testing.ledger, `--postings${flags}`, content);
+    const reasons = declined.map(({ reason }) => reason);
     return { committed, duplicates, reasons, alice: await copy.balance('alice') };
   };
-  return { source, copy, other, pay, refund, keyOf, load };
+  return { csv, copy, other, pay, refund, keyOf, load };
 }
 
 const withBadDate = (rows: readonly string[]): string[] => rows.map((row) => row.replace(/"date":"[^"]*"/, '"date":"never"'));
@@ -86,8 +95,8 @@ for (const [name, flag, ids] of [
 }
 
 test('the reversal of a declined transaction refunds nothing in CSV either', async (context) => {
-  const { source, copy } = await exported(context);
-  const { code, err } = await copy.run(`import --postings${BY_OFFSET}`, await copy.file(await source.out('accounts export')));
+  const { csv, copy } = await exported(context);
+  const { code, err } = await copy.run(`import --postings${BY_OFFSET}`, await copy.file(csv));
   assert.deepEqual([code, await copy.balance('alice')], [8, 0n]);
   assert.match(err, /line 6: it is not sent, because it reverses line 4, which this import has not paid/);
 });
