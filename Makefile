@@ -198,7 +198,7 @@ replacement-test: build
 
 ## Upgrade from each release and roll back, under load and kill -9: SECONDS=300 SEED=1
 upgrade-test: build
-	@LEDGERLINE_UPGRADE_SECONDS=$(or $(SECONDS),300) LEDGERLINE_UPGRADE_SEED=$(SEED) $(NODE) --test build/test/processes/e2e/upgrade.test.js
+	@LEDGERLINE_UPGRADE_SECONDS=$(or $(SECONDS),300) LEDGERLINE_UPGRADE_SEED=$(SEED) $(NODE) --test --test-concurrency=1 build/test/processes/e2e/upgrade*.test.js
 
 ## Run well-behaved clients alongside fifty misbehaving connections: SECONDS=60
 bad-clients-test: build

@@ -7,14 +7,15 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { Ledgerline } from '@ledgerline/client';
-import { type BuildOptions, build } from 'esbuild';
+import { type BuildOptions, build, type Plugin } from 'esbuild';
 
 /** The releases that the process tests run beside this build, oldest first. They predate accounts. */
 export const RELEASES = ['5da6cc2', '3da0ee5'] as const;
 /** The releases that cannot read cluster format 3. */
 export const RELEASES_BEFORE_FORMAT_3 = [...RELEASES, '568f56a'] as const;
+export const LAST_RELEASE = '2f08052';
 /** Every released commit, oldest first. Public names, types and message bytes are compared with each. */
-export const ALL_RELEASES = [...RELEASES_BEFORE_FORMAT_3, 'f47f8a6'] as const;
+export const ALL_RELEASES = [...RELEASES_BEFORE_FORMAT_3, 'f47f8a6', LAST_RELEASE] as const;
 export type Release = (typeof ALL_RELEASES)[number];
 
 const VERSIONS: Readonly<Record<Release, string | undefined>> = {
@@ -22,6 +23,7 @@ const VERSIONS: Readonly<Record<Release, string | undefined>> = {
   '3da0ee5': '0.1.0',
   '568f56a': '0.2.0',
   f47f8a6: '0.3.0',
+  '2f08052': '0.4.0',
 };
 const BUILD = join(process.cwd(), 'build');
 const run = promisify(execFile);
@@ -59,7 +61,13 @@ export async function releasedProtocol(commit: string): Promise<{ readonly codec
 async function bundleProtocol(work: string): Promise<void> {
   const source = join(work, 'source');
   // From 0.3.0 on, the server's halves of the stream codecs are in rpc/.
-  const modules = ['client-sdk/src/internal.ts', 'rpc/protocol/submit-codec.ts', 'rpc/protocol/tail-codec.ts'];
+  // From 0.4.0 on, `decodeSubmitRequest` is a test helper around the node's parser.
+  const modules = [
+    'client-sdk/src/internal.ts',
+    'rpc/protocol/submit-codec.ts',
+    'rpc/protocol/tail-codec.ts',
+    'test/support/submit-request.ts',
+  ];
   const exports = modules.filter((path) => existsSync(join(source, path))).map((path) => `export * from './${path}';`);
   const stdin = { contents: exports.join('\n'), resolveDir: source };
   await build({ ...optionsFor(source), stdin, outfile: join(work, 'internal.js'), packages: 'external' });
@@ -79,11 +87,30 @@ async function bundleLedger(work: string): Promise<void> {
   await build({ ...optionsFor(source), stdin, outfile: join(work, 'ledger.js'), packages: 'external' });
 }
 
+/** Builds the command of a release with another value for some of its `PACK_LIMITS`, and returns its path. */
+export async function releasedWithPackLimits(commit: Release, limits: Readonly<Record<string, number>>): Promise<string> {
+  const directory = join(BUILD, `release-packer-${commit}`);
+  const plugin: Plugin = {
+    name: 'pack-limits',
+    setup: ({ onLoad }) =>
+      onLoad({ filter: /pack-job\.ts$/ }, async ({ path }) => ({
+        contents: `${await readFile(path, 'utf8')}\nObject.assign(PACK_LIMITS, ${JSON.stringify(limits)});`,
+        loader: 'ts',
+      })),
+  };
+  await rm(directory, { recursive: true, force: true });
+  await buildRelease(commit, directory, (work) => bundle(work, [plugin]));
+  return join(directory, 'ledgerline.js');
+}
+
 /** Resolves the imports that refer to the output of the release's compiler to its sources. */
 export function optionsFor(source: string): BuildOptions {
   const alias = {
     '@ledgerline/client': join(source, 'client-sdk', 'src', 'index.ts'),
     '@ledgerline/client/internal': join(source, 'client-sdk', 'src', 'internal.ts'),
+    '@ledgerline/client/postgres': join(source, 'client-sdk', 'src', 'stores', 'postgres.ts'),
+    '@ledgerline/client/sqlite': join(source, 'client-sdk', 'src', 'stores', 'sqlite.ts'),
+    '#model': join(source, 'client-sdk', 'model'),
     '#protocol': join(source, 'client-sdk', 'protocol', 'index.ts'),
   };
   return { alias, bundle: true, format: 'esm', platform: 'node', logLevel: 'error' };
@@ -112,7 +139,7 @@ async function checkOut(commit: string, work: string): Promise<void> {
 }
 
 /** Bundles like the release's own build, but directly from the TypeScript files. */
-async function bundle(work: string): Promise<void> {
+async function bundle(work: string, plugins: Plugin[] = []): Promise<void> {
   const source = join(work, 'source');
   const sdk = join(source, 'client-sdk', 'src');
   const main = join(source, 'cmd', 'cli', 'main.ts');
@@ -125,6 +152,7 @@ async function bundle(work: string): Promise<void> {
       ...Object.fromEntries(stores.filter(([, path]) => existsSync(path))),
     },
     outdir: work,
+    plugins,
     splitting: true,
     target: 'node20',
     external: ['level', '@grpc/reflection', 'classic-level', 'pg', 'better-sqlite3'],

@@ -10,23 +10,28 @@ import * as submitCodec from '../../../../rpc/protocol/submit-codec.ts';
 import { SubmitOneResponder, submitRequestOf } from '../../../../rpc/protocol/submit-one-codec.ts';
 import * as tailCodec from '../../../../rpc/protocol/tail-codec.ts';
 import { needs } from '../../../support/prerequisites.ts';
-import { ALL_RELEASES, releasedProtocol } from '../../../support/released.ts';
+import { ALL_RELEASES, LAST_RELEASE, releasedProtocol } from '../../../support/released.ts';
 import { decodeSubmitRequest } from '../../../support/submit-request.ts';
 import { bytes, key, maybe, record, text, transaction, uint, uint32 } from './arbitraries.ts';
 
 const current = { ...protocol, ...submitCodec, ...tailCodec, decodeSubmitRequest };
 const SAMPLES = { seed: 1, numRuns: 150 };
-/** Apart from `ADDED_FIELDS`, this release has every field of this build, so both must decode equal values. */
-const LATEST = ALL_RELEASES.at(-1) ?? '';
-/** Each with the value that it has if it is not set. */
-const ADDED_FIELDS: Readonly<Record<string, unknown>> = { readTags: [], readKeys: [], holdsMax: undefined };
+type Fields = Readonly<Record<string, unknown>>;
+/**
+ * These releases must decode the same values as this build, apart from the listed fields, which they lack. Each field
+ * has the value that this build decodes if it is not set.
+ */
+const ADDED_FIELDS: Readonly<Record<string, Fields>> = {
+  f47f8a6: { readTags: [], readKeys: [], holdsMax: undefined },
+  [LAST_RELEASE]: {},
+};
 
 /** Deletes the added fields from a decoded value, unless they are set, which no message of a release can cause. */
-function deleteAddedFields<T>(value: T): T {
+function deleteAddedFields<T>(value: T, added: Fields): T {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value;
   for (const [name, field] of Object.entries(value)) {
-    if (Object.hasOwn(ADDED_FIELDS, name) && isDeepStrictEqual(field, ADDED_FIELDS[name])) Reflect.deleteProperty(value, name);
-    else deleteAddedFields(field);
+    if (Object.hasOwn(added, name) && isDeepStrictEqual(field, added[name])) Reflect.deleteProperty(value, name);
+    else deleteAddedFields(field, added);
   }
   return value;
 }
@@ -71,11 +76,12 @@ function compareMessage(commit: string, codecs: { readonly own: object; readonly
   const { own, released } = codecs;
   const name = /^(Take|List|Verify)Snapshots?Request$/.test(type.name) ? 'PartitionRequest' : type.name;
   const [encode, decode] = [`encode${name}`, `decode${name}`];
+  const added = ADDED_FIELDS[commit];
   let compared = 0;
   for (const fields of fc.sample(messagesOf(type), SAMPLES)) {
     const input = Buffer.from(type.encode(fields).finish());
     const theirs = attempt(released, decode, input);
-    if (commit === LATEST) assert.deepEqual(deleteAddedFields(attempt(own, decode, input)), theirs, `${name} decodes differently`);
+    if (added !== undefined) assert.deepEqual(deleteAddedFields(attempt(own, decode, input), added), theirs, `${name} decodes differently`);
     if (theirs.error !== undefined) continue;
     const sent = call(released, encode, theirs.value);
     const resent = call(own, encode, call(own, decode, sent));
@@ -161,17 +167,17 @@ test('transactions with account operations have the same bytes as in the release
 });
 
 test('loading a release does not replace the messages of this build', { skip: needs('the release history') }, async () => {
-  await releasedProtocol(LATEST);
+  await releasedProtocol(LAST_RELEASE);
   const query = { kind: 'transaction', key: { kind: 'named', bytes: Buffer.from('k') } } as const;
   const request = current.encodeReadAccountsRequest({ hello: undefined, partition: 1, timeoutMs: 1, query });
   assert.deepEqual(current.decodeReadAccountsRequest(request).query, query);
 });
 
 test('a planted difference in an encoder is detected', { skip: needs('the release history') }, async () => {
-  const released = await releasedProtocol(LATEST);
+  const released = await releasedProtocol(LAST_RELEASE);
   const type = protobuf.parse(released.proto).root.resolveAll().lookupType('DigestAtRequest');
   const encodeDigestAtRequest = (request: protocol.DigestAtRequest) =>
     Buffer.concat([current.encodeDigestAtRequest(request), Buffer.of(0x78, 0)]);
   const own = { ...current, encodeDigestAtRequest };
-  assert.throws(() => compareMessage(LATEST, { own, released: released.codec }, type), /DigestAtRequest has other bytes/);
+  assert.throws(() => compareMessage(LAST_RELEASE, { own, released: released.codec }, type), /DigestAtRequest has other bytes/);
 });
