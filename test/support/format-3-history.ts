@@ -78,8 +78,8 @@ async function checkTransferRows(ledger: Ledgerline): Promise<void> {
   assert.equal((await listOf(accounts.transactions({ tags: { sale: '1' } }))).length, 2);
 }
 
-/** Also captures the hold, so call it only once for a cluster. */
-export async function checkFormat3History(ledger: Ledgerline): Promise<void> {
+/** Also captures the hold, so call it only once for a cluster. `otherGrants` are those of another history. */
+export async function checkFormat3History(ledger: Ledgerline, otherGrants: readonly { readonly name: string }[] = []): Promise<void> {
   const accounts = ledger.accounts();
   const [bank, alice, shop] = await accounts.get([BANK, ALICE, SHOP]);
   assert.deepEqual([bank?.balance, alice?.balance, alice?.available, shop?.balance], [-850n, 893n, 693n, -43n]);
@@ -94,7 +94,8 @@ export async function checkFormat3History(ledger: Ledgerline): Promise<void> {
   assert.deepEqual(await amountsOf('1'), [100n, 7n]);
   await assert.rejects(accounts.transfer(TOO_LATE), { reason: 'PERIOD_CLOSED', duplicate: true, operation: 0 });
   await assert.rejects(accounts.transfer({ ...TOO_LATE, key: 'dated:still-closed' }), { reason: 'PERIOD_CLOSED', duplicate: false });
-  assert.deepEqual(await accounts.grants(), [GRANT, { ...GRANT, name: 'later' }]);
+  const grants = [GRANT, { ...GRANT, name: 'later' }, ...otherGrants].sort((left, right) => left.name.localeCompare(right.name));
+  assert.deepEqual(await accounts.grants(), grants);
   const [open, cleared] = [await accounts.getHold('card:open'), await accounts.getHold('card:cleared')];
   assert.deepEqual([open?.amount, open?.captured, open?.expiresAt], [65n, 10n, FAR_EXPIRY.getTime()]);
   assert.deepEqual([cleared?.state, cleared?.captured], ['released', 60n]);

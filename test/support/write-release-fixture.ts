@@ -1,16 +1,26 @@
-// `node build/test/support/write-release-fixture.js COMMIT` writes test/fixtures/release-COMMIT with the server, the
-// command and the client of that release: a data directory, a backup, an archive, and the messages of the client.
+// `node build/test/support/write-release-fixture.js` writes test/fixtures/release-COMMIT with the server, the command
+// and the client of the last release: a data directory, a backup, an archive with packs and stored balances, the
+// messages of the client, and the databases of a mirror and of webhooks, which stop halfway through the log.
+// It needs PostgreSQL and LEDGERLINE_NEWER_NODE.
 import assert from 'node:assert/strict';
-import { appendFile, cp, writeFile } from 'node:fs/promises';
+import { execFileSync } from 'node:child_process';
+import { appendFile, cp, mkdir, writeFile } from 'node:fs/promises';
 import http2 from 'node:http2';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { untilArchived } from '../processes/archive/progress.ts';
+import { commitMarker, deliverThrough, type RecordedDeliveries } from './fixture-webhooks.ts';
 import { checkFormat3History, writeFormat3History } from './format-3-history.ts';
-import { Cleanups, READY_MS, ready, startCluster, temporaryDirectory } from './processes.ts';
-import { ALL_RELEASES, releasedVersion } from './released.ts';
+import { FORMAT_4_GRANTS, writeFormat4History } from './format-4-history.ts';
+import { MirrorDatabase } from './mirror.ts';
+import { TestPostgres } from './postgres.ts';
+import { NEWER_NODE, needs, postgresDirectory } from './prerequisites.ts';
+import { Cleanups, READY_MS, ready, startCluster, temporaryDirectory, until } from './processes.ts';
+import { LAST_RELEASE, releasedVersion, releasedWithPackLimits } from './released.ts';
 import { runProgram } from './released-programs.ts';
 
+/** With the real limits, a pack needs 100 chunks, and stored balances need 20,000 transactions and a midnight. */
+const PACK_LIMITS = { chunksMin: 2, chunksMax: 2, blockEntries: 16, dayMs: 1, balancesTransactionsMin: 15 };
 /** LevelDB creates these files when it opens a store. The key index of a backup is only its lock. */
 const isContent = (path: string): boolean => !/\/(LOCK|LOG|LOG\.old|data-0001\/key-index)$/.test(path);
 const GRPC_HEADER_BYTES = 5;
@@ -51,32 +61,72 @@ function observed<F extends CallableFunction, Argument, Result>(target: F, onCal
   });
 }
 
-const commit = ALL_RELEASES.find((release) => release === process.argv[2]) ?? assert.fail(`name one of ${ALL_RELEASES.join(', ')}`);
-const fixture = `test/fixtures/release-${commit}`;
-const { main, Ledgerline } = await releasedVersion(commit);
-const keep = (name: string, source: string) =>
-  cp(source, join(fixture, name), { recursive: true, filter: isContent, force: false, errorOnExist: true });
+assert.equal(needs('PostgreSQL', 'a newer Node.js'), false);
+const fixture = `test/fixtures/release-${LAST_RELEASE}`;
+const { main, Ledgerline } = await releasedVersion(LAST_RELEASE);
+const keep = (name: string, source: string) => cp(source, join(fixture, name), { recursive: true, filter: isContent });
+
+async function succeeds(...args: string[]): Promise<void> {
+  const { code, text } = await runProgram(main, ...args);
+  assert.equal(code, 0, text);
+}
+
+/** Omits comments, and the commands that only some versions of PostgreSQL accept. */
+async function keepSchema(name: string, { url }: MirrorDatabase, schema: string): Promise<void> {
+  const dump = execFileSync(join(postgresDirectory() ?? '', 'pg_dump'), ['--no-owner', `--schema=${schema}`, url], { encoding: 'utf8' });
+  await writeFile(join(fixture, name), dump.replace(/^(--.*|SET (?!client_encoding).*|\\(un)?restrict .*|)\n/gm, ''));
+}
+
+// This fails if the fixture exists.
+await mkdir(fixture);
 const cleanups = new Cleanups();
 try {
   const scratch = await temporaryDirectory(cleanups);
-  const [backup, archive] = [join(scratch, 'backup'), join(scratch, 'archive')];
-  const cluster = await startCluster(cleanups, { nodes: 1, program: () => main });
+  const [backup, archive, sqlite] = [join(scratch, 'backup'), join(scratch, 'archive'), join(scratch, 'webhooks.db')];
+  const database = await MirrorDatabase.create(await TestPostgres.start(cleanups));
+  let program = main;
+  const cluster = await startCluster(cleanups, { nodes: 1, program: () => program });
+  const { url } = cluster;
+  const saveChunk = () => succeeds('backup', 'save', pathToFileURL(archive).href, '--url', url);
+  const deliver = (offset: number, store: string) => deliverThrough(cleanups, offset, { node: NEWER_NODE, main, url, database: store });
   const messages = recordMessages();
-  await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, defaultDeadlineMs: READY_MS });
-  await writeFormat3History(ledger, cluster.url, Ledgerline);
-  assert.equal((await runProgram(main, 'backup', 'save', backup, '--url', cluster.url)).code, 0);
+  await using ledger = await Ledgerline.connect(url, { deadlineMs: READY_MS, defaultDeadlineMs: READY_MS });
+
+  // This transaction has a generated key.
+  await ledger.submit({ type: 'note', data: '{"text":"première"}' });
+  await saveChunk();
+  await writeFormat3History(ledger, url, Ledgerline);
+  const checkpoint = await commitMarker(ledger, 'checkpoint');
+  await saveChunk();
+  await succeeds('mirror', 'run', '--once', '--url', url, '--database', database.url);
+  await keepSchema('mirror.sql', database, 'ledger');
+  const delivered = await deliver(checkpoint, database.url);
+  await keepSchema('webhooks.sql', database, 'ledgerline_webhooks');
+  assert.deepEqual(await deliver(checkpoint, sqlite), delivered);
+  await keep('webhooks.db', sqlite);
+
+  await commitMarker(ledger, 'next');
+  await writeFormat4History(ledger);
+  const pending = await deliver(await commitMarker(ledger, 'end'), database.url);
+  await writeFile(join(fixture, 'deliveries.json'), `${JSON.stringify({ delivered, pending } satisfies RecordedDeliveries)}\n`);
+  await saveChunk();
+  await succeeds('backup', 'save', backup, '--url', url);
   await cluster.stop();
   await keep('data', cluster.dataDirectory('n1'));
   await keep('backup', backup);
   const writes = [...messages].filter((line) => line.startsWith('Submit '));
+
   // The archive is enabled only now, because the data directory records its temporary path.
   await appendFile(cluster.configFile('n1'), `archive:\n  url: ${pathToFileURL(archive)}\n`);
+  program = await releasedWithPackLimits(LAST_RELEASE, PACK_LIMITS);
   cluster.startNode('n1');
   await ready(cluster);
   await untilArchived(ledger);
+  for (const event of ['pack-uploaded', 'balances-uploaded'])
+    await until(event, async () => (await cluster.lastLines('n1', 100)).includes(event));
   await keep('archive', archive);
   messages.clear();
-  await checkFormat3History(ledger);
+  await checkFormat3History(ledger, FORMAT_4_GRANTS);
   const reads = [...messages].filter((line) => !line.startsWith('Submit '));
   await writeFile(join(fixture, 'messages.txt'), `${[...writes, ...reads].join('\n')}\n`);
 } finally {

@@ -1,0 +1,79 @@
+// This build continues the mirror and the webhooks that version 0.4.0 stopped halfway through the log of its fixture.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { cp, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { promisify } from 'node:util';
+import { copying, startFixtureNode } from '../../support/fixture-node.ts';
+import { commitMarker, deliverThrough, type RecordedDeliveries, WEBHOOKS } from '../../support/fixture-webhooks.ts';
+import { MirrorDatabase } from '../../support/mirror.ts';
+import { TestPostgres } from '../../support/postgres.ts';
+import { NEWER_NODE, needs } from '../../support/prerequisites.ts';
+import { MAIN, READY_MS, temporaryDirectory } from '../../support/processes.ts';
+
+const FIXTURE = 'test/fixtures/release-2f08052';
+
+async function loadDump(context: TestContext, name: string): Promise<MirrorDatabase> {
+  const database = await MirrorDatabase.create(await TestPostgres.start(context));
+  await database.psql(['--file', join(FIXTURE, name)]);
+  return database;
+}
+
+test('a mirror of 0.4.0 is verified, resumes, and then has the rows of a new mirror', { skip: needs('PostgreSQL') }, async (context) => {
+  const { cluster, ledger } = await startFixtureNode(context, copying(FIXTURE));
+  const database = await loadDump(context, 'mirror.sql');
+  // A row gets another `xmin` if it is written again.
+  const rowVersions = () => database.rows('SELECT log_offset, xmin FROM ledger.transactions ORDER BY log_offset');
+  const before = await rowVersions();
+  assert.ok(before.length > 0 && before.length < (await ledger.committedOffset()));
+  await database.succeeds(cluster, 'verify');
+
+  // This changes a hold and two accounts that the release has mirrored.
+  const { offset } = await ledger.accounts().capture({ key: 'capture', hold: 'dated:hold' });
+  await database.succeeds(cluster, 'run --once');
+  await database.succeeds(cluster, 'verify');
+  const after = await rowVersions();
+  assert.deepEqual([after.length, after.slice(0, before.length)], [offset, before]);
+  await database.succeeds(cluster, 'run --once --schema rebuilt');
+  assert.deepEqual(await database.contents(), await database.contents('rebuilt'));
+});
+
+/** Resumes each webhook, and then replays the whole log. The ids and bodies must be those that the release sent. */
+async function checkWebhooks(
+  context: TestContext,
+  { node, database }: { readonly node: string; readonly database: string },
+): Promise<void> {
+  const { delivered, pending }: RecordedDeliveries = JSON.parse(await readFile(join(FIXTURE, 'deliveries.json'), 'utf8'));
+  const { cluster, ledger } = await startFixtureNode(context, copying(FIXTURE));
+  const options = { node, main: MAIN, url: cluster.url, database };
+  const offset = await commitMarker(ledger, 'upgraded');
+  const resumed = await deliverThrough(context, offset, options);
+  const env = {
+    LEDGERLINE_URL: cluster.url,
+    LEDGERLINE_DATABASE: database,
+    LEDGERLINE_TIMEOUT: '60s',
+    XDG_CONFIG_HOME: await temporaryDirectory(context),
+  };
+  for (const name of Object.keys(WEBHOOKS)) {
+    assert.deepEqual(resumed[name]?.slice(0, -1), pending[name]);
+    await promisify(execFile)(node, [MAIN, 'webhook', 'move', name, '--partition', '1', '--offset', '1'], { env, timeout: READY_MS });
+  }
+  for (const [name, replayed] of Object.entries(await deliverThrough(context, offset, options)))
+    assert.deepEqual(replayed, [delivered[name], resumed[name]].flat());
+}
+
+test('webhooks of 0.4.0 resume from PostgreSQL without a gap or a repeat, and keep their ids', {
+  skip: needs('PostgreSQL'),
+}, async (context) => {
+  const { url } = await loadDump(context, 'webhooks.sql');
+  await checkWebhooks(context, { node: process.execPath, database: url });
+});
+
+test('webhooks of 0.4.0 resume from SQLite without a gap or a repeat, and keep their ids', {
+  skip: needs('a newer Node.js'),
+}, async (context) => {
+  const database = join(await temporaryDirectory(context), 'webhooks.db');
+  await cp(join(FIXTURE, 'webhooks.db'), database);
+  await checkWebhooks(context, { node: NEWER_NODE, database });
+});
