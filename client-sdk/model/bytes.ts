@@ -163,7 +163,7 @@ export class ByteWriter {
 
   /** Reserves `count` bytes and returns their position. It may replace the buffer. */
   #advance(count: number): number {
-    if (this.#at + count > this.#bytes.length) this.#grow(count);
+    this.reserve(count);
     this.#at += count;
     return this.#at - count;
   }
@@ -324,6 +324,15 @@ export function bigintOf(first: number, second: number, third: number, fourth: n
 export function safeBigint(value: number): bigint {
   const high = Math.trunc(value / 1e9);
   return BigInt.asIntN(64, BigInt(high | 0) * 1_000_000_000n + BigInt((value - high * 1e9) | 0));
+}
+
+/** For digests and headers. `Buffer.compare` is faster for large amounts of data. */
+export function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
+  if (left === right) return true;
+  const { length } = left;
+  if (length !== right.length) return false;
+  for (let at = 0; at < length; at++) if (left[at] !== right[at]) return false;
+  return true;
 }
 
 /** Converts bytes to a `ByteString`. */

@@ -5,6 +5,7 @@ import { assert } from './assertion.ts';
 import { uint16At } from './bytes.ts';
 import { GROUP_MAX } from './groups.ts';
 import { DIGEST_BYTES, TRANSFER_FLAGS } from './request-columns.ts';
+import { putDigest } from './words.ts';
 
 /** Positions in a row, which begins with its size as u16. */
 export const FLAGS_AT = 2;
@@ -147,8 +148,7 @@ export class PostedColumns {
       writePlainContent(target, at, this.payerOf(leg), this.payeeOf(leg), this.amounts[leg] as number);
       return;
     }
-    const contentAt = (this.rowAt[row] as number) + CONTENT_AT;
-    for (let word = 0; word < DIGEST_BYTES; word += 4) target.setInt32(at + word, this.view.getInt32(contentAt + word, true), true);
+    putDigest(target, at, this.view, (this.rowAt[row] as number) + CONTENT_AT);
   }
 }
 

@@ -7,7 +7,7 @@ import type { Outcome } from './outcome.ts';
 import { CONTENT_AT, FLAGS_AT, KEY_AT, PostedColumns } from './posted-columns.ts';
 import { DIGEST_BYTES, TRANSFER_FLAGS, type TransferRequest } from './request-columns.ts';
 import { transferOutcome, writePostedTransaction, writeTransferOutcome } from './transfer-expansion.ts';
-import { putRange, putShortVarint, putVarint, VARINT_BYTES_MAX } from './words.ts';
+import { putDigest, putRange, putShortVarint, putVarint, VARINT_BYTES_MAX } from './words.ts';
 
 /** A row begins with its size as u16. */
 const ROW_BYTES_MAX = 0xffff;
@@ -114,23 +114,13 @@ export class TransferRow implements TransferOutcome {
     let at = writer.position;
     for (let account = 0; account < accountCount; account++) {
       // The balance follows the account's number and its previous offset. A result has the same encoding, plus one.
-      from = endOfVarint(payload, endOfVarint(payload, from));
-      const start = at;
-      let carry = 1;
-      for (let byte = 0x80; byte >= 0x80; ) {
-        byte = payload[from++] as number;
-        const sum = (byte & 0x7f) + carry;
-        carry = sum >> 7;
-        target[at++] = sum | (byte & 0x80);
-      }
-      if (carry === 1) target[at++] = 1;
+      const balanceAt = endOfVarint(payload, endOfVarint(payload, from));
+      from = endOfVarint(payload, balanceAt);
       // The length of an id has at most two bytes.
       const length = payload[from++] as number;
       const idEnd = length < 0x80 ? from + length : ((length & 0x7f) | ((payload[from++] as number) << 7)) + from;
-      if (isVisible?.(payload, from, idEnd) === false) {
-        target[start] = 0;
-        at = start + 1;
-      }
+      if (isVisible?.(payload, from, idEnd) === false) target[at++] = 0;
+      else at = putIncrementedVarint(target, at, payload, balanceAt);
       from = idEnd;
     }
     writer.moveTo(at);
@@ -211,14 +201,6 @@ export function maybeTransferRow(request: TransferRequest, posted: PostedTransfe
   return length > ROW_BYTES_MAX ? undefined : row;
 }
 
-function putDigest(view: DataView, at: number, column: DataView, digestAt: number): number {
-  view.setInt32(at, column.getInt32(digestAt, true), true);
-  view.setInt32(at + 4, column.getInt32(digestAt + 4, true), true);
-  view.setInt32(at + 8, column.getInt32(digestAt + 8, true), true);
-  view.setInt32(at + 12, column.getInt32(digestAt + 12, true), true);
-  return at + DIGEST_BYTES;
-}
-
 function putAccount(view: DataView, start: number, account: PostedAccount, request: DataView): number {
   let at = putVarint(view, start, account.number);
   at = putVarint(view, at, account.lastOffset);
@@ -237,6 +219,20 @@ function writeAnnotations({ columns, effectiveAt, tagsAt, tagsEnd }: TransferReq
 function writeRange(source: DataView, start: number, end: number): void {
   const view = rowWriter.reserve(end - start);
   rowWriter.moveTo(putRange(view, rowWriter.position, source, start, end));
+}
+
+/** Copies a varint with its value increased by one, and returns the position after the copy. */
+function putIncrementedVarint(target: Uint8Array, start: number, source: Uint8Array, sourceAt: number): number {
+  let at = start;
+  let carry = 1;
+  for (let from = sourceAt, byte = 0x80; byte >= 0x80; from++) {
+    byte = source[from] as number;
+    const sum = (byte & 0x7f) + carry;
+    carry = sum >> 7;
+    target[at++] = sum | (byte & 0x80);
+  }
+  if (carry === 1) target[at++] = 1;
+  return at;
 }
 
 function endOfVarint(bytes: Uint8Array, start: number): number {

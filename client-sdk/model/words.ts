@@ -2,6 +2,7 @@
 // bytes costs several times as much.
 
 const TWO_28 = 2 ** 28;
+const TWO_32 = 2 ** 32;
 const CONTINUATION_BITS = 0x80808080 | 0;
 
 /** `putVarint` may overwrite this many bytes, however short the varint is. */
@@ -27,6 +28,21 @@ export function putShortVarint(view: DataView, at: number, value: number): numbe
 function spread(value: number): number {
   const halves = (value & 0x3fff) | ((value & 0xfffc000) << 2);
   return (halves & 0x7f007f) | ((halves & 0x3f803f80) << 1);
+}
+
+/** Writes a non-negative safe integer as a little-endian u64. */
+export function setUint64(view: DataView, at: number, value: number): void {
+  view.setUint32(at, value % TWO_32, true);
+  view.setUint32(at + 4, Math.floor(value / TWO_32), true);
+}
+
+/** Copies the 16 bytes of a key id or a content digest, and returns the position after the copy. */
+export function putDigest(view: DataView, at: number, source: DataView, sourceAt: number): number {
+  view.setInt32(at, source.getInt32(sourceAt, true), true);
+  view.setInt32(at + 4, source.getInt32(sourceAt + 4, true), true);
+  view.setInt32(at + 8, source.getInt32(sourceAt + 8, true), true);
+  view.setInt32(at + 12, source.getInt32(sourceAt + 12, true), true);
+  return at + 16;
 }
 
 /** Copies the bytes from `start` up to `end`, and returns the position after the copy. */

@@ -1,5 +1,6 @@
 // The results of admission for submissions that are not appended: refusals, and the responses for a key that is used.
 
+import { equalBytes } from '#model/bytes.js';
 import { writePlainContent } from '#model/posted-columns.js';
 import type { AccountTable } from '../accounts/account-table.ts';
 import { GRANTS_MAX } from '../accounts/grant.ts';
@@ -73,7 +74,7 @@ export function answerFromPending(submission: Submission, holder: KeyHolder, acc
 function refusalByHolder(submission: Submission, holder: KeyHolder, accounts: AccountTable): Refusal | undefined {
   if (submission.isVoid) return undefined;
   const isSame =
-    holder.content === undefined || isSamePlain(holder.content, submission, accounts) || isEqual(holder.content, submission.content);
+    holder.content === undefined || isSamePlain(holder.content, submission, accounts) || equalBytes(holder.content, submission.content);
   if (!holder.isVoid) return isSame ? undefined : refused({ code: 'KEY_REUSED', offset: holder.offset });
   // The void may be the decline of this same request. The driver checks that before it responds.
   if (isSame && submission.accounts !== undefined) return refused({ code: 'VOID', offset: holder.offset, duplicate: true });
@@ -91,11 +92,7 @@ function isSamePlain(content: Uint8Array, submission: Submission, accounts: Acco
   const to = accounts.find(leg.to);
   if (from === undefined || to === undefined) return false;
   writePlainContent(plainView, 0, from, to, Number(leg.amount));
-  return isEqual(content, plainContent);
-}
-
-function isEqual(left: Uint8Array, right: Uint8Array): boolean {
-  return left.length === right.length && left.every((byte, at) => byte === right[at]);
+  return equalBytes(content, plainContent);
 }
 
 export function refused(refusal: Omit<Refusal, 'kind' | 'outcome'> & Partial<Pick<Refusal, 'outcome'>>): Refusal {

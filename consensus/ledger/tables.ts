@@ -3,6 +3,8 @@
 // included, because they are in the key index.
 //
 // log/FORMAT.md ("Snapshot") has the layout: a header, then locks, generated keys and accounts.
+
+import { setUint64 } from '#model/words.js';
 import type { AccountBook } from '../accounts/account-book.ts';
 import { type AccountsCopy, AccountsReader, encodeAccounts, isAccountsRecord } from '../accounts/snapshot-records.ts';
 import { assert } from '../vocabulary/assert.ts';
@@ -156,11 +158,6 @@ export class TablesReader {
       table.add(record, at, offset, high >= VOID_BIT);
     }
   }
-}
-
-function setUint64(view: DataView, at: number, value: number): void {
-  view.setUint32(at, value % HIGH, true);
-  view.setUint32(at + 4, Math.floor(value / HIGH), true);
 }
 
 function getUint64(view: DataView, at: number): number {

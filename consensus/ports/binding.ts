@@ -1,7 +1,7 @@
 // The binding of a derived store (the key index or the state) to the history from which it was built. Checksums cannot
 // detect a store that was copied from another cluster, or from the time before a restore. See log/FORMAT.md.
 
-import { isSameDigest } from '../vocabulary/digest.ts';
+import { equalBytes } from '#model/bytes.js';
 
 /** The store was built from the history that contains the committed entry `index`, which has the chain `digest`. */
 export interface Binding {
@@ -23,7 +23,7 @@ export interface OwnHistory {
 export function whyForeign(binding: Binding | undefined, { cluster, digest }: OwnHistory): string | undefined {
   if (binding === undefined) return undefined;
   if (cluster !== undefined && binding.cluster !== cluster) return `it was written in cluster ${binding.cluster}`;
-  if (digest !== undefined && !isSameDigest(binding.digest, digest))
+  if (digest !== undefined && !equalBytes(binding.digest, digest))
     return `its chain digest at entry ${binding.index} differs from that of the log`;
   return undefined;
 }

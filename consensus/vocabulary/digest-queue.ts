@@ -1,8 +1,8 @@
 // Computes the SHA-256 digests of short inputs four at a time: the keys and contents of transfers, and the small
 // entries of a pack. For so few bytes, the call of node:crypto costs more than the hashing.
 
+import { equalBytes } from '#model/bytes.js';
 import { assert } from './assert.ts';
-import { isSameDigest } from './digest.ts';
 import { BLOCK_WORDS, BLOCKS, HASH, INITIAL_HASH, LANES, maybeSha256Lanes, type Sha256Lanes } from './sha256-lanes.ts';
 
 /** Longer inputs would leave the lanes of short ones idle. */
@@ -96,7 +96,7 @@ function isCorrect(queue: DigestQueue, { digestBytes, reference }: DigestOptions
   const samples = [1, 55, 56, QUEUED_BYTES_MAX].map((length) => ({ length, digest: new Uint8Array(digestBytes) }));
   for (const { length, digest } of samples) queue.add(new DataView(input.buffer), 0, length, new DataView(digest.buffer), 0);
   queue.flush();
-  return samples.every(({ length, digest }) => isSameDigest(digest, reference(input.subarray(0, length)).subarray(0, digestBytes)));
+  return samples.every(({ length, digest }) => equalBytes(digest, reference(input.subarray(0, length)).subarray(0, digestBytes)));
 }
 
 let shared: DigestQueueFactory | undefined;

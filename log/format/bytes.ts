@@ -1,13 +1,10 @@
 // Byte helpers that are independent of any format: 64-bit integers, comparison, hexadecimal, zero checks and CRC-32.
 import { crc32 } from 'node:zlib';
 
-const TWO_32 = 2 ** 32;
+export { equalBytes } from '#model/bytes.js';
+export { setUint64 } from '#model/words.js';
 
-/** Writes a safe non-negative integer as little-endian `u64`. */
-export function setUint64(view: DataView, at: number, value: number): void {
-  view.setUint32(at, value % TWO_32, true);
-  view.setUint32(at + 4, Math.floor(value / TWO_32), true);
-}
+const TWO_32 = 2 ** 32;
 
 /** Reads a little-endian `u64`; beyond 2^53 the result is not a safe integer, which callers check. */
 export function getUint64(view: DataView, at: number): number {
@@ -23,10 +20,6 @@ export function getUint32(bytes: Uint8Array, at: number): number {
 
 export function viewOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-}
-
-export function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
-  return left === right || Buffer.compare(left, right) === 0;
 }
 
 /** Whether all of `bytes` from `from` up to, not including, `to` are zero. */

@@ -3,7 +3,7 @@
 // combinations are therefore found by solving linear equations instead of by brute force.
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import { RECONSTRUCT_BYTES_MAX, RECONSTRUCT_PARTS_MAX } from '../../consensus/vocabulary/limits.ts';
-import { checksum, equalBytes } from '../format/bytes.ts';
+import { checksum } from '../format/bytes.ts';
 
 /** Copies are compared block by block, because nearly all blocks are equal. */
 const BLOCK_BYTES = 4096;
@@ -89,7 +89,7 @@ async function compare(
   for (let from = 0; from < base.length; from += BLOCK_BYTES) {
     const blocks = copies.map((copy) => copy.subarray(from, from + BLOCK_BYTES));
     const own = base.subarray(from, from + BLOCK_BYTES);
-    if (blocks.every((block) => equalBytes(block, own))) continue;
+    if (blocks.every((block) => Buffer.compare(block, own) === 0)) continue;
     await budget.spend(BLOCK_BYTES * copies.length);
     for (let at = 0; at < own.length; at++) own[at] = mostCommon(blocks, at);
     for (const [copy, block] of blocks.entries())

@@ -1,9 +1,9 @@
 // Consistency checks of the log: against a received append before it is processed, and against the key index and the
 // state store at startup. Their failures cannot be repaired automatically, so the errors state what differs and where.
 
+import { equalBytes } from '#model/bytes.js';
 import type { Status } from '../../core/interface.ts';
 import type { StateProgress } from '../../ports/state-store.ts';
-import { isSameDigest } from '../../vocabulary/digest.ts';
 import type { Message, PeerMessage } from '../../vocabulary/messages.ts';
 import type { Entry, EntryBody, LogBase, LogPosition, NodeId } from '../../vocabulary/types.ts';
 import { DivergenceError, LostEntriesError, RolledBackError } from '../background/events.ts';
@@ -24,7 +24,7 @@ export function checkReceivedAppend(options: {
   const { partition, from, append, previous } = options;
   const { previousIndex, previousTerm } = append.message;
   if (previous?.term !== previousTerm) return undefined;
-  if (!isSameDigest(previous.digest, append.digestBefore)) {
+  if (!equalBytes(previous.digest, append.digestBefore)) {
     throw new DivergenceError(
       `partition ${partition}: the log of this node differs from that of ${from} at index ${previousIndex}, term ${previousTerm}: the chain digest is ` +
         `${hexOf(previous.digest)} here and ${hexOf(append.digestBefore)} there, so one of the two logs is corrupt, was tampered with, or was rolled back`,

@@ -2,11 +2,11 @@
 // entries must chain from the digest before the range to the digest at its end. It retries until no corruption remains,
 // and reports each unrepairable range once.
 
+import { equalBytes } from '#model/bytes.js';
 import { DamagedEntriesError, NoSpaceError } from '../../ports/errors.ts';
 import type { PartitionStorage } from '../../ports/partition-storage.ts';
 import type { LostEntries } from '../../ports/service.ts';
 import { allSnapshots } from '../../ports/snapshot-store.ts';
-import { isSameDigest } from '../../vocabulary/digest.ts';
 import {
   ENTRY_OVERHEAD_BYTES,
   REPAIR_BYTES_MAX,
@@ -268,7 +268,7 @@ export class Repairer implements KnownDamage {
     try {
       return await lock.run(async () => {
         // Other entries at the same indexes may have become corrupt in the meantime.
-        if (!storage.damage.some((other) => keyOf(other) === keyOf(range) && isSameDigest(other.digest, range.digest))) return 'not-now';
+        if (!storage.damage.some((other) => keyOf(other) === keyOf(range) && equalBytes(other.digest, range.digest))) return 'not-now';
         await storage.repair(entries);
         return 'repaired';
       });
@@ -374,7 +374,7 @@ export class Repairer implements KnownDamage {
       entries.push({ ...body, index, previousDigest, digest });
       previousDigest = digest;
     }
-    return isSameDigest(previousDigest, range.digest) ? entries : undefined;
+    return equalBytes(previousDigest, range.digest) ? entries : undefined;
   }
 
   /** Reads the apparently valid entries within the local corrupt range. */

@@ -5,6 +5,7 @@
 // Archived entries are known to be of this history only once their chain of digests has reached the base of the log.
 // Until then, the index stays behind the offset of that base, so that no startup can use it.
 
+import { equalBytes } from '#model/bytes.js';
 import { Ledger } from '../../ledger/ledger.ts';
 import {
   type ArchivedHistory,
@@ -15,7 +16,6 @@ import {
 } from '../../ports/archive.ts';
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import { AssertionError } from '../../vocabulary/assert.ts';
-import { isSameDigest } from '../../vocabulary/digest.ts';
 import { READ_BYTES_MAX } from '../../vocabulary/limits.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import { type Entry, type LogBase, type SnapshotInfo, ZERO_DIGEST } from '../../vocabulary/types.ts';
@@ -146,7 +146,7 @@ export class KeyRecovery {
     const { partition, snapshots, closableTimers, observe } = this.#context;
     const stored = snapshots.list().find(({ index }) => index === snapshot.info.index);
     try {
-      return isSameDigest((stored ?? (await fetchArchivedSnapshot(this.#context, snapshot))).digest, snapshot.info.digest);
+      return equalBytes((stored ?? (await fetchArchivedSnapshot(this.#context, snapshot))).digest, snapshot.info.digest);
     } catch (error) {
       closableTimers.check();
       if (error instanceof AssertionError || (error instanceof ArchiveUnavailableError && error.failureCode === 'STORE')) throw error;
@@ -160,9 +160,9 @@ export class KeyRecovery {
     const { base } = this.#context.storage;
     const matches = async ({ index, digest }: LogBase): Promise<boolean> => {
       const [entry] = await this.#read(index, index);
-      return entry !== undefined && isSameDigest(entry.digest, digest);
+      return entry !== undefined && equalBytes(entry.digest, digest);
     };
-    if (info.index >= base.index) return info.index === base.index ? isSameDigest(info.digest, base.digest) : matches(info);
+    if (info.index >= base.index) return info.index === base.index ? equalBytes(info.digest, base.digest) : matches(info);
     return info.nextOffset < base.nextOffset && (await matches(base)) && (await this.#isArchived(info));
   }
 
@@ -172,7 +172,7 @@ export class KeyRecovery {
     const start = this.#history.startBefore(base);
     if (index >= base.index || index < (start?.index ?? 0)) return false;
     const [entry] = index === start?.index ? [start] : await this.#read(index, index);
-    return entry !== undefined && isSameDigest(entry.digest, digest);
+    return entry !== undefined && equalBytes(entry.digest, digest);
   }
 
   async #read(from: number, to: number): Promise<readonly Entry[]> {
@@ -188,12 +188,12 @@ export class KeyRecovery {
     const { base } = this.#context.storage;
     const [first, last] = [entries[0], entries.at(-1)];
     if (first === undefined || last === undefined) return false;
-    if (!isSameDigest(first.previousDigest, replay.digest)) {
+    if (!equalBytes(first.previousDigest, replay.digest)) {
       this.#replay = undefined;
       return false;
     }
     if (last.index < base.index && last.firstOffset + last.count > base.nextOffset) return false;
-    if (last.index === base.index && !isSameDigest(last.digest, base.digest)) return false;
+    if (last.index === base.index && !equalBytes(last.digest, base.digest)) return false;
     for (const { type, firstOffset, payload, count } of entries) {
       if (type === 'batch') replay.ledger.apply({ firstOffset, payload, count });
     }

@@ -1,12 +1,12 @@
 // Checks that the snapshots, the key index and the state store were derived from this log, and not from another
 // history (docs/internals/storage.md, "Derived data"). start.ts rebuilds the stores that fail the check.
 
+import { equalBytes } from '#model/bytes.js';
 import { whyForeign } from '../../ports/binding.ts';
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import { KeyComparison } from '../../ports/key-comparison.ts';
 import { allSnapshots, storeOf } from '../../ports/snapshot-store.ts';
 import type { StateProgress } from '../../ports/state-store.ts';
-import { isSameDigest } from '../../vocabulary/digest.ts';
 import { READ_BYTES_MAX } from '../../vocabulary/limits.ts';
 import type { Entry, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
@@ -43,7 +43,7 @@ export function checkSnapshotsOf(context: PartitionContext, entries: readonly En
 
 /** Returns the reason if it quarantined the snapshot. */
 function maybeQuarantine({ snapshots }: PartitionContext, info: SnapshotInfo, digest: Uint8Array | undefined): string | undefined {
-  if (digest === undefined || isSameDigest(digest, info.digest)) return undefined;
+  if (digest === undefined || equalBytes(digest, info.digest)) return undefined;
   const why = 'it belongs to another history: its chain digest differs from that of the log';
   storeOf(snapshots, info).quarantine(info.index, why);
   return why;

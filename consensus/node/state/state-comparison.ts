@@ -2,6 +2,7 @@
 // compares digests with its peers and reports any mismatch. It repairs nothing, because only an operator can determine
 // which node is wrong.
 
+import { equalBytes } from '#model/bytes.js';
 import { SNAPSHOT_COMPARE_ATTEMPTS, SNAPSHOT_COMPARE_MS } from '../../vocabulary/limits.ts';
 import type { NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
@@ -58,13 +59,9 @@ export class StateComparison {
 }
 
 function differenceOf(own: SnapshotInfo, other: SnapshotInfo): string | undefined {
-  if (own.term !== other.term || !isEqual(own.digest, other.digest)) return 'the log up to the snapshot';
+  if (own.term !== other.term || !equalBytes(own.digest, other.digest)) return 'the log up to the snapshot';
   if (own.nextOffset !== other.nextOffset) return 'the offset of the snapshot';
-  if (!isEqual(own.stateDigest, other.stateDigest)) return 'the state';
-  if (!isEqual(own.fileDigest, other.fileDigest)) return own.isThin ? 'the tables' : 'the tables or the named keys';
+  if (!equalBytes(own.stateDigest, other.stateDigest)) return 'the state';
+  if (!equalBytes(own.fileDigest, other.fileDigest)) return own.isThin ? 'the tables' : 'the tables or the named keys';
   return undefined;
-}
-
-function isEqual(left: Uint8Array, right: Uint8Array): boolean {
-  return left.length === right.length && left.every((byte, at) => byte === right[at]);
 }
