@@ -48,6 +48,7 @@ export { PIPELINING_TAG, PipeliningReader, type WirePipelining } from './pipelin
 export { ledgerService } from './service-definition.ts';
 export { allocate, copyRange } from './slab.ts';
 export { decodeSubmitResponse, encodeSubmitRequest, splitTransactions, TRANSACTION_TAG } from './stream-codec.ts';
+export * from './stream-tags.ts';
 export { decodeTailMessage, encodeTailRequest } from './tail-codec.ts';
 export * from './transaction.ts';
 export type { Denial } from './types/common.ts';

@@ -1,43 +1,14 @@
 // The client's side of the submit stream, hand-written for speed. Transactions remain byte ranges. tail-codec.ts has
 // the tail stream, and rpc/protocol the node's side of both. Property tests compare them with the generated code.
+
 import { decodeRefusal, decodeServerHello, encodeClientHello, helloParts } from './codec-parts.ts';
 import { digestOf } from './fields.ts';
 import type { CommittedRun, IdentifiedResult, SubmitRequest, SubmitResponse, WireEntryRef, WireTraceContext } from './messages.ts';
-import {
-  bytesField,
-  checkUint,
-  checkUint32,
-  MessageParts,
-  numberField,
-  tag,
-  WIRE_BYTES,
-  WIRE_VARINT,
-  WireError,
-  WireReader,
-  WireWriter,
-  writeVarint,
-} from './wire.ts';
+import { COMMITTED_RUN, ENTRY_PLACE, RESULT, SUBMIT_REQUEST, SUBMIT_RESPONSE, TRACE_CONTEXT } from './stream-tags.ts';
+import { bytesField, checkUint, checkUint32, MessageParts, numberField, WireError, WireReader, WireWriter, writeVarint } from './wire.ts';
 
-/**
- * Tag byte of `transactions` in SubmitRequest and TailBatch, and of the repeated field 15 everywhere: field 15,
- * length-delimited.
- */
-export const TRANSACTION_TAG = 0x7a;
-const REPEATED_TAG = TRANSACTION_TAG;
-
-const F1_BYTES = tag(1, WIRE_BYTES);
-const F1_VARINT = tag(1, WIRE_VARINT);
-const F2_VARINT = tag(2, WIRE_VARINT);
-const F2_BYTES = tag(2, WIRE_BYTES);
-const F3_VARINT = tag(3, WIRE_VARINT);
-const F4_VARINT = tag(4, WIRE_VARINT);
-const F4_BYTES = tag(4, WIRE_BYTES);
-const F5_VARINT = tag(5, WIRE_VARINT);
-const F5_BYTES = tag(5, WIRE_BYTES);
-const F6_VARINT = tag(6, WIRE_VARINT);
-const F6_BYTES = tag(6, WIRE_BYTES);
-const F7_VARINT = tag(7, WIRE_VARINT);
-const F7_BYTES = tag(7, WIRE_BYTES);
+/** The tag that precedes an encoded transaction, in a SubmitRequest, in the log and in a TailBatch. */
+export const TRANSACTION_TAG = SUBMIT_REQUEST.transactions;
 
 export function encodeSubmitRequest(request: SubmitRequest): Buffer {
   const hello = request.hello === undefined ? undefined : encodeClientHello(request.hello);
@@ -50,11 +21,11 @@ export function encodeSubmitRequest(request: SubmitRequest): Buffer {
   for (const trace of traces) bytes += bytesField(trace.length);
   for (const transaction of request.transactions) bytes += transaction.length;
   const writer = new WireWriter(bytes);
-  if (hello !== undefined) writer.bytes(F1_BYTES, hello);
-  writer.number(F2_VARINT, partition);
-  writer.number(F3_VARINT, firstId);
-  for (const trace of traces) writer.bytes(F4_BYTES, trace);
-  writer.number(F5_VARINT, acceptsRuns);
+  if (hello !== undefined) writer.bytes(SUBMIT_REQUEST.hello, hello);
+  writer.number(SUBMIT_REQUEST.partition, partition);
+  writer.number(SUBMIT_REQUEST.firstId, firstId);
+  for (const trace of traces) writer.bytes(SUBMIT_REQUEST.traces, trace);
+  writer.number(SUBMIT_REQUEST.acceptsRuns, acceptsRuns);
   for (const transaction of request.transactions) writer.raw(transaction);
   return writer.done();
 }
@@ -68,9 +39,9 @@ export const SUBMIT_HEAD_BYTES = 1 + 5 + 1 + 8;
  */
 export function writeSubmitHead(target: Buffer, end: number, { partition, firstId }: Pick<SubmitRequest, 'partition' | 'firstId'>): number {
   const start = end - numberField(checkUint32(partition, 'partition')) - numberField(checkUint(firstId, 'first_id'));
-  target[start] = F2_VARINT;
+  target[start] = SUBMIT_REQUEST.partition;
   const next = writeVarint(target, start + 1, partition);
-  target[next] = F3_VARINT;
+  target[next] = SUBMIT_REQUEST.firstId;
   writeVarint(target, next + 1, firstId);
   return start;
 }
@@ -79,15 +50,15 @@ export function writeSubmitHead(target: Buffer, end: number, { partition, firstI
 export function encodeTraces(traces: readonly WireTraceContext[]): Buffer {
   const encoded = traces.map(encodeTraceContext);
   const writer = new WireWriter(encoded.reduce((bytes, trace) => bytes + bytesField(trace.length), 0));
-  for (const trace of encoded) writer.bytes(F4_BYTES, trace);
+  for (const trace of encoded) writer.bytes(SUBMIT_REQUEST.traces, trace);
   return writer.done();
 }
 
 function encodeTraceContext({ id, traceparent }: WireTraceContext): Buffer {
   const text = Buffer.from(traceparent);
   const writer = new WireWriter(numberField(checkUint(id, 'id')) + bytesField(text.length));
-  writer.number(F1_VARINT, id);
-  writer.bytes(F2_BYTES, text);
+  writer.number(TRACE_CONTEXT.id, id);
+  writer.bytes(TRACE_CONTEXT.traceparent, text);
   return writer.done();
 }
 
@@ -138,14 +109,14 @@ export function scanSubmitResponse(bytes: Uint8Array): ScannedResponse {
   let acceptsPackedLegs = false;
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
-    if (fieldTag === REPEATED_TAG) results.push(reader.field());
-    else if (fieldTag === F6_BYTES) results.push({ run: reader.field() });
-    else if (fieldTag === F1_BYTES) hello.read(reader);
-    else if (fieldTag === F2_VARINT) partition = reader.uint32();
-    else if (fieldTag === F3_VARINT) appliedOffset = reader.varint();
-    else if (fieldTag === F4_BYTES) leader = reader.string() || undefined;
-    else if (fieldTag === F5_BYTES) entries.push(decodeEntryRef(reader.field()));
-    else if (fieldTag === F7_VARINT) acceptsPackedLegs = reader.boolean();
+    if (fieldTag === SUBMIT_RESPONSE.results) results.push(reader.field());
+    else if (fieldTag === SUBMIT_RESPONSE.runs) results.push({ run: reader.field() });
+    else if (fieldTag === SUBMIT_RESPONSE.hello) hello.read(reader);
+    else if (fieldTag === SUBMIT_RESPONSE.partition) partition = reader.uint32();
+    else if (fieldTag === SUBMIT_RESPONSE.appliedOffset) appliedOffset = reader.varint();
+    else if (fieldTag === SUBMIT_RESPONSE.leader) leader = reader.string() || undefined;
+    else if (fieldTag === SUBMIT_RESPONSE.entries) entries.push(decodeEntryRef(reader.field()));
+    else if (fieldTag === SUBMIT_RESPONSE.acceptsPackedLegs) acceptsPackedLegs = reader.boolean();
     else reader.skip(fieldTag);
   }
   const response = { hello: hello.decode(decodeServerHello), partition, appliedOffset, leader, results, entries };
@@ -157,8 +128,8 @@ function decodeEntryRef(reader: WireReader): WireEntryRef {
   let digest: Uint8Array | undefined;
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
-    if (fieldTag === F1_VARINT) index = reader.varint();
-    else if (fieldTag === F2_BYTES) digest = reader.view();
+    if (fieldTag === ENTRY_PLACE.index) index = reader.varint();
+    else if (fieldTag === ENTRY_PLACE.digest) digest = reader.view();
     else reader.skip(fieldTag);
   }
   return { index, digest: digestOf(digest, 'the digest of an entry') };
@@ -178,12 +149,12 @@ export function decodeRun(reader: WireReader, entries: readonly WireEntryRef[]):
   const balances: number[] = [];
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
-    if (fieldTag === F1_VARINT) firstId = reader.varint();
-    else if (fieldTag === F2_VARINT) firstOffset = reader.varint();
-    else if (fieldTag === F3_VARINT) count = reader.uint32();
-    else if (fieldTag === F4_VARINT) entryNumber = reader.varint();
-    else if (fieldTag === F5_VARINT) balances.push(reader.varint());
-    else if (fieldTag === F5_BYTES) for (const packed = reader.field(); !packed.isAtEnd; ) balances.push(packed.varint());
+    if (fieldTag === COMMITTED_RUN.firstId) firstId = reader.varint();
+    else if (fieldTag === COMMITTED_RUN.firstOffset) firstOffset = reader.varint();
+    else if (fieldTag === COMMITTED_RUN.count) count = reader.uint32();
+    else if (fieldTag === COMMITTED_RUN.entry) entryNumber = reader.varint();
+    else if (fieldTag === COMMITTED_RUN.balancesUnpacked) balances.push(reader.varint());
+    else if (fieldTag === COMMITTED_RUN.balances) for (const packed = reader.field(); !packed.isAtEnd; ) balances.push(packed.varint());
     else reader.skip(fieldTag);
   }
   if (count === 0 || firstOffset === 0 || !Number.isSafeInteger(firstOffset - 1 + count))
@@ -207,15 +178,15 @@ export function decodeResult(reader: WireReader, entries: readonly WireEntryRef[
   let outcomeParts: Uint8Array[] | undefined;
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
-    if (fieldTag === F1_VARINT) id = reader.varint();
-    else if (fieldTag === F2_VARINT) offset = reader.varint();
-    else if (fieldTag === F3_VARINT) duplicate = reader.boolean();
-    else if (fieldTag === F4_BYTES) {
+    if (fieldTag === RESULT.id) id = reader.varint();
+    else if (fieldTag === RESULT.offset) offset = reader.varint();
+    else if (fieldTag === RESULT.duplicate) duplicate = reader.boolean();
+    else if (fieldTag === RESULT.refusal) {
       refusalParts ??= new MessageParts('a refusal');
       refusalParts.read(reader);
-    } else if (fieldTag === F5_VARINT) accepted = reader.boolean();
-    else if (fieldTag === F6_VARINT) entryNumber = reader.varint();
-    else if (fieldTag !== F7_BYTES) reader.skip(fieldTag);
+    } else if (fieldTag === RESULT.accepted) accepted = reader.boolean();
+    else if (fieldTag === RESULT.entry) entryNumber = reader.varint();
+    else if (fieldTag !== RESULT.accountOutcome) reader.skip(fieldTag);
     else if (accountOutcome === undefined) accountOutcome = reader.view();
     else {
       outcomeParts ??= [accountOutcome];

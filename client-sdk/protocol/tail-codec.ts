@@ -1,42 +1,12 @@
 // The client's side of the tail stream, hand-written for speed like stream-codec.ts. Transactions remain byte ranges.
+
 import { appended, NONE } from '../model/outcome.ts';
 import { decodeServerHello, encodeClientHello, helloParts } from './codec-parts.ts';
 import { digestOf } from './fields.ts';
 import { encodeFilter } from './filter.ts';
 import type { TailBatch, TailMessage, TailRequest, WireAccountAsset, WireSelection } from './messages.ts';
-import { TRANSACTION_TAG } from './stream-codec.ts';
-import {
-  bytesField,
-  checkUint,
-  checkUint32,
-  latin1,
-  MessageParts,
-  numberField,
-  tag,
-  WIRE_BYTES,
-  WIRE_VARINT,
-  WireError,
-  WireReader,
-  WireWriter,
-} from './wire.ts';
-
-const REPEATED_TAG = TRANSACTION_TAG;
-const F1_BYTES = tag(1, WIRE_BYTES);
-const F1_VARINT = tag(1, WIRE_VARINT);
-const F2_VARINT = tag(2, WIRE_VARINT);
-const F2_BYTES = tag(2, WIRE_BYTES);
-const F3_VARINT = tag(3, WIRE_VARINT);
-const F4_VARINT = tag(4, WIRE_VARINT);
-const F4_BYTES = tag(4, WIRE_BYTES);
-const F5_VARINT = tag(5, WIRE_VARINT);
-const F5_BYTES = tag(5, WIRE_BYTES);
-const F6_VARINT = tag(6, WIRE_VARINT);
-const F6_BYTES = tag(6, WIRE_BYTES);
-const F7_VARINT = tag(7, WIRE_VARINT);
-const F7_BYTES = tag(7, WIRE_BYTES);
-const F8_BYTES = tag(8, WIRE_BYTES);
-const F9_BYTES = tag(9, WIRE_BYTES);
-const F10_BYTES = tag(10, WIRE_BYTES);
+import { SELECTION, TAIL_BATCH, TAIL_BATCH_ASSET, TAIL_BATCH_SCOPE, TAIL_MESSAGE, TAIL_REQUEST } from './stream-tags.ts';
+import { bytesField, checkUint, checkUint32, latin1, MessageParts, numberField, WireError, WireReader, WireWriter } from './wire.ts';
 
 export function encodeTailRequest(request: TailRequest): Buffer {
   const hello = request.hello === undefined ? undefined : encodeClientHello(request.hello);
@@ -49,13 +19,13 @@ export function encodeTailRequest(request: TailRequest): Buffer {
   bytes += numberField(checkUint32(request.partition, 'partition')) + numberField(omitData) + numberField(assets);
   bytes += numberField(checkUint(request.fromOffset, 'from_offset')) + numberField(checkUint(to, 'to_offset'));
   const writer = new WireWriter(bytes);
-  if (hello !== undefined) writer.bytes(F1_BYTES, hello);
-  writer.number(F2_VARINT, request.partition);
-  writer.number(F3_VARINT, request.fromOffset);
-  writer.number(F4_VARINT, to);
-  if (filter !== undefined) writer.bytes(F5_BYTES, filter);
-  writer.number(F6_VARINT, omitData);
-  writer.number(F7_VARINT, assets);
+  if (hello !== undefined) writer.bytes(TAIL_REQUEST.hello, hello);
+  writer.number(TAIL_REQUEST.partition, request.partition);
+  writer.number(TAIL_REQUEST.fromOffset, request.fromOffset);
+  writer.number(TAIL_REQUEST.toOffset, to);
+  if (filter !== undefined) writer.bytes(TAIL_REQUEST.filter, filter);
+  writer.number(TAIL_REQUEST.omitData, omitData);
+  writer.number(TAIL_REQUEST.assets, assets);
   return writer.done();
 }
 
@@ -69,9 +39,9 @@ function decodeSelection(bytes: Uint8Array): WireSelection {
   };
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
-    if (fieldTag === F1_VARINT) fromOffset = reader.varint();
-    else if (fieldTag === F2_VARINT) add(reader.uint32());
-    else if (fieldTag === F2_BYTES) for (const packed = reader.field(); !packed.isAtEnd; ) add(packed.uint32());
+    if (fieldTag === SELECTION.fromOffset) fromOffset = reader.varint();
+    else if (fieldTag === SELECTION.positionsUnpacked) add(reader.uint32());
+    else if (fieldTag === SELECTION.positions) for (const packed = reader.field(); !packed.isAtEnd; ) add(packed.uint32());
     else reader.skip(fieldTag);
   }
   return { fromOffset, positions };
@@ -82,8 +52,8 @@ function decodeAsset(reader: WireReader): WireAccountAsset {
   let asset = '';
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
-    if (fieldTag === F1_BYTES) id = latin1(reader.view());
-    else if (fieldTag === F2_BYTES) asset = latin1(reader.view());
+    if (fieldTag === TAIL_BATCH_ASSET.id) id = latin1(reader.view());
+    else if (fieldTag === TAIL_BATCH_ASSET.asset) asset = latin1(reader.view());
     else reader.skip(fieldTag);
   }
   return { id, asset };
@@ -94,7 +64,7 @@ function decodeScope(bytes: Uint8Array): NonNullable<TailBatch['scope']> {
   let keyPrefix = '';
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
-    if (fieldTag === F1_BYTES) keyPrefix = latin1(reader.view());
+    if (fieldTag === TAIL_BATCH_SCOPE.keyPrefix) keyPrefix = latin1(reader.view());
     else reader.skip(fieldTag);
   }
   return { keyPrefix };
@@ -109,11 +79,11 @@ export function decodeTailMessage(bytes: Uint8Array): TailMessage {
   let leader: string | undefined;
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
-    if (fieldTag === REPEATED_TAG) batches.push(decodeBatch(reader.field()));
-    else if (fieldTag === F1_BYTES) hello.read(reader);
-    else if (fieldTag === F2_VARINT) partition = reader.uint32();
-    else if (fieldTag === F3_VARINT) appliedOffset = reader.varint();
-    else if (fieldTag === F4_BYTES) leader = reader.string() || undefined;
+    if (fieldTag === TAIL_MESSAGE.batches) batches.push(decodeBatch(reader.field()));
+    else if (fieldTag === TAIL_MESSAGE.hello) hello.read(reader);
+    else if (fieldTag === TAIL_MESSAGE.partition) partition = reader.uint32();
+    else if (fieldTag === TAIL_MESSAGE.appliedOffset) appliedOffset = reader.varint();
+    else if (fieldTag === TAIL_MESSAGE.leader) leader = reader.string() || undefined;
     else reader.skip(fieldTag);
   }
   return { hello: hello.decode(decodeServerHello), partition, appliedOffset, leader, batches };
@@ -127,7 +97,7 @@ function skipTransactions(reader: WireReader): void {
   for (;;) {
     const length = reader.varint();
     reader.at = Math.min(reader.at + length, reader.end);
-    if (reader.isAtEnd || reader.bytes[reader.at] !== TRANSACTION_TAG) return;
+    if (reader.isAtEnd || reader.bytes[reader.at] !== TAIL_BATCH.transactions) return;
     reader.at++;
   }
 }
@@ -148,19 +118,19 @@ function decodeBatch(reader: WireReader): TailBatch {
   while (!reader.isAtEnd) {
     const start = reader.at;
     const fieldTag = reader.varint();
-    if (fieldTag === TRANSACTION_TAG) {
+    if (fieldTag === TAIL_BATCH.transactions) {
       skipTransactions(reader);
       runs = appended(runs, reader.bytes.subarray(start, reader.at));
-    } else if (fieldTag === F8_BYTES) outcomes = appended(outcomes, reader.view());
-    else if (fieldTag === F1_VARINT) firstOffset = reader.varint();
-    else if (fieldTag === F2_VARINT) index = reader.varint();
-    else if (fieldTag === F3_VARINT) term = reader.varint();
-    else if (fieldTag === F4_VARINT) timestamp = reader.varint();
-    else if (fieldTag === F5_VARINT) count = reader.uint32();
-    else if (fieldTag === F6_BYTES) digestBytes = reader.view();
-    else if (fieldTag === F7_BYTES) selectionParts.read(reader);
-    else if (fieldTag === F9_BYTES) assets.push(decodeAsset(reader.field()));
-    else if (fieldTag === F10_BYTES) scopeParts.read(reader);
+    } else if (fieldTag === TAIL_BATCH.accountOutcomes) outcomes = appended(outcomes, reader.view());
+    else if (fieldTag === TAIL_BATCH.firstOffset) firstOffset = reader.varint();
+    else if (fieldTag === TAIL_BATCH.index) index = reader.varint();
+    else if (fieldTag === TAIL_BATCH.term) term = reader.varint();
+    else if (fieldTag === TAIL_BATCH.timestamp) timestamp = reader.varint();
+    else if (fieldTag === TAIL_BATCH.count) count = reader.uint32();
+    else if (fieldTag === TAIL_BATCH.digest) digestBytes = reader.view();
+    else if (fieldTag === TAIL_BATCH.selection) selectionParts.read(reader);
+    else if (fieldTag === TAIL_BATCH.assets) assets.push(decodeAsset(reader.field()));
+    else if (fieldTag === TAIL_BATCH.scope) scopeParts.read(reader);
     else reader.skip(fieldTag);
   }
   if (firstOffset < 1 || count < 1) throw new WireError('a batch has no first offset or no count');

@@ -8,14 +8,16 @@ import {
   encodeServerHello,
   helloParts,
   numberField,
+  SELECTION,
+  TAIL_BATCH,
+  TAIL_BATCH_ASSET,
+  TAIL_BATCH_SCOPE,
+  TAIL_MESSAGE,
+  TAIL_REQUEST,
   type TailBatch,
   type TailMessage,
   type TailRequest,
-  TRANSACTION_TAG,
-  tag,
   varintBytes,
-  WIRE_BYTES,
-  WIRE_VARINT,
   type WireAccountAsset,
   WireReader,
   type WireSelection,
@@ -24,24 +26,6 @@ import {
   writeVarint,
 } from '#protocol';
 import { FilterReader } from './filter-reader.ts';
-
-const REPEATED_TAG = TRANSACTION_TAG;
-const F1_BYTES = tag(1, WIRE_BYTES);
-const F1_VARINT = tag(1, WIRE_VARINT);
-const F2_VARINT = tag(2, WIRE_VARINT);
-const F2_BYTES = tag(2, WIRE_BYTES);
-const F3_VARINT = tag(3, WIRE_VARINT);
-const F4_VARINT = tag(4, WIRE_VARINT);
-const F4_BYTES = tag(4, WIRE_BYTES);
-const F5_VARINT = tag(5, WIRE_VARINT);
-const F5_BYTES = tag(5, WIRE_BYTES);
-const F6_VARINT = tag(6, WIRE_VARINT);
-const F6_BYTES = tag(6, WIRE_BYTES);
-const F7_VARINT = tag(7, WIRE_VARINT);
-const F7_BYTES = tag(7, WIRE_BYTES);
-const F8_BYTES = tag(8, WIRE_BYTES);
-const F9_BYTES = tag(9, WIRE_BYTES);
-const F10_BYTES = tag(10, WIRE_BYTES);
 
 export function decodeTailRequest(bytes: Uint8Array): TailRequest {
   const reader = new WireReader(bytes);
@@ -54,13 +38,13 @@ export function decodeTailRequest(bytes: Uint8Array): TailRequest {
   const filter = new FilterReader();
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
-    if (fieldTag === F1_BYTES) hello.read(reader);
-    else if (fieldTag === F2_VARINT) partition = reader.uint32();
-    else if (fieldTag === F3_VARINT) fromOffset = reader.varint();
-    else if (fieldTag === F4_VARINT) toOffset = reader.varint();
-    else if (fieldTag === F5_BYTES) filter.read(reader.field());
-    else if (fieldTag === F6_VARINT) omitData = reader.boolean();
-    else if (fieldTag === F7_VARINT) assets = reader.boolean();
+    if (fieldTag === TAIL_REQUEST.hello) hello.read(reader);
+    else if (fieldTag === TAIL_REQUEST.partition) partition = reader.uint32();
+    else if (fieldTag === TAIL_REQUEST.fromOffset) fromOffset = reader.varint();
+    else if (fieldTag === TAIL_REQUEST.toOffset) toOffset = reader.varint();
+    else if (fieldTag === TAIL_REQUEST.filter) filter.read(reader.field());
+    else if (fieldTag === TAIL_REQUEST.omitData) omitData = reader.boolean();
+    else if (fieldTag === TAIL_REQUEST.assets) assets = reader.boolean();
     else reader.skip(fieldTag);
   }
   return {
@@ -86,10 +70,10 @@ function selectionBytes({ fromOffset, positions }: WireSelection): number {
 
 function writeSelection(writer: WireWriter, selection: WireSelection): void {
   const { fromOffset, positions } = selection;
-  writer.head(F7_BYTES, selectionBytes(selection));
-  writer.number(F1_VARINT, fromOffset);
+  writer.head(TAIL_BATCH.selection, selectionBytes(selection));
+  writer.number(SELECTION.fromOffset, fromOffset);
   if (positions.length === 0) return;
-  writer.head(F2_BYTES, positionsBytes(positions));
+  writer.head(SELECTION.positions, positionsBytes(positions));
   for (const position of positions) writer.at = writeVarint(writer.buffer, writer.at, position);
 }
 
@@ -117,9 +101,9 @@ function assetsBytes(assets: readonly WireAccountAsset[]): number {
 
 function writeAssets(writer: WireWriter, assets: readonly WireAccountAsset[]): void {
   for (const { id, asset } of assets) {
-    writer.head(F9_BYTES, textBytes(id) + textBytes(asset));
-    writeText(writer, F1_BYTES, id);
-    writeText(writer, F2_BYTES, asset);
+    writer.head(TAIL_BATCH.assets, textBytes(id) + textBytes(asset));
+    writeText(writer, TAIL_BATCH_ASSET.id, id);
+    writeText(writer, TAIL_BATCH_ASSET.asset, asset);
   }
 }
 
@@ -149,25 +133,25 @@ export function encodeTailMessage(message: TailMessage): Buffer {
   const sizes = message.batches.map(batchBytes);
   for (const size of sizes) bytes += bytesField(size);
   const writer = new WireWriter(bytes);
-  if (hello !== undefined) writer.bytes(F1_BYTES, hello);
-  writer.number(F2_VARINT, message.partition);
-  writer.number(F3_VARINT, message.appliedOffset);
-  if (leader.length > 0) writer.bytes(F4_BYTES, leader);
+  if (hello !== undefined) writer.bytes(TAIL_MESSAGE.hello, hello);
+  writer.number(TAIL_MESSAGE.partition, message.partition);
+  writer.number(TAIL_MESSAGE.appliedOffset, message.appliedOffset);
+  if (leader.length > 0) writer.bytes(TAIL_MESSAGE.leader, leader);
   for (const [at, batch] of message.batches.entries()) {
-    writer.head(REPEATED_TAG, sizes[at] as number);
-    writer.number(F1_VARINT, batch.firstOffset);
-    writer.number(F2_VARINT, batch.index);
-    writer.number(F3_VARINT, batch.term);
-    writer.number(F4_VARINT, batch.timestamp);
-    writer.number(F5_VARINT, batch.count);
-    if (batch.digest !== undefined) writer.bytes(F6_BYTES, batch.digest);
+    writer.head(TAIL_MESSAGE.batches, sizes[at] as number);
+    writer.number(TAIL_BATCH.firstOffset, batch.firstOffset);
+    writer.number(TAIL_BATCH.index, batch.index);
+    writer.number(TAIL_BATCH.term, batch.term);
+    writer.number(TAIL_BATCH.timestamp, batch.timestamp);
+    writer.number(TAIL_BATCH.count, batch.count);
+    if (batch.digest !== undefined) writer.bytes(TAIL_BATCH.digest, batch.digest);
     if (batch.selection !== undefined) writeSelection(writer, batch.selection);
     // Outcomes come first, because released clients assume that only transactions follow the first transaction.
-    if (batch.outcomes !== undefined) for (const outcome of batch.outcomes) writer.bytes(F8_BYTES, outcome);
+    if (batch.outcomes !== undefined) for (const outcome of batch.outcomes) writer.bytes(TAIL_BATCH.accountOutcomes, outcome);
     if (batch.assets !== undefined) writeAssets(writer, batch.assets);
     if (batch.scope !== undefined) {
-      writer.head(F10_BYTES, textBytes(batch.scope.keyPrefix));
-      writeText(writer, F1_BYTES, batch.scope.keyPrefix);
+      writer.head(TAIL_BATCH.scope, textBytes(batch.scope.keyPrefix));
+      writeText(writer, TAIL_BATCH_SCOPE.keyPrefix, batch.scope.keyPrefix);
     }
     writer.raw(batch.transactions);
   }
