@@ -2,9 +2,9 @@
 // applies backpressure. read-sources.ts and account-calls.ts produce the messages.
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import type { NodeService, ReleaseBudget } from '../../consensus/ports/service.ts';
-import { BoundedWriter } from '../bounded-stream.ts';
-import { type CallFailure, failureOf, statusOf } from './call-failure.ts';
+import type { CallFailure } from './call-failure.ts';
 import { logReadBytes, type StreamOptions } from './client-session.ts';
+import { ResponseStream } from './response-stream.ts';
 
 /** The source of the messages of one stream. */
 export interface ReadSource {
@@ -28,92 +28,52 @@ export interface ReadCallOptions extends StreamOptions {
 }
 
 export class ReadHandler {
-  readonly #call: ServerWritableStream<Buffer, Buffer>;
   readonly #options: ReadCallOptions;
-  readonly #writer: BoundedWriter;
+  readonly #stream: ResponseStream;
   #source: ReadSource | undefined;
-  #isPumping = false;
-  #hasEnded = false;
-  #wroteSinceHeartbeat = false;
 
   constructor(call: ServerWritableStream<Buffer, Buffer>, options: ReadCallOptions) {
-    this.#call = call;
     this.#options = options;
-    this.#writer = new BoundedWriter(
-      call,
-      () => this.#pump(),
-      () => options.client.reads.waitMs(),
-    );
-    call.on('cancelled', () => this.#end());
-    call.on('close', () => this.#end());
+    this.#stream = new ResponseStream(call, options, {
+      send: () => this.#send(),
+      hasMore: () => true,
+      resume: () => this.#stream.pump(),
+      close: () => this.#source?.close?.(),
+    });
     try {
       this.#source = options.open(options.node(), call.request);
-      this.#write(this.#source.greeting);
-      this.#pump();
+      this.#stream.write(this.#source.greeting);
+      this.#stream.pump();
     } catch (cause) {
-      this.#handleFailure(cause);
+      this.#stream.handleFailure(cause);
     }
   }
 
   /** See `HeartbeatStream.heartbeat`. */
   heartbeat(isDue: boolean): boolean {
-    const wrote = this.#wroteSinceHeartbeat;
-    if (this.#source !== undefined && (isDue || !wrote) && !this.#writer.isFull && !this.#hasEnded) this.#write(this.#source.heartbeat());
-    this.#wroteSinceHeartbeat = false;
+    const wrote = this.#stream.wroteSinceHeartbeat;
+    if (this.#source !== undefined && (isDue || !wrote) && !this.#stream.isFull && !this.#stream.hasEnded)
+      this.#stream.write(this.#source.heartbeat());
+    this.#stream.wroteSinceHeartbeat = false;
     return wrote;
   }
 
   /** Closes the stream with a status. */
   fail(failure: CallFailure): void {
-    if (this.#hasEnded) return;
-    this.#call.emit('error', statusOf(failure));
-    this.#end();
-  }
-
-  #pump(): void {
-    if (this.#isPumping || this.#writer.isBlocked || this.#hasEnded) return;
-    this.#isPumping = true;
-    this.#send().then(
-      () => {
-        this.#isPumping = false;
-        // The client may have drained the stream while the last message was being read.
-        if (!this.#writer.isBlocked) this.#pump();
-      },
-      (cause: unknown) => this.#handleFailure(cause),
-    );
+    this.#stream.fail(failure);
   }
 
   async #send(): Promise<void> {
     const { node, schedule } = this.#options;
     if (this.#source?.opening !== undefined) await this.#source.opening;
-    while (!this.#writer.isBlocked && !this.#hasEnded) await schedule(logReadBytes(node()), (release) => this.#sendNext(release));
+    while (this.#stream.isWritable) await schedule(logReadBytes(node()), (release) => this.#sendNext(release));
   }
 
   async #sendNext(release?: ReleaseBudget): Promise<void> {
-    if (this.#hasEnded) return;
+    if (this.#stream.hasEnded) return;
     const message = await this.#source?.next(release);
-    if (this.#hasEnded) return;
-    if (message === undefined) {
-      this.#call.end();
-      this.#end();
-    } else this.#write(message);
-  }
-
-  #write(message: Buffer): void {
-    this.#writer.write(message);
-    this.#wroteSinceHeartbeat = true;
-  }
-
-  #handleFailure(cause: unknown): void {
-    const failure = failureOf(cause);
-    this.#options.failed(failure);
-    this.fail(failure);
-  }
-
-  #end(): void {
-    if (this.#hasEnded) return;
-    this.#hasEnded = true;
-    this.#source?.close?.();
-    this.#options.ended();
+    if (this.#stream.hasEnded) return;
+    if (message === undefined) this.#stream.complete();
+    else this.#stream.write(message);
   }
 }

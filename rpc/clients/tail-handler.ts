@@ -7,11 +7,11 @@ import { type ByteString, PROTOCOL_FOLLOW, type ServerHello, type TailBatch, typ
 import type { PartitionService, ReleaseBudget } from '../../consensus/ports/service.ts';
 import { TAIL_READ_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { Entry, Refusal } from '../../consensus/vocabulary/types.ts';
-import { BoundedWriter } from '../bounded-stream.ts';
 import { decodeTailRequest, encodeTailMessage } from '../protocol/tail-codec.ts';
-import { CallFailure, failureOf, newestSnapshot, statusOf } from './call-failure.ts';
+import { CallFailure, newestSnapshot } from './call-failure.ts';
 import type { CallRights } from './call-rights.ts';
 import { logReadBytes, negotiateProtocol, partitionOf, type StreamOptions } from './client-session.ts';
+import { ResponseStream } from './response-stream.ts';
 import { ScopedSelection } from './scoped-selection.ts';
 import type { ScopedTails } from './scoped-tails.ts';
 import { tailBatchOf } from './shared-messages.ts';
@@ -25,9 +25,8 @@ export interface TailCallOptions extends StreamOptions {
 }
 
 export class TailHandler {
-  readonly #call: ServerWritableStream<Buffer, Buffer>;
   readonly #options: TailCallOptions;
-  readonly #writer: BoundedWriter;
+  readonly #stream: ResponseStream;
   #partition: PartitionService | undefined;
   #feed: TailFeed | undefined;
   /** The hello, until the first message has carried it. */
@@ -45,25 +44,23 @@ export class TailHandler {
   #wakeOffset = Number.POSITIVE_INFINITY;
   #cancelApplied: () => void = () => undefined;
   #releaseSlot: () => void = () => undefined;
-  #isPumping = false;
   #hasMore = false;
-  #hasEnded = false;
-  #wroteSinceHeartbeat = false;
 
   constructor(call: ServerWritableStream<Buffer, Buffer>, options: TailCallOptions) {
-    this.#call = call;
     this.#options = options;
-    this.#writer = new BoundedWriter(
-      call,
-      () => this.#pump(),
-      () => options.client.reads.waitMs(),
-    );
-    call.on('cancelled', () => this.#end());
-    call.on('close', () => this.#end());
+    this.#stream = new ResponseStream(call, options, {
+      send: () => this.#sendApplied(),
+      hasMore: () => this.#hasMore,
+      resume: () => this.#pump(),
+      close: () => {
+        this.#cancelApplied();
+        this.#releaseSlot();
+      },
+    });
     try {
       this.#open(decodeTailRequest(call.request));
     } catch (cause) {
-      this.#handleFailure(cause);
+      this.#stream.handleFailure(cause);
     }
   }
 
@@ -72,12 +69,12 @@ export class TailHandler {
    * far the node has scanned.
    */
   heartbeat(isDue: boolean): boolean {
-    const wrote = this.#wroteSinceHeartbeat;
+    const wrote = this.#stream.wroteSinceHeartbeat;
     this.#checkGrant();
-    const unreported = this.#writer.isFull ? [] : (this.#selection?.takeUnreported() ?? []);
-    if (unreported.length > 0 || ((isDue || !wrote) && !this.#writer.isFull)) this.#writeBatches(unreported);
+    const unreported = this.#stream.isFull ? [] : (this.#selection?.takeUnreported() ?? []);
+    if (unreported.length > 0 || ((isDue || !wrote) && !this.#stream.isFull)) this.#writeBatches(unreported);
     // This limits progress reports to one per heartbeat interval, however fast the log grows.
-    this.#wroteSinceHeartbeat = unreported.length > 0;
+    this.#stream.wroteSinceHeartbeat = unreported.length > 0;
     return wrote;
   }
 
@@ -90,9 +87,7 @@ export class TailHandler {
 
   /** Closes the stream with a status. */
   fail(failure: CallFailure): void {
-    if (this.#hasEnded) return;
-    this.#call.emit('error', statusOf(failure));
-    this.#end();
+    this.#stream.fail(failure);
   }
 
   #open(request: TailRequest): void {
@@ -119,7 +114,7 @@ export class TailHandler {
       // The hello waits for the check, or for the first heartbeat, so that a refusal usually precedes any message.
       ScopedSelection.open(partition, scope, request)
         .then((opened) => ('code' in opened ? this.#refuse(opened) : this.#start(feed, opened)))
-        .catch((cause: unknown) => this.#handleFailure(cause));
+        .catch((cause: unknown) => this.#stream.handleFailure(cause));
     }
   }
 
@@ -134,7 +129,7 @@ export class TailHandler {
   }
 
   #start(feed: TailFeed, selection: TailSelection | ScopedSelection | undefined): void {
-    if (this.#hasEnded) return;
+    if (this.#stream.hasEnded) return;
     this.#selection = selection;
     const isPaced = selection instanceof ScopedSelection;
     const wake = (): void => {
@@ -161,33 +156,24 @@ export class TailHandler {
     // A scoped tail reads nothing before its grant has been checked.
     if (this.#selection === undefined && this.#options.rights.scope !== undefined) return;
     this.#hasMore = true;
-    if (this.#isPumping || this.#writer.isBlocked || this.#hasEnded) return;
-    this.#isPumping = true;
-    this.#sendApplied().then(
-      () => {
-        this.#isPumping = false;
-        if (this.#hasMore && !this.#writer.isBlocked) this.#pump();
-      },
-      (cause: unknown) => this.#handleFailure(cause),
-    );
+    this.#stream.pump();
   }
 
   async #sendApplied(): Promise<void> {
     const partition = this.#partition;
     const feed = this.#feed;
-    while (partition !== undefined && feed !== undefined && !this.#writer.isBlocked && !this.#hasEnded) {
+    while (partition !== undefined && feed !== undefined && this.#stream.isWritable) {
       this.#hasMore = false;
       if (this.#nextOffset > Math.min(feed.status().appliedOffset, this.#wakeOffset)) {
         // While the log grows quickly, leave the progress report to the next heartbeat.
-        if (!this.#wroteSinceHeartbeat) this.#sendSelected(this.#selection?.takeUnreported() ?? []);
+        if (!this.#stream.wroteSinceHeartbeat) this.#sendSelected(this.#selection?.takeUnreported() ?? []);
         return;
       }
       if (!(await this.#options.schedule(this.#readBytes, (release) => this.#maybeSendNext(partition, feed, release)))) return;
       this.#hasMore = true;
-      if (this.#toOffset !== undefined && this.#nextOffset > this.#toOffset && !this.#hasEnded) {
+      if (this.#toOffset !== undefined && this.#nextOffset > this.#toOffset && !this.#stream.hasEnded) {
         this.#sendSelected(this.#selection?.takeUnreported() ?? []);
-        this.#call.end();
-        this.#end();
+        this.#stream.complete();
       }
       // A tail that sends little of what it reads never triggers backpressure, so yield to let other work run.
       if (this.#selection !== undefined || this.#omitData || this.#addsAssets) await yieldToEventLoop();
@@ -196,15 +182,15 @@ export class TailHandler {
 
   /** Reads and sends the next entries. Returns whether there were any. */
   async #maybeSendNext(partition: PartitionService, feed: TailFeed, release?: ReleaseBudget): Promise<boolean> {
-    if (this.#hasEnded) return false;
+    if (this.#stream.hasEnded) return false;
     this.#checkRetained(partition);
     const entries = await feed.read({ fromOffset: this.#nextOffset, fromIndex: this.#nextIndex, bytesMax: TAIL_READ_BYTES_MAX }, release);
     const last = entries.at(-1);
     // The read may have revealed where the archive starts, which wakes no reader.
     if (last === undefined) this.#checkRetained(partition);
-    if (last === undefined || this.#hasEnded) return false;
+    if (last === undefined || this.#stream.hasEnded) return false;
     // Only tails that receive whole entries as they are share their messages.
-    if (this.#selection === undefined && !this.#omitData && !this.#addsAssets) this.#write(feed.encode(entries));
+    if (this.#selection === undefined && !this.#omitData && !this.#addsAssets) this.#stream.write(feed.encode(entries));
     else this.#sendSelected(this.#batchesOf(partition, entries));
     this.#nextOffset = last.firstOffset + last.count;
     this.#nextIndex = last.index + 1;
@@ -236,22 +222,17 @@ export class TailHandler {
 
   /** Without batches, the message is a heartbeat. */
   #writeBatches(batches: readonly TailBatch[]): void {
-    if (this.#feed === undefined || this.#hasEnded) return;
+    if (this.#feed === undefined || this.#stream.hasEnded) return;
     const { partition, appliedOffset, leader } = this.#feed.status();
     const hello = this.#hello;
     this.#hello = undefined;
-    this.#write(
+    this.#stream.write(
       encodeTailMessage({ hello, partition, appliedOffset, leader, batches: this.#omitData ? batches.map(withoutData) : batches }),
     );
   }
 
-  #write(message: Buffer): void {
-    this.#writer.write(message);
-    this.#wroteSinceHeartbeat = true;
-  }
-
   #refuse(refusal: Refusal): void {
-    if (!this.#hasEnded) this.fail(this.#failureOf(refusal));
+    if (!this.#stream.hasEnded) this.fail(this.#failureOf(refusal));
   }
 
   /** Audits the refusal if it is FORBIDDEN. After any other, the client tries another node. */
@@ -262,19 +243,5 @@ export class TailHandler {
       code === 'FORBIDDEN' ? code : 'OVERLOADED',
       detail ?? "the node cannot confirm or reach the leader's commit index",
     );
-  }
-
-  #handleFailure(cause: unknown): void {
-    const failure = failureOf(cause);
-    this.#options.failed(failure);
-    this.fail(failure);
-  }
-
-  #end(): void {
-    if (this.#hasEnded) return;
-    this.#hasEnded = true;
-    this.#cancelApplied();
-    this.#releaseSlot();
-    this.#options.ended();
   }
 }
