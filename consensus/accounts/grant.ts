@@ -9,11 +9,17 @@ export const GRANTS_MAX = 1_000;
 /** Immutable. A pattern is an account id, or a prefix followed by `*`. */
 export class Grant {
   readonly fields: GrantFields;
+  /** The prefixes of the named keys and hold ids that the caller may read, including its own. */
+  readonly readableKeyPrefixes: readonly ByteString[];
+  /** Empty if the caller has no key prefix. */
+  readonly #ownKeyPrefixes: readonly ByteString[];
   readonly #ids: readonly ReadonlySet<ByteString>[];
   readonly #prefixes: readonly (readonly ByteString[])[];
 
   constructor({ name, keyPrefix, debit, credit, read, manage, force, readTags, readKeys, holdsMax }: GrantFields) {
     this.fields = { name, keyPrefix, debit, credit, read, manage, force, readTags, readKeys, holdsMax };
+    this.#ownKeyPrefixes = keyPrefix === '' ? [] : [keyPrefix];
+    this.readableKeyPrefixes = [...this.#ownKeyPrefixes, ...readKeys];
     const lists = RIGHTS.map((right) => this.fields[right]);
     this.#ids = lists.map((patterns) => new Set(patterns));
     this.#prefixes = lists.map((patterns) => patterns.filter((pattern) => pattern.endsWith('*')).map((pattern) => pattern.slice(0, -1)));
@@ -26,37 +32,38 @@ export class Grant {
 
   /** Like `allows`, for the id in this range. It creates no string if a prefix matches. */
   allowsRange(right: Right, bytes: Uint8Array, start: number, end: number): boolean {
-    for (const prefix of this.#prefixes[RIGHTS.indexOf(right)] ?? []) if (hasPrefix(bytes, start, end, prefix)) return true;
+    if (rangeStartsWithAny(bytes, start, end, this.#prefixes[RIGHTS.indexOf(right)] ?? [])) return true;
     return this.allows(right, byteString(bytes, start, end));
   }
 
   /** Whether a named key or a hold id belongs to the caller. A caller without a key prefix owns none. */
   owns(id: ByteString | Uint8Array): boolean {
-    if (typeof id !== 'string') return this.ownsRange(id, 0, id.length);
-    return this.fields.keyPrefix !== '' && id.startsWith(this.fields.keyPrefix);
+    return startsWithAny(id, this.#ownKeyPrefixes);
   }
 
   /** Like `owns`, for the key in this range. */
   ownsRange(bytes: Uint8Array, start: number, end: number): boolean {
-    return this.fields.keyPrefix !== '' && hasPrefix(bytes, start, end, this.fields.keyPrefix);
+    return rangeStartsWithAny(bytes, start, end, this.#ownKeyPrefixes);
   }
 
   /** Whether the caller may read the transaction with this named key, or the hold with this id, like its own. */
   readsKey(id: ByteString | Uint8Array): boolean {
-    if (typeof id !== 'string') return this.readsKeyRange(id, 0, id.length);
-    return this.owns(id) || this.fields.readKeys.some((prefix) => id.startsWith(prefix));
-  }
-
-  /** Like `readsKey`, for the key in this range. */
-  readsKeyRange(bytes: Uint8Array, start: number, end: number): boolean {
-    for (const prefix of this.fields.readKeys) if (hasPrefix(bytes, start, end, prefix)) return true;
-    return this.ownsRange(bytes, start, end);
+    return startsWithAny(id, this.readableKeyPrefixes);
   }
 
   /** Whether the caller may read this tag on a transaction of another caller that touches a readable account. */
   readsTag(name: ByteString): boolean {
     return this.fields.readTags.includes(name);
   }
+}
+
+function startsWithAny(id: ByteString | Uint8Array, prefixes: readonly ByteString[]): boolean {
+  return typeof id === 'string' ? prefixes.some((prefix) => id.startsWith(prefix)) : rangeStartsWithAny(id, 0, id.length, prefixes);
+}
+
+function rangeStartsWithAny(bytes: Uint8Array, start: number, end: number, prefixes: readonly ByteString[]): boolean {
+  for (const prefix of prefixes) if (hasPrefix(bytes, start, end, prefix)) return true;
+  return false;
 }
 
 function hasPrefix(bytes: Uint8Array, start: number, end: number, prefix: ByteString): boolean {

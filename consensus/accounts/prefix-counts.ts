@@ -6,6 +6,11 @@ export class PrefixCounts {
   /** The distinct lengths of the prefixes. There are at most 64, however many prefixes there are. */
   readonly #lengths = new Set<number>();
 
+  /** Whether no prefix is counted, so that `add` has no effect. */
+  get isEmpty(): boolean {
+    return this.#counts.size === 0;
+  }
+
   /** The first call for a prefix takes its count from `initial`. From then on, `add` maintains it. */
   countOf(prefix: ByteString, initial: () => number): number {
     const count = this.#counts.get(prefix) ?? initial();

@@ -34,22 +34,22 @@ export const GRANT_BUGS = {
   'key-prefix-matches-anywhere': {
     story: 'A hold id that merely contains the prefix belongs to the caller.',
     file: GRANT,
-    find: 'id.startsWith(this.fields.keyPrefix)',
-    replace: 'id.includes(this.fields.keyPrefix)',
+    find: 'id.startsWith(prefix)',
+    replace: 'id.includes(prefix)',
     unit: MODEL,
   },
   'key-prefix-one-byte-short': {
     story: 'The last byte of the prefix is not compared, so `card:` covers the keys of `cards:`.',
     file: GRANT,
-    find: 'hasPrefix(bytes, start, end, this.fields.keyPrefix)',
-    replace: 'hasPrefix(bytes, start, end, this.fields.keyPrefix.slice(0, -1))',
+    find: ': [keyPrefix];',
+    replace: ': [keyPrefix.slice(0, -1)];',
     unit: MODEL,
   },
   'empty-key-prefix-owns-all': {
     story: 'A caller without a key prefix owns every key, and can void it.',
     file: GRANT,
-    find: "this.fields.keyPrefix !== '' && hasPrefix(",
-    replace: 'hasPrefix(',
+    find: "keyPrefix === '' ? [] : [keyPrefix]",
+    replace: '[keyPrefix]',
     unit: 'unit/consensus/accounts/grant-fields: a caller without a key prefix cannot write or void the keys in `readKeys`',
   },
   'read-keys-allow-writes': {

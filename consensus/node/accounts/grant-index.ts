@@ -78,14 +78,14 @@ export class GrantIndex {
 
   /** Returns the slot of the grant. */
   #add(grant: Grant): number {
-    const { name, keyPrefix, read, readKeys } = grant.fields;
+    const { name, read } = grant.fields;
     const isOutdated = (other: Grant): boolean => other.fields.name === name || !this.#isCurrent(other);
     const indexed = Array.from(this.#slots.values(), (one) => one.grant);
     if (indexed.some(isOutdated)) this.#rebuild(indexed.filter((other) => !isOutdated(other)));
     const slot = this.#slots.size;
     this.#slots.set(name, { grant, slot });
     for (const pattern of read) this.#accounts.add(pattern, slot);
-    for (const prefix of keyPrefix === '' ? readKeys : [keyPrefix, ...readKeys]) this.#keys.add(`${prefix}*`, slot);
+    for (const prefix of grant.readableKeyPrefixes) this.#keys.add(`${prefix}*`, slot);
     this.#keys.add(name, slot);
     return slot;
   }
