@@ -1,5 +1,5 @@
 // The layout of effects and of the postings to which a transfer row expands ("Account effects" in log/FORMAT.md).
-// accounts/effects.ts has the other postings.
+// vocabulary/effects.ts has the other postings.
 import type { ByteWriter } from './bytes.ts';
 
 /** Effects begin with the u32 lengths of their postings and of their outcome. */

@@ -5,7 +5,7 @@ import { ByteReader, ByteWriter, bytesOf } from '#model/bytes.js';
 import { type ByteString, type Decline, HOLD_STATES, type HoldState } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { ID_BYTES } from '../vocabulary/batch.ts';
-import { KIND_OPERATION_DECLINE, readPosting, writePosting } from './effects.ts';
+import { KIND_OPERATION_DECLINE, readPosting, writePosting } from '../vocabulary/effects.ts';
 import type { EndedHold } from './holds.ts';
 
 /** The checkpoint interval: checkpoint k of an account stores the offset of its (k * interval)-th transaction. */

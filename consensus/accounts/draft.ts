@@ -4,7 +4,7 @@
 import type { LegPosting } from '#model/posting-layout.js';
 import type { ByteString, EncodedTags, GrantFields, HoldState, OtherKey } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
-import type { Posting } from './effects.ts';
+import type { Posting } from '../vocabulary/effects.ts';
 import { Grant } from './grant.ts';
 import type { EndedHold, Hold } from './holds.ts';
 import type { Settings } from './settings.ts';

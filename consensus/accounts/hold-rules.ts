@@ -3,7 +3,7 @@
 import { byteString } from '#model/bytes.js';
 import type { ByteString, HoldId } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
-import { type Posting, placementIn, tagsIn } from './effects.ts';
+import { type Posting, placementIn, tagsIn } from '../vocabulary/effects.ts';
 import { type EndedHold, type Hold, isDue } from './holds.ts';
 import { checkMovement, checkNotClosed, largestAllowed } from './movement-checks.ts';
 import {

@@ -9,10 +9,10 @@ import { beginEffects, EFFECTS_HEADER_BYTES, endEffects } from '#model/posting-l
 import { writeHeader } from '#model/protobuf-fields.js';
 import type { Decline } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
+import { type Posting, REVISION_EXTRA_BYTES, writePosting } from '../vocabulary/effects.ts';
 import type { Key, Submission } from '../vocabulary/types.ts';
 import { NO_CONTENT } from './derived-records.ts';
 import type { Attempt, Draft } from './draft.ts';
-import { type Posting, REVISION_EXTRA_BYTES, writePosting } from './effects.ts';
 import type { Hold } from './holds.ts';
 import { draftOutcome, EXPIRY_TYPE, VOID_TYPE, writeBareTransaction } from './outcome.ts';
 

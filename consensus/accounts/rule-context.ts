@@ -1,8 +1,8 @@
 // What the rules of accounts can read, and how they report a failure.
 import type { AccountOperation, ByteString, Decline, DeclineReason } from '../vocabulary/accounts.ts';
+import type { Posting } from '../vocabulary/effects.ts';
 import type { Key } from '../vocabulary/types.ts';
 import type { Draft } from './draft.ts';
-import type { Posting } from './effects.ts';
 import type { Grant } from './grant.ts';
 import type { EndedHold } from './holds.ts';
 import type { ReportedHolds } from './reported-holds.ts';

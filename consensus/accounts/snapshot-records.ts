@@ -5,10 +5,10 @@
 import { ByteReader, ByteWriter } from '#model/bytes.js';
 import type { ByteString, GrantFields } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
+import { readPosting, writePosting } from '../vocabulary/effects.ts';
 import { AccountBook } from './account-book.ts';
 import { COUNTER_WORDS, CREDITS, DEBITS, LAST_OFFSET, numberAt, OPENED_AT, ROW_WORDS, setNumber, TRANSACTIONS } from './account-row.ts';
 import type { AccountTable, NewRow } from './account-table.ts';
-import { readPosting, writePosting } from './effects.ts';
 import type { Hold } from './holds.ts';
 import { assetOf } from './settings.ts';
 import type { TableView } from './table-view.ts';

@@ -6,8 +6,8 @@ import { PostedColumns } from '#model/posted-columns.js';
 import { LEG_AT } from '#model/posting-layout.js';
 import { assert } from '../vocabulary/assert.ts';
 import { RowCursor } from '../vocabulary/batch.ts';
+import { LegCursor } from '../vocabulary/effects.ts';
 import type { Entry } from '../vocabulary/types.ts';
-import { LegCursor } from './effects.ts';
 
 /** A posting is excluded if it is after the offset `asOf`, or has no value date before `effectiveBefore`. */
 export interface PastBounds {

@@ -13,9 +13,9 @@ import {
   writeMovements,
 } from '#model/outcome.js';
 import type { TransferOutcome, TransferRow } from '#model/transfer-row.js';
+import type { Label } from '../vocabulary/posted.ts';
 import type { Grant } from './grant.ts';
 import { EXPIRY_TYPE } from './outcome.ts';
-import type { Label } from './posted.ts';
 import { tagName } from './tags.ts';
 
 const writer = new ByteWriter();

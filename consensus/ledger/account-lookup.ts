@@ -1,9 +1,10 @@
 // What the leader has read from the key index and the log to decide the account operations of one client message.
 // Records and postings are immutable, so a positive result stays valid. A negative one can expire (named-keys.ts).
-import type { Posting } from '../accounts/effects.ts';
+
 import type { ReportedHolds } from '../accounts/reported-holds.ts';
 import type { UnreadableLegs } from '../accounts/rule-context.ts';
 import type { AccountOperation } from '../vocabulary/accounts.ts';
+import type { Posting } from '../vocabulary/effects.ts';
 import type { NamedKeyLookup } from './admission.ts';
 
 export class AccountLookup {

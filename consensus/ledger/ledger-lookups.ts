@@ -3,12 +3,12 @@
 
 import { byteString } from '#model/bytes.js';
 import { clearedHoldId, endedHoldId, endedHoldOf, reversedId } from '../accounts/derived-records.ts';
-import type { Posting } from '../accounts/effects.ts';
 import type { EndedHold } from '../accounts/holds.ts';
 import type { PendingAccounts } from '../accounts/pending-accounts.ts';
 import type { ReportedHolds } from '../accounts/reported-holds.ts';
 import { LOOKUP_NEEDED, type LookupOutcome, type RuleLookups, type UnreadableLegs } from '../accounts/rule-context.ts';
 import type { AccountOperation, ByteString } from '../vocabulary/accounts.ts';
+import type { Posting } from '../vocabulary/effects.ts';
 import type { Key } from '../vocabulary/types.ts';
 import type { AccountLookup, RequiredLookups } from './account-lookup.ts';
 import type { NamedKeyLookup } from './admission.ts';

@@ -2,8 +2,8 @@
 // its rights back, so the operator is warned unless the omitted log was read in full and has no such change.
 
 import { textOf } from '#model/bytes.js';
-import { postedOf } from '../../../consensus/accounts/posted.ts';
 import { batchRows } from '../../../consensus/vocabulary/batch.ts';
+import { postedOf } from '../../../consensus/vocabulary/posted.ts';
 import type { Entry } from '../../../consensus/vocabulary/types.ts';
 
 /** Bounds the time that the search adds to a restore. An archive can have years of log after the target. */

@@ -2,7 +2,6 @@
 // key index. It serves duplicate submissions, reversals and statements, on any node.
 
 import { declineOfParts, declinePartCount, declinePartId } from '../../accounts/derived-records.ts';
-import { type Posted, postedOf } from '../../accounts/posted.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import type { RangeRead, RangeRows } from '../../ports/key-index.ts';
@@ -10,6 +9,7 @@ import type { Decline } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import { batchReader, ID_BYTES } from '../../vocabulary/batch.ts';
 import { compareIds, KEY_ROW_BYTES, type KeyRows, orderedRowsIn } from '../../vocabulary/key-rows.ts';
+import { type Posted, postedOf } from '../../vocabulary/posted.ts';
 import type { Entry, NamedKeyRecord } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { ReplicaCore } from '../core/replica-core.ts';

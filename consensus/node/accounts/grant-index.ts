@@ -6,9 +6,9 @@ import { PostedColumns } from '#model/posted-columns.js';
 import { bytesTag } from '#model/protobuf-fields.js';
 import { TransferRow } from '#model/transfer-row.js';
 import type { Grant } from '../../accounts/grant.ts';
-import { postedOf } from '../../accounts/posted.ts';
 import type { Cancel, Timers } from '../../ports/timers.ts';
 import { type BatchRow, type GeneralRow, RowCursor } from '../../vocabulary/batch.ts';
+import { postedOf } from '../../vocabulary/posted.ts';
 import type { Entry } from '../../vocabulary/types.ts';
 
 /** The cached results of a partition may have this many candidates, and refer to entries of this many bytes. */

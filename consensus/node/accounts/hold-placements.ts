@@ -1,10 +1,10 @@
 // Finds the transaction that placed a hold which ended before cluster format 3, because no record has its offset.
 
 import { bytesOf } from '#model/bytes.js';
-import { placementIn } from '../../accounts/effects.ts';
-import { postedOf } from '../../accounts/posted.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
 import { batchRows } from '../../vocabulary/batch.ts';
+import { placementIn } from '../../vocabulary/effects.ts';
+import { postedOf } from '../../vocabulary/posted.ts';
 import { type AccountHistory, UNAVAILABLE } from './account-history.ts';
 import { HistoryError } from './leg-chain.ts';
 import { entriesFrom } from './log-scan.ts';

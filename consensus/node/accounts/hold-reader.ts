@@ -3,14 +3,14 @@
 import { byteString } from '#model/bytes.js';
 import type { AccountBook } from '../../accounts/account-book.ts';
 import { endedHoldId, endedHoldOf } from '../../accounts/derived-records.ts';
-import { placementIn } from '../../accounts/effects.ts';
 import { amountOf, holdPrefix, orderedId } from '../../accounts/ordered-records.ts';
-import type { Posted } from '../../accounts/posted.ts';
 import { reportedHolds } from '../../accounts/reported-holds.ts';
 import type { Account } from '../../accounts/table-view.ts';
 import type { FoundHold, OffsetRange } from '../../ports/account-reads.ts';
 import type { ByteString, HoldId } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
+import { placementIn } from '../../vocabulary/effects.ts';
+import type { Posted } from '../../vocabulary/posted.ts';
 import { UNAVAILABLE } from './account-history.ts';
 import type { HoldPlacements, PlacementSource } from './hold-placements.ts';
 import { HistoryError, LegChain } from './leg-chain.ts';

@@ -3,11 +3,11 @@
 
 import { CHECKPOINT_TRANSACTIONS, checkpointId } from '../../accounts/derived-records.ts';
 import type { ChainHead } from '../../accounts/ordered-records.ts';
-import type { OwnLegs } from '../../accounts/posted.ts';
 import type { Account } from '../../accounts/table-view.ts';
 import type { OffsetRange } from '../../ports/account-reads.ts';
 import { assert, defined } from '../../vocabulary/assert.ts';
 import { BATCH_TRANSACTIONS_MAX } from '../../vocabulary/limits.ts';
+import type { OwnLegs } from '../../vocabulary/posted.ts';
 import type { ArchiveWait } from '../log/archive-fetches.ts';
 import { type AccountHistory, type LoggedTransaction, UNAVAILABLE } from './account-history.ts';
 import type { ReadPacer } from './read-pacer.ts';

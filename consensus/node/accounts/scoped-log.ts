@@ -4,9 +4,9 @@
 import type { AccountBook } from '../../accounts/account-book.ts';
 import type { Grant } from '../../accounts/grant.ts';
 import { forbidden, noGrant } from '../../accounts/grant-checks.ts';
-import { postedOf } from '../../accounts/posted.ts';
 import type { GrantView, ScopedLog, ScopedLogOptions, VisibleRow } from '../../ports/scoped-log.ts';
 import { assert } from '../../vocabulary/assert.ts';
+import { postedOf } from '../../vocabulary/posted.ts';
 import type { Entry, Refusal } from '../../vocabulary/types.ts';
 import type { GrantIndex } from './grant-index.ts';
 import { checkQuery, visibleTransaction } from './scoped-reads.ts';

@@ -8,10 +8,10 @@ import type { Grant } from '../../accounts/grant.ts';
 import { checkHoldId, checkKey, checkMovement, checkRight, type Violation } from '../../accounts/grant-checks.ts';
 import { type IdRange, prefixRange, successorOf } from '../../accounts/ordered-ids.ts';
 import { writeBareTransaction } from '../../accounts/outcome.ts';
-import type { Posted } from '../../accounts/posted.ts';
 import { encodeVisible, type Visible, visibleTo } from '../../accounts/visible-outcome.ts';
 import type { AccountQuery, AccountScanQuery, FoundHold } from '../../ports/account-reads.ts';
 import type { ByteString, HoldId } from '../../vocabulary/accounts.ts';
+import type { Posted } from '../../vocabulary/posted.ts';
 
 type Query = AccountQuery | AccountScanQuery;
 type QueryOf<One, Kind> = One extends { readonly kind: infer Kinds } ? (Kind extends Kinds ? One : never) : never;

@@ -3,11 +3,11 @@
 
 import type { AccountTable } from '../../accounts/account-table.ts';
 import type { Grant } from '../../accounts/grant.ts';
-import { balanceIn } from '../../accounts/posted.ts';
 import { visibleTo } from '../../accounts/visible-outcome.ts';
 import { LEG_AFTER_ALL, type StatementLine, type StatementQuery } from '../../ports/account-reads.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import { STATEMENT_PAGE_LINES_MAX } from '../../vocabulary/limits.ts';
+import { balanceIn } from '../../vocabulary/posted.ts';
 import { type Bounds, HistoryError, type LegChain, type Link, type LinkRange } from './leg-chain.ts';
 
 export interface StatementSource {

@@ -5,9 +5,9 @@ import { Ledgerline } from '@ledgerline/client';
 import { ledgerline } from '#client-sdk/gen/client.js';
 import { ByteReader, ByteWriter } from '#model/bytes.js';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
-import { readPosting, writePosting } from '../../../../consensus/accounts/effects.ts';
 import { AccountsReader } from '../../../../consensus/accounts/snapshot-records.ts';
 import { type GrantFields, requiredFormat } from '../../../../consensus/vocabulary/accounts.ts';
+import { readPosting, writePosting } from '../../../../consensus/vocabulary/effects.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../../consensus/vocabulary/limits.ts';
 import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 

@@ -9,8 +9,6 @@ import fc from 'fast-check';
 import { readBatch } from '#client-sdk/dist/src/read/batch-payload.js';
 import { ByteWriter, byteString, decimalLength } from '#model/bytes.js';
 import { TransferRow } from '#model/transfer-row.js';
-import { legsIn } from '../../../../consensus/accounts/effects.ts';
-import { postedOf } from '../../../../consensus/accounts/posted.ts';
 import { AccountLookup, type RequiredLookups } from '../../../../consensus/ledger/account-lookup.ts';
 import { type AdmissionDecision, Ledger } from '../../../../consensus/ledger/ledger.ts';
 import { encodeTables } from '../../../../consensus/ledger/tables.ts';
@@ -27,7 +25,9 @@ import {
   encodeBatch,
   isBatch,
 } from '../../../../consensus/vocabulary/batch.ts';
+import { legsIn } from '../../../../consensus/vocabulary/effects.ts';
 import { KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
+import { postedOf } from '../../../../consensus/vocabulary/posted.ts';
 import type { Submission } from '../../../../consensus/vocabulary/types.ts';
 import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { encodePacked } from '../../../support/packed-request.ts';

@@ -5,7 +5,6 @@ import { test } from 'node:test';
 import { byteString } from '#model/bytes.js';
 import { decodeAnnotations, decodeTags, encodeTags } from '#protocol';
 import { endedHoldId } from '../../../../consensus/accounts/derived-records.ts';
-import { legsIn, postingsOf } from '../../../../consensus/accounts/effects.ts';
 import { AccountLookup, type RequiredLookups } from '../../../../consensus/ledger/account-lookup.ts';
 import { Ledger, type LedgerOptions } from '../../../../consensus/ledger/ledger.ts';
 import type { AccountOperation } from '../../../../consensus/vocabulary/accounts.ts';
@@ -19,6 +18,7 @@ import {
   isBatch,
   outcomeOf,
 } from '../../../../consensus/vocabulary/batch.ts';
+import { legsIn, postingsOf } from '../../../../consensus/vocabulary/effects.ts';
 import type { Submission } from '../../../../consensus/vocabulary/types.ts';
 import { unpackKeys } from '../../../support/key-rows.ts';
 import { batchOf, GENEROUS_LIMITS, generated, idOf, lock, submission } from '../../../support/submissions.ts';

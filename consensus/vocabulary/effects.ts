@@ -1,5 +1,5 @@
 // The postings in the effects of a transaction, which specify the changes that every node applies to its accounts.
-// log/FORMAT.md ("Account effects") has the layout. outcome.ts writes the other part of the effects.
+// log/FORMAT.md ("Account effects") has the layout. model/outcome.ts writes the other part of the effects.
 
 import { ByteReader, type ByteWriter, uint16At, uint32At } from '#model/bytes.js';
 import { isExtendedGrant } from '#model/compat.js';
@@ -24,10 +24,9 @@ import {
   type HoldState,
   READ_LISTS,
   RIGHTS,
-} from '../vocabulary/accounts.ts';
-import { assert, defined, unreachable } from '../vocabulary/assert.ts';
-import { ID_BYTES } from '../vocabulary/batch.ts';
-import type { Hold } from './holds.ts';
+} from './accounts.ts';
+import { assert, defined, unreachable } from './assert.ts';
+import { ID_BYTES } from './batch.ts';
 
 const KIND_OPEN = 3;
 const KIND_UPDATE = 4;
@@ -46,7 +45,18 @@ const KIND_EXTENDED_GRANT = 17;
 /** How much longer a revision is than a change. */
 export const REVISION_EXTRA_BYTES = 24;
 
-export type PlacedHold = Omit<Hold, 'placedAt' | 'tags'>;
+export interface PlacedHold {
+  /** The 16 bytes of the id's digest. */
+  readonly digest: ByteString;
+  readonly id: ByteString;
+  /** Account numbers. */
+  readonly from: number;
+  readonly to: number;
+  /** The amount that is still reserved. */
+  readonly amount: bigint;
+  /** Milliseconds since 1970. */
+  readonly expiresAt: number | undefined;
+}
 
 interface HoldChange {
   readonly digest: ByteString;

@@ -6,8 +6,8 @@ import type { Outcome, TransactionKey } from '#model/outcome.js';
 import { bytesTag, readText } from '#model/protobuf-fields.js';
 import { TRANSFER_TYPE, transferPostings } from '#model/transfer-expansion.js';
 import { TransferRow } from '#model/transfer-row.js';
-import { defined } from '../vocabulary/assert.ts';
-import type { BatchRow, GeneralRow } from '../vocabulary/batch.ts';
+import { defined } from './assert.ts';
+import type { BatchRow, GeneralRow } from './batch.ts';
 import { LegCursor, type Posting, postingsOf } from './effects.ts';
 
 /** A leg from the perspective of one of its accounts. */
