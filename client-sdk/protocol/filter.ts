@@ -4,6 +4,8 @@
 import { ledgerline } from '#gen/client.js';
 import { splitTags } from '../model/annotations.ts';
 import type { Outcome, OutcomeAccount } from '../model/outcome.ts';
+import { type FieldReader, readText } from '../model/protobuf-fields.ts';
+import { TRANSFER_TYPE } from '../model/transfer-expansion.ts';
 import { requestedTags } from './account-annotations.ts';
 import { decodeTags, encodeTags } from './account-tags.ts';
 import type { WireFilter } from './messages.ts';
@@ -21,8 +23,26 @@ export const FILTER_VALUES_MAX = 256;
 const LOCK_MODE_BYTES = 2;
 const READ_MODE = 2;
 
-/** Takes a transaction with its tag and length. It calls `outcome` only if a condition needs it. */
-export type FilterPredicate = (transaction: Uint8Array, outcome: () => Outcome | undefined) => boolean;
+/** What a filter reads of a transaction. The node's `Posted` implements it. */
+export interface Filterable {
+  /** Reads the fields in their canonical encoding. A transfer may omit its default type. */
+  fieldReader(): FieldReader;
+  decodeOutcome(): Outcome | undefined;
+}
+
+/** It reads the fields and the outcome only if a condition needs them. */
+export type FilterPredicate = (transaction: Filterable) => boolean;
+
+/** `transaction` is canonical, and has its tag and length. The methods of the result throw WireError. */
+export function filterableOf(transaction: Uint8Array, decodeOutcome: Filterable['decodeOutcome']): Filterable {
+  const fieldReader = (): FieldReader => {
+    const reader = new WireReader(transaction);
+    if (reader.varint() !== TRANSACTION_TAG || reader.fieldEnd() !== reader.end || transaction[reader.at] !== TYPE_TAG)
+      throw new WireError('not a transaction');
+    return reader;
+  };
+  return { fieldReader, decodeOutcome };
+}
 
 export function encodeFilter(filter: WireFilter): Buffer {
   const { types, headers, lockPrefixes, accounts = [], tags = '', callers = [], accountPrefixes = [], declined } = filter;
@@ -50,8 +70,8 @@ export function filterPredicate(filter: WireFilter): FilterPredicate {
   const isAnswer = fieldsPredicate({ types: [ANSWER_TYPE], headers: [], lockPrefixes: [] });
   const isListed = ({ id }: Account): boolean => accounts.has(id);
   const hasPrefix = ({ id }: Account): boolean => prefixes.some((prefix) => id.startsWith(prefix));
-  return (transaction, outcomeOf) => {
-    const outcome = hasFields(transaction) ? outcomeOf() : undefined;
+  return (transaction) => {
+    const outcome = hasFields(transaction) ? transaction.decodeOutcome() : undefined;
     if (outcome === undefined) return false;
     if (callers.size > 0 && (outcome.caller === undefined || !callers.has(outcome.caller))) return false;
     const touched = filter.declined && outcome.decline !== undefined ? attemptedAccounts(outcome) : outcome.accounts;
@@ -70,28 +90,30 @@ function attemptedAccounts({ attempted }: Outcome): readonly Account[] {
   return attempted === undefined ? [] : [{ id: attempted.from }, { id: attempted.to }].filter(({ id }) => id !== '');
 }
 
-function fieldsPredicate(filter: WireFilter): (transaction: Uint8Array) => boolean {
+function fieldsPredicate(filter: WireFilter): FilterPredicate {
   const types = new Set(filter.types.map((type) => latin1(Buffer.from(type))));
   const headers = new Set(filter.headers);
   const prefixes = filter.lockPrefixes.map(latin1);
   if (types.size + headers.size + prefixes.length === 0) return () => true;
   return (transaction) => {
-    const reader = new WireReader(transaction);
-    if (reader.varint() !== TRANSACTION_TAG || reader.fieldEnd() !== reader.end || reader.varint() !== TYPE_TAG)
-      throw new WireError('not a transaction');
-    const type = reader.view();
-    if (types.size > 0 && !types.has(latin1(type))) return false;
+    const reader = transaction.fieldReader();
+    const hasType = reader.bytes[reader.at] === TYPE_TAG;
+    if (hasType) reader.at++;
+    if (types.size > 0) {
+      if (!types.has(hasType ? readText(reader) : TRANSFER_TYPE)) return false;
+    } else if (hasType) reader.skip(TYPE_TAG);
     // A grant hides every other field of a foreign transaction.
     if (reader.isAtEnd) return headers.size + prefixes.length === 0;
     let next = reader.varint();
-    const header = next === HEADER_TAG ? reader.uint32() : 0;
+    const header = next === HEADER_TAG ? reader.varint() : 0;
     if (headers.size > 0 && !headers.has(header)) return false;
     if (prefixes.length === 0) return true;
     if (next === HEADER_TAG) next = reader.varint();
     for (; next === LOCK_TAG; next = reader.varint()) {
-      const lock = reader.view();
-      if (lock[1] === READ_MODE) continue;
-      const name = latin1(new WireReader(lock, LOCK_MODE_BYTES + 1).view());
+      const lock = reader.field();
+      if (lock.bytes[lock.at + 1] === READ_MODE) continue;
+      lock.at += LOCK_MODE_BYTES + 1;
+      const name = readText(lock);
       if (prefixes.some((prefix) => name.startsWith(prefix))) return true;
     }
     return false;

@@ -1,12 +1,8 @@
 // The postings that a report over a past time excludes, summed by account. Subtracting them from a view of the table,
 // or from stored balances, gives the counters of that time (docs/internals/accounts.md).
 
-import { uint32At } from '#model/bytes.js';
-import { PostedColumns } from '#model/posted-columns.js';
-import { LEG_AT } from '#model/posting-layout.js';
 import { assert } from '../vocabulary/assert.ts';
-import { RowCursor } from '../vocabulary/batch.ts';
-import { LegCursor } from '../vocabulary/effects.ts';
+import { type LegVisitor, visitLegs } from '../vocabulary/posted.ts';
 import type { Entry } from '../vocabulary/types.ts';
 
 /** A posting is excluded if it is after the offset `asOf`, or has no value date before `effectiveBefore`. */
@@ -24,7 +20,7 @@ interface PostedCounters {
 const NO_POSTINGS: PostedCounters = { debits: 0n, credits: 0n };
 const PENDING_LEGS_MAX = 128;
 
-export class UndonePostings {
+export class UndonePostings implements LegVisitor {
   /** The next offset to add. No earlier posting that is excluded is missing from the sums. */
   nextOffset: number;
   #bounds: PastBounds;
@@ -67,23 +63,34 @@ export class UndonePostings {
   }
 
   /** Adds the entry's transactions from `nextOffset` to `lastOffset`. Their accounts are below `accountCount`. */
-  add({ payload, count, firstOffset, timestamp }: Entry, { lastOffset, accountCount }: { lastOffset: number; accountCount: number }): void {
+  add(entry: Entry, { lastOffset, accountCount }: { lastOffset: number; accountCount: number }): void {
+    const { count, firstOffset } = entry;
     if (count === 0 || firstOffset > lastOffset) return;
     assert(firstOffset <= this.nextOffset, 'the sums skip no offset');
     this.#reserve(accountCount);
-    const cursor = new RowCursor(payload);
-    const end = Math.min(firstOffset + count, lastOffset + 1);
-    for (let skipped = firstOffset; skipped < Math.min(this.nextOffset, end); skipped++) cursor.advance();
-    while (this.nextOffset < end) {
-      const rows = cursor.takeGroup(end - this.nextOffset);
-      if (rows instanceof PostedColumns)
-        for (let row = 0; row < rows.count; row++, this.nextOffset++) this.#listTransfer(rows, row, timestamp);
-      else {
-        if (rows.hasEffects) this.#listExcluded(payload, rows.effectsAt, timestamp);
-        this.nextOffset++;
-      }
-    }
+    const to = Math.min(firstOffset + count - 1, lastOffset);
+    if (to < this.nextOffset) return;
+    visitLegs(entry, { from: this.nextOffset, to }, this);
+    this.nextOffset = to + 1;
     this.#addPending();
+  }
+
+  /** Selects the postings that the report excludes. */
+  isSelected(offset: number, effectiveAt: number): boolean {
+    const { asOf, effectiveBefore } = this.#bounds;
+    return !(offset <= asOf && effectiveAt < effectiveBefore);
+  }
+
+  /** Called only during `add`. The leg goes to `#pending`, but a very large amount is added at once. */
+  handleLeg(from: number, to: number, amount: number | bigint): void {
+    this.#isEmpty = false;
+    if (typeof amount === 'number') this.#push(2 * from, 2 * to + 1, amount);
+    else for (const counter of [2 * from, 2 * to + 1]) this.#addExactly(counter, amount);
+  }
+
+  /** Called only during `add`. */
+  handlePeriodClose(time: number): void {
+    if (time >= this.#bounds.effectiveBefore) this.#hasPassedClose = true;
   }
 
   /**
@@ -112,36 +119,6 @@ export class UndonePostings {
     const larger = new Float64Array(2 * Math.ceil(1.1 * accountCount));
     larger.set(this.#sums);
     this.#sums = larger;
-  }
-
-  /** Whether the legs of the transaction at `nextOffset` are excluded. */
-  #isExcluded(effectiveAt: number): boolean {
-    const { asOf, effectiveBefore } = this.#bounds;
-    return !(this.nextOffset <= asOf && effectiveAt < effectiveBefore);
-  }
-
-  #listTransfer(posted: PostedColumns, row: number, timestamp: number): void {
-    if (!this.#isExcluded(posted.effectiveAt(row) ?? timestamp)) return;
-    this.#isEmpty = false;
-    for (let leg = posted.firstLeg[row] as number; leg < (posted.firstLeg[row + 1] as number); leg++)
-      this.#push(2 * posted.payerOf(leg), 2 * posted.payeeOf(leg) + 1, posted.amounts[leg] as number);
-  }
-
-  /** Adds the legs of a general row to `#pending` if they are excluded. A very large amount is added at once. */
-  #listExcluded(bytes: Uint8Array, effectsAt: number, timestamp: number): void {
-    const leg = new LegCursor(bytes, effectsAt);
-    while (leg.next()) {
-      if (!this.#isExcluded(leg.effectiveAt ?? timestamp)) continue;
-      this.#isEmpty = false;
-      const debits = 2 * leg.from;
-      const credits = 2 * leg.to + 1;
-      const amountAt = leg.at + LEG_AT.amount;
-      const amount = uint32At(bytes, amountAt) + uint32At(bytes, amountAt + 4) * 2 ** 32;
-      const isShort = uint32At(bytes, amountAt + 8) + uint32At(bytes, amountAt + 12) === 0;
-      if (isShort && amount <= Number.MAX_SAFE_INTEGER) this.#push(debits, credits, amount);
-      else for (const counter of [debits, credits]) this.#addExactly(counter, leg.posting().amount);
-    }
-    if (leg.closedBefore !== undefined && leg.closedBefore >= this.#bounds.effectiveBefore) this.#hasPassedClose = true;
   }
 
   #push(debits: number, credits: number, amount: number): void {

@@ -1,7 +1,7 @@
 // The applied log as a scoped caller sees it ("Scoped tails" in client.proto). The driver implements it.
 
-import type { Outcome } from '#model/outcome.js';
 import type { ByteString } from '../vocabulary/accounts.ts';
+import type { Posted } from '../vocabulary/posted.ts';
 import type { Entry, Refusal } from '../vocabulary/types.ts';
 
 export interface ScopedLogOptions {
@@ -14,12 +14,9 @@ export interface ScopedLogOptions {
 }
 
 /** What a grant shows of one transaction. */
-export interface VisibleRow {
+export interface VisibleRow extends Pick<Posted, 'transaction' | 'outcome' | 'fieldReader' | 'decodeOutcome'> {
   /** The position of the transaction in its entry. */
   readonly position: number;
-  readonly transaction: Uint8Array;
-  readonly outcome: Uint8Array;
-  decodeOutcome(): Outcome;
 }
 
 /** The caller's grant at one moment. It must not be used after an `await`. */

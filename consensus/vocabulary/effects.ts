@@ -261,6 +261,15 @@ export class LegCursor {
     return uint32At(this.#bytes, this.at + LEG_AT.to);
   }
 
+  /** A `number` if it is a safe integer. */
+  get amount(): number | bigint {
+    const bytes = this.#bytes;
+    const at = this.at + LEG_AT.amount;
+    const low = uint32At(bytes, at) + uint32At(bytes, at + 4) * 2 ** 32;
+    const isSafe = low <= Number.MAX_SAFE_INTEGER && uint32At(bytes, at + 8) + uint32At(bytes, at + 12) === 0;
+    return isSafe ? low : this.posting().amount;
+  }
+
   /** Moves to the next leg. Returns false if there is none. */
   next(): boolean {
     for (const reader = this.#reader; !reader.isAtEnd; ) {

@@ -15,11 +15,12 @@ import {
   WireWriter,
 } from '#protocol';
 import type { PartitionService } from '../../consensus/ports/service.ts';
-import { type BatchRow, batchRows } from '../../consensus/vocabulary/batch.ts';
+import { batchRows } from '../../consensus/vocabulary/batch.ts';
+import { type Posted, postedOf } from '../../consensus/vocabulary/posted.ts';
 import type { Entry, Refusal } from '../../consensus/vocabulary/types.ts';
 
 /** `position` is that within the entry. It is absent if the entry has all its rows. */
-type ScannedRow = Pick<BatchRow, 'transaction' | 'outcome' | 'decodeOutcome'> & { readonly position?: number };
+type ScannedRow = Pick<Posted, 'transaction' | 'outcome' | 'fieldReader' | 'decodeOutcome'> & { readonly position?: number };
 
 interface Match {
   readonly position: number;
@@ -27,13 +28,13 @@ interface Match {
   readonly outcome: Uint8Array;
 }
 
-/** An entry with the transactions that the caller may see. Outcomes are encoded only for those that match. */
+/** An entry with the transactions that the caller may see. A transfer row is encoded only if it matches. */
 export interface ScannedEntry extends Omit<TailBatch, 'selection' | 'transactions' | 'outcomes'> {
   readonly rows: readonly ScannedRow[];
 }
 
 export function scannedEntryOf({ firstOffset, index, term, timestamp, count, digest, payload }: Entry): ScannedEntry {
-  return { firstOffset, index, term, timestamp, count, digest, rows: batchRows(payload, count) };
+  return { firstOffset, index, term, timestamp, count, digest, rows: batchRows(payload, count).map(postedOf) };
 }
 
 export class TailSelection {
@@ -76,8 +77,7 @@ export class TailSelection {
     const matching: Match[] = [];
     for (let at = 0; at < rows.length; at++) {
       const row = rows[at] as ScannedRow;
-      const { transaction, position = at } = row;
-      if (this.#matches(transaction, () => row.decodeOutcome())) matching.push({ position, transaction, outcome: row.outcome });
+      if (this.#matches(row)) matching.push({ position: row.position ?? at, transaction: row.transaction, outcome: row.outcome });
     }
     return matching;
   }

@@ -238,7 +238,7 @@ export const ACCOUNT_BUGS = {
   'repeat-without-its-outcome': {
     story: 'A retry gets no legs and balances, although its entry is retained.',
     file: 'consensus/node/accounts/account-replies.js',
-    find: "if (logged === 'compacted' || !logged.posted.row.hasEffects)",
+    find: "if (logged === 'compacted' || !logged.posted.hasEffects)",
     replace: 'if (logged !== undefined)',
     simulator: ['answer'],
   },

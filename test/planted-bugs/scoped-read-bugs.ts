@@ -216,7 +216,7 @@ export const SCOPED_READ_BUGS = {
     story: 'A foreign transaction has its key and data.',
     file: QUERIES,
     find: 'onlyType(label.type)',
-    replace: 'row.transaction',
+    replace: 'posted.transaction',
     unit: SECRETS,
   },
   'foreign-caller-shown': {
@@ -279,7 +279,7 @@ export const SCOPED_READ_BUGS = {
     story: 'A search confirms the tags of another caller.',
     file: SEARCH,
     find: 'isMatch(visible.fields,',
-    replace: 'isMatch(logged.posted.row.decodeOutcome(),',
+    replace: 'isMatch(logged.posted.decodeOutcome(),',
     unit: SECRETS,
   },
   'read-tags-show-every-tag': {
@@ -299,8 +299,8 @@ export const SCOPED_READ_BUGS = {
   'read-keys-show-deltas': {
     story: '`readKeys` reveals the locks and deltas of a transaction.',
     file: QUERIES,
-    find: 'withoutLocksAndDeltas(row.transaction)',
-    replace: 'row.transaction',
+    find: 'withoutLocksAndDeltas(posted.transaction)',
+    replace: 'posted.transaction',
     unit: `${SEARCHES}: a transaction that only \`readKeys\` covers is sent without its locks and deltas`,
   },
   'read-keys-resolve': {

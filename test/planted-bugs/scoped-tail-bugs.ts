@@ -84,6 +84,13 @@ export const SCOPED_TAIL_BUGS = {
     replace: 'decodeOutcome: () => row.decodeOutcome()',
     unit: 'unit/rpc/clients/scoped-selection: histories that differ only in hidden values give the same bytes under every filter, seed 1',
   },
+  'filter-tests-hidden-header': {
+    story: 'A filter matches by the header and locks that the grant hides.',
+    file: LOG,
+    find: 'fieldReaderOf(visible.transaction)',
+    replace: 'fieldReaderOf(row.transaction)',
+    unit: 'unit/rpc/clients/scoped-selection: histories that differ only in hidden values give the same bytes under every filter, seed 1',
+  },
   'hidden-entries-report-no-progress': {
     story: 'A scoped tail reports no position past the entries that it hides.',
     file: SELECTION,

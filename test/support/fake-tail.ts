@@ -11,6 +11,7 @@ import {
   type TailBatch,
 } from '@ledgerline/client/internal';
 import { storedOutcome } from '#model/outcome-reader.js';
+import { fieldReaderOf } from '../../consensus/vocabulary/posted.ts';
 import { type ScannedEntry, TailSelection } from '../../rpc/clients/tail-selection.ts';
 import { decodeTailRequest, encodeTailMessage } from '../../rpc/protocol/tail-codec.ts';
 import type { FakeNode } from './fake-server.ts';
@@ -117,7 +118,7 @@ export function serveTail(node: FakeNode, call: ServerWritableStream<Buffer, Buf
 function scanned({ transactions, outcomes, ...entry }: TailBatch): ScannedEntry {
   const rows = splitTransactions(transactions).map((transaction, position) => {
     const outcome = outcomes?.[position] ?? new Uint8Array(0);
-    return { transaction, outcome, decodeOutcome: () => storedOutcome(outcome) };
+    return { transaction, outcome, fieldReader: () => fieldReaderOf(transaction), decodeOutcome: () => storedOutcome(outcome) };
   });
   return { ...entry, rows };
 }

@@ -5,7 +5,7 @@ import { decodeAnnotations } from '../../protocol/account-annotations.ts';
 import { withJson } from '../../protocol/account-json.ts';
 import { receivedOutcome } from '../../protocol/account-outcome.ts';
 import { canonicalTransaction } from '../../protocol/canonical.ts';
-import { type FilterPredicate, filterPredicate } from '../../protocol/filter.ts';
+import { type FilterPredicate, filterableOf, filterPredicate } from '../../protocol/filter.ts';
 import type { TailBatch, WireFilter } from '../../protocol/messages.ts';
 import { textOfBytes } from '../../protocol/messages-accounts.ts';
 import { transactionEnd } from '../../protocol/stream-codec.ts';
@@ -169,7 +169,7 @@ export class LogPages implements PageSource {
     }
     // A node that serves scoped tails knows every condition.
     if (scope !== undefined) return transaction;
-    return this.#isWanted?.(canonical ?? bytes.subarray(at, end), () => outcome && receivedOutcome(outcome)) === false
+    return this.#isWanted?.(filterableOf(canonical ?? bytes.subarray(at, end), () => outcome && receivedOutcome(outcome))) === false
       ? undefined
       : transaction;
   }

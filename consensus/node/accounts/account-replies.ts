@@ -83,9 +83,9 @@ export class AccountReplies {
       throw error;
     });
     if (logged === UNAVAILABLE) return TRY_AGAIN;
-    if (logged === 'compacted' || !logged.posted.row.hasEffects) return result;
+    if (logged === 'compacted' || !logged.posted.hasEffects) return result;
     const { index, digest } = logged.entry;
-    const { outcome } = logged.posted.row;
+    const { outcome } = logged.posted;
     // A subarray retains the whole entry until the response is sent, which is worthwhile only for a large outcome.
     return { ...result, entry: { index, digest }, accountOutcome: outcome.length > COPY_BYTES_MAX ? outcome : new Uint8Array(outcome) };
   }

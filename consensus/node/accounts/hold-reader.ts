@@ -97,7 +97,7 @@ export class HoldReader {
     if (record === undefined || record.offset >= end) return undefined;
     const endedAt = record.offset;
     const { state, placedAt: recorded } = endedHoldOf(record.content);
-    const reported = reportedHolds((await this.#postedAt(endedAt)).row.decodeOutcome()).get(this.#id);
+    const reported = reportedHolds((await this.#postedAt(endedAt)).decodeOutcome()).get(this.#id);
     const last = defined(reported, 'the end of a hold');
     const placedAt = recorded === 0 ? await placements.find(this.#digest, endedAt, this.#source) : recorded;
     return { hold: { ...last, state, amount: 0n, placedAt }, indexed, total: recorded === 0 ? total - last.amount : total, endedAt };

@@ -39,7 +39,7 @@ export async function runAccountLookups(context: PartitionContext, history: Acco
     const postings = typeof logged === 'string' ? logged : logged.posted.postings().filter((posting) => !('settings' in posting));
     into.postings.set(offset, postings);
     if (typeof logged === 'string' || typeof postings === 'string') continue;
-    if (postings.some((posting) => 'digest' in posting)) into.holds.set(offset, reportedHolds(logged.posted.row.decodeOutcome()));
+    if (postings.some((posting) => 'digest' in posting)) into.holds.set(offset, reportedHolds(logged.posted.decodeOutcome()));
     cached += postings.length;
     if (cached >= CACHED_POSTINGS_MAX) return;
   }

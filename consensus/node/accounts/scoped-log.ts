@@ -6,7 +6,7 @@ import type { Grant } from '../../accounts/grant.ts';
 import { forbidden, noGrant } from '../../accounts/grant-checks.ts';
 import type { GrantView, ScopedLog, ScopedLogOptions, VisibleRow } from '../../ports/scoped-log.ts';
 import { assert } from '../../vocabulary/assert.ts';
-import { postedOf } from '../../vocabulary/posted.ts';
+import { fieldReaderOf, postedOf } from '../../vocabulary/posted.ts';
 import type { Entry, Refusal } from '../../vocabulary/types.ts';
 import type { GrantIndex } from './grant-index.ts';
 import { checkQuery, visibleTransaction } from './scoped-reads.ts';
@@ -55,7 +55,13 @@ export class GrantedLog implements ScopedLog {
       const visible = visibleTransaction(grant, postedOf(row));
       if (visible === undefined) continue;
       rows ??= [];
-      rows.push({ position, transaction: visible.transaction, outcome: visible.outcome, decodeOutcome: () => visible.fields });
+      rows.push({
+        position,
+        transaction: visible.transaction,
+        outcome: visible.outcome,
+        fieldReader: () => fieldReaderOf(visible.transaction),
+        decodeOutcome: () => visible.fields,
+      });
     }
     return rows ?? NO_ROWS;
   }

@@ -1,7 +1,7 @@
 // What a scoped caller may read (client.proto, "Scoped callers"): the check of each query, and what is removed from its
 // result. Reports scan only the ranges of ids that the caller may read.
 
-import { ByteReader, ByteWriter } from '#model/bytes.js';
+import { ByteWriter } from '#model/bytes.js';
 import type { Outcome, TransactionKey } from '#model/outcome.js';
 import { bytesTag, varintTag, writeHeader } from '#model/protobuf-fields.js';
 import type { Grant } from '../../accounts/grant.ts';
@@ -11,7 +11,7 @@ import { writeBareTransaction } from '../../accounts/outcome.ts';
 import { encodeVisible, type Visible, visibleTo } from '../../accounts/visible-outcome.ts';
 import type { AccountQuery, AccountScanQuery, FoundHold } from '../../ports/account-reads.ts';
 import type { ByteString, HoldId } from '../../vocabulary/accounts.ts';
-import type { Posted } from '../../vocabulary/posted.ts';
+import { fieldReaderOf, type Posted } from '../../vocabulary/posted.ts';
 
 type Query = AccountQuery | AccountScanQuery;
 type QueryOf<One, Kind> = One extends { readonly kind: infer Kinds } ? (Kind extends Kinds ? One : never) : never;
@@ -97,22 +97,20 @@ function withoutPrefix({ fields }: Grant, name: string, notOwned: Violation): Vi
 
 /** The encoded transaction and outcome for a caller. `undefined` if it may not see the transaction at all. */
 export function visibleTransaction(grant: Grant | undefined, posted: Posted): VisibleTransaction | undefined {
-  const { row } = posted;
   if (grant === undefined)
-    return { transaction: row.transaction, outcome: row.outcome, fields: row.decodeOutcome(), isOwn: true, showsKey: true };
+    return { transaction: posted.transaction, outcome: posted.outcome, fields: posted.decodeOutcome(), isOwn: true, showsKey: true };
   const label = posted.label();
-  const visible = visibleTo(grant, label, row.decodeOutcome());
+  const visible = visibleTo(grant, label, posted.decodeOutcome());
   if (visible === undefined) return undefined;
   const { isOwn, showsKey, outcome } = visible;
-  const transaction = isOwn ? row.transaction : showsKey ? withoutLocksAndDeltas(row.transaction) : onlyType(label.type);
+  const transaction = isOwn ? posted.transaction : showsKey ? withoutLocksAndDeltas(posted.transaction) : onlyType(label.type);
   return { transaction, outcome: encodeVisible(outcome), fields: outcome, isOwn, showsKey };
 }
 
 /** Locks and deltas belong to the key-value state, which no grant covers. */
 function withoutLocksAndDeltas(transaction: Uint8Array): Uint8Array {
   const kept: Uint8Array[] = [];
-  // The transaction begins with a tag of one byte.
-  for (const fields = new ByteReader(transaction, 1).field(); !fields.isAtEnd; ) {
+  for (const fields = fieldReaderOf(transaction); !fields.isAtEnd; ) {
     const { at } = fields;
     const tag = fields.varint();
     fields.skip(tag);

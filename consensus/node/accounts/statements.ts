@@ -47,7 +47,7 @@ export async function balanceAt(chain: LegChain, offset: number): Promise<bigint
   const { id, credits, debits } = chain.account;
   const later = await chain.firstFrom(offset + 1);
   if (later === undefined) return credits - debits;
-  return later.legs.reduce((balance, { amount }) => balance - amount, balanceIn(later.transaction.posted.row.decodeOutcome(id), id));
+  return later.legs.reduce((balance, { amount }) => balance - amount, balanceIn(later.transaction.posted.decodeOutcome(id), id));
 }
 
 /** Each link leads only to the previous one, so a page reads several ranges between checkpoints concurrently. */
@@ -120,7 +120,7 @@ export function linesOf(
   const { after, newestFirst } = query;
   const { offset, entry, posted } = link.transaction;
   const label = posted.label();
-  const outcome = posted.row.decodeOutcome(chain.account.id);
+  const outcome = posted.decodeOutcome(chain.account.id);
   const visible = grant && defined(visibleTo(grant, label, outcome), 'a transaction of a readable account');
   const key = visible?.showsKey === false ? undefined : label.key;
   const { effectiveAt, tags, reverses } = visible?.outcome ?? outcome;

@@ -189,8 +189,8 @@ async function untaggedOffsets({ since, until }: OffsetRange, { newestFirst, can
   return newestFirst ? { since: until - length, until, offsets } : { since, until: since + length, offsets };
 }
 
-function isSearched({ posted: { row } }: LoggedTransaction, { declined }: SearchQuery): boolean {
-  return row.hasEffects && (declined || !row.isVoid);
+function isSearched({ posted }: LoggedTransaction, { declined }: SearchQuery): boolean {
+  return posted.hasEffects && (declined || !posted.isVoid);
 }
 
 /** Takes what the caller may see of an outcome, so that a hidden tag or hold never matches. */

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, test } from 'node:test';
-import { encodeTags, encodeTransaction, type WireAccountOperation } from '@ledgerline/client/internal';
+import { encodeTags, encodeTransaction, filterPredicate, type WireAccountOperation } from '@ledgerline/client/internal';
 import fc from 'fast-check';
 import { readBatch } from '#client-sdk/dist/src/read/batch-payload.js';
 import { ByteWriter, byteString, decimalLength } from '#model/bytes.js';
@@ -27,8 +27,8 @@ import {
 } from '../../../../consensus/vocabulary/batch.ts';
 import { legsIn } from '../../../../consensus/vocabulary/effects.ts';
 import { KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
-import { postedOf } from '../../../../consensus/vocabulary/posted.ts';
-import type { Submission } from '../../../../consensus/vocabulary/types.ts';
+import { postedOf, visitLegs } from '../../../../consensus/vocabulary/posted.ts';
+import type { Entry, Submission } from '../../../../consensus/vocabulary/types.ts';
 import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { encodePacked } from '../../../support/packed-request.ts';
 import { GENEROUS_LIMITS } from '../../../support/submissions.ts';
@@ -39,6 +39,9 @@ const SAFE = BigInt(Number.MAX_SAFE_INTEGER);
 const IDS = ['bank', 'a', 'b', Buffer.from('é'.repeat(100)).toString('latin1'), 'late'];
 
 const TRANSFER = 'ledgerline.account.transfer';
+const FILTERS = [{ types: [TRANSFER] }, { headers: [0] }, { lockPrefixes: [new Uint8Array(0)] }].map((condition) =>
+  filterPredicate({ types: [], headers: [], lockPrefixes: [], ...condition }),
+);
 
 type Extras = Partial<Parameters<typeof encodeTransaction>[0]> & Pick<AccountRequest, 'caller'>;
 
@@ -82,7 +85,21 @@ function viewOf(row: BatchRow): unknown {
   const posted = postedOf(row);
   const postings = posted.postings();
   const legs = legsIn(postings).flatMap(({ from, to }) => [posted.legsOf(from), posted.legsOf(to)]);
-  return { label: posted.label(), outcome: posted.row.decodeOutcome(), postings, legs };
+  const matches = FILTERS.map((isMatch) => isMatch(posted));
+  return { label: posted.label(), outcome: posted.decodeOutcome(), postings, legs, matches };
+}
+
+/** The legs that a report reads after the first transaction, each with its offset and value date. */
+function reportedLegs(entry: Entry): unknown {
+  const legs: unknown[] = [];
+  let transaction: number[] = [];
+  const isSelected = (offset: number, effectiveAt: number): boolean => {
+    transaction = [offset, effectiveAt];
+    return true;
+  };
+  const handleLeg = (...leg: unknown[]): unknown => legs.push([transaction, leg]);
+  visitLegs(entry, { from: 2, to: entry.count }, { isSelected, handleLeg, handlePeriodClose: () => undefined });
+  return legs;
 }
 
 /** All that the readers of a batch get from it. */
@@ -94,6 +111,7 @@ function readingsOf({ payload, count }: ReturnType<Leader['commit']>): unknown {
   return {
     rows: batchRows(payload, count).map((row, at) => [row.keyId, read(at).transaction, ...row.lockIds].map(hex)),
     posted: batchRows(payload, count).map(viewOf),
+    reported: reportedLegs({ payload, count, firstOffset: 1, timestamp: 1000 } as Entry),
     tail: [batchTransactions(payload), ...(batchOutcomes(payload, count) ?? [])].map(hex),
     receipts: readBatch(payload, count)?.map(({ transaction, outcome }) => [hex(transaction), hex(outcome)]) ?? assert.fail('unreadable'),
     prefix: readingsOf({ payload: batchPrefix(payload, count >> 1), count: count >> 1 }),
