@@ -51,6 +51,13 @@ export const GROUP_BUGS = {
     replace: 'const cursor',
     unit: `${MESSAGES}: a key twice in a group commits once, although an entry is applied in the middle of the group`,
   },
+  'group-applies-its-first-key-hash': {
+    story: 'Every key of an applied group enters the memtable under the hash of the first one, so its retry commits again.',
+    file: LEDGER,
+    find: 'addTransfer(posted, row, offset, hashes[row])',
+    replace: 'addTransfer(posted, row, offset, hashes[0])',
+    unit: WHOLE_MESSAGES,
+  },
   'digest-queues-overlap': {
     story: 'The last block of a digest queue is also the first of the next queue, so a long input corrupts another digest.',
     file: DIGEST_QUEUE,
