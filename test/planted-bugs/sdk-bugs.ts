@@ -17,7 +17,7 @@ export const SDK_BUGS = {
     file: `${SDK}/submit/submitter.js`,
     find: 'this.#queue.retryFirst(calls);',
     replace: `for (const call of calls)
-        if (!call.isDone && call.isGenerated) call.rekey(this.#keys, cluster.appliedOffset(this.partition));
+        if (!call.isDone && call.isGenerated) { call.rekey(this.#keys, cluster.appliedOffset(this.partition)); call.noteDoubt(); }
       this.#queue.retryFirst(calls);`,
     chaos: { anomalies: ['unrequested-write'], flags: { seed: '346', workload: 'log' } },
   },

@@ -1,9 +1,13 @@
 // A submit call whose result is ignored.
 
 import { InDoubtKeys } from '#client-sdk/dist/src/submit/in-doubt-keys.js';
-import { SubmitCall } from '#client-sdk/dist/src/submit/submit-call.js';
+import { SubmitCall, type SubmitCallOptions } from '#client-sdk/dist/src/submit/submit-call.js';
 
 export function someCall(): SubmitCall {
+  return callWith({});
+}
+
+export function callWith(options: Partial<SubmitCallOptions>): SubmitCall {
   return new SubmitCall({
     owner: { inDoubtKeys: new InDoubtKeys(), expire: () => {}, abort: () => {}, cancel: () => {} },
     partition: 1,
@@ -15,5 +19,6 @@ export function someCall(): SubmitCall {
     span: undefined,
     resolve: () => {},
     reject: () => {},
+    ...options,
   });
 }

@@ -19,7 +19,7 @@ import { callLeader, callNode } from '../cluster/leader-call.ts';
 import type { ParsedCursor } from '../input/cursor.ts';
 import { checkDigest } from '../read/history-mark.ts';
 import { type ResumableRead, readAll } from '../read/resumable-read.ts';
-import { refusalError } from '../submit/submit-call.ts';
+import { refusalError } from '../submit/refusal-errors.ts';
 import { AccountNodes, EARLIER_RELEASE } from './account-nodes.ts';
 
 /** How long a node may wait to catch up with the leader. Shorter than the timeout of an attempt. */

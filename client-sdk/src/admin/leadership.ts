@@ -5,7 +5,7 @@ import type { LeadershipTransfer } from '../api/api.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { callLeader } from '../cluster/leader-call.ts';
-import { refusalError } from '../submit/submit-call.ts';
+import { refusalError } from '../submit/refusal-errors.ts';
 
 /** See `Ledgerline.transferLeadership`. */
 export async function transferLeadership(cluster: Cluster, scope: CallScope, to: string | undefined): Promise<LeadershipTransfer> {

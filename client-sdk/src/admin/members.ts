@@ -11,7 +11,7 @@ import { type CallScope, type ClientContext, withScope } from '../cluster/call-s
 import type { Cluster } from '../cluster/cluster.ts';
 import { callLeader } from '../cluster/leader-call.ts';
 import { checkRecord, shown } from '../input/arguments.ts';
-import { refusalError } from '../submit/submit-call.ts';
+import { refusalError } from '../submit/refusal-errors.ts';
 
 /** The log of this partition stores the intended membership. */
 const FIRST_PARTITION = 1;

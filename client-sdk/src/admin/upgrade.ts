@@ -14,7 +14,7 @@ import type { LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { callNode } from '../cluster/leader-call.ts';
-import { refusalError } from '../submit/submit-call.ts';
+import { refusalError } from '../submit/refusal-errors.ts';
 
 /** The leader of this partition knows all members. */
 const FIRST_PARTITION = 1;

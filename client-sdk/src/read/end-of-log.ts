@@ -6,7 +6,7 @@ import { LedgerlineError } from '../api/errors.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { callLeader } from '../cluster/leader-call.ts';
-import { refusalError } from '../submit/submit-call.ts';
+import { refusalError } from '../submit/refusal-errors.ts';
 import { nodeResponse } from './node-response.ts';
 
 /** Returns the committed offset, confirmed by ReadIndex. With `node`, returns that node's applied offset. */

@@ -10,7 +10,7 @@ import { LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
 import { callLeader } from '../cluster/leader-call.ts';
 import { type KeySearchOptions, type KeySearchResult, searchKey } from '../submit/expired-key.ts';
-import { refusalError } from '../submit/submit-call.ts';
+import { refusalError } from '../submit/refusal-errors.ts';
 import { endOfLog } from './end-of-log.ts';
 import { linearizableLookup } from './linearizable-lookup.ts';
 

@@ -13,7 +13,7 @@ import type { WireKey } from '../../protocol/messages.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { callLeader } from '../cluster/leader-call.ts';
-import { refusalError } from '../submit/submit-call.ts';
+import { refusalError } from '../submit/refusal-errors.ts';
 
 export async function linearizableLookup(cluster: Cluster, scope: CallScope, key: WireKey): Promise<LookupAnswer> {
   const { partition } = scope;

@@ -4,7 +4,7 @@ import type { CallScope } from '../cluster/call-scope.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { callNode } from '../cluster/leader-call.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
-import { refusalError } from '../submit/submit-call.ts';
+import { refusalError } from '../submit/refusal-errors.ts';
 
 interface NodeRequest<Response> extends Pick<Parameters<typeof callNode>[2], 'method' | 'request' | 'isLong'> {
   readonly node: string;

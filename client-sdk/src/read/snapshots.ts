@@ -19,7 +19,7 @@ import { transportError } from '../cluster/connection.ts';
 import { callLeader } from '../cluster/leader-call.ts';
 import { checkOptions } from '../input/arguments.ts';
 import { checkOffset } from '../input/transaction-input.ts';
-import { refusalError } from '../submit/submit-call.ts';
+import { refusalError } from '../submit/refusal-errors.ts';
 import { findHolder } from './log-holder.ts';
 import { nodeResponse } from './node-response.ts';
 import { type ResumableRead, readAll } from './resumable-read.ts';

@@ -12,7 +12,7 @@ import { NodeChoice } from '../cluster/node-choice.ts';
 import { checkList, checkOptions, shown } from '../input/arguments.ts';
 import { checkNoAsOf } from '../input/as-of.ts';
 import { bytesOf, checkOffset, stateKey } from '../input/transaction-input.ts';
-import { refusalError } from '../submit/submit-call.ts';
+import { refusalError } from '../submit/refusal-errors.ts';
 
 /** The maximum number of keys in one read. */
 const KEYS_MAX = 1_024;

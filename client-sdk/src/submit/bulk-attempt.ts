@@ -87,13 +87,11 @@ export class BulkAttempt implements Timed {
       const call = items.callOf(item, sequence);
       const [start, end] = [SUBMIT_HEAD_BYTES + items.startOf(item), SUBMIT_HEAD_BYTES + items.startOf(item + 1)];
       call.setLocation({ holder: undefined, buffer: this.#message, start, end, keyAt: start });
-      call.sentId = this.#firstId + item;
-      call.attempts = 1;
-      call.isInFlight = true;
+      call.markSent(this.#firstId + item);
       sequence.addWaiting(call);
       calls.push(call);
     }
-    sequence.isNew = false;
+    sequence.markSent();
     this.#owner.onBulkEnd(this, calls);
     return calls;
   }

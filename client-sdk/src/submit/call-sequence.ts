@@ -23,12 +23,20 @@ export class CallSequence implements OrderedCalls {
   readonly #calls: SubmitCall[] = [];
   bytes = 0;
   /** True until the first send, while every call is waiting. Afterwards, `#waiting` lists the waiting calls. */
-  isNew = true;
+  #isNew = true;
   readonly #waiting = new Set<SubmitCall>();
   readonly #failures = new Map<SubmitCall, LedgerlineError>();
 
   get count(): number {
     return this.#calls.length;
+  }
+
+  get isNew(): boolean {
+    return this.#isNew;
+  }
+
+  markSent(): void {
+    this.#isNew = false;
   }
 
   /** New calls must be added synchronously, and their transactions must be adjacent in one buffer. */
@@ -56,7 +64,7 @@ export class CallSequence implements OrderedCalls {
 
   moveTo(message: MessageBuilder): void {
     const { isNew } = this;
-    this.isNew = false;
+    this.markSent();
     if (isNew && !this.#calls.some((call) => call.isDone)) {
       message.copyAdjacent(this.#calls, this.bytes);
       return;

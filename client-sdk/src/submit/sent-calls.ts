@@ -27,8 +27,9 @@ export class SentCalls {
     return this.#nextId;
   }
 
+  /** Marks the call as sent, with the next id. */
   add(call: SubmitCall): void {
-    call.sentId = this.#nextId++;
+    call.markSent(this.#nextId++);
     this.#place(call);
     this.#size++;
   }
