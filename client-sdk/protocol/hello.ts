@@ -7,10 +7,12 @@ export const PROTOCOL_MAX = 3;
 export const PROTOCOL_SCOPED = 2;
 /** The first version with scoped tails, and with a tail's `assets`, `callers`, `accountPrefixes` and `declined`. */
 export const PROTOCOL_FOLLOW = 3;
+/** The first version whose nodes accept larger submit messages. */
+const PROTOCOL_LARGE_SUBMITS = 3;
 
 /** The most transactions in one submit message, by the highest version of the node. Splitting it blocks the node. */
 export function messageTransactionsMax(protocol: number): number {
-  return protocol < 3 ? 4_096 : 8_192;
+  return protocol < PROTOCOL_LARGE_SUBMITS ? 4_096 : 8_192;
 }
 
 export interface ClientHello {

@@ -14,11 +14,12 @@ export const SDK_BUGS = {
   },
   'retry-under-a-new-key': {
     story: 'After a lost connection, a submit with a generated key is retried under a new key, and commits twice.',
-    file: `${SDK}/submit/submitter.js`,
-    find: 'this.#queue.retryFirst(calls);',
+    file: `${SDK}/submit/submit-sender.js`,
+    find: 'this.queue.retryFirst(calls);',
     replace: `for (const call of calls)
-        if (!call.isDone && call.isGenerated) { call.rekey(this.#keys, cluster.appliedOffset(this.partition)); call.noteDoubt(); }
-      this.#queue.retryFirst(calls);`,
+        if (!call.isDone && call.isGenerated) { call.rekey(this.#owner.keys, cluster.appliedOffset(this.#partition)); call.noteDoubt(); }
+      this.queue.retryFirst(calls);`,
+    also: [{ file: `${SDK}/submit/submitter.js`, find: 'this.#keys = options.keys;', replace: 'this.keys = this.#keys = options.keys;' }],
     chaos: { anomalies: ['unrequested-write'], flags: { seed: '346', workload: 'log' } },
   },
   'read-locks-not-sent': {

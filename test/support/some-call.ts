@@ -9,7 +9,7 @@ export function someCall(): SubmitCall {
 
 export function callWith(options: Partial<SubmitCallOptions>): SubmitCall {
   return new SubmitCall({
-    owner: { inDoubtKeys: new InDoubtKeys(), expire: () => {}, abort: () => {}, cancel: () => {} },
+    owner: { inDoubtKeys: new InDoubtKeys(), expire: () => {}, abort: () => {}, fail: () => {} },
     partition: 1,
     givenKey: undefined,
     isInDoubt: false,

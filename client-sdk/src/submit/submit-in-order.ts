@@ -1,7 +1,6 @@
 // Commits a list of transactions in list order, one message at a time. If an item fails but a retry of it could still
 // commit, nothing more is sent: a later transfer could overtake the deposit that funds it and be declined permanently.
 
-import { messageTransactionsMax, PROTOCOL_MIN } from '../../protocol/hello.ts';
 import type { Writable } from '../../protocol/transaction.ts';
 import type { CallOptions, SubmitReceipt } from '../api/api.ts';
 import type { AccountTransferStatus } from '../api/api-accounts.ts';
@@ -10,28 +9,14 @@ import { LedgerlineError } from '../api/errors.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import { copyBytes, copyInput } from '../input/copy-input.ts';
 import { isKeyHandle, type SubmittedKey, submittedKey } from '../input/keys.ts';
-import { BULK_ITEMS_MIN } from './bulk-attempt.ts';
+import { BULK_ITEMS_MIN, type BulkItems } from './bulk-attempt.ts';
 import { CallSequence, stoppedText, stopsSequence } from './call-sequence.ts';
 import { type BatchItem, EncodedBatch, REQUIRES, type Requirement } from './encoded-batch.ts';
-import { TRANSACTIONS_MAX } from './outgoing-message.ts';
 import { type CommitStatus, statusOf } from './receipts.ts';
 import { type OrderedCalls, SubmitCall } from './submit-call.ts';
 import { SubmitSpan } from './submit-span.ts';
 import { NO_PAYLOAD, type PreparedInput, type Submits } from './submits.ts';
 import type { Submitter } from './submitter.ts';
-
-/**
- * The leader is idle while a list waits for the results of a message, so larger messages are faster. They are used only
- * at this rate or above, and with this default deadline, because a message must complete even under a rate limit.
- */
-const FAST_ITEMS_PER_MS = 5;
-const FAST_DEADLINE_MS_MIN = 5_000;
-/** A sequence may first be sent to a node of any version. */
-const LARGE_ITEMS = messageTransactionsMax(PROTOCOL_MIN);
-/** Messages of twice that size, and a large first message, need twice the deadline. */
-const FASTEST_DEADLINE_MS_MIN = 2 * FAST_DEADLINE_MS_MIN;
-/** For this long after a fast message of `LARGE_ITEMS`, other lists need not begin with a small one. */
-const FAST_MS = 1_000;
 
 export type OrderedResult = { readonly ok: true; readonly receipt: SubmitReceipt } | AccountTransferStatus;
 
@@ -72,8 +57,8 @@ export class OrderedSubmit {
   readonly #invalid: { readonly position: number; readonly key: Key; readonly error: LedgerlineError }[] = [];
   readonly #results: OrderedResult[];
   #startedAt = 0;
-  /** The last full message reached `FAST_ITEMS_PER_MS`. A short one may have fitted into the burst of a rate limit. */
-  #isFast = false;
+  /** The most items in the next message. */
+  #messageLimit = 0;
   /** The first failure that stops the list, and its position. */
   #failure: { readonly error: LedgerlineError; readonly position: number } | undefined;
   /** The highest requirement of an item that has committed. */
@@ -146,13 +131,9 @@ export class OrderedSubmit {
     return this.#results;
   }
 
-  get #hasLongDeadline(): boolean {
-    return this.#context.defaultDeadlineMs >= FASTEST_DEADLINE_MS_MIN;
-  }
-
   async #submitParts(submitter: Submitter): Promise<void> {
     this.#startedAt = performance.now();
-    this.#isFast = this.#list.length > TRANSACTIONS_MAX && this.#hasLongDeadline && submitter.isFast;
+    this.#messageLimit = submitter.sizer.firstLimit(this.#list.length);
     for (const part of this.#parts) {
       if (part instanceof EncodedBatch) await this.#submitBatch(part, submitter);
       else await this.#submitAlone(part);
@@ -160,21 +141,19 @@ export class OrderedSubmit {
   }
 
   async #submitBatch(batch: EncodedBatch, submitter: Submitter): Promise<void> {
+    const { sizer } = submitter;
     for (let next = 0; next < batch.length; ) {
       const first = next;
       const sentAt = performance.now();
-      const isLarge = this.#isFast && this.#context.defaultDeadlineMs >= FAST_DEADLINE_MS_MIN;
-      const rangeOf = (large: number) => ({ first, end: Math.min(batch.length, first + (isLarge ? large : TRANSACTIONS_MAX)) });
-      const bulk = rangeOf(this.#hasLongDeadline ? submitter.bulkItemsMax : LARGE_ITEMS);
-      next = this.#maybeStartBulk(batch, bulk, submitter) ? bulk.end : this.#startMessage(batch, rangeOf(LARGE_ITEMS));
+      const rangeOf = (limit: number) => ({ first, end: Math.min(batch.length, first + limit) });
+      const bulk = rangeOf(sizer.bulkLimit(this.#messageLimit));
+      next = this.#maybeStartBulk(batch, bulk, submitter) ? bulk.end : this.#startMessage(batch, rangeOf(this.#messageLimit));
       if (this.#open > 0)
         await new Promise<void>((resolve) => {
           this.#onSettled = resolve;
         });
-      if (next - first >= TRANSACTIONS_MAX) this.#isFast = next - first >= FAST_ITEMS_PER_MS * (performance.now() - sentAt);
-      // A message may also end quickly because it has failed.
-      if (this.#isStoppedAt(batch.item(next - 1).position + 1)) this.#isFast = false;
-      if (next - first >= LARGE_ITEMS) submitter.fastUntil = this.#isFast ? performance.now() + FAST_MS : 0;
+      const hasFailed = this.#isStoppedAt(batch.item(next - 1).position + 1);
+      this.#messageLimit = sizer.nextLimit(this.#messageLimit, { count: next - first, elapsedMs: performance.now() - sentAt, hasFailed });
       for (let at = first; at < next; at++) {
         const { position, settings } = batch.item(at);
         if (settings.requirement > this.#metRequirement && this.#results[position]?.ok) this.#metRequirement = settings.requirement;
@@ -185,20 +164,21 @@ export class OrderedSubmit {
 
   /** Starts all items of the range in a bulk attempt, if none of them needs a call of its own. */
   #maybeStartBulk(batch: EncodedBatch, { first, end }: ItemRange, owner: Submitter): boolean {
-    const { tracer, defaultDeadlineMs } = this.#context;
+    const { tracer } = this.#context;
     const { partition, receipts } = this.#list;
     if (receipts || end - first < BULK_ITEMS_MIN || tracer !== undefined || hasSubscribers('ledgerline:submit')) return false;
     const { settings, position: lastPosition } = batch.item(end - 1);
     const { options, commitBefore } = settings;
-    const elapsedMs = performance.now() - this.#startedAt;
-    const deadlineMs = options.deadlineMs === undefined ? defaultDeadlineMs : Math.ceil(options.deadlineMs - elapsedMs);
+    const deadlineMs = this.#remainingMs(options, performance.now() - this.#startedAt);
     if (commitBefore !== undefined || options.signal !== undefined || deadlineMs <= 0 || this.#isStoppedAt(lastPosition)) return false;
+    const stream = owner.sender.streamForBulk(end - first);
+    if (stream === undefined) return false;
     for (let at = first; at < end; at++) {
       const { key, settings: own } = batch.item(at);
       if (own !== settings || typeof key !== 'string' || owner.inDoubtKeys.has({ named: key, partition })) return false;
     }
     const start = batch.startOf(first);
-    const isSent = owner.maybeSubmitBulk({
+    const items: BulkItems = {
       count: end - first,
       deadlineMs,
       bytes: batch.buffer.subarray(start, batch.startOf(end)),
@@ -209,9 +189,10 @@ export class OrderedSubmit {
         this.#resolve(statusOf({ offset, duplicate: false }), position);
       },
       callOf: (item, sequence) => this.#callOf(batch.item(first + item), { owner, sequence, deadlineMs }),
-    });
-    if (isSent) this.#open += end - first;
-    return isSent;
+    };
+    owner.submitBulk(items, stream);
+    this.#open += items.count;
+    return true;
   }
 
   /** Starts the first items of the range that may share a message, and returns the index after them. */
@@ -229,7 +210,7 @@ export class OrderedSubmit {
       this.#open++;
       try {
         this.#checkNotStopped(position, key);
-        const deadlineMs = this.#remainingMs(settings.options, elapsedMs, key) ?? this.#context.defaultDeadlineMs;
+        const deadlineMs = this.#checkRemainingMs(settings.options, elapsedMs, key);
         const owner = this.#submits.submitter(this.#list.partition);
         const call = this.#callOf(item, { owner, sequence, deadlineMs });
         call.setLocation(batch.location(at));
@@ -271,7 +252,7 @@ export class OrderedSubmit {
     this.#open++;
     try {
       this.#checkNotStopped(position, input.key);
-      const deadlineMs = this.#remainingMs(options, performance.now() - this.#startedAt, input.key);
+      const deadlineMs = this.#checkRemainingMs(options, performance.now() - this.#startedAt, input.key);
       await this.#submits.submitPrepared(item, { deadlineMs, signal: options.signal }).then(
         (receipt) => this.#resolve(this.#list.receipts ? receipt : statusOf(receipt), position),
         (error: unknown) => this.#reject(error, position),
@@ -309,10 +290,14 @@ export class OrderedSubmit {
   }
 
   /** A given `deadlineMs` counts from the start of the list. The client's default applies to each message. */
-  #remainingMs({ deadlineMs }: CallOptions, elapsedMs: number, key: Key): number | undefined {
-    if (deadlineMs === undefined) return undefined;
-    if (elapsedMs < deadlineMs) return Math.ceil(deadlineMs - elapsedMs);
-    throw new LedgerlineError('DEADLINE', `the list was not completed within ${deadlineMs} ms`, { key: this.#handleOf(key) });
+  #remainingMs({ deadlineMs }: CallOptions, elapsedMs: number): number {
+    return deadlineMs === undefined ? this.#context.defaultDeadlineMs : Math.ceil(deadlineMs - elapsedMs);
+  }
+
+  #checkRemainingMs(options: CallOptions, elapsedMs: number, key: Key): number {
+    const remainingMs = this.#remainingMs(options, elapsedMs);
+    if (remainingMs > 0) return remainingMs;
+    throw new LedgerlineError('DEADLINE', `the list was not completed within ${options.deadlineMs} ms`, { key: this.#handleOf(key) });
   }
 
   #handleOf(key: Key): LedgerlineError['key'] {

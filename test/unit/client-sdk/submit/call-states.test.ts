@@ -91,7 +91,7 @@ test('only a refusal that no other attempt can change resolves a lost attempt', 
 test('an unsent call has an unknown outcome once another call under its key has one', () => {
   const inDoubtKeys = new InDoubtKeys();
   const givenKey = { named: 'payment', partition: 1 };
-  const call = callWith({ givenKey, owner: { inDoubtKeys, expire: () => {}, abort: () => {}, cancel: () => {} } });
+  const call = callWith({ givenKey, owner: { inDoubtKeys, expire: () => {}, abort: () => {}, fail: () => {} } });
   assert.equal(call.outcome, 'none');
   inDoubtKeys.note(givenKey, 'unknown');
   assert.deepEqual([call.outcome, call.refusalError(CONFLICT, true).outcome], ['unknown', 'unknown']);
