@@ -2,7 +2,6 @@
 // class, which creates them. ledgerline.ts documents each call.
 import type { CommittedTransaction, ReadOptions } from '../api/api.ts';
 import type { TailOptions } from '../api/api-tail.ts';
-import { LedgerlineError } from '../api/errors.ts';
 import type { PartitionState } from './state.ts';
 import type { Tail } from './tail.ts';
 
@@ -13,10 +12,4 @@ export interface LedgerReader {
   get(offset: number, options?: ReadOptions): Promise<CommittedTransaction | undefined>;
   committedOffset(options?: ReadOptions): Promise<number>;
   state(options?: { readonly partition?: number | undefined }): PartitionState;
-}
-
-/** A rejection handler that treats a compacted transaction as a missing one. */
-export function ignoreCompacted(error: unknown): undefined {
-  if (LedgerlineError.is(error) && error.code === 'COMPACTED') return undefined;
-  throw error;
 }

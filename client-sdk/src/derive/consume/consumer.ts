@@ -11,8 +11,9 @@ import { checkOptions, shown } from '../../input/arguments.ts';
 import { Guards } from '../../input/guards.ts';
 import { checkOffset, checkPartition } from '../../input/transaction-input.ts';
 import { positionId, transactionId } from '../../read/committed-transaction.ts';
-import { ignoreCompacted, type LedgerReader } from '../../read/ledger-reader.ts';
-import { checkStillVisible, idempotencyKeyOf, positionIfHidden, withTags } from '../../read/scoped-transaction.ts';
+import type { LedgerReader } from '../../read/ledger-reader.ts';
+import { readPosition } from '../../read/read-position.ts';
+import { checkStillVisible, idempotencyKeyOf, withTags } from '../../read/scoped-transaction.ts';
 import { STORE_HINT } from '../follow-options.ts';
 import { measureLag } from '../lag.ts';
 import { withLease } from '../lease.ts';
@@ -229,8 +230,8 @@ export class LogConsumer implements Consumer {
   async #first(partition: number, signal: AbortSignal): Promise<ConsumerPosition> {
     const offset = this.#plan.from === 'now' ? await this.#ledger.committedOffset({ partition, signal }) : 0;
     if (offset === 0) return '0';
-    const last = await this.#ledger.get(offset, { partition, signal }).catch(positionIfHidden).catch(ignoreCompacted);
-    return last?.place ?? String(offset);
+    const last = await readPosition(this.#ledger, offset, { partition, signal });
+    return last.place ?? String(offset);
   }
 
   #withHint(error: unknown, partition: number): unknown {

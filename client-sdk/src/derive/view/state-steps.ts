@@ -5,8 +5,9 @@
 import { latin1 } from '../../../protocol/wire.ts';
 import type { Delta } from '../../api/api.ts';
 import type { StateChange } from '../../api/api-derive.ts';
-import { ignoreCompacted, type LedgerReader } from '../../read/ledger-reader.ts';
-import { checkUnscoped, positionIfHidden } from '../../read/scoped-transaction.ts';
+import type { LedgerReader } from '../../read/ledger-reader.ts';
+import { readPosition } from '../../read/read-position.ts';
+import { checkUnscoped } from '../../read/scoped-transaction.ts';
 import type { PartitionProgress } from './records.ts';
 
 export type StateLedger = Pick<LedgerReader, 'state' | 'tail' | 'get'>;
@@ -21,8 +22,7 @@ export interface StateStep {
 
 /** Whether the first offset of the log was compacted. */
 export async function isStartCompacted(ledger: StateLedger, partition: number, signal: AbortSignal): Promise<boolean> {
-  const first = ledger.get(1, { partition, signal }).catch(positionIfHidden);
-  return (await first.catch((error: unknown) => ignoreCompacted(error) ?? 'compacted')) === 'compacted';
+  return (await readPosition(ledger, 1, { partition, signal })).isCompacted === true;
 }
 
 /** Yields the steps from `progress` until the tables are consistent. */
@@ -56,7 +56,7 @@ export async function* stateSteps(
       yield { changes: changesIn(transactions.flatMap(({ deltas }) => deltas)), next: { kind: 'changes', next: offset + 1, last }, offset };
     }
   }
-  const found = last === 0 ? undefined : await ledger.get(last, { partition, signal }).catch(positionIfHidden).catch(ignoreCompacted);
+  const found = last === 0 ? undefined : await readPosition(ledger, last, { partition, signal });
   yield { changes: [], next: { kind: 'log', offset: last, place: found?.place }, offset: last };
 }
 
