@@ -22,6 +22,13 @@ export const SDK_BUGS = {
     also: [{ file: `${SDK}/submit/submitter.js`, find: 'this.#keys = options.keys;', replace: 'this.keys = this.#keys = options.keys;' }],
     chaos: { anomalies: ['unrequested-write'], flags: { seed: '346', workload: 'log' } },
   },
+  'bulk-timeout-reported-as-failure': {
+    story: 'A bulk attempt expands into calls that are not in flight, so a timeout reports committed transfers as not written.',
+    file: `${SDK}/submit/bulk-attempt.js`,
+    find: 'call.markSent(this.#firstId + item);',
+    replace: 'call.markSent(this.#firstId + item); call.markAnswered();',
+    unit: 'unit/client-sdk/submit/bulk-attempt: leaves its unanswered items in doubt at the deadline, until a later list commits them',
+  },
   'read-locks-not-sent': {
     story: '`transact` locks only the keys that it writes, which weakens serializability to snapshot isolation.',
     file: `${SDK}/transact/run-context.js`,
