@@ -24,8 +24,11 @@ test('a wrong import does not compile', async () => {
     ['cmd/server', "export { Renderer } from '../cli/common/render.ts';\n"],
     ['cmd/server', "export { DevCluster } from '../testkit/dev-cluster.ts';\n"],
     ['cmd/testkit', "export { Renderer } from '../cli/common/render.ts';\n"],
+    ['cmd/import', "export { Renderer } from '../cli/common/render.ts';\n"],
+    ['cmd/feeds', "export { Renderer } from '../cli/common/render.ts';\n"],
   ] as const;
-  await execute(join(ROOT, 'node_modules/.bin/tsc'), ['-b', 'consensus/core', 'consensus/ledger', 'log', 'cmd/testkit'], { cwd: copy });
+  const projects = new Set(planted.map(([folder]) => folder));
+  await execute(join(ROOT, 'node_modules/.bin/tsc'), ['-b', ...projects], { cwd: copy });
   for (const [folder, text] of planted) {
     const file = join(copy, folder, 'planted.ts');
     writeFileSync(file, text);
@@ -36,6 +39,23 @@ test('a wrong import does not compile', async () => {
     );
     rmSync(file);
   }
+});
+
+test('a row of the mirror with a swapped, missing or mistyped column does not compile', async () => {
+  const rows = [
+    "integer('leg', 7).text('account', 'a').text('counterparty', 'b')",
+    "integer('leg', 7).text('counterparty', 'b').text('account', 'a')",
+    "integer('leg', 7).text('account', 'a')",
+    "bigint('leg', 7).text('account', 'a').text('counterparty', 'b')",
+  ];
+  const lines = rows.map((row) => `new CopyRows(['leg integer', 'account text', 'counterparty text']).add((row) => row.${row});\n`);
+  const cwd = temporaryDirectory();
+  writeFileSync(join(cwd, 'planted.mts'), `${lines.join('')}import { CopyRows } from '${join(ROOT, 'build/cmd/feeds/mirror/rows.js')}';\n`);
+  const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext'];
+  await assert.rejects(execute(join(ROOT, 'node_modules/.bin/tsc'), [...flags, 'planted.mts'], { cwd }), (error: { stdout: string }) => {
+    assert.deepEqual([...new Set(error.stdout.match(/(?<=^planted\.mts\()\d+/gm))], ['2', '3', '4'], error.stdout);
+    return true;
+  });
 });
 
 test('generated code matches the .proto files', async () => {

@@ -41,11 +41,32 @@ interface PartitionChanges {
 
 export class Batch {
   readonly transactions = new CopyRows([
-    ...['partition', 'log_offset', 'key', 'type', 'status', 'decline_reason', 'committed_at', 'effective_at', 'caller', 'tags'],
-    ...['data', 'data_json', 'reverses'],
+    'partition integer',
+    'log_offset bigint',
+    'key text',
+    'type text',
+    'status text',
+    'decline_reason text',
+    'committed_at timestamptz',
+    'effective_at timestamptz',
+    'caller text',
+    'tags jsonb',
+    'data bytea',
+    'data_json jsonb',
+    'reverses bigints',
   ]);
   readonly postings = new CopyRows([
-    ...['partition', 'log_offset', 'leg', 'side', 'account', 'counterparty', 'asset', 'units', 'amount', 'effective_at', 'forced'],
+    'partition integer',
+    'log_offset bigint',
+    'leg integer',
+    'side text',
+    'account text',
+    'counterparty text',
+    'asset text',
+    'units numeric',
+    'amount numeric',
+    'effective_at timestamptz',
+    'forced boolean',
   ]);
   readonly #partitions: readonly PartitionChanges[];
   /** An estimate for the accounts and holds, which are not encoded yet. */
@@ -153,14 +174,22 @@ export class Batch {
 
   #addTransaction({ partition, offset, key, type, isVoid, timestamp, data, outcome }: RawTransaction): void {
     const { decline, effectiveAt = timestamp, caller, tags = '', reverses = [] } = outcome ?? {};
-    const row = this.transactions.add().integer(partition).bigint(offset);
-    row.text(sqlKey(key)).text(sqlText(byteStringOf(type)));
-    row.text(decline !== undefined ? 'declined' : isVoid ? 'void' : 'committed').text(decline?.reason ?? null);
-    row.timestamptz(timestamp).timestamptz(effectiveAt);
-    row.text(caller ? sqlText(caller) : null).jsonb(sqlTags(tags));
-    row.bytea(data).jsonb(sqlJson(data));
-    if (reverses.length === 0) row.null();
-    else row.bigints(reverses.map((original) => original.offset));
+    this.transactions.add((row) =>
+      row
+        .integer('partition', partition)
+        .bigint('log_offset', offset)
+        .text('key', sqlKey(key))
+        .text('type', sqlText(byteStringOf(type)))
+        .text('status', decline !== undefined ? 'declined' : isVoid ? 'void' : 'committed')
+        .text('decline_reason', decline?.reason ?? null)
+        .timestamptz('committed_at', timestamp)
+        .timestamptz('effective_at', effectiveAt)
+        .text('caller', caller ? sqlText(caller) : null)
+        .jsonb('tags', sqlTags(tags))
+        .bytea('data', data)
+        .jsonb('data_json', sqlJson(data))
+        .bigints('reverses', reverses.length === 0 ? null : reverses.map((original) => original.offset)),
+    );
   }
 
   #addPostings({ partition, offset, timestamp, entryAssets }: RawTransaction, outcome: Outcome): void {
@@ -169,9 +198,20 @@ export class Batch {
       const [debited, credited] = [sqlText(id), sqlText(accountAt(outcome, to).id)];
       const asset = this.#assetOf(defined(entryAssets.get(id), 'the asset of a leg'));
       const add = (side: string, account: ByteString, counterparty: ByteString, units: string): void => {
-        const row = this.postings.add().integer(partition).bigint(offset).integer(leg).text(side);
-        row.text(account).text(counterparty).text(asset.text).numeric(units).numeric(units, asset.decimals);
-        row.timestamptz(outcome.effectiveAt ?? timestamp).boolean(isForced);
+        this.postings.add((row) =>
+          row
+            .integer('partition', partition)
+            .bigint('log_offset', offset)
+            .integer('leg', leg)
+            .text('side', side)
+            .text('account', account)
+            .text('counterparty', counterparty)
+            .text('asset', asset.text)
+            .numeric('units', units)
+            .numeric('amount', units, asset.decimals)
+            .timestamptz('effective_at', outcome.effectiveAt ?? timestamp)
+            .boolean('forced', isForced),
+        );
       };
       const units = String(amount);
       add('debit', debited, credited, `-${units}`);

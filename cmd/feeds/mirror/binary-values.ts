@@ -99,7 +99,8 @@ export class BinaryValues {
     return this;
   }
 
-  bigints(values: readonly number[]): this {
+  bigints(values: readonly number[] | null): this {
+    if (values === null) return this.null();
     const array = new BinaryValues().arrayHeader('bigint', values.length);
     for (const value of values) array.bigint(value);
     return this.bytea(array.bytes);

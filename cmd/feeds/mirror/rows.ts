@@ -7,13 +7,81 @@ import { BinaryValues } from './binary-values.ts';
 const COPY_HEADER = Buffer.from('PGCOPY\n\xff\r\n\0\0\0\0\0\0\0\0\0', 'latin1');
 const COPY_TRAILER = Buffer.of(0xff, 0xff);
 
-export class CopyRows {
+type CopyType = keyof FieldWriter;
+/** A name and a type, such as `leg integer`. */
+type CopyColumn = `${string} ${CopyType}`;
+type CompleteRow = { readonly isComplete: true };
+
+/**
+ * Has one method, which takes the name and the value of the first column, and returns the writer of the others. A row
+ * with a missing, misplaced or mistyped value therefore does not compile, and a row needs no object or lookup.
+ */
+type RowWriter<C> = C extends readonly [`${infer Name} ${infer Type extends CopyType}`, ...infer Others]
+  ? Record<Type, (column: Name, ...value: Parameters<BinaryValues[Type]>) => RowWriter<Others>>
+  : CompleteRow;
+
+/** Implements every `RowWriter`. Only the compiler reads the names. */
+class FieldWriter {
+  readonly #values: BinaryValues;
+
+  constructor(values: BinaryValues) {
+    this.#values = values;
+  }
+
+  boolean(_column: string, value: boolean): this {
+    this.#values.boolean(value);
+    return this;
+  }
+
+  integer(_column: string, value: number): this {
+    this.#values.integer(value);
+    return this;
+  }
+
+  bigint(_column: string, value: number): this {
+    this.#values.bigint(value);
+    return this;
+  }
+
+  bigints(_column: string, value: readonly number[] | null): this {
+    this.#values.bigints(value);
+    return this;
+  }
+
+  numeric(_column: string, value: string, decimals?: number): this {
+    this.#values.numeric(value, decimals);
+    return this;
+  }
+
+  timestamptz(_column: string, value: number): this {
+    this.#values.timestamptz(value);
+    return this;
+  }
+
+  text(_column: string, value: ByteString | null): this {
+    this.#values.text(value);
+    return this;
+  }
+
+  bytea(_column: string, value: Uint8Array): this {
+    this.#values.bytea(value);
+    return this;
+  }
+
+  jsonb(_column: string, value: ByteString | Uint8Array | null): this {
+    this.#values.jsonb(value);
+    return this;
+  }
+}
+
+export class CopyRows<const C extends readonly CopyColumn[]> {
   count = 0;
   readonly columns: readonly string[];
   readonly #values = new BinaryValues();
+  readonly #writer = new FieldWriter(this.#values) as unknown as RowWriter<C>;
 
-  constructor(columns: readonly string[]) {
-    this.columns = columns;
+  constructor(columns: C) {
+    this.columns = columns.map((column) => column.replace(/ .*/, ''));
   }
 
   get bytes(): number {
@@ -25,10 +93,10 @@ export class CopyRows {
     return [COPY_HEADER, this.#values.bytes, COPY_TRAILER];
   }
 
-  /** Begins a row. The caller adds a value for each column, in order. */
-  add(): BinaryValues {
+  add(write: (row: RowWriter<C>) => CompleteRow): void {
     this.count++;
-    return this.#values.int16(this.columns.length);
+    this.#values.int16(this.columns.length);
+    write(this.#writer);
   }
 }
 

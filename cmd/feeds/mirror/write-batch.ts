@@ -4,7 +4,6 @@
 import { finished } from 'node:stream/promises';
 import copyStreams from 'pg-copy-streams';
 import type { Batch } from './batch.ts';
-import type { CopyRows } from './rows.ts';
 import type { Database } from './schema.ts';
 
 /** Another instance has written, or the database has lost commits. The mirror must read its checkpoints again. */
@@ -29,7 +28,7 @@ export async function writeBatch(db: Database, schema: string, batch: Batch): Pr
   };
   const insert = (table: string, rows: Source, onConflict: string): Promise<void> =>
     write(table, rows, `INSERT INTO "${schema}".${table} (${rows.names}) ${rows.select} ${onConflict}`);
-  const copy = async (table: string, rows: CopyRows): Promise<void> => {
+  const copy = async (table: string, rows: Batch['transactions' | 'postings']): Promise<void> => {
     if (rows.count === 0) return;
     const stream = db.query(copyStreams.from(`COPY "${schema}".${table} (${rows.columns.join(', ')}) FROM STDIN (FORMAT binary)`));
     // After an error, the stream drops its connection, and would throw an uncaught TypeError when the socket drains.
