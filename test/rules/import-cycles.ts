@@ -8,6 +8,11 @@ const { dirname, join } = posix;
 /** A relative path after `from`, in an import without names, or in `import()`. */
 const IMPORT = /(?:^(?:import\b.*|export\b.*|\}) from |^import |\bimport\()'(\.[^']+)'/gm;
 
+/** The files that a file imports by a relative path. */
+export function importedPaths({ path, text }: SourceFile): string[] {
+  return [...text.matchAll(IMPORT)].map(([, to = '']) => join(dirname(path), to));
+}
+
 /** The imports that form cycles or connect them, as `from/a.ts imports to/b.ts`. Empty if there is no cycle. */
 export function importsInCycles(files: readonly SourceFile[], between: 'files' | 'folders'): string[] {
   const unitOf = between === 'files' ? (path: string) => path : dirname;

@@ -21,7 +21,7 @@ import {
   SOURCE_RULES,
   usesStandardTerms,
 } from './house-rules.ts';
-import { importsInCycles } from './import-cycles.ts';
+import { importedPaths, importsInCycles } from './import-cycles.ts';
 import { execute, files, ROOT, read, temporaryDirectory } from './repository.ts';
 
 const PROMISES = ['P1', 'P2', 'P3', 'P4', 'P5', 'P6', 'P7', 'P8', 'P9'];
@@ -147,6 +147,20 @@ test('no files and no folders import from each other, not even types', () => {
     assert.deepEqual(closedBy(importOf('a/y.ts'), 'files'), [], form);
     assert.deepEqual(closedBy(importOf('a/y.ts'), 'folders'), form.startsWith('await') ? [] : [...cycle, 'c/x.ts imports a/y.ts'], form);
     assert.deepEqual(closedBy(importOf('y.ts'), 'folders'), [], form);
+  }
+});
+
+test('a folder that is not a TypeScript project imports only the files that ARCHITECTURE.md allows', () => {
+  const allowedByFolder = {
+    'log/archive': /^(?:consensus\/(?:vocabulary|ports)\/|log\/(?!journal))/,
+    'rpc/protocol': /^(?:consensus\/vocabulary|rpc\/protocol)\//,
+    'rpc/formats': /^(?:consensus\/vocabulary|rpc\/formats)\//,
+    'rpc/http': /^(?:consensus\/vocabulary\/|rpc\/(?:http\/|formats\/|roles\.ts|version\.ts))/,
+  };
+  for (const [folder, allowed] of Object.entries(allowedByFolder)) {
+    const forbidden = (path: string, text: string) => importedPaths({ path, text }).filter((to) => !allowed.test(to));
+    for (const path of files(`${folder}/*.ts`)) assert.deepEqual(forbidden(path, read(path)), [], path);
+    assert.deepEqual(forbidden(`${folder}/a.ts`, "import { a } from '../../rpc/clients/a.ts';\n"), ['rpc/clients/a.ts']);
   }
 });
 
