@@ -60,7 +60,8 @@ export class JsonLists {
   #tokenLength(): number | undefined {
     const first = this.#text[0];
     if (first === undefined) return undefined;
-    if (first === '"') return STRING.exec(this.#text)?.[0].length;
+    // An incomplete string is scanned again for each chunk, and the pattern is slow to fail.
+    if (first === '"') return this.#text.includes('"', 1) ? STRING.exec(this.#text)?.[0].length : undefined;
     if (this.#isInList && (first === '{' || first === '[')) return objectEnd(this.#text);
     if ('{}[]:,'.includes(first)) return 1;
     const end = this.#text.search(/[\s{}[\]:,"]/);

@@ -107,7 +107,7 @@ async function outlineOf(texts: AsyncIterable<string>, hasKey: HasKey): Promise<
 /** `outer`: the paths of the lists that enclose the part. Lists inside an element with a key belong to that record. */
 function addPart(part: JsonPart, scan: { readonly lists: Lists; readonly hasKey: HasKey; readonly outer: readonly string[] }): void {
   const { lists, hasKey, outer } = scan;
-  const fullPath = (path: string): string => [...outer, path].join(EVERY_ELEMENT);
+  const fullPath = (path: string): string => (outer.length === 0 ? path : [...outer, path].join(EVERY_ELEMENT));
   const promote = (path: string, kind: (typeof KINDS)[number]): void => {
     if (KINDS.indexOf(kind) >= KINDS.indexOf(lists.get(fullPath(path)) ?? 'empty')) lists.set(fullPath(path), kind);
   };
