@@ -1,6 +1,7 @@
-// Two simulated histories of each kind, as a quick check of the whole node. simulation.test.ts runs many more.
+// Simulated histories of each kind, as a quick check of the whole node. The slow tier runs many more.
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { after, test } from 'node:test';
+import { sized } from '../support/property-runs.ts';
 import { describeResult } from './describe.ts';
 import {
   FIRST_ARCHIVE_SEED,
@@ -10,11 +11,11 @@ import {
   FIRST_PACKS_SEED,
   FIRST_SCOPED_TAILS_SEED,
 } from './plan.ts';
-import { runSeeds } from './seeds.ts';
+import { SeedWorkers } from './seeds.ts';
 import type { SimulationResult } from './simulation.ts';
 
-/** One seed has the usual limits, and the other has small limits. */
-const SEEDS = 2;
+/** Odd seeds have the usual limits, and even seeds have small limits. */
+const SEEDS = sized({ quick: 1, full: 2 });
 const FIRST_SEEDS = {
   'plain transactions': 1,
   'accounts and the key index in sorted runs': FIRST_KEY_RUNS_SEED + 100,
@@ -25,10 +26,13 @@ const FIRST_SEEDS = {
   'packs and stored balances': FIRST_PACKS_SEED,
 };
 
+const workers = new SeedWorkers();
+after(() => workers.close());
+
 for (const [kind, first] of Object.entries(FIRST_SEEDS)) {
   test(`random histories with ${kind} violate no guarantee`, async () => {
     const results: SimulationResult[] = [];
-    await runSeeds({ first, count: SEEDS, jobs: 1 }, (result) => results.push(result));
+    await workers.run({ first, count: SEEDS, jobs: 1 }, (result) => results.push(result));
     assert.deepEqual(results.filter(({ violation }) => violation !== undefined).map(describeResult), []);
     assert.equal(results.filter(({ committed }) => committed > 0).length, SEEDS);
   });
@@ -36,7 +40,7 @@ for (const [kind, first] of Object.entries(FIRST_SEEDS)) {
 
 test('a node survives receiving a snapshot while it starts to complete the thin one of the same entry', async () => {
   const results: SimulationResult[] = [];
-  await runSeeds({ first: 900_294, count: 1, jobs: 1 }, (result) => results.push(result));
+  await workers.run({ first: 900_294, count: 1, jobs: 1 }, (result) => results.push(result));
   assert.deepEqual(
     results.map((result) => result.violation && describeResult(result)),
     [undefined],

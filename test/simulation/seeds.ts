@@ -32,56 +32,68 @@ export interface SeedRange {
   readonly oldCopies?: boolean;
 }
 
-/** Throws if a worker dies. The error names the seed that it was running. */
-export async function runSeeds(range: SeedRange, onResult: (result: SimulationResult) => void): Promise<void> {
-  const waiting: Record<Kind, number[]> = { usual: [], small: [] };
-  for (let seed = range.first; seed < range.first + range.count; seed++) waiting[seed % 2 === 0 ? 'small' : 'usual'].push(seed);
-  const jobs = Math.max(1, Math.min(range.jobs, range.count));
-  await Promise.all(
-    Array.from({ length: jobs }, async (_, job) => {
-      const kinds: readonly Kind[] = job % 2 === 0 ? ['usual', 'small'] : ['small', 'usual'];
-      for (const [position, kind] of kinds.entries()) {
-        const isOthers = position > 0 && jobs > 1;
-        if (waiting[kind].length > (isOthers ? SEEDS_WORTH_HELP : 0)) await runWorker({ ...range, kind, seeds: waiting[kind] }, onResult);
-      }
-    }),
-  );
+type OnResult = (result: SimulationResult) => void;
+
+/** Runs one range in new processes. */
+export async function runSeeds(range: SeedRange, onResult: OnResult): Promise<void> {
+  const workers = new SeedWorkers();
+  try {
+    await workers.run(range, onResult);
+  } finally {
+    workers.close();
+  }
 }
 
-/** Runs one worker process until no seeds of its kind remain. */
-function runWorker(
-  options: Pick<SeedRange, 'trace' | 'beyond' | 'oldCopies'> & { readonly kind: Kind; readonly seeds: number[] },
-  onResult: (result: SimulationResult) => void,
-): Promise<void> {
-  const { kind, seeds, trace, beyond, oldCopies } = options;
-  const what = oldCopies === true ? 'old-copies' : beyond === true ? 'beyond' : 'within';
-  const worker: ChildProcess = fork(WORKER, ['all', trace === true ? 'trace' : 'quiet', what], {
-    serialization: 'advanced',
-    execArgv: workerFlags(BUILD, kind),
-  });
-  let current: number | undefined;
-  let endWatch = (): void => {};
-  const sendNext = () => {
+/** Keeps its processes from one range to the next, so that they compile the code only once. */
+export class SeedWorkers {
+  /** By their limits and arguments. */
+  readonly #idle = new Map<string, ChildProcess>();
+  readonly #started: ChildProcess[] = [];
+
+  /** Throws if a worker dies. The error names the seed that it was running. */
+  async run(range: SeedRange, onResult: OnResult): Promise<void> {
+    const waiting: Record<Kind, number[]> = { usual: [], small: [] };
+    for (let seed = range.first; seed < range.first + range.count; seed++) waiting[seed % 2 === 0 ? 'small' : 'usual'].push(seed);
+    const jobs = Math.max(1, Math.min(range.jobs, range.count));
+    await Promise.all(
+      Array.from({ length: jobs }, async (_, job) => {
+        const kinds: readonly Kind[] = job % 2 === 0 ? ['usual', 'small'] : ['small', 'usual'];
+        for (const [position, kind] of kinds.entries()) {
+          const isOthers = position > 0 && jobs > 1;
+          if (waiting[kind].length > (isOthers ? SEEDS_WORTH_HELP : 0))
+            await this.#drain({ ...range, kind, seeds: waiting[kind] }, onResult);
+        }
+      }),
+    );
+  }
+
+  /** Idempotent. */
+  close(): void {
+    this.#idle.clear();
+    for (const worker of this.#started) if (worker.connected) worker.disconnect();
+  }
+
+  /** Runs one worker until no seeds of its kind remain. */
+  async #drain(options: SeedRange & { readonly kind: Kind; readonly seeds: number[] }, onResult: OnResult): Promise<void> {
+    const { kind, seeds, trace, beyond, oldCopies } = options;
+    const args = ['all', trace === true ? 'trace' : 'quiet', oldCopies === true ? 'old-copies' : beyond === true ? 'beyond' : 'within'];
+    const key = [kind, ...args].join();
+    const worker = this.#idle.get(key) ?? fork(WORKER, args, { serialization: 'advanced', execArgv: workerFlags(BUILD, kind) });
+    if (!this.#idle.delete(key)) this.#started.push(worker);
+    for (let seed = seeds.shift(); seed !== undefined; seed = seeds.shift()) onResult(await runSeed(worker, seed));
+    this.#idle.set(key, worker);
+  }
+}
+
+function runSeed(worker: ChildProcess, seed: number): Promise<SimulationResult> {
+  const endWatch = watchForHang(worker, { cpuMsMax: SEED_CPU_MS_MAX, onHang: () => worker.kill('SIGKILL') });
+  return new Promise<SimulationResult>((resolve, reject) => {
+    worker.once('message', (result) => resolve(result as SimulationResult));
+    worker.once('error', reject);
+    worker.once('exit', (code) => reject(new Error(`the simulator exited with code ${code} at seed ${seed}`)));
+    worker.send(seed);
+  }).finally(() => {
     endWatch();
-    current = seeds.shift();
-    if (current === undefined) {
-      worker.disconnect();
-    } else {
-      endWatch = watchForHang(worker, { cpuMsMax: SEED_CPU_MS_MAX, onHang: () => worker.kill('SIGKILL') });
-      worker.send(current);
-    }
-  };
-  return new Promise((resolve, reject) => {
-    worker.on('message', (result) => {
-      onResult(result as SimulationResult);
-      sendNext();
-    });
-    worker.on('error', reject);
-    worker.on('exit', (code) => {
-      endWatch();
-      if (current === undefined) resolve();
-      else reject(new Error(`the simulator exited with code ${code} at seed ${current}`));
-    });
-    sendNext();
+    for (const event of ['message', 'error', 'exit']) worker.removeAllListeners(event);
   });
 }
