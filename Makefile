@@ -60,14 +60,17 @@ dev: build
 
 ### Tests (docs/internals/testing.md)
 
-## Run lint and the quick tier. STRICT=1 fails on an unexpected skip
-## ONLY=test/unit/log runs these comma-separated files or folders instead, whatever their tier
+## Run lint and the quick tier, with fewer random cases. STRICT=1 fails on an unexpected skip
+## ONLY=test/unit/log runs these comma-separated files or folders instead, at full size
 test: build $(if $(ONLY),,lint)
-	@$(RUN_TESTS) $(or $(ONLY_PATHS),--tier quick)
+	@$(RUN_TESTS) $(or $(ONLY_PATHS),--tier quick --size quick)
 
-## Run the slow tier, and check branch coverage
-test-slow: build $(if $(ONLY),,coverage)
-	@$(RUN_TESTS) --tier slow $(ONLY_PATHS)
+## Run the slow tier and all unit tests at full size, and check branch coverage
+## SHARD=3 runs one shard of the tests that CI rotates. SHARD=auto selects it as .ci/run does
+test-slow: build
+	@rm -rf build/coverage
+	@$(RUN_TESTS) --tier slow --with-sized $(if $(SHARD),--shard $(SHARD)) $(or $(ONLY_PATHS),--coverage build/coverage)
+	@$(if $(ONLY),,c8 report)
 
 ## Run lint and both tiers, and check branch coverage
 test-all: build $(if $(ONLY),,lint)
@@ -228,8 +231,8 @@ kubernetes-test: build
 ## Check the simulator, the checkers and the unit tests, and record the seeds that detect the bugs
 planted-bugs: build
 	@$(NODE) build/test/planted-bugs/main.js
-	@BANK=all $(NODE) --test --test-name-pattern='what unit tests catch' build/test/planted-bugs/bank.test.js
-	@BANK=all $(NODE) --test build/test/checking/*/planted-bugs.test.js build/test/checking/model/membership-bugs.test.js
+	@$(NODE) --test --test-name-pattern='what unit tests catch' build/test/planted-bugs/bank.test.js
+	@$(NODE) --test build/test/checking/*/planted-bugs.test.js build/test/checking/model/membership-bugs.test.js
 
 ## Check that a chaos run detects each bug within two minutes. BUG=hold-captured-twice selects one
 chaos-planted-bugs: build

@@ -1,21 +1,36 @@
 // Runs tests, prints their progress and a summary, and exits with 1 if any failed. The output of each test process is
-// kept in build/test-logs.
+// kept in build/test-logs, and times.txt there has the CPU time of each file.
 //
 // Usage: node build/test/run-all.js [OPTIONS] [PATH...]
 //   PATH             a file or folder of test/. Default: all
 //   --tier TIER      only the files of this tier: quick or slow
+//   --with-sized     with --tier slow, also the suites of the quick tier that have a size
+//   --size SIZE      the size of random tests: quick or full. Default: full
+//   --shard SHARD    of the tests that CI rotates, only those of this shard: a number, or auto
 //   --strict         fail on a skip that is not in runner/expected-skips.ts
 //   --coverage DIR   write V8's coverage data there, from the tests that must cover every branch
 //   --coverage-only  run only those tests
-import { existsSync, readFileSync } from 'node:fs';
-import { relative, resolve } from 'node:path';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { EXPECTED_SKIPS } from './runner/expected-skips.ts';
 import { runPool } from './runner/pool.ts';
-import { BACKGROUND, EXCLUSIVE, FOREGROUND, jobsOf, type Phase, takesBranches, testSources } from './runner/suites.ts';
-import { hasFailed, progressLine, summarize } from './runner/summary.ts';
+import { SHARD_VARIABLE, SHARDS, shardOfSources } from './runner/shards.ts';
+import {
+  BACKGROUND,
+  EXCLUSIVE,
+  FOREGROUND,
+  jobsOf,
+  LONG,
+  type Phase,
+  sourcesOfShard,
+  takesBranches,
+  testSources,
+} from './runner/suites.ts';
+import { hasFailed, progressLine, summarize, timeLines } from './runner/summary.ts';
 import { compiledOf, type Folders, type Job, type JobOutcome, runJob, type Schedule } from './runner/test-process.ts';
-import { isAt, TIER_PATHS, TIERS, type Tier, tierOf } from './runner/tiers.ts';
+import { isAt, isSized, TIER_PATHS, TIERS, tierOf } from './runner/tiers.ts';
+import { SIZE_VARIABLE } from './support/property-runs.ts';
 
 const FOLDERS: Folders = { compiled: resolve('build', 'test'), logs: resolve('build', 'test-logs') };
 const SUITES = [...FOREGROUND, BACKGROUND].flatMap(({ folders }) => folders);
@@ -24,7 +39,15 @@ const PASSED_LINES = /^ *[✔▶].*\n/gm;
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
-  options: { tier: { type: 'string' }, strict: { type: 'boolean' }, coverage: { type: 'string' }, 'coverage-only': { type: 'boolean' } },
+  options: {
+    tier: { type: 'string' },
+    'with-sized': { type: 'boolean' },
+    size: { type: 'string', default: 'full' },
+    shard: { type: 'string' },
+    strict: { type: 'boolean' },
+    coverage: { type: 'string' },
+    'coverage-only': { type: 'boolean' },
+  },
 });
 
 function exitWith(message: string): never {
@@ -39,40 +62,49 @@ function relativeToTests(path: string): string {
     .replace(/\.js$/, '.ts');
 }
 
-function selectedSources(): string[] {
+function selectedShard(): number | undefined {
+  if (options.shard === undefined) return undefined;
+  const shard = options.shard === 'auto' ? shardOfSources('.') : Number(options.shard);
+  if (!Number.isInteger(shard) || shard < 1 || shard > SHARDS) exitWith(`There is no shard ${options.shard}. Use auto, or 1 to ${SHARDS}.`);
+  return shard;
+}
+
+function selectedSources(shard: number | undefined): string[] {
   const sources = testSources('test');
   const unassigned = sources.find((source) => !SUITES.some((suite) => isAt(source, suite)));
   if (unassigned !== undefined) exitWith(`test/${unassigned} belongs to no suite. Add its folder to test/runner/suites.ts.`);
   const missing = sources.find((source) => !existsSync(compiledOf(source, FOLDERS)));
   if (missing !== undefined) exitWith(`test/${missing} is not compiled. Run make build.`);
   const isEmpty = (path: string): boolean => !sources.some((source) => isAt(source, path));
-  const stale = TIER_PATHS.find(isEmpty);
-  if (stale !== undefined) exitWith(`test/${stale} has no tests. Correct its path in test/runner/tiers.ts.`);
+  const stale = [...TIER_PATHS, ...LONG].find(isEmpty);
+  if (stale !== undefined) exitWith(`test/${stale} has no tests. Correct its path in test/runner.`);
 
   const paths = positionals.length > 0 ? positionals.map(relativeToTests) : SUITES;
   const unknown = paths.find(isEmpty);
   if (unknown !== undefined) exitWith(`test/${unknown} has no tests. Name a test file, or a folder in one of: ${SUITES.join(', ')}.`);
-  const selected = sources.filter(
+  const selected = (shard === undefined ? sources : sourcesOfShard(sources, shard)).filter(
     (source) =>
       paths.some((path) => isAt(source, path)) &&
-      (options.tier ?? tierOf(source)) === tierOf(source) &&
+      ((options.tier ?? tierOf(source)) === tierOf(source) || (options['with-sized'] === true && isSized(source))) &&
       (options['coverage-only'] !== true || takesBranches(source)),
   );
   if (selected.length === 0) exitWith(`No test matches these options. The tiers are ${TIERS.join(' and ')}.`);
   return selected;
 }
 
-const sources = selectedSources();
+if (!['quick', 'full'].includes(options.size)) exitWith(`There is no size ${options.size}. Use quick or full.`);
+const shard = selectedShard();
+const sources = selectedSources(shard);
+// The test processes inherit these variables.
+process.env[SIZE_VARIABLE] = options.size;
+if (shard === undefined) delete process.env[SHARD_VARIABLE];
+else process.env[SHARD_VARIABLE] = String(shard);
+
 const coverage = options.coverage === undefined ? undefined : resolve(options.coverage);
-const plan = (tier: Tier, phase: Phase) => {
-  const ofTier = sources.filter((source) => tierOf(source) === tier);
-  return { concurrency: phase.concurrency, jobs: jobsOf(phase, ofTier, coverage) };
-};
-const quick = FOREGROUND.map((phase) => plan('quick', phase));
-const slow = FOREGROUND.map((phase) => plan('slow', phase));
-const exclusive = plan('slow', EXCLUSIVE);
-const background = { concurrency: BACKGROUND.concurrency, jobs: TIERS.flatMap((tier) => plan(tier, BACKGROUND).jobs) };
-const total = [...quick, ...slow, exclusive, background].flatMap(({ jobs }) => jobs).length;
+const plan = (phase: Phase) => ({ concurrency: phase.concurrency, jobs: jobsOf(phase, sources, coverage) });
+const foreground = FOREGROUND.map(plan);
+const [exclusive, background] = [plan(EXCLUSIVE), plan(BACKGROUND)];
+const total = [...foreground, exclusive, background].flatMap(({ jobs }) => jobs).length;
 const outcomes: JobOutcome[] = [];
 
 async function runPhases(phases: readonly ReturnType<typeof plan>[], schedule: Schedule = {}): Promise<void> {
@@ -91,10 +123,14 @@ async function runAndReport(job: Job, schedule: Schedule): Promise<void> {
 }
 
 console.log(`Test files: ${sources.length}. Their output is kept in ${relative('.', FOLDERS.logs)}.`);
-const quickDone = runPhases(quick);
-const slowDone = quickDone.then(() => runPhases(slow));
-const exclusiveDone = quickDone.then(() => runPhases([exclusive], { turn: slowDone }));
-await Promise.all([slowDone, exclusiveDone, runPhases([background], { timeoutStart: slowDone })]);
+if (shard !== undefined) console.log(`Shard ${shard} of ${SHARDS}. To repeat it: make test-slow SHARD=${shard}`);
+const foregroundDone = runPhases(foreground);
+await Promise.all([
+  foregroundDone,
+  runPhases([exclusive], { turn: foregroundDone }),
+  runPhases([background], { timeoutStart: foregroundDone }),
+]);
+writeFileSync(join(FOLDERS.logs, 'times.txt'), `${timeLines(outcomes).join('\n')}\n`);
 const { text, hasPassed } = summarize(outcomes, performance.now(), options.strict === true ? EXPECTED_SKIPS : undefined);
 console.log(text);
 process.exitCode = hasPassed ? 0 : 1;

@@ -1,9 +1,14 @@
 // Checks that the simulator detects each of its planted bugs with the recorded seed, and that the unit test named by a
-// bug fails with it. Every fourth bug of each kind is planted. `make planted-bugs` plants all.
+// bug fails with it. A test of the quick tier must do so at the quick size.
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
 import { before, describe, test } from 'node:test';
-import { caughtBy, firstSeedOf, isWholeBank } from './bank.ts';
+import { inShard } from '../runner/shards.ts';
+import { tierOf } from '../runner/tiers.ts';
+import { watchForHang } from '../support/hang-watch.ts';
+import { SIZE_VARIABLE } from '../support/property-runs.ts';
+import { caughtBy, firstSeedOf } from './bank.ts';
 import { isCaught, withBug, withBuggySimulator, withChange } from './plant.ts';
 import { readSeeds } from './seeds.ts';
 
@@ -12,13 +17,10 @@ import { readSeeds } from './seeds.ts';
  */
 const OTHER_SEEDS = 100;
 
-const SHARE = 4;
-/** Each bug needs a copy of the built code and several processes. */
-const UNIT_SHARE = isWholeBank ? 1 : SHARE;
-
-/** Far more time and output than any unit test needs, even at a low priority on a loaded machine. */
-const TEST_MS_MAX = 1_200_000;
-const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
+/** Far more than any unit test needs. */
+const TEST_CPU_MS_MAX = 120_000;
+/** The time that a failed test has to remove its files. */
+const CLEANUP_MS = 5_000;
 
 describe('the bug bank', { concurrency: 2 }, () => {
   let seeds: ReadonlyMap<string, number>;
@@ -27,7 +29,7 @@ describe('the bug bank', { concurrency: 2 }, () => {
     seeds = await readSeeds();
   });
 
-  for (const bug of caughtBy('simulator').filter((_, position) => position % SHARE === 0)) {
+  for (const bug of inShard(caughtBy('simulator'))) {
     test(`${bug.name}: ${bug.story}`, async (context) => {
       const recorded = seeds.get(bug.name);
       assert.ok(recorded !== undefined, 'no seed is recorded: run `make planted-bugs`');
@@ -46,30 +48,34 @@ describe('the bug bank', { concurrency: 2 }, () => {
 });
 
 describe('what unit tests catch', { concurrency: 2 }, () => {
-  for (const bug of caughtBy('unit').filter((_, position) => position % UNIT_SHARE === 0)) {
+  for (const bug of inShard(caughtBy('unit'))) {
     test(`${bug.name}: ${bug.story}`, async () => {
       const [, file = '', fails = ''] = /^(.*?): (.*)$/.exec(bug.unit) ?? [];
       // The certificate tests also need the CLI.
       const copied = file.startsWith('unit/') ? ['cmd', `test/${file.split('/').slice(0, 2).join('/')}`] : ['cmd', 'test/conformance'];
-      const lines = await withBug(bug, { copied }, (root) => runTests(`${root}test/${file}.test.js`, fails));
-      const failed = lines.flatMap((line) => /^\s*not ok \d+ - (.*)$/.exec(line)?.[1] ?? []);
-      assert.ok(failed.includes(fails), `the named test did not fail; these did: ${failed.join('; ')}`);
+      await withBug(bug, { copied }, (root) => checkFails({ root, file, name: fails }));
     });
   }
 });
 
-/** Runs one test of a file, and returns the lines of its report, whether it passes or fails. */
-function runTests(file: string, name: string): Promise<string[]> {
-  // With this variable, the child would report in the test runner's internal format.
-  const { NODE_TEST_CONTEXT: _, ...env } = process.env;
-  return new Promise((resolve) => {
-    execFile(
-      process.execPath,
-      ['--test-reporter=tap', `--test-name-pattern=^${name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}$`, file],
-      { env, timeout: TEST_MS_MAX, maxBuffer: OUTPUT_BYTES_MAX },
-      (_error, stdout) => resolve(stdout.split('\n')),
-    );
+/** Runs one test of a file, which must fail. The process is then killed, because it may have left a server open. */
+async function checkFails({ root, file, name }: Readonly<Record<'root' | 'file' | 'name', string>>): Promise<void> {
+  const size = tierOf(`${file}.test.ts`) === 'quick' ? 'quick' : 'full';
+  const pattern = `^${name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}$`;
+  const child = spawn(process.execPath, ['--test-reporter=tap', `--test-name-pattern=${pattern}`, `${root}test/${file}.test.js`], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    // With NODE_TEST_CONTEXT, the child would report in the test runner's internal format.
+    env: { ...process.env, NODE_TEST_CONTEXT: undefined, [SIZE_VARIABLE]: size },
   });
+  const endWatch = watchForHang(child, { cpuMsMax: TEST_CPU_MS_MAX, onHang: () => child.kill('SIGKILL') });
+  let hasFailed = false;
+  for await (const line of createInterface(child.stdout)) {
+    if (/^\s*not ok \d+ - (.*)$/.exec(line)?.[1] !== name) continue;
+    hasFailed = true;
+    setTimeout(() => child.kill('SIGKILL'), CLEANUP_MS).unref();
+  }
+  endWatch();
+  assert.ok(hasFailed, `${file} at the ${size} size: "${name}" ${child.killed ? 'hangs' : 'does not fail'}`);
 }
 
 test('a planted bug whose text does not occur exactly once is rejected', () => {

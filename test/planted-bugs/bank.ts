@@ -57,9 +57,6 @@ export const BANK: readonly PlantedBug[] = [
   PACK_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
-/** Whether each suite plants all of its bugs, instead of the sample of `make test-all`. */
-export const isWholeBank = process.env.BANK === 'all';
-
 /** The seed from which the simulator searches for this bug. */
 export function firstSeedOf({ name }: PlantedBug): number {
   if (name in PACK_BUGS) return FIRST_PACKS_SEED;
@@ -75,9 +72,4 @@ export function firstSeedOf({ name }: PlantedBug): number {
 /** The bugs that this checker must detect. */
 export function caughtBy<By extends Catcher>(catcher: By): readonly PlantedBug<By>[] {
   return BANK.filter((bug): bug is PlantedBug<By> => bug[catcher] !== undefined);
-}
-
-/** One bug for each value of `shownBy`, for `make test-all`. With the whole bank, all bugs. */
-export function oneOfEach<T>(bugs: readonly T[], shownBy: (bug: T) => unknown): readonly T[] {
-  return isWholeBank ? bugs : bugs.filter((bug, at) => bugs.findIndex((other) => shownBy(other) === shownBy(bug)) === at);
 }

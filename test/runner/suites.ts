@@ -1,9 +1,11 @@
 // Lists the test files, and defines their order and which may run concurrently. The list comes from the sources, so
 // that the stale build output of a deleted file never runs.
 import { readdirSync } from 'node:fs';
+import { dirname } from 'node:path';
 import type { Concurrency } from './pool.ts';
+import { itemsOfShard } from './shards.ts';
 import type { Job } from './test-process.ts';
-import { isAt } from './tiers.ts';
+import { isAt, isRotated, UNIT_SUITES } from './tiers.ts';
 
 export interface Phase {
   readonly folders: readonly string[];
@@ -15,6 +17,8 @@ export interface Phase {
   readonly together?: number;
   /** Set for tests of processes, whose helpers register cleanup hooks with the current test. */
   readonly tracksPromises?: true;
+  /** Set for CPU-bound tests, which need a third less time on the newest Node.js. They use it if it is installed. */
+  readonly prefersNewerNode?: true;
 }
 
 const MINUTE_MS = 60_000;
@@ -22,7 +26,7 @@ const MINUTE_MS = 60_000;
 /** These phases run one after another, the fastest first. They are tuned for two cores. */
 export const FOREGROUND: readonly Phase[] = [
   // Most of these files take less time to run than to load their imports.
-  { folders: ['unit', 'conformance'], concurrency: { min: 3, max: 4 }, together: 12, timeoutMs: 10 * MINUTE_MS },
+  { folders: UNIT_SUITES, concurrency: { min: 3, max: 5 }, together: 40, prefersNewerNode: true, timeoutMs: 10 * MINUTE_MS },
   // Process tests wait more than they compute.
   { folders: ['processes'], concurrency: { min: 3, max: 4 }, tracksPromises: true, timeoutMs: 20 * MINUTE_MS },
   // A chaos run can keep a core busy, and an overloaded cluster holds elections without any fault.
@@ -39,26 +43,24 @@ export const EXCLUSIVE: Phase = {
   timeoutMs: 30 * MINUTE_MS,
 };
 /**
- * These suites are CPU-bound and independent of real time. They run beside all phases of both tiers with a lower
+ * These suites are CPU-bound and independent of real time. They run beside the other phases with a lower
  * priority, on the CPU time that is left, which may be very little on a loaded machine. Their timeout therefore starts
  * only when the foreground phases have ended.
  */
 export const BACKGROUND: Phase = {
   folders: ['golden', 'rules', 'simulation', 'checking', 'planted-bugs'],
   concurrency: { min: 2, max: 2 },
-  timeoutMs: 30 * MINUTE_MS,
+  prefersNewerNode: true,
+  timeoutMs: 60 * MINUTE_MS,
 };
 
-/**
- * These deterministic files start many short processes, which need a third less CPU time on the newest Node.js. They
- * use it if it is installed.
- */
-const COMPILER_BOUND = ['simulation/simulation.test.ts', 'planted-bugs/bank.test.ts'];
-
 /** The slowest files. They start first in their phase, in this order, so that none of them runs alone at its end. */
-const LONG = [
+export const LONG = [
   'checking/crash-states/crash-states.test.ts',
-  ...COMPILER_BOUND,
+  'simulation/simulation.test.ts',
+  'simulation/accounts.test.ts',
+  'simulation/archive.test.ts',
+  'planted-bugs/bank.test.ts',
   // These start the groups that mostly wait, which should run beside the busy ones.
   'unit/rpc/tls/chains.test.ts',
   'unit/cmd/cli/backup/from-data-archive.test.ts',
@@ -66,6 +68,7 @@ const LONG = [
   'processes/archive/site-loss.test.ts',
   'processes/e2e/operating.test.ts',
   'processes/e2e/upgrade.test.ts',
+  'processes/e2e/upgrade-last-release.test.ts',
   'processes/console/console.test.ts',
   'processes/real-disk/node.test.ts',
   'processes/e2e/standby.test.ts',
@@ -102,18 +105,27 @@ export function testSources(testFolder: string): string[] {
     .sort();
 }
 
+/** The files that always run, and the shard's part of the others. The slowest of those are in different shards. */
+export function sourcesOfShard(sources: readonly string[], shard: number): string[] {
+  const ofShard = itemsOfShard(longestFirst(sources.filter(isRotated)), shard);
+  return sources.filter((source) => !isRotated(source) || ofShard.includes(source));
+}
+
+function longestFirst(sources: readonly string[]): string[] {
+  return [...new Set([...LONG.filter((source) => sources.includes(source)), ...sources])];
+}
+
 /** The processes that run the phase's share of these files, in the order in which they start. */
 export function jobsOf(phase: Phase, sources: readonly string[], coverage: string | undefined): Job[] {
-  const { folders, timeoutMs, together = 1, tracksPromises = false } = phase;
+  const { folders, timeoutMs, together = 1, tracksPromises = false, prefersNewerNode = false } = phase;
   const candidates = phase === EXCLUSIVE ? sources : sources.filter((source) => !EXCLUSIVE.folders.includes(source));
   const ofPhase = folders.flatMap((folder) => candidates.filter((source) => isAt(source, folder)));
-  const ordered = new Set([...LONG.filter((source) => ofPhase.includes(source)), ...ofPhase]);
   const jobs: Job[] = [];
   const open = new Map<string, [string, ...string[]]>();
-  for (const source of ordered) {
+  for (const source of longestFirst(ofPhase)) {
     const measured = takesBranches(source) ? coverage : undefined;
-    // A group has files of one folder, such as `unit/log`.
-    const key = [...source.split('/').slice(0, 2), measured].join();
+    // A group has files of one folder, such as `unit/log` or `conformance`.
+    const key = [...dirname(source).split('/').slice(0, 2), measured].join();
     const group = open.get(key);
     if (group !== undefined && group.length < together) {
       group.push(source);
@@ -126,7 +138,7 @@ export function jobsOf(phase: Phase, sources: readonly string[], coverage: strin
       isSeeded: together > 1,
       tracksPromises,
       isBackground: phase === BACKGROUND,
-      prefersNewerNode: COMPILER_BOUND.includes(source),
+      prefersNewerNode,
       timeoutMs,
       coverage: measured,
     });

@@ -1,7 +1,7 @@
 // Formats the progress lines and the final summary of a test run, and decides whether the run passed.
 import type { Job, JobOutcome, Result } from './test-process.ts';
 
-const SLOWEST_COUNT = 10;
+const MOST_EXPENSIVE_COUNT = 10;
 
 /** A skip that is acceptable although every optional program is installed. */
 export interface ExpectedSkip {
@@ -22,7 +22,19 @@ export function progressLine(job: Job, outcome: JobOutcome, { done, total }: { d
   const [first, ...others] = job.sources;
   const position = `[${String(done).padStart(String(total).length)}/${total}]`;
   const files = others.length === 0 ? first : `${first} and ${others.length} more`;
-  return `${position} ${hasFailed(outcome) ? 'FAIL' : 'ok  '} ${seconds(outcome.elapsedMs)}  ${files}`;
+  return `${position} ${hasFailed(outcome) ? 'FAIL' : 'ok  '} ${seconds(outcome.elapsedMs)} ${seconds(totalCpuMs([outcome]))} CPU  ${files}`;
+}
+
+/** One line for each file with its elapsed and CPU time, the most expensive first. */
+export function timeLines(outcomes: readonly JobOutcome[]): string[] {
+  return outcomes
+    .flatMap(({ durationsMs, cpuMs }) => [...durationsMs].map(([source, ms]) => ({ source, ms, cpuMs: cpuMs.get(source) ?? 0 })))
+    .sort((left, right) => right.cpuMs - left.cpuMs)
+    .map(({ source, ms, cpuMs }) => `${seconds(ms)} ${seconds(cpuMs)} CPU  ${source}`);
+}
+
+function totalCpuMs(outcomes: readonly JobOutcome[]): number {
+  return outcomes.flatMap(({ cpuMs }) => [...cpuMs.values()]).reduce((sum, ms) => sum + ms, 0);
 }
 
 /** With `expectedSkips`, every other skip counts as a failure. */
@@ -34,19 +46,15 @@ export function summarize(outcomes: readonly JobOutcome[], elapsedMs: number, ex
     .map((result): Result => (isUnexpected(result) ? { ...result, kind: 'failed', detail: `unexpected skip: ${result.detail}` } : result));
   const ofKind = (kind: Result['kind']): Result[] => results.filter((result) => result.kind === kind);
   const [passed, failed, skipped] = [ofKind('passed'), ofKind('failed'), ofKind('skipped')];
-  const slowest = outcomes.flatMap(({ durationsMs }) => [...durationsMs]).sort(([, a], [, b]) => b - a);
   const lines = [
-    ...section(
-      'Slowest files',
-      slowest.slice(0, SLOWEST_COUNT).map(([source, ms]) => `${seconds(ms)}  ${source}`),
-    ),
+    ...section('Most expensive files', timeLines(outcomes).slice(0, MOST_EXPENSIVE_COUNT)),
     ...section('Skipped', skipLines(skipped)),
     ...section(
       'Failed',
       failed.map(({ source, name, detail }) => `${source}: ${name}: ${detail}`),
     ),
     '',
-    `Finished in ${Math.floor(elapsedMs / 60_000)} min ${Math.floor(elapsedMs / 1000) % 60} s`,
+    `Finished in ${Math.floor(elapsedMs / 60_000)} min ${Math.floor(elapsedMs / 1000) % 60} s, with ${Math.round(totalCpuMs(outcomes) / 1000)} s of CPU time`,
     `${passed.length} passed, ${failed.length} failed, ${skipped.length} skipped`,
   ];
   return { text: lines.join('\n'), hasPassed: failed.length === 0 };

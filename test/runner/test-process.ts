@@ -6,12 +6,13 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, write
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { readCpuReport } from './cpu-time.ts';
 import type { ReportLine, TestResult } from './reporter.ts';
 import { TURN_VARIABLE } from './turn.ts';
 
 const REPORTER = new URL('./reporter.js', import.meta.url).href;
 const PROPERTY_SEED = new URL('../support/property-seed.js', import.meta.url).href;
-const LOAD_BARRIER = new URL('./load-barrier.js', import.meta.url).href;
+const LOAD_FILES = new URL('./load-files.js', import.meta.url).href;
 const PROMISE_TRACKING = new URL('./promise-tracking.js', import.meta.url).href;
 /** The only test that connects to a server outside this machine, whose certificate may be from a private CA. */
 const USES_REGISTRY = 'processes/e2e/package.test.ts';
@@ -38,12 +39,14 @@ export interface Folders {
   readonly logs: string;
 }
 
-export type Result = Omit<TestResult, 'declaredIn'> & { readonly source: string };
+export type Result = TestResult & { readonly source: string };
 
 export interface JobOutcome {
   readonly results: readonly Result[];
   /** The elapsed time of each source. */
   readonly durationsMs: ReadonlyMap<string, number>;
+  /** The CPU time of each source, with that of its child processes. */
+  readonly cpuMs: ReadonlyMap<string, number>;
   readonly elapsedMs: number;
   /** The file with the output of the process. */
   readonly log: string;
@@ -63,14 +66,11 @@ export interface Schedule {
 
 export async function runJob(job: Job, folders: Folders, schedule: Schedule = {}): Promise<JobOutcome> {
   const stem = join(folders.logs, job.sources[0].replace(/\.test\.ts$/, '').replaceAll('/', '-'));
-  const files = { entry: `${stem}.mjs`, report: `${stem}.ndjson`, log: `${stem}.log` };
+  const files = { entry: `${stem}.mjs`, report: `${stem}.ndjson`, cpu: `${stem}.cpu.json`, log: `${stem}.log` };
   mkdirSync(folders.logs, { recursive: true });
   rmSync(files.report, { force: true });
-  const imports = [...(job.isSeeded ? [PROPERTY_SEED] : []), ...job.sources.map((one) => pathToFileURL(compiledOf(one, folders)).href)];
-  const loads = imports.map((url) => `import ${JSON.stringify(url)};\n`).join('');
-  const entry = job.sources.length === 1 ? loads : `import { startTests } from ${JSON.stringify(LOAD_BARRIER)};\n${loads}startTests();\n`;
-  const untracked = `import { stopTracking } from ${JSON.stringify(PROMISE_TRACKING)};\n${entry}stopTracking();\n`;
-  writeFileSync(files.entry, job.tracksPromises ? entry : untracked);
+  rmSync(files.cpu, { force: true });
+  writeFileSync(files.entry, entryModule(job, folders, files.cpu));
 
   let startMs = performance.now();
   void schedule.turn?.then(() => {
@@ -80,13 +80,25 @@ export async function runJob(job: Job, folders: Folders, schedule: Schedule = {}
   const elapsedMs = performance.now() - startMs;
 
   const lines = readReport(files.report);
-  const { results, durationsMs } = bySource(lines, job, folders);
+  const { results, durationsMs } = bySource(lines, job);
   if (job.sources.length === 1) durationsMs.set(job.sources[0], elapsedMs);
   const isComplete = lines.at(-1)?.kind === 'end';
   const isExplained = isComplete && results.some(({ kind }) => kind === 'failed');
   const detail = exitProblem ?? (isComplete && results.length > 0 ? undefined : 'exited without running all of its tests');
   if (detail !== undefined && !isExplained) results.push({ kind: 'failed', source: job.sources.join(', '), name: 'the process', detail });
-  return { results, durationsMs, elapsedMs, log: files.log };
+  return { results, durationsMs, cpuMs: readCpuReport(files.cpu), elapsedMs, log: files.log };
+}
+
+/** The source of the module that the process runs. */
+function entryModule(job: Job, folders: Folders, cpuReport: string): string {
+  const files = job.sources.map((source) => ({ source, url: pathToFileURL(compiledOf(source, folders)).href }));
+  const lines = [
+    ...(job.isSeeded ? [`import ${JSON.stringify(PROPERTY_SEED)};`] : []),
+    `import { loadFiles } from ${JSON.stringify(LOAD_FILES)};`,
+    `const startTests = await loadFiles(${JSON.stringify(files)}, ${JSON.stringify(cpuReport)});`,
+  ];
+  const untracked = [`import { stopTracking } from ${JSON.stringify(PROMISE_TRACKING)};`, ...lines, 'stopTracking();'];
+  return `${(job.tracksPromises ? lines : untracked).join('\n')}\nstartTests();\n`;
 }
 
 /** Returns why the process failed, if it did. */
@@ -129,16 +141,15 @@ function readReport(path: string): ReportLine[] {
   return lines.map((line) => JSON.parse(line) as ReportLine);
 }
 
-/** Files run in order, so a test that a shared helper declares is attributed to the file of the test before it. */
-function bySource(lines: readonly ReportLine[], job: Job, folders: Folders): { results: Result[]; durationsMs: Map<string, number> } {
+function bySource(lines: readonly ReportLine[], job: Job): { results: Result[]; durationsMs: Map<string, number> } {
   const results: Result[] = [];
   const durationsMs = new Map<string, number>();
   let source = job.sources[0];
   for (const line of lines) {
     if (line.kind === 'end') break;
-    source = job.sources.find((one) => line.declaredIn.endsWith(compiledOf(one, folders))) ?? source;
-    if (line.kind === 'duration') durationsMs.set(source, (durationsMs.get(source) ?? 0) + line.ms);
-    else results.push({ kind: line.kind, source, name: line.name, detail: line.detail });
+    if (line.kind === 'file') source = line.source;
+    else if (line.kind === 'duration') durationsMs.set(source, (durationsMs.get(source) ?? 0) + line.ms);
+    else results.push({ ...line, source });
   }
   return { results, durationsMs };
 }

@@ -1,24 +1,20 @@
 // Divides the test files into two tiers. `make test` runs the quick tier, which covers every part of the product within
-// five minutes on two cores. `make test-all` then runs the slow tier.
+// five minutes on two cores. `make test-slow` runs the slow tier, most of which the short form of CI rotates.
+
+/** The suites that start no cluster of processes. CI always runs them whole, at full size. */
+export const UNIT_SUITES = ['unit', 'conformance'];
 
 /** The files and folders of the quick tier, except for `SLOW`. */
 const QUICK = [
-  'unit',
-  'conformance',
+  ...UNIT_SUITES,
   'golden',
   'rules',
   'simulation/sample.test.ts',
   'checking/model/golden.test.ts',
   // Three nodes that are killed under load.
   'chaos/demo.test.ts',
-  'processes/e2e/accounts-durability.test.ts',
   // The README's commands, with the gateway.
   'processes/e2e/readme.test.ts',
-  'processes/e2e/gateway-guards.test.ts',
-  // An archive in a directory, and restores from an archive and from a backup.
-  'processes/archive/monitoring.test.ts',
-  'processes/archive/lost-key-index.test.ts',
-  'processes/e2e/restore-to.test.ts',
 ];
 
 /** The files that build a release, and those that take the longest, except for the main tests of each component. */
@@ -107,18 +103,52 @@ const SLOW = [
   'unit/rpc/tls/renewal.test.ts',
 ];
 
+/** The parts of the slow tier that are in every shard. */
+const IN_EVERY_SHARD = [
+  ...UNIT_SUITES,
+  'rules',
+  'processes/e2e/package.test.ts',
+  'processes/e2e/upgrade-last-release.test.ts',
+  'processes/kill',
+  'processes/e2e/accounts-durability.test.ts',
+  'processes/real-disk/power-cut.test.ts',
+  // Restores from a backup and from an archive.
+  'processes/e2e/restore-to.test.ts',
+  'processes/archive/lost-key-index.test.ts',
+  'chaos/run.test.ts',
+  // These plant the bugs of the shard.
+  'planted-bugs',
+  'checking/crash-states/planted-bugs.test.ts',
+  'checking/exhaustive/planted-bugs.test.ts',
+  'checking/model/membership-bugs.test.ts',
+  'checking/model/planted-bugs.test.ts',
+];
+
 export const TIERS = ['quick', 'slow'] as const;
 export type Tier = (typeof TIERS)[number];
 
 /** The paths of this file. The runner rejects one that matches no test. */
-export const TIER_PATHS: readonly string[] = [...QUICK, ...SLOW];
+export const TIER_PATHS: readonly string[] = [...QUICK, ...SLOW, ...IN_EVERY_SHARD];
 
 /** Whether the source is the file `path`, or is in the folder `path`. */
 export function isAt(source: string, path: string): boolean {
   return source === path || source.startsWith(`${path}/`);
 }
 
+function isListed(source: string, paths: readonly string[]): boolean {
+  return paths.some((path) => isAt(source, path));
+}
+
 export function tierOf(source: string): Tier {
-  const isListed = (paths: readonly string[]): boolean => paths.some((path) => isAt(source, path));
-  return isListed(QUICK) && !isListed(SLOW) ? 'quick' : 'slow';
+  return isListed(source, QUICK) && !isListed(source, SLOW) ? 'quick' : 'slow';
+}
+
+/** Whether the quick size may omit cases of the file. */
+export function isSized(source: string): boolean {
+  return isListed(source, [...UNIT_SUITES, 'simulation/sample.test.ts']);
+}
+
+/** Whether the file belongs to only one shard. */
+export function isRotated(source: string): boolean {
+  return tierOf(source) === 'slow' && !isListed(source, IN_EVERY_SHARD);
 }

@@ -1,27 +1,11 @@
 // Detects a hung worker process: one that computes for longer than any job should, or that makes no progress at all.
 // The limit is on CPU time, so that a loaded machine causes no false alarm.
 import type { ChildProcess } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { cpuTimesOf } from './process-times.ts';
 
-/** The unit of CPU time in `/proc`. */
-const TICK_MS = 10;
 /** A running process gets more CPU time than this between two checks, even on a loaded machine. */
 const IDLE_MS = 50;
 const POLL_MS_MIN = 5_000;
-
-/** The CPU time that a process has used, or `undefined` if the system does not report it. */
-function cpuMsByProc(pid: number | undefined): number | undefined {
-  try {
-    const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    const [user, system] = text
-      .slice(text.lastIndexOf(')') + 2)
-      .split(' ')
-      .slice(11, 13);
-    return (Number(user) + Number(system)) * TICK_MS;
-  } catch {
-    return undefined;
-  }
-}
 
 export interface HangWatchOptions {
   /** The CPU time limit, counted from now. */
@@ -33,7 +17,7 @@ export interface HangWatchOptions {
 
 /** Calls `onHang` once if the process hangs. Returns a function that stops the watchdog. */
 export function watchForHang({ pid }: Pick<ChildProcess, 'pid'>, options: HangWatchOptions): () => void {
-  const { cpuMsMax, onHang, cpuMsOf = cpuMsByProc } = options;
+  const { cpuMsMax, onHang, cpuMsOf = (id) => cpuTimesOf(id)?.ownMs } = options;
   const cpuMsBefore = cpuMsOf(pid) ?? 0;
   let timer: NodeJS.Timeout;
   const checkAfter = (ms: number, usedBefore: number): void => {

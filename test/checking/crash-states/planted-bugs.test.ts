@@ -1,19 +1,18 @@
-// Checks that the explorer detects planted bugs within the states that `make test-all` tries for their workloads. Every
-// third bug is planted. `make planted-bugs` plants all of them.
+// Checks that the explorer detects planted bugs within the states that `make test-all` tries for their workloads.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { caughtBy, isWholeBank } from '../../planted-bugs/bank.ts';
+import { caughtBy } from '../../planted-bugs/bank.ts';
 import { withBug } from '../../planted-bugs/plant.ts';
+import { inShard } from '../../runner/shards.ts';
 import { StateWorker } from './pool.ts';
 import { CI_STATES, shareOf } from './sample.ts';
 import { WORKLOADS } from './workloads.ts';
 
 const count = shareOf(CI_STATES, WORKLOADS.length);
-const SHARE = 3;
 const COPIED = ['test/checking/crash-states'];
 
 describe('planted bugs that the crash states expose', { concurrency: 2 }, () => {
-  for (const bug of caughtBy('crashStates').filter((_, position) => isWholeBank || position % SHARE === 0)) {
+  for (const bug of inShard(caughtBy('crashStates'))) {
     for (const workload of bug.crashStates) {
       test(`${bug.name}, by ${workload}: ${bug.story}`, (context) =>
         withBug(bug, { copied: COPIED }, async (root) => {

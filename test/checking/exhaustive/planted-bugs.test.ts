@@ -1,11 +1,11 @@
 // Checks that the exhaustive search detects planted bugs of the core, each in its scope. The core's assertions are
-// disabled, so the search's own checks must find them. One bug is planted for each property. `make planted-bugs` plants
-// all.
+// disabled, so the search's own checks must find them.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { describe, test } from 'node:test';
-import { caughtBy, oneOfEach } from '../../planted-bugs/bank.ts';
+import { caughtBy } from '../../planted-bugs/bank.ts';
 import { withBug } from '../../planted-bugs/plant.ts';
+import { inShard } from '../../runner/shards.ts';
 import type { SearchResult } from './search.ts';
 
 const RUN_MS_MAX = 1_200_000;
@@ -13,7 +13,7 @@ const STATES_MAX = 100_000;
 const COPIED = ['test/checking/exhaustive', 'test/golden'];
 
 describe('bugs that the exhaustive search finds', { concurrency: 2 }, () => {
-  for (const bug of oneOfEach(caughtBy('exhaustive'), ({ exhaustive }) => exhaustive.expects[0])) {
+  for (const bug of inShard(caughtBy('exhaustive'))) {
     test(`${bug.name}: ${bug.story}`, async () => {
       const { scope, expects } = bug.exhaustive;
       const { violation, states } = await withBug(bug, { copied: COPIED, hasAssertions: false }, (root) => search(root, scope));

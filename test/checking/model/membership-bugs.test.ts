@@ -1,13 +1,14 @@
 // Checks that the model detects planted membership bugs: with each bug, the golden scenarios violate the thesis, and
-// the model names the rule. One bug is planted for each rule. `make planted-bugs` plants all.
+// the model names the rule.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { PLAYS, playNames } from '../../golden/play.ts';
-import { caughtBy, oneOfEach } from '../../planted-bugs/bank.ts';
+import { caughtBy } from '../../planted-bugs/bank.ts';
 import { withBug } from '../../planted-bugs/plant.ts';
+import { inShard } from '../../runner/shards.ts';
 
 const COPIED = ['test/golden', 'test/checking/model'];
 
@@ -16,7 +17,7 @@ const files = playNames()
   .map((name) => join(PLAYS, name));
 
 describe('planted membership bugs are detected in the traces of the golden scenarios', { concurrency: 2 }, () => {
-  for (const bug of oneOfEach(caughtBy('plays'), ({ plays }) => plays)) {
+  for (const bug of inShard(caughtBy('plays'))) {
     test(`${bug.name}: ${bug.story}`, () =>
       withBug(bug, { copied: COPIED, hasAssertions: false }, async (root) => {
         const { stdout } = await promisify(execFile)(process.execPath, [`${root}test/checking/model/play-worker.js`, ...files]);

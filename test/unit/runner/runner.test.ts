@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BACKGROUND, EXCLUSIVE, FOREGROUND, jobsOf, testSources } from '../../runner/suites.ts';
-import { summarize } from '../../runner/summary.ts';
+import { summarize, timeLines } from '../../runner/summary.ts';
 import { type JobOutcome, runJob, type Schedule } from '../../runner/test-process.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { until } from '../../support/processes.ts';
 
 /** Runs the given bodies as a.test.ts and b.test.ts, in one process. */
@@ -37,6 +38,17 @@ describe('the test runner', { concurrency: true }, () => {
       { kind: 'skipped', source: 'b.test.ts', name: 'skips', detail: 'no reason given' },
     ]);
     assert.deepEqual([...durationsMs.keys()], ['a.test.ts', 'b.test.ts']);
+  });
+
+  test('charges a file for the CPU time of its loading, its tests and their child processes', { skip: needs('Linux') }, async () => {
+    const compute =
+      '{ const start = process.cpuUsage(); for (let used = {}; !(used.user + used.system > 100_000); ) used = process.cpuUsage(start); }';
+    const outcome = await outcomeOf([
+      "test('a', () => {});",
+      `${compute} test('b', () => { ${compute} require('node:child_process').execFileSync(process.execPath, ['-e', '${compute}']); });`,
+    ]);
+    assert.ok((outcome.cpuMs.get('b.test.ts') ?? 0) >= 280, String([...outcome.cpuMs]));
+    assert.match(timeLines([outcome]).join('\n'), /^ +[\d.]+ s +[\d.]+ s CPU {2}b\.test\.ts$/m);
   });
 
   const failures = {
@@ -100,7 +112,10 @@ describe('the test runner', { concurrency: true }, () => {
     const outcomes = [await outcomeOf(["test('a', () => {}); test('b', { skip: 'needs x' }, () => {});"])];
     const local = summarize(outcomes, 61_000);
     assert.equal(local.hasPassed, true);
-    assert.match(local.text, /Skipped:\n {2}a.test.ts: needs x \(1 test\)\n\nFinished in 1 min 1 s\n1 passed, 0 failed, 1 skipped$/);
+    assert.match(
+      local.text,
+      /Skipped:\n {2}a.test.ts: needs x \(1 test\)\n\nFinished in 1 min 1 s, with \d+ s of CPU time\n1 passed, 0 failed, 1 skipped$/,
+    );
     assert.equal(summarize(outcomes, 0, [{ source: 'a.test.ts', reason: 'needs x' }]).hasPassed, true);
     const strict = summarize(outcomes, 0, [
       { source: 'a.test.ts', reason: 'needs y' },
