@@ -117,7 +117,7 @@ export const ACCOUNT_BUGS = {
     file: GROUP,
     find: ' - from.heldDebits - amount',
     replace: ' - amount',
-    unit: `${GROUP_TESTS}: has the effects of the rules in cluster format 3, whatever is pending`,
+    unit: `${GROUP_TESTS}: accepts up to each limit, and counts held amounts`,
   },
   'fast-path-rounds-counters': {
     story: 'Admission from columns uses a counter that a number does not hold exactly.',

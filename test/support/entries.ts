@@ -4,8 +4,10 @@ import type { Entry, EntryBody } from '../../consensus/vocabulary/types.ts';
 /** A cheap substitute for the chain digest: a 32-byte checksum of the previous digest, the index and the body. */
 export function testDigest(previous: Uint8Array, index: number, body: EntryBody): Uint8Array {
   const digest = new Uint8Array(32);
-  const numbers = [...previous, index, body.term, body.firstOffset, body.count, ...body.payload];
-  for (const [at, value] of numbers.entries()) digest[at % 32] = ((digest[at % 32] ?? 0) * 31 + value + at) & 255;
+  let at = 0;
+  for (const part of [previous, [index, body.term, body.firstOffset, body.count], body.payload]) {
+    for (let next = 0; next < part.length; next++, at++) digest[at % 32] = ((digest[at % 32] ?? 0) * 31 + (part[next] ?? 0) + at) & 255;
+  }
   return digest;
 }
 

@@ -77,7 +77,8 @@ export function entriesAfter(
   const entries: Entry[] = [];
   let last = previous;
   for (const size of sizes) {
-    const payload = Uint8Array.from({ length: size }, (_, at) => 1 + ((at * 7 + size + (last?.index ?? 0)) % 255));
+    const payload = new Uint8Array(size);
+    for (let at = 0; at < size; at++) payload[at] = 1 + ((at * 7 + size + (last?.index ?? 0)) % 255);
     last = entryAfter(last, { term, payload, ...(size === membershipOf ? { type: 'membership' } : {}) });
     entries.push(last);
   }

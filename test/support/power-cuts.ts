@@ -16,13 +16,14 @@ const DEFAULT_RANDOMS = (): readonly Random[] => [0.1, 0.5, 0.9].map((value) => 
 
 /**
  * Crashes at each call in order, until the operation finishes before the crash. `begin` creates a fresh disk and
- * operation for each attempt.
+ * operation for each attempt. A `stride` of n tries only every nth call.
  */
 export async function* powerCuts(
   begin: () => Promise<{ readonly disk: MemoryDisk; readonly work: () => Promise<unknown> }>,
   randoms: (call: number) => readonly Random[] = DEFAULT_RANDOMS,
+  stride = 1,
 ): AsyncGenerator<PowerCut, void, undefined> {
-  for (let call = 1, isOver = false; !isOver; call++) {
+  for (let call = 1, isOver = false; !isOver; call += stride) {
     isOver = true;
     for (const random of randoms(call)) {
       const { disk, work } = await begin();

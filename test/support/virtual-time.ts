@@ -92,6 +92,6 @@ export class VirtualTime implements Timers {
 }
 
 /** Runs all microtasks, and the callbacks that the runtime defers by one event-loop iteration. */
-async function settle(): Promise<void> {
-  for (let turn = 0; turn < 2; turn++) await new Promise<void>((resolve) => setImmediate(resolve));
+function settle(): Promise<void> {
+  return new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
 }

@@ -6,12 +6,12 @@ import { inspect } from 'node:util';
 import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { memoryLedger } from '../../../../cmd/testkit/memory-ledger.ts';
-import { runsOf } from '../../../support/property-runs.ts';
+import { runsOf, sized } from '../../../support/property-runs.ts';
 import { type ScopedRead, someRead, submitRead } from '../../../support/scoped-reads.ts';
 
 const HISTORIES = runsOf(1);
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1) * 10_000;
-const STEPS = 400;
+const STEPS = sized({ quick: 100, full: 400 });
 const START_TIME = Date.UTC(2030, 0, 1);
 const READABLE = ['mine:1', 'mine:2'];
 const HIDDEN = ['bank', 'theirs:1', 'theirs:2'];

@@ -26,15 +26,18 @@ function bookOf(count: number): AccountBook {
   return book;
 }
 
+/** Shared, because each writer allocates a slab. */
+const writer = new ByteWriter();
+
 function u128(amount: bigint): Uint8Array {
-  const writer = new ByteWriter();
   writer.u128(amount);
   return writer.take();
 }
 
 function move({ table }: AccountBook, from: number, to: number, amount: bigint): void {
-  table.post(from, 'debit', u128(amount), 0);
-  table.post(to, 'credit', u128(amount), 0);
+  const bytes = u128(amount);
+  table.post(from, 'debit', bytes, 0);
+  table.post(to, 'credit', bytes, 0);
 }
 
 function holdOf(number: number, expiresAt: number | undefined): Hold {

@@ -31,9 +31,10 @@ import { postedOf, visitLegs } from '../../../../consensus/vocabulary/posted.ts'
 import type { Entry, Submission } from '../../../../consensus/vocabulary/types.ts';
 import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { encodePacked } from '../../../support/packed-request.ts';
+import { runsOf, sized } from '../../../support/property-runs.ts';
 import { GENEROUS_LIMITS } from '../../../support/submissions.ts';
 
-const RUNS = { numRuns: 300, seed: 27_001 };
+const RUNS = { numRuns: runsOf(300, { quick: 20 }), seed: 27_001 };
 const LIMITS = { ...GENEROUS_LIMITS, transactionBytesMax: 128 * 1024 };
 const SAFE = BigInt(Number.MAX_SAFE_INTEGER);
 const IDS = ['bank', 'a', 'b', Buffer.from('é'.repeat(100)).toString('latin1'), 'late'];
@@ -270,7 +271,10 @@ describe('admission from columns', () => {
         }),
         RUNS,
       );
-      assert.ok(format === 3 ? transferRows > 3 * RUNS.numRuns : transferRows === 0, `${transferRows} transfer rows`);
+      assert.ok(
+        format === 3 ? transferRows > sized({ quick: 2, full: 3 }) * RUNS.numRuns : transferRows === 0,
+        `${transferRows} transfer rows`,
+      );
     });
   }
 
@@ -415,18 +419,20 @@ describe('a transfer row', () => {
   test('is applied to a table of many pages', () => {
     const { fast: leader } = new Leaders();
     const admit = (key: string, operations: WireAccountOperation[]) => leader.admit(parseEnvelope(encoded(key, operations), LIMITS));
-    for (let page = 0; page < 32; page++)
+    const requests = sized({ quick: 4, full: 32 });
+    const last = `${requests - 1}:2047`;
+    for (let page = 0; page < requests; page++)
       admit(
         `open-${page}`,
         Array.from({ length: 2048 }, (_, at) => open(`${page}:${at}`, 0n)),
       );
-    leader.commit(32);
-    admit('first', [leg('bank', '31:2047', 3n)]);
-    admit('second', [leg('31:2047', '0:0', 1n)]);
+    leader.commit(requests);
+    admit('first', [leg('bank', last, 3n)]);
+    admit('second', [leg(last, '0:0', 1n)]);
     assert.ok(batchRows(leader.commit(2).payload, 2).every((row) => row instanceof TransferRow));
     const { table } = leader.ledger.accounts;
-    const { debits, credits } = table.read(table.count - 1, '31:2047');
-    assert.deepEqual([table.count, debits, credits], [65_540, 1n, 3n]);
+    const { debits, credits } = table.read(table.count - 1, last);
+    assert.deepEqual([table.count, debits, credits], [4 + 2048 * requests, 1n, 3n]);
   });
 
   test('is data of format 3 on a node that has not adopted it', () => {

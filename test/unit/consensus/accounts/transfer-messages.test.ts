@@ -26,7 +26,7 @@ import {
   randomHistory,
 } from '../../../support/transfer-messages.ts';
 
-const HISTORIES = runsOf(5);
+const HISTORIES = runsOf(5, { quick: 3 });
 const MESSAGES = 10;
 const MUST_HAPPEN = [
   ...['transfer row', 'general row', 'late'],

@@ -5,8 +5,6 @@ import { test } from 'node:test';
 import { byteString } from '#model/bytes.js';
 import { decodeAnnotations, decodeTags, encodeTags } from '#protocol';
 import { endedHoldId } from '../../../../consensus/accounts/derived-records.ts';
-import { AccountLookup, type RequiredLookups } from '../../../../consensus/ledger/account-lookup.ts';
-import { Ledger, type LedgerOptions } from '../../../../consensus/ledger/ledger.ts';
 import type { AccountOperation } from '../../../../consensus/vocabulary/accounts.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
 import {
@@ -19,63 +17,11 @@ import {
   outcomeOf,
 } from '../../../../consensus/vocabulary/batch.ts';
 import { legsIn, postingsOf } from '../../../../consensus/vocabulary/effects.ts';
-import type { Submission } from '../../../../consensus/vocabulary/types.ts';
 import { unpackKeys } from '../../../support/key-rows.ts';
-import { batchOf, GENEROUS_LIMITS, generated, idOf, lock, submission } from '../../../support/submissions.ts';
+import { batchOf, generated, idOf, lock, submission } from '../../../support/submissions.ts';
+import { Leader, leg, open, request } from './account-leader.ts';
 
 const HOLD = { id: 'hold', digest: idOf(99) };
-
-function open(id: string, min: bigint | null = 0n): AccountOperation {
-  return { kind: 'open', id, asset: 'EUR/2', min, max: null, metadata: '' };
-}
-
-function leg(from: string, to: string, amount: bigint): AccountOperation {
-  return { kind: 'leg', from, to, amount, upTo: false };
-}
-
-function request(key: number, operations: readonly AccountOperation[], parts: Partial<Submission> = {}): Submission {
-  return submission({ key: generated(key), accounts: { operations, keyBytes: generated(key).id }, ...parts });
-}
-
-class Leader {
-  readonly ledger: Ledger;
-  readonly lookup = new AccountLookup();
-  pending: Submission[] = [];
-
-  /** Alice has 100. */
-  constructor(options: Partial<LedgerOptions> = {}) {
-    this.ledger = new Ledger({ limits: GENEROUS_LIMITS, namedKeysIndexedThrough: 0, ...options });
-    this.admit(request(1, [open('bank', null), open('alice'), open('shop'), leg('bank', 'alice', 100n)]));
-    this.commit();
-  }
-
-  /** The reason for a decline, the code of a refusal, or the kind of the decision. */
-  admit(one: Submission, timestamp = 1000): string {
-    const decision = this.ledger.admit(one, undefined, timestamp, this.lookup);
-    if (decision.kind === 'answered' && decision.result.kind === 'refused') return decision.result.code;
-    if (decision.kind !== 'decided') return decision.kind;
-    this.pending.push(decision.logged as Submission);
-    return decision.decline?.reason ?? 'accepted';
-  }
-
-  /** Answers the wanted lookups as an empty key index does. */
-  lookUp({ accounts }: Submission): RequiredLookups {
-    const wanted: RequiredLookups = { ids: new Map(), offsets: new Set() };
-    if (accounts !== undefined) this.ledger.listRequiredLookups(accounts, this.lookup, wanted);
-    for (const text of wanted.ids.keys()) this.lookup.records.set(text, { record: undefined, appliedOffset: this.ledger.appliedOffset });
-    return wanted;
-  }
-
-  commit(count = this.pending.length): void {
-    this.ledger.apply({ firstOffset: this.ledger.appliedOffset + 1, ...batchOf(...this.pending.splice(0, count)) });
-  }
-
-  balanceOf(id: string): bigint {
-    const { table } = this.ledger.accounts;
-    const { credits, debits } = table.read(table.find(id) as number);
-    return credits - debits;
-  }
-}
 
 test('admission counts pending debits, and the applied table does not', () => {
   const leader = new Leader();
@@ -285,24 +231,6 @@ test('a hold does not expire while a later expiry time is pending, and expires a
   assert.deepEqual(dueAt(1010), []);
   leader.commit();
   assert.deepEqual([dueAt(1999), dueAt(2000), dueAt(3000)], [[], ['other'], ['other', 'hold']]);
-});
-
-test('the most releases that fit in cluster format 2 fit in format 3', () => {
-  const holds = Array.from({ length: 26_000 }, (_, at) => ({ id: `${at}`, digest: idOf(100 + at) }));
-  const decide = (format: number, count: number): string => {
-    const leader = new Leader({ clusterFormat: () => format });
-    for (const [key, part] of [holds.slice(0, 13_000), holds.slice(13_000)].entries()) {
-      const placement = request(
-        2 + key,
-        part.map((hold) => ({ kind: 'hold', hold, from: 'bank', to: 'shop', amount: 1n })),
-      );
-      leader.lookUp(placement);
-      assert.equal(leader.admit(placement), 'accepted');
-    }
-    const releases = holds.slice(0, count).map((hold) => ({ kind: 'release', hold }) as const);
-    return leader.admit(request(4, releases));
-  };
-  assert.deepEqual([decide(2, 21_000), decide(3, 21_000), decide(3, 26_000)], ['accepted', 'accepted', 'TOO_LARGE']);
 });
 
 test('a late clearing is refused as incomplete only after the release of its hold has committed', () => {

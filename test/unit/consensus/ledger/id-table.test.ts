@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { IdTable } from '../../../../consensus/ledger/id-table.ts';
+import { sized } from '../../../support/property-runs.ts';
 import { idOf } from '../../../support/submissions.ts';
 
 test('a table returns the newest offset of an id, and nothing for other ids', () => {
@@ -71,7 +72,7 @@ test('an id of 15 or 17 bytes is rejected, and so is a table with zero capacity'
   assert.throws(() => new IdTable(0), { name: 'AssertionError' });
 });
 
-for (const rowsMax of [1000, 40_000]) {
+for (const rowsMax of sized({ quick: [1000], full: [1000, 40_000] })) {
   test(`a table of ${rowsMax} ids keeps exactly the newest ones through growth and many evictions`, () => {
     const table = new IdTable(rowsMax);
     for (let number = 1; number <= 3 * rowsMax; number++) table.put(idOf(number), number);

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { RecentKeys, type RecentKeysCopy } from '../../../../consensus/ledger/recent-keys.ts';
+import { sized } from '../../../support/property-runs.ts';
 import { generated } from '../../../support/submissions.ts';
 
 const idOf = (number: number, creationOffset = 0): Uint8Array => generated(number, creationOffset).id;
@@ -91,7 +92,7 @@ test('a pending key is applied as it was admitted, or not at all', () => {
   assert.equal(keys.size, 2);
 });
 
-for (const rowsMax of [1_000, 70_000]) {
+for (const rowsMax of sized({ quick: [1_000], full: [1_000, 70_000] })) {
   test(`exactly the newest ${rowsMax} keys are kept through many evictions, whatever their creation offset`, () => {
     const keys = new RecentKeys({ rowsMax });
     const isBornLate = (number: number) => number % 2 === 0;

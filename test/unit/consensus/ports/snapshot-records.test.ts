@@ -21,6 +21,7 @@ import {
   STATE_VALUE_BYTES_MAX,
 } from '../../../../consensus/vocabulary/limits.ts';
 import { chunksOf, keysOf, type NamedKey, unpackKeys } from '../../../support/key-rows.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 
 async function* streamOf<T>(items: readonly T[]): AsyncGenerator<T, void, undefined> {
   yield* items;
@@ -53,7 +54,7 @@ describe('state records', () => {
         const records = await collect(stateRecords(streamOf(pairs)));
         assert.deepEqual(plain(await collect(statePairs(streamOf(records)))), plain(pairs));
       }),
-      { numRuns: 100 },
+      { numRuns: runsOf(100) },
     );
   });
 

@@ -14,6 +14,7 @@ import {
   transactionsWithDeltas,
 } from '../../../../consensus/vocabulary/batch.ts';
 import type { Key, Submission } from '../../../../consensus/vocabulary/types.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 import { generated, idOf, lock, named, submission, voidOf } from '../../../support/submissions.ts';
 
 const id = fc.uint8Array({ minLength: 16, maxLength: 16 });
@@ -155,7 +156,7 @@ test('every accepted payload is byte for byte the encoding of its contents', () 
       if (!isBatch(payload, count)) return;
       assert.deepEqual(plain(encodeBatch(submissionsOf(payload, count))), plain(payload));
     }),
-    { numRuns: 3000 },
+    { numRuns: runsOf(3000) },
   );
 });
 

@@ -8,12 +8,15 @@ import { batchRows, encodeBatch, RowCursor } from '../../../../consensus/vocabul
 import { runsOf } from '../../../support/property-runs.ts';
 import { COLUMNS, MessageLeader, randomHistory } from '../../../support/transfer-messages.ts';
 
-function transferRows(): TransferRow[] {
+let cachedRows: readonly TransferRow[] | undefined;
+
+function transferRows(): readonly TransferRow[] {
   const leader = new MessageLeader(COLUMNS, 0);
-  return [...randomHistory(new Random(1), 20)].flatMap((event) => {
+  cachedRows ??= [...randomHistory(new Random(1), 20)].flatMap((event) => {
     const { batch } = leader.play(event);
     return batch === undefined ? [] : batchRows(batch.payload, batch.count).filter((row) => row instanceof TransferRow);
   });
+  return cachedRows;
 }
 
 function between(starts: Int32Array, row: number): number[] {
@@ -93,5 +96,5 @@ test('a corrupted row is rejected or stays within its bytes, and does not affect
     assert.ok(legs.every(({ sides }) => !sides.includes(-1)));
     assert.ok(accounts.every(([number = -1]) => number >= 0));
   }
-  for (const [name, count] of Object.entries(counts)) assert.ok(count > 500, `only ${count} rows were ${name}`);
+  for (const [name, count] of Object.entries(counts)) assert.ok(count > runsOf(500), `only ${count} rows were ${name}`);
 });

@@ -14,7 +14,7 @@ import { decodeBlock, decodePackIndex, encodeBlock, encodePackIndex } from '../.
 import { checkPartition } from '../../../../log/archive/restore/archive-check.ts';
 import { openStore } from '../../../../log/archive/stores/open-store.ts';
 import { baseAt } from '../../../support/log-fixture.ts';
-import { runsOf } from '../../../support/property-runs.ts';
+import { runsOf, sized } from '../../../support/property-runs.ts';
 import { readerOf } from './packed-archive.ts';
 import { at, CLUSTER, chain, flipped, MODES, Site, uniform } from './sample-archive.ts';
 
@@ -105,7 +105,7 @@ test('a lookup in a block finds the same entry as a scan of its entries, in any 
 
 test('a change of any byte in a block is refused, or leaves the same entries', () => {
   // Quarters can be empty, and large entries are hashed one at a time.
-  for (const count of [1, 2, 3, 4, 5, 7, 9]) {
+  for (const count of sized({ quick: [1, 4], full: [1, 2, 3, 4, 5, 7, 9] })) {
     const entries = chain(Array.from({ length: count }, (_, at) => ({ bytes: at % 3 === 1 ? 415 + (at % 2) : 30 })));
     const { block, stored } = encodeBlock(entries);
     assert.deepEqual(entriesOf(decodeBlock(stored, block, LOCATION)), entries);

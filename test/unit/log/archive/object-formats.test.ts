@@ -12,7 +12,7 @@ import { checksum, viewOf } from '../../../../log/format/bytes.ts';
 import { sha256 } from '../../../../log/format/json-fields.ts';
 import { segmentSeed } from '../../../../log/format/segment-header.ts';
 import { baseAt } from '../../../support/log-fixture.ts';
-import { runsOf } from '../../../support/property-runs.ts';
+import { runsOf, sized } from '../../../support/property-runs.ts';
 import { at, CLUSTER, chain, flipped, identityOf, inPieces, KEY, listed, refused, snapshotAt, uniform } from './sample-archive.ts';
 
 const LOCATION = { cluster: CLUSTER, partition: 1, number: 7, index: 3, url: 'URL', name: 'name', key: KEY };
@@ -28,7 +28,7 @@ async function sweep(bytes: Uint8Array, decode: (bytes: Uint8Array) => unknown):
   await decode(bytes);
   const check = (changed: Uint8Array, what: string) => assert.rejects(async () => decode(changed), { code: 'DAMAGED' }, what);
   await check(Buffer.concat([bytes, Uint8Array.of(0)]), 'extended');
-  for (let position = 0; position < bytes.length; position++) {
+  for (let position = 0; position < bytes.length; position += sized({ quick: 7, full: 1 })) {
     await check(bytes.subarray(0, position), `truncated to ${position}`);
     await check(flipped(bytes, position), `byte ${position}`);
   }
@@ -56,7 +56,7 @@ test('every byte of a snapshot and its description is verified', async () => {
 
 test('no changed bit alters the meaning of archive.json', async () => {
   const bytes = encodeIdentity(identityOf(), KEY);
-  for (let position = 0; position < bytes.length; position++) {
+  for (let position = 0; position < bytes.length; position += sized({ quick: 7, full: 1 })) {
     const decode = async () => decodeIdentity(flipped(bytes, position), LOCATION);
     await decode().then(
       (found) => assert.deepEqual(found, identityOf()),

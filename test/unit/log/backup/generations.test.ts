@@ -7,6 +7,7 @@ import type { SaveEvent } from '../../../../log/backup/saving.ts';
 import { assertSameEntries, rejectsWith, seeded } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
 import { powerCuts } from '../../../support/power-cuts.ts';
+import { sized } from '../../../support/property-runs.ts';
 import { BACKUP, entriesIn, FakeCluster, restore, save } from './fake-cluster.ts';
 
 /** Opens a generation as an operator names it, and checks its files. */
@@ -66,7 +67,7 @@ test('a power cut at any step of a new generation loses nothing, and the next sa
     const disk = before.clone();
     return { disk, work: () => save(disk, cluster) };
   };
-  for await (const { disk } of powerCuts(begin, (call) => [seeded(call)])) {
+  for await (const { disk } of powerCuts(begin, (call) => [seeded(call)], sized({ quick: 5, full: 1 }))) {
     assertSameEntries(await entriesIn(disk, await generation(disk, 'data-0001')), cluster.log().slice(0, 2));
     const names = await disk.list(BACKUP);
     assert.ok(!names.includes('data-0002') || names.includes('manifest-0001.json'), 'a released version would delete data-0001');

@@ -10,6 +10,7 @@ import { type DataDirectory, openDataDirectory } from '../../../../log/data-dire
 import { assertSameEntries, damage, INCARNATION, readAll, rejectsWith, SIZES, seeded } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
 import { powerCuts } from '../../../support/power-cuts.ts';
+import { sized } from '../../../support/property-runs.ts';
 import { BACKUP, CLUSTER, entriesIn, FakeCluster, NODE_DATA, restore, save, sourceOf } from './fake-cluster.ts';
 
 function openNode(disk: MemoryDisk, path = NODE_DATA, nodeId = 'n1'): Promise<DataDirectory> {
@@ -82,7 +83,7 @@ test('after a power cut in any call of a restore, no node starts on it, and the 
     const disk = before.clone();
     return { disk, work: () => restore(disk, manifest) };
   };
-  for await (const { disk, call } of powerCuts(begin, (call) => [seeded(call)])) {
+  for await (const { disk, call } of powerCuts(begin, (call) => [seeded(call)], sized({ quick: 3, full: 1 }))) {
     calls = call;
     const names = await disk.list(NODE_DATA).catch((): string[] => []);
     if (names.includes('restored-from')) {

@@ -7,6 +7,7 @@ import type { SaveEvent } from '../../../../log/backup/saving.ts';
 import { assertSameEntries, baseAt, damage, rejectsWith, seeded } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
 import { powerCuts } from '../../../support/power-cuts.ts';
+import { sized } from '../../../support/property-runs.ts';
 import { BACKUP, CLUSTER, entriesIn, FakeCluster, save, sourceOf } from './fake-cluster.ts';
 
 const SIZES_OF_MANY = Array.from({ length: 12 }, (_, at) => 1500 + at * 100);
@@ -90,7 +91,7 @@ test('after a power cut in any call, the previous manifest stays valid and the n
     const disk = before.clone();
     return { disk, work: () => save(disk, cluster) };
   };
-  for await (const { disk, call } of powerCuts(begin, (call) => [seeded(call)])) {
+  for await (const { disk, call } of powerCuts(begin, (call) => [seeded(call)], sized({ quick: 3, full: 1 }))) {
     calls = call;
     const found = await readManifest(disk, BACKUP);
     assert.ok(found !== undefined);

@@ -7,6 +7,7 @@ import fc from 'fast-check';
 import { DigestQueueFactory } from '../../../../consensus/vocabulary/digest-queue.ts';
 import type { EntryBody } from '../../../../consensus/vocabulary/types.ts';
 import { ChainDigestQueue, chainDigest } from '../../../../log/format/chain-digest.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 
 const CODES = { 'no-op': 1, batch: 2, 'snapshot-point': 3, membership: 4 } as const;
 
@@ -38,7 +39,7 @@ test('the digest is the SHA-256 of the fields in FORMAT.md, for consecutive payl
     fc.property(bytes(32), safe, body, (previousDigest, index, of) => {
       assert.deepEqual(Buffer.from(chainDigest(previousDigest, index, of)), expected(previousDigest, index, of));
     }),
-    { numRuns: 60 },
+    { numRuns: runsOf(60) },
   );
 });
 

@@ -8,7 +8,7 @@ import type { Entry } from '../../../../consensus/vocabulary/types.ts';
 import { isDamage } from '../../../../log/inspect/finding.ts';
 import { entriesAfter, isCrash, NODE, openData, seeded } from '../../../support/log-fixture.ts';
 import { MemoryDisk, type Random } from '../../../support/memory-disk.ts';
-import { runsOf } from '../../../support/property-runs.ts';
+import { runsOf, sized } from '../../../support/property-runs.ts';
 import { GENESIS, snapshotAt, verify } from './directory.ts';
 
 const SEEDS = runsOf(60);
@@ -81,5 +81,5 @@ test('after a crash in any call, verify finds no damage and reports the same log
     );
     disk.kill();
   }
-  assert.ok(torn >= 5, `only ${torn} torn ends: the test does not bite`);
+  assert.ok(torn >= sized({ quick: 1, full: 5 }), `only ${torn} torn ends: the test does not bite`);
 });

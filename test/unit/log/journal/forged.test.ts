@@ -10,6 +10,7 @@ import type { JournalErrorCode } from '../../../../log/journal/errors.ts';
 import { decodeJournalHeader, JOURNAL_HEADER_BYTES, journalSeed } from '../../../../log/journal/segment-header.ts';
 import { decodeTransaction, entryAfter, keysOf, OpenTransaction } from '../../../../log/journal/transaction.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
+import { sized } from '../../../support/property-runs.ts';
 import { bytesOf, openPlain, rejectsWith, restart, SMALL, throwsWith, unappliedOf } from './support.ts';
 
 const PATH = '/a/0000000001.journal';
@@ -94,7 +95,7 @@ test('every single flipped bit in a segment header is detected', async () => {
   const disk = await forged([other({})]);
   const block = disk.file(PATH).cache.slice(0, JOURNAL_HEADER_BYTES);
   assert.equal(decodeJournalHeader(block, PATH).sequence, 1);
-  for (let bit = 0; bit < 8 * JOURNAL_HEADER_BYTES; bit++) {
+  for (let bit = 0; bit < 8 * JOURNAL_HEADER_BYTES; bit += sized({ quick: 7, full: 1 })) {
     const flipped = block.slice();
     flipped[bit >> 3] = (flipped[bit >> 3] ?? 0) ^ (1 << (bit & 7));
     throwsWith(() => decodeJournalHeader(flipped, PATH), 'CORRUPT');

@@ -8,6 +8,7 @@ import { ZERO_DIGEST } from '../../../../consensus/vocabulary/types.ts';
 import { JournalError } from '../../../../log/journal/errors.ts';
 import { encodeJournalHeader, JOURNAL_HEADER_BYTES, journalEnd } from '../../../../log/journal/segment-header.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
+import { sized } from '../../../support/property-runs.ts';
 import {
   bytesOf,
   commit,
@@ -61,7 +62,7 @@ test('an empty journal, and one that was only opened, hold nothing', async () =>
 
 test('every torn last write is truncated and reported, and all earlier writes are kept', async () => {
   const whole = await filled(3);
-  for (let from = 1; from < WRITE_BYTES - 1; from++) {
+  for (let from = 1; from < WRITE_BYTES - 1; from += sized({ quick: 7, full: 1 })) {
     const disk = whole.clone();
     change(disk, FIRST, (bytes) => bytes.fill(0, writeAt(3) + from));
     const journal = await openPlain(disk);

@@ -9,6 +9,7 @@ import { memoryKeyIndex } from '../../../../log/memory/memory-key-index.ts';
 import { packKeys, unpackKeys } from '../../../support/key-rows.ts';
 import { runOptions } from '../../../support/key-runs.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
+import { sized } from '../../../support/property-runs.ts';
 
 const COUNT = 6000;
 const KEY_OFFSET = 1_000_000;
@@ -56,9 +57,10 @@ for (const [name, open] of Object.entries(INDEXES)) {
     await fill(index);
     const random = new Random(2);
     // Short ranges start at every id, and so at the first id of every block.
-    const short = Array.from({ length: 400 }, (_, at) => [at, at + random.integer(1, 3)] as const);
+    const short = Array.from({ length: sized({ quick: 100, full: 400 }) }, (_, at) => [at, at + random.integer(1, 3)] as const);
+    const numbers = Array.from({ length: COUNT }, (_, at) => at + 1);
     for (const range of [[0, COUNT + 9], [COUNT + 1, COUNT + 9], [1234, 4321], ...short] as const) {
-      const expected = Array.from({ length: COUNT }, (_, at) => at + 1).filter((number) => number >= range[0] && number < range[1]);
+      const expected = numbers.filter((number) => number >= range[0] && number < range[1]);
       assert.deepEqual((await slicesOf(index, range, false)).flat(), expected);
       assert.deepEqual((await slicesOf(index, range, true)).flat(), expected.toReversed());
     }

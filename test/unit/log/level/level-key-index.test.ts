@@ -10,6 +10,7 @@ import { defined } from '../../../../consensus/vocabulary/assert.ts';
 import { openLevelKeyIndex } from '../../../../log/level/level-key-index.ts';
 import { keysOf, packKeys } from '../../../support/key-rows.ts';
 import { rejectsWith } from '../../../support/log-fixture.ts';
+import { sized } from '../../../support/property-runs.ts';
 
 const ID = new Uint8Array(16).fill(9);
 
@@ -48,7 +49,7 @@ describe('the LevelDB key index', () => {
       [recordKey, 29],
       [Buffer.from([0, 1]), 20],
     ] as const) {
-      for (let at = 0; at < length; at++) {
+      for (let at = 0; at < length; at += sized({ quick: 4, full: 1 })) {
         const flip = async (store: Level<Uint8Array, Uint8Array>): Promise<void> => {
           const value = Uint8Array.from((await store.get(key)) ?? []);
           assert.equal(value.length, length);

@@ -20,8 +20,9 @@ import {
   seeded,
 } from '../../../support/log-fixture.ts';
 import { MemoryDisk, type Random } from '../../../support/memory-disk.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 
-const SEEDS = 25;
+const SEEDS = runsOf(25);
 const STEPS = 40;
 
 /** The log of one node across restarts, and its expected contents. */

@@ -20,6 +20,7 @@ import {
   reopen,
 } from '../../../support/log-fixture.ts';
 import type { MemoryDisk } from '../../../support/memory-disk.ts';
+import { sized } from '../../../support/property-runs.ts';
 
 const SECTOR = 512;
 
@@ -109,7 +110,7 @@ describe('a crash during an append', () => {
 
   test('leaves any prefix of the write, byte by byte: it is truncated', async () => {
     const { disk, acknowledged, last } = await scene();
-    for (let end = last.position + 1; end < last.end; end++) {
+    for (let end = last.position + 1; end < last.end; end += sized({ quick: 13, full: 1 })) {
       const copy = disk.clone();
       damage(copy, FIRST_SEGMENT, (bytes) => zero(bytes, end, bytes.length));
       const log = await openLog(copy);

@@ -10,6 +10,7 @@ import { openSnapshotStore } from '../../../../log/snapshots/snapshot-store.ts';
 import { announced, bytesOfSnapshot, headerAt, readSnapshot, recordsOf, writeSnapshot } from '../../../conformance/snapshot-store-suite.ts';
 import { damage, isCrash, openData, PARTITION, rejectsWith, seeded } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
+import { sized } from '../../../support/property-runs.ts';
 
 const DIRECTORY = '/snapshots';
 const pathOf = (index: number): string => `${DIRECTORY}/${String(index).padStart(16, '0')}.snapshot`;
@@ -48,8 +49,9 @@ describe('a damaged snapshot', () => {
   test('is detected by verify and quarantined, whichever bit is flipped', async () => {
     const disk = await diskWith(5);
     const bits = disk.file(pathOf(5)).cache.length * 8;
+    const stride = sized({ quick: 8, full: 1 });
     let atOpen = 0;
-    for (let bit = 0; bit < bits; bit++) {
+    for (let bit = 0; bit < bits; bit += stride) {
       flip(disk, pathOf(5), bit);
       const store = await open(disk);
       if (store.damaged().length > 0) atOpen++;
@@ -58,7 +60,7 @@ describe('a damaged snapshot', () => {
       flip(disk, pathOf(5), bit);
     }
     // The header and the trailer are read at startup.
-    assert.equal(atOpen, (128 + 112) * 8);
+    assert.equal(atOpen, ((128 + 112) * 8) / stride);
     assert.deepEqual(indexesOf(await open(disk)), [5]);
   });
 

@@ -10,6 +10,7 @@ import type { MembershipAt } from '../../../../../consensus/ports/members-view.t
 import { type MemberRecord, membershipOf } from '../../../../../consensus/ports/membership.ts';
 import { DEFAULT_CLUSTER_LIMITS, FORMING_DISCOVERY_TICKS, FORMING_FRESH_TICKS } from '../../../../../consensus/vocabulary/limits.ts';
 import type { NodeId } from '../../../../../consensus/vocabulary/types.ts';
+import { runsOf } from '../../../../support/property-runs.ts';
 
 const N1 = 'n1' as NodeId;
 const N2 = 'n2' as NodeId;
@@ -320,8 +321,9 @@ test('the reason for waiting is reported only when it changes', () => {
 });
 
 test('three nodes bootstrap the same cluster in every order of events, even if the composer restarts at any point', () => {
+  const histories = runsOf(300);
   let formed = 0;
-  for (let seed = 1; seed <= 300; seed++) {
+  for (let seed = 1; seed <= histories; seed++) {
     const random = randomOf(seed);
     const disks = new Map<NodeId, string>();
     const boot = (id: NodeId): Forming => {
@@ -357,7 +359,7 @@ test('three nodes bootstrap the same cluster in every order of events, even if t
     assert.deepEqual([...genesis], genesis.size === 0 ? [] : [genesisText()], `seed ${seed}`);
     if (disks.size === IDS.length) formed++;
   }
-  assert.ok(formed > 200, `only ${formed} of 300 histories formed on all nodes: the test is too weak`);
+  assert.ok(formed > runsOf(200), `only ${formed} of ${histories} histories formed on all nodes: the test is too weak`);
 });
 
 function randomOf(seed: number): (below: number) => number {
