@@ -1,4 +1,4 @@
-// The hosted workflows are valid, and leave all logic to the Makefile, so that every job can also run locally.
+// The hosted workflows are valid, and leave all logic to the Makefile and .ci/run, so that every job also runs locally.
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { test } from 'node:test';
@@ -25,10 +25,10 @@ test('the workflows pass actionlint', { skip: needs('actionlint') }, () => {
   assert.match(lint(read('.github/workflows/test.yml').replace('matrix.node', 'matrix.planted')).stdout, /"planted" is not defined/);
 });
 
-test('the workflows run only make targets, and use no secret', () => {
+test('the workflows run only make targets and the long form of CI, and use no secret', () => {
   const commands = PATHS.flatMap((path) => Object.values(jobsOf(path)).flatMap(({ steps }) => steps.flatMap(({ run }) => run ?? [])));
-  assert.deepEqual(commands, ['make sim-daily', 'make test', 'make pack']);
-  for (const command of commands) assert.match(read('Makefile'), new RegExp(`^${command.replace('make ', '')}:`, 'm'));
+  assert.deepEqual(commands, ['sudo env "PATH=$PATH" .ci/run --all', 'make sim-daily', 'make test', 'make pack']);
+  for (const command of commands.slice(1)) assert.match(read('Makefile'), new RegExp(`^${command.replace('make ', '')}:`, 'm'));
   for (const path of PATHS) assert.doesNotMatch(read(path), /secrets\b|: write\b/, path);
 });
 
