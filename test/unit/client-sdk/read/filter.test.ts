@@ -13,7 +13,9 @@ import {
 import { encodeTransaction, type WireLock } from '@ledgerline/client/internal';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { FakeCluster } from '../../../support/fake-server.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';
+import { useSteadyTime } from '../../../support/steady-time.ts';
 import { until } from '../../../support/until.ts';
 
 interface Written {
@@ -243,8 +245,10 @@ class Search {
   }
 }
 
-test('a filtered tail skips and repeats nothing across mixed filter support, disconnects, compaction and lag', async () => {
-  const seeds = Array.from({ length: 12 }, (_, seed) => seed);
+test('a filtered tail skips and repeats nothing across mixed filter support, disconnects, compaction and lag', async (t) => {
+  // A tail without a cursor fails with COMPACTED if the only node that has its offset does not respond in a second.
+  useSteadyTime(t);
+  const seeds = Array.from({ length: runsOf(12) }, (_, seed) => seed);
   await Promise.all(
     seeds.map(async (seed) => {
       const cluster = await FakeCluster.start();
