@@ -4,13 +4,16 @@ import { test } from 'node:test';
 import { Ledgerline, LedgerlineError, type SubmitReceipt } from '@ledgerline/client';
 import { type MemoryLedger, type MemoryLedgerOptions, memoryLedger } from '@ledgerline/client/testing';
 import { Delays } from '../../cmd/testkit/delays.ts';
+import { sized } from '../support/property-runs.ts';
 import { useSteadyTime } from '../support/steady-time.ts';
 import { ledgerSuite } from './ledger-suite.ts';
 
-for (const { name, options } of [
+const VARIANTS = [
   { name: 'in memory', options: {} },
   { name: 'in memory, with delays', options: { delayMs: [0, 3] } },
-] satisfies { name: string; options: MemoryLedgerOptions }[]) {
+] satisfies { name: string; options: MemoryLedgerOptions }[];
+
+for (const { name, options } of sized({ quick: VARIANTS.slice(0, 1), full: VARIANTS })) {
   ledgerSuite(name, async () => {
     const testing = await memoryLedger({ partitions: 2, ...options });
     return {

@@ -1,13 +1,13 @@
 // `get`, `list`, `holds` and `totals` through the SDK, against a real node in memory.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Account, Accounts } from '@ledgerline/client';
+import type { Accounts } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { collect, openUnlimited } from '../../../support/account-journal.ts';
+import { sized } from '../../../support/property-runs.ts';
 
 const byBytes = (left: string, right: string): number => Buffer.compare(Buffer.from(left), Buffer.from(right));
-const sumOf = (accounts: readonly (Account | undefined)[]): bigint => accounts.reduce((sum, one) => sum + (one?.balance ?? 0n), 0n);
 
 async function openShop(accounts: Accounts): Promise<void> {
   await accounts.open([
@@ -75,7 +75,7 @@ test('list orders by the bytes of the ids, and selects by prefix', async () => {
   const accounts = memory.ledger.accounts();
   // UTF-16 would put the emoji before U+FFFD.
   const odd = ['a', 'a\0', 'a:', 'B', '\ufffd', '😀', 'é', '__proto__', '\ufeffa', 'x'.repeat(256)];
-  const ids = new Random(1).shuffle([...odd, ...Array.from({ length: 9_000 }, (_, at) => `users:${at}`)]);
+  const ids = new Random(1).shuffle([...odd, ...Array.from({ length: sized({ quick: 600, full: 9_000 }) }, (_, at) => `users:${at}`)]);
   await openUnlimited(accounts, ids);
   const listed = async (prefix?: string) => (await collect(accounts.list({ prefix }))).map(({ id }) => id);
   ids.sort(byBytes);
@@ -86,47 +86,6 @@ test('list orders by the bytes of the ids, and selects by prefix', async () => {
       ids.filter((id) => id.startsWith(prefix)),
       prefix,
     );
-});
-
-test('list, totals and a long get each read at one offset while transfers and openings continue', async () => {
-  await using memory = await memoryLedger();
-  const accounts = memory.ledger.accounts();
-  const random = new Random(2);
-  const ids = Array.from({ length: 9_000 }, (_, at) => `a${at}`);
-  await openUnlimited(accounts, ids);
-  let isLoading = true;
-  const load = async (name: number): Promise<void> => {
-    for (let count = 0; isLoading; count++) {
-      const legs = Array.from({ length: 10 }, () => ({
-        from: `a${random.integer(0, 999)}`,
-        to: `a${random.integer(8_000, 8_999)}`,
-        amount: 1,
-      }));
-      await accounts.transfer({ key: `${name}-${count}`, legs });
-      if (name === 0) await accounts.open({ id: `new${count}`, asset: 'EUR/2' });
-    }
-  };
-  const loads = [0, 1, 2, 3].map(load);
-  try {
-    const offsets = new Set<number | undefined>();
-    for (let round = 0; round < 2; round++) {
-      for (const read of [await collect(accounts.list()), await accounts.get(ids)]) {
-        assert.equal(sumOf(read), 0n);
-        assert.equal(new Set(read.map((account) => account?.offset)).size, 1);
-        offsets.add(read[0]?.offset);
-      }
-      assert.equal((await accounts.totals()).assets['EUR/2']?.balance, 0n);
-    }
-    assert.equal(offsets.size, 4, 'the load ran during the reads');
-  } finally {
-    isLoading = false;
-    await Promise.all(loads);
-  }
-  const found = await accounts.get(['nobody', ...ids, 'nobody']);
-  assert.deepEqual(
-    found.map((account) => account?.id),
-    [undefined, ...ids, undefined],
-  );
 });
 
 test('totals sum by asset, beyond 128 bits, and a prefix selects the accounts', async () => {

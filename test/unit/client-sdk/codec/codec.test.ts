@@ -8,6 +8,7 @@ import { ledgerline } from '#client-sdk/gen/client.js';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { encodeSubmitResponse, type ResultRun } from '../../../../rpc/protocol/submit-codec.ts';
 import { decodeTailRequest, encodeTailMessage } from '../../../../rpc/protocol/tail-codec.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 import { reencode } from '../../../support/reencode.ts';
 import { decodeSubmitRequest } from '../../../support/submit-request.ts';
 import {
@@ -61,7 +62,7 @@ function roundTrip<T>(
         const decoded = pair.decode(reencode(name, pair.encode(value), new Random(seed)));
         assert.deepEqual(comparable(decoded), comparable(value));
       }),
-      { numRuns: 40 },
+      { numRuns: runsOf(40) },
     );
   });
   test(`${name} from mutated bytes is a message or a WireError`, () => {

@@ -8,6 +8,7 @@ import fc from 'fast-check';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { decodeTailRequest } from '../../../../rpc/protocol/tail-codec.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 import { ANNOTATED_REQUEST_HASH, CONTENT_VECTORS, REQUEST_VECTORS } from '../../../support/protocol-page.ts';
 import { reencode } from '../../../support/reencode.ts';
 import { decodeSubmitRequest } from '../../../support/submit-request.ts';
@@ -34,7 +35,7 @@ describe('a submitted transaction', () => {
         const [submitted] = decodeSubmitRequest(reencode('SubmitRequest', bytes, new Random(seed))).transactions;
         assert.deepEqual(parseEnvelope(submitted ?? assert.fail(), LIMITS), parseEnvelope(bytes, LIMITS));
       }),
-      { numRuns: 500 },
+      { numRuns: runsOf(500) },
     );
   });
 

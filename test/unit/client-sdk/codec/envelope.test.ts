@@ -6,6 +6,7 @@ import { encodeTransaction, parseTransaction, type TransactionFields, VOID_TYPE,
 import fc from 'fast-check';
 import { contentDigest } from '../../../../rpc/protocol/digests.ts';
 import { EnvelopeError, parseEnvelope, voidEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 import { key as anyKey, transaction } from './arbitraries.ts';
 
 const LIMITS = { transactionBytesMax: 1_000, locksMax: 2 };
@@ -199,7 +200,7 @@ describe('envelope', () => {
         bytes[at % bytes.length] = byte;
         codeOf(bytes, { transactionBytesMax: 10_000, locksMax: 3 });
       }),
-      { numRuns: 1_000 },
+      { numRuns: runsOf(1_000) },
     );
   });
 

@@ -7,6 +7,7 @@ import { Random } from '../../../../cmd/shared/random.ts';
 import { loggedBytesOf } from '../../../../consensus/vocabulary/batch.ts';
 import { type Envelope, EnvelopeError, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { isSubarray } from '../../../support/packed-request.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 
 const { SubmitRequest } = ledgerline.client.v1;
 const LIMITS = { transactionBytesMax: 4096, locksMax: 8 };
@@ -66,7 +67,7 @@ function identityOf(envelope: Envelope | undefined): unknown {
 test('the fast parser accepts only what the general parser accepts, and returns the same values', () => {
   const random = new Random(43_001);
   const counts = { refused: 0, plain: 0, tagged: 0, dated: 0 };
-  for (let round = 0; round < 6000; round++) {
+  for (let round = 0; round < runsOf(6000); round++) {
     const bytes = randomRequest(random);
     for (let changes = random.integer(0, 2); changes > 0; changes--) mutate(bytes, random);
     const envelope = parsed(bytes);
@@ -96,5 +97,5 @@ test('the fast parser accepts only what the general parser accepts, and returns 
     if (annotations?.tags) counts.tagged++;
     if (annotations?.effectiveAt !== undefined) counts.dated++;
   }
-  for (const [name, count] of Object.entries(counts)) assert.ok(count > 50, `only ${count} requests were ${name}`);
+  for (const [name, count] of Object.entries(counts)) assert.ok(count > runsOf(50), `only ${count} requests were ${name}`);
 });

@@ -63,7 +63,7 @@ test('a malformed transaction does not affect the others of its message', () => 
     for (const parsed of assertParsedAsAlone(parts))
       counts[typeof parsed === 'string' ? 'refused' : parsed.accounts?.transfer === undefined ? 'others' : 'transfers']++;
   }
-  for (const [name, count] of Object.entries(counts)) assert.ok(count > 300, `only ${count} ${name}`);
+  for (const [name, count] of Object.entries(counts)) assert.ok(count > runsOf(300), `only ${count} ${name}`);
 });
 
 test('a transaction that is cut short is not completed by the bytes that follow it', () => {

@@ -19,6 +19,7 @@ import {
 import { Random } from '../../../../cmd/shared/random.ts';
 import { EnvelopeError, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { encodePacked, field15, isSubarray, packLegs, type RequestFields } from '../../../support/packed-request.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 
 const LIMITS = { transactionBytesMax: 1024 * 1024, locksMax: 8 };
 const IDS = ['a', 'b', 'shop:1', byteStringOf('é'), ...[117, 127, 128, 256].map((length) => 'x'.repeat(length))];
@@ -83,7 +84,7 @@ function meaningOf(request: Uint8Array, limits = LIMITS): object | string {
 
 describe('packed legs', () => {
   test('are written as specified, and unpack to the canonical encoding', () => {
-    for (const request of randomRequests(500, 43_101)) {
+    for (const request of randomRequests(runsOf(500), 43_101)) {
       const fields = maybePack({ ...request, type: Buffer.from(request.type), deltas: [] }) ?? assert.fail('not packed');
       const body = bodyBytes(fields);
       const written = Buffer.alloc(bytesField(body));
@@ -97,7 +98,7 @@ describe('packed legs', () => {
   });
 
   test('are parsed in place, with the meaning of the canonical encoding', () => {
-    for (const request of randomRequests(500, 43_102)) {
+    for (const request of randomRequests(runsOf(500), 43_102)) {
       const packed = encodePacked(request);
       const expected = meaningOf(encodeTransaction(request));
       assert.ok(isSubarray(parseEnvelope(packed, LIMITS).accounts?.keyBytes, packed));
@@ -107,7 +108,7 @@ describe('packed legs', () => {
 
   test('have the content hash that earlier releases stored', () => {
     const u32 = (value: number) => Buffer.of(value, 0, 0, 0);
-    for (const request of randomRequests(500, 43_103).filter(({ key }) => key.kind === 'named')) {
+    for (const request of randomRequests(runsOf(500), 43_103).filter(({ key }) => key.kind === 'named')) {
       const { type, header, data } = request;
       const { operationBytes } = canonicalSubmission(encodeTransaction(request), LIMITS);
       const input = Buffer.concat([u32(type.length), Buffer.from(type), u32(header), u32(data.length), data, operationBytes]);
@@ -119,7 +120,7 @@ describe('packed legs', () => {
   });
 
   test('count toward the size limit as in the canonical encoding', () => {
-    for (const request of randomRequests(200, 43_104)) {
+    for (const request of randomRequests(runsOf(200), 43_104)) {
       const { length } = encodeTransaction(request);
       assert.equal(typeof meaningOf(encodePacked(request), { ...LIMITS, transactionBytesMax: length }), 'object');
       assert.equal(meaningOf(encodePacked(request), { ...LIMITS, transactionBytesMax: length - 1 }), 'TOO_LARGE');
@@ -129,7 +130,7 @@ describe('packed legs', () => {
   test('get the same result from both parsers after a mutation', () => {
     const random = new Random(43_105);
     let refused = 0;
-    for (const request of randomRequests(3000, 43_106)) {
+    for (const request of randomRequests(runsOf(3000), 43_106)) {
       const bytes = encodePacked(request);
       const at = random.integer(1, random.chance(0.5) ? Math.min(24, bytes.length - 1) : bytes.length - 1);
       const byte = bytes[at] as number;
@@ -138,7 +139,7 @@ describe('packed legs', () => {
       assert.deepEqual(meaning, meaningOf(overlong(bytes)), hex(bytes));
       if (meaning === 'INVALID') refused++;
     }
-    assert.ok(refused > 500 && refused < 2500, `${refused} requests were refused`);
+    assert.ok(refused > runsOf(500) && refused < runsOf(2500), `${refused} requests were refused`);
   });
 
   test('are refused with the reason if they are invalid', () => {

@@ -14,6 +14,7 @@ import {
 } from '@ledgerline/client/internal';
 import fc from 'fast-check';
 import { ledgerline } from '#client-sdk/gen/client.js';
+import { runsOf } from '../../../support/property-runs.ts';
 import { transaction } from './arbitraries.ts';
 
 const { SubmitRequest, Transaction } = ledgerline.client.v1;
@@ -136,7 +137,7 @@ describe('canonical transaction', () => {
         assert.deepEqual(deltasOf(bytes), fields.deltas);
         assert.ok(checkAgreement(bytes));
       }),
-      { numRuns: 500 },
+      { numRuns: runsOf(500) },
     );
   });
 
@@ -149,9 +150,9 @@ describe('canonical transaction', () => {
         for (const { at, byte, kind } of mutations) bytes = mutated(bytes, { at: at % bytes.length, byte, kind });
         if (checkAgreement(bytes)) accepted++;
       }),
-      { numRuns: 4_000 },
+      { numRuns: runsOf(4_000) },
     );
-    assert.ok(accepted > 100, `only ${accepted} mutants were accepted`);
+    assert.ok(accepted > runsOf(100), `only ${accepted} mutants were accepted`);
   });
 
   test('agrees on valid messages with reordered, repeated or default-valued fields', () => {
@@ -185,7 +186,7 @@ describe('canonical transaction', () => {
       fc.property(fc.array(field, { maxLength: 7 }), (fields) => {
         checkAgreement(framed(...fields.flat()));
       }),
-      { numRuns: 4_000 },
+      { numRuns: runsOf(4_000) },
     );
   });
 
@@ -195,7 +196,7 @@ describe('canonical transaction', () => {
         checkAgreement(bytes);
         checkAgreement(framed(...bytes));
       }),
-      { numRuns: 2_000 },
+      { numRuns: runsOf(2_000) },
     );
   });
 

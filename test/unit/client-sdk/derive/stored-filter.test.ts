@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import type { CommittedTransaction } from '@ledgerline/client';
 import fc from 'fast-check';
 import { commonFilter, includesFilter, parseFilter, selects, storedFilter } from '#client-sdk/dist/src/derive/view/stored-filter.js';
+import { runsOf } from '../../../support/property-runs.ts';
 
 const optional = (...values: string[]) => fc.option(fc.subarray(values, { minLength: 1 }), { nil: undefined });
 const filters = fc.record({
@@ -35,6 +36,6 @@ test('a stored filter keeps its conditions, and no comparison claims a transacti
         if (includesFilter(one, other) && isOfOther) assert.ok(isOfOne);
       }
     }),
-    { numRuns: 500 },
+    { numRuns: runsOf(500) },
   );
 });

@@ -1,6 +1,6 @@
 // No read returns current figures for a request that names a past time.
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
+import { after, describe, test } from 'node:test';
 import { memoryStore } from '@ledgerline/client/memory';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { collect } from '../../../support/account-journal.ts';
@@ -9,7 +9,6 @@ import { collect } from '../../../support/account-journal.ts';
 process.removeAllListeners('warning');
 
 const memory = await memoryLedger();
-after(() => memory.close());
 const { ledger } = memory;
 const accounts = ledger.accounts();
 await accounts.open([
@@ -42,24 +41,28 @@ const READS: Reads = {
 };
 const MISSPELLINGS = ['asof', 'AsOf', 'as_of', 'as-of', 'AS_OF', 'asOff', 'asFo', 'asAt', 'asOfDate', 'as_of_time', 'asOfOffset'];
 
-test('a read that cannot return the past rejects `asOf` in any spelling', async () => {
-  for (const [read, call] of Object.entries(READS)) {
-    for (const name of ['asOf', ...MISSPELLINGS])
-      await assert.rejects(call({ [name]: offset }), { code: 'INVALID', message: new RegExp(`does not support \`${name}\`: \\w`) }, read);
-  }
-});
+describe('a request for a past time', () => {
+  after(() => memory.close());
 
-test('a read of past balances rejects a misspelled `asOf`, unless the correct one is set too', async () => {
-  for (const name of MISSPELLINGS) {
-    const options: object = { [name]: 0 };
-    for (const call of Object.values(PAST_READS)) await assert.rejects(call(options), { code: 'INVALID', message: /write `asOf`/ }, name);
-    assert.equal((await accounts.get('ann', { ...options, asOf: offset }))?.balance, 100n);
-  }
-});
+  test('a read that cannot return the past rejects `asOf` in any spelling', async () => {
+    for (const [read, call] of Object.entries(READS)) {
+      for (const name of ['asOf', ...MISSPELLINGS])
+        await assert.rejects(call({ [name]: offset }), { code: 'INVALID', message: new RegExp(`does not support \`${name}\`: \\w`) }, read);
+    }
+  });
 
-test('an unset `asOf` and other extra options are ignored', async () => {
-  const options: object = { asOf: undefined, as_of: null, asOfLabel: 'January', asset: 'EUR/2', date: new Date(0) };
-  for (const [read, call] of Object.entries({ ...READS, ...PAST_READS })) assert.deepEqual(await call(options), await call({}), read);
-  assert.deepEqual(await accounts.totals({ asOf: null } as object), await accounts.totals());
-  assert.equal((await accounts.get('ann', options))?.balance, 1_000n);
+  test('a read of past balances rejects a misspelled `asOf`, unless the correct one is set too', async () => {
+    for (const name of MISSPELLINGS) {
+      const options: object = { [name]: 0 };
+      for (const call of Object.values(PAST_READS)) await assert.rejects(call(options), { code: 'INVALID', message: /write `asOf`/ }, name);
+      assert.equal((await accounts.get('ann', { ...options, asOf: offset }))?.balance, 100n);
+    }
+  });
+
+  test('an unset `asOf` and other extra options are ignored', async () => {
+    const options: object = { asOf: undefined, as_of: null, asOfLabel: 'January', asset: 'EUR/2', date: new Date(0) };
+    for (const [read, call] of Object.entries({ ...READS, ...PAST_READS })) assert.deepEqual(await call(options), await call({}), read);
+    assert.deepEqual(await accounts.totals({ asOf: null } as object), await accounts.totals());
+    assert.equal((await accounts.get('ann', options))?.balance, 1_000n);
+  });
 });

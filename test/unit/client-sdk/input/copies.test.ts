@@ -6,6 +6,7 @@ import { beforeEach, describe, test } from 'node:test';
 import { Ledgerline, type LedgerlineEvents } from '@ledgerline/client';
 import { z } from 'zod';
 import type { FakeCluster } from '../../../support/fake-server.ts';
+import { sized } from '../../../support/property-runs.ts';
 import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';
 
 const text = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? '').toString();
@@ -111,13 +112,15 @@ describe('reused arguments', () => {
   });
 
   test('that were results do not change the next page of a range', async () => {
-    await Promise.all(Array.from({ length: 1_000 }, (_, at) => ledger.submit({ type: 'open', deltas: [{ put: `d${at}`, value: '' }] })));
+    // A page of the fake node has three keys.
+    const added = sized({ quick: 10, full: 1_000 });
+    await Promise.all(Array.from({ length: added }, (_, at) => ledger.submit({ type: 'open', deltas: [{ put: `d${at}`, value: '' }] })));
     let count = 0;
     for await (const { key } of ledger.state().range()) {
       key.fill(0xff);
       count++;
     }
-    assert.equal(count, 1_003);
+    assert.equal(count, added + 3);
   });
 
   test('that were results do not change the client or other results', async (context) => {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { decodeJson, encodeJson } from '#client-sdk/dist/src/payload/json.js';
+import { runsOf } from '../../../support/property-runs.ts';
 
 test('a payload round-trips, with integers of any size', () => {
   const payload = { amount: 9007199254740993n, fee: 0.1, to: ['bob', null, true, { '': -5n }], 'a "b"': 'é\u2028' };
@@ -23,7 +24,7 @@ test('any value round-trips or is rejected', () => {
     assert.equal(encodeJson(decodeJson(text)), text);
     assert.deepEqual(withoutUndefined(decodeJson(text)), withoutUndefined(value));
   });
-  fc.assert(check, { seed: 11, numRuns: 2_000 });
+  fc.assert(check, { seed: 11, numRuns: runsOf(2_000) });
 });
 
 /** Normalizes a value as JSON does: no undefined fields, no -0, and only plain objects. */

@@ -1,6 +1,6 @@
 // Types with a schema: an invalid payload is never submitted, and readers get what was written.
 import assert from 'node:assert/strict';
-import { beforeEach, describe, test } from 'node:test';
+import { afterEach, beforeEach, describe, test } from 'node:test';
 import { Ledgerline, PayloadError, type TransactionInput, type TypedInput } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
 import { z } from 'zod';
@@ -19,8 +19,8 @@ describe('a type with a schema', () => {
   eachWithCluster((world) => ({ cluster } = world), { nodes: 1 });
   beforeEach(async () => {
     ledger = await Ledgerline.connect(cluster.url, { types: TYPES });
-    return () => ledger.close();
   });
+  afterEach(() => ledger.close());
 
   test('is committed as data, or as the first record if there are deltas', async () => {
     await ledger.submit({ type: 'transfer.v1', payload: PAYLOAD });

@@ -9,6 +9,7 @@ import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { encodeSubmitResponse, type ResultRun } from '../../../../rpc/protocol/submit-codec.ts';
 import { LIMITS } from '../../../support/fake-log.ts';
 import type { FakeCluster, FakeNode } from '../../../support/fake-server.ts';
+import { sized } from '../../../support/property-runs.ts';
 import { eachWithCluster } from '../../../support/sdk-world.ts';
 import { until } from '../../../support/until.ts';
 
@@ -198,11 +199,12 @@ describe('a bulk attempt', () => {
     assert.deepEqual([results[299], results[300]?.split(' ', 2), results[301]], ['300', ['INVALID', 'none'], '301']);
   });
 
-  for (const [protocol, deadlineMs, messages] of [
+  const SPLITS = [
     [2, 10_000, [1_024, 4_096, 3_072, 4_096, 4_096]],
     [3, 10_000, [1_024, 7_168, 8_192]],
     [3, 9_999, [1_024, 4_096, 3_072, 1_024, 4_096, 3_072]],
-  ] as const) {
+  ] as const;
+  for (const [protocol, deadlineMs, messages] of sized({ quick: [SPLITS[1]], full: [...SPLITS] })) {
     test(`two lists take messages of ${messages} in protocol version ${protocol}, with a deadline of ${deadlineMs} ms`, async (t) => {
       cluster.protocol = protocol;
       const { ledger, log } = await prepare(({ commit }) => commit(), deadlineMs);

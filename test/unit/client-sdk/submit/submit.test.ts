@@ -1,9 +1,10 @@
 // Submit: leader discovery, batching, retries under one key, and reported outcomes.
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { afterEach, describe, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { parseTransaction, type WireRefusal, type WireResult } from '@ledgerline/client/internal';
 import type { FakeCluster } from '../../../support/fake-server.ts';
+import { sized } from '../../../support/property-runs.ts';
 import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';
 import { until } from '../../../support/until.ts';
 
@@ -20,6 +21,8 @@ describe('submit', () => {
   eachWithCluster((world) => {
     ({ cluster, ledger } = world);
   });
+  // Some tests replace the client.
+  afterEach(() => ledger.close());
 
   test('commits and returns the offset and key', async () => {
     const first = await ledger.submit(PAYMENT);
@@ -102,9 +105,10 @@ describe('submit', () => {
 
   test('every transaction arrives intact across consecutive messages and leader changes', async () => {
     const dataOf = (header: number): string => `${header},`.repeat((header * 997) % 9_000);
+    const count = sized({ quick: 200, full: 600 });
     let next = 0;
     const submitInTurn = async (): Promise<void> => {
-      for (let header = next++; header < 600; header = next++) {
+      for (let header = next++; header < count; header = next++) {
         if (header % 150 === 149) cluster.elect(`n${1 + (header % 3)}`);
         await ledger.submit({ type: 'a', header, data: dataOf(header) });
       }
@@ -113,7 +117,7 @@ describe('submit', () => {
     const log = cluster.log.transactions.map((bytes) => parseTransaction(bytes)).sort((left, right) => left.header - right.header);
     assert.deepEqual(
       log.map(({ header }) => header),
-      Array.from({ length: 600 }, (_, header) => header),
+      Array.from({ length: count }, (_, header) => header),
     );
     for (const { header, data } of log) assert.ok(Buffer.from(data).toString() === dataOf(header), `transaction ${header}`);
   });

@@ -4,6 +4,7 @@ import { beforeEach, describe, test } from 'node:test';
 import type { Decision, Ledgerline, TransactOptions } from '@ledgerline/client';
 import { LIMITS } from '../../../support/fake-log.ts';
 import type { FakeCluster } from '../../../support/fake-server.ts';
+import { sized } from '../../../support/property-runs.ts';
 import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';
 
 async function readMany(decision: Decision, count: number): Promise<void> {
@@ -84,7 +85,7 @@ describe('a request with a key', () => {
   test('gets the first answer from any version of its type, but only for the same request', async () => {
     const versions = ['pay', 'pay.v1', 'pay.v2', 'pay.v20240101'];
     for (const [outcome, decide] of Object.entries({ paid: (d: Decision) => d.log('r') && 'paid', declined: () => 'declined' })) {
-      for (const first of versions) {
+      for (const first of sized({ quick: ['pay.v1'], full: versions })) {
         const options = { key: `${outcome} ${first}`, request: { cents: 1n } };
         await ledger.transact({ ...options, type: first }, decide);
         for (const type of versions) assert.equal((await ledger.transact({ ...options, type }, () => 'again')).value, outcome);

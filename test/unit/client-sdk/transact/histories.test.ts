@@ -5,9 +5,10 @@ import { test } from 'node:test';
 import { type CommittedTransaction, Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { FakeCluster } from '../../../support/fake-server.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 
 const ACCOUNTS = ['a', 'b', 'c', 'd'];
-const SEEDS = 5;
+const SEEDS = runsOf(5);
 const CLIENTS = 3;
 const DECISIONS = 15;
 

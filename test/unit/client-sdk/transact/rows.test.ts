@@ -5,6 +5,7 @@ import { type CommittedTransaction, Ledgerline, type View } from '@ledgerline/cl
 import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { FakeCluster } from '../../../support/fake-server.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 import { eachWithCluster, type SdkWorld } from '../../../support/sdk-world.ts';
 
 type Table = MemoryTable<number>;
@@ -199,7 +200,7 @@ async function runSeed(seed: number, isCareful: boolean): Promise<number> {
 }
 
 test('decisions on rows are serializable', async () => {
-  for (let seed = 1; seed <= SEEDS; seed++) assert.equal(await runSeed(seed, true), CLIENTS * DECISIONS);
+  for (let seed = 1; seed <= runsOf(SEEDS); seed++) assert.equal(await runSeed(seed, true), CLIENTS * DECISIONS);
 });
 
 test('the checker detects decisions that do not lock what they read', async () => {
