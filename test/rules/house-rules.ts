@@ -86,7 +86,7 @@ export const citesNothingOutside: Rule = ({ text }) => {
 
 /** The pure folders use no clock, randomness, I/O or asynchronous code. */
 export const isPure: Rule = ({ path, text }) => {
-  if (!/^(consensus\/(core|ledger|accounts)|client-sdk\/model)\//.test(path)) return [];
+  if (!/^(consensus\/(vocabulary|core|ledger|accounts)|client-sdk\/model)\//.test(path)) return [];
   const banned: readonly (readonly [RegExp, string])[] = [
     [/\bMath\.random\b/, 'Math.random'],
     [/\bDate\b(?=[.(])/, 'Date'],

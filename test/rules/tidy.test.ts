@@ -98,7 +98,7 @@ test('each rule accepts a good file and finds the planted mistake', () => {
 test('the linter rejects a clock in each pure folder', async () => {
   const copy = temporaryDirectory();
   cpSync(join(ROOT, 'biome.json'), join(copy, 'biome.json'));
-  const pure = ['consensus/accounts', 'consensus/core', 'consensus/ledger'];
+  const pure = ['consensus/accounts', 'consensus/core', 'consensus/ledger', 'consensus/vocabulary'];
   for (const folder of [...pure, 'consensus/node']) {
     mkdirSync(join(copy, folder), { recursive: true });
     writeFileSync(join(copy, folder, 'planted.ts'), 'export const planted = Date.now();\n');

@@ -2,8 +2,8 @@
 // durable. The callers decide which snapshot to fetch and how to use it.
 
 import type { ArchivedSnapshot } from '../../ports/archive.ts';
+import { skipBytes } from '../../ports/skip-bytes.ts';
 import { SNAPSHOT_FETCH_BYTES } from '../../vocabulary/limits.ts';
-import { skipBytes } from '../../vocabulary/skip-bytes.ts';
 import type { NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 

@@ -1,8 +1,9 @@
 // Chooses the part of a partition's archive to restore. The log ends with the last transaction to keep, or with the
 // base snapshot if that is later. Entries without transactions after it are omitted, so an offset and a snapshot
 // determine the same history however much the archive grows. See RECOVERY.md ("Backups").
+
+import { skipBytes } from '../../../consensus/ports/skip-bytes.ts';
 import { assert, defined } from '../../../consensus/vocabulary/assert.ts';
-import { skipBytes } from '../../../consensus/vocabulary/skip-bytes.ts';
 import type { Entry, LogBase, SnapshotInfo } from '../../../consensus/vocabulary/types.ts';
 import type { CutPoint, OffsetTime } from '../../backup/cutting.ts';
 import type { PartitionSource, SnapshotSource } from '../../backup/history-source.ts';
