@@ -30,7 +30,7 @@ export interface Filterable {
   decodeOutcome(): Outcome | undefined;
 }
 
-/** It reads the fields and the outcome only if a condition needs them. */
+/** The predicate reads the fields and the outcome only if a condition needs them. */
 export type FilterPredicate = (transaction: Filterable) => boolean;
 
 /** `transaction` is canonical, and has its tag and length. The methods of the result throw WireError. */

@@ -32,7 +32,7 @@ export interface FeedOptions {
   readonly listen: ListenAddress | undefined;
   /** Stops the feed. */
   readonly signal: AbortSignal;
-  /** Without it, the lag is measured only for scrapes. */
+  /** Without a progress display, the lag is measured only for scrapes. */
   readonly startProgress: StartProgress | undefined;
   /** Called once the port is open. Nothing may be written earlier. */
   readonly start: (onState: (state: FollowState) => void, log: Logger) => Feed | Promise<Feed>;

@@ -80,7 +80,7 @@ export class DigestQueueFactory {
 
   /**
    * Returns `undefined` if this process cannot run the instance, or if it disagrees with the reference, as it would on
-   * a big-endian machine. The memory of a queue is never reused, so the caller keeps the queue.
+   * a big-endian machine. Queues are never freed, and the memory is limited, so create each one once.
    */
   maybeCreate(options: DigestOptions): DigestQueue | undefined {
     if (this.#lanes === undefined) return undefined;

@@ -45,8 +45,9 @@ export interface LegVisitor {
 export interface Posted {
   readonly hasEffects: boolean;
   readonly isVoid: boolean;
-  /** What clients receive. A transfer row encodes them on each access. The outcome is empty without effects. */
+  /** As clients receive it. A transfer row encodes it on each access. */
   readonly transaction: Uint8Array;
+  /** Encoded like `transaction`. It is empty without effects. */
   readonly outcome: Uint8Array;
   /** With `onlyAccount`, the result may omit the legs, the holds and the other accounts. */
   decodeOutcome(onlyAccount?: ByteString): Outcome;

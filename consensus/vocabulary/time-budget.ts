@@ -4,13 +4,13 @@
 export interface TimeBudgetLimits {
   /** Unused time is saved for this long. */
   readonly creditMs: number;
-  /** Charges beyond this delay are dropped. */
+  /** The maximum delay. */
   readonly delayMsMax: number;
 }
 
 export class TimeBudget {
   readonly #limits: TimeBudgetLimits;
-  /** When all charges so far are earned. */
+  /** The time at which work may resume. */
   #earnedAt = Number.NEGATIVE_INFINITY;
 
   constructor(limits: TimeBudgetLimits) {

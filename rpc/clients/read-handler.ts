@@ -37,13 +37,13 @@ export class ReadHandler {
     this.#stream = new ResponseStream(call, options, {
       send: () => this.#send(),
       hasMore: () => true,
-      resume: () => this.#stream.pump(),
+      resume: () => this.#stream.startSending(),
       close: () => this.#source?.close?.(),
     });
     try {
       this.#source = options.open(options.node(), call.request);
       this.#stream.write(this.#source.greeting);
-      this.#stream.pump();
+      this.#stream.startSending();
     } catch (cause) {
       this.#stream.handleFailure(cause);
     }

@@ -23,7 +23,7 @@ export class ResponseStream {
   readonly #options: StreamOptions;
   readonly #producer: Producer;
   readonly #writer: BoundedWriter;
-  #isPumping = false;
+  #isSending = false;
   #hasEnded = false;
 
   constructor(call: ServerWritableStream<Buffer, Buffer>, options: StreamOptions, producer: Producer) {
@@ -54,14 +54,14 @@ export class ResponseStream {
   }
 
   /** Starts the producer's `send` if the stream is writable, unless it is already running. */
-  pump(): void {
-    if (this.#isPumping || !this.isWritable) return;
-    this.#isPumping = true;
+  startSending(): void {
+    if (this.#isSending || !this.isWritable) return;
+    this.#isSending = true;
     this.#producer.send().then(
       () => {
-        this.#isPumping = false;
+        this.#isSending = false;
         // The client may have drained the stream while the last message was being read.
-        if (this.#producer.hasMore()) this.pump();
+        if (this.#producer.hasMore()) this.startSending();
       },
       (cause: unknown) => this.handleFailure(cause),
     );

@@ -51,7 +51,7 @@ export class TailHandler {
     this.#stream = new ResponseStream(call, options, {
       send: () => this.#sendApplied(),
       hasMore: () => this.#hasMore,
-      resume: () => this.#pump(),
+      resume: () => this.#startSending(),
       close: () => {
         this.#cancelApplied();
         this.#releaseSlot();
@@ -135,7 +135,7 @@ export class TailHandler {
     const wake = (): void => {
       this.#checkGrant();
       if (isPaced) this.#wakeOffset = feed.status().appliedOffset;
-      this.#pump();
+      this.#startSending();
     };
     this.#cancelApplied = feed.onApplied(wake, { isPaced });
     if (this.#hello !== undefined) this.#writeBatches([]);
@@ -152,11 +152,11 @@ export class TailHandler {
    * Reads and sends until the stream is blocked or the reader has caught up. Only one loop runs at a time. Call it
    * again whenever either condition may have changed.
    */
-  #pump(): void {
+  #startSending(): void {
     // A scoped tail reads nothing before its grant has been checked.
     if (this.#selection === undefined && this.#options.rights.scope !== undefined) return;
     this.#hasMore = true;
-    this.#stream.pump();
+    this.#stream.startSending();
   }
 
   async #sendApplied(): Promise<void> {

@@ -34,7 +34,7 @@ export async function runSchedule(schedule: readonly Step[], options: InjectorOp
   /** Each is injected again after the last step, alone. By then, the service may have the traffic that it needs. */
   const postponed = new Map<string, PostponedFault>();
   const postpone = (fault: PostponedFault): void => void postponed.set(fault.name, fault);
-  /** These are also injected again, whatever the outcome of a later occurrence. */
+  /** Faults without a proven effect are also injected again, whatever the outcome of a later occurrence. */
   const unproven = new Map<string, PostponedFault>();
   const onUnproven = (fault: PostponedFault): void => void unproven.set(fault.name, fault);
   let names: string[] = [];

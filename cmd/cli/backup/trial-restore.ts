@@ -43,7 +43,7 @@ export interface Verdict {
 export interface RunningTrial extends AsyncDisposable {
   /** Resolves when the restore has finished, before the node starts. `undefined` if the restore has failed. */
   readonly restored: Promise<RestorePlan | undefined>;
-  /** The caller reports a rejection. A failure that it requests late, or never, is printed as a note. */
+  /** Rejects if the trial failed. Unless this is called soon after a failure, the trial prints it as a note. */
   result(): Promise<{ readonly plan: RestorePlan; readonly verdicts: Verdict[] }>;
 }
 

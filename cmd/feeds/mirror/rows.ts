@@ -8,7 +8,7 @@ const COPY_HEADER = Buffer.from('PGCOPY\n\xff\r\n\0\0\0\0\0\0\0\0\0', 'latin1');
 const COPY_TRAILER = Buffer.of(0xff, 0xff);
 
 type CopyType = keyof FieldWriter;
-/** A name and a type, such as `leg integer`. */
+/** A name, and the method of `FieldWriter` that encodes the column, such as `leg integer`. */
 type CopyColumn = `${string} ${CopyType}`;
 type CompleteRow = { readonly isComplete: true };
 

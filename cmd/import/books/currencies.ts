@@ -9,7 +9,7 @@ export function foldCase(name: string): string {
 }
 
 export class Currencies {
-  /** It depends only on the runtime, and takes about 600 formatters to build, so all instances share it. */
+  /** All instances share this table, which depends only on the runtime and takes about 600 formatters to build. */
   static #codesBySymbol: ReadonlyMap<string, readonly string[]> | undefined;
   /** The package counts MGA and MRU in fifths, for which ISO 4217 has 2 decimals. */
   readonly #minorUnits = new Map<string, number>(
