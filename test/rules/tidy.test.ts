@@ -112,12 +112,14 @@ test('the linter rejects a clock in each pure folder', async () => {
 
 test('test files that share a process have no top-level hook that affects the others', () => {
   const leaks = (text: string): boolean =>
-    /^(eachWithCluster|beforeEach|afterEach)\(/m.test(text) || /^before\((?:.*\n(?!\}))*? +process\.chdir/m.test(text);
+    /^(eachWithCluster|beforeEach|afterEach|fc\.configureGlobal)\(/m.test(text) ||
+    /^before\((?:.*\n(?!\}))*? +process\.(chdir|env\.\w+ = )/m.test(text);
   assert.deepEqual(
     files('test/unit/*.test.ts', 'test/conformance/*.test.ts').filter((path) => leaks(read(path))),
     [],
   );
   assert.ok(leaks('beforeEach(open);\n') && leaks('before(() => {\n  process.chdir(a);\n});\n'), 'planted hooks are found');
+  assert.ok(leaks('fc.configureGlobal({});\n') && leaks('before(() => {\n  process.env.TZ = a;\n});\n'), 'planted settings are found');
 });
 
 test('no files and no folders import from each other, not even types', () => {

@@ -13,8 +13,6 @@ const REQUIRED = [...OF_SERVICE, ...FAULTS.map(({ name }) => name).filter((name)
 const MILD = ['delay', 'throttle', 'reset', 'clock-skew', ...OF_SERVICE, 'kill-gateway', 'pause-gateway', 'restart-gateway'];
 
 // Some properties hold only with overwhelming probability, so the cases are the same in every run.
-fc.configureGlobal({ seed: 1 });
-
 const seeds = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 const settings = fc.record({
   faults: fc.shuffledSubarray([...FAULTS], { minLength: 1 }),

@@ -12,8 +12,6 @@ const { signal } = new AbortController();
 let directory = '';
 before(async () => {
   directory = await mkdtemp(join(tmpdir(), 'import-source-'));
-  // Uses a private directory, because concurrent import tests briefly create temporary files.
-  process.env.TMPDIR = directory;
 });
 after(() => rm(directory, { recursive: true }));
 
@@ -48,7 +46,14 @@ test('gzip data is decompressed whatever the file name, and truncated data is re
   await assert.rejects(textOf(damaged), { code: 'USAGE', message: /cut\.gz: cannot be decompressed/ });
 });
 
-test('a pipe can be read twice, and its temporary file has no name', async () => {
+test('a pipe can be read twice, and its temporary file has no name', async (context) => {
+  const { TMPDIR } = process.env;
+  context.after(() => {
+    if (TMPDIR === undefined) delete process.env.TMPDIR;
+    else process.env.TMPDIR = TMPDIR;
+  });
+  // Uses a private directory, because concurrent import tests briefly create temporary files.
+  process.env.TMPDIR = directory;
   const pipe = join(directory, 'pipe');
   execFileSync('mkfifo', [pipe]);
   const left = async (): Promise<string[]> => (await readdir(tmpdir())).filter((name) => name.startsWith('ledgerline-import-'));
