@@ -10,6 +10,7 @@ import fc from 'fast-check';
 import { STATUS_TEXT_CHARACTERS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { safeText, setTrailer } from '../../../rpc/safe-status.ts';
 import { callUnary, failureOf, HELLO, openSubmit, openTail, submitRequest, transactionOf, worldOf } from '../../support/client-world.ts';
+import { runsOf } from '../../support/property-runs.ts';
 
 /**
  * Any sequence of UTF-16 code units, mostly unusual ones: lone surrogates, control characters, and characters that are
@@ -54,7 +55,7 @@ test('any invalid string from a client is rejected with a status, on unary calls
       await assert.rejects(callUnary(world, 'transferLeadership', to), (error: ServiceError) => failureOf(error).code === 'INVALID');
       await assert.rejects(callUnary(world, 'describe', Buffer.from(text)), (error: ServiceError) => error.code !== 4);
     }),
-    { numRuns: 50, examples: [[`${'x'.repeat(10)}\u{1f600}`], [`${'x'.repeat(40)}\ud83d`]] },
+    { numRuns: runsOf(50), examples: [[`${'x'.repeat(10)}\u{1f600}`], [`${'x'.repeat(40)}\ud83d`]] },
   );
 });
 

@@ -6,6 +6,7 @@ import { checkEvidence } from '../../../../cmd/chaos/check/check-run.ts';
 import { ANOMALIES, type Anomaly } from '../../../../cmd/chaos/check/findings.ts';
 import type { Call } from '../../../../cmd/chaos/record/calls.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
+import { sized } from '../../../support/property-runs.ts';
 import { ADJUST, CAPTURE, changeHold, LATE_CLEARING } from './hold-changes.ts';
 import { type CallOf, type Records, ValidRun } from './valid-run.ts';
 
@@ -442,7 +443,7 @@ for (const [anomaly, doctors] of Object.entries(DOCTORS)) {
   describe(anomaly, () => {
     for (const [title, doctor] of Object.entries(doctors)) {
       it(title, () => {
-        for (const prefix of ['', 'run-1/']) {
+        for (const prefix of sized({ quick: ['run-1/'], full: ['', 'run-1/'] })) {
           const run = new ValidRun(1, prefix).generate(80);
           const { calls, offsets, also = [], afterwards } = doctor(run);
           const records = run.finish();

@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import { FAULTS } from '../../../../cmd/chaos/faults/catalog.ts';
 import { planSchedule } from '../../../../cmd/chaos/faults/schedule.ts';
 import type { Step } from '../../../../cmd/chaos/record/run-record.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 
 const DEFAULTS = FAULTS.filter(({ needs }) => !needs.some((need) => ['volumes', 'service', 'gateway', 'archive'].includes(need)));
 const OF_SERVICE = FAULTS.filter(({ needs }) => needs.includes('service')).map(({ name }) => name);
@@ -13,6 +14,10 @@ const REQUIRED = [...OF_SERVICE, ...FAULTS.map(({ name }) => name).filter((name)
 const MILD = ['delay', 'throttle', 'reset', 'clock-skew', ...OF_SERVICE, 'kill-gateway', 'pause-gateway', 'restart-gateway'];
 
 // Some properties hold only with overwhelming probability, so the cases are the same in every run.
+function checkProperty<T>(property: fc.IProperty<T>, parameters: fc.Parameters<T> = {}): void {
+  fc.assert(property, { ...parameters, seed: 1 });
+}
+
 const seeds = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 const settings = fc.record({
   faults: fc.shuffledSubarray([...FAULTS], { minLength: 1 }),
@@ -27,7 +32,7 @@ const endOf = ({ atMs, faults }: Step) => atMs + Math.max(...faults.map(({ name,
 const planDefault = (seed: number, durationMs: number) => planSchedule({ faults: DEFAULTS, seed, durationMs, isEachRequired: false });
 
 test('a schedule depends on its seed, but not on the order in which the faults are listed', () => {
-  fc.assert(
+  checkProperty(
     fc.property(settings, (options) => {
       assert.deepEqual(planSchedule({ ...options, faults: options.faults.toReversed() }), planSchedule(options));
     }),
@@ -36,7 +41,7 @@ test('a schedule depends on its seed, but not on the order in which the faults a
 });
 
 test('steps follow a warm-up, do not overlap, and hold only selected faults, within their ranges', () => {
-  fc.assert(
+  checkProperty(
     fc.property(settings, (options) => {
       let earliestMs = 1_000;
       for (const step of planSchedule(options)) {
@@ -52,7 +57,7 @@ test('steps follow a warm-up, do not overlap, and hold only selected faults, wit
 });
 
 test('a step has at most one fault that takes nodes out of service, one service fault and one gateway fault, and no fault twice', () => {
-  fc.assert(
+  checkProperty(
     fc.property(settings, (options) => {
       for (const { faults } of planSchedule(options)) {
         const names = faults.map(({ name }) => name);
@@ -66,7 +71,7 @@ test('a step has at most one fault that takes nodes out of service, one service 
 });
 
 test('required faults all occur, whatever the duration', () => {
-  fc.assert(
+  checkProperty(
     fc.property(settings, (options) => {
       assert.equal(namesIn(planSchedule({ ...options, isEachRequired: true })).size, options.faults.length);
     }),
@@ -74,7 +79,7 @@ test('required faults all occur, whatever the duration', () => {
 });
 
 test('without required faults, only a single step can exceed the duration', () => {
-  fc.assert(
+  checkProperty(
     fc.property(settings, (options) => {
       const faults = options.faults.filter(({ name }) => !REQUIRED.includes(name));
       fc.pre(faults.length > 0);
@@ -85,7 +90,7 @@ test('without required faults, only a single step can exceed the duration', () =
 });
 
 test('a default run of 60 s has every default fault, some alone and some combined, until nearly its end', () => {
-  fc.assert(
+  checkProperty(
     fc.property(seeds, (seed) => {
       const schedule = planDefault(seed, 60_000);
       assert.equal(namesIn(schedule).size, DEFAULTS.length);
@@ -93,7 +98,7 @@ test('a default run of 60 s has every default fault, some alone and some combine
       assert.ok(schedule.some(({ faults }) => faults.length > 1));
       assert.ok(endOf(schedule.at(-1) ?? assert.fail('no step')) > 55_000);
     }),
-    { numRuns: 500 },
+    { numRuns: runsOf(500) },
   );
 });
 

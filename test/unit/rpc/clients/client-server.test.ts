@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ServiceError } from '@grpc/grpc-js';
 import * as sdk from '@ledgerline/client/internal';
-import { type Envelope, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { VERSION } from '../../../../rpc/version.ts';
 import {
   callUnary,
@@ -19,6 +19,7 @@ import {
   worldOf,
 } from '../../../support/client-world.ts';
 import { CLUSTER_ID, type FakePartition } from '../../../support/fake-node.ts';
+import { sized } from '../../../support/property-runs.ts';
 import { until } from '../../../support/until.ts';
 
 /** The first entry, as results identify it. */
@@ -322,16 +323,18 @@ test('a slow reader blocks nothing and receives everything in order', async (t) 
   slow.call.pause();
   const fast = openTail(world, {});
   const data = Buffer.alloc(4_000);
-  for (let entry = 0; entry < 300; entry++) {
-    const parse = (at: number): Envelope => parseEnvelope(transactionOf(at, { data }), { transactionBytesMax: 4096, locksMax: 2 });
-    world.partition.commit(range(1, 50).map(parse));
+  const envelopes = range(1, 50).map((at) => parseEnvelope(transactionOf(at, { data }), { transactionBytesMax: 4096, locksMax: 2 }));
+  const entries = sized({ quick: 100, full: 300 });
+  const count = entries * envelopes.length;
+  for (let entry = 0; entry < entries; entry++) {
+    world.partition.commit(envelopes);
     if (entry % 10 === 0) await new Promise((resolve) => setImmediate(resolve));
   }
-  await until(() => offsetsOf(fast.messages).length === 15_000, 'the fast one has all');
-  assert.ok(offsetsOf(slow.messages).length < 15_000);
+  await until(() => offsetsOf(fast.messages).length === count, 'the fast one has all');
+  assert.ok(offsetsOf(slow.messages).length < count);
   slow.call.resume();
-  await until(() => offsetsOf(slow.messages).length === 15_000, 'the slow one too');
-  assert.deepEqual(offsetsOf(slow.messages), range(1, 15_000));
+  await until(() => offsetsOf(slow.messages).length === count, 'the slow one too');
+  assert.deepEqual(offsetsOf(slow.messages), range(1, count));
   slow.call.cancel();
   fast.call.cancel();
 });

@@ -14,7 +14,7 @@ import { withAssets } from '../../../../rpc/clients/tail-selection.ts';
 import { encodeTailMessage } from '../../../../rpc/protocol/tail-codec.ts';
 import { worldOf } from '../../../support/account-cluster.ts';
 import { openUnlimited } from '../../../support/account-journal.ts';
-import { runsOf } from '../../../support/property-runs.ts';
+import { runsOf, sized } from '../../../support/property-runs.ts';
 import { offsetsOf } from '../../../support/scoped-streams.ts';
 
 const HIDDEN_ACCOUNTS = ['c', 'dormant', 'late'];
@@ -90,7 +90,7 @@ for (let seed = 1; seed <= runsOf(2); seed++) {
       histories.push(await historyOf(t, { shown: new Random(seed), hidden: new Random(seed).fork(variant) }));
     const random = new Random(seed).fork('filters');
     const sizes = new Set<number>();
-    for (let round = 0; round < 200; round++) {
+    for (let round = 0; round < sized({ quick: 60, full: 200 }); round++) {
       const filter = round === 0 ? undefined : someFilter(random);
       const messages: Buffer[] = [];
       for (const { partition, run, entries } of histories) {
@@ -142,7 +142,7 @@ for (let seed = 1; seed <= runsOf(2); seed++) {
     const grants = new Map<string, Grant>();
     const index = new GrantIndex({ after: () => () => undefined }, (grant) => grants.get(grant.fields.name) === grant);
     const seen = { types: new Set<string>(), visible: 0, candidates: 0 };
-    for (let round = 0; round < 150; round++) {
+    for (let round = 0; round < sized({ quick: 30, full: 150 }); round++) {
       const name = random.pick([...CALLERS, 'x', 'y', 'xy']);
       if (!grants.has(name) || random.chance(0.6)) {
         const read = some(() => (random.chance(0.5) ? word(1) : `${word(random.chance(0.1) ? 0 : 2)}*`));

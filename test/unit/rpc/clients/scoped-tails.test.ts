@@ -1,6 +1,7 @@
 // What real nodes send on the tail of a scoped caller, and when they end it.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as sdk from '@ledgerline/client/internal';
 import type { PartitionService } from '../../../../consensus/ports/service.ts';
 import { CALLER_SCOPED_TAILS_MAX, SCOPED_TAILS_MAX } from '../../../../consensus/vocabulary/limits.ts';
@@ -25,12 +26,13 @@ async function shopWorld(t: TestContext, ...settings: [Parameters<typeof worldOf
   const grant = async (read: string[], name = 'shop') =>
     (await run(accounts.grant({ key: `grant-${++keys}`, name, keyPrefix: `${name}:`, debit: ['*'], credit: ['*'], read }))).offset;
   const revoke = async () => (await run(accounts.revoke({ key: `revoke-${++keys}`, name: 'shop' }))).offset;
-  /** Advances virtual time while it waits for something that takes real time. */
-  const wait = async (condition: () => boolean) => {
+  /** Advances virtual time while it waits for something that takes real time. `pauseMs` saves CPU in a long wait. */
+  const wait = async (condition: () => boolean, { pauseMs = 0 } = {}) => {
     const end = performance.now() + 30_000;
     while (!condition()) {
       assert.ok(performance.now() < end, String(condition));
-      await cluster.time.pass(1);
+      if (pauseMs > 0) await sleep(pauseMs);
+      await cluster.time.pass(1 + pauseMs);
     }
   };
   await grant(['b']);
@@ -158,11 +160,12 @@ test('a revocation ends a tail that is blocked by backpressure', async (t) => {
   tail.call.pause();
   // The log is larger than all buffers, so the stream is blocked once the node stops sending its entries.
   let last = { count: -1, at: 0 };
-  await wait(() => {
+  const isBlocked = () => {
     const count = writes.mock.calls.filter(({ arguments: [message] }) => message.length > data.length).length;
     if (count !== last.count) last = { count, at: performance.now() };
     return performance.now() - last.at > 3 * sdk.HEARTBEAT_MS;
-  });
+  };
+  await wait(isBlocked, { pauseMs: 20 });
   const revoked = await revoke();
   await wait(() => server.openStreams().length === 0);
   tail.call.resume();

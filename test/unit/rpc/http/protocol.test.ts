@@ -10,6 +10,7 @@ import { memoryLedger } from '../../../../cmd/testkit/index.ts';
 import { ROUTES } from '../../../../rpc/http/api.ts';
 import { GATEWAY_CODES } from '../../../../rpc/http/problem.ts';
 import { seeded } from '../../../support/log-fixture.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 import { assertProblem, checkResponse, serveApi } from './served-api.ts';
 
 const memory = await memoryLedger();
@@ -214,7 +215,7 @@ test('no mutation of a request causes a 5xx', async () => {
   const pick = <T>(choices: readonly T[]): T => choices[Math.floor(random() * choices.length)] as T;
   const texts = [...TEXTS, ...MORE_TEXTS, place, place.replace(/-\d+(-\w+)$/, '-999$1')];
   const statuses = new Set<number>();
-  for (let round = 0; round < 400; round++) {
+  for (let round = 0; round < runsOf(400, { quick: 100 }); round++) {
     const { method, path, operationId } = pick(ROUTES.filter((route) => route.operationId !== 'streamTransactions'));
     const { parameters, requestBody } = document.paths[path][method.toLowerCase()];
     const query = parameters.filter((parameter: typeof document) => parameter.in === 'query' && random() < 0.15);

@@ -10,6 +10,7 @@ import type { PeerMessage } from '../../../../consensus/vocabulary/messages.ts';
 import type { EntryBody, NodeId } from '../../../../consensus/vocabulary/types.ts';
 import { decodeFrame, encodeFrame } from '../../../../rpc/peers/peer-codec.ts';
 import { ProtocolError } from '../../../../rpc/peers/wire-numbers.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 import { submissionOf } from '../../../support/submissions.ts';
 
 const wire = ledgerline.peer.v1;
@@ -147,7 +148,7 @@ test('every valid message round-trips, several per frame', () => {
     fc.property(fc.array(peerMessage, { maxLength: 5 }), (messages) => {
       assert.deepEqual(plain(decodeFrame(encodeFrame(messages))), plain(messages));
     }),
-    { numRuns: 500 },
+    { numRuns: runsOf(500) },
   );
 });
 
@@ -158,7 +159,7 @@ test('the generated decoder reads the hand-encoded part of a frame', () => {
       const frame = wire.Frame.decode(bytes);
       assert.deepEqual(Buffer.from(wire.Frame.encode(frame).finish()), bytes);
     }),
-    { numRuns: 200 },
+    { numRuns: runsOf(200) },
   );
 });
 
@@ -199,9 +200,9 @@ test('mutated, cut and random bytes are decoded or refused with ProtocolError, n
         refuses(bytes);
       },
     ),
-    { numRuns: 2_000 },
+    { numRuns: runsOf(2_000) },
   );
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), refuses), { numRuns: 2_000 });
+  fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), refuses), { numRuns: runsOf(2_000) });
 });
 
 function refuses(bytes: Uint8Array): void {

@@ -24,6 +24,7 @@ import {
 } from '../../../../rpc/peers/peer-service.ts';
 import { ProtocolError } from '../../../../rpc/peers/wire-numbers.ts';
 import { MemoryFormat } from '../../../support/local-format.ts';
+import { runsOf } from '../../../support/property-runs.ts';
 
 const N1 = 'n1' as NodeId;
 const N2 = 'n2' as NodeId;
@@ -179,7 +180,7 @@ test('random bytes are decoded or refused with ProtocolError, nothing else', () 
           assert.ok(cause instanceof ProtocolError, String(cause));
         }
       }),
-      { numRuns: 500 },
+      { numRuns: runsOf(500) },
     );
   }
 });

@@ -21,6 +21,7 @@ import { tlsServerCredentials } from '../../../../rpc/tls/server-credentials.ts'
 import { Authority } from '../../../support/certificates.ts';
 import { FakeNode } from '../../../support/fake-node.ts';
 import { Cleanups } from '../../../support/processes.ts';
+import { sized } from '../../../support/property-runs.ts';
 import { useSteadyTime } from '../../../support/steady-time.ts';
 import { until } from '../../../support/until.ts';
 
@@ -82,6 +83,9 @@ before(async () => {
 });
 after(() => cleanups.run());
 
+/** Every call needs a TLS handshake, so the quick size has only one call for each role that is required. */
+const CALLS = Object.entries(LEAST).filter(([, least], at) => sized({ quick: Object.values(LEAST).lastIndexOf(least) === at, full: true }));
+
 /** The first response to a call with an empty message: a refusal, or anything else. */
 async function refusalOf(path: string, credentials: ChannelCredentials): Promise<string | undefined> {
   const port = path.includes('.peer.') ? peers.port : clients.port;
@@ -120,7 +124,7 @@ test('the table has every call of both protocols', () => {
 test('each call is allowed for its role and higher roles', async () => {
   for (const role of ROLES.filter((one) => one !== 'scoped')) {
     const credentials = await withCertificate(`/O=Bank/O=ledgerline-${role}/CN=bob`);
-    for (const [path, least] of Object.entries(LEAST)) {
+    for (const [path, least] of CALLS) {
       const refusal = await refusalOf(path, credentials);
       if (ROLES.indexOf(role) >= ROLES.indexOf(least)) assert.equal(refusal, undefined, `${role} ${path}`);
       else {
@@ -144,8 +148,8 @@ test('a caller without a valid certificate is rejected on every call, with the r
   ];
   for (const [credentials, expected] of strangers) {
     events.length = 0;
-    for (const path of Object.keys(LEAST)) assert.match((await refusalOf(path, credentials)) ?? 'let in', expected, path);
-    assert.equal(events.filter((event) => event.kind === 'client-refused' && event.code === 'FORBIDDEN').length, Object.keys(LEAST).length);
+    for (const [path] of CALLS) assert.match((await refusalOf(path, credentials)) ?? 'let in', expected, path);
+    assert.equal(events.filter((event) => event.kind === 'client-refused' && event.code === 'FORBIDDEN').length, CALLS.length);
   }
 });
 

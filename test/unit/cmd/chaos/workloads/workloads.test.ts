@@ -7,6 +7,7 @@ import { type Call, callSchema, isWrite } from '../../../../../cmd/chaos/record/
 import type { RunEvent } from '../../../../../cmd/chaos/record/run-record.ts';
 import { startWorkloads, WORKLOAD_NAMES } from '../../../../../cmd/chaos/workloads/workloads.ts';
 import { keyJson } from '../../../../../rpc/formats/transaction-json.ts';
+import { sized } from '../../../../support/property-runs.ts';
 import { until } from '../../../../support/until.ts';
 
 const OPERATIONS = 'open transfer hold adjust capture release reverse submit list-append read-lists read-balances tail'.split(' ');
@@ -56,7 +57,7 @@ test('the bank workload uses nothing of format 3 on a cluster with format 2', as
   const calls: Call[] = [];
   const record = (call: Call) => calls.push(call);
   const workloads = await startWorkloads({ names: ['bank'], target, rate: 2_000, seed: 1, prefix: '', record, recordEvent: () => {} });
-  await until(() => calls.length > 300).finally(workloads.stop);
+  await until(() => calls.length > sized({ quick: 100, full: 300 })).finally(workloads.stop);
   assert.deepEqual(
     calls.filter((call) => call.op === 'adjust' || 'tags' in call || 'effectiveAt' in call || 'force' in call),
     [],

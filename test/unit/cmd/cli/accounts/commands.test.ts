@@ -8,6 +8,7 @@ import { repeatedCommand } from '../../../../../cmd/cli/common/printed-commands.
 import { describeError } from '../../../../../cmd/shared/exit.ts';
 import { literally } from '../../../../support/literally.ts';
 import { commandInProcess } from '../../../../support/processes.ts';
+import { sized } from '../../../../support/property-runs.ts';
 import { useSteadyTime } from '../../../../support/steady-time.ts';
 import { openBank } from './bank.ts';
 
@@ -290,7 +291,8 @@ test('show --as-of names the instant that a time means', async (context) => {
 
 test('a decimal amount is refused for an asset whose suffix is not understood', async (context) => {
   const { accounts, run, out, file, balance } = await openBank(context);
-  for (const [at, asset] of ['EUR/2\r', 'EUR/2 ', 'EUR/100', 'EUR/', 'EUR/two', 'EUR/2.0', 'EUR／2'].entries()) {
+  const assets = ['EUR/2\r', 'EUR/2 ', 'EUR/100', 'EUR/', 'EUR/two', 'EUR/2.0', 'EUR／2'];
+  for (const [at, asset] of sized({ quick: assets.slice(0, 2), full: assets }).entries()) {
     await accounts.open([`a${at}`, `b${at}`].map((id) => ({ id, asset, min: null })));
     const leg = `--from a${at} --to b${at}`;
     await out(`hold --key h${at} ${leg} --units 20`);

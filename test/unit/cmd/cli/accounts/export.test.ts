@@ -5,6 +5,7 @@ import type { Accounts } from '@ledgerline/client';
 import { parse } from 'csv-parse/sync';
 import fc from 'fast-check';
 import { originalText, reversibleCell, textCell } from '../../../../../rpc/formats/statement-csv.ts';
+import { runsOf } from '../../../../support/property-runs.ts';
 import { openBank } from './bank.ts';
 
 async function history(accounts: Accounts) {
@@ -67,5 +68,5 @@ test('a cell that is escaped against formulas can be restored, and needs no furt
     const cell = reversibleCell(text);
     return originalText(content(cell)) === text && textCell(content(cell)) === cell;
   };
-  fc.assert(fc.property(texts, isRestored), { seed: 1, numRuns: 5000 });
+  fc.assert(fc.property(texts, isRestored), { seed: 1, numRuns: runsOf(5000) });
 });

@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { runCommandLine } from '../../../../../cmd/cli/command-line.ts';
 import { runImport } from '../../../../../cmd/cli/import/run-records.ts';
 import { FakeCluster } from '../../../../support/fake-server.ts';
+import { sized } from '../../../../support/property-runs.ts';
 import { openBank } from '../accounts/bank.ts';
 
 test('a row that this import committed is not counted as a duplicate when it is resent after a lost response', async (t) => {
@@ -63,7 +64,7 @@ for (const [flag, lastNote] of [
 
 test('--skip-bad skips a record whose key path finds too many values', async (context) => {
   const { run, file } = await openBank(context);
-  for (const length of [65_537, 200_000]) {
+  for (const length of sized({ quick: [65_537], full: [65_537, 200_000] })) {
     const keys = await file(`${JSON.stringify({ ids: Array.from({ length }, () => 0) })}\n{"ids":["a"]}\n`, 'rows');
     const { code, err } = await run('import --skip-bad --key-field ids.*', keys);
     assert.equal(code, 0, err);

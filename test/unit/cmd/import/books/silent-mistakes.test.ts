@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EXIT } from '../../../../../cmd/shared/exit.ts';
+import { sized } from '../../../../support/property-runs.ts';
 import { stubBooks } from './stub-books.ts';
 
 test('a misspelled asset field of a JSON file does not turn off the check of its currency', async () => {
@@ -63,8 +64,8 @@ test('a path that finds too many values makes a bad line', async () => {
   const posting = { date: '2020-01-05', units: 0, account: 'shop' };
   const kinds = { accounts: { asset: 'EUR/2' }, transfers: { from: 'bank', to: 'shop', units: 1 }, postings: posting };
   // The longer list also exceeds the number of arguments that a call can have.
-  for (const length of [65_537, 200_000]) {
-    for (const [kind, row] of Object.entries(kinds)) {
+  for (const length of sized({ quick: [65_537], full: [65_537, 200_000] })) {
+    for (const [kind, row] of Object.entries(sized<Record<string, object>>({ quick: { transfers: kinds.transfers }, full: kinds }))) {
       const rows = [
         { id: 'a', ...row, notes: Array.from({ length }, () => 0) },
         { id: 'b', ...row, notes: ['one'] },

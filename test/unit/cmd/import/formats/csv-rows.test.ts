@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { parse } from 'csv-parse/sync';
 import fc from 'fast-check';
 import { BrokenRowError, CsvRows } from '../../../../../cmd/import/formats/csv-rows.ts';
+import { runsOf } from '../../../../support/property-runs.ts';
 
 /** Returns `LINE: cells` for each row, and checks that the result is independent of chunk boundaries. */
 function rows(text: string, separator = ','): string[] {
@@ -89,7 +90,7 @@ test('what csv-parse accepts is read as csv-parse reads it', () => {
         expected.filter((cells) => cells.join('') !== ''),
       );
     }),
-    { seed: 1, numRuns: 1_000 },
+    { seed: 1, numRuns: runsOf(1_000) },
   );
-  assert.ok(accepted > 300, `${accepted} of 1000 were accepted`);
+  assert.ok(accepted > runsOf(300), `${accepted} of ${runsOf(1_000)} were accepted`);
 });
