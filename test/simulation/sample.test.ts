@@ -38,11 +38,18 @@ for (const [kind, first] of Object.entries(FIRST_SEEDS)) {
   });
 }
 
-test('a node survives receiving a snapshot while it starts to complete the thin one of the same entry', async () => {
-  const results: SimulationResult[] = [];
-  await workers.run({ first: 900_294, count: 1, jobs: 1 }, (result) => results.push(result));
-  assert.deepEqual(
-    results.map((result) => result.violation && describeResult(result)),
-    [undefined],
-  );
-});
+const REGRESSION_SEEDS = {
+  'a node survives receiving a snapshot while it starts to complete the thin one of the same entry': 900_294,
+  'a node that stops while it reads its log for a report refuses the call': 6_911_008,
+};
+
+for (const [behaviour, first] of Object.entries(REGRESSION_SEEDS)) {
+  test(behaviour, async () => {
+    const results: SimulationResult[] = [];
+    await workers.run({ first, count: 1, jobs: 1 }, (result) => results.push(result));
+    assert.deepEqual(
+      results.map((result) => result.violation && describeResult(result)),
+      [undefined],
+    );
+  });
+}

@@ -335,8 +335,9 @@ export class AccountReads {
     return () => timers.monotonic() - startedAt >= ACCOUNT_HISTORY_CALL_MS;
   }
 
-  /** Rethrows an error that is not caused by missing history. */
+  /** Rethrows an error that is not caused by missing history, or by the closing of the storage during the read. */
   #refusalOf(error: unknown, kind: Kind): Refusal {
+    if (this.#replica.isHalted) return SHUTTING_DOWN;
     if (error instanceof ArchiveUnavailableError) return this.#unavailability() ?? { ...OVERLOADED, detail: error.message };
     if (!(error instanceof HistoryError)) throw error;
     const offset = this.#replica.history.firstOffset;
