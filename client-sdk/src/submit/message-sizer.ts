@@ -9,13 +9,13 @@ import type { SubmitSender } from './submit-sender.ts';
  * at this rate or above, and with this default deadline, because a message must complete even under a rate limit.
  */
 const FAST_ITEMS_PER_MS = 5;
-const FAST_DEADLINE_MS_MIN = 5_000;
+const LARGE_MESSAGE_DEADLINE_MS_MIN = 5_000;
 /** A sequence may first be sent to a node of any version. */
 const LARGE_ITEMS = messageTransactionsMax(PROTOCOL_MIN);
 /** Messages of twice that size, and a large first message, need twice the deadline. */
-const FASTEST_DEADLINE_MS_MIN = 2 * FAST_DEADLINE_MS_MIN;
+const LARGEST_MESSAGE_DEADLINE_MS_MIN = 2 * LARGE_MESSAGE_DEADLINE_MS_MIN;
 /** For this long after a fast message of `LARGE_ITEMS`, other lists need not begin with a small one. */
-const FAST_MS = 1_000;
+const MEASUREMENT_TTL_MS = 1_000;
 
 interface CompletedMessage {
   readonly count: number;
@@ -38,7 +38,7 @@ export class MessageSizer {
 
   /** The most items in the first message of a list. */
   firstLimit(listLength: number): number {
-    if (listLength <= TRANSACTIONS_MAX || this.#deadlineMs < FASTEST_DEADLINE_MS_MIN) return TRANSACTIONS_MAX;
+    if (listLength <= TRANSACTIONS_MAX || this.#deadlineMs < LARGEST_MESSAGE_DEADLINE_MS_MIN) return TRANSACTIONS_MAX;
     if (performance.now() >= this.#largeUntil) return TRANSACTIONS_MAX;
     // Several large messages at once could exceed what was measured.
     const { stream, queue } = this.#sender;
@@ -50,14 +50,17 @@ export class MessageSizer {
   nextLimit(limit: number, { count, elapsedMs, hasFailed }: CompletedMessage): number {
     // A short message may have fitted into the burst of a rate limit, and a failed one may also end quickly.
     const isFast = count < TRANSACTIONS_MAX ? limit === LARGE_ITEMS : count >= FAST_ITEMS_PER_MS * elapsedMs;
-    const isLarge = isFast && !hasFailed && this.#deadlineMs >= FAST_DEADLINE_MS_MIN;
-    if (count >= LARGE_ITEMS) this.#largeUntil = isLarge ? performance.now() + FAST_MS : 0;
+    const isLarge = isFast && !hasFailed && this.#deadlineMs >= LARGE_MESSAGE_DEADLINE_MS_MIN;
+    if (count >= LARGE_ITEMS) this.#largeUntil = isLarge ? performance.now() + MEASUREMENT_TTL_MS : 0;
     return isLarge ? LARGE_ITEMS : TRANSACTIONS_MAX;
   }
 
-  /** A bulk attempt is sent only on the current stream, so a large one may have as many items as that node accepts. */
+  /**
+   * A bulk attempt is sent only on the current stream, so a large one may have as many items as that node accepts.
+   * That is 0 if no stream accepts packed legs.
+   */
   bulkLimit(limit: number): number {
-    if (limit < LARGE_ITEMS || this.#deadlineMs < FASTEST_DEADLINE_MS_MIN) return limit;
+    if (limit < LARGE_ITEMS || this.#deadlineMs < LARGEST_MESSAGE_DEADLINE_MS_MIN) return limit;
     return this.#sender.stream?.packedTransactionsMax ?? 0;
   }
 }
