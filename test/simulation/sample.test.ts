@@ -43,7 +43,7 @@ const REGRESSION_SEEDS = {
   'a node that stops while it reads its log for a report refuses the call': 6_911_008,
 };
 
-for (const [behaviour, first] of Object.entries(REGRESSION_SEEDS)) {
+for (const [behaviour, first] of sized({ quick: [], full: Object.entries(REGRESSION_SEEDS) })) {
   test(behaviour, async () => {
     const results: SimulationResult[] = [];
     await workers.run({ first, count: 1, jobs: 1 }, (result) => results.push(result));
