@@ -55,11 +55,12 @@ function exitWith(message: string): never {
   process.exit(2);
 }
 
-/** Accepts `unit/log`, `test/unit/log/` and the path of a compiled file. */
+/** Accepts `unit/log`, `test/unit/log/`, a file without its suffix, and the path of a compiled file. */
 function relativeToTests(path: string): string {
-  return relative('.', path)
+  const source = relative('.', path)
     .replace(/^(build\/)?test\//, '')
     .replace(/\.js$/, '.ts');
+  return !existsSync(join('test', source)) && existsSync(join('test', `${source}.test.ts`)) ? `${source}.test.ts` : source;
 }
 
 function selectedShard(): number | undefined {

@@ -62,7 +62,8 @@ describe('what unit tests catch', { concurrency: 2 }, () => {
 async function checkFails({ root, file, name }: Readonly<Record<'root' | 'file' | 'name', string>>): Promise<void> {
   const size = tierOf(`${file}.test.ts`) === 'quick' ? 'quick' : 'full';
   const pattern = `^${name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}$`;
-  const child = spawn(process.execPath, ['--test-reporter=tap', `--test-name-pattern=${pattern}`, `${root}test/${file}.test.js`], {
+  const flags = ['--import', `${root}test/support/property-seed.js`, '--test-reporter=tap', `--test-name-pattern=${pattern}`];
+  const child = spawn(process.execPath, [...flags, `${root}test/${file}.test.js`], {
     stdio: ['ignore', 'pipe', 'inherit'],
     // With NODE_TEST_CONTEXT, the child would report in the test runner's internal format.
     env: { ...process.env, NODE_TEST_CONTEXT: undefined, [SIZE_VARIABLE]: size },

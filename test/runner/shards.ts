@@ -1,5 +1,5 @@
 // Divides the slow tests and the planted bugs into shards, of which the short form of CI runs one. The product's
-// sources select it, so that a run can be repeated, and a change to a page or a test does not alter the choice.
+// sources select it, so that a run can be repeated, and a change to a page does not alter the choice.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
