@@ -45,9 +45,9 @@ export interface LegVisitor {
 export interface Posted {
   readonly hasEffects: boolean;
   readonly isVoid: boolean;
-  /** As clients receive it. A transfer row encodes it on each access. */
+  /** The transaction as clients receive it. A transfer row encodes it on each access. */
   readonly transaction: Uint8Array;
-  /** Encoded like `transaction`. It is empty without effects. */
+  /** The outcome as clients receive it. It is empty without effects. */
   readonly outcome: Uint8Array;
   /** With `onlyAccount`, the result may omit the legs, the holds and the other accounts. */
   decodeOutcome(onlyAccount?: ByteString): Outcome;

@@ -335,7 +335,7 @@ export class AccountReads {
     return () => timers.monotonic() - startedAt >= ACCOUNT_HISTORY_CALL_MS;
   }
 
-  /** Rethrows an error that is not caused by missing history, or by the closing of the storage during the read. */
+  /** Rethrows an error not caused by missing history, unless the replica has halted and may have closed its log. */
   #refusalOf(error: unknown, kind: Kind): Refusal {
     if (this.#replica.isHalted) return SHUTTING_DOWN;
     if (error instanceof ArchiveUnavailableError) return this.#unavailability() ?? { ...OVERLOADED, detail: error.message };
