@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** With this many, the longest shard fits into the 30 minutes of `.ci/run`. They are numbered from 1. */
-export const SHARDS = 12;
+export const SHARDS = 16;
 /** The shard of a test process. Without this variable, it runs the cases of all shards. */
 export const SHARD_VARIABLE = 'LEDGERLINE_TEST_SHARD';
 

@@ -54,32 +54,22 @@ export const BACKGROUND: Phase = {
   timeoutMs: 60 * MINUTE_MS,
 };
 
-/** The slowest files. They start first in their phase, in this order, so that none of them runs alone at its end. */
+/**
+ * The slowest files. They start first in their phase, in this order, so that none of them runs alone at its end. They
+ * are also distributed among the shards in this order.
+ */
 export const LONG = [
-  'checking/crash-states/crash-states.test.ts',
-  'simulation/simulation.test.ts',
-  'simulation/accounts.test.ts',
-  'simulation/archive.test.ts',
   'planted-bugs/bank.test.ts',
   // These start the groups that mostly wait, which should run beside the busy ones.
   'unit/rpc/tls/chains.test.ts',
   'unit/cmd/cli/backup/from-data-archive.test.ts',
   'processes/e2e/package.test.ts',
-  'processes/archive/site-loss.test.ts',
+  'simulation/simulation.test.ts',
+  'simulation/archive.test.ts',
+  'rules/compiling.test.ts',
+  'processes/archive/faults.test.ts',
   'processes/e2e/operating.test.ts',
-  'processes/e2e/upgrade.test.ts',
-  'processes/e2e/upgrade-last-release.test.ts',
   'processes/console/console.test.ts',
-  'processes/real-disk/node.test.ts',
-  'processes/e2e/standby.test.ts',
-  'processes/e2e/cli.test.ts',
-  'processes/e2e/tls.test.ts',
-  'processes/object-stores/s3-store.test.ts',
-  'processes/real-disk/power-cut.test.ts',
-  'processes/kubernetes/update.test.ts',
-  'processes/kill/kill-points.test.ts',
-  'processes/stores/consumer.test.ts',
-  'processes/real-disk/injected-errors.test.ts',
   // The files `run` and `staging` are the most sensitive to load, so each starts beside a light one.
   'chaos/run.test.ts',
   'chaos/python-service.test.ts',
@@ -88,6 +78,22 @@ export const LONG = [
   'chaos/payment-service.test.ts',
   'chaos/staging.test.ts',
   'chaos/application.test.ts',
+  'chaos/containers.test.ts',
+  'processes/archive/site-loss.test.ts',
+  'processes/e2e/upgrade.test.ts',
+  'simulation/accounts.test.ts',
+  'chaos/archive.test.ts',
+  'chaos/merchants.test.ts',
+  'processes/e2e/upgrade-last-release.test.ts',
+  'processes/e2e/cluster-format.test.ts',
+  'processes/archive/recovery.test.ts',
+  'processes/e2e/standby.test.ts',
+  'processes/real-disk/node.test.ts',
+  'processes/object-stores/s3-store.test.ts',
+  'processes/e2e/tls.test.ts',
+  'processes/tenants/tenants.test.ts',
+  'processes/e2e/generated-clients.test.ts',
+  'processes/archive/thin-snapshots.test.ts',
 ];
 
 /** The slow unit tests of the log, which are not needed for branch coverage. */

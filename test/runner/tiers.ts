@@ -137,7 +137,7 @@ const SLOW = [
 /** The parts of the slow tier that are in every shard. */
 const IN_EVERY_SHARD = [
   ...UNIT_SUITES,
-  'rules',
+  'rules/released-types.test.ts',
   'processes/e2e/package.test.ts',
   'processes/e2e/upgrade-last-release.test.ts',
   'processes/kill',
