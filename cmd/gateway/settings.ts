@@ -1,7 +1,9 @@
 // The settings of a gateway, their defaults, and the rule that a reachable gateway needs TLS and authentication.
 // cmd/cli/gateway reads them from flags and variables.
+
 import type { TlsOptions } from '@ledgerline/client';
 import { usageError } from '../shared/exit.ts';
+import type { StrictLevel } from '../shared/strict-level.ts';
 import { isLoopback } from './hosts.ts';
 
 export interface GatewayLimits {
@@ -61,8 +63,8 @@ export interface GatewaySettings {
   /** Enables the audit log. */
   readonly auditFile?: string | undefined;
   readonly isBehindProxy: boolean;
-  /** Refuses a request with an ambiguous value, instead of logging it. */
-  readonly isStrict: boolean;
+  /** Selects the ambiguous values that are refused instead of logged. */
+  readonly strictLevel: StrictLevel;
   /** Lowercase names without ports, or `*`. */
   readonly allowedHosts: readonly string[];
   readonly limits: GatewayLimits;

@@ -7,10 +7,10 @@ import type { GatewaySettings } from './settings.ts';
 
 const EVENT = 'ambiguous-request';
 
-export function ambiguityHandler({ isStrict }: GatewaySettings, log: Logger): ApiContext['handleAmbiguity'] {
+export function ambiguityHandler({ strictLevel }: GatewaySettings, log: Logger): ApiContext['handleAmbiguity'] {
   const repeats = new RepeatSuppressor({ [EVENT]: ['cause'] }, () => performance.now());
   return ({ detail, hint }, { name: who }, request) => {
-    if (isStrict) throw new Problem('INVALID', detail, { hint });
+    if (strictLevel >= 1) throw new Problem('INVALID', detail, { hint });
     const admitted = repeats.take(EVENT, { cause: `${who} ${request.ip} ${detail}` });
     if (admitted === undefined) return;
     const call = `${request.method} ${request.routeOptions.url}`;

@@ -1,9 +1,9 @@
 // Validates the options of the test kit.
-import { LedgerlineError } from '@ledgerline/client';
+import { type ConnectOptions, LedgerlineError } from '@ledgerline/client';
 import { Guards, type OptionNames } from '@ledgerline/client/internal';
 
 /** Warns of unknown options, or throws `INVALID` in strict mode. */
-export function checkNames(call: string, options: unknown, names: OptionNames, mode: { readonly strict?: boolean | undefined } = {}): void {
+export function checkNames(call: string, options: unknown, names: OptionNames, mode: Pick<ConnectOptions, 'strict'> = {}): void {
   try {
     new Guards(mode).checkNames(call, options, names);
   } catch (error) {

@@ -5,6 +5,7 @@
 import type { OperationKind } from '../../protocol/account-operations.ts';
 import type { WireKey } from '../../protocol/messages.ts';
 import type { CallOptions, KeyInput, RetryInput, TransactionInput } from '../api/api.ts';
+import type { ConnectOptions } from '../api/api-connect.ts';
 import type { HandlerContext } from '../api/api-derive.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { NO_OPTIONS, shown } from './arguments.ts';
@@ -25,13 +26,15 @@ export type OriginalKey = WireKey & { readonly isReturned?: boolean };
 
 /** The guards of one client, or of one call that has no client. */
 export class Guards {
-  readonly #isStrict: boolean;
+  /** The strict level. At 0, every guard only warns. */
+  readonly level: number;
   /** The subjects of the warnings so far. */
   readonly #warned = new Set<string>();
 
-  constructor({ strict = false }: { readonly strict?: boolean | undefined } = {}) {
-    if (typeof strict !== 'boolean') throw invalid(`strict: expected true or false, found ${shown(strict)}`);
-    this.#isStrict = strict;
+  constructor({ strict = false }: Pick<ConnectOptions, 'strict'> = {}) {
+    if (![false, true, 0, 1, 2].includes(strict))
+      throw invalid(`strict: expected true or false, or a level from 0 to 2, found ${shown(strict)}`);
+    this.level = Number(strict);
   }
 
   /** Reports the options that a call of a client would ignore, and returns `options`. */
@@ -98,13 +101,19 @@ export class Guards {
     );
   }
 
+  /** Throws `INVALID` at level 2. Below it, warns once for each `subject`. */
+  reportAtLevel2(code: string, subject: string, message: string): void {
+    if (this.level >= 2) throw invalid(message);
+    this.warn(code, subject, message);
+  }
+
   #checkKeyName(name: unknown): void {
     const text = name instanceof Uint8Array ? Buffer.from(name).toString() : name;
     if (typeof text !== 'string') return;
     // Only a warning, even in strict mode, because the word may be intended.
     if (text.includes('undefined')) {
       const problem = 'may be built from an absent value, such as a key that a grant hides, so different requests would share it';
-      this.#warn('LEDGERLINE_SUSPICIOUS_KEY', 'undefined', `the idempotency key ${shown(text)} ${problem}`);
+      this.warn('LEDGERLINE_SUSPICIOUS_KEY', 'undefined', `the idempotency key ${shown(text)} ${problem}`);
     }
     if (!text.includes('[')) return;
     if (text.includes('[object ')) {
@@ -137,11 +146,12 @@ export class Guards {
   }
 
   #report(code: string, subject: string, message: string): void {
-    if (this.#isStrict) throw invalid(message);
-    this.#warn(code, subject, message);
+    if (this.level >= 1) throw invalid(message);
+    this.warn(code, subject, message);
   }
 
-  #warn(code: string, subject: string, message: string): void {
+  /** Emits one process warning for each `subject`. */
+  warn(code: string, subject: string, message: string): void {
     if (!this.#isNew(subject)) return;
     this.#warned.add(subject);
     process.emitWarning(message, { type: 'LedgerlineWarning', code });

@@ -2,6 +2,7 @@
 
 import type { Ledgerline } from '@ledgerline/client';
 import type { TimeZone } from '../../../rpc/formats/time-zone.ts';
+import type { StrictLevel } from '../../shared/strict-level.ts';
 import { type ClientFlags, type ClientSettings, clientSettings, outputFormat } from './client-settings.ts';
 import { namingOmitted } from './omitted-partitions.ts';
 import { Renderer, type Streams } from './render.ts';
@@ -27,6 +28,8 @@ export interface Context {
   readonly omitsPartitions?: boolean;
   /** From `--time-zone` or its variable, if the command has that flag. */
   readonly timeZone?: TimeZone | undefined;
+  /** From `--strict-level` or its variable, if the command has that flag. */
+  readonly strictLevel?: StrictLevel | undefined;
 }
 
 /** The context that the parser passes to a handler. */
@@ -63,6 +66,7 @@ export async function withClient<T>(
     deadlineMs: settings.timeoutMs,
     defaultDeadlineMs: settings.timeoutMs,
     tls: settings.tls,
+    strict: context.strictLevel,
   });
   const client = { ...context, settings, render, ledger, writes: context.writes ?? new SentWrites() };
   if (!context.omitsPartitions || ledger.partitions === 1) return await body(client);

@@ -2,6 +2,7 @@
 
 import type { Argv, Options, PositionalOptions } from 'yargs';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
+import { parseStrictLevel } from '../../shared/strict-level.ts';
 import { checkSingle } from './argument-checks.ts';
 import type { CommandContext, Context } from './context.ts';
 import { parseTimeZone } from './flags.ts';
@@ -93,7 +94,8 @@ export function route<D extends Declaration>(
       (argv) => {
         checkSingle(argv, lists);
         const timeZone = 'time-zone' in flags ? parseTimeZone(argv.timeZone as string | undefined, host.context.env) : undefined;
-        const context = { ...host.context, timeZone, words: host.args, omitsPartitions: omitsPartitions(argv, host.args) };
+        const strictLevel = 'strict-level' in flags ? parseStrictLevel(argv.strictLevel, host.context.env) : undefined;
+        const context = { ...host.context, timeZone, strictLevel, words: host.args, omitsPartitions: omitsPartitions(argv, host.args) };
         throw new ParsedCommand(async () => (await load())(argv as ArgumentsOf<D>, context));
       },
     );

@@ -32,7 +32,7 @@ export interface DevGateway {
 export async function startDevGateway(
   url: string,
   { directory, basePort, isTls }: DevClusterOptions,
-  timeZone?: string,
+  { timeZone, strictLevel }: Pick<GatewaySettings, 'timeZone' | 'strictLevel'>,
 ): Promise<DevGateway> {
   const tls = isTls === true ? await ensureGatewayCertificate(directory) : undefined;
   const tokensFile = join(directory, 'tokens.txt');
@@ -41,7 +41,7 @@ export async function startDevGateway(
     cluster: { url, tls, deadlineMs: DEADLINE_MS },
     ...(tls === undefined ? {} : { https: { certificate: tls.certificate, key: tls.key, clientCa: tls.ca }, tokensFile }),
     isBehindProxy: false,
-    isStrict: false,
+    strictLevel,
     allowedHosts: [],
     limits: DEFAULT_LIMITS,
     timeZone,

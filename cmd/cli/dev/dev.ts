@@ -10,6 +10,7 @@ import { CommandError, describeError, EXIT, type ExitCode } from '../../shared/e
 import { parentGone } from '../../shared/parent-gone.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { shellLine } from '../../shared/shell.ts';
+import type { StrictLevel } from '../../shared/strict-level.ts';
 import { checkPortsFree, DevCluster, type DevClusterOptions, type NodeExit } from '../../testkit/dev-cluster.ts';
 import { handleParentRequests, reportNodeExit } from '../../testkit/dev-ipc.ts';
 import { parseInteger } from '../common/client-settings.ts';
@@ -35,7 +36,15 @@ export async function runDev(args: DevArguments, context: Context): Promise<Exit
   const isTemporary = args.data === undefined && !args.keep;
   const { restart, takeOrders } = args;
   const signal = takeOrders ? AbortSignal.any([context.signal, parentGone()]) : context.signal;
-  const devContext = { render, signal, restart, takeOrders, isTemporary, timeZone: context.timeZone?.name };
+  const devContext = {
+    render,
+    signal,
+    restart,
+    takeOrders,
+    isTemporary,
+    timeZone: context.timeZone?.name,
+    strictLevel: context.strictLevel ?? 0,
+  };
   const runIn = (directory: string): Promise<void> =>
     runCluster({ directory, nodes, partitions, basePort, isTls: args.tls === true }, devContext);
   const prefix = join(tmpdir(), 'ledgerline-');
@@ -52,11 +61,12 @@ interface DevContext {
   readonly takeOrders: boolean;
   readonly isTemporary: boolean;
   readonly timeZone: string | undefined;
+  readonly strictLevel: StrictLevel;
 }
 
 /** Runs the nodes until the signal is aborted, then stops them. */
 async function runCluster(options: DevClusterOptions, context: DevContext): Promise<void> {
-  const { render, signal, restart, takeOrders, isTemporary, timeZone } = context;
+  const { render, signal, restart, takeOrders, isTemporary } = context;
   let isStopping = false;
   const handleExit = ({ id, code, signal: killedBy }: NodeExit): void => {
     const how = killedBy === null ? `with exit status ${code}` : `by ${killedBy}`;
@@ -77,7 +87,7 @@ async function runCluster(options: DevClusterOptions, context: DevContext): Prom
     // Loaded while the nodes start.
     const { startDevGateway } = await import('./dev-gateway.ts');
     const status = await ready(cluster, signal);
-    gateway = await startDevGateway(cluster.url, options, timeZone);
+    gateway = await startDevGateway(cluster.url, options, context);
     const gatewayLines = gateway.lines;
     if (takeOrders) handleParentRequests(cluster);
     const described = { url: cluster.url, ...gateway.described, nodes: cluster.nodes(), ...cluster.connectTls };

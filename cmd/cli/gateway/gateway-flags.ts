@@ -3,6 +3,7 @@ import { parseAuthority } from '../../gateway/hosts.ts';
 import { type ClusterSettings, DEFAULT_LIMITS, type GatewayLimits, type GatewaySettings, type HttpsFiles } from '../../gateway/settings.ts';
 import { usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
+import { parseStrictLevel } from '../../shared/strict-level.ts';
 import { parseBytes } from '../../shared/units.ts';
 import { parseDuration, parseInteger } from '../common/client-settings.ts';
 
@@ -26,6 +27,7 @@ export function gatewaySettings(
     const value = env[variable]?.trim() ?? '';
     return value === '' ? undefined : parse(value, variable);
   };
+  const isStrict = read('strict', parseBoolean);
   return {
     cluster,
     listen: read('listen', parseListen) ?? DEFAULT_LISTEN,
@@ -33,7 +35,7 @@ export function gatewaySettings(
     tokensFile: read('tokens', parsePath),
     auditFile: read('audit-file', parsePath),
     isBehindProxy: read('behind-tls-proxy', parseBoolean) ?? false,
-    isStrict: read('strict', parseBoolean) ?? false,
+    strictLevel: parseStrictLevel(flags['strict-level'], env) || (isStrict ? 1 : 0),
     allowedHosts: read('allow-host', parseHosts) ?? [],
     limits: limits(read),
   };

@@ -1,7 +1,7 @@
 // Declares `serve`, `dev` and `demo`, and their flags.
 
 import { type ArgumentsOf, command } from '../common/declaration.ts';
-import { CONSOLE_TIME_ZONE, OUTPUT, text, toggle } from '../common/flags.ts';
+import { CONSOLE_TIME_ZONE, OUTPUT, STRICT_LEVEL, text, toggle } from '../common/flags.ts';
 
 export const SERVE = command('serve', 'Run one node from its configuration file', {
   config: { ...text('Configuration file of the node; docs/reference/configuration.md lists its keys'), demandOption: true },
@@ -24,6 +24,7 @@ export const DEV = command('dev', 'Run a cluster of real processes on this machi
   keep: toggle('Keep the temporary directory'),
   restart: toggle('Restart a node that exits unexpectedly'),
   tls: toggle('Create certificates and require mutual TLS'),
+  ...STRICT_LEVEL,
   'take-orders': { type: 'boolean', default: false, hidden: true },
   output: OUTPUT,
   'time-zone': CONSOLE_TIME_ZONE,

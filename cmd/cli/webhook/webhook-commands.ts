@@ -1,6 +1,6 @@
 // The declarations of `ledgerline webhook secret`, `run` and `move`.
 import { type ArgumentsOf, command } from '../common/declaration.ts';
-import { FEED_LISTEN, SHARED, TAG_FILTER, text, texts, toggle } from '../common/flags.ts';
+import { FEED_LISTEN, SHARED, STRICT_LEVEL, TAG_FILTER, text, texts, toggle } from '../common/flags.ts';
 
 const NAME = { type: 'string', demandOption: true, describe: 'The name of the webhook: 1 to 40 characters of a-z, 0-9 and _' } as const;
 const DATABASE = text('PostgreSQL URL or SQLite file that stores the checkpoint (LEDGERLINE_DATABASE; default NAME.webhook.db)');
@@ -24,6 +24,7 @@ export const RUN = command('run <name>', 'Post each transaction to a URL, at lea
   concurrency: { ...text('Unacknowledged events in each partition; above 1, they have no order'), default: '1' },
   'allow-http': toggle('Allow a URL without TLS on a host other than loopback'),
   listen: FEED_LISTEN,
+  ...STRICT_LEVEL,
 }).example('$0 webhook run orders --to https://orders.example.com/ledger --secret-file orders.secret --from now', '');
 export type RunArguments = ArgumentsOf<typeof RUN>;
 
