@@ -1196,15 +1196,53 @@ export namespace ledgerline {
 					constructor(properties?: ledgerline.client.v1.TailBatch.Scope.$Properties);
 					$unknowns?: Uint8Array[];
 					keyPrefix: string;
+					rights: ledgerline.client.v1.ReadRights;
 					static encode(message: ledgerline.client.v1.TailBatch.Scope.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.TailBatch.Scope & ledgerline.client.v1.TailBatch.Scope.$Shape;
 				}
 				namespace Scope {
 					interface $Properties {
 						keyPrefix?: string;
+						rights?: ledgerline.client.v1.ReadRights.$Properties;
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = ledgerline.client.v1.TailBatch.Scope.$Properties;
+				}
+			}
+			class ReadRights {
+				constructor(properties?: ledgerline.client.v1.ReadRights.$Properties);
+				$unknowns?: Uint8Array[];
+				name: string;
+				grant: ledgerline.client.v1.ReadRights.Grant;
+				static encode(message: ledgerline.client.v1.ReadRights.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadRights & ledgerline.client.v1.ReadRights.$Shape;
+			}
+			namespace ReadRights {
+				interface $Properties {
+					name?: string;
+					grant?: ledgerline.client.v1.ReadRights.Grant.$Properties;
+					$unknowns?: Uint8Array[];
+				}
+				type $Shape = ledgerline.client.v1.ReadRights.$Properties;
+				class Grant {
+					constructor(properties?: ledgerline.client.v1.ReadRights.Grant.$Properties);
+					$unknowns?: Uint8Array[];
+					keyPrefix: string;
+					read: string[];
+					readTags: string[];
+					readKeys: string[];
+					static encode(message: ledgerline.client.v1.ReadRights.Grant.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadRights.Grant & ledgerline.client.v1.ReadRights.Grant.$Shape;
+				}
+				namespace Grant {
+					interface $Properties {
+						keyPrefix?: string;
+						read?: string[];
+						readTags?: string[];
+						readKeys?: string[];
+						$unknowns?: Uint8Array[];
+					}
+					type $Shape = ledgerline.client.v1.ReadRights.Grant.$Properties;
 				}
 			}
 			class TailMessage {
@@ -1214,6 +1252,7 @@ export namespace ledgerline {
 				partition: number;
 				appliedOffset: number;
 				leader: string;
+				rights: ledgerline.client.v1.ReadRights;
 				batches: ledgerline.client.v1.TailBatch[];
 				static encode(message: ledgerline.client.v1.TailMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.TailMessage & ledgerline.client.v1.TailMessage.$Shape;
@@ -1224,6 +1263,7 @@ export namespace ledgerline {
 					partition?: number;
 					appliedOffset?: number;
 					leader?: string;
+					rights?: ledgerline.client.v1.ReadRights.$Properties;
 					batches?: ledgerline.client.v1.TailBatch.$Properties[];
 					$unknowns?: Uint8Array[];
 				}
@@ -1232,6 +1272,7 @@ export namespace ledgerline {
 				  partition?: number;
 				  appliedOffset?: number;
 				  leader?: string;
+				  rights?: ledgerline.client.v1.ReadRights.$Shape;
 				  batches?: ledgerline.client.v1.TailBatch.$Shape[];
 				  $unknowns?: Uint8Array[];
 				};

@@ -5664,6 +5664,7 @@ export const ledgerline = $root.ledgerline = (() => {
 									this[keys[i]] = properties[keys[i]];
 					};
 					Scope.prototype.keyPrefix = "";
+					Scope.prototype.rights = null;
 					Scope.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -5673,6 +5674,8 @@ export const ledgerline = $root.ledgerline = (() => {
 							throw $Error("max depth exceeded");
 						if (message.keyPrefix != null && $Object.hasOwnProperty.call(message, "keyPrefix") && message.keyPrefix !== "")
 							writer.uint32(10).string(message.keyPrefix);
+						if (message.rights != null && $Object.hasOwnProperty.call(message, "rights"))
+							$root.ledgerline.client.v1.ReadRights.encode(message.rights, writer.uint32(18).fork(), _depth + 1).ldelim();
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -5714,6 +5717,12 @@ export const ledgerline = $root.ledgerline = (() => {
 										delete message.keyPrefix;
 									continue;
 								}
+							case 2: {
+									if (wireType !== 2)
+										break;
+									message.rights = $root.ledgerline.client.v1.ReadRights.decode(reader, reader.size(), $undefined, _depth + 1, message.rights);
+									continue;
+								}
 							}
 							reader.skipType(wireType, _depth, tag);
 							if (!reader.discardUnknown) {
@@ -5734,6 +5743,206 @@ export const ledgerline = $root.ledgerline = (() => {
 				})();
 				return TailBatch;
 			})();
+			v1.ReadRights = (function() {
+				const ReadRights = function (properties) {
+					if (properties)
+						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+							if (properties[keys[i]] != null && keys[i] !== "__proto__")
+								this[keys[i]] = properties[keys[i]];
+				};
+				ReadRights.prototype.name = "";
+				ReadRights.prototype.grant = null;
+				ReadRights.encode = function (message, writer, _depth) {
+					if (!writer)
+						writer = $Writer.create();
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $util.recursionLimit)
+						throw $Error("max depth exceeded");
+					if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+						writer.uint32(10).string(message.name);
+					if (message.grant != null && $Object.hasOwnProperty.call(message, "grant"))
+						$root.ledgerline.client.v1.ReadRights.Grant.encode(message.grant, writer.uint32(18).fork(), _depth + 1).ldelim();
+					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+						for (let i = 0; i < message.$unknowns.length; ++i)
+							writer.raw(message.$unknowns[i]);
+					return writer;
+				};
+				ReadRights.decode = function (reader, length, _end, _depth, _target) {
+					if (!(reader instanceof $Reader))
+						reader = $Reader.create(reader);
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $Reader.recursionLimit)
+						throw $Error("max depth exceeded");
+					let end, message, value;
+					if (length === $undefined)
+						end = reader.len;
+					else {
+						end = reader.pos + length;
+						if (end > reader.len)
+							throw $RangeError("index out of range");
+						length = reader.len;
+						reader.len = end;
+					}
+					message = _target || new $root.ledgerline.client.v1.ReadRights();
+					while (reader.pos < end) {
+						let start = reader.pos;
+						let tag = reader.tag();
+						if (tag === _end) {
+							_end = $undefined;
+							break;
+						}
+						let wireType = tag & 7;
+						switch (tag >>>= 3) {
+						case 1: {
+								if (wireType !== 2)
+									break;
+								if ((value = reader.stringVerify()).length)
+									message.name = value;
+								else
+									delete message.name;
+								continue;
+							}
+						case 2: {
+								if (wireType !== 2)
+									break;
+								message.grant = $root.ledgerline.client.v1.ReadRights.Grant.decode(reader, reader.size(), $undefined, _depth + 1, message.grant);
+								continue;
+							}
+						}
+						reader.skipType(wireType, _depth, tag);
+						if (!reader.discardUnknown) {
+							$util.makeProp(message, "$unknowns", false);
+							(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+						}
+					}
+					if (length !== $undefined) {
+						if (reader.pos !== end)
+							throw $RangeError("index out of range");
+						reader.len = length;
+					}
+					if (_end !== $undefined)
+						throw $Error("missing end group");
+					return message;
+				};
+				ReadRights.Grant = (function() {
+					const Grant = function (properties) {
+						this.read = [];
+						this.readTags = [];
+						this.readKeys = [];
+						if (properties)
+							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+								if (properties[keys[i]] != null && keys[i] !== "__proto__")
+									this[keys[i]] = properties[keys[i]];
+					};
+					Grant.prototype.keyPrefix = "";
+					Grant.prototype.read = $util.emptyArray;
+					Grant.prototype.readTags = $util.emptyArray;
+					Grant.prototype.readKeys = $util.emptyArray;
+					Grant.encode = function (message, writer, _depth) {
+						if (!writer)
+							writer = $Writer.create();
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $util.recursionLimit)
+							throw $Error("max depth exceeded");
+						if (message.keyPrefix != null && $Object.hasOwnProperty.call(message, "keyPrefix") && message.keyPrefix !== "")
+							writer.uint32(10).string(message.keyPrefix);
+						if (message.read != null && message.read.length)
+							for (let i = 0; i < message.read.length; ++i)
+								writer.uint32(18).string(message.read[i]);
+						if (message.readTags != null && message.readTags.length)
+							for (let i = 0; i < message.readTags.length; ++i)
+								writer.uint32(26).string(message.readTags[i]);
+						if (message.readKeys != null && message.readKeys.length)
+							for (let i = 0; i < message.readKeys.length; ++i)
+								writer.uint32(34).string(message.readKeys[i]);
+						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+							for (let i = 0; i < message.$unknowns.length; ++i)
+								writer.raw(message.$unknowns[i]);
+						return writer;
+					};
+					Grant.decode = function (reader, length, _end, _depth, _target) {
+						if (!(reader instanceof $Reader))
+							reader = $Reader.create(reader);
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $Reader.recursionLimit)
+							throw $Error("max depth exceeded");
+						let end, message, value;
+						if (length === $undefined)
+							end = reader.len;
+						else {
+							end = reader.pos + length;
+							if (end > reader.len)
+								throw $RangeError("index out of range");
+							length = reader.len;
+							reader.len = end;
+						}
+						message = _target || new $root.ledgerline.client.v1.ReadRights.Grant();
+						while (reader.pos < end) {
+							let start = reader.pos;
+							let tag = reader.tag();
+							if (tag === _end) {
+								_end = $undefined;
+								break;
+							}
+							let wireType = tag & 7;
+							switch (tag >>>= 3) {
+							case 1: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.stringVerify()).length)
+										message.keyPrefix = value;
+									else
+										delete message.keyPrefix;
+									continue;
+								}
+							case 2: {
+									if (wireType !== 2)
+										break;
+									if (!(message.read && message.read.length))
+										message.read = [];
+									message.read.push(reader.stringVerify());
+									continue;
+								}
+							case 3: {
+									if (wireType !== 2)
+										break;
+									if (!(message.readTags && message.readTags.length))
+										message.readTags = [];
+									message.readTags.push(reader.stringVerify());
+									continue;
+								}
+							case 4: {
+									if (wireType !== 2)
+										break;
+									if (!(message.readKeys && message.readKeys.length))
+										message.readKeys = [];
+									message.readKeys.push(reader.stringVerify());
+									continue;
+								}
+							}
+							reader.skipType(wireType, _depth, tag);
+							if (!reader.discardUnknown) {
+								$util.makeProp(message, "$unknowns", false);
+								(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+							}
+						}
+						if (length !== $undefined) {
+							if (reader.pos !== end)
+								throw $RangeError("index out of range");
+							reader.len = length;
+						}
+						if (_end !== $undefined)
+							throw $Error("missing end group");
+						return message;
+					};
+					return Grant;
+				})();
+				return ReadRights;
+			})();
 			v1.TailMessage = (function() {
 				const TailMessage = function (properties) {
 					this.batches = [];
@@ -5746,6 +5955,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				TailMessage.prototype.partition = 0;
 				TailMessage.prototype.appliedOffset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 				TailMessage.prototype.leader = "";
+				TailMessage.prototype.rights = null;
 				TailMessage.prototype.batches = $util.emptyArray;
 				TailMessage.encode = function (message, writer, _depth) {
 					if (!writer)
@@ -5762,6 +5972,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						writer.uint32(24).uint64(message.appliedOffset);
 					if (message.leader != null && $Object.hasOwnProperty.call(message, "leader") && message.leader !== "")
 						writer.uint32(34).string(message.leader);
+					if (message.rights != null && $Object.hasOwnProperty.call(message, "rights"))
+						$root.ledgerline.client.v1.ReadRights.encode(message.rights, writer.uint32(42).fork(), _depth + 1).ldelim();
 					if (message.batches != null && message.batches.length)
 						for (let i = 0; i < message.batches.length; ++i)
 							$root.ledgerline.client.v1.TailBatch.encode(message.batches[i], writer.uint32(122).fork(), _depth + 1).ldelim();
@@ -5828,6 +6040,12 @@ export const ledgerline = $root.ledgerline = (() => {
 									message.leader = value;
 								else
 									delete message.leader;
+								continue;
+							}
+						case 5: {
+								if (wireType !== 2)
+									break;
+								message.rights = $root.ledgerline.client.v1.ReadRights.decode(reader, reader.size(), $undefined, _depth + 1, message.rights);
 								continue;
 							}
 						case 15: {

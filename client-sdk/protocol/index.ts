@@ -30,6 +30,7 @@ export {
   type WireRefusal,
   type WireRefusalCode,
 } from './codec-parts.ts';
+export * from './codec-rights.ts';
 export * from './codec-snapshots.ts';
 export * from './codec-state.ts';
 export type { StorageDescription } from './codec-storage.ts';

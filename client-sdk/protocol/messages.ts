@@ -2,6 +2,7 @@
 
 import type { ByteString } from '../model/bytes.ts';
 import type { WireRefusal } from './codec-parts.ts';
+import type { WireReadRights } from './codec-rights.ts';
 import type { ClientHello, ServerHello } from './hello.ts';
 
 /** The entry that contains a transaction. Its digest identifies the log up to that entry. */
@@ -142,7 +143,7 @@ export interface TailBatch {
   /** If requested: one for each account of a leg or hold in `outcomes`. Absent if there are none. */
   readonly assets?: readonly WireAccountAsset[];
   /** Only for a scoped caller. An empty `keyPrefix` owns no key. */
-  readonly scope?: { readonly keyPrefix: ByteString };
+  readonly scope?: { readonly keyPrefix: ByteString; readonly rights?: WireReadRights };
   /**
    * The concatenated transactions with their tags and lengths: the server's `batchTransactions(payload)`. When decoded,
    * this is a subarray of the message.
@@ -156,5 +157,6 @@ export interface TailMessage {
   readonly partition: number;
   readonly appliedOffset: number;
   readonly leader: string | undefined;
+  readonly rights?: WireReadRights | undefined;
   readonly batches: readonly TailBatch[];
 }

@@ -66,6 +66,7 @@ export const TAIL_MESSAGE = {
   partition: varintTag(2),
   appliedOffset: varintTag(3),
   leader: bytesTag(4),
+  rights: bytesTag(5),
   batches: bytesTag(15),
 } as const;
 
@@ -96,4 +97,5 @@ export const TAIL_BATCH_ASSET = {
 
 export const TAIL_BATCH_SCOPE = {
   keyPrefix: bytesTag(1),
+  rights: bytesTag(2),
 } as const;

@@ -2,6 +2,7 @@
 
 import { appended, NONE } from '../model/outcome.ts';
 import { decodeServerHello, encodeClientHello, helloParts } from './codec-parts.ts';
+import { readRightsCodec } from './codec-rights.ts';
 import { digestOf } from './fields.ts';
 import { encodeFilter } from './filter.ts';
 import type { TailBatch, TailMessage, TailRequest, WireAccountAsset, WireSelection } from './messages.ts';
@@ -61,19 +62,23 @@ function decodeAsset(reader: WireReader): WireAccountAsset {
 
 function decodeScope(bytes: Uint8Array): NonNullable<TailBatch['scope']> {
   const reader = new WireReader(bytes);
+  const rightsParts = new MessageParts('the rights');
   let keyPrefix = '';
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
     if (fieldTag === TAIL_BATCH_SCOPE.keyPrefix) keyPrefix = latin1(reader.view());
+    else if (fieldTag === TAIL_BATCH_SCOPE.rights) rightsParts.read(reader);
     else reader.skip(fieldTag);
   }
-  return { keyPrefix };
+  const rights = rightsParts.decode(readRightsCodec.decode);
+  return rights === undefined ? { keyPrefix } : { keyPrefix, rights };
 }
 
 export function decodeTailMessage(bytes: Uint8Array): TailMessage {
   const reader = new WireReader(bytes);
   const batches: TailBatch[] = [];
   const hello = helloParts();
+  const rightsParts = new MessageParts('the rights');
   let partition = 0;
   let appliedOffset = 0;
   let leader: string | undefined;
@@ -84,9 +89,12 @@ export function decodeTailMessage(bytes: Uint8Array): TailMessage {
     else if (fieldTag === TAIL_MESSAGE.partition) partition = reader.uint32();
     else if (fieldTag === TAIL_MESSAGE.appliedOffset) appliedOffset = reader.varint();
     else if (fieldTag === TAIL_MESSAGE.leader) leader = reader.string() || undefined;
+    else if (fieldTag === TAIL_MESSAGE.rights) rightsParts.read(reader);
     else reader.skip(fieldTag);
   }
-  return { hello: hello.decode(decodeServerHello), partition, appliedOffset, leader, batches };
+  const message = { hello: hello.decode(decodeServerHello), partition, appliedOffset, leader, batches };
+  const rights = rightsParts.decode(readRightsCodec.decode);
+  return rights === undefined ? message : { ...message, rights };
 }
 
 /**

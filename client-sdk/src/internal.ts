@@ -31,7 +31,9 @@ export { boundToCluster, ON_SEARCH_END, parseCursor, positionInCluster, STATEMEN
 export { Guards } from './input/guards.ts';
 export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts';
 export { committedTransaction } from './read/committed-transaction.ts';
+export { presentRights } from './read/present-rights.ts';
 export { RAW_TRANSACTIONS, type RawTransaction } from './read/raw-transaction.ts';
+export { compareRights, isSameRights, type ReadRights, rightsOf } from './read/read-rights.ts';
 export { type HistoryEnd, parseTrustedDigest, readReceipt, trustedEnd } from './read/receipt-file.ts';
 export { checkUnscoped } from './read/scoped-transaction.ts';
 export { TailOverload } from './read/tail-overload.ts';

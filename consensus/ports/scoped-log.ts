@@ -1,6 +1,6 @@
 // The applied log as a scoped caller sees it ("Scoped tails" in client.proto). The driver implements it.
 
-import type { ByteString } from '../vocabulary/accounts.ts';
+import type { ByteString, GrantFields } from '../vocabulary/accounts.ts';
 import type { Posted } from '../vocabulary/posted.ts';
 import type { Entry, Refusal } from '../vocabulary/types.ts';
 
@@ -22,7 +22,8 @@ export interface VisibleRow extends Pick<Posted, 'transaction' | 'outcome' | 'fi
 /** The caller's grant at one moment. It must not be used after an `await`. */
 export interface GrantView {
   readonly kind: 'grant';
-  readonly keyPrefix: ByteString;
+  /** The same object until the grant is replaced. */
+  readonly fields: GrantFields;
   /** The visible transactions of an applied batch, in order. */
   visibleRows(entry: Entry): readonly VisibleRow[];
 }

@@ -10,6 +10,8 @@ import { type CallerContext, type ClientIdentity, callerOf, contextOf, type Iden
 
 export class CallRights {
   readonly caller: ClientIdentity;
+  /** The name of the caller, or of the party that it acts for. Empty if it has none. */
+  readonly callerName: ByteString;
   /** The name of the caller's grant, if it is scoped. */
   readonly scope: ByteString | undefined;
   readonly #context: CallerContext;
@@ -21,7 +23,8 @@ export class CallRights {
   constructor(call: IdentifiedCall, name: string, log: LogRpc) {
     this.caller = callerOf(call);
     const { who = '', onBehalfOf, role } = this.caller;
-    this.scope = role === 'scoped' ? byteStringOf(onBehalfOf ?? who) : undefined;
+    this.callerName = byteStringOf(onBehalfOf ?? who);
+    this.scope = role === 'scoped' ? this.callerName : undefined;
     this.#context = contextOf(call);
     this.#name = name.charAt(0).toUpperCase() + name.slice(1);
     this.#log = log;

@@ -3,7 +3,15 @@
 // scoped caller is sent.
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { ServerWritableStream } from '@grpc/grpc-js';
-import { type ByteString, PROTOCOL_FOLLOW, type ServerHello, type TailBatch, type TailRequest, textOfBytes } from '#protocol';
+import {
+  type ByteString,
+  PROTOCOL_FOLLOW,
+  type ServerHello,
+  type TailBatch,
+  type TailRequest,
+  textOfBytes,
+  type WireReadRights,
+} from '#protocol';
 import type { PartitionService, ReleaseBudget } from '../../consensus/ports/service.ts';
 import { TAIL_READ_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { Entry, Refusal } from '../../consensus/vocabulary/types.ts';
@@ -138,7 +146,7 @@ export class TailHandler {
       this.#startSending();
     };
     this.#cancelApplied = feed.onApplied(wake, { isPaced });
-    if (this.#hello !== undefined) this.#writeBatches([]);
+    this.#writeBatches([], isPaced ? selection.rights : { name: this.#options.rights.callerName, grant: undefined });
     wake();
   }
 
@@ -221,13 +229,13 @@ export class TailHandler {
   }
 
   /** Without batches, the message is a heartbeat. */
-  #writeBatches(batches: readonly TailBatch[]): void {
+  #writeBatches(batches: readonly TailBatch[], rights?: WireReadRights): void {
     if (this.#feed === undefined || this.#stream.hasEnded) return;
     const { partition, appliedOffset, leader } = this.#feed.status();
     const hello = this.#hello;
     this.#hello = undefined;
     this.#stream.write(
-      encodeTailMessage({ hello, partition, appliedOffset, leader, batches: this.#omitData ? batches.map(withoutData) : batches }),
+      encodeTailMessage({ hello, partition, appliedOffset, leader, rights, batches: this.#omitData ? batches.map(withoutData) : batches }),
     );
   }
 

@@ -8,6 +8,7 @@ import {
   encodeServerHello,
   helloParts,
   numberField,
+  readRightsCodec,
   SELECTION,
   TAIL_BATCH,
   TAIL_BATCH_ASSET,
@@ -107,6 +108,10 @@ function writeAssets(writer: WireWriter, assets: readonly WireAccountAsset[]): v
   }
 }
 
+function scopeBytes({ keyPrefix, rights }: NonNullable<TailBatch['scope']>): number {
+  return textBytes(keyPrefix) + (rights === undefined ? 0 : bytesField(readRightsCodec.encode(rights).length));
+}
+
 function batchBytes(batch: TailBatch): number {
   return (
     numberField(checkUint(batch.firstOffset, 'first_offset')) +
@@ -118,7 +123,7 @@ function batchBytes(batch: TailBatch): number {
     (batch.selection === undefined ? 0 : bytesField(selectionBytes(batch.selection))) +
     (batch.outcomes === undefined ? 0 : outcomesBytes(batch.outcomes)) +
     (batch.assets === undefined ? 0 : assetsBytes(batch.assets)) +
-    (batch.scope === undefined ? 0 : bytesField(textBytes(batch.scope.keyPrefix))) +
+    (batch.scope === undefined ? 0 : bytesField(scopeBytes(batch.scope))) +
     batch.transactions.length
   );
 }
@@ -130,6 +135,8 @@ export function encodeTailMessage(message: TailMessage): Buffer {
   let bytes = hello === undefined ? 0 : bytesField(hello.length);
   bytes += numberField(checkUint32(message.partition, 'partition')) + numberField(checkUint(message.appliedOffset, 'applied_offset'));
   if (leader.length > 0) bytes += bytesField(leader.length);
+  const rights = message.rights && readRightsCodec.encode(message.rights);
+  if (rights !== undefined) bytes += bytesField(rights.length);
   const sizes = message.batches.map(batchBytes);
   for (const size of sizes) bytes += bytesField(size);
   const writer = new WireWriter(bytes);
@@ -137,6 +144,7 @@ export function encodeTailMessage(message: TailMessage): Buffer {
   writer.number(TAIL_MESSAGE.partition, message.partition);
   writer.number(TAIL_MESSAGE.appliedOffset, message.appliedOffset);
   if (leader.length > 0) writer.bytes(TAIL_MESSAGE.leader, leader);
+  if (rights !== undefined) writer.bytes(TAIL_MESSAGE.rights, rights);
   for (const [at, batch] of message.batches.entries()) {
     writer.head(TAIL_MESSAGE.batches, sizes[at] as number);
     writer.number(TAIL_BATCH.firstOffset, batch.firstOffset);
@@ -150,8 +158,9 @@ export function encodeTailMessage(message: TailMessage): Buffer {
     if (batch.outcomes !== undefined) for (const outcome of batch.outcomes) writer.bytes(TAIL_BATCH.accountOutcomes, outcome);
     if (batch.assets !== undefined) writeAssets(writer, batch.assets);
     if (batch.scope !== undefined) {
-      writer.head(TAIL_BATCH.scope, textBytes(batch.scope.keyPrefix));
+      writer.head(TAIL_BATCH.scope, scopeBytes(batch.scope));
       writeText(writer, TAIL_BATCH_SCOPE.keyPrefix, batch.scope.keyPrefix);
+      if (batch.scope.rights !== undefined) writer.bytes(TAIL_BATCH_SCOPE.rights, readRightsCodec.encode(batch.scope.rights));
     }
     writer.raw(batch.transactions);
   }

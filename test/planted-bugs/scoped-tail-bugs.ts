@@ -94,15 +94,16 @@ export const SCOPED_TAIL_BUGS = {
   'hidden-entries-report-no-progress': {
     story: 'A scoped tail reports no position past the entries that it hides.',
     file: SELECTION,
-    find: 'return this.#selection.takeUnreported();',
-    replace: 'return this.#selection.takeUnreported().slice(1);',
+    find: 'this.#withRights(this.#selection.takeUnreported())',
+    replace: 'this.#selection.takeUnreported().slice(1)',
     simulator: ['offsets'],
   },
   'tail-skips-a-partition-without-a-grant': {
     story: 'A partition without a grant appears to have no visible transactions.',
     file: LOG,
     find: 'return noGrant(scope, partition);',
-    replace: "return { kind: 'grant', keyPrefix: '', visibleRows: () => NO_ROWS };",
+    replace:
+      "return { kind: 'grant', fields: { name: scope, keyPrefix: '', read: [], readTags: [], readKeys: [] }, visibleRows: () => NO_ROWS };",
     simulator: ['grants'],
   },
   'filter-accounts-checked-once': {

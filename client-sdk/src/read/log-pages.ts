@@ -17,14 +17,17 @@ import { CursorFormatter } from '../input/cursor.ts';
 import type { Payloads } from '../payload/payloads.ts';
 import { committedRange, committedWithoutData, type TransactionPosition } from './committed-transaction.ts';
 import { rawTransaction } from './raw-transaction.ts';
+import { withRights } from './read-rights.ts';
 import { asScopedPage, scopedTransaction } from './scoped-transaction.ts';
 import type { TailReader } from './tail-reader.ts';
+import type { ReceivedBatch } from './tail-stream.ts';
 
 /** The source of a tail's pages. */
 export interface PageSource<Transaction = CommittedTransaction> {
   /**
    * Returns the next page, or `undefined` at the end. The page has everything received so far, or ends with the entry
-   * that brings it to `transactionsMin`. Calls must not overlap. Rejects with LedgerlineError.
+   * that brings it to `transactionsMin`, or where the caller's rights change. Calls must not overlap.
+   * Rejects with LedgerlineError.
    */
   next(transactionsMin: number): Promise<TailPage<Transaction> | undefined>;
   /** The last page of the range was delivered. */
@@ -94,8 +97,8 @@ export class LogPages implements PageSource {
   async next(transactionsMin: number): Promise<TailPage | undefined> {
     if (this.#failure !== undefined && !this.isCancelled) throw this.#cancelled(this.#failure);
     const transactions: CommittedTransaction[] = [];
-    let last: TailBatch | undefined;
-    for (let batch = await this.#reader.next(); batch !== undefined; batch = this.#reader.take()) {
+    let last: ReceivedBatch | undefined;
+    for (let batch = await this.#reader.next(); batch !== undefined; batch = this.#reader.takeUnder(batch.rights)) {
       const { length } = transactions;
       try {
         this.#parse(batch, transactions);
@@ -112,7 +115,7 @@ export class LogPages implements PageSource {
     if (last === undefined) return undefined;
     const { partition } = this.#range;
     const page = { partition, transactions, offset: this.#offset, place: this.#cursors.cursorAt(this.#offset, last) };
-    return last.scope === undefined ? page : asScopedPage(page, last.timestamp);
+    return withRights(last.scope === undefined ? page : asScopedPage(page, last.timestamp), last.rights);
   }
 
   /** Discards the buffered batches, which would otherwise be delivered after a gap, and returns the error to throw. */

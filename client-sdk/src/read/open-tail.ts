@@ -14,6 +14,7 @@ import { MergedPages } from './merged-pages.ts';
 import { checkTime } from './offset-at.ts';
 import { PagesSince } from './pages-since.ts';
 import { RAW_TRANSACTIONS } from './raw-transaction.ts';
+import { ON_RIGHTS } from './read-rights.ts';
 import { Tail } from './tail.ts';
 import { TailReader } from './tail-reader.ts';
 
@@ -67,6 +68,7 @@ function logPages(
       readers: isRaw ? readers * RAW_BUFFER_DIVISOR : readers,
       ...content,
       tail,
+      onRights: Reflect.get(options, ON_RIGHTS),
       committedOffset: (signal) => committedOffset(partition, signal),
     });
     return new LogPages(reader, { cluster: cluster.id, partition, from: first, to, ...content, isRaw, payloads: context.payloads });

@@ -2,7 +2,7 @@
 // a bounded amount for a slow consumer, and reports its state. It yields batches, which log-pages.ts decodes.
 
 import { PROTOCOL_FOLLOW } from '../../protocol/hello.ts';
-import type { TailBatch, WireFilter } from '../../protocol/messages.ts';
+import type { WireFilter } from '../../protocol/messages.ts';
 import { publishEvent } from '../api/api-events.ts';
 import type { TailOptions, TailState } from '../api/api-tail.ts';
 import { LedgerlineError } from '../api/errors.ts';
@@ -18,8 +18,9 @@ import { Fifo } from '../submit/fifo.ts';
 import { checkHistory, type HistoryMark, markOf } from './history-mark.ts';
 import { findHolder, findUpgraded } from './log-holder.ts';
 import { partitionHint } from './partition-hint.ts';
+import type { ReadRights } from './read-rights.ts';
 import { TailProgress } from './tail-progress.ts';
-import { needsFollowProtocol, SILENCE_MS, TailStream, type TailStreamEvents } from './tail-stream.ts';
+import { needsFollowProtocol, type ReceivedBatch, SILENCE_MS, TailStream, type TailStreamEvents } from './tail-stream.ts';
 
 /**
  * The high and low watermarks of the buffer. The stream pauses above the first and resumes below the second. The
@@ -50,18 +51,20 @@ export interface TailReaderOptions {
   readonly omitData: boolean;
   readonly assets: boolean;
   readonly tail: Pick<TailOptions, 'to' | 'node' | 'signal' | 'onState'>;
+  /** See `TailStreamEvents.onRights`. */
+  readonly onRights: ((rights: ReadRights) => void) | undefined;
   /** Reads the committed offset by ReadIndex, to confirm `live`. */
   readonly committedOffset: (signal: AbortSignal) => Promise<number>;
 }
 
 interface Waiter {
-  readonly resolve: (batch: TailBatch | undefined) => void;
+  readonly resolve: (batch: ReceivedBatch | undefined) => void;
   readonly reject: (error: unknown) => void;
 }
 
 export class TailReader implements TailStreamEvents, Abortable {
   readonly #options: TailReaderOptions;
-  readonly #buffer = new Fifo<TailBatch>();
+  readonly #buffer = new Fifo<ReceivedBatch>();
   readonly #closing = new AbortController();
   readonly #choice: NodeChoice;
   readonly #progress: TailProgress;
@@ -111,7 +114,7 @@ export class TailReader implements TailStreamEvents, Abortable {
    * Returns the next batch, which starts at or before the next offset, or `undefined` at the end. Calls must not
    * overlap. Rejects with LedgerlineError.
    */
-  next(): Promise<TailBatch | undefined> {
+  next(): Promise<ReceivedBatch | undefined> {
     const batch = this.take();
     if (batch !== undefined) return Promise.resolve(batch);
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
@@ -127,12 +130,17 @@ export class TailReader implements TailStreamEvents, Abortable {
   }
 
   /** Returns the next batch if it is already buffered. */
-  take(): TailBatch | undefined {
+  take(): ReceivedBatch | undefined {
     const batch = this.#buffer.shift();
     if (batch === undefined) return undefined;
     this.#bufferBytes -= memoryOf(batch);
     if (this.#bufferBytes <= BUFFER_BYTES_LOW / this.#options.readers) this.#stream?.resume();
     return batch;
+  }
+
+  /** Like `take`, but only if the same rights have selected the batch. */
+  takeUnder(rights: ReadRights | undefined): ReceivedBatch | undefined {
+    return this.#buffer.first?.rights === rights ? this.take() : undefined;
   }
 
   get #isComplete(): boolean {
@@ -229,6 +237,10 @@ export class TailReader implements TailStreamEvents, Abortable {
     this.#progress.catchUp(this.#applied);
   }
 
+  onRights(rights: ReadRights): void {
+    this.#options.onRights?.(rights);
+  }
+
   get #applied(): number {
     return this.#options.context.cluster.appliedOffset(this.#options.partition);
   }
@@ -245,7 +257,7 @@ export class TailReader implements TailStreamEvents, Abortable {
     this.#wake();
   }
 
-  onBatches(stream: TailStream, batches: readonly TailBatch[]): void {
+  onBatches(stream: TailStream, batches: readonly ReceivedBatch[]): void {
     if (stream !== this.#stream || this.#isOver) return;
     this.#failures = 0;
     this.#silentStreams = 0;
@@ -416,7 +428,7 @@ export class TailReader implements TailStreamEvents, Abortable {
 }
 
 /** The approximate memory that a buffered batch holds, in bytes. */
-function memoryOf({ transactions, outcomes }: TailBatch): number {
+function memoryOf({ transactions, outcomes }: ReceivedBatch): number {
   let bytes = BATCH_BYTES + transactions.length;
   for (const outcome of outcomes ?? []) bytes += outcome.length;
   return bytes;

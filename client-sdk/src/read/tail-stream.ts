@@ -1,6 +1,7 @@
 // One tail stream to one node. It verifies the node's identity, checks that batches have no gaps or overlaps, and
 // detects missed heartbeats. tail-reader.ts handles a broken stream.
 import type { ClientReadableStream } from '@grpc/grpc-js';
+import type { WireReadRights } from '../../protocol/codec-rights.ts';
 import { PROTOCOL_FOLLOW } from '../../protocol/hello.ts';
 import type { TailBatch, TailMessage, WireFilter } from '../../protocol/messages.ts';
 import { decodeTailMessage, encodeTailRequest } from '../../protocol/tail-codec.ts';
@@ -11,6 +12,7 @@ import { type NodeConnection, TransportError, transportError } from '../cluster/
 import { drainStream } from '../cluster/drain-stream.ts';
 import { TICK_MS, type Ticker } from '../cluster/ticker.ts';
 import { type HistoryMark, isMarked } from './history-mark.ts';
+import { type ReadRights, readRightsOf } from './read-rights.ts';
 
 /** After this long without a message (four missed heartbeats), the node is considered paused or unreachable. */
 export const SILENCE_MS = 1_000;
@@ -19,9 +21,16 @@ const LEADERLESS_MS = 2_000;
 /** A closed stream with more offsets left is cancelled: under a filter, the node could scan long and send little. */
 const DRAIN_OFFSETS_MAX = 10_000;
 
+export interface ReceivedBatch extends TailBatch {
+  /** The rights that selected it, if the node reports them. Consecutive batches of one grant share the object. */
+  rights?: ReadRights | undefined;
+}
+
 export interface TailStreamEvents {
   /** The first message has arrived, and is from the expected node. */
   onOpen(stream: TailStream): void;
+  /** The node has reported the caller's rights. If it throws, the stream ends with that error. */
+  onRights(rights: ReadRights): void;
   /** Called for every message, with the node's applied offset. */
   onMessage(stream: TailStream, appliedOffset: number): void;
   /** The node's log contains the transaction that `options.mark` identifies. Called only if there is a mark. */
@@ -29,7 +38,7 @@ export interface TailStreamEvents {
   /** The node cannot verify the mark. No batches are delivered. */
   onMarkUnverifiable(stream: TailStream): void;
   /** `batches` is never empty. */
-  onBatches(stream: TailStream, batches: readonly TailBatch[]): void;
+  onBatches(stream: TailStream, batches: readonly ReceivedBatch[]): void;
   /** The node has had no leader for `LEADERLESS_MS`, so it may be behind without knowing it. */
   onLeaderless(stream: TailStream): void;
   /** The node has a leader again. */
@@ -75,6 +84,7 @@ export class TailStream {
   isMarkVerified: boolean;
   /** The stream timed out after it had opened. */
   timedOut = false;
+  #rights: ReadRights | undefined;
   #isFirstBatch = true;
   #isOpen = false;
   #isOver = false;
@@ -166,6 +176,8 @@ export class TailStream {
     if (message.partition !== partition)
       throw new WireError(`a message of partition ${message.partition} on the stream of partition ${partition}`);
     cluster.learnApplied(partition, message.appliedOffset);
+    this.#learnRights(message.rights);
+    if (this.#isOver) return;
     this.#hasLeader = message.leader !== undefined;
     if (!this.#isOpen) {
       this.#isOpen = true;
@@ -177,8 +189,17 @@ export class TailStream {
     events.onMessage(this, message.appliedOffset);
     if (message.batches.length === 0 || this.#isOver) return;
     for (const batch of message.batches) this.#checkContiguous(batch);
+    for (const batch of message.batches) (batch as ReceivedBatch).rights = this.#learnRights(batch.scope?.rights);
     const batches = this.isMarkVerified ? message.batches : this.#afterMark(message.batches);
     if (batches.length > 0 && !this.#isOver) events.onBatches(this, batches);
+  }
+
+  /** Returns the rights that are now in force. */
+  #learnRights(reported: WireReadRights | undefined): ReadRights | undefined {
+    if (reported === undefined) return this.#rights;
+    this.#rights = readRightsOf(reported);
+    this.#options.events.onRights(this.#rights);
+    return this.#rights;
   }
 
   /**

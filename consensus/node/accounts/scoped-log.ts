@@ -44,7 +44,7 @@ export class GrantedLog implements ScopedLog {
     const violation = grant === this.#allowing ? undefined : checkQuery(grant, { kind: 'get', ids: accounts });
     if (violation !== undefined) return forbidden(scope, `${violation} in partition ${partition}`);
     this.#allowing = grant;
-    return { kind: 'grant', keyPrefix: grant.fields.keyPrefix, visibleRows: (entry) => this.#visibleRows(grant, entry) };
+    return { kind: 'grant', fields: grant.fields, visibleRows: (entry) => this.#visibleRows(grant, entry) };
   }
 
   #visibleRows(grant: Grant, entry: Entry): readonly VisibleRow[] {

@@ -70,7 +70,9 @@ test('a scoped tail has the transactions that a search shows, and its own declin
     found.map(({ offset }) => offset),
   );
   assert.equal(tail.progress(), toOffset);
-  for (const { digest, scope } of tail.batches()) assert.deepEqual([digest, scope], [Buffer.alloc(32), { keyPrefix: 'shop:' }]);
+  const rights = { name: 'shop', grant: { keyPrefix: 'shop:', read: ['b'], readTags: [], readKeys: [] } };
+  for (const [at, { digest, scope }] of tail.batches().entries())
+    assert.deepEqual([digest, scope], [Buffer.alloc(32), { keyPrefix: 'shop:', ...(at === 0 && { rights }) }]);
   const bytes = Buffer.concat(tail.batches().flatMap(({ transactions, outcomes = [] }) => [transactions, ...outcomes])).toString('latin1');
   assert.match(bytes, /shop:own.*own data/s);
   assert.doesNotMatch(bytes, /secret/);
