@@ -50,12 +50,13 @@ export function SearchView({ text, partitions, route }: Pick<Search, 'text' | 'p
   const isKeyAbsent = transactions !== undefined && transactions.problem === undefined && !hasKey(transactions);
   const isNotFound = isKeyAbsent && count === 0 && isComplete && problem === undefined;
   const isRefused = transactions?.hasRefusal === true;
+  const [byKey = [], byOffset = []] = ['key', 'offset'].map((kind) => transactions?.matches.filter(({ by }) => by === kind));
   const noMatchTitle = isRefused ? REFUSED.title : 'Not found';
   return (
     <>
       <PageHeading title={text} above="Search results" />
       <p class="visually-hidden" role="status">
-        {isNotFound ? noMatchTitle : transactions?.matches.map(({ outcome }) => verdictOf(outcome).title).join(', ')}
+        {isNotFound ? noMatchTitle : byKey.map(({ outcome }) => verdictOf(outcome).title).join(', ')}
       </p>
       <ProblemNotice problem={problem} />
       {isNotFound && (isRefused ? <Refused /> : <NotFound />)}
@@ -63,18 +64,18 @@ export function SearchView({ text, partitions, route }: Pick<Search, 'text' | 'p
       {isKeyAbsent && (count > 0 || problem !== undefined) && (
         <p class="match">{isRefused ? REFUSED.text : 'No transaction has this idempotency key so far.'}</p>
       )}
-      {transactions?.matches.map((match) => (
-        <div key={`${match.by} ${match.outcome.partition} ${match.outcome.offset}`}>
-          {(transactions.matches.length > 1 || match.by === 'offset' || partitions.length > 1) && (
+      {byKey.map((match) => (
+        <div key={`${match.outcome.partition} ${match.outcome.offset}`}>
+          {(transactions?.matches.length !== 1 || partitions.length > 1) && (
             <p class="match">
-              <strong>
-                {match.by === 'key' ? 'The transaction with this idempotency key' : 'The transaction at this offset'}
-                {where(match.outcome.partition)}
-              </strong>
+              <strong>The transaction with this idempotency key{where(match.outcome.partition)}</strong>
             </p>
           )}
           <Match {...match} />
         </div>
+      ))}
+      {byOffset.map(({ outcome }) => (
+        <OffsetMatch key={outcome.partition} outcome={outcome} where={where(outcome.partition)} />
       ))}
       {holds?.matches.map((hold) => (
         <div key={`${hold.partition} ${hold.id}`}>
@@ -117,6 +118,16 @@ function Match({ outcome, transaction }: TransactionMatch) {
         {outcome.offset} are unavailable.
       </Verdict>
     </section>
+  );
+}
+
+/** Shows no verdict: the number may be that of an order, which has nothing to do with this transaction. */
+function OffsetMatch({ outcome: { offset, partition }, where }: Pick<TransactionMatch, 'outcome'> & { readonly where: string }) {
+  return (
+    <p class="match">
+      <a href={linkTo(`transactions/${offset}`, { partition })}>The transaction at this offset{where}</a>. An offset is a position in the
+      log. To find an order or an invoice, search for its tag, such as <code>order:{offset}</code>.
+    </p>
   );
 }
 

@@ -210,6 +210,16 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     expectedFailures.push(/ERR_FAILED/);
   });
 
+  test('a bare number gives a link to the offset, and no verdict', async () => {
+    await open('?q=3');
+    const link = page.getByRole('link', { name: 'The transaction at this offset in partition 1' });
+    await link.waitFor();
+    assert.doesNotMatch((await page.locator('main').textContent()) ?? '', /Went through|Committed|Declined/);
+    await link.click();
+    await page.locator('.verdict h2').waitFor();
+    expectedFailures.push(/status of 404/);
+  });
+
   test('a text that is a key, an offset and an account shows all three', async () => {
     await post('accounts?partition=2', { id: '2', asset: 'EUR/2' });
     await post('transactions?partition=2', { type: 'note', data: 'two' }, { key: '2' });
