@@ -16,6 +16,7 @@ const IMPORT_FLAGS = {
   column: texts('NAME=HEADER: read a column, e.g. amount or direction, from another header, or ignore it if HEADER is empty; repeatable'),
   tag: texts('NAME=HEADER: tag each transaction with the value of a column; repeatable'),
   force: { type: 'boolean', describe: 'Post regardless of limits and frozen accounts, as for history that has already happened' },
+  signed: { type: 'boolean', describe: 'With --transfers: a negative amount swaps from and to' },
   'open-accounts': { type: 'boolean', describe: 'With --postings: open the accounts that do not exist, without limits' },
   real: { type: 'boolean', describe: 'With --postings: omit the virtual postings of a file from hledger' },
   'key-prefix': text('Text to put before each id, so that the ids of several files differ'),

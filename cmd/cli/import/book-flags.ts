@@ -49,6 +49,7 @@ function parseValueFlags(args: RowArguments, timeZone = UTC): RowSettings['value
     decimalSeparator: separator === undefined ? undefined : oneOf(separator, ['point', 'comma'] as const, '--decimal-separator'),
     dates: { timeZone, order },
     keyPrefix: args.keyPrefix ?? '',
+    isSigned: args.kind !== 'transfers' || args.signed === true,
     omitsVirtual: args.real === true,
   };
 }

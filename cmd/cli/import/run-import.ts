@@ -9,6 +9,7 @@ const FLAGS_BY_KINDS: readonly (readonly [kinds: readonly string[], flags: reado
   [['records'], ['lock-field', 'deltas-field', 'header', 'summary-rows']],
   [IMPORT_KINDS, ['dry-run', 'decimal-separator', 'column', 'tag', 'force', 'time-zone', 'date-order']],
   [['transfers', 'postings'], ['key-prefix']],
+  [['transfers'], ['signed']],
   [['postings'], ['open-accounts', 'real']],
 ];
 

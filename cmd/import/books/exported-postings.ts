@@ -1,6 +1,5 @@
 // Reads what only the rows of `accounts export` have, and names what their import loses.
 import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
-import { isJson } from '../../../rpc/formats/transaction-json.ts';
 import type { ImportRecord } from '../formats/import-records.ts';
 import { trimmed } from '../records/import-key.ts';
 import type { RowFile } from './row-file.ts';
@@ -11,27 +10,23 @@ export const UNLINKED_REVERSAL = 'a reversal is posted as a plain transfer, so i
 
 type Row = Readonly<Record<string, unknown>>;
 
-/** The ids of the transactions that a row reverses. It may lack other fields of an export. */
-export function reversedIds(record: ImportRecord): string[] {
-  const cell = (Object(record.value) as Row).reverses;
-  const ids: unknown = typeof cell === 'string' && cell !== '' && isJson(cell) ? JSON.parse(cell) : cell;
-  return Array.isArray(ids) ? ids.map(String) : [];
-}
-
 /** `record` is the first row of a transaction of any file of postings. */
-export function exportedFields(record: ImportRecord, file: RowFile): Pick<FileTransfer, 'reverses' | 'originalIds' | 'losses'> {
+export function exportedFields(
+  record: ImportRecord,
+  originalIds: readonly string[],
+  file: RowFile,
+): Pick<FileTransfer, 'reverses' | 'losses'> {
   const row: Row = Object(record.value);
   if (file.origin === 'hledger') return String(row.description).startsWith(REVERSAL_TYPE) ? { losses: [UNLINKED_REVERSAL] } : {};
-  const originalIds = reversedIds(record);
   const isExported = BASE_POSTING_COLUMNS.every((name) => name in row);
   if (!isExported && originalIds.length === 0) return {};
   const losses = isExported ? lossesOf(row, file) : [];
   const isKeyedById = file.keyFields.map(({ name }) => name).join() === 'id';
   // The link must follow from the row alone, so that the row gives the same request in every file.
-  if (originalIds.length === 1 && isKeyedById) return { losses, originalIds, reverses: file.keyPrefix + trimmed(String(originalIds[0])) };
+  if (originalIds.length === 1 && isKeyedById) return { losses, reverses: file.keyPrefix + trimmed(String(originalIds[0])) };
   // The exports of earlier releases show a reversal only by its type.
   if (originalIds.length > 0 || row.type === REVERSAL_TYPE) losses.push(UNLINKED_REVERSAL);
-  return { losses, originalIds };
+  return { losses };
 }
 
 function lossesOf(row: Row, file: RowFile): string[] {

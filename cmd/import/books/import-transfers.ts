@@ -18,13 +18,14 @@ import { type CheckedFile, noTotals, probeTransfers, TransferSender, withTotals 
 /** Throws a `CommandError` if the file cannot be imported. */
 export async function checkTransfers(file: RowFile, settings: RowSettings, client: ImportClient): Promise<CheckedFile> {
   const reversed = new ReversedRows();
-  const surveyed = { ...file, records: () => reversed.survey(file.records()) };
-  const groups = settings.kind === 'postings' ? await surveyPostings(surveyed) : undefined;
+  const groups = settings.kind === 'postings' ? await surveyPostings(file) : undefined;
   const pass = groups === undefined ? transfersOf : (view: RowFile) => postedTransfers(view, groups);
   const missing = settings.opensAccounts ? await missingAccounts(file) : [];
   const options = { client, type: settings.type, force: settings.force };
   const predicted = new PredictedDeclines(file, options);
-  const check = await checkRows(file, (view) => predicted.check(pass(view)), client);
+  const check = await checkRows({ ...file, records: () => reversed.survey(file) }, (view) => predicted.check(pass(view)), client);
+  if (settings.isDryRun && reversed.hasReversals)
+    client.note('a reversal may be withheld: it is not sent if its original is skipped or declined, which a dry run does not predict');
   if (await isScoped(file, client)) {
     await probeAccounts(missing, file, client.signal);
     await probeTransfers(checkedRows(file, pass), file, options);

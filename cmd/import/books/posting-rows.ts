@@ -120,10 +120,11 @@ function transferOf({ key, line, postings, warning }: ReadGroup, reading: Readin
   if (other !== undefined) throw new RangeError(`the rows of '${key}' have different dates`);
   const records = postings.map(({ record }) => record);
   const moving = postings.filter(({ terms }) => terms.length > 0);
-  const exported = exportedFields(defined(records[0], 'a row with a date'), reading.file);
+  const originalIds = reading.reader.reversedIds(records);
+  const exported = exportedFields(defined(records[0], 'a row with a date'), originalIds, reading.file);
   const losses = [...(exported.losses ?? []), ...(moving.some(({ isVirtual }) => isVirtual) ? [VIRTUAL_POSTINGS] : [])];
   const [tags, data] = [reading.reader.tags(records), reading.reader.description(records)];
-  const head = { kind: 'row', line, key, warning, effectiveAt, tags, data, ...exported, losses } as const;
+  const head = { kind: 'row', line, key, warning, effectiveAt, tags, data, originalIds, ...exported, losses } as const;
   const { assets } = reading.file;
   const readable = moving.map((posting) => entryOf(posting, reading));
   const found = moving.map((posting, at) => readable[at] ?? hiddenEntryOf(posting, readable, reading) ?? posting.account);

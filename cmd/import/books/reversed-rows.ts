@@ -1,17 +1,18 @@
-// Finds the transactions of an export that other transactions of the same file reverse, and tracks which of them have
+// Finds the transactions of a file that other transactions of the same file reverse, and tracks which of them have
 // committed. A reversal of any other would refund money that the import has not paid.
 
 import type { ImportLine } from '../formats/import-records.ts';
 import { trimmed } from '../records/import-key.ts';
-import { reversedIds } from './exported-postings.ts';
 import { orBadLine } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
 import { RowReader } from './row-reader.ts';
 import type { FileTransfer } from './transfer-rows.ts';
 
 export interface Original {
-  /** As the column `id` has it, whichever column the keys come from. */
+  /** The text by which a reversal names it. */
   readonly id: string;
+  /** True if that text is its key, which takes precedence over a column `id` that has something else. */
+  readonly isNamedByKey: boolean;
   /** `undefined` if the row has no valid key. */
   readonly key: string | undefined;
   readonly line: number;
@@ -23,30 +24,45 @@ export class ReversedRows {
   readonly #originals = new Map<string, Original[]>();
   /** By the key of an original. */
   readonly #isPaid = new Map<string | undefined, boolean>();
+  #unreadableLine: number | undefined;
+
+  get hasReversals(): boolean {
+    return this.#originals.size > 0;
+  }
+
+  /** The first line without a key. It may be any original that was not found. */
+  get unreadableLine(): number | undefined {
+    return this.#unreadableLine;
+  }
 
   /** Passes the records on, and notes the ids that they reverse. */
-  async *survey(records: AsyncIterable<readonly ImportLine[]>): AsyncGenerator<readonly ImportLine[]> {
-    for await (const items of records) {
-      for (const item of items) if (item.kind !== 'bad') for (const id of reversedIds(item)) this.#originals.set(trimmed(id), []);
+  async *survey(file: RowFile): AsyncGenerator<readonly ImportLine[]> {
+    const reader = new RowReader(file);
+    for await (const items of file.records()) {
+      for (const id of reader.reversedIds(items.filter((item) => item.kind !== 'bad'))) this.#originals.set(trimmed(id), []);
       yield items;
     }
   }
 
   /** Call this after `survey`. It makes one pass, if the file has reversals, and also finds originals that are bad. */
   async findOriginals(file: RowFile): Promise<void> {
-    if (this.#originals.size === 0) return;
+    if (!this.hasReversals) return;
     const reader = new RowReader(file);
     for await (const items of file.records()) {
-      for (const record of items.filter((item) => item.kind !== 'bad')) {
+      for (const record of items) {
+        const read = record.kind === 'bad' ? record : orBadLine(record, () => reader.key(record));
+        const key = typeof read === 'string' ? read : undefined;
+        if (key === undefined) this.#unreadableLine ??= record.line;
+        if (record.kind === 'bad') continue;
         // A bad original may lack any other field.
         const { id: name, offset } = Object(record.value);
-        // A reversal names its original by offset if the export could not read the key.
-        for (const id of [String(name ?? ''), `offset ${offset}`]) {
+        // An export names an original by its `id`, or by its offset if it could not read the key.
+        const byKey = name !== undefined && offset !== undefined ? undefined : key?.slice(file.keyPrefix.length);
+        for (const id of [byKey ?? '', String(name ?? ''), `offset ${offset}`]) {
           const found = this.#originals.get(trimmed(id));
           if (found === undefined) continue;
-          const read = orBadLine(record, () => reader.key(record));
-          const key = typeof read === 'string' ? read : undefined;
-          if (!found.some((other) => other.id === id && other.key === key)) found.push({ id, key, line: record.line });
+          if (!found.some((other) => other.id === id && other.key === key))
+            found.push({ id, isNamedByKey: id === byKey, key, line: record.line });
           this.#isPaid.set(key, false);
         }
       }
@@ -61,6 +77,11 @@ export class ReversedRows {
   /** An original of the row that is in the file, and has not been paid so far. */
   unpaidOriginalOf(row: FileTransfer): Original | undefined {
     return this.#originalsOf(row).find(({ key }) => !this.#isPaid.get(key));
+  }
+
+  /** The trimmed ids of the row's originals that the file lacks. */
+  absentOriginalsOf({ originalIds = [] }: FileTransfer): string[] {
+    return originalIds.map(trimmed).filter((id) => !this.#originals.get(id)?.length);
   }
 
   /** Keeps the file order, except that a reversal which precedes one of its originals is moved directly behind it. */
@@ -97,7 +118,7 @@ export class ReversedRows {
       const found = this.#originals.get(trimmed(id)) ?? [];
       // With another key column, ids that differ only in padding are separate transactions.
       const exact = found.filter((original) => original.id === id);
-      return exact.length > 0 ? exact : found;
+      return [found.filter(({ isNamedByKey }) => isNamedByKey), exact].find((list) => list.length > 0) ?? found;
     });
   }
 }

@@ -1,5 +1,4 @@
 // Validates the whole file of `import --accounts`, `--transfers` or `--postings` before anything is sent.
-import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
 import { CommandError } from '../../shared/exit.ts';
 import { positionsOf } from '../formats/field-path.ts';
 import type { BadLine, ImportLine } from '../formats/import-records.ts';
@@ -67,7 +66,6 @@ export async function checkRows(file: RowFile, pass: RowPass<ValidRow>, { note }
     }
   }
   for (const [loss, line] of losses) note(`warning: ${file.name}: from line ${line}: ${loss}`);
-  if (BASE_POSTING_COLUMNS.every((name) => names.has(name))) names.delete('reverses');
   if (found.rows + found.bad === 0) note(`warning: ${file.name} has no rows`);
   else for (const warning of absent.warnings([...names])) note(`warning: ${warning}`);
   const ignored = ignoredFields([...names], file);

@@ -23,11 +23,16 @@ import type { DecimalSeparator } from './written-amounts.ts';
  */
 const COLUMNS = {
   accounts: { required: ['asset'], amounts: [], optional: ['min', 'max', 'metadata'], mapped: ['tags'] },
-  transfers: { required: ['from', 'to'], amounts: ['amount', 'units'], optional: [], mapped: ['date', 'tags', 'asset', 'description'] },
+  transfers: {
+    required: ['from', 'to'],
+    amounts: ['amount', 'units'],
+    optional: ['reverses'],
+    mapped: ['date', 'tags', 'asset', 'description'],
+  },
   postings: {
     required: ['account', 'date'],
     amounts: ['amount', 'units', 'debit', 'credit'],
-    optional: ['tags', 'commodity'],
+    optional: ['tags', 'commodity', 'reverses'],
     mapped: ['direction', 'asset', 'description'],
   },
 } as const;
@@ -51,7 +56,7 @@ export interface RowSettings {
   readonly headers: ReadonlyMap<string, string>;
   /** The headers by tag name. */
   readonly tagHeaders: ReadonlyMap<string, string>;
-  readonly values: Pick<RowFile, 'decimalSeparator' | 'dates' | 'keyPrefix' | 'omitsVirtual'>;
+  readonly values: Pick<RowFile, 'decimalSeparator' | 'dates' | 'keyPrefix' | 'omitsVirtual' | 'isSigned'>;
   /** The type of every transaction. Default: that of its operation. */
   readonly type: string | undefined;
   readonly force: boolean | undefined;
@@ -140,7 +145,6 @@ export async function prepareRowFile(
       ...{ ...plan, ...values, name: source.name, origin, counts, keyFields, columns, tagColumns, fieldsByFlag, accounts },
       isCsv: fileFormat.format === 'csv',
       definesCommodities: origin === 'hledger' || settings.opensAccounts,
-      isSigned: kind !== 'transfers',
       assets: new Assets(accounts, client.signal),
       currencies: new Currencies(),
       records: recordsIn(source),

@@ -12,7 +12,7 @@ import { keyOf, keyParts, trimmed } from '../records/import-key.ts';
 import { AssetCheck, type DeclaredAsset, declaredAssets } from './declared-assets.ts';
 import { badLineError } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
-import { DoubtfulPointError, hasAmbiguousPoint, splitCurrency, WrittenAmounts } from './written-amounts.ts';
+import { DoubtfulPointError, expandExponent, hasAmbiguousPoint, splitCurrency, WrittenAmounts } from './written-amounts.ts';
 
 /** `-12`, `12-` and `(12)`. */
 const NEGATIVE = /^[-−] ?(.+)$|^(.+)-$|^\((.+)\)$/;
@@ -71,10 +71,14 @@ export class RowReader {
     if (isSigned && /^[-−(]/.test(digits)) throw new RangeError(`${what} is not a number`);
     // hledger writes no thousands separators, and each commodity has its own decimal mark.
     if (origin === 'hledger' && decimalSeparator === undefined) digits = digits.replace(/^(\d+),(\d+)$/, '$1.$2');
+    const isNumber = typeof this.value(record, name) === 'number';
+    // In text, an exponent is the sign that a spreadsheet has rounded the amount.
+    const expanded = isNumber ? expandExponent(digits) : undefined;
+    if (expanded !== undefined && !expanded.fraction) digits = expanded.whole;
     const value = withAmountContext(what, () =>
-      name === 'units' ? parseUnits(digits) : this.#decimal(digits, { what, line: record.line }),
+      name === 'units' ? parseUnits(digits) : (expanded ?? this.#decimal(digits, { what, line: record.line })),
     );
-    const isSettled = decimalSeparator !== undefined || origin === 'hledger' || typeof this.value(record, name) === 'number';
+    const isSettled = decimalSeparator !== undefined || origin === 'hledger' || isNumber;
     return {
       what,
       sign: negated === undefined ? 1n : -1n,
@@ -144,6 +148,18 @@ export class RowReader {
     if (!this.#file.columns.has('description')) return undefined;
     const text = [...new Set(records.map((record) => this.text(record, 'description')))].filter((one) => one !== '').join('; ');
     return text === '' ? undefined : checkSize(text, { what: 'the description', bytesMax: DESCRIPTION_BYTES_MAX });
+  }
+
+  /** The ids that the records of one transaction name in `reverses`. A cell has one id, or a JSON list. */
+  reversedIds(records: readonly ImportRecord[]): string[] {
+    const field = this.#file.columns.get('reverses');
+    const ids = records.flatMap((record) => {
+      const value = this.#valueOf(record, field) ?? '';
+      if (field === undefined || value === '') return [];
+      const cell = typeof value === 'string' ? value : fieldValues(parseWithNumbersAsText(record.data), field)[0];
+      return typeof cell === 'string' && /^\s*\[/.test(cell) && isJson(cell) ? parseWithNumbersAsText(cell) : cell;
+    });
+    return [...new Set(ids)].filter((id): id is string => typeof id === 'string' && trimmed(id) !== '');
   }
 
   /** A JSON object, nested or as text. */

@@ -19,7 +19,7 @@ export interface FileTransfer extends ValidRow {
   readonly data: string | undefined;
   /** The key of the transaction that an exported reversal has reversed. */
   readonly reverses?: string;
-  /** The ids that an exported reversal lists as its originals, even if it cannot be linked to them by `reverses`. */
+  /** The ids that a reversal lists as its originals, even if it cannot be linked to them by `reverses`. */
   readonly originalIds?: readonly string[];
   /** An account that does not exist, if any. Such a transfer is not sent, so its id stays unused. */
   readonly unknownAccount: string | undefined;
@@ -57,6 +57,7 @@ export async function* transfersOf(file: RowFile): AsyncGenerator<readonly (File
       effectiveAt,
       tags: reader.tags([record]),
       data: reader.description([record]),
+      originalIds: reader.reversedIds([record]),
       unknownAccount,
       mismatch,
     };
@@ -77,7 +78,8 @@ function rowOf(record: ImportRecord, reader: RowReader) {
   const [amount, other] = ['amount', 'units'].flatMap((name) => reader.amount(record, name) ?? []);
   if (amount === undefined) throw new RangeError("neither 'amount' nor 'units' has a value");
   if (other !== undefined) throw new RangeError("both 'amount' and 'units' have a value");
-  return { record, line: record.line, key, from, to, amount };
+  const direction = amount.sign < 0n ? { from: to, to: from } : { from, to };
+  return { record, line: record.line, key, ...direction, amount: { ...amount, sign: 1n } };
 }
 
 export function unreadableText(ids: readonly string[]): string {

@@ -177,6 +177,7 @@ export class TransferSender {
         await this.#send(queued.splice(0));
         cause = await this.#unpaidOriginalCause(row);
       }
+      if (cause === undefined && row.originalIds?.length) cause = await this.#absentOriginalCause(row);
       if (cause === undefined) {
         if (row.reverses === undefined) queued.push(row);
         else for (const rows of [queued.splice(0), [row]]) await this.#send(rows);
@@ -190,16 +191,33 @@ export class TransferSender {
     await this.#send(queued);
   }
 
-  /**
-   * `undefined` if the row may be sent. A row whose key is used cannot move money, and a rerun gets its first result.
-   */
   async #unpaidOriginalCause(row: FileTransfer): Promise<PredictedDecline | undefined> {
-    const { client } = this.#options;
     const original = this.#reversed.unpaidOriginalOf(row);
-    if (original === undefined || !(await isUnused(row.key, this.#file, client))) return undefined;
-    const cause = `it reverses line ${original.line}, which this import has not paid`;
     const advice = 'correct that line, or repeat the flags of the import that paid it';
-    client.note(`warning: ${this.#file.name}: line ${row.line}: it is not sent, because ${cause} (${advice})`);
+    return original && (await this.#withhold(row, `line ${original.line}, which this import has not paid (${advice})`));
+  }
+
+  /** Looks up the originals that the file lacks. One that is nowhere may predate the imported history. */
+  async #absentOriginalCause(row: FileTransfer): Promise<PredictedDecline | undefined> {
+    const { ledger, signal, note } = this.#options.client;
+    const { name, keyPrefix, accounts } = this.#file;
+    const { unreadableLine } = this.#reversed;
+    for (const id of this.#reversed.absentOriginalsOf(row)) {
+      const options = { partition: accounts.partition, signal, linearizable: true };
+      const found = await ledger.lookup(keyPrefix + id, options).catch(ignoring('FORBIDDEN', 'INVALID'));
+      if (found?.kind === 'committed') {
+        if (found.isVoid) return this.#withhold(row, `'${id}', which was declined or voided`);
+      } else if (unreadableLine !== undefined) return this.#withhold(row, `'${id}', which may be the skipped line ${unreadableLine}`);
+      else note(`warning: ${name}: line ${row.line}: it reverses '${id}', which is in neither the file nor the ledger`);
+    }
+    return undefined;
+  }
+
+  /** `undefined` if the row's key is used: it cannot move money, and a rerun gets its first result. */
+  async #withhold(row: FileTransfer, original: string): Promise<PredictedDecline | undefined> {
+    const { client } = this.#options;
+    if (!(await isUnused(row.key, this.#file, client))) return undefined;
+    client.note(`warning: ${this.#file.name}: line ${row.line}: it is not sent, because it reverses ${original}`);
     return { reason: 'UNKNOWN_TRANSFER', account: undefined };
   }
 

@@ -31,6 +31,18 @@ export function hasAmbiguousPoint(text: string): boolean {
   return /^[1-9]\d{0,2}\.\d{3}$/.test(text);
 }
 
+/** The exact value of a number such as `1.20055E+03`, without trailing zeros. `undefined` for any other form. */
+export function expandExponent(text: string): Decimal | undefined {
+  const [, head, tail, exponent] = /^(\d+)(?:\.(\d+))?e([+-]?0*\d{1,3})$/i.exec(text) ?? [];
+  if (head === undefined) return undefined;
+  const point = head.length + Number(exponent);
+  const digits = '0'.repeat(Math.max(0, -point)) + (head + (tail ?? '')).padEnd(point, '0');
+  const whole = digits.slice(0, Math.max(0, point));
+  // Like `1000`, `1e3` does not show whether it is in the smallest unit.
+  const hasPoint = tail !== undefined || point < head.length;
+  return { whole: whole || '0', fraction: hasPoint ? digits.slice(whole.length).replace(/0+$/, '') : undefined };
+}
+
 /** A decimal comma contradicts only points that could be thousands separators, so either line may be the bad one. */
 export class DoubtfulPointError extends AmountError {}
 
@@ -70,5 +82,8 @@ function read(text: string, separator: DecimalSeparator): Decimal | undefined {
 }
 
 function refuse(text: string, expected: string): never {
-  throw new AmountError('syntax', /^[-−(]/.test(text) ? 'is negative (swap from and to)' : `is not a decimal number ${expected}`);
+  throw new AmountError(
+    'syntax',
+    /^[-−(]/.test(text) ? 'is negative (swap from and to, or pass --signed)' : `is not a decimal number ${expected}`,
+  );
 }

@@ -19,6 +19,7 @@ const CASES: readonly (readonly [flags: string, content: string, expected: RegEx
   ['--column to=note --transfers', transfer('b', 'fees'), /"to":"fees"/],
   ['--tag order=note --transfers', transfer('c', '17'), /"order":"17"/],
   ['--force --transfers', 'id,from,to,units\nd,alice,shop,1\n', /1 committed/],
+  ['--signed --transfers', 'id,from,to,units\ny,shop,bank,-3\n', /"from":"bank","to":"shop","amount":"3"/],
   ['--open-accounts --postings', entry(2, 'bank,-1', 'new,1'), /opening 1 accounts in EUR\/2/],
   ['--real --postings', entry(3, 'bank,-1', 'shop,1', '(fees),1'), /1 committed/],
   ['--key-prefix old: --transfers', transfer('e'), /"old:e"/],

@@ -64,3 +64,29 @@ test('ignored fields are listed for every format', async () => {
   for (const content of ['ID,From,To,Units,memo,fee\na,bank,alice,1,x,\n', rows.join('\n'), `[${rows}]`, `{"data":[${rows}]}`])
     assert.match((await imports('--transfers --dry-run', content)).notes, /^ignored (?:columns|fields): memo, fee$/m);
 });
+
+test('a JSON number with an exponent is read exactly, and is never rounded', async () => {
+  const row = (field: string) => `{"id":"a","from":"bank","to":"alice",${field}}`;
+  const exact = { '1.20055E+03': 120_055n, '5.00000e0': 500n, '1.0E7': 10n ** 9n, '1e-2': 1n, '9.007199254740993E13': 2n ** 53n + 1n };
+  for (const [number, units] of Object.entries(exact)) {
+    const { imports, balance } = stubBooks();
+    await imports('--transfers', row(`"amount":${number}`));
+    assert.equal(balance('alice'), units, number);
+  }
+  const { imports, refuses, balance } = stubBooks();
+  await refuses('--transfers', row('"amount":1.200551E+03'), /more decimals/);
+  await refuses('--transfers', row('"amount":1e3'), /needs a decimal point/);
+  await refuses('--transfers', row('"amount":1e-999999999'), /not a decimal number/);
+  await refuses('--transfers', row('"units":1.25e1'), /not a whole number/);
+  await imports('--transfers --signed', row('"units":-1.20e1'));
+  assert.equal(balance('alice'), -12n);
+});
+
+test('with --signed, a negative amount swaps the two accounts', async () => {
+  const { imports, refuses, legs } = stubBooks();
+  const flags = '--transfers --column to=account --column from=counterparty';
+  const file = 'id,account,counterparty,amount\na,alice,bank,9.00\nb,alice,shop,-2.50\nc,alice,fees,(0.10)\n';
+  await refuses(flags, file, /is negative.*--signed/);
+  await imports(`${flags} --signed`, file);
+  assert.deepEqual(['a', 'b', 'c'].flatMap(legs), ['bank>alice 900', 'alice>shop 250', 'alice>fees 10']);
+});

@@ -124,3 +124,40 @@ test('such a reversal refunds nothing if its original was declined in an earlier
   const incomplete = refund.map((row) => JSON.stringify({ ...JSON.parse(row), timestamp: undefined }));
   assert.deepEqual(await load('', incomplete), { committed: 0, duplicates: 0, reasons: ['UNKNOWN_TRANSFER'], alice: 0n });
 });
+
+const POSTED = 'p,2026-01-01,alice,-5.00,\np,2026-01-01,bank,5.00,';
+/** The flags, the header, a payment of 5.00 by alice, and its refund. */
+const HANDWRITTEN = [
+  ['--transfers', 'id,from,to,amount,reverses', 'p,alice,bank,5.00,', 'r,bank,alice,5.00,p'],
+  ['--transfers --key-prefix a:', 'ID,From,To,Amount,Reverses', '17,alice,bank,5.00,', 'r,bank,alice,5.00, 17'],
+  ['--transfers --column id=no --column reverses=of', 'no,from,to,amount,of', 'p,alice,bank,5.00,', 'r,bank,alice,5.00,"[""p""]"'],
+  ['--postings', 'id,date,account,amount,reverses', POSTED, 'r,2026-01-02,bank,-5.00,\nr,2026-01-02,alice,5.00,"[""p""]"'],
+  [
+    '--transfers',
+    '',
+    '{"id":12345678901234567891,"from":"alice","to":"bank","units":500}',
+    '{"id":2,"from":"bank","to":"alice","units":500,"reverses":12345678901234567891}',
+  ],
+] as const;
+
+for (const [flags, header, payment, refund] of HANDWRITTEN)
+  test(`a refund is paid only if its payment is, in one file or two: ${flags} ${header}`, async (context) => {
+    const { testing, balance } = await openBank(context);
+    const load = (more: string, ...rows: string[]) => runImporter(testing.ledger, flags + more, [header, ...rows].join('\n'));
+    assert.match((await load(' --dry-run', payment, refund)).notes, /a reversal may be withheld/);
+    for (const rows of [[refund, payment], [payment, refund], [refund]]) {
+      const { committed, declined } = await load('', ...rows);
+      assert.deepEqual([committed, declined.length, await balance('alice')], [0, rows.length, 0n]);
+    }
+    const { committed } = await load(' --force --key-prefix b:', refund, payment);
+    assert.deepEqual([committed, await balance('alice')], [2, 0n]);
+  });
+
+test('a refund waits if its payment may be an unreadable line, and warns if the payment is nowhere', async (context) => {
+  const { testing, balance } = await openBank(context);
+  const load = (rows: string) => runImporter(testing.ledger, '--transfers --force --skip-bad', `id,from,to,amount,reverses\n${rows}\n`);
+  assert.equal((await load('r,bank,alice,5.00,p\np,alice,bank,5,00,x,y')).committed, 0);
+  assert.equal((await load('r,bank,alice,5.00,p\np,alice,bank,5.00,')).committed, 2);
+  assert.equal(await balance('alice'), 0n);
+  assert.match((await load('s,bank,alice,5.00,q')).notes, /it reverses 'q', which is in neither the file nor the ledger/);
+});
