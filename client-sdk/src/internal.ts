@@ -37,8 +37,8 @@ export { compareRights, isSameRights, type ReadRights, rightsOf } from './read/r
 export { type HistoryEnd, parseTrustedDigest, readReceipt, trustedEnd } from './read/receipt-file.ts';
 export { checkUnscoped } from './read/scoped-transaction.ts';
 export { TailOverload } from './read/tail-overload.ts';
-export { stateOf } from './stores/postgres-errors.ts';
-export { createRecordsTable, RECORDS_TABLE, recordsTableOf } from './stores/postgres-records-table.ts';
+export { isTransientError, stateOf } from './stores/postgres-errors.ts';
+export { adoptAsSpace, RECORDS_TABLE, recordsTableOf } from './stores/postgres-records-table.ts';
 export { ONLY_SPACE } from './stores/space-name.ts';
 export { singleOperation } from './submit/account-input.ts';
 export { OVERTAKING_CHANNEL } from './transact/key-queues.ts';

@@ -69,6 +69,11 @@ export function isStalePlan(error: unknown): boolean {
   return stateOf(error) === '0A000' && (error as { routine?: unknown }).routine === 'RevalidateCachedQuery';
 }
 
+/** Unlike the driver's own errors, an error from the server aborts the transaction. */
+export function isServerError(error: unknown): error is Error {
+  return error instanceof Error && 'severity' in error;
+}
+
 export function isTransientError(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   if (isStalePlan(error)) return true;

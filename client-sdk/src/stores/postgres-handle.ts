@@ -4,7 +4,7 @@ import { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
 import { IsolationError } from '../api/isolation-error.ts';
-import { isTransientError, stateOf } from './postgres-errors.ts';
+import { isServerError, isTransientError, stateOf } from './postgres-errors.ts';
 import type { PostgresConnection } from './postgres-pool.ts';
 import type { Session } from './postgres-session.ts';
 
@@ -35,11 +35,6 @@ interface QueryObject {
 
 const READ_ONLY = '25006';
 export const ABORTED = '25P02';
-
-/** Unlike the driver's own errors, an error from the server aborts the transaction. */
-function isServerError(error: unknown): error is Error {
-  return error instanceof Error && 'severity' in error;
-}
 
 export class Handle {
   readonly db: PostgresConnection;

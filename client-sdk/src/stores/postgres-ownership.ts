@@ -1,7 +1,9 @@
 // Lets several logins share the store. If a login may create schemas only through a group role, that role becomes the
 // owner of each space and its objects, so that other members can use them and the login can be dropped. SET ROLE would
 // be simpler, but would take the login's own privileges away from the service's statements.
+// A schema that an administrator prepared for another role is left as it is.
 import { stateOf } from './postgres-errors.ts';
+import { PREPARED_COMMENT, recordsTableOf } from './postgres-records-table.ts';
 import type { Session } from './postgres-session.ts';
 
 /** The role that gives the login CREATE on the database. Prefers the login itself, then the database owner. */
@@ -20,7 +22,14 @@ const OWNED = `SELECT format('ALTER %s %s', replace(type, 'composite ', ''), ide
     AND type IN ('schema', 'table', 'view', 'materialized view', 'sequence', 'type', 'composite type', 'function', 'procedure')
   ORDER BY type <> 'schema', type = 'sequence'`;
 
-const INSUFFICIENT_PRIVILEGE = '42501';
+/** Has a row if the schema must not pass to the role $1. Earlier releases did not mark a mirror's prepared schema. */
+function keepsOwner(space: string): string {
+  const records = recordsTableOf(space);
+  return `SELECT FROM pg_namespace WHERE nspname = '${space}' AND nspowner <> $1::regrole
+    AND (obj_description('${records}'::regclass, 'pg_class') = '${PREPARED_COMMENT}' OR EXISTS (SELECT FROM ${records} WHERE key = 'mirror'))`;
+}
+
+export const INSUFFICIENT_PRIVILEGE = '42501';
 const PRIVILEGE_HINT =
   'The login needs CREATE on the database and must own the schemas of the store, directly or through a group role. ' +
   'If another login owns them, run REASSIGN OWNED BY that_login TO group_role';
@@ -37,7 +46,7 @@ export class Ownership {
     if (this.#group === undefined) this.#group = (await session.query<{ role: string | null }>(GRANTEE))[0]?.role ?? null;
     const owned = this.#group === null ? [] : await session.query<{ statement: string }>(OWNED, [space]);
     this.#checked.add(space);
-    if (owned.length === 0) return;
+    if (owned.length === 0 || (await session.query(keepsOwner(space), [this.#group])).length > 0) return;
     // A table that is in use cannot change its owner. That must not fail the write, so a later one tries again.
     const statements = owned.map(({ statement }) => `${statement} OWNER TO ${this.#group}`).join('; ');
     await session.query(`SAVEPOINT ledgerline; SET LOCAL lock_timeout = 50; ${statements}; RELEASE ledgerline`).catch(async (error) => {

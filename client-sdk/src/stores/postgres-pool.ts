@@ -1,5 +1,6 @@
 // Checks connections out of the service's pool with a timeout, and keeps their `error` events from crashing the
 // process.
+import { isServerError, isTransientError } from './postgres-errors.ts';
 import { startCheckout } from './postgres-handshakes.ts';
 
 /** What the store needs from a `pg` client. */
@@ -100,9 +101,13 @@ export class Connections {
     return promise.finally(cancel);
   }
 
-  /** Runs one query on a separate connection: a new one if possible, because the pool's may all be busy or dead. */
-  async probe(text: string): Promise<readonly unknown[]> {
+  /**
+   * Runs one query on a separate connection: a new one if possible, because the pool's may all be busy or dead. Returns
+   * `undefined` if the server is unreachable.
+   */
+  async probe(text: string): Promise<readonly unknown[] | undefined> {
     const connection = await this.#connectSeparately();
+    if (connection === undefined) return undefined;
     let cancel = ignore;
     try {
       const expired = new Promise<never>((_, reject) => {
@@ -134,7 +139,7 @@ export class Connections {
     return connecting.finally(() => clearInterval(timer));
   }
 
-  async #connectSeparately(): Promise<Pick<PostgresConnection, 'query' | 'release'>> {
+  async #connectSeparately(): Promise<Pick<PostgresConnection, 'query' | 'release'> | undefined> {
     const { Client, options } = this.#pool;
     if (Client === undefined || options === undefined) {
       const connection = await this.checkOut();
@@ -143,7 +148,12 @@ export class Connections {
     }
     const client = new Client(withHandshakeTimeout(options, this.timeoutMs));
     client.on('error', ignore);
-    await client.connect();
+    try {
+      await client.connect();
+    } catch (error) {
+      if (isTransientError(error) && !isServerError(error)) return undefined;
+      throw error;
+    }
     return { query: (text) => client.query(text), release: () => void client.end().catch(ignore) };
   }
 }

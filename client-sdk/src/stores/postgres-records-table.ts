@@ -7,7 +7,19 @@ export function recordsTableOf(space: string): string {
   return `"${space}".${RECORDS_TABLE}`;
 }
 
-/** The statement that makes an existing schema a space. */
-export function createRecordsTable(space: string): string {
+/** The comment on the table in a schema that an administrator created. Such a schema keeps its owner. */
+export const PREPARED_COMMENT = 'Ledgerline records in a prepared schema';
+
+/** The statements that create a space. */
+export function createSpace(space: string): string {
+  return `CREATE SCHEMA "${space}"; ${createRecordsTable(space)}`;
+}
+
+/** The statements that make an existing schema a space. */
+export function adoptAsSpace(space: string): string {
+  return `${createRecordsTable(space)}; COMMENT ON TABLE ${recordsTableOf(space)} IS '${PREPARED_COMMENT}'`;
+}
+
+function createRecordsTable(space: string): string {
   return `CREATE TABLE ${recordsTableOf(space)} (key text COLLATE "C" PRIMARY KEY, value text)`;
 }

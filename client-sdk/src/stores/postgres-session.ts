@@ -3,15 +3,10 @@
 import type { FailureOrigins } from './failure-origins.ts';
 import { isStalePlan, stateOf } from './postgres-errors.ts';
 import { type Connections, type PostgresConnection, startTimeout } from './postgres-pool.ts';
+import { type Backend, StatementProbe } from './postgres-probe.ts';
 
-/** The columns of `Backend`, for the statement that begins a transaction. */
-export const BACKEND_COLUMNS = 'pg_backend_pid()::text AS pid, pg_is_in_recovery()::text AS standby';
-
-/** The server process of a transaction. Values are text, because the service may have installed type parsers. */
-export interface Backend {
-  readonly pid: string;
-  readonly standby: string;
-}
+/** The SQLSTATEs with which a standby refuses a write, and SET TRANSACTION READ WRITE. */
+const READ_ONLY_SERVER = ['25006', '0A000'];
 
 /** Returns the rows of the last statement. `pg` returns a list of results for a query with several statements. */
 function rowsOf<Row>(result: { readonly rows: readonly unknown[] }): readonly Row[] {
@@ -48,6 +43,8 @@ export class Session {
     try {
       return rowsOf<Row>(await this.unlessBroken(() => this.connection.query(text, values)));
     } catch (error) {
+      // After a switchover, only a new connection reaches the new primary.
+      if (READ_ONLY_SERVER.includes(stateOf(error))) this.#isReusable = false;
       throw this.origins.transient(error);
     } finally {
       cancel();
@@ -58,10 +55,11 @@ export class Session {
   async watch<T>(send: () => Promise<T>): Promise<T> {
     const { timeoutMs } = this.#connections;
     let isPending = true;
+    const statement = new StatementProbe(this.#connections, this.connection);
     const probe = async (): Promise<void> => {
-      const isLost = await this.#isLost();
+      const isLost = this.backend !== undefined && (await statement.isLost(this.backend));
       if (!isPending) return;
-      if (isLost) this.#break(new Error(`PostgreSQL did not respond within ${timeoutMs} ms and is not executing the statement`));
+      if (isLost) this.#break(new Error(`PostgreSQL did not respond within ${timeoutMs} ms, and the statement is making no progress`));
       else cancel = startTimeout(timeoutMs, probe);
     };
     let cancel = startTimeout(timeoutMs, probe);
@@ -101,18 +99,6 @@ export class Session {
   #break(error: Error): void {
     this.#broken ??= this.origins.transient(error);
     for (const reject of this.#watched) reject(this.#broken);
-  }
-
-  /** Asks the server whether this session's backend is gone or idle. Returns false if that cannot be determined. */
-  async #isLost(): Promise<boolean> {
-    if (this.backend === undefined) return false;
-    const idleMs = this.#connections.timeoutMs / 2;
-    const isBusy = `state NOT LIKE 'idle%' OR state_change > now() - interval '${idleMs} milliseconds'`;
-    const text = `SELECT pg_is_in_recovery()::text AS standby,
-      EXISTS (SELECT FROM pg_stat_activity WHERE pid = ${Number(this.backend.pid)} AND (${isBusy}))::text AS busy`;
-    const [row] = (await this.#connections.probe(text).catch(() => [])) as readonly { standby: string; busy: string }[];
-    // Behind a load balancer with standbys, the probe may have reached another server.
-    return row?.busy === 'false' && row.standby === 'false' && this.backend.standby === 'false';
   }
 }
 

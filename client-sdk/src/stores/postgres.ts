@@ -6,15 +6,17 @@
 
 import type { Records, Store, WriteOptions, WriteScope } from '../api/api-store.ts';
 import { invalid } from '../api/errors.ts';
+import { foreignSpaceError, isBuildName } from '../api/foreign-space.ts';
 import { Guards } from '../input/guards.ts';
 import { namesOf } from '../input/option-names.ts';
 import { FailureOrigins } from './failure-origins.ts';
 import { isTransientError, stateOf } from './postgres-errors.ts';
-import { Ownership, withPrivilegeHint } from './postgres-ownership.ts';
+import { INSUFFICIENT_PRIVILEGE, Ownership, withPrivilegeHint } from './postgres-ownership.ts';
 import { Connections, type PostgresConnection, type PostgresPool } from './postgres-pool.ts';
+import { BACKEND_COLUMNS, type Backend } from './postgres-probe.ts';
 import { PostgresRead, READ_SAVEPOINT } from './postgres-read.ts';
-import { createRecordsTable, RECORDS_TABLE, recordsTableOf } from './postgres-records-table.ts';
-import { BACKEND_COLUMNS, type Backend, firstQuery, Session } from './postgres-session.ts';
+import { adoptAsSpace, createSpace, RECORDS_TABLE, recordsTableOf } from './postgres-records-table.ts';
+import { firstQuery, Session } from './postgres-session.ts';
 import { DECLARE_COMMIT_GUARD, PostgresWrite, type Settings } from './postgres-write.ts';
 import { checkSpace } from './space-name.ts';
 
@@ -56,8 +58,8 @@ const IDLE_MS = 10_000;
 const TAKEOVER_LOCK_MS = 500;
 /** SQLSTATEs for a missing schema or table. */
 const MISSING = ['3F000', '42P01'];
-/** SQLSTATEs for a schema that exists. The second arises when two transactions create it concurrently. */
-const EXISTS = ['42P06', '23505'];
+/** SQLSTATEs for a schema or table that exists. The last arises when two transactions create it concurrently. */
+const EXISTS = ['42P06', '42P07', '42710', '23505'];
 /** The maximum number of attempts to begin a write while other instances create or drop its space concurrently. */
 const BEGIN_ATTEMPTS_MAX = 5;
 const READ_ONLY = '25006';
@@ -72,6 +74,13 @@ const ABORT_IDLE_WRITERS = `SELECT pg_terminate_backend(pid) FROM pg_stat_activi
   WHERE datname = current_database() AND (state LIKE 'idle in transaction%' OR (state = 'active' AND wait_event IN ('ClientRead', 'ClientWrite')))
     AND state_change < now() - $2 * interval '1 millisecond'
     AND pid IN (SELECT pid FROM pg_locks WHERE relation = to_regclass($1) AND mode = 'RowExclusiveLock')`;
+/** No row if the schema is absent. */
+const SCHEMA_CONTENTS = `SELECT CASE WHEN count(relname) = 0 THEN 'nothing' WHEN bool_or(relname = '${RECORDS_TABLE}') THEN 'space' ELSE 'other' END AS contents
+  FROM pg_namespace LEFT JOIN pg_class ON relnamespace = pg_namespace.oid WHERE nspname = $1 GROUP BY nspname`;
+/** The tables of other schemas that inherit from a table of the schema, or have a column of one of its types. */
+const DEPENDENT_TABLES = `SELECT oid::regclass::text AS name FROM pg_class WHERE relkind = 'r' AND relnamespace <> $1::regnamespace AND oid IN (
+  SELECT inhrelid FROM pg_inherits JOIN pg_class ON pg_class.oid = inhparent WHERE relnamespace = $1::regnamespace
+  UNION SELECT attrelid FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid WHERE typnamespace = $1::regnamespace)`;
 
 type Query = <Row>(text: string, values?: unknown[]) => Promise<readonly Row[]>;
 
@@ -217,6 +226,12 @@ class PostgresStore<Connection extends PostgresConnection> implements Store<Conn
           await session.query('ROLLBACK');
           return stateOf(error) !== LOCK_TIMEOUT;
         }
+        const [dependent] = await session.query<{ name: string }>(DEPENDENT_TABLES, [`"${space}"`]);
+        if (dependent !== undefined) {
+          process.emitWarning(`the unused schema ${space} is kept, because dropping it would delete data of the table ${dependent.name}`);
+          await session.query('ROLLBACK');
+          return true;
+        }
         await session
           .watch(() => session.connection.query(`DROP SCHEMA "${space}" CASCADE; COMMIT`))
           .catch((error: unknown) => {
@@ -263,17 +278,22 @@ async function beginWrite(
     return row as Settings;
   };
   for (let attempts = 1; ; attempts++) {
+    let contents: string | undefined;
     try {
       return { settings: await begin(`LOCK TABLE ${recordsTableOf(space)} IN ROW EXCLUSIVE MODE`), isNew: false };
     } catch (error) {
-      if (!MISSING.includes(stateOf(error))) throw error;
+      if (![...MISSING, INSUFFICIENT_PRIVILEGE].includes(stateOf(error))) throw error;
       await session.query('ROLLBACK');
+      contents = (await session.query<{ contents: string }>(SCHEMA_CONTENTS, [space]))[0]?.contents;
+      if (contents === 'other' || (contents === 'nothing' && isBuildName(space)))
+        throw foreignSpaceError(`the schema ${space} was not created by Ledgerline: rename it, or use another database`);
+      if (stateOf(error) === INSUFFICIENT_PRIVILEGE || attempts === BEGIN_ATTEMPTS_MAX) throw error;
     }
+    if (contents === 'space') continue;
     try {
-      return { settings: await begin(`CREATE SCHEMA "${space}"; ${createRecordsTable(space)}`), isNew: true };
+      return { settings: await begin(contents === undefined ? createSpace(space) : adoptAsSpace(space)), isNew: true };
     } catch (error) {
       if (!EXISTS.includes(stateOf(error))) throw error;
-      if (attempts === BEGIN_ATTEMPTS_MAX) throw new Error(`the schema ${space} was not created by Ledgerline: choose another name`);
       await session.query('ROLLBACK');
     }
   }

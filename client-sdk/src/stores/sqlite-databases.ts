@@ -3,10 +3,13 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
+import { foreignSpaceError, isBuildName } from '../api/foreign-space.ts';
 import { isSpace } from './space-name.ts';
 import { isBusy } from './sqlite-library.ts';
 import type { Session } from './sqlite-session.ts';
 
+/** The table of the records. Its presence marks a database as a space. */
+export const RECORDS = 'ledgerline_records';
 /** The number of idle connections that stay open. A view uses two spaces, each with a writer. */
 const IDLE_MAX = 16;
 /** How long to wait for a lock before the call fails with a transient error. */
@@ -44,6 +47,19 @@ export async function retryWhileBusy<T>(run: () => T): Promise<T> {
   }
 }
 
+/** Throws if the database has the name of a build, but the contents of something else. */
+export function checkNotForeign({ own }: Session, space: string): void {
+  if (!isBuildName(space)) return;
+  const text = `SELECT max(name = '${RECORDS}') AS found FROM main.sqlite_schema WHERE name NOT GLOB 'sqlite_*'`;
+  try {
+    // The result is null for an empty database.
+    if (Number((own.prepare(text).get() as { found: unknown }).found ?? 1) === 1) return;
+  } catch (error) {
+    if ((error as Error).message !== 'file is not a database') throw error;
+  }
+  throw foreignSpaceError(`the file of the space ${space} was not created by Ledgerline`);
+}
+
 /** One file for each space. WAL gives readers a snapshot, and `synchronous = FULL` makes commits durable. */
 export class FileDatabases implements Databases {
   readonly #file: string;
@@ -78,7 +94,10 @@ export class FileDatabases implements Databases {
     if (idle !== undefined) return idle.session;
     const session = connect(this.#fileOf(space));
     try {
-      await retryWhileBusy(() => session.own.exec('PRAGMA busy_timeout = 0; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL'));
+      session.own.exec('PRAGMA busy_timeout = 0');
+      // Setting the journal mode would change a foreign file.
+      await retryWhileBusy(() => checkNotForeign(session, space));
+      await retryWhileBusy(() => session.own.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL'));
       if (!isWriter) session.own.exec('PRAGMA query_only = ON');
       return session;
     } catch (error) {

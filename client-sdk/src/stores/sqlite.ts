@@ -3,12 +3,13 @@
 
 import type { Records, Store, WriteOptions, WriteScope } from '../api/api-store.ts';
 import { invalid } from '../api/errors.ts';
+import { isForeignSpace } from '../api/foreign-space.ts';
 import { Guards } from '../input/guards.ts';
 import { namesOf } from '../input/option-names.ts';
 import { SerialCalls } from '../read/serial-calls.ts';
 import { FailureOrigins } from './failure-origins.ts';
 import { checkSpace, ONLY_SPACE } from './space-name.ts';
-import { type Databases, FileDatabases, MemoryDatabases, retryWhileBusy, type Use } from './sqlite-databases.ts';
+import { checkNotForeign, type Databases, FileDatabases, MemoryDatabases, RECORDS, retryWhileBusy, type Use } from './sqlite-databases.ts';
 import { isTransientError, type Opener, openerOf, type SqliteDatabase } from './sqlite-library.ts';
 import { Session } from './sqlite-session.ts';
 import { lostSnapshotError, WriteGuard } from './write-guard.ts';
@@ -30,8 +31,6 @@ export interface SqliteStore<Db> extends Store<Db>, Disposable {
   close(): void;
 }
 
-/** The table of the records. Its presence marks a database as a space. */
-const RECORDS = 'ledgerline_records';
 const FIND_RECORDS = `SELECT 1 FROM main.sqlite_schema WHERE name = '${RECORDS}'`;
 const CREATE_RECORDS = `CREATE TABLE IF NOT EXISTS ${RECORDS} (key TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID`;
 /** The names by which SQLite denotes an in-memory database. */
@@ -71,6 +70,7 @@ class DatabaseStore<Db> implements SqliteStore<Db> {
     return this.#writing(space, async (session) => {
       await this.#runOwn(async () => {
         await retryWhileBusy(() => session.own.exec('BEGIN IMMEDIATE'));
+        checkNotForeign(session, space);
         session.own.exec(`${CREATE_RECORDS}; SAVEPOINT ledgerline`);
       });
       const guard = new WriteGuard(options);
@@ -99,14 +99,15 @@ class DatabaseStore<Db> implements SqliteStore<Db> {
   async spaces(prefix: string): Promise<readonly string[]> {
     const spaces: string[] = [];
     for (const space of await this.#runOwn(async () => this.#databases.names()))
-      if (space.startsWith(prefix) && (await this.#reading(space, async (session) => session !== undefined))) spaces.push(space);
+      if (space.startsWith(prefix) && (await this.#reading(space, async (session) => session !== undefined).catch(unlessForeign)))
+        spaces.push(space);
     return spaces;
   }
 
   async drop(space: string): Promise<void> {
     checkSpace(space);
     if (!this.#databases.has(space)) return;
-    await this.#writing(space, ({ own }) => this.#runOwn(() => dropAll(own)));
+    await this.#writing(space, (session) => this.#runOwn(() => dropAll(session, space))).catch(unlessForeign);
   }
 
   isTransient(error: unknown): boolean {
@@ -125,7 +126,7 @@ class DatabaseStore<Db> implements SqliteStore<Db> {
   /** Runs the store's own work, whose failures are transient whatever their code. */
   #runOwn<T>(run: () => Promise<T>): Promise<T> {
     return run().catch((error: unknown) => {
-      throw this.#origins.transient(error);
+      throw isForeignSpace(error) ? error : this.#origins.transient(error);
     });
   }
 
@@ -181,11 +182,17 @@ class DatabaseStore<Db> implements SqliteStore<Db> {
   }
 }
 
+function unlessForeign(error: unknown): void {
+  if (!isForeignSpace(error)) throw error;
+}
+
 /** Empties a database. Its file stays: other processes may have it open, and would keep using a deleted file. */
-async function dropAll(db: SqliteDatabase): Promise<void> {
+async function dropAll(session: Session, space: string): Promise<void> {
+  const db = session.own;
   // Without foreign keys, tables can be dropped in any order.
   db.exec('PRAGMA foreign_keys = OFF');
   await retryWhileBusy(() => db.exec('BEGIN IMMEDIATE'));
+  checkNotForeign(session, space);
   // Virtual tables come first, because they drop their shadow tables.
   const text = `SELECT type, name FROM sqlite_schema WHERE type IN ('table', 'view') AND name NOT LIKE 'sqlite_%'
     ORDER BY sql LIKE 'CREATE VIRTUAL%' DESC`;

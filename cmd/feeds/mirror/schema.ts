@@ -1,7 +1,7 @@
 // The tables of a mirror (docs/mirror.md): creates them, and checks that an existing schema is a usable mirror.
 // The schema is also a space of the SDK's store, whose records have the lease and the version of the tables.
 import type { Records } from '@ledgerline/client';
-import { createRecordsTable, leaseRecordKey, RECORDS_TABLE, recordsTableOf, stateOf } from '@ledgerline/client/internal';
+import { adoptAsSpace, leaseRecordKey, RECORDS_TABLE, recordsTableOf, stateOf } from '@ledgerline/client/internal';
 import type pg from 'pg';
 import { CommandError, usageError } from '../../shared/exit.ts';
 
@@ -119,11 +119,11 @@ export async function checkPrivileges(db: Database, schema: string, access: 'rea
   if (lacking.length > 0) throw lacks(`${lacking[0].privilege} ON ${lacking[0].name}`);
 }
 
-/** Makes an existing empty schema a space. The store creates only a schema that is absent. */
+/** Makes an existing empty schema a space. The store would refuse one whose name ends with a number. */
 export async function adoptSchema(db: Database, schema: string): Promise<void> {
   const { rowCount } = await db.query('SELECT FROM pg_namespace WHERE nspname = $1', [schema]);
   if (rowCount === 0 || (await relationsOf(db, schema)).includes(RECORDS_TABLE)) return;
-  await db.query(createRecordsTable(schema)).catch((error: unknown) => {
+  await db.query(adoptAsSpace(schema)).catch((error: unknown) => {
     if (!ALREADY_CREATED.includes(stateOf(error))) throw error;
   });
 }

@@ -5,6 +5,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { finished } from 'node:stream/promises';
 import { after, before, describe, type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { FollowState, Store, View, ViewOptions } from '@ledgerline/client';
 import { postgresStore } from '@ledgerline/client/postgres';
 import type { Client, PoolClient } from 'pg';
@@ -102,6 +103,16 @@ function failureTests(): void {
     await standby.pool().query('SELECT pg_promote()');
     assert.deepEqual(await submitAndRead(view), [1, 2]);
     await until('the consumer continues', () => handled === 2, LONG_DEADLINE.deadlineMs);
+  });
+
+  test('a connection to a standby is discarded, so the next write reaches the primary', async (context) => {
+    const relay = await Relay.start(context);
+    relay.target = await postgres.standby();
+    const store = postgresStore({ pool: postgres.pool({ host: relay.host, max: 1 }) });
+    const write = () => store.write('switchover', async () => 'written');
+    await assert.rejects(write(), { code: '0A000' });
+    relay.target = postgres;
+    assert.equal(await write(), 'written');
   });
 
   test('any failure to connect is transient, unless the pool has ended', async () => {
@@ -252,6 +263,47 @@ function timeoutTests(): void {
     while (!isSilenced) await assert.rejects(store.write('copied', copy), (error) => store.isTransient(error));
   });
 
+  for (const what of ['its connection', 'the whole server']) {
+    test(`a COPY fails as transient if ${what} goes silent after it has begun`, async (context) => {
+      const relay = await Relay.start(context);
+      const [admin, space] = [postgres.pool(), what.replaceAll(' ', '_')];
+      const store = postgresStore({ pool: postgres.pool({ host: relay.host }), timeoutMs });
+      let isSilenced = false;
+      const copy = async (db: PoolClient): Promise<void> => {
+        await db.query('CREATE TABLE numbers (at int)');
+        const text = `COPY ${space}.numbers FROM STDIN`;
+        const stream = db.query(copyStreams.from(text));
+        await until(
+          'it has begun',
+          async () => (await admin.query('SELECT FROM pg_stat_activity WHERE query = $1', [text])).rowCount === 1,
+        );
+        relay.silence();
+        relay.isSilent = what === 'the whole server';
+        isSilenced = true;
+        await finished(stream.end('1\n'));
+      };
+      while (!isSilenced) await assert.rejects(store.write(space, copy), (error) => store.isTransient(error));
+    });
+  }
+
+  test('a slow COPY continues while its rows arrive', async () => {
+    const store = postgresStore({ pool: postgres.pool(), timeoutMs });
+    let calls = 0;
+    const copy = async (db: PoolClient): Promise<void> => {
+      await db.query('CREATE TABLE numbers (at int)');
+      calls++;
+      const stream = db.query(copyStreams.from('COPY numbers FROM STDIN'));
+      for (let rows = 0; rows < 20; rows++) await sleep(timeoutMs / 5, stream.write('1\n'));
+      await finished(stream.end());
+    };
+    await until('it commits', () =>
+      store.write('trickle', copy).then(
+        () => true,
+        () => calls > 1 && assert.fail('it was interrupted'),
+      ),
+    );
+  });
+
   test('invalid options are refused', () => {
     const pool = postgres.pool();
     for (const options of [{ timeoutMs: 0 }, { timeoutMs: Number.POSITIVE_INFINITY }, { sharedTables: ['audit'] }])
@@ -278,6 +330,30 @@ function loginTests(): void {
     await using tuesday = open('shared', storeOf('tuesday'), { clear });
     assert.deepEqual(await submitAndRead(tuesday), [1, 2]);
     await tuesday.rebuild(LONG_DEADLINE);
+  });
+
+  test('a view skips the schemas of others, readable or not, and its first build may still write outside', async () => {
+    const admin = postgres.pool();
+    await admin.query(`DROP SCHEMA IF EXISTS ledgerline CASCADE; CREATE ROLE sunday LOGIN IN ROLE payments;
+      CREATE SCHEMA books_1 CREATE TABLE ledgerline_records (key text, value text); CREATE SCHEMA books_2 CREATE TABLE own (id int);
+      CREATE SCHEMA books_3 AUTHORIZATION sunday; CREATE SCHEMA books_4 AUTHORIZATION sunday CREATE TABLE own (id int)`);
+    const clear = async (db: PoolClient) => void (await db.query('CREATE TABLE seen (at int); INSERT INTO books_4.own VALUES (1)'));
+    await using view = open('books', storeOf('sunday'), { clear });
+    assert.deepEqual(await submitAndRead(view), [1]);
+    assert.deepEqual(await storeOf('sunday').spaces('books_'), ['books_1', 'books_5']);
+    await assert.rejects(view.rebuild(LONG_DEADLINE), /a second build would share books_4.own/);
+  });
+
+  test('a prepared schema is used without CREATE on the database, and does not pass to a group that has it', async () => {
+    const admin = postgres.pool();
+    await admin.query('CREATE ROLE alone LOGIN; CREATE ROLE member LOGIN IN ROLE payments');
+    for (const user of ['alone', 'member']) {
+      await admin.query(`CREATE SCHEMA AUTHORIZATION ${user}`);
+      await Promise.all(['a', 'b'].map((table) => storeOf(user).write(user, (db) => db.query(`CREATE TABLE ${table} ()`))));
+      const owners = `SELECT nspowner::regrole AS owner FROM pg_namespace WHERE nspname = '${user}'
+        UNION SELECT relowner FROM pg_class WHERE relnamespace = '${user}'::regnamespace`;
+      assert.deepEqual((await admin.query(owners)).rows, [{ owner: user }]);
+    }
   });
 
   test("a schema that a login still owns passes to the group at that login's next write; until then the error has a hint", async () => {

@@ -146,6 +146,21 @@ describe('PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     assert.equal((await pool.query('SELECT * FROM billing.invoices')).rowCount, 1);
   });
 
+  test('a space is kept while dropping it would delete a column or a table of the service', async () => {
+    const { pool, store } = single();
+    await store.write('typed_1', (db) =>
+      db.query("CREATE TYPE kind AS ENUM ('a'); CREATE TABLE parent (kind kind); CREATE TABLE plain ()"),
+    );
+    for (const definition of ['(kinds typed_1.kind[])', '() INHERITS (typed_1.plain)']) {
+      await pool.query(`CREATE TABLE dependent ${definition}`);
+      await store.drop('typed_1');
+      assert.deepEqual(await store.spaces('typed'), ['typed_1']);
+      await pool.query('DROP TABLE dependent');
+    }
+    await store.drop('typed_1');
+    assert.deepEqual(await store.spaces('typed'), []);
+  });
+
   test('a reader that waited for the namespace sees its latest contents', async () => {
     const { pool, store } = single();
     await store.write('waited', async (db) => db.query('CREATE TABLE texts AS SELECT 1 AS number'));

@@ -5,6 +5,7 @@ import type { CommittedTransaction } from '../../api/api.ts';
 import type { FollowState } from '../../api/api-derive.ts';
 import type { Records, WriteOptions, WriteScope } from '../../api/api-store.ts';
 import { isOutOfScope, LedgerlineError } from '../../api/errors.ts';
+import { isForeignSpace } from '../../api/foreign-space.ts';
 import { IsolationError } from '../../api/isolation-error.ts';
 import { StoppedError } from '../../api/stopped-error.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
@@ -49,7 +50,7 @@ export type BuildResult =
   /** The build cannot continue. `isRecorded` is true if the failure was stored for the readers of other instances. */
   | { readonly kind: 'failed'; readonly error: Error; readonly isRecorded: boolean }
   /** The log was compacted past this build, or its tables are gone. A new build can start from the key-value state. */
-  | { readonly kind: 'lost' };
+  | { readonly kind: 'lost'; readonly isForeign?: boolean };
 
 export interface BuildOptions<Db> {
   readonly plan: ViewPlan<Db>;
@@ -95,6 +96,7 @@ export class Build<Db> {
       } catch (error) {
         // Closing the client closes its views.
         if (signal.aborted || (LedgerlineError.is(error) && error.code === 'CLOSED')) break;
+        if (isForeignSpace(error)) return { kind: 'lost', isForeign: true };
         if (error instanceof BuildLost || (isCompacted(error) && this.#options.plan.applyState !== undefined)) return { kind: 'lost' };
         const result = error instanceof CheckpointChanged || this.#isTransient(error) ? undefined : await this.fail(error);
         if (result !== undefined) return result;

@@ -4,9 +4,22 @@ import type { Records, Store } from '../../api/api-store.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { SDK_SPACE } from '../lease.ts';
 import { coverageOf } from './coverage.ts';
-import { type BuildStatus, type Coverage, decode, encode, readBuildStatus, type ViewRecord } from './records.ts';
+import { type BuildStatus, type Coverage, decode, encode, isBuild, readBuildStatus, type ViewRecord } from './records.ts';
 import { storedFilter, type ViewFilter } from './stored-filter.ts';
 import type { ViewPlan } from './view-plan.ts';
+
+/** The SQLSTATE for the schema of another login. */
+const INSUFFICIENT_PRIVILEGE = '42501';
+
+/** Replaces the build in progress, whose space belongs to something else. */
+export function withSkippedBuild(record: ViewRecord): ViewRecord {
+  const { last, skipped = [] } = record;
+  return { ...record, building: last + 1, last: last + 1, skipped: [...skipped, last] };
+}
+
+export function isFirstBuild({ skipped = [] }: ViewRecord, build: number): boolean {
+  return skipped.filter((number) => number < build).length === build - 1;
+}
 
 export class Builds<Db> {
   readonly #store: Store<Db>;
@@ -39,16 +52,23 @@ export class Builds<Db> {
 
   /**
    * Updates the record and returns the new value. Transient failures are retried, so `change` may be called with its
-   * own result.
+   * own result. A new build skips the numbers of existing spaces.
    */
   async change(change: (record: ViewRecord) => ViewRecord, signal: AbortSignal): Promise<ViewRecord> {
     for (let failures = 1; ; failures++) {
       try {
+        const taken = await this.#takenSpaces();
         return await this.#store.write(SDK_SPACE, async (_, records) => {
           const stored = await records.get(this.#key);
           const found = decode<ViewRecord>(stored) ?? this.#initial;
           const changed = change(found);
-          const next = { ...changed, coverage: coverageOf(changed, coverageOf(found, this.#observed)) };
+          let next = { ...changed, coverage: coverageOf(changed, coverageOf(found, this.#observed)) };
+          // A build is added to the record before it is created, so a space that precedes its number is not one.
+          const isNew = stored === undefined || next.last > found.last;
+          while (isNew && taken.includes(this.spaceOf(next.last))) {
+            const later = withSkippedBuild(next);
+            next = { ...later, coverage: coverageOf(later, next.coverage) };
+          }
           if (encode(next) !== stored) await records.set(this.#key, encode(next));
           return next;
         });
@@ -125,16 +145,33 @@ export class Builds<Db> {
     return (await this.#store.spaces(space)).includes(space);
   }
 
+  /** The spaces that a new build must not use. A view that has lost its record continues its first build. */
+  async #takenSpaces(): Promise<readonly string[]> {
+    const spaces = await this.#store.spaces(`${this.#name}_`);
+    const first = this.spaceOf(1);
+    const isResumed = spaces.includes(first) && (await this.record()) === undefined && (await this.#isBuild(first));
+    return isResumed ? spaces.filter((space) => space !== first) : spaces;
+  }
+
+  async #isBuild(space: string): Promise<boolean> {
+    try {
+      return await this.#store.read(space, (_, records) => isBuild(records));
+    } catch (error) {
+      if ((error as { readonly code?: unknown }).code === INSUFFICIENT_PRIVILEGE || !(await this.#exists(space))) return false;
+      throw error;
+    }
+  }
+
   /** Drops the builds that the record no longer refers to. */
   async sweep(signal: AbortSignal): Promise<void> {
     // List first: a build is added to the record before it is created, and is never added again after its removal.
     const found = await this.#store.spaces(`${this.#name}_`);
     // Use a write, because a pool may send a read to a replica that does not have the newest build yet.
-    const { serving, building } = await this.change((now) => now, signal);
+    const { serving, building, last, skipped = [] } = await this.change((now) => now, signal);
     for (const space of found) {
       const build = Number(space.slice(this.#name.length + 1));
-      const isOfView = Number.isInteger(build) && this.spaceOf(build) === space;
-      if (isOfView && build !== serving && build !== building) await this.#store.drop(space);
+      const isOfView = Number.isInteger(build) && this.spaceOf(build) === space && build >= 1 && build <= last;
+      if (isOfView && ![serving, building, ...skipped].includes(build) && (await this.#isBuild(space))) await this.#store.drop(space);
     }
   }
 }

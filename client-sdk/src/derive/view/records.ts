@@ -39,6 +39,8 @@ export interface ViewRecord {
   readonly building?: number | undefined;
   /** The highest build number so far. Numbers are never reused: a paused instance may still write to its old build. */
   readonly last: number;
+  /** The numbers up to `last` that were never builds, because their space belonged to something else. */
+  readonly skipped?: readonly number[] | undefined;
   /** The types of the newest build. */
   readonly types?: Types;
   /** The coverage of the serving build; see coverage.ts. */
@@ -83,6 +85,15 @@ export function decode<T extends object>(text: string | undefined): T | undefine
   const { v, ...record } = JSON.parse(text) as { v: number };
   if (v !== VERSION) throw invalid('a later version of this client wrote the records of this view: update this service');
   return record as T;
+}
+
+/**
+ * In every release, the first write to a build stores a checkpoint or a failure. An earlier release could also write
+ * them into the schema of a mirror.
+ */
+export async function isBuild(records: Records): Promise<boolean> {
+  const text = (await records.get(PROGRESS)) ?? (await records.get(FAILURE));
+  return text?.startsWith('{"v":') === true && (await records.get('mirror')) === undefined;
 }
 
 export async function progressText(records: Records): Promise<string | undefined> {

@@ -15,7 +15,7 @@ import { withLease } from '../lease.ts';
 import type { StateReporter } from '../state-reporter.ts';
 import { Build } from './build.ts';
 import { BuildIsolation } from './build-isolation.ts';
-import type { Builds } from './builds.ts';
+import { type Builds, isFirstBuild, withSkippedBuild } from './builds.ts';
 import { committedIn } from './committed.ts';
 import type { ConditionVariable } from './condition-variable.ts';
 import type { RequiredOffsets, ViewRecord } from './records.ts';
@@ -128,8 +128,9 @@ export class ViewWorker<Db> {
   /** Runs one round. Rejects with Stopped if no build can make progress. */
   async #runRound(record: ViewRecord, signal: AbortSignal): Promise<void> {
     const { serving, building } = record;
-    const old = serving === undefined ? undefined : this.#follow(serving, { isServing: true, reportsState: true, signal });
-    const next = building === undefined ? undefined : this.#follow(building, { isServing: false, reportsState: old === undefined, signal });
+    const old = serving === undefined ? undefined : this.#follow(serving, record, { isServing: true, reportsState: true, signal });
+    const next =
+      building === undefined ? undefined : this.#follow(building, record, { isServing: false, reportsState: old === undefined, signal });
     const running = [old, next].filter((one) => one !== undefined);
     const failed: Stopped[] = [];
     let stuck = 0;
@@ -138,7 +139,7 @@ export class ViewWorker<Db> {
       if (result.kind === 'aborted') return;
       stuck++;
       if (result.kind === 'lost') {
-        const now = await this.#options.builds.change((found) => withReplacement(found, number), signal);
+        const now = await this.#options.builds.change((found) => withReplacement(found, number, result), signal);
         if (now.building !== building) return this.endRound();
       } else {
         failed.push(new Stopped(result.error, result.isRecorded));
@@ -166,6 +167,7 @@ export class ViewWorker<Db> {
 
   #follow(
     number: number,
+    record: ViewRecord,
     how: { readonly isServing: boolean; readonly reportsState: boolean; readonly signal: AbortSignal },
   ): RunningBuild<Db> {
     const { plan, ledger, builds, progress } = this.#options;
@@ -176,7 +178,7 @@ export class ViewWorker<Db> {
     const space = builds.spaceOf(number);
     const build = new Build({
       ...{ plan, ledger, space, isServing, onState },
-      checkTables: (scope) => this.#isolation.checkTables(scope, { replacesAnother: !isServing && number > 1 }),
+      checkTables: (scope) => this.#isolation.checkTables(scope, { replacesAnother: !isServing && !isFirstBuild(record, number) }),
       onLateStatement: (error) => this.#isolation.discard(space, error, this.#closing),
       onProgress: () => progress.notifyAll(),
     });
@@ -289,7 +291,8 @@ class Stopped extends Error {
 }
 
 /** Starts a new build to replace one that cannot continue, unless a replacement is already running. */
-function withReplacement(record: ViewRecord, lost: number): ViewRecord {
+function withReplacement(record: ViewRecord, lost: number, { isForeign = false }): ViewRecord {
+  if (isForeign && record.building === lost) return withSkippedBuild(record);
   const isNeeded = record.building === lost || (record.serving === lost && record.building === undefined);
   return isNeeded ? withNewBuild(record) : record;
 }

@@ -1,0 +1,78 @@
+// A view uses and drops only its own builds, whatever else has a name of the same form.
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import type { Store } from '@ledgerline/client';
+import { memoryStore } from '@ledgerline/client/memory';
+import { sqliteStore } from '@ledgerline/client/sqlite';
+import { Builds } from '#client-sdk/dist/src/derive/view/builds.js';
+import { openerOf } from '#client-sdk/dist/src/stores/sqlite-library.js';
+import { needs } from '../../../support/prerequisites.ts';
+import { temporaryDirectory } from '../../../support/processes.ts';
+import { eachWithCluster, type SdkWorld } from '../../../support/sdk-world.ts';
+
+const PROGRESS = '{"v":1,"cluster":"other","partitions":{}}';
+
+async function create(store: Store<unknown>, spaces: Record<string, Record<string, string>>): Promise<void> {
+  for (const [space, contents] of Object.entries(spaces))
+    await store.write(space, (_, records) => Promise.all(Object.entries(contents).map(([key, value]) => records.set(key, value))));
+}
+
+async function sweep(store: Store<unknown>): Promise<readonly string[]> {
+  await new Builds({ store, name: 'books', types: undefined }).sweep(new AbortController().signal);
+  return store.spaces('books_');
+}
+
+describe('a view among foreign spaces', () => {
+  let world: SdkWorld;
+  eachWithCluster((next) => {
+    world = next;
+  });
+
+  async function buildTwice(store: Store<unknown>): Promise<void> {
+    await using view = world.ledger.view({ name: 'books', store, clear: () => {}, apply: () => {} });
+    await view.read(() => {});
+    await view.rebuild();
+  }
+
+  test('skips a mirror, a space of the service and a copy of a build, and leaves them unchanged', async () => {
+    const store = memoryStore();
+    const foreign = { books_1: { mirror: '{}' }, books_2: {}, books_2026: { progress: PROGRESS }, books_4: { progress: PROGRESS } };
+    await create(store, foreign);
+    await buildTwice(store);
+    assert.deepEqual(await sweep(store), [...Object.keys(foreign), 'books_5']);
+    for (const [space, contents] of Object.entries(foreign))
+      assert.deepEqual(Object.fromEntries(await store.read(space, (_, records) => records.list(''))), contents);
+  });
+
+  test('drops the builds of an earlier release, but not what has taken one of their numbers', async () => {
+    const store = memoryStore();
+    const foreign = { books_0: { progress: PROGRESS }, books_1: { mirror: '{}', progress: PROGRESS }, books_2: { progress: '50%' } };
+    const obsolete = { books_3: { progress: PROGRESS }, books_4: { failure: '{"v":1,"at":"","message":"no"}' } };
+    await create(store, { ledgerline: { 'view/books': '{"v":1,"building":5,"last":5}' }, ...foreign, ...obsolete });
+    assert.deepEqual(await sweep(store), Object.keys(foreign));
+  });
+
+  test('continues its first build if only its record is lost', async () => {
+    const store = memoryStore();
+    await create(store, { books_1: { progress: PROGRESS } });
+    await buildTwice(store);
+    assert.deepEqual(await sweep(store), ['books_2']);
+  });
+
+  test('changes no byte of a foreign file in SQLite', { skip: needs('SQLite') }, async (context) => {
+    const directory = await temporaryDirectory(context);
+    const [database, text] = [join(directory, 'views.books_1.db'), join(directory, 'views.books_3.db')];
+    const own = (await openerOf())(database);
+    own.exec('CREATE TABLE adjustments AS SELECT 1');
+    own.close();
+    writeFileSync(text, 'not a database\n'.repeat(100));
+    const earlier = [readFileSync(database), readFileSync(text)];
+    using store = sqliteStore({ file: join(directory, 'views.db') });
+    await buildTwice(store);
+    await store.drop('books_1');
+    assert.deepEqual(await sweep(store), ['books_4']);
+    assert.deepEqual([readFileSync(database), readFileSync(text)], earlier);
+  });
+});
