@@ -48,7 +48,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
       ...options,
       lock: new StorageLock(),
       closableTimers: new ClosableTimers(options.timers),
-      peers: new KnownPeers(options, () => this.memberships.newest()),
+      peers: new KnownPeers(options, () => this.memberships.newestWithTerm()),
       replica: () => this.#running?.replica,
       background: (work) => this.#background(work),
     };

@@ -2,12 +2,12 @@
 // discovery, and those that have sent messages to this node.
 import type { PeerLogEnd } from '../../ports/peer-requests.ts';
 import { type Configuration, electorsOf } from '../../vocabulary/configuration.ts';
-import type { NodeId } from '../../vocabulary/types.ts';
+import type { LogPosition, NodeId } from '../../vocabulary/types.ts';
 import type { PartitionOptions, PeerDirectory } from '../background/context.ts';
 import { askElectors } from './electorate.ts';
 
-/** Returns the newest membership that this node knows, and the index of its entry. */
-type NewestMembership = () => { readonly index: number; readonly membership: Configuration };
+/** Returns the newest membership that this node knows, and the position of its entry. */
+type NewestMembership = () => LogPosition & { readonly membership: Configuration };
 
 export class KnownPeers implements PeerDirectory {
   readonly #options: PartitionOptions;
@@ -65,8 +65,9 @@ export class KnownPeers implements PeerDirectory {
     this.#named = [...round.electors].filter((node) => !members.includes(node));
     for (const node of round.electors) this.#presumedRemoved.delete(node);
     // Responders whose logs end before this node's newest membership cannot know that one of its electors was removed.
-    const { index, membership } = this.#newestMembership();
-    const areOutdated = [...round.answers.values()].every(({ last }) => last.index < index);
+    // The log of a deposed leader may be longer, but it ends in an earlier term.
+    const { index, term, membership } = this.#newestMembership();
+    const areOutdated = [...round.answers.values()].every(({ last }) => last.index < index || last.term < term);
     const electors = new Set([...round.electors, ...(areOutdated ? electorsOf(membership) : [])]);
     // If no peer responded, none is presumed removed.
     const isPresumedRemoved = (node: NodeId) => round.answers.size > 0 && !round.answers.has(node) && !electors.has(node);

@@ -1,6 +1,7 @@
 // The known memberships of a partition: from its replica while it is participating, and from its files before that.
 
 import type { MembershipAt } from '../../ports/members-view.ts';
+import { allSnapshots } from '../../ports/snapshot-store.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import { electorsOf } from '../../vocabulary/configuration.ts';
 import type { NodeId } from '../../vocabulary/types.ts';
@@ -26,6 +27,17 @@ export class PartitionMemberships {
 
   newest(): MembershipAt {
     return defined(this.all().at(-1), 'a membership');
+  }
+
+  /** The term is that of its snapshot or entry, or of the log's base if the entry is compacted. */
+  newestWithTerm(): MembershipAt & { readonly term: number } {
+    const { storage, snapshots } = this.#context;
+    const newest = this.newest();
+    const { term } =
+      allSnapshots(snapshots).find(({ index }) => index === newest.index) ??
+      storage.termRuns.findLast(({ firstIndex }) => firstIndex <= newest.index) ??
+      storage.base;
+    return { ...newest, term };
   }
 
   /** Loads the memberships from disk, for a partition that is not participating yet. */

@@ -90,8 +90,8 @@ test('no response is needed if there are no other electors', async () => {
   assert.deepEqual(await round({ peers: [], electors: ['n1'], names: {} }), { asked: [], isComplete: true, electors: [] });
 });
 
-function ownMembership(index: number, voters: readonly string[]) {
-  return { index, membership: { voters: ids(voters), learners: [], outgoing: [] } };
+function ownMembership(index: number, voters: readonly string[], term = 0) {
+  return { index, term, membership: { voters: ids(voters), learners: [], outgoing: [] } };
 }
 
 test('the peers are the member list plus the nodes that others named during discovery', async () => {
@@ -175,6 +175,19 @@ test('a silent voter counts as removed only if a responder has reached the membe
   await peers.discover();
   assert.deepEqual(peers.all(), ['n3', 'n4']);
   last.index = 10;
+  await peers.discover();
+  assert.deepEqual(peers.all(), ['n4']);
+});
+
+test('the long log of a deposed leader does not show that a voter of a later term was removed', async () => {
+  const last = { index: 50, term: 1 };
+  const logEnd: PeerRequests['logEnd'] = async (node) =>
+    node === 'n4' ? { last, firstIndex: 1, claim: undefined, electors: ids(['n1']), leads: false } : Promise.reject(new Error('away'));
+  const context = partitionContext({ peerRequests: { logEnd } as PeerRequests }, { memberIds: () => ids(['n1', 'n3', 'n4']) });
+  const peers = new KnownPeers(context, () => ownMembership(10, ['n1', 'n3'], 2));
+  await peers.discover();
+  assert.deepEqual(peers.all(), ['n3', 'n4']);
+  last.term = 2;
   await peers.discover();
   assert.deepEqual(peers.all(), ['n4']);
 });

@@ -44,7 +44,7 @@ test('such a peer is queried until it is down and no node names it, and again af
   const logEnd = async (node: NodeId) => (away.has(node) ? Promise.reject(new Error('away')) : end);
   const peerRequests: Partial<PeerRequests> = { logEnd };
   const context = partitionContext({ peerRequests: peerRequests as PeerRequests }, { memberIds: () => [id('n1'), id('n2')] });
-  const peers = new KnownPeers(context, () => ({ index: 0, membership: context.initialMembership }));
+  const peers = new KnownPeers(context, () => ({ index: 0, term: 0, membership: context.initialMembership }));
   assert.deepEqual(peers.all(), ['n2']);
   peers.markSeen(id('n3'));
   assert.deepEqual(peers.all(), ['n2', 'n3']);
