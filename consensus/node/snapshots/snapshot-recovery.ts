@@ -13,7 +13,7 @@ import { KeyRecovery } from './key-recovery.ts';
 
 /** How long a node that lacks only its keys waits for a snapshot, which is faster, before it replays the archive. */
 const KEY_RECOVERY_DELAY_MS = 15_000;
-/** How long a node waits for a repair, which keeps its log, before it takes a snapshot beyond that log. */
+/** How long a node waits for the disk space to repair its log, before it takes a snapshot beyond that log. */
 const REPAIR_WAIT_MS = 15_000;
 
 /** A start attempt that failed because a snapshot was missing. */
@@ -67,8 +67,6 @@ export class SnapshotRecovery {
     this.#keys = canReplay ? new KeyRecovery(this.#context, archive.history, this.#cover, this.#fetches) : undefined;
     const replayAt = timers.monotonic() + KEY_RECOVERY_DELAY_MS;
     const repairDeadline = timers.monotonic() + REPAIR_WAIT_MS;
-    let resetAt = repairDeadline;
-    let wasSilent = false;
     if (!this.#hasReported) observe({ kind: 'waiting-for-snapshot', partition, why: error.message });
     this.#hasReported = true;
     for (;;) {
@@ -80,10 +78,9 @@ export class SnapshotRecovery {
       const inLog = await this.#cover.findInLog(error instanceof MissingKeysError ? this.#lastBeforeThin([...damage, ...lost]) : 0);
       if (typeof inLog !== 'string' || this.#hasChanged(damage)) return;
       const isOverdue = timers.monotonic() >= repairDeadline;
-      // A silent peer may have the corrupt entries, so the repair gets its full time once that peer responds again.
-      if (inLog === 'later' || wasSilent) resetAt = timers.monotonic() + REPAIR_WAIT_MS;
-      wasSilent = inLog === 'later';
-      const mayReset = inLog === 'unavailable' && (this.#areUnrepairable(damage) || timers.monotonic() >= resetAt);
+      // Elapsed time does not show that a repair has failed: it may be slow, or a peer may restart between two polls.
+      const hasFailed = (range: DamagedRange) => this.#repairer.isUnrepairable(range) || (isOverdue && this.#repairer.lacksSpace(range));
+      const mayReset = inLog === 'unavailable' && damage.every(hasFailed);
       const lacksSpace = isOverdue && storage.damage.some((range) => this.#repairer.lacksSpace(range));
       // This node may be needed for a quorum, so it waits for a silent peer only if its own log is irreplaceable.
       const isReplaceable = mayReset || (await this.#isArchived(storage.lastIndex)) || (lacksSpace && (await this.#isLogRedundant()));
@@ -91,7 +88,8 @@ export class SnapshotRecovery {
       const ahead = found === 'unavailable' ? inLog : found;
       closableTimers.check();
       if (typeof ahead !== 'string') {
-        await this.#resetLogTo(ahead);
+        // A repair may have succeeded during the download.
+        if (!this.#hasChanged(damage)) await this.#resetLogTo(ahead);
         return;
       }
       // The archive can continue an older snapshot of a peer, and a peer that is catching up will take newer ones.

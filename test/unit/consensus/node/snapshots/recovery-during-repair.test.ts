@@ -127,3 +127,56 @@ test('startup does not fail if the log is repaired during the last search for a 
   await cluster.start(host);
   await assertRecovered(cluster, host);
 });
+
+// A peer that restarts between two polls answers every listing of snapshots, and only the repair notices its absence.
+for (const outcome of ['fail', 'hang']) {
+  test(`a node keeps its log while its peers list snapshots, but its requests for entries ${outcome}`, async (t) => {
+    const cluster = await clusterWithThinSnapshots(t);
+    const host = await damagedLaggingFollower(cluster);
+    const entries = () =>
+      new Promise<never>((_, reject) => cluster.time.after(outcome === 'hang' ? 20_000 : 1, () => reject(new Error('connection reset'))));
+    for (const { id } of cluster.hosts) cluster.peerStubs.set(id, { entries });
+    await cluster.start(host);
+    await cluster.time.pass(19_000);
+    cluster.peerStubs.clear();
+    await assertRecovered(cluster, host);
+  });
+}
+
+test('a node keeps its log if that is repaired during the download of a newer snapshot', async (t) => {
+  const cluster = await clusterWithThinSnapshots(t);
+  const host = await damagedLaggingFollower(cluster);
+  for (const { id, node } of cluster.hosts) {
+    cluster.peerStubs.set(id, {
+      entries: async () => [],
+      snapshotBytes: async (request) => {
+        if (request.length > 1) {
+          cluster.peerStubs.clear();
+          await new Promise<void>((resolve) => cluster.time.after(1_000, resolve));
+        }
+        return node?.snapshotBytes(request) ?? assert.fail();
+      },
+    });
+  }
+  await cluster.start(host);
+  await assertRecovered(cluster, host);
+  assert.equal(cluster.logged(host, 'installing').length, 1);
+});
+
+test('a node waits for a silent voter that only the long log of an earlier term does not name', async (t) => {
+  const cluster = await clusterWithThinSnapshots(t);
+  const deposed = await cluster.leading();
+  const end = await (deposed.node ?? assert.fail()).logEnd(1);
+  await cluster.stop(deposed);
+  await commitKeys(cluster);
+  const [silent, host] = [await cluster.leading(), await cluster.follower()];
+  await stopAndDamage(cluster, host, 5);
+  await cluster.stop(silent);
+  const logEnd = async () => ({ ...end, last: { ...end.last, index: 1000 }, electors: [deposed.id, host.id] });
+  cluster.peerStubs.set(deposed.id, { logEnd, entries: async () => [], snapshots: async () => [] });
+  for (const one of [deposed, host]) await cluster.start(one);
+  await cluster.time.pass(5_000);
+  assert.equal(host.failure, undefined);
+  await cluster.start(silent);
+  await assertRecovered(cluster, host);
+});
