@@ -36,6 +36,7 @@ import { IDENTITY_FILE, type Identity, loadIdentity, NEXT_IDENTITY_FILE, saveIde
 import { JOINED_FILE, readJoined, writeJoined } from './identity/joined-file.ts';
 import { KEY_INDEX_DIRECTORY, STATE_DIRECTORY } from './level/directories.ts';
 import { SegmentLog } from './partition/segment-log.ts';
+import { parseLogFileName } from './recovery/partition-files.ts';
 import { createPartition, foreignFile, type PartitionLocation, type RecoveredPartition, recoverPartition } from './recovery/recovery.ts';
 import { ReadAheads } from './segments/read-aheads.ts';
 import { DEFAULT_SEGMENT_SIZES, type SegmentSizes } from './segments/segment.ts';
@@ -373,10 +374,27 @@ async function listOrCreate(disk: Disk, path: string): Promise<Set<string>> {
 
 /** Deletes leftover temporary files. Throws `FOREIGN_FILE` for any file that this version does not create. */
 async function checkNames(disk: Disk, path: string, names: Set<string>): Promise<void> {
-  for (const name of names) {
-    if (KNOWN_NAMES.has(name) || PARTITION.test(name)) continue;
-    if (!SMALL_FILES.some((small) => name === small + TEMPORARY_SUFFIX)) throw foreignFile(`${path}/${name}`);
-    await disk.remove(`${path}/${name}`);
+  for (const name of temporaryNames(path, [...names])) await disk.remove(`${path}/${name}`);
+}
+
+/** Returns the temporary files among the top-level names. Throws `FOREIGN_FILE`. */
+function temporaryNames(path: string, names: readonly string[]): string[] {
+  const others = names.filter((name) => !KNOWN_NAMES.has(name) && !PARTITION.test(name));
+  const foreign = others.find((name) => !SMALL_FILES.some((small) => name === small + TEMPORARY_SUFFIX));
+  if (foreign !== undefined) throw foreignFile(`${path}/${foreign}`);
+  return others;
+}
+
+/** Throws the `FOREIGN_FILE` that opening the directory or a partition would. Read-only, and needs no lock. */
+export async function checkNoForeignFiles(disk: Disk, path: string): Promise<void> {
+  const names = (await listIfExists(disk, path)) ?? [];
+  // The next startup empties the directory.
+  if (names.includes(NEXT_IDENTITY_FILE)) return;
+  temporaryNames(path, names);
+  for (const partition of names.filter((name) => PARTITION.test(name) && !name.endsWith(CREATED_SUFFIX))) {
+    const directory = `${path}/${partition}`;
+    for (const name of (await listIfExists(disk, directory)) ?? [])
+      if (parseSnapshotName(name) === undefined) parseLogFileName(directory, name);
   }
 }
 

@@ -1,6 +1,6 @@
 // Checks the configuration, the certificates and the data directory of a node, for `serve --check-config` and `doctor`.
 // It changes nothing, so the node may be running.
-import { readDataDirectory } from '../../log/data-directory.ts';
+import { checkNoForeignFiles, readDataDirectory } from '../../log/data-directory.ts';
 import type { ArchiveSource } from '../../log/identity/archive-source-file.ts';
 import { readOnlyDisk } from '../../log/inspect/read-only-disk.ts';
 import { expiryWarning, ownPath } from '../../rpc/tls/chain.ts';
@@ -25,6 +25,7 @@ export async function readChecked(file: string, env: NodeJS.ProcessEnv): Promise
   const { id, data } = config.node;
   await checkUsableDirectory(data);
   const stored = await readDataDirectory({ disk: readOnlyDisk(), path: data, nodeId: id });
+  await checkNoForeignFiles(readOnlyDisk(), data);
   const changed = stored === undefined ? undefined : clusterEntryOf(config, stored, { newestMembership: () => undefined }).changedMembers;
   return { config, isNew: stored?.genesisText === undefined, hasOtherMembers: changed !== undefined, archiveSource: stored?.archiveSource };
 }

@@ -23,8 +23,8 @@ import { AUDIT_CLOSE_MS, AuditLog } from '../shared/audit/audit-log.ts';
 import { closeWithTimeout } from '../shared/close-with-timeout.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../shared/exit.ts';
 import { tuneGc } from '../shared/gc-tuning.ts';
+import { outputPathOf } from '../shared/output-paths.ts';
 import { parentGone } from '../shared/parent-gone.ts';
-import { pathOf } from '../shared/paths.ts';
 import { createsDirectory, SET_MUST_EXIST } from './archive/archive-config.ts';
 import type { NodeArchive, NodeArchiveOptions } from './archive/node-archive.ts';
 import { tuneCompiler } from './compiler-tuning.ts';
@@ -97,7 +97,7 @@ export async function runNode(
     () => closeWithTimeout(() => audit.close(), AUDIT_CLOSE_MS),
   ];
   try {
-    const trace = openTrace(args.trace, log, opened);
+    const trace = openTrace(args.trace === undefined ? undefined : outputPathOf(args.trace, config.node.data), log, opened);
     const metrics = await openMetrics(config);
     const tracing = await openTracing(config, { log, opened, env: context.env });
     await serve(config, { log, signal, env: context.env, opened, exitNow, trace, audit, metrics, tracing });
@@ -156,7 +156,7 @@ async function openTracing(
 function openTrace(path: string | undefined, log: Log, opened: Closer[]): NodeOptions['trace'] {
   if (path === undefined) return undefined;
   const onFailure = (error: unknown) => log('trace-failed', { path, error: String(error) });
-  const file = new TraceFile({ path: pathOf(path), onFailure });
+  const file = new TraceFile({ path, onFailure });
   opened.push(() => file.close());
   // Each start of the process needs a higher run number in the trace, even if the clock was set back.
   return { run: Math.max(Date.now(), file.lastRun + 1), write: (records) => file.write(records) };

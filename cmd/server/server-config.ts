@@ -13,12 +13,15 @@ import { DEFAULT_CLUSTER_LIMITS } from '../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { RaftTiming } from '../../consensus/vocabulary/raft-timing.ts';
 import type { ClusterLimits, NodeId } from '../../consensus/vocabulary/types.ts';
+import { parseArchiveUrl } from '../../log/archive/stores/archive-url.ts';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
 import { hasCode } from '../../log/format/errors.ts';
 import { IDENTITY_FILE, loadIdentity } from '../../log/identity/identity-file.ts';
+import { KEY_INDEX_DIRECTORY, STATE_DIRECTORY } from '../../log/level/directories.ts';
 import type { LimitsRole } from '../../rpc/clients/account-guard.ts';
 import type { ClientLimits } from '../../rpc/limits/client-usage.ts';
 import { CommandError } from '../shared/exit.ts';
+import { dataDirectoryOf } from '../shared/output-paths.ts';
 import { pathOf } from '../shared/paths.ts';
 import { decodeText } from '../shared/text-encoding.ts';
 import { type ArchiveConfig, archiveConfigOf, type HistoryConfig, historyConfigOf, logSizingOf } from './archive/archive-config.ts';
@@ -160,12 +163,8 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
   };
   const data = pathAt('node.data', node.data);
   const auditFile = audit.file === undefined ? defaultAuditFile(env) : pathAt('audit.file', audit.file);
-  if (auditFile?.startsWith(`${data}/`) === true) {
-    // A node refuses to start if its data directory contains an unknown file.
-    throw configError(`${origins.get('audit.file') ?? file}: audit.file: expected a file outside node.data, found ${auditFile}`);
-  }
   const { segmentBytes, ...sizing } = logSizingOf(result.data);
-  return {
+  const config: ServerConfig = {
     file,
     node: { id: node.id, data },
     listen: { client: endpoint('client', listen.client ?? own?.client, file), peer: endpoint('peer', listen.peer ?? own?.peer, file) },
@@ -180,7 +179,7 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
     },
     ...(archive && {
       segmentBytes,
-      archive: archiveConfigOf(archive, { data, origin: origins.get('archive.url') ?? file, pathAt, configError }),
+      archive: archiveConfigOf(archive, { origin: origins.get('archive.url') ?? file, pathAt, configError }),
     }),
     ...(history && { history: historyConfigOf(history, { origin: file, pathAt, configError }) }),
     ...(tls === undefined
@@ -202,6 +201,30 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
     tracing,
     accounts: { limitsRole: accounts.limitsRole },
   };
+  checkOutputPaths(config, origins);
+  return config;
+}
+
+/** Throws if the node would create a file that prevents it, or another node, from starting. */
+function checkOutputPaths({ file, node, log, audit, archive }: ServerConfig, origins: ReadonlyMap<string, string>): void {
+  const url = archive && parseArchiveUrl(archive.settings.url);
+  const outputs = [
+    { key: 'log.file', kind: 'file', path: log.file },
+    { key: 'audit.file', kind: 'file', path: audit.file },
+    { key: 'archive.url', kind: 'directory', path: url?.kind === 'file' ? url.path : undefined },
+  ];
+  for (const { key, kind, path } of outputs) {
+    const data = path === undefined ? undefined : dataDirectoryOf(path, node.data);
+    // An existing node may run inside the abandoned directory of the one that it replaced.
+    if (data === undefined || node.data.startsWith(`${data.path}/`)) continue;
+    // The stores ignore unknown files, but may be deleted for a rebuild.
+    if (key === 'log.file' && [STATE_DIRECTORY, KEY_INDEX_DIRECTORY].includes(data.entry)) continue;
+    throw configError(`${origins.get(key) ?? file}: ${key}: expected a ${kind} outside node.data, found ${path}, which is in ${data.path}`);
+  }
+  const outer = existsSync(node.data) ? undefined : dataDirectoryOf(node.data);
+  if (outer === undefined) return;
+  const origin = origins.get('node.data') ?? file;
+  throw configError(`${origin}: node.data: expected a directory outside the data directory ${outer.path}, found ${node.data}`);
 }
 
 /** systemd sets LOGS_DIRECTORY to the unit's log directory. */

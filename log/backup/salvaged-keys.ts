@@ -109,7 +109,7 @@ async function* runKeys(...[location, info]: Parameters<typeof Run.open>): Async
 
 /** `check` receives LevelDB's applied offset, and throws to reject it. */
 async function* levelKeys(path: string, partition: number, check: (offset: number) => void): AsyncGenerator<KeyRows, void, undefined> {
-  const scratch = await mkdtemp(join(tmpdir(), 'ledgerline-keys-'));
+  const scratch = await mkdtemp(join(tmpdir(), '.ledgerline-keys-'));
   try {
     await createScratchCopy(path, join(scratch, KEY_INDEX_DIRECTORY));
     const level = await openLevelKeyIndex(join(scratch, KEY_INDEX_DIRECTORY));

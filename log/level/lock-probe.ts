@@ -11,7 +11,7 @@ import { hasCode } from '../format/errors.ts';
  * without write permission on the file. This process must not hold the lock: POSIX releases it with any descriptor.
  */
 export async function isLockedByOtherProcess(file: string): Promise<boolean> {
-  const scratch = await mkdtemp(join(tmpdir(), 'ledgerline-lock-'));
+  const scratch = await mkdtemp(join(tmpdir(), '.ledgerline-lock-'));
   try {
     await symlink(resolve(file), join(scratch, 'LOCK'));
     const level = new Level(scratch);

@@ -40,17 +40,23 @@ export interface FileNames {
   readonly seals: readonly SegmentKey[];
 }
 
+/** Throws `FOREIGN_FILE` unless the name is that of a segment, a seal or the hard state. */
+export function parseLogFileName(directory: string, name: string) {
+  const isTemporary = name.endsWith(TEMPORARY_SUFFIX);
+  const finalName = isTemporary ? name.slice(0, -TEMPORARY_SUFFIX.length) : name;
+  const segment = parseSegmentName(finalName);
+  const seal = parseSealName(finalName);
+  if (segment === undefined && seal === undefined && finalName !== HARD_STATE_FILE) throw foreignFile(`${directory}/${name}`);
+  return { isTemporary, segment, seal };
+}
+
 /** Sorts file names into segments and seals, and deletes leftover temporary files. Throws `FOREIGN_FILE`. */
 export async function sortNames(location: FilesLocation, names: readonly string[]): Promise<FileNames> {
   const { disk, directory } = location;
   const segments: SegmentKey[] = [];
   const seals: SegmentKey[] = [];
   for (const name of names) {
-    const isTemporary = name.endsWith(TEMPORARY_SUFFIX);
-    const finalName = isTemporary ? name.slice(0, -TEMPORARY_SUFFIX.length) : name;
-    const segment = parseSegmentName(finalName);
-    const seal = parseSealName(finalName);
-    if (segment === undefined && seal === undefined && finalName !== HARD_STATE_FILE) throw foreignFile(`${directory}/${name}`);
+    const { isTemporary, segment, seal } = parseLogFileName(directory, name);
     if (isTemporary) await disk.remove(`${directory}/${name}`);
     else if (segment !== undefined) segments.push(segment);
     else if (seal !== undefined) seals.push(seal);

@@ -11,6 +11,7 @@ import { type ArchiveUrl, openStore, parseArchiveUrl } from '../../../log/archiv
 import { resolveSettings } from '../../../log/archive/stores/s3-settings.ts';
 import type { ArchiveConfig } from '../../server/archive/archive-config.ts';
 import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
+import { outputPathOf } from '../../shared/output-paths.ts';
 import { checkLocal, pathOf } from '../../shared/paths.ts';
 import { timeAmount } from '../../shared/units.ts';
 import type { Context } from '../common/context.ts';
@@ -42,7 +43,11 @@ export function locationToRead(args: Arguments): Location {
 export function locationToSave(args: Arguments): Location {
   const { dir } = args;
   if (ARCHIVE_URL.test(dir)) {
-    if (!isLocalName(dir)) return { kind: 'archive', url: parseUrl(dir) };
+    if (!isLocalName(dir)) {
+      const url = parseUrl(dir);
+      if (url.kind === 'file') outputPathOf(url.path);
+      return { kind: 'archive', url };
+    }
     throw usageError(
       `the URL is also the name of the local directory ${resolve(dir)}`,
       'rename it, because verify and restore would read it',
@@ -50,7 +55,7 @@ export function locationToSave(args: Arguments): Location {
   }
   // Reject other URLs even if an earlier release has created a local directory with that name.
   checkLocal(dir);
-  const path = pathOf(dir);
+  const path = outputPathOf(dir);
   if (existsSync(join(path, IDENTITY_NAME)))
     throw usageError(`${path} is an archive`, `save into it by its URL, ${pathToFileURL(path).href}`);
   return backupAt(dir, args);

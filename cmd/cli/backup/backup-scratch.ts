@@ -9,6 +9,7 @@ import type { NodeId } from '../../../consensus/vocabulary/types.ts';
 import type { History } from '../../../log/backup/manifest.ts';
 import { FreeSpace } from '../../server/free-bytes.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
+import { outputPathOf } from '../../shared/output-paths.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { DevCluster } from '../../testkit/dev-cluster.ts';
 import { waitForLeaders } from '../common/cluster-ready.ts';
@@ -41,7 +42,7 @@ export async function withScratch<T>(
   options: { readonly parent: string | undefined; readonly bytes: number },
   body: (scratch: Scratch) => Promise<T>,
 ): Promise<T> {
-  const parent = pathOf(options.parent ?? tmpdir());
+  const parent = options.parent === undefined ? pathOf(tmpdir()) : outputPathOf(options.parent);
   const free = await new FreeSpace(parent).bytes().catch((cause: NodeJS.ErrnoException) => {
     const hint = 'create the directory, or name another one: --scratch DIR';
     throw new CommandError(`cannot use the scratch directory: ${cause.message}`, { code: cause.code ?? 'FAILED', hint, cause });

@@ -10,6 +10,7 @@ import { altNamesOf, isHostOf } from '../../../rpc/tls/node-name.ts';
 import { ensureCertificates, GATEWAY, issue, revoke } from '../../shared/authority.ts';
 import { isCertificateName } from '../../shared/certs-directory.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
+import { outputPathOf } from '../../shared/output-paths.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import { type Context, rendererOf } from '../common/context.ts';
@@ -29,12 +30,12 @@ export async function runInit(args: ArgumentsOf<typeof INIT>, context: Context):
   if (gatewayHosts.length > 0 && nodes.includes(GATEWAY))
     throw usageError(`'${GATEWAY}' cannot be both a node and the gateway`, 'rename the node');
   const wanted = { nodes, days: parseDays(args.days), hostsOf: parseHosts(args, nodes), gatewayHosts };
-  return show(await ensureCertificates(pathOf(args.dir), wanted), args, context);
+  return show(await ensureCertificates(outputPathOf(args.dir), wanted), args, context);
 }
 
 /** Without a role, renews the certificates. They keep their role and, unless `--san` is given, their hosts. */
 export async function runIssue(args: ArgumentsOf<typeof RENEW> & { readonly role?: Role }, context: Context): Promise<ExitCode> {
-  const directory = pathOf(args.dir);
+  const directory = outputPathOf(args.dir);
   const days = parseDays(args.days);
   checkNames(args.names);
   const files = args.names.map((name) => join(directory, `${name}.crt`));

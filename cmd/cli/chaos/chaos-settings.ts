@@ -11,6 +11,7 @@ import type { ChaosSettings } from '../../chaos/plan.ts';
 import { WORKLOAD_NAMES } from '../../chaos/workloads/workloads.ts';
 import { isCertificateName } from '../../shared/certs-directory.ts';
 import { usageError } from '../../shared/exit.ts';
+import { outputPathOf } from '../../shared/output-paths.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { parseDuration, parseInteger } from '../common/client-settings.ts';
 import type { RunFlags } from './chaos-commands.ts';
@@ -111,7 +112,7 @@ function parseList(text: string, flag: string): string[] {
 
 /** Creates the directory of a run, and returns its absolute path. It never reuses a directory that has files. */
 export function createRunDirectory(requested: string | undefined, seed: number): string {
-  let path = pathOf(requested ?? `chaos-${seed}`);
+  let path = outputPathOf(requested ?? `chaos-${seed}`);
   for (let attempt = 2; requested === undefined && existsSync(path); attempt++) path = pathOf(`chaos-${seed}-${attempt}`);
   let files: string[];
   try {

@@ -12,6 +12,7 @@ import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { timeText } from '../../../rpc/formats/time-zone.ts';
 import { dataText, keyText, transactionJson } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
+import { outputPathOf } from '../../shared/output-paths.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { bytesAmount } from '../../shared/units.ts';
 import { type Context, rendererOf, withClient } from '../common/context.ts';
@@ -23,7 +24,7 @@ import type { ReceiptSaveArguments, ReceiptVerifyArguments } from './receipt-com
 const TEXT_BYTES_MAX = 128 * 1024 * 1024;
 
 export async function runReceiptSave({ place, file, digest, ...flags }: ReceiptSaveArguments, context: Context): Promise<ExitCode> {
-  const path = pathOf(file);
+  const path = outputPathOf(file);
   return withClient(context, flags, async ({ ledger, render, signal }) => {
     const text = await ledger.receipt(place, { upTo: digest, signal });
     const bytes = file.endsWith('.gz') ? gzipSync(text) : Buffer.from(text);

@@ -1,6 +1,8 @@
 // Temporary directories that are removed however the command exits, except after a kill -9.
 import { rmSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import { dataDirectoryOf } from '../../shared/output-paths.ts';
 
 /** Retries, because processes that were just killed may still be writing to the directory. */
 const REMOVAL = { recursive: true, force: true, maxRetries: 20, retryDelay: 50 } as const;
@@ -9,7 +11,9 @@ const REMOVAL = { recursive: true, force: true, maxRetries: 20, retryDelay: 50 }
  * Runs `body` with a new directory whose path starts with `prefix`. Removes it afterwards, or when the process exits.
  */
 export async function withTemporaryDirectory<T>(prefix: string, body: (path: string) => Promise<T>): Promise<T> {
-  const path = await mkdtemp(prefix);
+  // TMPDIR may be a data directory. A node ignores hidden names, so it starts even if the directory is left behind.
+  const isInData = dataDirectoryOf(resolve(prefix)) !== undefined;
+  const path = await mkdtemp(isInData ? join(dirname(prefix), `.${basename(prefix)}`) : prefix);
   const removeNow = (): void => rmSync(path, REMOVAL);
   process.once('exit', removeNow);
   try {

@@ -7,8 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterStatus } from '@ledgerline/client';
 import { MEMBERS_MAX, PARTITIONS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../../shared/exit.ts';
+import { outputPathOf } from '../../shared/output-paths.ts';
 import { parentGone } from '../../shared/parent-gone.ts';
-import { pathOf } from '../../shared/paths.ts';
 import { shellLine } from '../../shared/shell.ts';
 import type { StrictLevel } from '../../shared/strict-level.ts';
 import { checkPortsFree, DevCluster, type DevClusterOptions, type NodeExit } from '../../testkit/dev-cluster.ts';
@@ -49,7 +49,7 @@ export async function runDev(args: DevArguments, context: Context): Promise<Exit
     runCluster({ directory, nodes, partitions, basePort, isTls: args.tls === true }, devContext);
   const prefix = join(tmpdir(), 'ledgerline-');
   if (isTemporary) await withTemporaryDirectory(prefix, runIn);
-  else await runIn(args.data === undefined ? await mkdtemp(prefix) : pathOf(args.data));
+  else await runIn(args.data === undefined ? await mkdtemp(outputPathOf(prefix)) : outputPathOf(args.data));
   render.note('all nodes stopped');
   return EXIT.ok;
 }

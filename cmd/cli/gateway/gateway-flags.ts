@@ -2,6 +2,7 @@
 import { parseAuthority } from '../../gateway/hosts.ts';
 import { type ClusterSettings, DEFAULT_LIMITS, type GatewayLimits, type GatewaySettings, type HttpsFiles } from '../../gateway/settings.ts';
 import { usageError } from '../../shared/exit.ts';
+import { outputPathOf } from '../../shared/output-paths.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { parseStrictLevel } from '../../shared/strict-level.ts';
 import { parseBytes } from '../../shared/units.ts';
@@ -33,7 +34,7 @@ export function gatewaySettings(
     listen: read('listen', parseListen) ?? DEFAULT_LISTEN,
     https: httpsFiles(read),
     tokensFile: read('tokens', parsePath),
-    auditFile: read('audit-file', parsePath),
+    auditFile: read('audit-file', (text) => outputPathOf(text)),
     isBehindProxy: read('behind-tls-proxy', parseBoolean) ?? false,
     strictLevel: parseStrictLevel(flags['strict-level'], env) || (isStrict ? 1 : 0),
     allowedHosts: read('allow-host', parseHosts) ?? [],

@@ -3,6 +3,7 @@ import { timeText } from '../../../rpc/formats/time-zone.ts';
 import { createToken, revokeToken } from '../../gateway/token-edits.ts';
 import { readTokenFile } from '../../gateway/token-file.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
+import { outputPathOf } from '../../shared/output-paths.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
@@ -13,7 +14,7 @@ import type { CREATE_TOKEN, LIST_TOKENS, REVOKE_TOKEN } from './gateway-commands
 export async function runCreate(args: ArgumentsOf<typeof CREATE_TOKEN>, context: Context): Promise<ExitCode> {
   const { file, render } = prepare(args, context);
   const { name, role } = args;
-  const token = await createToken(file, { name, role });
+  const token = await createToken(outputPathOf(file), { name, role });
   render.document({ name, role, token }, () => token);
   if (render.format === 'table') render.note(`added '${name}' with the role ${role} to ${file}; the token cannot be shown again`);
   if (render.format === 'table' && role === 'scoped')

@@ -6,7 +6,7 @@ import { ONLY_SPACE } from '@ledgerline/client/internal';
 import { postgresStore } from '@ledgerline/client/postgres';
 import { sqliteStore } from '@ledgerline/client/sqlite';
 import { usageError } from '../../shared/exit.ts';
-import { pathOf } from '../../shared/paths.ts';
+import { outputPathOf } from '../../shared/output-paths.ts';
 import { openDatabase } from '../database.ts';
 
 /** Not the schema `ledgerline`, which the login of a service may own. No view has it, as theirs end with a number. */
@@ -37,7 +37,7 @@ export function locateDatabase(
   if (POSTGRES_URL.test(text)) return { url: text };
   if (!EXPLICIT_PATH.test(text) && NOT_A_FILE.test(text))
     throw usageError(`${database === undefined ? 'LEDGERLINE_DATABASE' : '--database'} is neither a PostgreSQL URL nor a file name`, HINT);
-  const file = pathOf(text);
+  const file = outputPathOf(text);
   if (isDirectory(file)) throw usageError(`the database ${file} is a directory`, HINT);
   if (!isDirectory(dirname(file))) throw usageError(`the directory of the database ${file} does not exist`, `create it, or ${HINT}`);
   return { file };

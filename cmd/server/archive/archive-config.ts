@@ -1,6 +1,5 @@
 // Resolves the `archive` and `history` sections of the configuration, and derives the storage settings that keep the
 // log within its size limit. It loads no store client, and makes no request.
-import { sep } from 'node:path';
 import type { Retention } from '../../../consensus/ports/storage-options.ts';
 import { SEGMENT_BYTES, SNAPSHOT_INTERVAL_BYTES, SNAPSHOT_INTERVALS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
@@ -45,8 +44,6 @@ interface Sections {
 }
 
 interface Surroundings {
-  /** The absolute path of the data directory. */
-  readonly data: string;
   /** The file or variable that set `archive.url`. */
   readonly origin: string;
   readonly configError: (message: string, cause?: unknown) => Error;
@@ -54,13 +51,10 @@ interface Surroundings {
   readonly pathAt: (key: string, text: string) => string;
 }
 
-/** Throws a `CommandError` if the URL is invalid or inside the data directory. */
-export function archiveConfigOf(section: Section, { data, origin, pathAt, configError }: Surroundings): ArchiveConfig {
+/** Throws a `CommandError` if the URL is invalid. */
+export function archiveConfigOf(section: Section, { origin, pathAt, configError }: Surroundings): ArchiveConfig {
   const { keyFile, cache, mustExist, ...settings } = section;
   const location = locationOf(settings.url, { key: 'archive.url', origin, configError });
-  // A node refuses to start if its data directory contains an unknown file.
-  if (location.kind === 'file' && `${location.path}${sep}`.startsWith(`${data}${sep}`))
-    throw configError(`${origin}: archive.url: expected a directory outside node.data, found ${location.path}`);
   if (settings.kmsKeyId !== undefined && settings.serverSideEncryption === 'AES256')
     throw configError('archive.kmsKeyId: expected no key, because archive.serverSideEncryption is AES256');
   return {
@@ -84,7 +78,7 @@ interface HistorySection extends Pick<HistoryConfig, 'lostThrough'> {
 }
 
 /** Throws a `CommandError` if a URL is invalid. */
-export function historyConfigOf({ archives, lostThrough }: HistorySection, surroundings: Omit<Surroundings, 'data'>): HistoryConfig {
+export function historyConfigOf({ archives, lostThrough }: HistorySection, surroundings: Surroundings): HistoryConfig {
   return {
     archives: archives.map(({ keyFile, movedFrom, ...settings }, at) => {
       const urlAt = (name: string, url: string) => locationOf(url, { ...surroundings, key: `history.archives[${at}].${name}` }).url;

@@ -135,6 +135,13 @@ test('a foreign file in the data directory is reported', async () => {
   await rm(join(data, 'notes.txt'));
 });
 
+test('a trace in the data directory is refused', async () => {
+  const data = cluster.dataDirectory('n3');
+  const { code, err } = await command(['serve', '--config', cluster.configFile('n3'), '--trace', join(data, 'trace')]);
+  assert.match(err, /is inside the data directory/);
+  assert.equal(code, 2);
+});
+
 test('the data directory of another node, or of another cluster, is refused', async () => {
   await refused(await configuration({ data: cluster.dataDirectory('n3'), id: 'n2' }), 1, /WRONG_NODE/, /belongs to node n3, not to n2/);
   await refused(await configuration({ data: cluster.dataDirectory('n3'), id: 'n3' }), 1, /WRONG_CLUSTER/, /next step/);

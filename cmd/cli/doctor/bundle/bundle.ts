@@ -8,7 +8,7 @@ import { messageOf } from '../../../../consensus/vocabulary/message-of.ts';
 import { connectTls } from '../../../server/serve-tls.ts';
 import { loadConfig, type ServerConfig } from '../../../server/server-config.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../../../shared/exit.ts';
-import { pathOf } from '../../../shared/paths.ts';
+import { outputPathOf } from '../../../shared/output-paths.ts';
 import { REDACTED, redacted } from '../../../shared/redact.ts';
 import { type Context, rendererOf, withClient } from '../../common/context.ts';
 import { diagnoseCluster, diagnoseMachine } from '../doctor.ts';
@@ -37,7 +37,7 @@ export async function runBundle(args: BundleArguments, context: Context): Promis
     }
   }
   const name = `ledgerline-debug-${new Date().toISOString().replaceAll(/[-:]|\..*/g, '')}`;
-  const file = pathOf(args.out ?? `${name}.tar.gz`);
+  const file = outputPathOf(args.out ?? `${name}.tar.gz`);
   const contents = parts.map(({ name: part, about, missing }) => `${part}: ${missing === undefined ? about : `missing: ${missing}`}`);
   await write(file, name, [{ name: 'CONTENTS.txt', about: '', text: `${contents.join('\n')}\n` }, ...parts]);
   const render = rendererOf(args, context);
