@@ -64,7 +64,7 @@ limits:
 # Use the same values on all nodes. Earlier releases refuse this section.
 # accounts:
 #   limitsRole: admin # the minimum role to allow a negative balance, change a limit or a status, or force a posting
-#   memory: 1.5GiB # for the accounts and open holds of all partitions
+#   memory: 1.5GiB # for the accounts and open holds of all partitions; the default fits the memory of the node
 
 log:
   level: info

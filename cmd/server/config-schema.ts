@@ -342,7 +342,8 @@ const accounts = z.strictObject({
   memory: byteSize(64 * 1024, '2GiB, and at least 64KiB')
     .optional()
     .meta({
-      description: 'The memory for the accounts and open holds of all partitions. At the limit, new ones are refused with `ACCOUNTS_FULL`.',
+      description:
+        'The memory for the accounts and open holds of all partitions. At the limit, new ones are refused with `ACCOUNTS_FULL`. The default is lower on a node with [less than 3.25 GiB](../operating/sizing.md#memory-for-accounts).',
       defaultText: sizeText(ACCOUNTS_MEMORY_BYTES),
     }),
 });

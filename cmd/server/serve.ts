@@ -32,6 +32,7 @@ import { checkUsableDirectory, openKeyIndex } from './directory-guard.ts';
 import { FreeSpace } from './free-bytes.ts';
 import { watchAccountHistory } from './history-warning.ts';
 import type { Log } from './log-lines.ts';
+import { fitToMemory, memoryLimitOf } from './memory-limit.ts';
 import type { NodeMetrics } from './metrics/node-metrics.ts';
 import { newIncarnation, reassignTo, wipeIfReassigned } from './next-identity.ts';
 import { NodeFormat } from './node-format.ts';
@@ -76,7 +77,7 @@ export async function runNode(
   args: ServeArguments,
   context: { readonly env: NodeJS.ProcessEnv; readonly signal: AbortSignal },
 ): Promise<ExitCode> {
-  tuneGc();
+  tuneGc(memoryLimitOf('self'));
   tuneCompiler();
   const loaded = await loadConfig(args.config, context.env);
   const wasReassigned = loaded.pod !== undefined && (await wipeIfReassigned(loaded.node.data));
@@ -425,7 +426,7 @@ async function startNode(
     peerRequests: peers.requests,
     deltasOf,
     freeBytes: () => space.bytes(),
-    storage: config.storage,
+    storage: fitToMemory(config.storage, memoryLimitOf('self')),
     archiveOf: archive?.archiveOf,
     timers,
     timing: config.raft,

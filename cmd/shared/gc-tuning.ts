@@ -12,6 +12,8 @@ const HEAP_GROWTH_PERCENT_MAX = 300;
  * this size, but the percentage never falls below `HEAP_GROWTH_PERCENT_STEP`.
  */
 const HEAP_GROWTH_BYTES = 512 * 1024 * 1024;
+/** The same cap, as a share of the memory limit of the process. */
+const HEAP_GROWTH_SHARE = 1 / 8;
 const HEAP_GROWTH_PERCENT_STEP = 25;
 const HEAP_CHECK_MS = 1_000;
 
@@ -40,8 +42,13 @@ const COUNT_ALL_BUFFERS = '--no-external-memory-accounted-in-global-limit';
 const NO_PRETENURING = '--no-allocation-site-pretenuring';
 
 /** The options for a version of V8, such as "14.6.202.34-node.34". V8 prints a warning for an unknown option. */
-export function gcOptions(v8Version: string, { heapBytes, bufferBytes } = { heapBytes: 0, bufferBytes: 0 }): readonly string[] {
-  const steps = Math.max(1, Math.floor((100 * HEAP_GROWTH_BYTES) / heapBytes / HEAP_GROWTH_PERCENT_STEP));
+export function gcOptions(
+  v8Version: string,
+  { heapBytes, bufferBytes } = { heapBytes: 0, bufferBytes: 0 },
+  limitBytes = Number.POSITIVE_INFINITY,
+): readonly string[] {
+  const growthBytes = Math.min(HEAP_GROWTH_BYTES, HEAP_GROWTH_SHARE * limitBytes);
+  const steps = Math.max(1, Math.floor((100 * growthBytes) / heapBytes / HEAP_GROWTH_PERCENT_STEP));
   const growth = `--heap-growing-percent=${Math.min(HEAP_GROWTH_PERCENT_MAX, steps * HEAP_GROWTH_PERCENT_STEP)}`;
   if (!HAS_OPTION.test(v8Version)) return [growth];
   if (bufferBytes < LARGE_BUFFER_BYTES) return [growth, COUNT_LIVE_BUFFERS];
@@ -53,11 +60,11 @@ export function gcOptions(v8Version: string, { heapBytes, bufferBytes } = { heap
  * passed on the Node.js command line, because every launcher would need them, and Node.js refuses to start with an
  * option that it does not know.
  */
-export function tuneGc(): void {
+export function tuneGc(limitBytes?: number): void {
   let current: readonly string[] = [];
   const adapt = (): void => {
     const { used_heap_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
-    const options = gcOptions(process.versions.v8, { heapBytes, bufferBytes });
+    const options = gcOptions(process.versions.v8, { heapBytes, bufferBytes }, limitBytes);
     for (const option of options) if (!current.includes(option)) setFlagsFromString(option);
     current = options;
   };

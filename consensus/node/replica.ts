@@ -376,12 +376,15 @@ function isUrgentWrite({ write, replies }: Ready): boolean {
 }
 
 function ledgerOf({ genesis, partition, seed, budget, storageOptions, clusterFormat }: PartitionContext, start: StartingPoint): Ledger {
-  const { accountsMemoryBytes = ACCOUNTS_MEMORY_BYTES } = storageOptions;
-  const hasAccountsCapacity = (bytes: number): boolean => budget.accountsBytes + bytes <= accountsMemoryBytes;
+  const { accountsMemoryBytes = ACCOUNTS_MEMORY_BYTES, hasRoomForHolds } = storageOptions;
+  const hasAccountsCapacity = (bytes: number, use: 'accounts' | 'holds'): boolean => {
+    const total = budget.accountsBytes + bytes;
+    return total <= accountsMemoryBytes || (use === 'holds' && hasRoomForHolds?.(total - budget.accountTablesBytes) === true);
+  };
   const options = { limits: genesis.limits, namedKeysIndexedThrough: start.indexedThrough, seed, hasAccountsCapacity, clusterFormat };
   const { snapshot } = start;
   const ledger = snapshot === undefined ? new Ledger(options) : Ledger.restored({ ...options, tables: defined(snapshot.tables, 'tables') });
   if (snapshot !== undefined) snapshot.tables = undefined;
-  budget.accounts.set(partition, () => ledger.accountsBytes);
+  budget.accounts.set(partition, ledger);
   return ledger;
 }

@@ -25,6 +25,8 @@ export interface StorageOptions {
   readonly scrubRoundMs?: number;
   /** Memory for the accounts and open holds of all partitions. Default: `ACCOUNTS_MEMORY_BYTES`. */
   readonly accountsMemoryBytes?: number;
+  /** Whether a hold may exceed `accountsMemoryBytes`, if all open holds then use `holdsBytes`. Default: never. */
+  readonly hasRoomForHolds?: (holdsBytes: number) => boolean;
 }
 
 export const DEFAULT_STORAGE_OPTIONS: StorageOptions = {

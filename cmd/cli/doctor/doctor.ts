@@ -17,6 +17,7 @@ import { openFilesFindings, spaceFindings, syncFindings } from './disk.ts';
 import type { DoctorArguments } from './doctor-commands.ts';
 import { type Check, type Diagnosis, diagnosisJson, type Finding, fail } from './finding.ts';
 import { clusterLogFindings, logFileFindings, machineLogFindings } from './log.ts';
+import { memoryFindings } from './memory.ts';
 import { lagFindings, leaderFindings, reachabilityFindings, votersFindings } from './nodes.ts';
 import { clusterProtectionFindings, portFindings, protectionFindings } from './ports.ts';
 import { clusterRetentionFindings, machineRetentionFindings } from './retention.ts';
@@ -25,6 +26,7 @@ import { type Cluster, clusterOf, type Machine, machineOf } from './subjects.ts'
 /** The checks of a node's machine, in order. */
 export const MACHINE_CHECKS: readonly Check<Machine>[] = [
   { name: 'versions', run: () => machineVersionFindings(process.version) },
+  { name: 'memory', run: memoryFindings },
   { name: 'free space', run: spaceFindings },
   { name: 'disk speed', run: syncFindings },
   { name: 'log', run: machineLogFindings },

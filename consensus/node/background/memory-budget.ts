@@ -1,5 +1,6 @@
 // The memory budget of a node: the limits on queues and caches that all its partitions share. A single busy partition
 // may use all of a limit. Each component reports its own usage and decides what to do when a limit is reached.
+import type { Ledger } from '../../ledger/ledger.ts';
 import {
   ENTRY_CACHE_BYTES_MAX,
   NAMED_KEYS_PENDING_MAX,
@@ -77,8 +78,8 @@ export class MemoryBudget {
   readonly namedKeys: SharedLimit;
   /** A repair must hold this permit to buffer more than `REPAIR_SMALL_BYTES`. */
   readonly largeRepair = new Permit();
-  /** The memory used by each partition's accounts and open holds. They are never evicted, so they have no quota. */
-  readonly accounts = new Map<number, () => number>();
+  /** Each partition's accounts and open holds. They are never evicted, so they have no quota. */
+  readonly accounts = new Map<number, Ledger>();
 
   constructor(partitions: number) {
     this.pendingBytes = new SharedLimit({ max: PENDING_BYTES_MAX, partitions });
@@ -90,7 +91,14 @@ export class MemoryBudget {
 
   get accountsBytes(): number {
     let total = 0;
-    for (const bytes of this.accounts.values()) total += bytes();
+    for (const ledger of this.accounts.values()) total += ledger.accountsBytes;
+    return total;
+  }
+
+  /** `accountsBytes` without open holds and pending changes. */
+  get accountTablesBytes(): number {
+    let total = 0;
+    for (const ledger of this.accounts.values()) total += ledger.accounts.table.memoryBytes;
     return total;
   }
 

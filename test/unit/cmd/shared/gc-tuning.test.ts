@@ -40,3 +40,9 @@ test('large buffers get a smaller growth factor, with an option that V8 accepts'
   });
   assert.deepEqual({ status, stderr }, { status: 0, stderr: '' });
 });
+
+test('the heap grows less under a memory limit', () => {
+  const usage = { heapBytes: 256 * 1024 ** 2, bufferBytes: 0 };
+  assert.deepEqual(gcOptions('15.0.1', usage, 4 * 1024 ** 3), ['--heap-growing-percent=200']);
+  assert.deepEqual(gcOptions('15.0.1', usage, 1024 ** 3), ['--heap-growing-percent=50']);
+});

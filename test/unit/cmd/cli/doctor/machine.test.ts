@@ -15,6 +15,7 @@ import { openFilesFindings, spaceFindings, syncFindings } from '../../../../../c
 import { diagnoseMachine, MACHINE_CHECKS } from '../../../../../cmd/cli/doctor/doctor.ts';
 import type { Finding } from '../../../../../cmd/cli/doctor/finding.ts';
 import { logFileFindings, machineLogFindings } from '../../../../../cmd/cli/doctor/log.ts';
+import { memoryFindings } from '../../../../../cmd/cli/doctor/memory.ts';
 import { portFindings, protectionFindings } from '../../../../../cmd/cli/doctor/ports.ts';
 import { type Machine, machineOf } from '../../../../../cmd/cli/doctor/subjects.ts';
 import { readChecked } from '../../../../../cmd/server/check-config.ts';
@@ -243,4 +244,12 @@ test('a low open-file limit and an unsupported Node.js version are reported', { 
   assert.match(summary(await openFilesFindings({ pid: child.pid })), /^WARN 100 files and connections may be open: allow 4096/);
   assert.match(summary(machineVersionFindings('v20.19.0')), /^WARN .*Node\.js 20\.19\.0, which is end-of-life/);
   assert.match(summary(machineVersionFindings('v26.1.0')), /^OK /);
+});
+
+test('accounts.memory is compared with the memory limit', async (context) => {
+  context.mock.method(process, 'constrainedMemory', () => 1024 ** 3);
+  const found = async (memory?: string) => summary(memoryFindings(await machineIn(context, { sections: { accounts: { memory } } })));
+  for (const memory of [undefined, '384MiB']) assert.match(await found(memory), /^OK accounts\.memory is 384/);
+  assert.match(await found('385MiB'), /^WARN .*lower accounts\.memory to 384MiB/);
+  assert.match(await found('1GiB'), /^FAIL /);
 });

@@ -1,0 +1,63 @@
+// Finds the memory limit of a node's process, and derives the default of `accounts.memory` from it.
+import { readFileSync } from 'node:fs';
+import { totalmem } from 'node:os';
+import { getHeapStatistics } from 'node:v8';
+import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
+import { ACCOUNTS_MEMORY_BYTES } from '../../consensus/vocabulary/limits.ts';
+
+/** Set aside for the runtime, the caches and the queues. */
+const BASE_BYTES = 256 * 1024 ** 2;
+/** The share of the limit that open holds may always use, even if accounts have filled the default. */
+const HOLDS_SHARE = 1 / 16;
+/** Above that share, holds are admitted while the process uses less than this share of its limits. */
+const USAGE_MAX = 3 / 4;
+
+/** The lowest of the machine's memory and the limits of the process's cgroups. `root` contains `proc` and `sys`. */
+export function memoryLimitOf(pid: number | 'self', root = ''): number {
+  const groups = textOf(`${root}/proc/${pid}/cgroup`);
+  const limits = [totalmem()];
+  // Node.js reports no limit of a parent, such as a pod or a systemd slice, and none of another process.
+  if (groups === '' || groups === textOf(`${root}/proc/self/cgroup`)) limits.push(process.constrainedMemory());
+  for (const [, controllers = '', path = ''] of groups.matchAll(/^\d+:([^:]*):(.*)$/gm)) {
+    if (controllers !== '' && !controllers.split(',').includes('memory')) continue;
+    // A container may have its own group mounted as the root, so that the deeper directories are absent.
+    for (const parts = path.split('/'); parts.length > 0; parts.pop()) {
+      const read = (name: string): string => textOf(`${root}/sys/fs/cgroup/${controllers}${parts.join('/')}/${name}`);
+      const values =
+        controllers === ''
+          ? [read('memory.max'), read('memory.high')]
+          : [read('memory.limit_in_bytes'), /^hierarchical_memory_limit (\d+)$/m.exec(read('memory.stat'))?.[1]];
+      limits.push(...values.map(Number));
+    }
+  }
+  // Without a limit, a value is absent, 0, `max` or huge.
+  return Math.min(...limits.filter((bytes) => bytes > 0));
+}
+
+function textOf(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+/** It stays below half of the limit, because metadata and holds are on the heap, which needs room for garbage. */
+export function accountsMemoryWithin(limitBytes: number): number {
+  return Math.floor(Math.max((limitBytes - BASE_BYTES) / 2, limitBytes / 8));
+}
+
+/**
+ * Lowers the default of `accounts.memory` to fit the limit. An existing ledger may exceed that already, and its payments
+ * depend on holds, so those continue while memory is free.
+ */
+export function fitToMemory(storage: StorageOptions, limitBytes: number): StorageOptions {
+  const accountsMemoryBytes = accountsMemoryWithin(limitBytes);
+  if (storage.accountsMemoryBytes !== undefined || accountsMemoryBytes >= ACCOUNTS_MEMORY_BYTES) return storage;
+  const hasRoomForHolds = (holdsBytes: number): boolean => {
+    if (holdsBytes <= HOLDS_SHARE * limitBytes) return true;
+    const heap = getHeapStatistics();
+    return process.memoryUsage.rss() < USAGE_MAX * limitBytes && heap.used_heap_size < USAGE_MAX * heap.heap_size_limit;
+  };
+  return { ...storage, accountsMemoryBytes, hasRoomForHolds };
+}
