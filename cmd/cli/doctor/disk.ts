@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { hasCode } from '../../../log/format/errors.ts';
 import { STATE_DIRECTORY } from '../../../log/level/directories.ts';
 import { zeros } from '../../../log/segments/segment.ts';
 import { FreeSpace } from '../../server/free-bytes.ts';
@@ -29,7 +30,7 @@ const HEADROOM_BYTES = 1024 ** 3;
 
 export async function spaceFindings({ config }: Machine): Promise<readonly Finding[]> {
   const { spaceReserveBytes } = config.storage;
-  const free = await new FreeSpace(selfOrParent(config.node.data)).bytes();
+  const free = await new FreeSpace(nearestExisting(config.node.data)).bytes();
   const summary = `${bytesAmount(free)} are free for ${config.node.data}`;
   const remedy = 'free some space, or retain less of the log: docs/operating/runbook.md';
   if (free < spaceReserveBytes)
@@ -38,7 +39,15 @@ export async function spaceFindings({ config }: Machine): Promise<readonly Findi
 }
 
 export async function syncFindings(machine: Machine): Promise<readonly Finding[]> {
-  const seconds = (await measureSyncs(machine)).sort((left, right) => left - right);
+  const { data } = machine.config.node;
+  let seconds: number[];
+  try {
+    seconds = (await measureSyncs(machine)).sort((left, right) => left - right);
+  } catch (error) {
+    if (existsSync(data) || !['EACCES', 'EPERM', 'EROFS'].some((code) => hasCode(error, code))) throw error;
+    const remedy = 'the systemd unit creates /var/lib/ledgerline at the first start; create any other directory for the user of the node';
+    return [warn(`not measured, because ${data} does not exist yet, and this user cannot create it`, remedy)];
+  }
   const median = seconds[Math.floor(seconds.length / 2)] ?? 0;
   const inMs = (value: number) => `${(1000 * value).toFixed(1)} ms`;
   const summary = `a synced write takes ${inMs(median)}, and the slowest of ${seconds.length} took ${inMs(seconds.at(-1) ?? 0)}`;
@@ -51,7 +60,7 @@ async function measureSyncs({ config, disk }: Machine): Promise<number[]> {
   const { data } = config.node;
   const state = join(data, STATE_DIRECTORY);
   const seconds: number[] = [];
-  const path = join(existsSync(state) ? state : selfOrParent(data), `doctor-${randomUUID()}`);
+  const path = join(existsSync(state) ? state : nearestExisting(data), `doctor-${randomUUID()}`);
   const file = await timedDisk(disk, (one) => seconds.push(one)).open(path, { create: true, syncedWrites: true });
   try {
     // Unlink the file now, because a node that starts during the measurement would reject an unknown file.
@@ -66,9 +75,11 @@ async function measureSyncs({ config, disk }: Machine): Promise<number[]> {
   return seconds;
 }
 
-/** The directory, or its parent if it does not exist yet. */
-function selfOrParent(path: string): string {
-  return existsSync(path) ? path : dirname(path);
+/** The directory, or its nearest ancestor if it does not exist yet. */
+function nearestExisting(path: string): string {
+  let nearest = path;
+  while (!existsSync(nearest) && nearest !== dirname(nearest)) nearest = dirname(nearest);
+  return nearest;
 }
 
 /**

@@ -11,6 +11,8 @@ import { type Finding, fail, ok, orOk, warn } from './finding.ts';
 import type { Cluster, Machine } from './subjects.ts';
 
 const DAMAGE = 'docs/operating/runbook.md';
+/** The end of the path that `LogsDirectory=` creates, for a system unit or a user unit. */
+const UNIT_LOGS = '/log/ledgerline';
 
 /** Maps each problem in the status to a finding. `undefined` means that another check reports it. */
 const BY_TOPIC: Readonly<Record<Concern['topic'], ((message: string) => Finding) | undefined>> = {
@@ -54,7 +56,7 @@ export async function machineLogFindings({ config }: Pick<Machine, 'config'>): P
 }
 
 /** Checks that the node's log file and audit log are writable. */
-export async function logFileFindings({ config: { log, audit } }: Pick<Machine, 'config'>): Promise<readonly Finding[]> {
+export async function logFileFindings({ config: { node, log, audit } }: Pick<Machine, 'config'>): Promise<readonly Finding[]> {
   const files = [log.file, audit.file].filter((file) => file !== undefined);
   const found: Finding[] = [];
   for (const file of files) {
@@ -63,7 +65,9 @@ export async function logFileFindings({ config: { log, audit } }: Pick<Machine, 
       () => true,
       () => false,
     );
-    if (!isWritable) found.push(fail(`${file} cannot be written by this user`, remedy));
+    const isAwaited = !existsSync(join(node.data, IDENTITY_FILE)) && dirname(file).endsWith(UNIT_LOGS) && !existsSync(dirname(file));
+    if (isAwaited) found.push(warn(`${dirname(file)} does not exist yet`, `unless the systemd unit does so at the first start, ${remedy}`));
+    else if (!isWritable) found.push(fail(`${file} cannot be written by this user`, remedy));
   }
   return orOk(found, files.length === 0 ? 'they go to standard output' : `${files.join(' and ')} can be written`);
 }

@@ -253,3 +253,22 @@ test('accounts.memory is compared with the memory limit', async (context) => {
   assert.match(await found('385MiB'), /^WARN .*lower accounts\.memory to 384MiB/);
   assert.match(await found('1GiB'), /^FAIL /);
 });
+
+test('directories that systemd has yet to create cause warnings, but an unwritable one fails', async (context) => {
+  const directory = await temporaryDirectory(context);
+  await chmod(directory, 0o755);
+  for (const name of ['var', 'data']) await mkdir(join(directory, name), { mode: 0o555 });
+  const problems = async (data: string): Promise<string[]> => {
+    const { file } = await configure(directory, {
+      sections: { node: { id: 'n1', data }, audit: { file: 'var/log/ledgerline/audit.log' } },
+    });
+    const isRoot = has('root');
+    if (isRoot) process.seteuid?.(65_534);
+    const found = await diagnoseMachine(file, silent).finally(() => isRoot && process.seteuid?.(0));
+    return found
+      .filter(({ result, message }) => result === 'FAIL' || /not exist/.test(message))
+      .map(({ result, check }) => `${result} ${check}`);
+  };
+  assert.deepEqual(await problems('var/lib/ledgerline'), ['WARN disk speed', 'WARN messages']);
+  assert.deepEqual(await problems('data'), ['FAIL disk speed', 'WARN messages']);
+});
