@@ -13,7 +13,7 @@ export interface GatewayReading extends ApiUsage {
   readonly isReady: boolean;
 }
 
-const GAUGES: readonly (readonly [name: string, help: string, field: keyof GatewayReading])[] = [
+export const GAUGES: readonly (readonly [name: string, help: string, field: keyof GatewayReading])[] = [
   ['ledgerline_gateway_ready', '1 if /readyz succeeds, else 0.', 'isReady'],
   ['ledgerline_gateway_connections', 'Open connections of callers.', 'connections'],
   ['ledgerline_gateway_requests_in_flight', 'Requests to the API whose responses are not yet sent, including streams.', 'requests'],

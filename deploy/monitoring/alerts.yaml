@@ -229,6 +229,25 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: any client that can reach {{ $labels.node }} can read and write the ledger"
           description: "Enable TLS, which needs no downtime: docs/operating/tls.md, enable TLS on a running cluster."
+  # A job has gateways if its name says so, or if one has reported in the last day.
+  - name: ledgerline-gateways
+    rules:
+      - alert: LedgerlineNoGateway
+        expr: >-
+          group by (job) (max_over_time(ledgerline_gateway_ready[1d]) or up{job=~"gateways?([-_].*)?"} == 0)
+          unless (max by (job) (ledgerline_gateway_ready) == 1)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }}: no gateway is ready, so HTTP callers cannot write"
+          description: "Check /readyz and the log of each gateway: docs/operating/gateway.md."
+      - alert: LedgerlineGatewayDown
+        expr: ledgerline_gateway_ready == 0 or (up{job!~"ledgerline.*"} == 0 and on (job) ledgerline_gateway_ready)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: the gateway at {{ $labels.instance }} is unreachable or not ready"
+          description: "Check its /readyz and its log: docs/operating/gateway.md."
   - name: ledgerline-feeds
     rules:
       # A feed that has exited has no series, so this remembers the feeds of the last day.
@@ -240,6 +259,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: every instance of {{ $labels.feed }} has exited or keeps failing"
+          description: "The last lines of its log have the reason: docs/operating/runbook.md, a feed stops or lags."
+      # A feed that never started has no metrics of its own, so only the name of its job identifies it.
+      - alert: LedgerlineFeedDown
+        expr: up{job=~"feeds?([-_].*)?"} == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: the feed at {{ $labels.instance }} has exited or never started"
           description: "The last lines of its log have the reason: docs/operating/runbook.md, a feed stops or lags."
       - alert: LedgerlineFeedLag
         expr: max by (job, feed, partition) (ledgerline_feed_lag_seconds) > 60

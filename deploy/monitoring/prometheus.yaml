@@ -5,6 +5,7 @@ scrape_configs:
   - job_name: ledgerline
     static_configs:
       - targets: ["n1:7601", "n2:7601", "n3:7601"]
+  # The feeds are optional, and a static target that is down would raise an alert.
   - job_name: feeds
-    static_configs:
-      - targets: ["mirror:7602", "webhook:7602"]
+    dns_sd_configs:
+      - { names: [mirror, webhook], type: A, port: 7602 }

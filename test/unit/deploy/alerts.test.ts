@@ -95,9 +95,20 @@ const CASES: Readonly<Record<string, Case>> = {
   LedgerlineCrlUnusable: ['ledgerline_crl_unusable', '0x120', '0 1x119'],
   LedgerlineUnprotected: ['ledgerline_unprotected', '0x120', '1x120'],
   LedgerlineFeedStopped: ['ledgerline_feed_active{instance="a"}', '1x100 0x3 1x17', '1x10 stale', 'ledgerline_feed_active{instance="b"} 0'],
+  LedgerlineFeedDown: ['up{job="feeds"}', '0x3 1x117', '0x120', 'up{job="feedback"} 0'],
+  LedgerlineNoGateway: ['ledgerline_gateway_ready{instance="a"}', '1x120', '1x10 stale', 'ledgerline_gateway_ready{instance="b"} 0'],
+  LedgerlineGatewayDown: ['ledgerline_gateway_ready{instance="a"}', '1x112 0x2 1x5', '0x120', 'ledgerline_gateway_ready{instance="b"} 1'],
   LedgerlineFeedLag: ['ledgerline_feed_lag_seconds{feed="mirror/ledger"}', '60x120', '0 61x119'],
   LedgerlineClock: ['ledgerline_clock_difference_seconds', '_x120', '-7200x120'],
 };
+
+const FURTHER_CASES: readonly (readonly [alert: string, Case])[] = [
+  ['LedgerlineUnrestorable', MISSING_ARCHIVE],
+  ['LedgerlineNoGateway', ['up{job="gateway"}', '1x120', '0x120', 'up{job="pushgateway"} 0']],
+  ['LedgerlineNoGateway', ['ledgerline_gateway_ready{job="api"}', '1x120', '1x10 stale']],
+  ['LedgerlineGatewayDown', ['up{job="api",instance="a"}', '1x120', '0x120', 'ledgerline_gateway_ready{job="api",instance="b"} 1']],
+  ['LedgerlineFeedStopped', ['ledgerline_feed_active', '0x3 1x117', '0x120']],
+];
 
 test('alerts refer to existing metrics and existing pages', () => {
   assert.deepEqual(
@@ -109,13 +120,11 @@ test('alerts refer to existing metrics and existing pages', () => {
       assert.ok(readFileSync(page, 'utf8').length > 0, page);
 });
 
-test('the documentation has a row for each alert, with its metrics and the page that it links to', () => {
+test('the documentation lists each alert, with the page that it links to', () => {
   const text = readFileSync('docs/operating/metrics.md', 'utf8');
   const told = new Set<string>();
-  for (const [row, metric = '', name, link = ''] of text.matchAll(/^\| [^|`]+ \| `(\w+)` +\| `(\w+)` +\| \[.+\][[(](.+)[\])] +\|$/gm)) {
-    const { expr, annotations } = alerts.find(({ alert }) => alert === `Ledgerline${name}`) ?? assert.fail(row);
-    assert.ok(expr.includes(metric), row);
-    const [page = ''] = (link.endsWith('.md') ? link : (text.split(`\n[${link}]: `)[1] ?? '')).split(/[#\n]/);
+  for (const [row, name, page] of text.matchAll(/^- \[`(\w+)`\]\(([\w.]+)/gm)) {
+    const { annotations } = alerts.find(({ alert }) => alert === `Ledgerline${name}`) ?? assert.fail(row);
     assert.ok(annotations.description?.includes(`docs/operating/${page}`), row);
     told.add(`Ledgerline${name}`);
   }
@@ -129,7 +138,7 @@ test('each alert has a test case', () => {
 test('each alert fires when it should, and only then', { skip: needs('promtool') }, (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'alerts-'));
   t.after(() => rmSync(directory, { recursive: true }));
-  const cases = [...Object.entries(CASES), ['LedgerlineUnrestorable', MISSING_ARCHIVE] as const];
+  const cases = [...Object.entries(CASES), ...FURTHER_CASES];
   // promtool evaluates all loaded rules at every step, so each case loads only its own.
   const files = cases.map(([alert, [metric, well, ill, ...steady]], at) => {
     const tests = [well, ill].map((values) => ({

@@ -95,14 +95,20 @@ test('in the Compose file, Prometheus scrapes all nodes and feeds, and every mou
   for (const file of files) assert.ok(statSync(join('deploy', file.split(':')[0] ?? '')).isFile(), file);
 
   const { scrape_configs } = parse(readFileSync('deploy/monitoring/prometheus.yaml', 'utf8')) as {
-    scrape_configs: readonly { readonly static_configs: readonly { readonly targets: readonly string[] }[] }[];
+    scrape_configs: readonly {
+      readonly static_configs?: readonly { readonly targets: readonly string[] }[];
+      readonly dns_sd_configs?: readonly { readonly names: readonly string[]; readonly port: number }[];
+    }[];
   };
   const targets = Object.entries(services).flatMap(([name, { command, environment }]) => {
     const [, port] = /:(\d+)$/.exec(environment?.LEDGERLINE_METRICS_LISTEN ?? String(command)) ?? [];
     return port === undefined ? [] : [`${name}:${port}`];
   });
   assert.deepEqual(
-    scrape_configs.flatMap((one) => one.static_configs.flatMap((some) => some.targets)),
+    scrape_configs.flatMap(({ static_configs = [], dns_sd_configs = [] }) => [
+      ...static_configs.flatMap((some) => some.targets),
+      ...dns_sd_configs.flatMap(({ names, port }) => names.map((name) => `${name}:${port}`)),
+    ]),
     targets,
   );
 });
