@@ -40,5 +40,6 @@ export { TailOverload } from './read/tail-overload.ts';
 export { isTransientError, stateOf } from './stores/postgres-errors.ts';
 export { adoptAsSpace, RECORDS_TABLE, recordsTableOf } from './stores/postgres-records-table.ts';
 export { ONLY_SPACE } from './stores/space-name.ts';
+export { isTransientError as isTransientSqliteError } from './stores/sqlite-library.ts';
 export { singleOperation } from './submit/account-input.ts';
 export { OVERTAKING_CHANNEL } from './transact/key-queues.ts';

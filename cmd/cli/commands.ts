@@ -90,6 +90,7 @@ const SQL_AND_WEBHOOKS: readonly AddCommand[] = [
   group('webhook', 'Post transactions to a URL, as signed webhooks', [
     route(webhook.SECRET, async () => (await import('./webhook/print-secret.ts')).runSecret),
     route(webhook.RUN, async () => (await import('./webhook/run-webhook.ts')).runWebhook),
+    route(webhook.STATUS, async () => (await import('./webhook/print-status.ts')).runStatus),
     route(webhook.MOVE, async () => (await import('./webhook/move-webhook.ts')).runMove),
   ]),
 ];

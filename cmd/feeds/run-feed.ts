@@ -1,131 +1,125 @@
-// Runs a feed, which is a mirror or a webhook, until it ends or its signal is aborted. It reports the state in the
-// log, on the `--listen` port and in a progress bar.
+// Runs a feed, which is a mirror or a webhook, until it ends or its signal is aborted. It owns the log, the `--listen`
+// port and the progress bar, and decides when the feed connects again.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Consumer, FollowState, PartitionLag } from '@ledgerline/client';
+import { isatty } from 'node:tty';
+import type { Consumer, FollowState } from '@ledgerline/client';
 import type { Logger } from 'pino';
 import { listenForScrapes, type MetricsServer, type ScrapeTarget } from '../server/metrics/metrics-server.ts';
-import { CommandError, describeError } from '../shared/exit.ts';
+import { CommandError, describeError, EXIT } from '../shared/exit.ts';
 import { openProcessLog } from '../shared/process-log.ts';
 import type { Progress, StartProgress } from '../shared/progress.ts';
-import { RepeatSuppressor } from '../shared/repeat-suppressor.ts';
-import { FeedMetrics } from './feed-metrics.ts';
+import { type ClusterProbe, FeedMonitor } from './feed-monitor.ts';
+import { outageOf } from './outage.ts';
 
-/** The deadline for measuring the lag. It is below the default scrape timeout of Prometheus. */
-const STATUS_MS = 3_000;
 const PROGRESS_MS = 500;
-
-const STATE_MESSAGES = {
-  waiting: 'another instance holds the lease',
-  'catching-up': 'catching up with the log',
-  live: 'caught up with the log',
-} as const;
+const RECONNECT_MS = 1_000;
 
 export type Feed = Pick<Consumer, 'ended' | 'status' | 'close'>;
 
 type ListenAddress = { readonly host: string; readonly port: number };
 
-export interface FeedOptions {
+export interface RunOptions {
   /** The label of its metrics and log lines, such as `mirror/ledger`. */
   readonly name: string;
-  /** Where to serve metrics and probes. */
+  /** Where to serve metrics and probes. They report an outage at startup, so the feed waits instead of exiting. */
   readonly listen: ListenAddress | undefined;
   /** Stops the feed. */
   readonly signal: AbortSignal;
+  /** The feed ends by itself. Like other commands, it fails after an outage at startup, and SIGHUP interrupts it. */
+  readonly once?: boolean;
+}
+
+/** A feed whose connections are open. */
+export interface FeedOptions {
+  readonly probe: ClusterProbe;
   /** Without a progress display, the lag is measured only for scrapes. */
   readonly startProgress: StartProgress | undefined;
-  /** Called once the port is open. Nothing may be written earlier. */
   readonly start: (onState: (state: FollowState) => void, log: Logger) => Feed | Promise<Feed>;
 }
 
+/** Opens the connections, awaits `follow`, and closes them. It may be called again after it has failed. */
+type Connect = (follow: (feed: FeedOptions) => Promise<void>) => Promise<void>;
+
 /** Resolves after a clean stop. Rejects with the error that has stopped the feed. */
-export async function runFeed({ name, listen, signal, startProgress, start }: FeedOptions): Promise<void> {
-  const bar = new CatchUpBar();
-  const log = openProcessLog(process.stderr.fd, { onLine: () => bar.clear() }).child({ feed: name });
-  // Node.js would print a warning, such as the SDK's about a database outage, as plain text among the JSON lines.
-  process.removeAllListeners('warning').on('warning', ({ message, code }: NodeJS.ErrnoException) => log.warn({ code }, message));
-  const monitor = new FeedMonitor(name, log);
-  const server = listen === undefined ? undefined : await openPort(listen, monitor);
-  const ended = new AbortController();
-  try {
-    if (server !== undefined) log.info({ event: 'feed-listening', port: server.port }, 'serving metrics and probes');
-    const feed = await start((state) => monitor.noteState(state), log);
+export function runFeed(options: RunOptions, connect: Connect): Promise<void> {
+  return new FeedRunner(options).run(connect);
+}
+
+class FeedRunner {
+  readonly #options: RunOptions;
+  readonly #bar = new CatchUpBar();
+  readonly #log: Logger;
+  readonly #monitor: FeedMonitor;
+  #hasStarted = false;
+
+  constructor(options: RunOptions) {
+    this.#options = options;
+    this.#log = openProcessLog(process.stderr.fd, { onLine: () => this.#bar.clear() }).child({ feed: options.name });
+    this.#monitor = new FeedMonitor(options.name, this.#log);
+  }
+
+  async run(connect: Connect): Promise<void> {
+    const { listen, once, signal } = this.#options;
+    // Node.js would print a warning, such as the SDK's about a database outage, as plain text among the JSON lines.
+    process.removeAllListeners('warning').on('warning', ({ message, code }: NodeJS.ErrnoException) => this.#log.warn({ code }, message));
+    // Without a terminal, SIGHUP comes from log rotation or a reload.
+    if (!once && ![0, 1, 2].some(isatty)) process.removeAllListeners('SIGHUP').on('SIGHUP', () => {});
+    const server = listen === undefined ? undefined : await openPort(listen, this.#monitor);
+    try {
+      if (server !== undefined) this.#log.info({ event: 'feed-listening', port: server.port }, 'serving metrics and probes');
+      do {
+        try {
+          return await connect((feed) => this.#follow(feed));
+        } catch (error) {
+          this.#handleFailure(error);
+        }
+      } while (await sleep(RECONNECT_MS, true, { signal }).catch(() => false));
+    } finally {
+      await server?.close();
+    }
+  }
+
+  /** Throws unless the feed should connect again, or was interrupted. */
+  #handleFailure(error: unknown): void {
+    const { listen, once, signal } = this.#options;
+    const outage = outageOf(error);
+    if (signal.aborted && (outage !== undefined || error === signal.reason)) return;
+    // A client is bound to one cluster id. A new one finds out whether a restored cluster has the same history.
+    const isReplaced = this.#hasStarted && describeError(error).code === 'WRONG_CLUSTER';
+    const waits = outage !== undefined && (this.#hasStarted || (listen !== undefined && !once));
+    if (!isReplaced && !waits) throw outage ?? error;
+    this.#monitor.noteState({ kind: 'retrying', cause: outage ?? error });
+  }
+
+  async #follow({ start, probe, startProgress }: FeedOptions): Promise<void> {
+    const { signal } = this.#options;
+    const monitor = this.#monitor;
+    const feed = await start((state) => monitor.noteState(state), this.#log);
+    this.#hasStarted = true;
     monitor.feed = feed;
     const close = (): void => {
       // `ended` reports a failure to close.
       feed.close().catch(() => {});
-      log.info({ event: 'feed-stopping' }, 'stopping after a signal');
+      this.#log.info({ event: 'feed-stopping' }, 'stopping after a signal');
     };
+    const ended = new AbortController();
     if (signal.aborted) close();
     else signal.addEventListener('abort', close, { signal: ended.signal });
-    const progress = startProgress && bar.run(startProgress, monitor, ended.signal);
+    const watchers = [monitor.watchCluster(probe, ended.signal), startProgress && this.#bar.run(startProgress, monitor, ended.signal)];
     await feed.ended.finally(() => {
+      monitor.feed = undefined;
       ended.abort();
-      return progress;
+      return Promise.all(watchers);
     });
-  } finally {
-    await server?.close();
   }
 }
 
+/** A failure counts as an outage: the previous instance may still have the port, or the interface may not be up yet. */
 async function openPort({ host, port }: ListenAddress, target: ScrapeTarget): Promise<MetricsServer> {
   return listenForScrapes(`${host}:${port}`, target).catch((cause: Error) => {
-    throw new CommandError(cause.message, { code: 'LISTEN', hint: 'choose another address with --listen', cause });
+    throw new CommandError(cause.message, { exit: EXIT.unreachable, code: 'LISTEN', hint: 'choose another address with --listen', cause });
   });
-}
-
-class FeedMonitor implements ScrapeTarget {
-  feed: Feed | undefined;
-  state: FollowState | undefined;
-  readonly #metrics: FeedMetrics;
-  readonly #log: Logger;
-  readonly #repeats = new RepeatSuppressor({ 'feed-retrying': ['reason'], 'feed-state': ['state'] }, () => performance.now());
-  /** Concurrent scrapes share one measurement, because the port is unauthenticated. */
-  #measuring: Promise<readonly PartitionLag[]> | undefined;
-
-  constructor(name: string, log: Logger) {
-    this.#metrics = new FeedMetrics(name);
-    this.#log = log;
-  }
-
-  get registry(): FeedMetrics['registry'] {
-    return this.#metrics.registry;
-  }
-
-  noteState(state: FollowState): void {
-    this.state = state;
-    this.#metrics.noteState(state);
-    // The command prints the error of a stopped feed as it exits.
-    if (state.kind === 'stopped') return;
-    const event = state.kind === 'retrying' ? 'feed-retrying' : 'feed-state';
-    const fields = this.#repeats.take(
-      event,
-      state.kind === 'retrying' ? { reason: describeError(state.cause).message } : { state: state.kind },
-    );
-    if (fields === undefined) return;
-    if (state.kind === 'retrying') this.#log.warn({ event, ...fields }, 'retrying after a failure');
-    else this.#log.info({ event, ...fields }, STATE_MESSAGES[state.kind]);
-  }
-
-  /** Empty while the cluster or the database is unavailable. */
-  lags(): Promise<readonly PartitionLag[]> {
-    this.#measuring ??= (async () => (await this.feed?.status({ deadlineMs: STATUS_MS }))?.partitions ?? [])()
-      .catch(() => [])
-      .finally(() => {
-        this.#measuring = undefined;
-      });
-    return this.#measuring;
-  }
-
-  async text(): Promise<string> {
-    return this.#metrics.text(await this.lags());
-  }
-
-  /** An instance that waits for the lease is ready to take over. */
-  whyNotReady(): string | undefined {
-    const kind = this.state?.kind ?? 'starting';
-    return kind in STATE_MESSAGES ? undefined : kind;
-  }
 }
 
 /** Shows a bar whenever the feed is catching up. */

@@ -1,4 +1,4 @@
-// The declarations of `ledgerline webhook secret`, `run` and `move`.
+// The declarations of `ledgerline webhook secret`, `run`, `status` and `move`.
 import { type ArgumentsOf, command } from '../common/declaration.ts';
 import { FEED_LISTEN, SHARED, STRICT_LEVEL, TAG_FILTER, text, texts, toggle } from '../common/flags.ts';
 
@@ -14,7 +14,7 @@ export const RUN = command('run <name>', 'Post each transaction to a URL, at lea
   'secret-file': { ...text('File with the signing secret, or with two during a rotation'), demandOption: true },
   from: { ...text('Where to start if there is no checkpoint: now or beginning'), demandOption: true },
   database: DATABASE,
-  type: texts('Only transactions of this type; repeatable'),
+  type: texts('Only transactions of this type, which is data.type in the body; repeatable'),
   account: texts('Only transactions that touched this account; repeatable'),
   'account-prefix': texts('Only transactions that touched an account with this prefix; repeatable'),
   tag: TAG_FILTER,
@@ -27,6 +27,13 @@ export const RUN = command('run <name>', 'Post each transaction to a URL, at lea
   ...STRICT_LEVEL,
 }).example('$0 webhook run orders --to https://orders.example.com/ledger --secret-file orders.secret --from now', '');
 export type RunArguments = ArgumentsOf<typeof RUN>;
+
+export const STATUS = command('status [name]', 'Show the positions, lag, lease holder and blocking events of webhooks', {
+  name: text('The name of one webhook (default: all)'),
+  ...SHARED,
+  database: DATABASE,
+}).example('$0 webhook status orders', '');
+export type StatusArguments = ArgumentsOf<typeof STATUS>;
 
 export const MOVE = command('move <name>', 'Set the next offset to deliver; the present one lets the next run change the filters', {
   name: NAME,

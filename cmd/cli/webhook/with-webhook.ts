@@ -23,7 +23,7 @@ export function withWebhook<T>(
   const moveCommand: Webhook['moveCommand'] = (partition, offset) =>
     shellLine(['ledgerline', 'webhook', 'move', name, '--partition', String(partition), '--offset', String(offset), ...flags]);
   return withClient(context, args, async (client) => {
-    await using database = await openWebhookDatabase(location, client.settings.timeoutMs);
+    await using database = await openWebhookDatabase(location, { timeoutMs: client.settings.timeoutMs });
     const identity = { name, cluster: client.ledger.cluster, moveCommand };
     return await body({ ...identity, client, records: new WebhookRecords(database, identity), database });
   });

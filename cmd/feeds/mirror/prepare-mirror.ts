@@ -13,7 +13,7 @@ export interface MirrorConnections extends Pick<MirrorOptions, 'ledger' | 'schem
   readonly signal: AbortSignal;
 }
 
-interface PreparedMirror extends Pick<FeedOptions, 'name' | 'start'> {
+interface PreparedMirror extends Pick<FeedOptions, 'start'> {
   readonly logEnds: readonly LogEnd[];
 }
 
@@ -25,7 +25,6 @@ export async function prepareMirror(
   await checkPrivileges(pool, schema, 'write');
   const logEnds = await checkHistory(await readMirror(pool, schema), { ledger, timeoutMs, signal, isFollowing: true });
   return {
-    name: `mirror/${schema}`,
     logEnds,
     start: async (onState) => {
       await adoptSchema(pool, schema);

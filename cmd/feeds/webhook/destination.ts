@@ -1,12 +1,13 @@
 // The receiver of a webhook: checks its URL, and makes one attempt to deliver an event. The consumer does the retries.
 // No message has the credentials, path or query of the URL, any of which may be a secret.
-import { request as httpRequest, type IncomingMessage } from 'node:http';
+import { type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { VERSION } from '../../../rpc/version.ts';
 import { isLoopback, parseAuthority } from '../../gateway/hosts.ts';
 import { usageError } from '../../shared/exit.ts';
+import { REDACTED, redacted } from '../../shared/redact.ts';
 import { signedHeaders, type WebhookMessage } from './secrets.ts';
 
 /** The lowest timeout that Standard Webhooks recommends. */
@@ -15,12 +16,28 @@ const RESPONSE_MS = 15_000;
 const STOPPING_MS = 3_000;
 /** Reading a response to its end keeps the connection reusable. A longer one is cancelled. */
 const RESPONSE_BYTES_MAX = 64 * 1024;
+/** The status decides, so an attempt waits only this long for the body. That of a failure goes into the log. */
+const BODY_MS = { success: 10, failure: 500 };
+/** Bodies that are still read after their attempt, because a disconnect may cancel the receiver's work. */
+const DRAINING_MAX = 100;
+const EXCERPT_CHARACTERS = 200;
+/** Longer than the excerpt, so that a secret that crosses its end is recognized. */
+const KEPT_BYTES = 4_096;
+/** A segment of a path or a value in a query is treated as a secret from this length. */
+const TOKEN_CHARACTERS_MIN = 12;
+const PAUSE_POLL_MS = 500;
 /** A mistaken `Retry-After`, such as one in milliseconds, must not pause deliveries for days. */
 const RETRY_AFTER_MS_MAX = 3_600_000;
 const HEADERS = { 'content-type': 'application/json', 'user-agent': `ledgerline/${VERSION}` };
 
+/** The receiver has responded with a status other than 2xx. */
+export class Rejection extends Error {
+  /** The start of the body. */
+  response = '';
+}
+
 /** The receiver has responded with 410, which asks the sender to stop. */
-export class Gone extends Error {}
+export class Gone extends Rejection {}
 
 /** Parses `--to`. Throws a usage error. */
 export function parseDestination(text: string, { allowHttp }: { readonly allowHttp: boolean }): URL {
@@ -38,8 +55,12 @@ export function parseDestination(text: string, { allowHttp }: { readonly allowHt
 export class Destination {
   readonly #url: URL;
   readonly #keys: readonly Buffer[];
-  /** No request starts before this `performance.now()`. */
-  #pausedUntil = 0;
+  readonly #draining = new Set<ClientRequest>();
+  /**
+   * No request starts before `until`, by `performance.now()`. The pause ends early once its event is no longer retried,
+   * as after a `move`, because the webhook would otherwise report that it is working.
+   */
+  #pause: { readonly until: number; readonly signal: AbortSignal } | undefined;
 
   constructor(url: URL, keys: readonly Buffer[]) {
     this.#url = url;
@@ -48,13 +69,17 @@ export class Destination {
 
   /** Resolves only after a 2xx. Rejects with `Gone`, or with an error that names the status or the network failure. */
   async deliver(event: WebhookMessage, signal: AbortSignal): Promise<void> {
-    while (performance.now() < this.#pausedUntil) await sleep(Math.ceil(this.#pausedUntil - performance.now()), undefined, { signal });
+    while (this.#pausedMs > 0) await sleep(Math.min(this.#pausedMs, PAUSE_POLL_MS), undefined, { signal });
     signal.throwIfAborted();
     const failure = await this.#post(event, signal);
     if (failure !== undefined) throw failure;
   }
 
-  /** Resolves when the request has closed. It avoids `fetch`, which needs several times the CPU time. */
+  get #pausedMs(): number {
+    return this.#pause?.signal.aborted === false ? Math.max(0, Math.ceil(this.#pause.until - performance.now())) : 0;
+  }
+
+  /** Resolves with the failure, if any. It avoids `fetch`, which needs several times the CPU time. */
   #post(event: WebhookMessage, signal: AbortSignal): Promise<Error | undefined> {
     const headers = { ...HEADERS, ...signedHeaders(this.#keys, event) };
     const request = (this.#url.protocol === 'https:' ? httpsRequest : httpRequest)(this.#url, { method: 'POST', headers });
@@ -64,31 +89,49 @@ export class Destination {
     signal.addEventListener('abort', onStop);
     // The status decides, even if the connection fails afterwards.
     let outcome: { readonly failure: Error | undefined } | undefined;
-    request.on('response', (response) => {
-      outcome = { failure: this.#handleStatus(response) };
-      discardBody(response);
-    });
+    let body = (): string => '';
     request.on('error', (cause) => {
       // A host with several addresses fails with one error for each.
       outcome ??= { failure: new Error(messageOf(cause instanceof AggregateError ? cause.errors[0] : cause).trim(), { cause }) };
     });
     return new Promise((resolve) => {
+      const finish = (): void => {
+        if (outcome?.failure instanceof Rejection) outcome.failure.response = excerptOf(body(), this.#url);
+        resolve(outcome === undefined ? new Error('the connection closed without a response') : outcome.failure);
+      };
+      const finishEarly = (): void => {
+        this.#drain(request);
+        finish();
+      };
+      request.on('response', (response) => {
+        outcome = { failure: this.#handleStatus(response, signal) };
+        body = readBody(response);
+        timers.push(setTimeout(finishEarly, outcome.failure === undefined ? BODY_MS.success : BODY_MS.failure));
+      });
       request.end(event.body).on('close', () => {
         for (const timer of timers) clearTimeout(timer);
         signal.removeEventListener('abort', onStop);
-        resolve(outcome === undefined ? new Error('the connection closed without a response') : outcome.failure);
+        this.#draining.delete(request);
+        finish();
       });
     });
   }
 
-  #handleStatus({ statusCode = 0, headers }: IncomingMessage): Error | undefined {
+  #drain(request: ClientRequest): void {
+    const [oldest = request] = this.#draining.add(request);
+    if (this.#draining.size <= DRAINING_MAX) return;
+    this.#draining.delete(oldest);
+    oldest.destroy();
+  }
+
+  #handleStatus({ statusCode = 0, headers }: IncomingMessage, signal: AbortSignal): Error | undefined {
     if (statusCode >= 200 && statusCode < 300) return undefined;
     const message = `the receiver responded with ${statusCode}`;
     if (statusCode === 410) return new Gone(message);
     const pauseMs = retryAfterMs(headers['retry-after'] ?? '', Date.now());
-    this.#pausedUntil = Math.max(this.#pausedUntil, performance.now() + pauseMs);
+    if (pauseMs > this.#pausedMs) this.#pause = { until: performance.now() + pauseMs, signal };
     const redirect = statusCode >= 300 && statusCode < 400 ? ', and redirects are not followed' : '';
-    return new Error(`${message}${redirect}${pauseMs > 0 ? `; pausing for ${Math.ceil(pauseMs / 1000)} s, as Retry-After asks` : ''}`);
+    return new Rejection(`${message}${redirect}${pauseMs > 0 ? `; pausing for ${Math.ceil(pauseMs / 1000)} s, as Retry-After asks` : ''}`);
   }
 }
 
@@ -100,10 +143,24 @@ export function retryAfterMs(value: string, now: number): number {
   return date > now ? Math.min(date - now, RETRY_AFTER_MS_MAX) : 0;
 }
 
-function discardBody(response: IncomingMessage): void {
+/** Consumes the body. The returned function gives the start of what has arrived. */
+function readBody(response: IncomingMessage): () => string {
+  const chunks: Buffer[] = [];
   let bytes = 0;
   response.on('data', (chunk: Buffer) => {
+    if (bytes < KEPT_BYTES) chunks.push(chunk);
     bytes += chunk.length;
     if (bytes > RESPONSE_BYTES_MAX) response.destroy();
   });
+  return () => Buffer.concat(chunks).toString('utf8', 0, KEPT_BYTES);
+}
+
+/** One line without secrets. An error page often quotes the URL of the request. */
+function excerptOf(body: string, { pathname, search, searchParams }: URL): string {
+  const tokens = [...`${pathname}${search}`.split(/[/?&=]/), ...searchParams.values()].filter(
+    ({ length }) => length >= TOKEN_CHARACTERS_MIN,
+  );
+  const secrets = [`${pathname}${search}`, pathname, search, ...tokens].filter(({ length }) => length > 1);
+  const text = redacted(secrets.reduce((rest, secret) => rest.replaceAll(secret, REDACTED), body));
+  return [...text.replace(/[\s\p{Cc}]+/gu, ' ').trim()].slice(0, EXCERPT_CHARACTERS).join('');
 }

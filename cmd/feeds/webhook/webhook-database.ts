@@ -27,13 +27,19 @@ export interface WebhookDatabase extends AsyncDisposable {
   readonly label: string;
 }
 
+export function defaultFile(name: string): string {
+  return pathOf(`${name}.webhook.db`);
+}
+
 /** Throws a usage error. A new file has no checkpoint, so a mistyped URL must never become one. */
 export function locateDatabase(
-  { name, database }: { readonly name: string; readonly database?: string | undefined },
+  { name, database }: { readonly name?: string | undefined; readonly database?: string | undefined },
   env: NodeJS.ProcessEnv,
 ): DatabaseLocation {
-  if (!NAME.test(name)) throw usageError('NAME is not 1 to 40 characters of a-z, 0-9 and _', 'choose a name such as paid_orders');
-  const text = database ?? (env.LEDGERLINE_DATABASE || `${name}.webhook.db`);
+  if (name !== undefined && !NAME.test(name))
+    throw usageError('NAME is not 1 to 40 characters of a-z, 0-9 and _', 'choose a name such as paid_orders');
+  const text = database ?? (env.LEDGERLINE_DATABASE || (name && defaultFile(name)));
+  if (text === undefined) throw usageError('no database is given, and this directory has no NAME.webhook.db', HINT);
   if (POSTGRES_URL.test(text)) return { url: text };
   if (!EXPLICIT_PATH.test(text) && NOT_A_FILE.test(text))
     throw usageError(`${database === undefined ? 'LEDGERLINE_DATABASE' : '--database'} is neither a PostgreSQL URL nor a file name`, HINT);
@@ -47,14 +53,17 @@ function isDirectory(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
-export async function openWebhookDatabase(location: DatabaseLocation, timeoutMs: number): Promise<WebhookDatabase> {
+export async function openWebhookDatabase(
+  location: DatabaseLocation,
+  options: Parameters<typeof openDatabase>[1],
+): Promise<WebhookDatabase> {
   if ('url' in location) {
-    const pool = await openDatabase(location.url, { timeoutMs });
+    const pool = await openDatabase(location.url, options);
     return { store: postgresStore({ pool }), label: 'the PostgreSQL database', [Symbol.asyncDispose]: () => pool.end() };
   }
   await checkSqlite();
-  const options = { file: location.file, [ONLY_SPACE]: SPACE };
-  const store = sqliteStore(options);
+  const settings = { file: location.file, [ONLY_SPACE]: SPACE };
+  const store = sqliteStore(settings);
   return { store, label: location.file, [Symbol.asyncDispose]: async () => store.close() };
 }
 

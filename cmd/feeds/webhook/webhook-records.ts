@@ -3,10 +3,11 @@
 // filters or another cluster therefore cannot advance a checkpoint, even if it was paused during the change.
 import { isDeepStrictEqual } from 'node:util';
 import type { Records, Store } from '@ledgerline/client';
-import { ConsumerRecords, offsetOf, stateOf } from '@ledgerline/client/internal';
+import { ConsumerRecords, isTransientError, isTransientSqliteError, offsetOf, stateOf } from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
+import { type Activity, activityKey } from './webhook-activity.ts';
 import { SPACE, type WebhookDatabase } from './webhook-database.ts';
 
 export const KIND = 'webhook';
@@ -58,18 +59,9 @@ export class WebhookRecords {
     this.#key = `${KIND}/${identity.name}/definition`;
   }
 
-  /** The checkpoints by partition. It writes nothing, and creates no file or schema. */
+  /** The checkpoints by partition. */
   async checkpoints(): Promise<ReadonlyMap<number, StoredCheckpoint>> {
-    const { store } = this.#database;
-    const found = new Map<number, StoredCheckpoint>();
-    const read = async (_: unknown, records: Records): Promise<void> => {
-      for (const [partition, cluster] of Object.entries((await this.#definition(records))?.clusters ?? {})) {
-        const position = await this.#consumer(records).read(Number(partition));
-        if (position !== undefined) found.set(Number(partition), { position, cluster });
-      }
-    };
-    await this.#once(async () => (await store.spaces(SPACE)).includes(SPACE) && store.read(SPACE, read));
-    return found;
+    return (await readRecords(this.#database, (records) => readCheckpoints(records, this.#identity.name))) ?? new Map();
   }
 
   /**
@@ -97,7 +89,7 @@ export class WebhookRecords {
   }
 
   /** The store for the consumer. Its writes fail permanently once the definition no longer matches. */
-  fencedStore(selection: Selection): Store<unknown> {
+  fencedStore(selection: Selection, activity: Activity): Store<unknown> {
     const { store, label } = this.#database;
     const fence = async (records: Records): Promise<void> => {
       const definition = await this.#definition(records);
@@ -110,7 +102,12 @@ export class WebhookRecords {
       if (definition.filters === undefined) await this.#store(records, { ...definition, filters: selection.filters });
     };
     return {
-      write: (_, run, options) => store.write(SPACE, (db, records) => fence(records).then(() => run(db, records)), options),
+      write: (_, run, options) =>
+        store.write(
+          SPACE,
+          (db, records) => fence(records).then(() => run(db, activity.attachTo(records, `${KIND}/${this.#identity.name}`))),
+          options,
+        ),
       read: (_, run) => store.read(SPACE, run),
       spaces: (prefix) => store.spaces(prefix),
       drop: (space) => store.drop(space),
@@ -139,6 +136,7 @@ export class WebhookRecords {
       for (const other of unlocks ? Object.keys(clusters).map(Number) : [])
         await consumer.reset(other, (await consumer.read(other)) ?? '0');
       await consumer.reset(partition, String(offset - 1));
+      await records.set(activityKey(`${KIND}/${name}`), undefined);
       await this.#store(records, { filters: unlocks ? undefined : filters, clusters: { ...clusters, [partition]: cluster } });
       return { position, cluster: previous };
     });
@@ -168,44 +166,73 @@ export class WebhookRecords {
     if (other !== undefined) throw this.otherHistory(other, `its checkpoint belongs to the cluster ${clusters[other]}`);
   }
 
-  async #definition(records: Records): Promise<Definition | undefined> {
-    const text = await records.get(this.#key);
-    const definition: Definition | undefined = text === undefined ? undefined : JSON.parse(text);
-    if (definition === undefined || definition.v === DEFINITION_VERSION) return definition;
-    throw new CommandError(`a later version has stored the webhook ${this.#identity.name}`, {
-      code: 'VERSION_SKEW',
-      hint: 'run that version',
-    });
+  #definition(records: Records): Promise<Definition | undefined> {
+    return readDefinition(records, this.#identity.name);
   }
 
   #store(records: Records, definition: Omit<Definition, 'v'>): Promise<void> {
     return records.set(this.#key, JSON.stringify({ v: DEFINITION_VERSION, ...definition }));
   }
 
-  /** The consumer's records, inside the transaction of `records`. */
   #consumer(records: Records): ConsumerRecords {
-    return new ConsumerRecords({ write: (_, run) => run(undefined, records) }, this.#identity.name, KIND);
+    return consumerRecords(records, this.#identity.name);
   }
 
   #writeOnce<T>(run: (records: Records) => Promise<T>): Promise<T> {
-    return this.#once(() => this.#database.store.write(SPACE, (_, records) => run(records), { takeoverMs: TAKEOVER_MS }));
+    return once(this.#database, () => this.#database.store.write(SPACE, (_, records) => run(records), { takeoverMs: TAKEOVER_MS }));
   }
+}
 
-  /** Unlike the consumer, a starting command retries only a wait for a lock. */
-  async #once<T>(call: () => Promise<T>): Promise<T> {
-    for (let attempts = 1; ; attempts++) {
-      try {
-        return await call();
-      } catch (cause) {
-        if (cause instanceof CommandError) throw cause;
-        const code = stateOf(cause);
-        if (code === LOCK_TIMEOUT && attempts < LOCK_ATTEMPTS_MAX) continue;
-        throw new CommandError(`cannot use ${this.#database.label}: ${messageOf(cause)}`, {
-          exit: code === INSUFFICIENT_PRIVILEGE ? EXIT.usage : EXIT.failed,
-          code: 'DATABASE',
-          hint: 'check --database, and that this user may write to it',
-        });
-      }
+/** Returns `undefined` if the database has no webhooks. It writes nothing, and creates no file or schema. */
+export function readRecords<T>(database: WebhookDatabase, read: (records: Records) => Promise<T>): Promise<T | undefined> {
+  const { store } = database;
+  return once(database, async () =>
+    (await store.spaces(SPACE)).includes(SPACE) ? store.read(SPACE, (_, records) => read(records)) : undefined,
+  );
+}
+
+export async function readNames(records: Records): Promise<string[]> {
+  return [...(await records.list(`${KIND}/`)).keys()].flatMap((key) => /^\w+\/(\w+)\/definition$/.exec(key)?.[1] ?? []);
+}
+
+export async function readCheckpoints(records: Records, name: string): Promise<ReadonlyMap<number, StoredCheckpoint>> {
+  const found = new Map<number, StoredCheckpoint>();
+  for (const [partition, cluster] of Object.entries((await readDefinition(records, name))?.clusters ?? {})) {
+    const position = await consumerRecords(records, name).read(Number(partition));
+    if (position !== undefined) found.set(Number(partition), { position, cluster });
+  }
+  return found;
+}
+
+export async function readDefinition(records: Records, name: string): Promise<Definition | undefined> {
+  const text = await records.get(`${KIND}/${name}/definition`);
+  const definition: Definition | undefined = text === undefined ? undefined : JSON.parse(text);
+  if (definition === undefined || definition.v === DEFINITION_VERSION) return definition;
+  throw new CommandError(`a later version has stored the webhook ${name}`, { code: 'VERSION_SKEW', hint: 'run that version' });
+}
+
+/** The consumer's records, inside the transaction of `records`. */
+function consumerRecords(records: Records, name: string): ConsumerRecords {
+  return new ConsumerRecords({ write: (_, run) => run(undefined, records) }, name, KIND);
+}
+
+/** Unlike the consumer, a starting command retries only a wait for a lock. */
+async function once<T>({ store, label }: WebhookDatabase, call: () => Promise<T>): Promise<T> {
+  for (let attempts = 1; ; attempts++) {
+    try {
+      return await call();
+    } catch (cause) {
+      if (cause instanceof CommandError) throw cause;
+      const code = stateOf(cause);
+      if (code === LOCK_TIMEOUT && attempts < LOCK_ATTEMPTS_MAX) continue;
+      // The store also calls a missing privilege or a corrupt file transient. Its own timeouts have no code.
+      const isOutage = isTransientError(cause) || isTransientSqliteError(cause) || (code === '' && store.isTransient(cause));
+      const permanent = code === INSUFFICIENT_PRIVILEGE ? EXIT.usage : EXIT.failed;
+      throw new CommandError(`cannot use ${label}: ${messageOf(cause)}`, {
+        exit: isOutage ? EXIT.unreachable : permanent,
+        code: 'DATABASE',
+        hint: 'check --database, and that this user may write to it',
+      });
     }
   }
 }

@@ -14,7 +14,8 @@ import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { webhookEventText } from '../../../rpc/http/webhook-event.ts';
 import { CommandError } from '../../shared/exit.ts';
 import type { Feed } from '../run-feed.ts';
-import { Destination, Gone } from './destination.ts';
+import { Destination, Gone, Rejection } from './destination.ts';
+import { Activity } from './webhook-activity.ts';
 import type { WebhookDatabase } from './webhook-database.ts';
 import { KIND, type Selection, type WebhookIdentity, type WebhookRecords } from './webhook-records.ts';
 
@@ -50,7 +51,7 @@ export async function startWebhook(webhook: Webhook, { url, keys, options }: Web
   const selection = await prepare(webhook, options, log);
   const fields = { receiver: url.origin, signatures: keys.length, filters: selection.filters };
   log.info({ event: 'webhook-started', ...fields }, 'starting the webhook');
-  return consume(webhook, { ...options, store: webhook.records.fencedStore(selection) }, new Destination(url, keys));
+  return consume(webhook, options, { selection, destination: new Destination(url, keys) });
 }
 
 /** The plan has sorted each list and removed its duplicates. The partitions come last. */
@@ -95,26 +96,42 @@ async function prepare(webhook: Webhook, options: DeliveryOptions, log: Logger):
   return selection;
 }
 
-function consume(webhook: Webhook, options: DeliveryOptions & Pick<ConsumeOptions, 'store'>, destination: Destination): Feed {
+function consume(
+  webhook: Webhook,
+  options: DeliveryOptions,
+  { selection, destination }: { readonly selection: Selection; readonly destination: Destination },
+): Feed {
+  const activity = new Activity();
   let gone: CommandError | undefined;
-  const handle = async (transaction: CommittedTransaction, { idempotencyKey, signal }: HandlerContext): Promise<void> => {
+  const handle = async (
+    transaction: CommittedTransaction,
+    { idempotencyKey: webhookId, attempt, signal }: HandlerContext,
+  ): Promise<void> => {
+    const { partition, offset } = transaction;
+    const failures = activity.failuresOf(partition, signal);
     try {
-      await destination.deliver({ id: idempotencyKey, body: webhookEventText(transaction) }, signal);
+      await destination.deliver({ id: webhookId, body: webhookEventText(transaction) }, signal);
+      failures.delete(offset);
     } catch (cause) {
-      const message = `offset ${transaction.offset} of partition ${transaction.partition} was not delivered: ${messageOf(cause)}`;
+      const [reason, response] = [messageOf(cause), cause instanceof Rejection ? cause.response : undefined];
+      if (!signal.aborted) failures.set(offset, { partition, offset, webhookId, attempts: attempt + 1, reason, response });
+      const message = `offset ${offset} of partition ${partition} was not delivered: ${reason}`;
       if (cause instanceof Gone) {
-        gone ??= new CommandError(message, { code: 'GONE', hint: 'correct --to or the receiver; the next run sends this event again' });
+        gone ??= new CommandError(`${message} (webhook-id ${webhookId}, response ${JSON.stringify(response)})`, {
+          code: 'GONE',
+          hint: 'correct --to or the receiver; the next run sends this event again',
+        });
         // `ended` reports a failure to close.
         consumer.close().catch(() => {});
       }
-      throw new Error(message, { cause });
+      throw Object.assign(new Error(message, { cause }), { logFields: { webhookId, response } });
     }
   };
   // With the usual read-ahead, thousands of events would each be retried against a receiver that is down.
   const kind: ConsumerKind = { kind: KIND, pendingMax: options.concurrency, explain: (...failure) => explain(webhook, ...failure) };
   // `prepare` has applied `--from`. If a checkpoint is deleted later, repeating events is safer than skipping them.
   const fixed = { from: 'beginning', assets: true, attempts: Number.MAX_SAFE_INTEGER, slowMs: SLOW_MS, [CONSUMER_KIND]: kind } as const;
-  const consumer = webhook.client.ledger.consume({ ...options, ...fixed, handle });
+  const consumer = webhook.client.ledger.consume({ ...options, ...fixed, store: webhook.records.fencedStore(selection, activity), handle });
   const ended = consumer.ended.then(() => (gone === undefined ? undefined : Promise.reject(gone)));
   return { ended, status: (call) => consumer.status(call), close: () => consumer.close() };
 }
@@ -132,5 +149,5 @@ function explain({ name, records, moveCommand }: Webhook, error: unknown, partit
     return stop(
       'add the grant and start again, or change --partition or --account, which after a first run needs `ledgerline webhook move`',
     );
-  return code === 'WRONG_CLUSTER' ? stop('check --url; if the cluster was restored, start the webhook again') : error;
+  return error;
 }

@@ -1,16 +1,18 @@
 // The checkpoint of a webhook: `--from`, `move`, stored filters, several instances, and faults of the database.
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { readdir, rm, writeFile } from 'node:fs/promises';
+import { readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
+import { promisify } from 'node:util';
 import { postgresStore } from '@ledgerline/client/postgres';
 import type { Pool } from 'pg';
 import { startPgBouncer, TestPostgres } from '../../support/postgres.ts';
 import { has, NEWER_NODE, needs } from '../../support/prerequisites.ts';
-import { Cleanups, temporaryDirectory, until } from '../../support/processes.ts';
-import { memoryWebhook, urlOf } from './instances.ts';
+import { Cleanups, MAIN, temporaryDirectory, until } from '../../support/processes.ts';
+import { type Instance, memoryWebhook, urlOf } from './instances.ts';
 
 const SOCKET = '.s.PGSQL.5432';
 const LIVE = /"state":"live"/;
@@ -92,6 +94,8 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     await receiver.receives(3, 2);
     await run('--partition 2').exits(2, /has the filters `--partition 1`/);
     await instance.stop();
+    await move('--partition 1 --offset 1');
+    assert.match((await move('--partition 1 --offset 4')).out, /skips offsets 1 to 3/);
     assert.deepEqual(receiver.offsets.slice(-4), [3, 1, 2, 3]);
     receiver.checkIds();
   });
@@ -262,7 +266,7 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
 
   test('repeats events after a restore of the database, and stops if the restore has no checkpoint', async (context) => {
     await pool.query('CREATE DATABASE books');
-    const { receiver, run, note } = await memoryWebhook(context, 'restored', urlOf(postgres, { database: 'books' }));
+    const { receiver, run, move, note } = await memoryWebhook(context, 'restored', urlOf(postgres, { database: 'books' }));
     const restore = async (backup: string): Promise<void> => {
       await pool.query('DROP DATABASE books WITH (FORCE)');
       await pool.query(`CREATE DATABASE books TEMPLATE ${backup}`);
@@ -282,6 +286,11 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     receiver.checkIds();
     await restore('template0');
     await second.exits(1, /the checkpoint of the webhook restored has disappeared/);
+    await note();
+    const third = run('--from now');
+    await until('the move of the hint succeeds', async () => (await move('--offset 6')).code === 0);
+    await receiver.receives(6);
+    await third.stop();
   });
 
   test('refuses the checkpoint of another cluster before it writes or sends, even if that is only an offset', async (context) => {
@@ -294,6 +303,7 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
       const before = await recordsOf('foreign');
       assert.match(await other.run().exits(1, message), /OTHER_HISTORY: the webhook foreign cannot continue in partition 1/);
       assert.deepEqual([await recordsOf('foreign'), other.receiver.offsets], [before, []]);
+      assert.match((await other.status()).out, /lag unknown: the checkpoint belongs to the cluster/);
       await own.move('--offset 2');
     }
     const running = own.run();
@@ -304,6 +314,31 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     await other.receiver.receives(3);
     await adopted.stop();
     assert.deepEqual(other.receiver.offsets, [3]);
+  });
+
+  test('starts no second checkpoint beside its default file, and can change its database', {
+    skip: needs('a newer Node.js'),
+  }, async (context) => {
+    const { receiver, spawn, run, move, note, env, directory } = await memoryWebhook(context, 'beside', '');
+    const file = join(directory, 'beside.webhook.db');
+    const deliver = async (instance: Instance): Promise<void> => receiver.receives(await note()).then(() => instance.stop());
+    await deliver(spawn('', [NEWER_NODE]));
+    env.LEDGERLINE_DATABASE = urlOf(postgres);
+    await spawn('--from now').exits(2, /has the checkpoint file (\S+), but .*\n.*`--database \1`/);
+    await spawn('--from now --database other.db --strict-level 2', [NEWER_NODE]).exits(2, /has the checkpoint file/);
+    await deliver(spawn(`--from now --database ${file}`, [NEWER_NODE]));
+
+    const options = { cwd: directory, env: { ...env, LEDGERLINE_DATABASE: '' } };
+    assert.match((await promisify(execFile)(NEWER_NODE, [MAIN, 'webhook', 'status'], options)).stdout, /^webhook beside.*next offset 3,/s);
+    await note();
+    await rename(file, `${file}.old`);
+    const changed = spawn('--from now');
+    await changed.logs(LIVE);
+    await move('--offset 3');
+    await receiver.receives(3);
+    await changed.stop();
+    await deliver(run());
+    assert.deepEqual(receiver.offsets, [1, 2, 3, 4]);
   });
 
   test('exits at startup if the login lacks a privilege', async (context) => {

@@ -2,12 +2,13 @@
 import assert from 'node:assert/strict';
 import { appendFile, writeFile } from 'node:fs/promises';
 import type { ServerResponse } from 'node:http';
+import { hostname } from 'node:os';
 import { after, before, describe, test } from 'node:test';
 import { WebhookEvent } from '../../../rpc/http/webhook-event.ts';
 import { Authority } from '../../support/certificates.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { Cleanups, commandInProcess } from '../../support/processes.ts';
+import { Cleanups, commandInProcess, until as waitFor } from '../../support/processes.ts';
 import { until } from '../../support/until.ts';
 import { checkSchema, serveApi } from '../../unit/rpc/http/served-api.ts';
 import { memoryWebhook, openShop, urlOf, webhookOf } from './instances.ts';
@@ -102,27 +103,52 @@ describe('a webhook', { skip: needs('PostgreSQL') }, () => {
     all.checkIds();
   });
 
-  test('retries an event with a fresh signature before it sends the next, and logs only the status', async (context) => {
+  test('retries an event with a fresh signature before it sends the next, and logs each failure and the recovery', async (context) => {
     const { receiver, spawn, note } = await memoryWebhook(context, 'retries', database);
     const statuses = [400, 302, 503];
-    receiver.respond = (response) =>
-      response.writeHead(statuses.shift() ?? 200, statuses.length ? {} : { 'retry-after': '1' }).end('planted');
-    await Promise.all([note(), note()]);
+    receiver.respond = (response, { path }) =>
+      response.writeHead(statuses.shift() ?? 200, statuses.length ? {} : { 'retry-after': '1' }).end(`Cannot POST ${path}`);
     const instance = spawn();
+    await instance.logs(/"state":"live"/);
+    await Promise.all([note(), note()]);
     await receiver.receives(2);
+    await instance.logs(/ 503.*"state":"live"/s);
     await instance.stop();
     assert.deepEqual(receiver.offsets, [1, 1, 1, 1, 2]);
     receiver.checkIds();
     assert.notEqual(receiver.deliveries[0]?.headers['webhook-signature'], receiver.deliveries[3]?.headers['webhook-signature']);
     for (const status of [400, 302, 503]) assert.match(instance.err, new RegExp(`offset 1 of partition 1 was not delivered: .* ${status}`));
-    assert.doesNotMatch(instance.err, /planted|left out|whsec/);
+    assert.ok(instance.err.includes(`"webhookId":"${receiver.deliveries[0]?.id}","response":"Cannot POST (left out)"`), instance.err);
+    assert.doesNotMatch(instance.err.replaceAll('POST (left out)', ''), /planted|left out|whsec/);
+  });
+
+  test('shows a blocking event in its status, and ends its pause once that event is skipped', async (context) => {
+    const { receiver, run, move, status, note, env } = await memoryWebhook(context, 'blocked', database);
+    assert.match((await status()).err, /NOT_FOUND: the PostgreSQL database has no webhook blocked/);
+    await Promise.all([note(), note(), note()]);
+    receiver.respond = (response, { event }) =>
+      response.writeHead(event.data.offset === 2 ? 503 : 200, { 'retry-after': '3600' }).end('später');
+    const instance = run();
+    await waitFor('the failure is stored', async () => /next offset 2.*response: später/s.test((await status()).out));
+    const [{ filters, holder, partitions }, ...others] = JSON.parse((await status('-o', 'json')).out).webhooks;
+    assert.deepEqual([filters, holder.host, holder.pid, others], [['--partition', '1'], hostname(), process.pid, []]);
+    const reason = 'the receiver responded with 503; pausing for 3600 s, as Retry-After asks';
+    const blockedBy = { partition: 1, offset: 2, webhookId: receiver.deliveries[1]?.id, attempts: 1, reason, response: 'später' };
+    assert.deepEqual(partitions, [{ partition: 1, checkpoint: 1, committed: 3, lag: 2, lagMs: partitions[0].lagMs, blockedBy }]);
+    await move('--offset 3');
+    await receiver.receives(3);
+    await instance.stop();
+    const text = 'webhook blocked\n  filters: --partition 1\n  lease holder: none\n  partition 1: next offset 4, lag 0\n';
+    assert.equal((await status()).out, text);
+    assert.ok((await commandInProcess(['webhook', 'status'], { env })).out.includes(text));
   });
 
   test('stops at 410, and the next run sends that event again', async (context) => {
-    const { receiver, run, note } = await memoryWebhook(context, 'gone', database);
+    const { receiver, run, status, note } = await memoryWebhook(context, 'gone', database);
     await Promise.all([note(), note(), note()]);
     receiver.respond = (response) => response.writeHead(receiver.deliveries.length === 2 ? 410 : 200).end();
     await run().exits(1, /GONE: offset 2 of partition 1 was not delivered: the receiver responded with 410/);
+    assert.match((await status()).out, /lease holder: none\n.*next offset 2, lag 2.*\n.*blocked by offset 2.*\n.*attempt 1: .* 410\n$/);
     const instance = run('--from now');
     await receiver.receives(3);
     await instance.stop();

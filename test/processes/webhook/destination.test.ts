@@ -1,8 +1,9 @@
 // One attempt to deliver an event, for each kind of response.
 import assert from 'node:assert/strict';
+import { setMaxListeners } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { describe, type TestContext, test } from 'node:test';
-import { Destination, Gone } from '../../../cmd/feeds/webhook/destination.ts';
+import { Destination, Gone, type Rejection } from '../../../cmd/feeds/webhook/destination.ts';
 import { Cleanups } from '../../support/processes.ts';
 import { until } from '../../support/until.ts';
 import { KEY, Receiver } from './receiver.ts';
@@ -12,6 +13,7 @@ async function setUp(context: TestContext, respond: Receiver['respond']) {
   receiver.respond = respond;
   const destination = new Destination(new URL(receiver.url), [KEY]);
   const stop = new AbortController();
+  setMaxListeners(0, stop.signal);
   return { receiver, stop, deliver: (id = 'one') => destination.deliver({ id, body: '{}' }, stop.signal) };
 }
 
@@ -51,6 +53,30 @@ describe('an attempt', { concurrency: true }, () => {
     await until(() => closed.length === 1);
     receiver.respond = (response) => response.writeHead(200, { 'content-length': 10 }).write('a', () => response.socket?.end());
     await deliver();
+  });
+
+  test('does not wait for a body that never ends, and keeps at most 100 of them open', async (context) => {
+    let closed = 0;
+    const { deliver } = await setUp(context, (response, { id }) =>
+      response
+        .on('close', () => closed++)
+        .writeHead(Number(id))
+        .write('wait'),
+    );
+    const startedAt = performance.now();
+    await assert.rejects(deliver('500'), { response: 'wait' });
+    await Promise.all(Array.from({ length: 101 }, () => deliver('200')));
+    await until(() => closed >= 2);
+    assert.equal(closed, 2);
+    assert.ok(performance.now() - startedAt < 14_000);
+  });
+
+  test('reports the start of a rejection as one line, without the secrets of the URL', async (context) => {
+    const receiver = await Receiver.start(context);
+    const destination = new Destination(new URL('/in/0123456789abcdef?t=short', receiver.url), [KEY]);
+    receiver.respond = (response, { path }) => response.writeHead(404).end(`No\0\r\n${path} 0123456789abcdef ${'😀'.repeat(9_000)}`);
+    const response = await destination.deliver({ id: 'one', body: '{}' }, context.signal).catch((error: Rejection) => error.response);
+    assert.equal(response, `No (left out) (left out) ${'😀'.repeat(175)}`);
   });
 
   test('names the cause of a network failure', async (context) => {

@@ -1,4 +1,4 @@
-// What a webhook shares with a mirror: the metrics and probes of `--listen`, the progress bar, and SIGTERM.
+// What a webhook shares with a mirror: the metrics and probes of `--listen`, the progress bar, outages and signals.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import type { ServerResponse } from 'node:http';
@@ -6,8 +6,8 @@ import { after, before, describe, test } from 'node:test';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { Cleanups, until } from '../../support/processes.ts';
-import { memoryWebhook, urlOf } from './instances.ts';
+import { Cleanups, startCommand, until } from '../../support/processes.ts';
+import { Instance, memoryWebhook, urlOf } from './instances.ts';
 
 const ON_A_TERMINAL = [process.execPath, '--import', 'data:text/javascript,process.stderr.isTTY=true'];
 
@@ -83,20 +83,57 @@ describe('a feed', { skip: needs('PostgreSQL') }, () => {
     await postgres.restart();
   });
 
-  test('is ready but not active while another instance holds the lease', async (context) => {
-    const { receiver, run, spawn, note } = await memoryWebhook(context, 'standby', urlOf(postgres));
+  test('is ready but not active as a standby, and only while it reaches the cluster', async (context) => {
+    const { memory, receiver, run, spawn, note } = await memoryWebhook(context, 'standby', urlOf(postgres));
     const active = run();
     await receiver.receives(await note());
     const standby = spawn('--listen 0');
     const [, port = ''] = await standby.logs(/"port":(\d+)[\s\S]*"state":"waiting"/);
     assert.equal(await get(port, '/readyz'), '200 ok\n');
     assert.match(await get(port, '/metrics'), /^ledgerline_feed_active\S* 0$/m);
+    await memory.close();
+    await shows(port, '/readyz', '503 retrying');
+    assert.equal(await get(port, '/livez'), '200 ok\n');
     await Promise.all([standby.stop(), active.stop()]);
+  });
+
+  test('waits out an outage at startup with --listen, and survives SIGHUP', async (context) => {
+    const { spawn, env } = await memoryWebhook(context, 'early', urlOf(postgres));
+    await postgres.crash();
+    const feeds = [spawn('--listen 0'), Instance.of(context, startCommand(['mirror', 'run', '--listen', '0'], { env }))];
+    for (const feed of feeds) {
+      const [, port = ''] = await feed.logs(/"port":(\d+).*"feed-retrying".*cannot connect to PostgreSQL/s);
+      feed.kill('SIGHUP');
+      assert.deepEqual([await get(port, '/livez'), await get(port, '/readyz')], ['200 ok\n', '503 retrying\n']);
+      assert.match(await get(port, '/metrics'), /^ledgerline_feed_active\S* 0$/m);
+    }
+    await Instance.inProcess(context, ['mirror', 'run', '--listen', '0', '--once'], env).exits(3);
+    await postgres.restart();
+    for (const feed of feeds) await feed.logs(/"state":"live"/);
+    for (const feed of feeds) await feed.stop();
+  });
+
+  test('exits with 3 if the database fails while it reads its checkpoint', async (context) => {
+    const { receiver, run, note, env } = await memoryWebhook(context, 'interrupted', urlOf(postgres));
+    const mirror = (...flags: string[]) => Instance.inProcess(context, ['mirror', 'run', '--schema', 'interrupted', ...flags], env);
+    const first = run();
+    await receiver.receives(await note());
+    await Promise.all([first.stop(), mirror('--once').exits(0)]);
+    const pool = postgres.pool();
+    const locker = await pool.connect();
+    context.after(() => locker.release(true));
+    await locker.query('BEGIN; LOCK interrupted.ledgerline_records, ledgerline_webhooks.ledgerline_records');
+    const feeds = [run(), mirror()];
+    await until('both exit', async () => {
+      await pool.query('SELECT pg_terminate_backend(pid) FROM pg_locks WHERE NOT granted');
+      return feeds.every(({ code }) => code !== undefined);
+    });
+    for (const feed of feeds) await feed.exits(3);
   });
 
   test('writes nothing if its port is busy', async (context) => {
     const { receiver, run, move } = await memoryWebhook(context, 'busy', urlOf(postgres));
-    await run(`--listen ${new URL(receiver.url).port}`).exits(1, /LISTEN: .*\n.*choose another address with --listen/);
+    await run(`--listen ${new URL(receiver.url).port}`).exits(3, /LISTEN: .*\n.*choose another address with --listen/);
     await run('--listen nowhere').exits(2, /--listen: 'nowhere' is not HOST:PORT/);
     assert.match((await move('--offset 1')).err, /has no checkpoint/);
   });

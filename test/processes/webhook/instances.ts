@@ -94,6 +94,7 @@ export async function webhookOf(scope: CleanupScope, name: string, variables: Va
     spawn: (flags = '', [node = process.execPath, ...options]: readonly string[] = []) =>
       Instance.of(scope, spawn(node, [...options, MAIN, ...argsOf(flags)], { env, cwd: directory, stdio: ['ignore', 'ignore', 'pipe'] })),
     move: (flags: string) => commandInProcess(['webhook', 'move', name, ...flags.split(' ')], { env }),
+    status: (...flags: string[]) => commandInProcess(['webhook', 'status', name, ...flags], { env }),
     /** Runs the `move` command of a hint, with its placeholders filled in. */
     async followHint(err: string, offset = ''): Promise<string> {
       const [, line = ''] = /`ledgerline (webhook move \w+ .*?)`/.exec(err) ?? assert.fail(err);

@@ -15,7 +15,9 @@ import { SECRET } from './receiver.ts';
 
 const PAGE = 'docs/webhooks.md';
 
-test('the receiver of the page pays each order once', { skip: needs('Python', 'a newer Node.js') }, async (context) => {
+test('the receiver of the page pays each order once, despite crashes, splits and reversals', {
+  skip: needs('Python', 'a newer Node.js'),
+}, async (context) => {
   await using memory = await memoryLedger();
   const [cwd, [port]] = [await temporaryDirectory(context), await freePorts(1)];
   const env = { PATH: process.env.PATH, XDG_CONFIG_HOME: cwd, LEDGERLINE_URL: memory.url, LEDGERLINE_TIMEOUT: '60s' };
@@ -26,8 +28,8 @@ test('the receiver of the page pays each order once', { skip: needs('Python', 'a
       'import sqlite3, sys; sys.stderr.write(str(sqlite3.connect("orders.db", isolation_level=None).execute(sys.argv[1]).fetchall()))';
     return startPython(context, ['-c', program, text], cwd).exits(0);
   };
-  const post = (secret: string, { ageMs = 0, id = 'direct', signedId = 'direct' } = {}): Promise<number> => {
-    const [body, time] = ['{"data":{}}', new Date(Date.now() - ageMs)];
+  const post = (secret: string, { ageMs = 0, id = 'direct', signedId = 'direct', data = {} } = {}): Promise<number> => {
+    const [body, time] = [JSON.stringify({ data }), new Date(Date.now() - ageMs)];
     const signature = new Webhook(secret).sign(signedId, time, body);
     const headers = { 'webhook-id': id, 'webhook-timestamp': String(Math.floor(time.getTime() / 1000)), 'webhook-signature': signature };
     return fetch(`http://127.0.0.1:${port}/`, { method: 'POST', headers, body }).then(
@@ -47,7 +49,11 @@ test('the receiver of the page pays each order once', { skip: needs('Python', 'a
   await shell(page.next('ledgerline webhook secret')).exits(0);
   await openShop(memory.ledger);
   const first = await startReceiver();
-  await sql("INSERT INTO orders (id, cents) VALUES ('a', 500), ('b', 700), ('c', 900)");
+  const addOrders = (orders: Readonly<Record<string, number>>, merchant = 'merchants:7') =>
+    sql(
+      `INSERT INTO orders (id, merchant, cents) VALUES ${Object.entries(orders).map(([id, cents]) => `('${id}', '${merchant}', ${cents})`)}`,
+    );
+  await addOrders({ a: 500, b: 700, c: 900, d: 300 });
   const run = page.next('ledgerline webhook run').replace('8080', String(port));
   const sender = shell(run);
   await sender.logs(/"state":"live"/);
@@ -56,7 +62,9 @@ test('the receiver of the page pays each order once', { skip: needs('Python', 'a
   const { offset } = await pay('right', 'a', 500n);
   await pay('twice', 'a', 500n);
   await pay('short', 'b', 1n);
-  await accepts(first, 3);
+  await pay('reversed', 'd', 300n);
+  await memory.ledger.accounts().reverse({ key: 'reversal', of: 'reversed' });
+  await accepts(first, 5);
   await sender.stop();
   first.kill('SIGKILL');
   await first.exits(null);
@@ -64,16 +72,42 @@ test('the receiver of the page pays each order once', { skip: needs('Python', 'a
   // The first step of a rotation, and a replay to a receiver that has crashed.
   const second = await startReceiver();
   await shell(/`(ledgerline webhook secret >> .*?)`/.exec(readPage(PAGE))?.[1] ?? 'false').exits(0);
+  await shell(page.next('ledgerline webhook status')).exits(0);
   await shell(page.next('ledgerline webhook move').replace('1200', String(offset))).exits(0);
   page.end();
   await pay('later', 'c', 900n);
   const restarted = shell(run);
-  await accepts(second, 4);
-  await restarted.stop();
-  assert.equal(await sql('SELECT id, paid FROM orders'), "[('a', 1), ('b', 0), ('c', 1)]");
-  assert.equal(await sql('SELECT * FROM review'), "[('a', '500'), ('b', '1')]");
+  await accepts(second, 6);
+  assert.equal(await sql('SELECT id, paid FROM orders'), "[('a', 1), ('b', 0), ('c', 1), ('d', 0)]");
+
+  // Both processes are killed while payments are delivered. One that is applied twice would be in `review`.
+  const orders = Array.from({ length: 150 }, (_, at) => `kill-${at}`);
+  await addOrders(Object.fromEntries(orders.map((id) => [id, 1])));
+  await Promise.all(orders.map((id) => pay(id, id, 1n)));
+  await accepts(second, 10);
+  for (const instance of [second, restarted]) instance.kill('SIGKILL');
+  await second.exits(null);
+  await startReceiver();
+  const last = shell(run);
+  await last.logs(/"state":"live"/);
+  await last.stop();
+  assert.equal(await sql("SELECT sum(paid) FROM orders WHERE id LIKE 'kill-%'"), '[(150,)]');
+  assert.equal(await sql('SELECT order_id, cents FROM review'), "[('a', '500'), ('b', '1')]");
 
   const [secret = ''] = (await readFile(join(cwd, 'orders.secret'), 'utf8')).split('\n');
   for (const forged of [{ ageMs: 600_000 }, { ageMs: -600_000 }, { id: 'other' }]) assert.equal(await post(secret, forged), 401);
   assert.equal(await post(secret), 204);
+
+  // Each scoped merchant gets its own leg of a split payment, under one id. A reversal may overtake its payment.
+  const deliver = async (id: string, to: string, more: object): Promise<void> => {
+    const data = { partition: 1, legs: [{ from: 'buyer', to, amount: '5' }], balances: { [to]: '5' }, tags: { order: id }, ...more };
+    assert.equal(await post(secret, { id, signedId: id, data }), 204);
+  };
+  for (const merchant of ['merchants:7', 'merchants:8']) {
+    await addOrders({ split: 5, late: 5 }, merchant);
+    await deliver('split', merchant, { offset: 900 });
+    await deliver('reversal', merchant, { offset: 902, legs: [], reverses: [{ offset: 901 }] });
+    await deliver('late', merchant, { offset: 901 });
+  }
+  assert.equal(await sql('SELECT id, sum(paid) FROM orders WHERE cents = 5 GROUP BY id'), "[('late', 0), ('split', 2)]");
 });

@@ -24,9 +24,9 @@ test('the gateway has the sandbox of a node, its own user, and can write only it
   assert.match(gateway, new RegExp(`^Restart=on-failure$.*^RestartPreventExitStatus=${EXIT.usage}$`, 'ms'));
 });
 
-test('a feed has the sandbox of a node, its own user, and restarts only after a signal or an outage', () => {
+test('a feed has the sandbox of a node, its own user, and restarts unless it needs an operator', () => {
   const [node = '', feed = ''] = ['', '-feed@'].map((name) => readFileSync(`deploy/systemd/ledgerline${name}.service`, 'utf8'));
   assert.equal(sandboxOf(feed), sandboxOf(node));
   assert.match(feed, /^User=ledgerline-%i$/m);
-  assert.match(feed, new RegExp(`^Restart=on-abnormal\nRestartForceExitStatus=${EXIT.unreachable} ${EXIT.noQuorum}$`, 'm'));
+  assert.match(feed, new RegExp(`^Restart=always\nRestartPreventExitStatus=${EXIT.failed} ${EXIT.usage}$`, 'm'));
 });

@@ -1,0 +1,62 @@
+// Reads the status of the webhooks in a database, and compares their checkpoints with the log. It writes nothing.
+import { type Ledgerline, LedgerlineError, type PartitionLag, type Records } from '@ledgerline/client';
+import { measureLag, offsetOf } from '@ledgerline/client/internal';
+import { type FailedEvent, type Holder, readActivity } from './webhook-activity.ts';
+import type { WebhookDatabase } from './webhook-database.ts';
+import { KIND, readCheckpoints, readDefinition, readNames, readRecords } from './webhook-records.ts';
+
+export interface PartitionStatus extends Partial<PartitionLag> {
+  readonly partition: number;
+  readonly checkpoint: number;
+  /** Why the lag is unknown. */
+  readonly error?: string;
+  readonly blockedBy: FailedEvent | undefined;
+}
+
+export interface WebhookStatus {
+  readonly name: string;
+  /** Null while the next run may change them. */
+  readonly filters: readonly string[] | null;
+  readonly holder: Holder | null;
+  readonly partitions: readonly PartitionStatus[];
+}
+
+interface Client {
+  readonly ledger: Ledgerline;
+  readonly signal: AbortSignal;
+}
+
+/** Without `only`, returns every webhook of the database. */
+export async function readStatuses(database: WebhookDatabase, client: Client, only: string | undefined): Promise<WebhookStatus[]> {
+  const names = (await readRecords(database, readNames)) ?? [];
+  const statuses: WebhookStatus[] = [];
+  for (const name of names.filter((one) => only === undefined || one === only)) {
+    const stored = await readRecords(database, (records) => readStored(records, name));
+    if (stored === undefined) continue;
+    const partitions = stored.partitions.map(async ({ cluster, ...status }) => ({ ...status, ...(await lagOf(client, status, cluster)) }));
+    statuses.push({ ...stored, partitions: await Promise.all(partitions) });
+  }
+  return statuses;
+}
+
+async function readStored(records: Records, name: string) {
+  const { filters = null } = (await readDefinition(records, name)) ?? {};
+  const { holder, failures } = await readActivity(records, `${KIND}/${name}`);
+  const partitions: (PartitionStatus & { readonly cluster: string })[] = [];
+  for (const [partition, { position, cluster }] of await readCheckpoints(records, name)) {
+    const checkpoint = offsetOf(position);
+    const blockedBy = failures.find((event) => event.partition === partition && event.offset > checkpoint);
+    partitions.push({ partition, checkpoint, cluster, blockedBy });
+  }
+  return { name, filters, holder, partitions };
+}
+
+async function lagOf({ ledger, signal }: Client, { partition, checkpoint }: PartitionStatus, cluster: string) {
+  if (cluster !== ledger.cluster) return { error: `the checkpoint belongs to the cluster ${cluster}` };
+  try {
+    return (await measureLag(ledger, new Map([[partition, checkpoint]]), { signal })).partitions[0];
+  } catch (error) {
+    if (!LedgerlineError.is(error) || signal.aborted) throw error;
+    return { error: error.message };
+  }
+}
