@@ -13,6 +13,7 @@ export interface ApplyingParts {
   readonly chain: SegmentChain;
   /** `undefined` if the application applies transactions itself. */
   readonly by: { readonly applier: Applier; readonly policy: ApplyPolicy } | undefined;
+  /** With 1, transactions are delivered in offset order, and no two calls of the applier overlap. */
   readonly concurrency: number;
   readonly appliedOffset: number;
   /** The offset in the state file. */
@@ -133,7 +134,10 @@ export class Applying {
         for (const transaction of transactions) await this.#push(queue, by.applier, transaction);
         this.#readAt = next;
         if (hasFailed()) break;
-        if (this.#isSaveDue()) await this.#save();
+        if (!this.#isSaveDue()) continue;
+        // A `sync` that stores the offset with the data must not observe a partly applied transaction.
+        if (concurrency === 1) await queue.idle();
+        await this.#save();
       }
     } finally {
       await queue.idle();
@@ -145,7 +149,8 @@ export class Applying {
     let bytes = 0;
     for (const object of transaction.objects) bytes += object.bytes.length;
     return queue.push({
-      keys: keysOf(transaction),
+      // Tasks without dependencies start in order of arrival. One that waits for a key could be overtaken.
+      keys: this.#parts.concurrency === 1 ? [] : keysOf(transaction),
       bytes,
       run: async () => {
         try {

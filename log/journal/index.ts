@@ -6,6 +6,7 @@ import { Level } from 'level';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import { nodeDisk } from '../disk/node-disk.ts';
 import { hasCode } from '../format/errors.ts';
+import { settingsOf } from './arguments.ts';
 import { LOCK_DIRECTORY } from './directories.ts';
 import { asOpenError, JournalError } from './errors.ts';
 import { openJournalOn } from './journal.ts';
@@ -30,32 +31,17 @@ export type {
  * Opens or creates the journal in its directories. Resolves once all committed but unapplied transactions have been
  * delivered to the applier. Rejects with a `JournalError`, such as `LOCKED` if any process already has it open.
  */
-export async function openJournal(given: JournalOptions): Promise<Journal> {
-  const options = copyOptions(given);
-  const first = defined(options.directories[0], 'a directory');
+export async function openJournal(options: JournalOptions): Promise<Journal> {
+  const settings = settingsOf(options);
+  const first = defined(settings.directories[0], 'a directory');
   const lock = await takeLock(`${first}/${LOCK_DIRECTORY}`);
   try {
     const newJournalId = (): string => randomBytes(16).toString('hex');
-    return await openJournalOn({ disk: nodeDisk(), newJournalId, closed: () => lock.release() }, options);
+    return await openJournalOn({ disk: nodeDisk(), newJournalId, closed: () => lock.release() }, settings);
   } catch (error) {
     await lock.release();
     throw error;
   }
-}
-
-/** Makes a defensive copy: the journal keeps using its options, and the caller may mutate them after opening. */
-function copyOptions(given: JournalOptions): JournalOptions {
-  const { appliedOffset, onUnclear, segmentBytes, transactionBytesMax, memoryBytesMax, unappliedBytesMax, applyConcurrency } = given;
-  const limits = { segmentBytes, transactionBytesMax, memoryBytesMax, unappliedBytesMax, applyConcurrency };
-  const { applyPolicy } = given;
-  return {
-    ...limits,
-    appliedOffset,
-    onUnclear,
-    directories: [...given.directories],
-    applyPolicy: typeof applyPolicy === 'object' ? { everyTransactions: applyPolicy.everyTransactions } : applyPolicy,
-    applier: Reflect.get(given, 'applier'),
-  } as JournalOptions;
 }
 
 interface Lock {

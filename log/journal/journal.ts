@@ -1,56 +1,31 @@
 // The embedded journal: manages open transactions, limits, failure and shutdown. Writing is in commit-queue.ts, and
 // applying in applying.ts. The disk and the id generator are injected, so that tests can simulate power loss. The
 // public entry point is index.ts.
-import { assert, checkInteger } from '../../consensus/vocabulary/assert.ts';
-import { WRITE_ALIGNMENT } from '../format/write-unit.ts';
+import { assert } from '../../consensus/vocabulary/assert.ts';
 import { Applying } from './applying.ts';
+import { checkBytes, type JournalSettings, keyOf, type Limits, warnOfUnknownOptions } from './arguments.ts';
 import { CommitQueue, transactionBytesOnDisk } from './commit-queue.ts';
 import type { JournalEnvironment } from './directories.ts';
 import { asOpenError, closed, failed, JournalError, overloaded } from './errors.ts';
-import {
-  JOURNAL_APPLY_CONCURRENCY,
-  JOURNAL_DIRECTORIES_MAX,
-  JOURNAL_MEMORY_BYTES_MAX,
-  JOURNAL_OPEN_TRANSACTIONS_MAX,
-  JOURNAL_SEGMENT_BYTES,
-  JOURNAL_TRANSACTION_BYTES_MAX,
-  JOURNAL_UNAPPLIED_BYTES_MAX,
-} from './limits.ts';
+import { JOURNAL_OPEN_TRANSACTIONS_MAX } from './limits.ts';
 import { type RecoveredJournal, recoverJournal } from './recovery.ts';
-import { JOURNAL_HEADER_BYTES } from './segment-header.ts';
 import { OpenTransaction } from './transaction.ts';
-import type { Journal, JournalOptions, JournalRecovery, JournalStatus, JournalTransaction, TransactionId } from './types.ts';
-
-interface Limits {
-  readonly segmentBytes: number;
-  readonly transactionBytesMax: number;
-  readonly memoryBytesMax: number;
-  readonly unappliedBytesMax: number;
-  readonly applyConcurrency: number;
-}
+import type { Journal, JournalRecovery, JournalStatus, JournalTransaction, TransactionId } from './types.ts';
 
 /**
  * Opens or creates the journal in its directories, and delivers all committed but unapplied transactions before it
  * resolves. Rejects with a `JournalError`. A failure never harms the journal's data.
  */
-export async function openJournalOn(environment: JournalEnvironment, options: JournalOptions): Promise<Journal> {
-  const limits = limitsOf(options);
-  const { directories, onUnclear, appliedOffset } = options;
-  if (appliedOffset !== undefined) checkInteger(appliedOffset, 0, 'an applied offset');
+export async function openJournalOn(environment: JournalEnvironment, settings: JournalSettings): Promise<Journal> {
+  const { directories, onUnclear, appliedOffset, limits } = settings;
   // Buffer background failures until the journal object exists to receive them.
   const earlyFailures: unknown[] = [];
   const background = { report: (error: unknown): unknown => earlyFailures.push(error) };
   try {
     const { segmentBytes } = limits;
     const onFailure = (error: unknown): unknown => background.report(error);
-    const recovered = await recoverJournal(environment, {
-      directories,
-      segmentBytes,
-      onUnclear: onUnclear ?? 'refuse',
-      appliedOffset,
-      onFailure,
-    });
-    const journal = new OpenJournal(recovered, { options, limits, closed: environment.closed });
+    const recovered = await recoverJournal(environment, { directories, segmentBytes, onUnclear, appliedOffset, onFailure });
+    const journal = new OpenJournal(recovered, settings, environment.closed);
     background.report = (error) => journal.fail(failed(error));
     for (const error of earlyFailures) background.report(error);
     await journal.deliver();
@@ -58,39 +33,6 @@ export async function openJournalOn(environment: JournalEnvironment, options: Jo
   } catch (error) {
     throw asOpenError(error, directories[0] ?? '');
   }
-}
-
-function limitsOf(options: JournalOptions): Limits {
-  const segmentBytes = options.segmentBytes ?? JOURNAL_SEGMENT_BYTES;
-  const segmentPayloadBytesMax = segmentBytes - JOURNAL_HEADER_BYTES - transactionBytesOnDisk(0) - WRITE_ALIGNMENT;
-  const limits: Limits = {
-    segmentBytes,
-    transactionBytesMax: options.transactionBytesMax ?? Math.min(JOURNAL_TRANSACTION_BYTES_MAX, segmentPayloadBytesMax),
-    memoryBytesMax: options.memoryBytesMax ?? JOURNAL_MEMORY_BYTES_MAX,
-    unappliedBytesMax: options.unappliedBytesMax ?? Math.max(JOURNAL_UNAPPLIED_BYTES_MAX, 2 * segmentBytes),
-    applyConcurrency: options.applyConcurrency ?? JOURNAL_APPLY_CONCURRENCY,
-  };
-  for (const [name, value] of Object.entries(limits)) checkInteger(value, 1, name);
-  const { transactionBytesMax, memoryBytesMax, unappliedBytesMax } = limits;
-  assert(segmentBytes <= 2 ** 30, 'a segment has at most 1 GiB');
-  assert(JOURNAL_HEADER_BYTES + transactionBytesOnDisk(transactionBytesMax) <= segmentBytes, 'the largest transaction fits into a segment');
-  assert(transactionBytesMax <= memoryBytesMax, 'the largest transaction fits into memory');
-  assert(2 * segmentBytes <= unappliedBytesMax, 'unappliedBytesMax is at least two segments');
-  const { directories, applyPolicy } = options;
-  assert(
-    directories.length >= 1 && directories.length <= JOURNAL_DIRECTORIES_MAX,
-    `a journal has 1 to ${JOURNAL_DIRECTORIES_MAX} directories`,
-  );
-  assert(new Set(directories).size === directories.length, 'the directories differ');
-  for (const directory of directories) assert(/^\/.*[^/]$/.test(directory), 'a directory is an absolute path');
-  if (typeof applyPolicy === 'object') checkInteger(applyPolicy.everyTransactions, 1, 'everyTransactions');
-  return limits;
-}
-
-interface JournalSettings {
-  readonly options: JournalOptions;
-  readonly limits: Limits;
-  readonly closed: (() => Promise<void>) | undefined;
 }
 
 class OpenJournal implements Journal {
@@ -103,18 +45,18 @@ class OpenJournal implements Journal {
   readonly #applying: Applying;
   readonly #open = new Map<TransactionId, OpenTransaction>();
   #lastId = 0;
+  #hasWarned = false;
   #memoryBytes = 0;
   #failure: JournalError | undefined;
   #closing: Promise<void> | undefined;
   #capacityWaiters: (() => void)[] = [];
 
-  constructor(recovered: RecoveredJournal, settings: JournalSettings) {
-    const { options, limits } = settings;
+  constructor(recovered: RecoveredJournal, { by, limits }: JournalSettings, onClosed: JournalEnvironment['closed']) {
     const { chain, appliedOffset, cut } = recovered;
     this.#recovered = recovered;
     this.#limits = limits;
-    this.#closed = settings.closed;
-    this.#isSelfApplied = options.applyPolicy === 'none';
+    this.#closed = onClosed;
+    this.#isSelfApplied = by === undefined;
     const onFailure = (error: JournalError): void => this.fail(error);
     const onCommitted = (): void => {
       this.#applying.kick();
@@ -123,7 +65,7 @@ class OpenJournal implements Journal {
     this.#queue = new CommitQueue(chain, { onCommitted, onFailure });
     this.#applying = new Applying({
       chain,
-      by: options.applyPolicy === 'none' ? undefined : { applier: options.applier, policy: options.applyPolicy },
+      by,
       concurrency: limits.applyConcurrency,
       appliedOffset,
       savedOffset: recovered.state.record.appliedOffset,
@@ -165,7 +107,9 @@ class OpenJournal implements Journal {
   log(id: TransactionId, bytes: Uint8Array, options: { readonly key?: string } = {}): void {
     this.#checkUsable();
     const transaction = this.#transaction(id);
-    const key = options.key === undefined ? undefined : new TextEncoder().encode(options.key);
+    checkBytes(bytes);
+    const key = keyOf(options);
+    this.#hasWarned ||= warnOfUnknownOptions('log', options, ['key']);
     const added = transaction.checkObject(bytes, key);
     const { memoryBytesMax } = this.#limits;
     if (this.#memoryBytes + added > memoryBytesMax) throw overloaded(`more than ${memoryBytesMax} bytes of transactions are in memory`);

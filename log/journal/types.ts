@@ -18,15 +18,16 @@ export interface JournalTransaction {
 }
 
 /**
- * Applies committed transactions to the application's store. Delivery is in order and at least once: after a crash,
+ * Applies committed transactions to the application's store. Delivery is at least once: after a crash,
  * transactions beyond the last saved offset are delivered again. Make `apply` idempotent, for example by writing the
  * same bytes to the same position. Alternatively, store the offset atomically with the data and pass it as
  * `appliedOffset` when opening, which gives exactly-once delivery.
  */
 export interface Applier {
   /**
-   * Called in order for transactions with overlapping keys. Other transactions may be applied concurrently. A
-   * transaction with a keyless object overlaps all others. A rejection stops the journal with `APPLIER_FAILED`.
+   * Called in order for transactions with overlapping keys; one with a keyless object overlaps all others. The rest are
+   * applied concurrently, unless `appliedOffset` or `applyConcurrency` prevents it. A rejection stops the journal with
+   * `APPLIER_FAILED`.
    */
   apply(transaction: JournalTransaction): Promise<void>;
   /**
@@ -48,7 +49,10 @@ interface CommonOptions {
    * round-robin. Missing directories are created.
    */
   readonly directories: readonly string[];
-  /** The offset up to which the application's store has been updated. It overrides the journal's saved offset. */
+  /**
+   * The offset up to which the application's store has been updated. A number overrides the journal's saved offset. If
+   * the option is present, even as `undefined`, `applyConcurrency` is 1.
+   */
   readonly appliedOffset?: number;
   /** How to handle a corrupt last write that a crash does not explain: `refuse` (the default) or `cut`. */
   readonly onUnclear?: 'refuse' | 'cut';
@@ -57,6 +61,7 @@ interface CommonOptions {
   readonly transactionBytesMax?: number;
   readonly memoryBytesMax?: number;
   readonly unappliedBytesMax?: number;
+  /** With 1, transactions are delivered one at a time in offset order, and `sync` runs only between them. */
   readonly applyConcurrency?: number;
 }
 

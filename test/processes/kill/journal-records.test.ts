@@ -1,14 +1,16 @@
-// The embedded journal example under kill -9. After every kill, including one during recovery, the record file holds
-// exactly transfers 1 to N, each complete, and N is at least the last acknowledged transfer.
+// The examples of the embedded journal under kill -9. After every kill, including one during recovery, the store holds
+// exactly transactions 1 to N, each complete, and N is at least the last acknowledged one.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { ACCOUNTS, OPENING_BALANCE, transferOf } from '../../../log/journal/examples/records-file.ts';
+import { seeded } from '../../unit/log/journal/support.ts';
 
 const SECONDS = Number(process.env.LEDGERLINE_JOURNAL_SECONDS ?? 4);
 /** On a loaded machine, the test runs longer until it reaches this count. */
@@ -98,4 +100,47 @@ test(`the record file is intact after every kill -9 in ${SECONDS} s`, async (con
     OPENING_BALANCE * BigInt(ACCOUNTS),
   );
   context.diagnostic(`${runs} runs, ${checked} recoveries checked, ${acknowledged} transfers acknowledged`);
+});
+
+/** Kills the README's program after seeded numbers of file changes, and checks its totals after each recovery. */
+async function checkTotals(context: TestContext, change = (code: string) => code): Promise<void> {
+  const cwd = mkdtempSync(join(tmpdir(), 'journal-totals-'));
+  context.after(() => rmSync(cwd, { recursive: true, force: true }));
+  const code = readFileSync(join(PROGRAM, '../exactly-once.js'), 'utf8');
+  writeFileSync(join(cwd, 'main.mjs'), change(code).replace('../index.js', import.meta.resolve('ledgerline/journal')));
+  const random = seeded(1);
+  const start = async (deposits: readonly string[], changesMax: number) => {
+    const child = spawn(process.execPath, ['main.mjs', ...deposits], { cwd, stdio: ['ignore', 'ignore', 'inherit'], timeout: 120_000 });
+    let changes = 0;
+    const watcher = watch(cwd, (_, name) => name?.startsWith('totals') && ++changes > changesMax && child.kill('SIGKILL'));
+    const [status, signal] = await once(child, 'close');
+    watcher.close();
+    assert.ok(status === 0 || signal === 'SIGKILL');
+    return JSON.parse(readFileSync(join(cwd, 'totals.json'), 'utf8'));
+  };
+  const expected = new Map<string, string>();
+  let committed = 0;
+  // A kill that arrives after the last delivery does not count.
+  for (let interrupted = 0; interrupted < 4; ) {
+    assert.ok(committed < 5_000, 'the kills interrupt the delivery');
+    const deposits = Array.from({ length: 100 }, () => {
+      const [account, amount] = [`müller-${Math.floor(random() * 3)}`, ++committed];
+      expected.set(account, `${Number(expected.get(account) ?? 0) + amount}`);
+      return `${account}=${amount}`;
+    });
+    // The deposits share one write, so all are committed before the first is applied. The second kill hits the recovery.
+    for (const input of [deposits, []]) if ((await start(input, 10 + random() * 60)).offset < committed) interrupted++;
+    assert.deepEqual(await start([], Number.POSITIVE_INFINITY), { offset: committed, totals: [...expected] }, 'the totals differ');
+  }
+}
+
+test("the README's program adds every deposit exactly once across kill -9", async (context) => {
+  const printed = /```ts\n(.*?)```/s.exec(readFileSync('log/journal/README.md', 'utf8'))?.[1] ?? assert.fail();
+  assert.ok(readFileSync('log/journal/examples/exactly-once.ts', 'utf8').includes(printed));
+  await checkTotals(context);
+});
+
+test('the check fails if that program omits its offset', async (context) => {
+  const plant = (code: string): string => code.replace('appliedOffset: saved.offset', 'applyConcurrency: 1');
+  await assert.rejects(checkTotals(context, plant), /the totals differ/);
 });

@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { openDataDirectory } from '../../../log/data-directory.ts';
 import { nodeDisk } from '../../../log/disk/node-disk.ts';
+import { settingsOf } from '../../../log/journal/arguments.ts';
 import { openJournalOn } from '../../../log/journal/journal.ts';
 import { assertSameEntries, baseAt, entriesAfter, INCARNATION, membershipAfter, NODE, readAll } from '../../support/log-fixture.ts';
 import { bytesOf, SMALL, unappliedOf } from './journal/support.ts';
@@ -114,7 +115,7 @@ test('a journal of format 1 opens: two alternating directories, with applied and
     await cp(`${FIXTURES}/journal-format-1`, scratch, { recursive: true });
     const world = { disk: nodeDisk(), newJournalId: (): string => assert.fail('there is a journal') };
     const directories = [`${scratch}/a`, `${scratch}/b`];
-    const journal = await openJournalOn(world, { ...SMALL, directories, applyPolicy: 'none' });
+    const journal = await openJournalOn(world, settingsOf({ ...SMALL, directories, applyPolicy: 'none' }));
     assert.deepEqual(journal.recovery, {
       segments: 2,
       committedOffset: 12,

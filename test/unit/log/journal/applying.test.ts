@@ -2,6 +2,7 @@
 // of a failing applier.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { inspect } from 'node:util';
 import { JournalError } from '../../../../log/journal/errors.ts';
 import type { Applier, ApplyPolicy, Journal, JournalTransaction } from '../../../../log/journal/types.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
@@ -182,6 +183,35 @@ test('an offset that the store keeps itself gives exactly-once delivery', async 
   const ahead = await rejectsWith(openApplied(disk.clone(), new Store(), 'every-transaction', { appliedOffset: 6 }), 'APPLIED_MISMATCH');
   assert.equal(ahead.offset, 6);
 });
+
+for (const options of [
+  { appliedOffset: 0 },
+  { appliedOffset: undefined },
+  { appliedOffset: 0, applyConcurrency: 8 },
+  { applyConcurrency: 1 },
+]) {
+  test(`with ${inspect(options)}, delivery is in offset order, and no calls of the applier overlap`, async () => {
+    const keys = Array.from({ length: 40 }, (_, at) => ['a', 'a', 'b', 'c', undefined][at % 5]);
+    const fill = (journal: Journal) => Promise.all(keys.map((key) => commit(journal, bytesOf(1, 1000), key)));
+    const disk = new MemoryDisk();
+    await fill(await openPlain(disk));
+    const delivered: number[] = [];
+    let running = 0;
+    const work = async (): Promise<void> => {
+      assert.equal(++running, 1);
+      for (let turn = 0; turn < 10; turn++) await Promise.resolve();
+      running--;
+    };
+    const applier: Applier = { apply: ({ offset }) => work().then(() => void delivered.push(offset)), sync: work };
+    await using journal = await openApplied(restart(disk), applier, 'every-transaction', options);
+    await fill(journal);
+    await journal.applyAll();
+    assert.deepEqual(
+      delivered,
+      Array.from({ length: 80 }, (_, at) => at + 1),
+    );
+  });
+}
 
 test('a store that is behind the oldest segment is rejected, and one within the retained segments is caught up', async () => {
   const disk = new MemoryDisk();

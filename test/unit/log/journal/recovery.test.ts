@@ -189,6 +189,8 @@ test('a lost, empty, swapped, foreign or omitted directory is detected', async (
   const foreign = whole.clone();
   foreign.plant('/b/notes.txt', bytesOf(1));
   assert.equal((await rejectsWith(openPlain(foreign, { directories: TWO }), 'FOREIGN_FILE')).file, '/b/notes.txt');
+  await foreign.remove('/b/notes.txt');
+  assert.equal(await countOf(foreign, { directories: TWO }), 5);
   const unfinished = whole.clone();
   for (const name of ['spare-7.tmp', 'journal.tmp']) unfinished.plant(`/b/${name}`, bytesOf(1));
   assert.equal(await countOf(unfinished, { directories: TWO }), 5);

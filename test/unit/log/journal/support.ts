@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import type { Disk, DiskFile } from '../../../../consensus/ports/disk.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
+import { settingsOf } from '../../../../log/journal/arguments.ts';
 import { JournalError, type JournalErrorCode } from '../../../../log/journal/errors.ts';
 import { openJournalOn } from '../../../../log/journal/journal.ts';
 import type { Applier, Journal, JournalOptions, JournalTransaction } from '../../../../log/journal/types.ts';
@@ -21,8 +22,8 @@ export function openPlain(disk: Disk, options: Given = {}): Promise<Journal> {
   return open(disk, { directories: ONE, ...SMALL, ...options, applyPolicy: 'none' });
 }
 
-export function open(disk: Disk, options: JournalOptions): Promise<Journal> {
-  return openJournalOn({ disk, newJournalId: () => '00112233445566778899aabbccddeeff' }, options);
+export async function open(disk: Disk, options: JournalOptions): Promise<Journal> {
+  return await openJournalOn({ disk, newJournalId: () => '00112233445566778899aabbccddeeff' }, settingsOf(options));
 }
 
 /** Simulates a process restart on the same disk. */
