@@ -3,7 +3,8 @@
 // cluster was restored to an older state in the meantime, the tail fails with OTHER_HISTORY.
 import { Ledgerline } from '@ledgerline/client';
 
-await using ledger = await Ledgerline.connect(process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401');
+const url = process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401,127.0.0.1:7402';
+await using ledger = await Ledgerline.connect(url, { strict: 2 });
 const balances = new Map<string, bigint>();
 let applied: string | undefined;
 

@@ -1,7 +1,8 @@
 // An application-defined rule: a seat is sold once, and is booked atomically with its payment. Run quickstart.ts first.
 import { Ledgerline } from '@ledgerline/client';
 
-const ledger = await Ledgerline.connect(process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401');
+const url = process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401,127.0.0.1:7402';
+const ledger = await Ledgerline.connect(url, { strict: 2 });
 const key = process.argv[2] ?? 'booking-1';
 
 const { value } = await ledger.transact({ type: 'booking.v1', key }, async (decision): Promise<string> => {

@@ -2,7 +2,8 @@
 // whose checkpoint was compacted while it was down.
 import { Ledgerline } from '@ledgerline/client';
 
-await using ledger = await Ledgerline.connect(process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401');
+const url = process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401,127.0.0.1:7402';
+await using ledger = await Ledgerline.connect(url, { strict: 2 });
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
 const view = new Map<string, string>();

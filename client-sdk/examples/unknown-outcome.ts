@@ -2,7 +2,8 @@
 // final outcome.
 import { Ledgerline, LedgerlineError, type TransactionInput } from '@ledgerline/client';
 
-await using ledger = await Ledgerline.connect(process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401');
+const url = process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401,127.0.0.1:7402';
+await using ledger = await Ledgerline.connect(url, { strict: 2 });
 
 async function pay(payment: TransactionInput): Promise<string> {
   try {

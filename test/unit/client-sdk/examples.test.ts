@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -17,6 +17,16 @@ import { until } from '../../support/until.ts';
 const ROOT = join(import.meta.dirname, '../../../..');
 /** The program of docs/compatibility.md, relative to the examples. Its deprecated API excludes it from them. */
 const SAGA_PROGRAM = '../../test/unit/client-sdk/transfers/saga-program';
+
+test('the tutorial and every example use strict level 2, and can connect while one node is down', () => {
+  const examples = readdirSync(join(ROOT, 'client-sdk/examples'), { recursive: true }).map((name) => `client-sdk/examples/${name}`);
+  for (const path of ['docs/first-service.md', ...examples.filter((name) => name.endsWith('.ts'))]) {
+    const source = readFileSync(join(ROOT, path), 'utf8');
+    if (!source.includes('Ledgerline.connect(')) continue;
+    assert.ok(source.includes('ledgerline://127.0.0.1:7401,127.0.0.1:7402'), `${path} lists two nodes`);
+    assert.ok(source.includes('strict: 2'), `${path} uses level 2`);
+  }
+});
 
 describe('examples', () => {
   let cluster: FakeCluster;

@@ -42,8 +42,8 @@ function withPrefix<Client extends object>(client: Client): Client {
 }
 
 async function ledgerWith(context: TestContext, rights: Record<string, string[]>) {
-  const testing = await memoryLedger({ strict: true, startTime: new Date(SET_UP_AT) });
-  const scoped = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'service', role: 'scoped' } });
+  const testing = await memoryLedger({ strict: 2, startTime: new Date(SET_UP_AT) });
+  const scoped = await Ledgerline.connect(testing.url, { strict: 2, onBehalfOf: { name: 'service', role: 'scoped' } });
   context.after(async () => {
     await scoped.close();
     await testing.close();
