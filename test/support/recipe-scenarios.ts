@@ -1,6 +1,7 @@
 // For each page of docs/recipes, the calls of its TypeScript code that correspond to the HTTP requests that it shows.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { AccountOpen, Accounts, Ledgerline } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
 import * as remittances from '../../client-sdk/examples/recipes/between-partitions.ts';
@@ -14,8 +15,7 @@ import * as refunds from '../../client-sdk/examples/recipes/partial-refund.ts';
 import * as migration from '../../client-sdk/examples/recipes/postgres-migration.ts';
 import { expectedAtBank, owedToCustomers, reconcile } from '../../client-sdk/examples/recipes/reconciliation.ts';
 import * as wallets from '../../client-sdk/examples/recipes/wallet-top-up.ts';
-import { TestPostgres } from './postgres.ts';
-import { type CleanupScope, until } from './processes.ts';
+import type { CleanupScope } from './processes.ts';
 
 /** `setUp` runs at the first time, and both forms at the second. */
 export const SET_UP_AT = Date.parse('2026-01-15T12:00Z');
@@ -33,7 +33,7 @@ export interface Scenario {
 }
 
 /** Opens these accounts, and gives them these balances in a second transaction. Ids that end in JPY hold yen. */
-function funded(balances: Readonly<Record<string, bigint>>, limits: Readonly<Record<string, Partial<AccountOpen>>> = {}) {
+export function funded(balances: Readonly<Record<string, bigint>>, limits: Readonly<Record<string, Partial<AccountOpen>>> = {}) {
   return async (accounts: Accounts): Promise<void> => {
     const opened = [...Object.keys(balances), 'bank', 'bank:JPY'];
     await accounts.open(opened.map((id) => ({ id, asset: id.endsWith('JPY') ? 'JPY/0' : 'EUR/2', ...limits[id] })));
@@ -45,6 +45,21 @@ function funded(balances: Readonly<Record<string, bigint>>, limits: Readonly<Rec
   };
 }
 
+/** The accounts, the state, and the transactions and declines with named keys. */
+export async function contentsOf(ledger: Ledgerline, partitions: readonly number[]): Promise<unknown[]> {
+  const contents: unknown[] = [];
+  for (const partition of partitions) {
+    const accounts = ledger.accounts({ partition });
+    for await (const { offset: _offset, ...account } of accounts.list()) contents.push(account);
+    for await (const { key, value } of ledger.state({ partition }).range({}))
+      contents.push([key, value].map((bytes) => `${Buffer.from(bytes)}`));
+    for await (const { cursor: _cursor, caller: _caller, data, ...transaction } of accounts.transactions({ declined: true })) {
+      if (typeof transaction.key === 'string') contents.push({ ...transaction, data: Buffer.from(data ?? []).toString('latin1') });
+    }
+  }
+  return contents;
+}
+
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   // This page names the partitions 1 and 2, so it comes first.
   'between-partitions.md': {
@@ -54,8 +69,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       const payment = { id: 'p1', from: 'alice', to: 'carol', fromPartition: 1, toPartition: 2, amount: 30_00n };
       await remittances.send(ledger, payment);
       const consumer = remittances.settle(ledger, memoryStore());
-      await until('the payment is refunded', async () => (await remittances.statusOf(ledger, payment)) === 'refunded');
+      const signal = AbortSignal.timeout(60_000);
+      while ((await remittances.statusOf(ledger, payment)) === 'in flight') await sleep(20, undefined, { signal });
       await consumer.close();
+      const payee = await ledger.accounts({ partition: 2 }).get('carol');
+      assert.equal(await remittances.statusOf(ledger, payment), payee === undefined ? 'refunded' : 'paid');
     },
   },
   'wallet-top-up.md': {
@@ -147,6 +165,8 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'postgres-migration.md': {
     setUp: async () => undefined,
     run: async (ledger, scope) => {
+      // Imported on demand, because the other scenarios also run in many short-lived processes.
+      const { TestPostgres } = await import('./postgres.ts');
       const pool = (await TestPostgres.start(scope)).pool();
       await pool.query(`${/```sql\n(.*?)```/s.exec(readFileSync('docs/recipes/postgres-migration.md', 'utf8'))?.[1]}
         INSERT INTO accounts VALUES ('bank', 'EUR/2', NULL, 'open'), ('alice', 'EUR/2', 0, 'frozen');

@@ -1,12 +1,13 @@
 // Runs the commands of docs/quickstarts as printed, against `ledgerline dev --tls`: through a proxy that loses and
-// refuses responses, and then again directly. A language that is not installed is skipped.
+// refuses responses, directly, and after kill -9. A language that is not installed is skipped.
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { request } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, exitOf, firstLine, startCommand } from '../../support/processes.ts';
@@ -28,8 +29,8 @@ interface Dev {
   readonly tls: { readonly ca: string };
 }
 
-/** What the proxy does with an attempt to pay: lose the response, respond with a status, or forward it. */
-type Fault = 'lose-response' | number | undefined;
+/** What the proxy does with a payment: lose the response, first calling any function, send a status, or forward it. */
+type Fault = 'lose-response' | (() => void) | number | undefined;
 
 const BODIES: Readonly<Record<number, string>> = { 401: '{"code":"UNAUTHENTICATED"}', 409: '{"code":"VOID"}' };
 
@@ -44,7 +45,7 @@ function read(name: string): string {
 }
 
 async function startDev(scope: CleanupScope): Promise<Dev> {
-  const child = startCommand(['dev', '--tls', '--nodes', '1', '--base-port', '0', '-o', 'json']);
+  const child = startCommand(['dev', '--strict-level', '2', '--tls', '--nodes', '1', '--base-port', '0', '-o', 'json']);
   scope.after(async () => void (child.kill('SIGINT') && (await exitOf(child))));
   return JSON.parse(await firstLine(child)) as Dev;
 }
@@ -67,6 +68,7 @@ async function startProxy(scope: CleanupScope, dev: Dev, faults: Readonly<Record
     });
     forwarded.on('error', () => outgoing.destroy());
     forwarded.on('response', (response) => {
+      if (typeof fault === 'function') fault();
       if (fault === undefined) response.pipe(outgoing.writeHead(response.statusCode ?? 502, response.headers));
       else response.resume().on('end', () => outgoing.destroy());
     });
@@ -79,14 +81,24 @@ async function startProxy(scope: CleanupScope, dev: Dev, faults: Readonly<Record
   return { http: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, keys };
 }
 
-function run(script: string, { http, token, tls }: Dev): Promise<{ isOk: boolean; out: string; err: string }> {
+/** `kill` sends SIGKILL to the script and its children. */
+async function run(script: string, { http, token, tls }: Dev, kill?: AbortSignal): Promise<{ isOk: boolean; out: string; err: string }> {
   const gateway = { LEDGERLINE_HTTP: http, LEDGERLINE_TOKEN: token, LEDGERLINE_TLS_CA: tls.ca };
   const env = { ...process.env, ...OFFLINE, ...QUICK_GO_BUILD, ...SHORT_LIVED_JVM, ...gateway };
-  return new Promise((resolve) => {
-    execFile('sh', ['-ec', script], { cwd: FOLDER, env, timeout: RUN_MS }, (error, out, err) =>
-      resolve({ isOk: error === null, out, err }),
-    );
-  });
+  const child = spawn('sh', ['-ec', script], { cwd: FOLDER, env, detached: kill !== undefined });
+  kill?.addEventListener('abort', () => process.kill(-(child.pid ?? assert.fail()), 'SIGKILL'));
+  const [[status], out, err] = await Promise.all([exitOf(child, RUN_MS), text(child.stdout), text(child.stderr)]);
+  return { isOk: status === 0, out, err };
+}
+
+/** Kills the script between the commit of the invoice and its receipt, and returns the output of the next run. */
+async function rerunAfterKill(scope: CleanupScope, script: string): Promise<string> {
+  const dev = await startDev(scope);
+  const kill = new AbortController();
+  const { http } = await startProxy(scope, dev, { [INVOICE]: [() => kill.abort()] });
+  const { isOk, err } = await run(script, { ...dev, http }, kill.signal);
+  assert.deepEqual([isOk, kill.signal.aborted], [false, true], err);
+  return (await run(script, dev)).out;
 }
 
 /** Checks the failure handling of a script, and returns its output from the run with a lost response and a rerun. */
@@ -130,7 +142,7 @@ test('the code on the page is an excerpt of pay.py', () => {
 });
 
 for (const { file, skip } of PROGRAMS) {
-  test(`${file} pays once despite a lost response and a rerun, and keeps an unknown outcome`, { skip }, async (context) => {
+  test(`${file} pays once despite a lost response or a kill, and keeps an unknown outcome`, { skip }, async (context) => {
     const page = read('README.md');
     const command = new RegExp(`\\| \`(.* ${file})\``).exec(page)?.[1] ?? assert.fail('no command');
     const printed = /^```text\n([\s\S]+?)^```/m.exec(page)?.[1] ?? assert.fail('no output');
@@ -138,10 +150,11 @@ for (const { file, skip } of PROGRAMS) {
       first: printed.replace(`${INVOICE}: paid`, `${INVOICE}: already paid`),
       second: printed.replaceAll(': paid', ': already paid'),
     });
+    assert.equal(await rerunAfterKill(context, command), printed.replaceAll(': paid', ': already paid'));
   });
 }
 
-test('the curl commands pay once despite a lost response and a rerun, and keep an unknown outcome', {
+test('the curl commands pay once despite a lost response or a kill, and keep an unknown outcome', {
   skip: needs('curl'),
 }, async (context) => {
   const script = [...read('README.md').matchAll(/^```sh\n([\s\S]+?)^```/gm)].map(([, block]) => block).join('');
@@ -155,4 +168,5 @@ test('the curl commands pay once despite a lost response and a rerun, and keep a
   };
   assert.deepEqual(outcomes(first), [false, true, 'INSUFFICIENT_FUNDS', 'invoice-4712: declined', '3800', 'committed']);
   assert.deepEqual(outcomes(second), [true, true, 'INSUFFICIENT_FUNDS', 'invoice-4712: declined', '3800', 'committed']);
+  assert.deepEqual(outcomes(await rerunAfterKill(context, script)), outcomes(second));
 });

@@ -11,7 +11,7 @@ import { HttpClient } from '../../support/http-client.ts';
 import { type HttpExample, httpExamplesOf, shownPart } from '../../support/http-examples.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups } from '../../support/processes.ts';
-import { RUN_AT, SCENARIOS, SET_UP_AT } from '../../support/recipe-scenarios.ts';
+import { contentsOf, RUN_AT, SCENARIOS, SET_UP_AT } from '../../support/recipe-scenarios.ts';
 
 /** The first page has the partitions 1 and 2, and every other page has one of its own. */
 const PAGES = Object.entries(SCENARIOS).map(([page, scenario], at) => ({ page, scenario, partitions: at === 0 ? [1, 2] : [at + 2] }));
@@ -25,7 +25,7 @@ before(async () => {
   cleanups.after(() => shared.close());
   for (const { scenario, partitions } of PAGES) await scenario.setUp(shared.ledger.accounts({ partition: partitions[0] }));
   await shared.clock.advance(RUN_AT - SET_UP_AT);
-  client = new HttpClient((await startGateway(cleanups, shared.url)).http);
+  client = new HttpClient((await startGateway(cleanups, shared.url, { args: ['--strict-level', '2'] })).http);
 });
 after(() => cleanups.run());
 
@@ -35,21 +35,6 @@ function send({ method, path, key, body }: HttpExample, partition = 1) {
   if ((url.searchParams.get('partition') ?? '1') === '1') url.searchParams.set('partition', `${partition}`);
   const headers = { ...(body && { 'content-type': 'application/json' }), ...(key && { 'idempotency-key': key }) };
   return client.send(method, url.pathname + url.search, { ...(body && { body }), headers });
-}
-
-/** The accounts, the state, and the transactions and declines with named keys. */
-async function contentsOf(ledger: Ledgerline, partitions: readonly number[]): Promise<unknown[]> {
-  const contents: unknown[] = [];
-  for (const partition of partitions) {
-    const accounts = ledger.accounts({ partition });
-    for await (const { offset: _offset, ...account } of accounts.list()) contents.push(account);
-    for await (const { key, value } of ledger.state({ partition }).range({}))
-      contents.push([key, value].map((bytes) => `${Buffer.from(bytes)}`));
-    for await (const { cursor: _cursor, caller: _caller, data, ...transaction } of accounts.transactions({ declined: true })) {
-      if (typeof transaction.key === 'string') contents.push({ ...transaction, data: Buffer.from(data ?? []).toString('latin1') });
-    }
-  }
-  return contents;
 }
 
 test('every recipe page has a scenario', () => {
@@ -75,7 +60,7 @@ for (const { page, scenario, partitions } of PAGES) {
     }
 
     await using reference = await memoryLedger({ partitions: partitions.length, startTime: SET_UP_AT });
-    await using typed = await Ledgerline.connect(reference.url, partitions.length > 1 ? { types } : {});
+    await using typed = await Ledgerline.connect(reference.url, partitions.length > 1 ? { types, strict: 2 } : { strict: 2 });
     await scenario.setUp(reference.ledger.accounts());
     await reference.clock.advance(RUN_AT - SET_UP_AT);
     const result = await scenario.run(typed as unknown as Ledgerline, context);

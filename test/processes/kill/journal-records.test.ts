@@ -128,7 +128,7 @@ async function checkTotals(context: TestContext, change = (code: string) => code
       expected.set(account, `${Number(expected.get(account) ?? 0) + amount}`);
       return `${account}=${amount}`;
     });
-    // The deposits share one write, so all are committed before the first is applied. The second kill hits the recovery.
+    // The deposits share one write, so all commit before the first is applied. The second kill hits the recovery.
     for (const input of [deposits, []]) if ((await start(input, 10 + random() * 60)).offset < committed) interrupted++;
     assert.deepEqual(await start([], Number.POSITIVE_INFINITY), { offset: committed, totals: [...expected] }, 'the totals differ');
   }
