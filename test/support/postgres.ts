@@ -141,8 +141,8 @@ export class TestPostgres {
   }
 
   /** Starts the server after `crash`, and resolves when it accepts connections. */
-  async restart(): Promise<void> {
-    const args = ['-D', join(this.#folder, 'data'), '-k', this.#folder, '-c', 'listen_addresses='];
+  async restart(listenAddress = ''): Promise<void> {
+    const args = ['-D', join(this.#folder, 'data'), '-k', this.#folder, '-c', `listen_addresses=${listenAddress}`];
     const server = spawn(...commandOf('postgres', args), { cwd: '/', stdio: ['ignore', 'ignore', 'pipe'] });
     this.#server = server;
     let log = '';

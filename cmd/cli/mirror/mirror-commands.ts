@@ -19,5 +19,6 @@ export const RUN = command('run', 'Copy all partitions into PostgreSQL tables, e
 
 export const VERIFY = command('verify', 'Compare the tables with the ledger; exit 6 if they differ', {
   ...DATABASE_FLAGS,
+  full: toggle('Also read the whole log, and compare every column'),
   ...SHARED,
 }).example('$0 mirror verify --database postgres://finance@db/books', 'also while the mirror runs');

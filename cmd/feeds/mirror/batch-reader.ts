@@ -19,11 +19,14 @@ export interface BatchReaderOptions {
   /** One for each partition, in order. */
   readonly checkpoints: readonly Checkpoint[];
   readonly logEnds: readonly LogEnd[];
+  /** The present limit of a batch. */
+  readonly transactionsMax: () => number;
   readonly signal: AbortSignal;
 }
 
 export class BatchReader implements Disposable {
   readonly #ledger: Ledgerline;
+  readonly #transactionsMax: () => number;
   readonly #closing = new AbortController();
   readonly #signal: AbortSignal;
   readonly #filled = new ConditionVariable();
@@ -35,12 +38,13 @@ export class BatchReader implements Disposable {
   #state: FollowState = { kind: 'catching-up' };
   #failure: { readonly error: unknown } | undefined;
 
-  constructor({ ledger, checkpoints, logEnds, signal }: BatchReaderOptions) {
+  constructor({ ledger, checkpoints, logEnds, transactionsMax, signal }: BatchReaderOptions) {
     this.#ledger = ledger;
     this.#signal = AbortSignal.any([signal, this.#closing.signal]);
     // Every partition listens to it.
     setMaxListeners(0, this.#signal);
-    this.#batch = new Batch(checkpoints);
+    this.#transactionsMax = transactionsMax;
+    this.#batch = new Batch(checkpoints, transactionsMax());
     for (const end of logEnds) {
       this.#logEnds.set(end.partition, end);
       this.#tailStates.set(end.partition, { kind: 'connecting', attempt: 1 });
@@ -66,7 +70,7 @@ export class BatchReader implements Disposable {
       batch.noteLogEnd(end);
       this.#logEnds.delete(partition);
     }
-    this.#batch = new Batch(batch.checkpoints);
+    this.#batch = new Batch(batch.checkpoints, this.#transactionsMax());
     this.#taken.notifyAll();
     return { batch, state: this.#state };
   }

@@ -69,12 +69,14 @@ export class Batch {
     'forced boolean',
   ]);
   readonly #partitions: readonly PartitionChanges[];
+  readonly #transactionsMax: number;
   /** An estimate for the accounts and holds, which are not encoded yet. */
   #changeBytes = 0;
   #lastAsset: Asset | undefined;
 
   /** `checkpoints` has every partition, in order. */
-  constructor(checkpoints: readonly Checkpoint[]) {
+  constructor(checkpoints: readonly Checkpoint[], transactionsMax = BATCH_ROWS) {
+    this.#transactionsMax = transactionsMax;
     this.#partitions = checkpoints.map((start) => ({ start, end: start, settings: new Map(), balances: new Map(), holds: new Map() }));
   }
 
@@ -84,6 +86,7 @@ export class Batch {
 
   get isFull(): boolean {
     const { transactions, postings } = this;
+    if (transactions.count >= this.#transactionsMax) return true;
     return transactions.count + postings.count >= BATCH_ROWS || transactions.bytes + postings.bytes + this.#changeBytes >= BATCH_BYTES;
   }
 

@@ -2,7 +2,16 @@
 // It needs no quoting, is fast to parse, and keeps the rows of a batch out of the JavaScript heap.
 import type { ByteString } from '@ledgerline/client/internal';
 
-export const TYPE_OIDS = { integer: 23, bigint: 20, numeric: 1700, text: 25, timestamptz: 1184, jsonb: 3802 } as const;
+export const TYPE_OIDS = {
+  boolean: 16,
+  bytea: 17,
+  integer: 23,
+  bigint: 20,
+  numeric: 1700,
+  text: 25,
+  timestamptz: 1184,
+  jsonb: 3802,
+} as const;
 
 /** A `timestamptz` counts microseconds from this time. */
 const POSTGRES_EPOCH_MS = Date.UTC(2000, 0, 1);

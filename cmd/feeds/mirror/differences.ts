@@ -10,7 +10,7 @@ const FETCH_ROWS = 2_000;
 
 export interface Difference {
   readonly partition: number;
-  /** As they are in the tables. Empty for a difference in `transactions`. */
+  /** As they are in the tables. Empty for a difference in `transactions` or `holds`. */
   readonly accounts: readonly string[];
   readonly message: string;
 }
@@ -22,6 +22,7 @@ export interface Comparison {
   readonly ledger: Ledgerline;
   readonly format: ClusterFormat;
   readonly checkpoints: readonly Checkpoint[];
+  readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
 

@@ -68,6 +68,6 @@ export function withNextStep(error: unknown, schema: string): unknown {
     return new CommandError(`the schema ${schema} needs history that the cluster no longer has: ${message}`, { code, hint, cause: error });
   }
   const hint =
-    'check --url and --schema. If the cluster was restored, copy out the rows that you need, empty the tables (docs/mirror.md), and start the mirror again';
+    'check --url and --schema. If the cluster was restored, keep these tables, which may have the only copy of the lost transactions, and mirror into a new schema with --schema';
   return new CommandError(`the schema ${schema} mirrors another cluster or history: ${message}`, { code, hint, cause: error });
 }

@@ -1,7 +1,7 @@
 // One instance of a mirror. While it holds the lease, it writes batches until something fails, and then starts again
-// from the checkpoints in the database. It keeps nothing in memory across such a restart.
+// from the checkpoints in the database. Only the limit of a batch survives such a restart.
 import { type CallOptions, type FollowState, type FollowStatus, type Ledgerline, LedgerlineError, type Store } from '@ledgerline/client';
-import { measureLag, StateReporter, sleep, withLease } from '@ledgerline/client/internal';
+import { measureLag, StateReporter, sleep, stateOf, withLease } from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { CommandError } from '../../shared/exit.ts';
 import type { Feed } from '../run-feed.ts';
@@ -15,6 +15,10 @@ import { CheckpointMoved, writeBatch } from './write-batch.ts';
 const TAKEOVER_MS = 5_000;
 /** The pause after a failure. Each attempt reads a batch again, so it is longer than the SDK's backoff. */
 const RETRY_MS = 500;
+/** The SQLSTATEs of `statement_timeout` and `transaction_timeout`. */
+const TIMEOUTS = ['57014', '25P04'];
+/** A timeout halves the batch. Each write then raises its limit by this factor. */
+const BATCH_GROWTH = 1.02;
 
 export interface MirrorOptions {
   readonly ledger: Ledgerline;
@@ -33,6 +37,7 @@ export class Mirror implements Feed {
   readonly #options: MirrorOptions & { readonly takeoverMs: number };
   readonly #reporter: StateReporter;
   readonly #closing = new AbortController();
+  #transactionsMax = Number.POSITIVE_INFINITY;
 
   constructor({ takeoverMs = TAKEOVER_MS, ...options }: MirrorOptions) {
     const { store, schema, onState } = options;
@@ -97,7 +102,13 @@ export class Mirror implements Feed {
     await store.write(schema, (db, records) => prepareTables(db, records, { schema, cluster, partitions }), { takeoverMs });
     // After a failure, the mirror counts as retrying until it has written again.
     if (this.#reporter.last?.kind !== 'retrying') this.#reporter.report({ kind: 'catching-up' });
-    using reader = new BatchReader({ ledger, checkpoints: allCheckpoints(stored?.checkpoints ?? [], partitions), logEnds, signal });
+    using reader = new BatchReader({
+      ledger,
+      checkpoints: allCheckpoints(stored?.checkpoints ?? [], partitions),
+      logEnds,
+      transactionsMax: () => Math.floor(this.#transactionsMax),
+      signal,
+    });
     while (!signal.aborted) {
       const { batch, state } = await reader.take();
       if (!batch.isEmpty) await this.#write(batch);
@@ -111,11 +122,16 @@ export class Mirror implements Feed {
     try {
       // With `takeoverMs`, the store aborts a previous lease holder that is paused within its transaction.
       await store.write(schema, (db) => writeBatch(db, schema, batch), { takeoverMs });
+      this.#transactionsMax *= BATCH_GROWTH;
     } catch (cause) {
+      const { count } = batch.transactions;
+      if (count > 1 && (TIMEOUTS.includes(stateOf(cause)) || messageOf(cause) === 'Query read timeout')) this.#transactionsMax = count / 2;
       if (this.#isTransient(cause)) throw cause;
-      throw new CommandError(`PostgreSQL rejected ${batch.range || 'the checkpoint'}: ${messageOf(cause)}`, {
+      const { detail, hint } = cause as { readonly detail?: string; readonly hint?: string };
+      const reason = [messageOf(cause), detail && `DETAIL: ${detail}`, hint && `HINT: ${hint}`].filter(Boolean).join('; ');
+      throw new CommandError(`PostgreSQL rejected ${batch.range || 'the checkpoint'}: ${reason}`, {
         code: 'REJECTED',
-        hint: 'nothing was skipped: correct the constraint, index, trigger or privilege, and start the mirror again. If rows were changed, rebuild it (docs/mirror.md)',
+        hint: 'nothing was skipped: correct the constraint, index, trigger or privilege, and start the mirror again. `ledgerline mirror verify --full` finds changed rows',
         cause,
       });
     }

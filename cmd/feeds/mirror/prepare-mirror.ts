@@ -1,15 +1,15 @@
 // Checks the caller, the schema and the history of the cluster before a mirror writes anything.
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { postgresStore } from '@ledgerline/client/postgres';
-import type pg from 'pg';
 import { CommandError } from '../../shared/exit.ts';
+import type { DatabasePool } from '../database-pool.ts';
 import type { FeedOptions } from '../run-feed.ts';
 import { checkHistory, type LogEnd } from './history.ts';
 import { Mirror, type MirrorOptions } from './mirror.ts';
 import { adoptSchema, checkPrivileges, readMirror } from './schema.ts';
 
 export interface MirrorConnections extends Pick<MirrorOptions, 'ledger' | 'schema' | 'timeoutMs'> {
-  readonly pool: pg.Pool;
+  readonly pool: DatabasePool;
   readonly signal: AbortSignal;
 }
 

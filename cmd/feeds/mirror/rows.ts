@@ -1,11 +1,20 @@
 // The rows of one statement. New rows are sent with COPY, which is the fastest way to insert them. Rows that may
 // replace earlier ones are sent as parameters, with an array for each column.
 import type { ByteString } from '@ledgerline/client/internal';
-import { BinaryValues } from './binary-values.ts';
+import { BinaryValues, type TYPE_OIDS } from './binary-values.ts';
 
 /** The signature, the flags and the length of the extensions. */
 const COPY_HEADER = Buffer.from('PGCOPY\n\xff\r\n\0\0\0\0\0\0\0\0\0', 'latin1');
 const COPY_TRAILER = Buffer.of(0xff, 0xff);
+/** The server reports progress only after a whole message, and the store needs that to tell slow from silent. */
+const COPY_CHUNK_BYTES = 128 * 1024;
+
+type TypedColumn = readonly [name: string, type: keyof typeof TYPE_OIDS];
+
+/** A query that returns rows from one array for each column. Unlike in FROM, `unnest` needs no temporary storage. */
+function selectOf(columns: readonly TypedColumn[]): string {
+  return `SELECT ${columns.map(([name, type], at) => `unnest($${at + 1}::${type}[]) AS ${name}`).join(', ')}`;
+}
 
 type CopyType = keyof FieldWriter;
 /** A name, and the method of `FieldWriter` that encodes the column, such as `leg integer`. */
@@ -77,11 +86,13 @@ class FieldWriter {
 export class CopyRows<const C extends readonly CopyColumn[]> {
   count = 0;
   readonly columns: readonly string[];
+  readonly #typed: readonly TypedColumn[];
   readonly #values = new BinaryValues();
   readonly #writer = new FieldWriter(this.#values) as unknown as RowWriter<C>;
 
   constructor(columns: C) {
-    this.columns = columns.map((column) => column.replace(/ .*/, ''));
+    this.#typed = columns.map((column) => column.replace(' bigints', ' bytea').split(' ') as unknown as TypedColumn);
+    this.columns = this.#typed.map(([name]) => name);
   }
 
   get bytes(): number {
@@ -90,7 +101,28 @@ export class CopyRows<const C extends readonly CopyColumn[]> {
 
   /** The input of `COPY ... (FORMAT binary)`. */
   get chunks(): Uint8Array[] {
-    return [COPY_HEADER, this.#values.bytes, COPY_TRAILER];
+    const { bytes } = this.#values;
+    const chunks: Uint8Array[] = [COPY_HEADER];
+    for (let at = 0; at < bytes.length; at += COPY_CHUNK_BYTES) chunks.push(bytes.subarray(at, at + COPY_CHUNK_BYTES));
+    return [...chunks, COPY_TRAILER];
+  }
+
+  /** The rows as a query. Arrays of different lengths cannot be nested, so each is returned in its binary form. */
+  asParameters(): { readonly select: string; readonly parameters: Uint8Array[] } {
+    const { bytes } = this.#values;
+    const view = new DataView(bytes.buffer, bytes.byteOffset);
+    const arrays = this.#typed.map(([, type]) => new BinaryValues().arrayHeader(type, this.count));
+    for (let at = 0; at < bytes.length; ) {
+      // A row starts with its number of columns.
+      at += 2;
+      for (const array of arrays) {
+        const size = view.getInt32(at);
+        at += 4 + Math.max(size, 0);
+        if (size < 0) array.null();
+        else array.bytea(bytes.subarray(at - size, at));
+      }
+    }
+    return { select: selectOf(this.#typed), parameters: arrays.map((array) => array.bytes) };
   }
 
   add(write: (row: RowWriter<C>) => CompleteRow): void {
@@ -122,9 +154,9 @@ export class ParameterRows<const C extends Columns> {
     return this.#columns.map(([name]) => name).join(', ');
   }
 
-  /** A query that returns the rows, given `parameters`. Unlike in FROM, `unnest` here needs no temporary storage. */
+  /** A query that returns the rows, given `parameters`. */
   get select(): string {
-    return `SELECT ${this.#columns.map(([name, type], at) => `unnest($${at + 1}::${type}[]) AS ${name}`).join(', ')}`;
+    return selectOf(this.#columns);
   }
 
   get parameters(): Uint8Array[] {

@@ -4,8 +4,10 @@ import type { Records } from '@ledgerline/client';
 import { adoptAsSpace, leaseRecordKey, RECORDS_TABLE, recordsTableOf, stateOf } from '@ledgerline/client/internal';
 import type pg from 'pg';
 import { CommandError, usageError } from '../../shared/exit.ts';
+import type { DatabasePool } from '../database-pool.ts';
 
 export type Database = Pick<pg.Pool, 'query'>;
+type Queries = Pick<DatabasePool, 'query'>;
 
 /** A row of `progress`. The cursor is null before the first transaction. */
 export interface Checkpoint {
@@ -56,7 +58,7 @@ const WRITE_PRIVILEGES = [
 ];
 
 /** Returns `undefined` if the schema is absent or empty. Throws if it has anything but a mirror. Writes nothing. */
-export async function readMirror(db: Database, schema: string): Promise<StoredMirror | undefined> {
+export async function readMirror(db: Queries, schema: string): Promise<StoredMirror | undefined> {
   const relations = await relationsOf(db, schema);
   const tables = relations.filter((name) => name !== RECORDS_TABLE);
   const listRecords = `SELECT key, value FROM ${recordsTableOf(schema)} WHERE key <> $1 AND value IS NOT NULL ORDER BY key <> $2 LIMIT 1`;
@@ -80,7 +82,7 @@ export async function readMirror(db: Database, schema: string): Promise<StoredMi
   return { cluster, checkpoints: await readCheckpoints(db, schema) };
 }
 
-export async function readCheckpoints(db: Database, schema: string): Promise<Checkpoint[]> {
+export async function readCheckpoints(db: Queries, schema: string): Promise<Checkpoint[]> {
   const { rows } = await db.query(`SELECT partition, log_offset, cursor FROM "${schema}".progress ORDER BY partition`);
   return rows.map(({ partition, log_offset, cursor }) => ({ partition, offset: Number(log_offset), cursor }));
 }
@@ -92,7 +94,7 @@ export function allCheckpoints(stored: readonly Checkpoint[], partitions: number
 }
 
 /** Throws a usage error with the GRANT statement that the login needs. */
-export async function checkPrivileges(db: Database, schema: string, access: 'read' | 'write'): Promise<void> {
+export async function checkPrivileges(db: Queries, schema: string, access: 'read' | 'write'): Promise<void> {
   const { rows } = await db.query(
     `SELECT quote_ident(current_user) AS login, quote_ident(current_database()) AS database, pg_namespace.oid IS NOT NULL AS "isPresent",
        has_database_privilege(current_database(), 'CREATE') AS "canCreateSchema",
@@ -120,7 +122,7 @@ export async function checkPrivileges(db: Database, schema: string, access: 'rea
 }
 
 /** Makes an existing empty schema a space. The store would refuse one whose name ends with a number. */
-export async function adoptSchema(db: Database, schema: string): Promise<void> {
+export async function adoptSchema(db: Queries, schema: string): Promise<void> {
   const { rowCount } = await db.query('SELECT FROM pg_namespace WHERE nspname = $1', [schema]);
   if (rowCount === 0 || (await relationsOf(db, schema)).includes(RECORDS_TABLE)) return;
   await db.query(adoptAsSpace(schema)).catch((error: unknown) => {
@@ -130,7 +132,7 @@ export async function adoptSchema(db: Database, schema: string): Promise<void> {
 
 /** Creates the tables and the rows of `progress` that are missing. Call it in a write of the store. */
 export async function prepareTables(
-  db: Database,
+  db: Queries,
   records: Records,
   { schema, cluster, partitions }: { readonly schema: string; readonly cluster: string; readonly partitions: number },
 ): Promise<void> {
@@ -145,7 +147,7 @@ export async function prepareTables(
 }
 
 /** The names of the tables, views and sequences. */
-async function relationsOf(db: Database, schema: string): Promise<string[]> {
+async function relationsOf(db: Queries, schema: string): Promise<string[]> {
   const text = `SELECT relname FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
     WHERE nspname = $1 AND relkind IN ('r', 'p', 'f', 'v', 'm', 'S') ORDER BY relname`;
   return (await db.query(text, [schema])).rows.map(({ relname }) => relname);

@@ -4,13 +4,13 @@ import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { postgresStore } from '@ledgerline/client/postgres';
 import { type MemoryLedgerOptions, memoryLedger } from '@ledgerline/client/testing';
-import { MirrorDatabase, openAccounts, pay, socketUrl } from '../../support/mirror.ts';
+import { MIRROR_TABLES, MirrorDatabase, openAccounts, pay, socketUrl } from '../../support/mirror.ts';
 import { readPage } from '../../support/page.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, command, commandInProcess, exitOf, startCommand, until } from '../../support/processes.ts';
 
-const [, REBUILD = ''] = /```sql\n(TRUNCATE .*)\n/.exec(readPage('docs/mirror.md')) ?? [];
+const [, REBUILD = ''] = /```sql\n(ALTER SCHEMA .*)\n/.exec(readPage('docs/mirror.md')) ?? [];
 const cleanups = new Cleanups();
 let postgres: TestPostgres;
 
@@ -208,10 +208,10 @@ describe('ledgerline mirror', { skip: needs('PostgreSQL') }, () => {
     await pay(ledger, 1);
     await db.succeeds(testing, 'run --once');
     const contents = await db.contents();
-    await db.rows(REBUILD);
+    await db.rows(`TRUNCATE ${MIRROR_TABLES.map((table) => `ledger.${table}`)}`);
     await db.succeeds(testing, 'run --once');
     assert.deepEqual([await db.objects(), await db.contents(), await db.rows('TABLE ledger.volume')], [objects, contents, [['616']]]);
-    await db.succeeds(testing, 'verify', url);
+    await db.succeeds(testing, 'verify --full', url);
   });
 
   test('a constraint or a trigger that refuses a row stops the mirror, which skips nothing', async (context) => {
@@ -227,7 +227,11 @@ describe('ledgerline mirror', { skip: needs('PostgreSQL') }, () => {
         new RegExp(`only 0 of \\d rows of ${table} were written`),
       ] as const;
     for (const [add, remove, message] of [
-      ['ALTER TABLE ledger.postings ADD CONSTRAINT own CHECK (log_offset < 8)', 'ALTER TABLE ledger.postings DROP CONSTRAINT own', /"own"/],
+      [
+        'ALTER TABLE ledger.postings ADD CONSTRAINT own CHECK (log_offset < 8)',
+        'ALTER TABLE ledger.postings DROP CONSTRAINT own',
+        /"own"; DETAIL: Failing row contains \(1, 8, /,
+      ],
       skipping('INSERT', 'transactions'),
       skipping('UPDATE', 'accounts'),
     ] as const) {
@@ -254,6 +258,94 @@ describe('ledgerline mirror', { skip: needs('PostgreSQL') }, () => {
       assert.match(`${code} ${err}`, message);
       await db.rows('DROP TRIGGER IF EXISTS own ON ledger.transactions');
     }
+  });
+
+  test('a batch shrinks until it fits the statement timeout', async (context) => {
+    const { testing, ledger, db } = await setUp(context);
+    await db.succeeds(testing, 'run --once');
+    await db.rows(`CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS
+        'BEGIN PERFORM pg_sleep(60) FROM added OFFSET 0 LIMIT (SELECT count(*) / 6 FROM added); RETURN NULL; END';
+      CREATE TRIGGER slow AFTER INSERT ON ledger.transactions REFERENCING NEW TABLE AS added EXECUTE FUNCTION slow()`);
+    await pay(ledger, 10);
+    await db.caughtUp(ledger, db.start(context, ledger, { pool: postgres.pool({ ...db.address, statement_timeout: 500 }) }));
+    await db.succeeds(testing, 'verify --full');
+  });
+
+  test('a prepared schema keeps its owner although the login is in a group, and a view leaves it alone', async (context) => {
+    const { testing, ledger, db } = await setUp(context);
+    const { user, url } = await addLogin(db);
+    await db.rows(`CREATE ROLE team ROLE ${user}; GRANT CREATE ON DATABASE ${db.address.database} TO team;
+      CREATE SCHEMA books_1 AUTHORIZATION ${user}`);
+    await db.succeeds(testing, 'run --once --schema books_1', url);
+    // Earlier releases wrote no comment.
+    await db.rows('COMMENT ON TABLE books_1.ledgerline_records IS NULL');
+    await db.succeeds(testing, 'run --once --schema books_1', url);
+    assert.deepEqual(await db.rows("SELECT FROM pg_shdepend WHERE deptype = 'o' AND refobjid = 'team'::regrole"), []);
+    const store = postgresStore({ pool: db.pool });
+    await using view = ledger.view({ name: 'books', store, clear: () => {}, apply: () => {} });
+    await view.read(() => {});
+    await view.rebuild();
+    await until('the old build is dropped', async () => String(await store.spaces('books_')) === 'books_1,books_3');
+    await db.succeeds(testing, 'verify --full --schema books_1');
+  });
+
+  test('the advice of verify and the statements of the page replace a damaged mirror, and keep its rows', async (context) => {
+    const { testing, db } = await setUp(context);
+    await db.succeeds(testing, 'run --once');
+    await db.rows("UPDATE ledger.postings SET effective_at = '2025-02-01'");
+    const damaged = await db.contents();
+    assert.match(await db.succeeds(testing, 'verify'), /\nnot compared: dates, .*--full/);
+    const advice = async () => /`ledgerline mirror (.*)`/.exec((await db.command(testing, 'verify --full')).out)?.[1] ?? '';
+    await db.succeeds(testing, await advice());
+    assert.equal(await advice(), 'run --once --schema ledger_v3');
+    await db.rows(REBUILD);
+    for (const line of ['run --once', 'verify --full']) await db.succeeds(testing, line);
+    assert.deepEqual(await db.contents('ledger_old'), damaged);
+  });
+
+  test('verify --full finds a change in any column, and missing or extra rows that cancel', async (context) => {
+    const { testing, ledger, db } = await setUp(context);
+    await ledger.accounts().transfer({ key: 'sale', from: 'a', to: 'b', amount: 9n });
+    await ledger.accounts().reverse({ key: 'refund', of: 'sale' });
+    await ledger.accounts().hold({ key: 'h', from: 'a', to: 'b', amount: 5n, expiresAt: new Date('2100-01-01') });
+    await db.succeeds(testing, 'run --once');
+    for (const table of MIRROR_TABLES) await db.rows(`CREATE TABLE saved_${table} AS TABLE ledger.${table}`);
+    const restore = MIRROR_TABLES.map((table) => `DELETE FROM ledger.${table}; INSERT INTO ledger.${table} TABLE saved_${table}`).join(';');
+    const columns = await db.rows(`SELECT table_name, column_name, udt_name FROM information_schema.columns
+      WHERE table_schema = 'ledger' AND table_name NOT IN ('progress', 'ledgerline_records')`);
+    const others: Record<string, string> = { bool: 'true', timestamptz: "'1999-01-01'", jsonb: "'7'", _int8: "'{6}'", bytea: "'x'" };
+    const changes = columns.map(([table, column, type]) => {
+      const value = others[String(type)] ?? (type === 'text' ? `concat(${column}, 'x')` : `coalesce(${column}, 0) + 100`);
+      return `UPDATE ledger.${table} SET ${column} = ${value}`;
+    });
+    for (const change of [
+      ...changes,
+      "UPDATE ledger.transactions SET reverses = '{6}' WHERE key = 'refund'",
+      'DELETE FROM ledger.postings WHERE log_offset IN (7, 8)',
+      'DELETE FROM ledger.holds',
+      'UPDATE ledger.holds SET log_offset = 1',
+      "INSERT INTO ledger.holds VALUES (2, 'extra', 'a', 'b', 'open', 1, NULL, 9)",
+      `UPDATE ledger.progress SET cursor = '${(await ledger.get(8))?.place}'`,
+    ]) {
+      await db.rows(`${restore}; ${change}`);
+      const { code, out, err } = await db.command(testing, 'verify --full');
+      assert.equal(code, 6, `${change}: ${out}${err}`);
+    }
+  });
+
+  test('verify --full accepts a hold and an account that change in a later batch', async (context) => {
+    const { testing, ledger, db } = await setUp(context);
+    await ledger.accounts().hold({ key: 'h', from: 'a', to: 'b', amount: 5n, expiresAt: new Date('2100-01-01') });
+    await Promise.all(Array.from({ length: 11 }, () => ledger.submit({ type: 'large', data: new Uint8Array(900_000) })));
+    await ledger.accounts().release({ key: 'released', hold: 'h' });
+    await ledger.accounts().update({ key: 'frozen', id: 'c', status: 'frozen' });
+    for (const line of ['run --once', 'verify --full']) await db.succeeds(testing, line);
+    await db.rows("UPDATE ledger.holds SET state = 'open', units = 5; UPDATE ledger.accounts SET status = 'open'");
+    const { out } = await db.command(testing, 'verify --full');
+    assert.match(
+      out,
+      /^partition 1, account "c": it differs in status\npartition 1: the hold "h" differs in state, units\nthe mirror has 2 /,
+    );
   });
 
   test('verify finds each changed, missing and extra row, as of the offset of the mirror', async (context) => {

@@ -1,12 +1,19 @@
 // How a feed connects to PostgreSQL: the forms of the URL, the sources of the password, and the refused databases.
 import assert from 'node:assert/strict';
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { execFile } from 'node:child_process';
+import { appendFile, chown, readFile, stat, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { after, before, describe, type TestContext, test } from 'node:test';
+import { promisify } from 'node:util';
 import { type MemoryLedger, memoryLedger } from '@ledgerline/client/testing';
+import { openDatabase } from '../../../cmd/feeds/database.ts';
+import { DatabasePool } from '../../../cmd/feeds/database-pool.ts';
+import { describeError } from '../../../cmd/shared/exit.ts';
+import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
+import { Authority } from '../../support/certificates.ts';
 import { MirrorDatabase, openAccounts, socketUrl } from '../../support/mirror.ts';
 import { TestPostgres } from '../../support/postgres.ts';
-import { needs } from '../../support/prerequisites.ts';
+import { needs, postgresDirectory } from '../../support/prerequisites.ts';
 import { Cleanups, command, temporaryDirectory, until } from '../../support/processes.ts';
 
 const PASSWORD = 'hunter2 @/#';
@@ -18,6 +25,40 @@ let db: MirrorDatabase;
 /** The URL of the login `finance`, which needs a password. */
 function financeUrl(password?: string): string {
   return socketUrl({ ...db.address, user: password === undefined ? 'finance' : `finance:${encodeURIComponent(password)}` });
+}
+
+const ENCRYPTION = 'SELECT ssl::text FROM pg_stat_ssl WHERE pid = pg_backend_pid()';
+
+/** Returns `true` or `false`, or the error with its hint. */
+async function encryptionOf(url: string, env = {}): Promise<string> {
+  try {
+    const pool = await openDatabase(url, { timeoutMs: 60_000, env });
+    return (await pool.query(ENCRYPTION).finally(() => pool.end())).rows[0].ssl;
+  } catch (error) {
+    return JSON.stringify(describeError(error));
+  }
+}
+
+/** A server on 127.0.0.1 that offers TLS. The login `plain` must not use it, and `certified` needs a certificate. */
+async function startWithTls(context: TestContext) {
+  const [server, authority, [port]] = await Promise.all([TestPostgres.start(context), Authority.make(context), freePorts(1)]);
+  await server.pool().query('CREATE ROLE plain LOGIN; CREATE ROLE certified LOGIN');
+  await server.crash();
+  const data = join(server.address.host, 'data');
+  const [{ cert, key }, { uid, gid }] = [await authority.issueForLoopback(), await stat(data)];
+  const rules = 'host all postgres all trust\nhostnossl all plain all trust\nhostssl all certified all cert\n';
+  for (const [name, text] of Object.entries({
+    'server.crt': cert,
+    'server.key': key,
+    'ca.crt': await readFile(authority.ca),
+    'pg_hba.conf': rules,
+  })) {
+    await writeFile(join(data, name), text, { mode: 0o600 });
+    await chown(join(data, name), uid, gid);
+  }
+  await appendFile(join(data, 'postgresql.conf'), `ssl = on\nssl_ca_file = 'ca.crt'\nport = ${port}\n`);
+  await server.restart('127.0.0.1');
+  return { port, ca: authority.ca, client: await authority.issue('/CN=certified') };
 }
 
 describe('the database of a feed', { skip: needs('PostgreSQL') }, () => {
@@ -91,9 +132,52 @@ describe('the database of a feed', { skip: needs('PostgreSQL') }, () => {
   test('a standby can be verified, but not written', async () => {
     await db.succeeds(testing, 'run --once --schema replicated');
     const standby = new MirrorDatabase(await postgres.standby(), db.address.database);
-    const { code, err } = await standby.command(testing, 'run --schema replicated');
+    const { code, err } = await standby.command(testing, 'run --once --schema replicated');
     assert.match(err, /the database is a standby/);
-    assert.equal(code, 2);
-    await standby.succeeds(testing, 'verify --schema replicated');
+    assert.equal(code, 3);
+    await standby.succeeds(testing, 'verify --full --schema replicated');
+    const hosts = [join(db.address.host, 'absent'), standby.address.host, db.address.host].map(encodeURIComponent);
+    for (const url of [`postgres://postgres@${hosts}/${db.address.database}`, `${db.url}&host=${hosts}&sslmode=require`])
+      await db.succeeds(testing, 'run --once --schema replicated', url);
+  });
+
+  test('a statement of the first checks has a deadline', async (context) => {
+    const pool = new DatabasePool(db.url, { timeoutMs: 500 });
+    context.after(() => pool.end());
+    await assert.rejects(pool.query('SELECT pg_sleep(60)'), /timeout/);
+  });
+
+  test('what psql connects to is reached with the same encryption, or the error names the parameter', async (context) => {
+    const { port, ca, client } = await startWithTls(context);
+    const [closed] = await freePorts(1);
+    const at = (user: string, host = '127.0.0.1') => `postgres://${user}@${host}:${port}/postgres`;
+    const cases: readonly (readonly [url: string, env?: Record<string, string>, hint?: RegExp])[] = [
+      [at('postgres')],
+      [at('plain')],
+      [`${at('postgres')}?sslmode=disable`],
+      [at('postgres'), { PGSSLMODE: 'disable' }],
+      [at('postgres'), { PGSSLMODE: 'verify-full', PGSSLROOTCERT: ca }],
+      [`${at('postgres')}?sslmode=require`, { PGSSLROOTCERT: ca }],
+      [`${at('postgres')}?sslmode=verify-full&sslrootcert=${ca}`],
+      [at('certified'), { PGSSLCERT: client.certificate, PGSSLKEY: client.key }],
+      [`${at('postgres', `127.0.0.1:${closed},127.0.0.1`)}?target_session_attrs=read-write`],
+      ['postgres://postgres@/postgres', { PGHOST: '127.0.0.1,127.0.0.1', PGPORT: `${closed},${port}` }],
+      [`${at('postgres')}?sslmode=require`, {}, /sslrootcert=FILE.*sslmode=no-verify/],
+      [at('postgres'), { PGSSLMODE: 'require' }, /sslmode=no-verify/],
+      [`${at('postgres', 'localhost')}?sslmode=verify-ca&sslrootcert=${ca}`, {}, /uselibpqcompat=true/],
+      [`${at('postgres')}_absent?dbname=postgres`, {}, /dbname is ignored/],
+    ];
+    for (const [url, env = {}, hint] of cases) {
+      const { stdout } = await promisify(execFile)(join(postgresDirectory() ?? '', 'psql'), ['-XAt', url, '-c', ENCRYPTION], { env });
+      assert.match(await encryptionOf(url, env), hint ?? new RegExp(`^${stdout.trim()}$`), url);
+    }
+    for (const advised of ['sslmode=no-verify', `sslmode=verify-ca&uselibpqcompat=true&sslrootcert=${ca}`])
+      assert.equal(await encryptionOf(`${at('postgres', 'localhost')}?${advised}`), 'true');
+    for (const unusable of [client.key, dirname(ca), `${ca}.absent`, 'system']) {
+      assert.match(await encryptionOf(`${at('postgres')}?sslrootcert=${unusable}`), /sslrootcert/);
+      assert.match(await encryptionOf(at('postgres'), { PGSSLMODE: 'verify-full', PGSSLROOTCERT: unusable }), /PGSSLROOTCERT/);
+    }
+    assert.match(await encryptionOf(at('certified')), /sslcert/);
+    assert.match(await encryptionOf(`${at('plain')}?sslmode=no-verify`), /sslmode/);
   });
 });

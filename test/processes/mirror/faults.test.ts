@@ -54,7 +54,7 @@ function watchSnapshots(scope: Cleanups, db: MirrorDatabase) {
   return async (cluster: { readonly url: string }, last = db): Promise<void> => {
     await stop();
     assert.deepEqual([...broken, ...(await last.rows(BROKEN_PARTITIONS))], []);
-    await last.succeeds(cluster, 'verify');
+    await last.succeeds(cluster, 'verify --full');
     await last.succeeds(cluster, 'run --once --schema undisturbed');
     assert.deepEqual(await last.contents(), await last.contents('undisturbed'));
   };
@@ -287,9 +287,10 @@ describe('the mirror under faults', { skip: needs('PostgreSQL') }, () => {
     const exit = exitOf(running.child);
     await using shorter = await restoreTo(6);
     assert.deepEqual(await exit, [1, null], running.log);
-    assert.match(running.log, /\nledgerline: OTHER_HISTORY: .*offset 16.*\n {2}next step: .*empty the tables/);
+    assert.match(running.log, /\nledgerline: OTHER_HISTORY: .*offset 16.*\n {2}next step: .*keep these tables.*new schema/);
     await pay(shorter, 20);
     assert.match((await db.command(cluster, 'run')).err, /OTHER_HISTORY/);
+    await db.succeeds(cluster, 'run --once --schema restored');
     assert.deepEqual(await db.contents(), contents);
   });
 
@@ -315,6 +316,7 @@ describe('the mirror under faults', { skip: needs('PostgreSQL') }, () => {
 
     await until('the log is compacted', async () => {
       await ledger.submit({ type: 'large', data: Buffer.alloc(600_000) });
+      assert.equal((await runAs('reader', 'run --once --schema complete')).code, 0);
       await ledger.snapshots().take();
       return ledger.get(3).then(
         () => false,
@@ -328,5 +330,12 @@ describe('the mirror under faults', { skip: needs('PostgreSQL') }, () => {
       assert.equal(code, 1);
     }
     assert.deepEqual([await db.objects(), await db.contents()], earlier);
+
+    await pay(ledger, 1);
+    await runAs('reader', 'run --once --schema complete');
+    await db.rows('UPDATE complete.postings SET forced = true');
+    const { code, out, err } = await runAs('reader', 'verify --full --schema complete');
+    assert.match(out + err, /has 4 differences .*\nnot compared: the columns of offsets 1 to .*\nnext step: keep these tables/);
+    assert.equal(code, 6);
   });
 });

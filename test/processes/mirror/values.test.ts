@@ -161,7 +161,7 @@ function randomJson(random: Random, depth = 0): string {
 async function mirrorOf(cluster: { readonly url: string }, db?: MirrorDatabase): Promise<MirrorDatabase> {
   const mirrored = db ?? (await MirrorDatabase.create(postgres));
   await mirrored.succeeds(cluster, 'run --once');
-  await mirrored.succeeds(cluster, 'verify');
+  await mirrored.succeeds(cluster, 'verify --full');
   return mirrored;
 }
 
@@ -196,7 +196,7 @@ describe('the rows of a mirror', { skip: needs('PostgreSQL') }, () => {
       await db.caughtUp(testing.ledger, live);
       await live.mirror.close();
       await checkAgainstModel(db, model);
-      await db.succeeds(testing, 'verify');
+      await db.succeeds(testing, 'verify --full');
       await db.succeeds(testing, 'run --once --schema later');
       assert.deepEqual(await db.contents('later'), await db.contents());
       for (const { outcome, operations, forcedLegs } of model.versions) {

@@ -1,0 +1,109 @@
+// Converts the URL of a database to the connections to try. It adds what libpq has and `pg` lacks: several hosts, TLS
+// by default, and TLS files from the environment. The last attempt for a host is what `pg` alone would do, and no
+// attempt verifies less than that one.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type pg from 'pg';
+import { parse } from 'pg-connection-string';
+import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { usageError } from '../shared/exit.ts';
+
+const URL_HINT = 'write --database postgres://USER@HOST:PORT/DATABASE, and percent-encode special characters in a password';
+const FILES_HINT = 'check sslrootcert, sslcert and sslkey, or PGSSLROOTCERT, PGSSLCERT and PGSSLKEY';
+/** `pg` accepts any scheme, and the directory of a socket. It would take other text as a database on the host `base`. */
+const URL_START = /^(?:[a-z][a-z0-9+.-]*:\/\/|socket:|\/)/i;
+const HOST_LIST = /^([^/]+\/\/(?:[^/?]*@)?)([^/?@]*,[^/?@]*)([/?].*)?$/;
+/** Unlike libpq, `pg` verifies the chain and the host name in all of these modes. */
+const VERIFYING_MODES = ['prefer', 'require', 'verify-ca', 'verify-full'];
+
+/** The option of Node.js, and the variable and the default file of libpq. */
+const TLS_FILES = [
+  ['ca', 'PGSSLROOTCERT', 'root.crt'],
+  ['cert', 'PGSSLCERT', 'postgresql.crt'],
+  ['key', 'PGSSLKEY', 'postgresql.key'],
+] as const;
+
+/** Parameters that `pg` ignores. Applying one could move a running feed to another database, or lock it out. */
+const UNSUPPORTED = [
+  ['dbname', '', 'write the database as the path of the URL'],
+  ['hostaddr', 'PGHOSTADDR', 'use host'],
+  ['service', 'PGSERVICE', 'write its settings into the URL'],
+  ['passfile', '', 'set PGPASSFILE'],
+  ['requiressl', 'PGREQUIRESSL', 'use sslmode=verify-full'],
+  ['channel_binding', 'PGCHANNELBINDING', 'use sslmode=verify-full'],
+  ['gssencmode', 'PGGSSENCMODE', 'use sslmode=verify-full'],
+  ['require_auth', 'PGREQUIREAUTH', 'use sslmode=verify-full'],
+  ['requirepeer', 'PGREQUIREPEER', 'remove it'],
+  ['sslcrl', 'PGSSLCRL', 'remove it'],
+  ['sslcrldir', 'PGSSLCRLDIR', 'remove it'],
+] as const;
+
+type UrlParameters = ReturnType<typeof parse>;
+
+export interface DatabaseUrl {
+  /** For each host, the configurations to try in order. */
+  readonly hosts: readonly (readonly pg.ClientConfig[])[];
+  /** `target_session_attrs`. */
+  readonly target: string;
+  /** A sentence for each parameter that has no effect. */
+  readonly ignored: readonly string[];
+}
+
+/** Reads the TLS files, so call it for each new connection. Throws a usage error, which never quotes the URL. */
+export function readDatabaseUrl(url: string, env: NodeJS.ProcessEnv): DatabaseUrl {
+  if (!URL_START.test(url)) throw usageError('--database is not a PostgreSQL URL', URL_HINT);
+  const [, start, list, end = ''] = HOST_LIST.exec(url) ?? [];
+  const urls = list?.split(',').map((host) => `${start}${host}${end}`) ?? [url];
+  const hosts = urls.flatMap((one) => splitHosts(parseUrl(one), env));
+  const settingOf = (name: string, variable: string): string => String(hosts[0]?.[name] ?? env[variable] ?? '');
+  const ignored = UNSUPPORTED.filter(([name, variable]) => !['', '0', 'disable', 'prefer'].includes(settingOf(name, variable)));
+  return {
+    hosts: hosts.map((host) =>
+      tlsAttempts(host, env).map((ssl) => ({ ...host, port: Number.parseInt(String(host.port), 10), ssl }) as pg.ClientConfig),
+    ),
+    target: settingOf('target_session_attrs', 'PGTARGETSESSIONATTRS'),
+    ignored: ignored.map(([name, variable, step]) => `the parameter ${name}${variable && ` (${variable})`} is ignored: ${step}`),
+  };
+}
+
+function parseUrl(url: string): UrlParameters {
+  // The same mode under this name avoids a warning about the next version of `pg`.
+  const explicit = url.includes('uselibpqcompat=true') ? url : url.replace(/([?&]sslmode=)(?:prefer|require|verify-ca)\b/, '$1verify-full');
+  try {
+    return parse(explicit.replace(/([?&])sslrootcert=system(?=&|$)/, '$1sslmode=verify-full'));
+  } catch (cause) {
+    if (cause instanceof TypeError || cause instanceof URIError) throw usageError('--database is not a valid URL', URL_HINT);
+    throw usageError(`the TLS parameters of --database are not usable: ${messageOf(cause)}`, FILES_HINT);
+  }
+}
+
+/** `host` and `port` can be lists too. One port applies to all hosts. */
+function splitHosts(parameters: UrlParameters, env: NodeJS.ProcessEnv): UrlParameters[] {
+  const hosts = (parameters.host || env.PGHOST || '').split(',');
+  const ports = (parameters.port || env.PGPORT || '').split(',');
+  return hosts.map((host, at) => ({ ...parameters, host: host || 'localhost', port: (ports[at] ?? ports[0]) || '5432' }));
+}
+
+function tlsAttempts(parameters: UrlParameters, env: NodeJS.ProcessEnv): unknown[] {
+  const mode = env.PGSSLMODE ?? '';
+  const ssl = parameters.ssl ?? (VERIFYING_MODES.includes(mode) || mode);
+  // PostgreSQL has no TLS on a Unix socket.
+  if (ssl === false || ssl === 'disable' || parameters.host?.startsWith('/')) return [false];
+  const files = tlsFiles(env);
+  const unverified = { rejectUnauthorized: false };
+  if (parameters.ssl === undefined && ssl !== true && ssl !== 'no-verify') return [{ ...files, ...unverified }, false];
+  const given = { ...(typeof ssl === 'object' ? ssl : ssl === 'no-verify' && unverified), passphrase: parameters.sslpassword };
+  return Object.keys(files).length === 0 ? [given] : [{ ...files, ...given }, given];
+}
+
+function tlsFiles(env: NodeJS.ProcessEnv): Record<string, string> {
+  const files: Record<string, string> = {};
+  for (const [option, variable, name] of TLS_FILES) {
+    try {
+      files[option] = readFileSync(env[variable] || join(env.HOME ?? '/', '.postgresql', name), 'utf8');
+    } catch {
+      // The connection may not need the file. If it does, its error names the variable.
+    }
+  }
+  return files;
+}
