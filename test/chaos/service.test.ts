@@ -60,7 +60,7 @@ function payersOf({ directory }: ChaosResult): unknown[] {
 }
 
 test("the tutorial's service passes under its grant, which also applies to a write that the proxy delivers late", async (context) => {
-  const result = await runChaos({ ...(await tutorial(context)), faults: ['unknown-committed', 'late-commit'] });
+  const result = await runChaos({ ...(await tutorial(context)), faults: ['unknown-committed', 'late-commit', 'kill-service'] });
   assert.deepEqual([result.verdict, failuresOf(result), payersOf(result)], ['PASS', [], ['shop']]);
 });
 
