@@ -445,7 +445,7 @@ function otherBackup(path: string, cluster: string | undefined): LogError {
 function unfinishedRestore(path: string): LogError {
   return new LogError('UNFINISHED', {
     what: 'the restore of a backup into this directory is incomplete',
-    next: 'Run the same ledgerline restore again: it resumes where it stopped. Or remove the directory.',
+    next: 'Run the same ledgerline restore again: it resumes where it stopped. Or restore into an empty directory.',
     location: { file: `${path}/${RESTORED_FROM_FILE}` },
   });
 }

@@ -120,7 +120,7 @@ export class RunDirectory {
 
   damaged(name: string, why: string, position = 0): LogError {
     const parent = this.path.slice(0, this.path.lastIndexOf('/'));
-    const next = `Remove the directory ${parent} and start the node: the key index is rebuilt from a snapshot and the log. With an archive, that snapshot comes from another node.`;
+    const next = `Remove the directory ${parent} and start the node: the key index is rebuilt from a snapshot and the log. With an archive, that snapshot comes from another node. Keep a copy outside the data directory until the node serves.`;
     return new LogError('CORRUPT', {
       what: `the key index is damaged: ${why}`,
       next,

@@ -257,7 +257,7 @@ function isTruncatedTable(error: unknown): boolean {
 
 /** The remedy is to rebuild the store from the snapshots and the log. */
 function damaged({ what, path }: StoreLocation, why: string, cause?: unknown): LogError {
-  const next = `Remove this directory and start the node: the ${what} is rebuilt from the snapshot and the log.`;
+  const next = `Remove this directory and start the node: the ${what} is rebuilt from the snapshot and the log. Keep a copy outside the data directory until the node serves.`;
   return new LogError('CORRUPT', { what: `the ${what} is damaged: ${why}`, next, location: { file: path }, cause });
 }
 

@@ -165,6 +165,21 @@ test('a wiped node cannot rejoin under its old id, and the others keep serving',
   await ready(cluster, { everyNode: true });
 });
 
+test('a corrupt state is rebuilt after it is removed, as the error advises', async () => {
+  const run = (...args: string[]) => commandInProcess(args, { url: cluster.url });
+  assert.equal((await run('submit', '--type', 'stock.v1', '--deltas', '[{"put":"stock","value":"twelve"}]')).code, 0);
+  const hasValue = async () => (await run('state', 'get', 'stock', '--node', 'n3', '--at', 'local')).out.includes('twelve');
+  await until('n3 has the value', hasValue);
+  await cluster.kill('n3', 'SIGTERM');
+  const state = join(cluster.dataDirectory('n3'), 'state');
+  await writeFile(join(state, 'CURRENT'), 'garbage');
+  await refused(cluster.configFile('n3'), 6, /the state is damaged.*Remove this directory/);
+  await rm(state, { recursive: true });
+  cluster.startNode('n3');
+  await ready(cluster, { everyNode: true });
+  await until('n3 has the value again', hasValue);
+});
+
 test('a node that was never a member is rejected with a specific error, and does not disrupt the cluster', async () => {
   const [target] = cluster.nodes();
   assert.ok(target !== undefined);
