@@ -49,7 +49,7 @@ export async function checkPayment({ url, host, token, operator }: DeployedGatew
   assert.match(await succeed('/'), /<html/);
   assert.equal((await call('/v1/transfers', { body })).status, 401);
   const accounts = [
-    { id: from, asset: 'EUR/2', min: null },
+    { id: from, asset: 'EUR/2', min: 'none' },
     { id: to, asset: 'EUR/2' },
   ];
   await succeed('/v1/accounts', { body: accounts, hasCertificate: true });
