@@ -5,7 +5,7 @@ import { getHeapStatistics } from 'node:v8';
 import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
 import { ACCOUNTS_MEMORY_BYTES } from '../../consensus/vocabulary/limits.ts';
 
-/** Set aside for the runtime, the caches and the queues. */
+/** Reserved for the runtime, the caches and the queues. */
 const BASE_BYTES = 256 * 1024 ** 2;
 /** The share of the limit that open holds may always use, even if accounts have filled the default. */
 const HOLDS_SHARE = 1 / 16;
@@ -48,7 +48,7 @@ export function accountsMemoryWithin(limitBytes: number): number {
 }
 
 /**
- * Lowers the default of `accounts.memory` to fit the limit. An existing ledger may exceed that already, and its payments
+ * Lowers the default of `accounts.memory` to fit the limit. An existing ledger may exceed that, and its payments
  * depend on holds, so those continue while memory is free.
  */
 export function fitToMemory(storage: StorageOptions, limitBytes: number): StorageOptions {

@@ -23,7 +23,7 @@ export function outputPathOf(text: string, configured?: string): string {
 }
 
 /**
- * The data directory that is or contains the absolute `path`, and the name of its entry that leads there. Entries that a
+ * The data directory that is or contains the absolute `path`, and its entry that leads there. Entries that a
  * node ignores do not count. `configured` is a data directory that may still be absent or empty.
  */
 export function dataDirectoryOf(path: string, configured?: string): { readonly path: string; readonly entry: string } | undefined {
