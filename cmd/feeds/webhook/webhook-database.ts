@@ -7,6 +7,7 @@ import { postgresStore } from '@ledgerline/client/postgres';
 import { sqliteStore } from '@ledgerline/client/sqlite';
 import { usageError } from '../../shared/exit.ts';
 import { outputPathOf } from '../../shared/output-paths.ts';
+import { pathOf } from '../../shared/paths.ts';
 import { openDatabase } from '../database.ts';
 
 /** Not the schema `ledgerline`, which the login of a service may own. No view has it, as theirs end with a number. */
