@@ -28,10 +28,11 @@ export async function connect(url: string, options: ConnectOptions<PayloadTypes>
   const { addresses, onlyGivenAddresses } = parseTarget(url, options);
   const defaultDeadlineMs = checkDeadline(options.defaultDeadlineMs ?? DEFAULT_DEADLINE_MS);
   const clientOptions = proxyOptionsOf(options.onBehalfOf);
+  const forName = options.onBehalfOf?.name;
   const isForScoped = options.onBehalfOf?.role === 'scoped';
   const { deadlineMs, signal } = options;
   const tls = options.tls === undefined ? undefined : await TlsIdentity.open(options.tls);
-  const cluster = new Cluster(addresses, name, tls, { onlyGivenAddresses, clientOptions, isForScoped });
+  const cluster = new Cluster(addresses, name, tls, { onlyGivenAddresses, clientOptions, isForScoped, forName });
   const context = clientContext(cluster, { payloads, guards, defaultDeadlineMs, tracer });
   try {
     await withScope(context, { deadlineMs, signal, partition: 0 }, (scope) => firstContact(cluster, scope));

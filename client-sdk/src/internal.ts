@@ -21,6 +21,7 @@ export {
 } from './cluster/tls.ts';
 export { isIssuedBy, loadTls } from './cluster/tls-files.ts';
 export { parseTarget, parseUrl } from './cluster/url.ts';
+export { callerRefusalOf } from './derive/caller-check.ts';
 export { CONSUMER_KIND, type ConsumerKind, type ConsumerPlan, consumerPlanOf } from './derive/consume/consumer-plan.ts';
 export { ConsumerRecords, isOffsetOnly, offsetOf } from './derive/consume/consumer-records.ts';
 export { measureLag } from './derive/lag.ts';

@@ -352,7 +352,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   consume(options: ConsumeOptions): Consumer;
   consume(options: object): Consumer {
     this.#checkOpen();
-    return new LogConsumer(this, options as ConsumeOptions, { closing: this.#closing.signal, guards: this.#context.guards });
+    return new LogConsumer(this, options as ConsumeOptions, { ...this.#context, closing: this.#closing.signal });
   }
 
   /**

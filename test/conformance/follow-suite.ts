@@ -425,7 +425,9 @@ function viewTests(on: On): void {
 
   on('a view is rebuilt if its `callers` or `accountPrefixes` change, and not if only its role does', async (ledger, { url }) => {
     await using world = await setUp(ledger, url, 'rebuilt');
-    const { scoped, shop, rival, pay, refund } = world;
+    const { scoped, shop, rival, grant, pay, refund } = world;
+    // The two callers have different names, so the prefix must select the same for both.
+    await grant({ read: [`${shop}*`] });
     const [paid, other, own] = [await pay(shop), await pay(rival), await refund()];
     const store = memoryStore<number>();
     let builds = 0;

@@ -80,6 +80,11 @@ export interface PartitionLag {
    * that transaction cannot be read.
    */
   readonly lagMs: number | undefined;
+  /**
+   * Set if a change of the caller's grant or role has affected what the filter delivers: the first offset that was read
+   * with the new rights. `rebuild()` or `moveTo()` clears it.
+   */
+  readonly rightsChangedAt?: number | undefined;
 }
 
 /**
@@ -198,7 +203,7 @@ export interface View<Db> extends AsyncDisposable {
   /**
    * Rebuilds the view in new tables while the current ones keep serving reads, and resolves when the new tables have
    * replaced them. It joins a build that is already running. The build continues after a deadline or a crash of this
-   * instance. Default deadline: none.
+   * instance. It also transfers a view of another caller to this one. Default deadline: none.
    */
   rebuild(options?: RebuildOptions): Promise<void>;
   /** Returns the lag of the serving tables, and the progress of a running build. */
@@ -296,7 +301,8 @@ export interface Consumer extends AsyncDisposable {
   retrySetAside(): Promise<readonly DeadLetter[]>;
   /**
    * Moves the checkpoint, so that the partition continues at `offset`. Works while instances run, and after they have
-   * stopped.
+   * stopped. A forward move does not repeat later transactions that were handled concurrently. Any move accepts another
+   * caller or changed rights in that partition.
    */
   moveTo(position: { readonly partition: number; readonly offset: number }): Promise<void>;
   /**

@@ -14,7 +14,7 @@ import { type NodeConnection, transportError } from './connection.ts';
 import { type Diagnosis, leaderOutOfReach, noNodeResponds, refusalAt } from './diagnosis.ts';
 import { Routes } from './routes.ts';
 import { Timer } from './timer.ts';
-import { dialCredentials, organizationsOf, type TlsIdentity } from './tls.ts';
+import { commonNameOf, dialCredentials, organizationsOf, type TlsIdentity } from './tls.ts';
 
 /** A node that does not respond to Describe within this time is considered paused or down. */
 export const ATTEMPT_MS = 1_000;
@@ -55,6 +55,7 @@ export class Cluster {
   readonly #tls: TlsIdentity | undefined;
   /** The client acts on behalf of a scoped caller. */
   readonly #isForScoped: boolean;
+  readonly #forName: string | undefined;
   readonly #routes: Routes;
   readonly #leaders = new Map<number, Leader>();
   readonly #applied = new Map<number, number>();
@@ -70,16 +71,23 @@ export class Cluster {
   #isClosed = false;
   #refreshing: Timer | undefined;
   #refreshes = 0;
+  #caller: { readonly certificate: unknown; readonly name: string; readonly isScoped: boolean } | undefined;
 
   /** Takes ownership of `tls`, and closes it in `close`. */
   constructor(
     addresses: readonly string[],
     client: string,
     tls?: TlsIdentity,
-    { onlyGivenAddresses = false, clientOptions = {} as ClientOptions, isForScoped = false } = {},
+    {
+      onlyGivenAddresses = false,
+      clientOptions = {} as ClientOptions,
+      isForScoped = false,
+      forName = undefined as string | undefined,
+    } = {},
   ) {
     this.#tls = tls;
     this.#isForScoped = isForScoped;
+    this.#forName = forName;
     const credentials = tls === undefined ? undefined : dialCredentials(tls);
     this.#routes = new Routes(
       { addresses, onlyGivenAddresses },
@@ -128,6 +136,17 @@ export class Cluster {
     return (
       organizations.includes('ledgerline-scoped') && !organizations.some((name) => /^ledgerline-(reader|writer|admin|node)$/.test(name))
     );
+  }
+
+  /** The caller that this client's credentials name. The name is empty if it has none. */
+  caller(): { readonly name: string; readonly isScoped: boolean } {
+    const certificate = this.#tls?.options.cert;
+    if (this.#caller === undefined || this.#caller.certificate !== certificate) {
+      const name =
+        this.#forName ?? (typeof certificate === 'string' ? commonNameOf(new X509Certificate(certificate).toLegacyObject()) : '');
+      this.#caller = { certificate, name, isScoped: this.isScoped() };
+    }
+    return this.#caller;
   }
 
   /** Every request has a hello, so a node that would ignore the role scoped refuses the request before it runs it. */

@@ -5,7 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Records, Store } from '../api/api-store.ts';
 import { messageOf } from '../api/stopped-error.ts';
-import { sleep } from '../cluster/backoff.ts';
+import { aborted, sleep } from '../cluster/backoff.ts';
 
 /** The namespace that holds the SDK's own records. */
 export const SDK_SPACE = 'ledgerline';
@@ -13,6 +13,11 @@ export const SDK_SPACE = 'ledgerline';
 const RENEWALS_PER_LEASE = 5;
 /** A process warning is emitted once the store has been failing for this long. */
 const OUTAGE_WARNING_MS = 5_000;
+/** A holder yields after two lease timeouts without the cluster, and at least this long, which outlasts an election. */
+const CUT_OFF_MS_MIN = 3_000;
+/** It then competes again when it reaches the cluster, or after this long: it may have a backlog that it can read. */
+const YIELD_MS_MAX = 60_000;
+const PROBE_MS = 500;
 
 /** The record key of a lease. Deleting the record revokes the lease. */
 export function leaseRecordKey(name: string): string {
@@ -27,9 +32,11 @@ export interface LeaseOptions {
   readonly space?: string | undefined;
   /** Another instance takes over after this long without a renewal. */
   readonly takeoverMs: number;
-  /** Called when another instance holds the lease. */
-  readonly onWait?: (() => void) | undefined;
-  /** Called when the lease cannot be acquired or renewed because the store fails or does not respond. */
+  /** Called when another instance holds the lease. It is awaited, and `withLease` rejects if it does. */
+  readonly onWait?: (() => unknown) | undefined;
+  /** Returns why this instance cannot reach the cluster, if it cannot. Never rejects. */
+  readonly findOutage?: (() => Promise<Error | undefined>) | undefined;
+  /** Called when the store fails or does not respond, and while this instance has yielded the lease. */
   readonly onRetry?: ((cause: unknown) => void) | undefined;
 }
 
@@ -45,6 +52,7 @@ export async function withLease(options: LeaseOptions, work: (signal: AbortSigna
     if (signal.aborted) return lease.release();
     const held = new AbortController();
     const holding = lease.hold(held);
+    const watching = watchCluster(options, held);
     try {
       await work(AbortSignal.any([signal, held.signal]));
       if (!held.signal.aborted) return;
@@ -55,6 +63,35 @@ export async function withLease(options: LeaseOptions, work: (signal: AbortSigna
       await holding;
       await lease.release();
     }
+    await untilReachable(options, await watching, signal);
+  }
+}
+
+/** Runs until `held` is aborted. After a lasting outage it aborts `held` itself, and returns the cause. */
+async function watchCluster({ findOutage, takeoverMs }: LeaseOptions, held: AbortController): Promise<Error | undefined> {
+  const { signal } = held;
+  const watch = async (): Promise<void> => {
+    let since: number | undefined;
+    for (await sleep(PROBE_MS, signal); !signal.aborted; await sleep(PROBE_MS, signal)) {
+      const found = await findOutage?.();
+      since = found === undefined ? undefined : (since ?? performance.now());
+      if (since === undefined || performance.now() - since < Math.max(CUT_OFF_MS_MIN, 2 * takeoverMs)) continue;
+      outage = found;
+      held.abort(found);
+    }
+  };
+  let outage: Error | undefined;
+  // A probe in flight must not delay `close`.
+  await Promise.race([watch(), aborted(signal)]);
+  return outage;
+}
+
+async function untilReachable({ findOutage, onRetry }: LeaseOptions, first: Error | undefined, signal: AbortSignal): Promise<void> {
+  const endsAt = performance.now() + YIELD_MS_MAX;
+  for (let outage = first; outage !== undefined && !signal.aborted && performance.now() < endsAt; ) {
+    onRetry?.(outage);
+    await sleep(PROBE_MS, signal);
+    if (!signal.aborted) outage = await findOutage?.();
   }
 }
 
@@ -87,7 +124,7 @@ class Lease {
       const text = await this.#tryAcquire((record) => record === undefined || this.#isOwn(record) || isExpired(record));
       if (this.#isHeld) return;
       if (text !== seen?.text || seen === undefined) seen = { text, at: performance.now() };
-      if (this.#outage === undefined) this.#options.onWait?.();
+      if (this.#outage === undefined) await this.#options.onWait?.();
       else this.#options.onRetry?.(this.#outage.cause);
       await sleep(this.#renewMs, signal);
     }

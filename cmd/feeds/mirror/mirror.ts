@@ -19,6 +19,8 @@ const RETRY_MS = 500;
 const TIMEOUTS = ['57014', '25P04'];
 /** A timeout halves the batch. Each write then raises its limit by this factor. */
 const BATCH_GROWTH = 1.02;
+/** The deadline of a check whether the cluster is reachable. */
+const PROBE_MS = 2_000;
 
 export interface MirrorOptions {
   readonly ledger: Ledgerline;
@@ -46,7 +48,7 @@ export class Mirror implements Feed {
     const onRetry = (cause: unknown): void => void this.#reporter.report({ kind: 'retrying', cause });
     // The lease is in the mirror's own schema, because the login may have no privilege outside it.
     const lease = { store, space: schema, name: LEASE_NAME, takeoverMs, onWait: () => this.#onWait(), onRetry };
-    this.ended = withLease(lease, (signal) => this.#run(signal), this.#closing.signal);
+    this.ended = withLease({ ...lease, findOutage: () => this.#findOutage() }, (signal) => this.#run(signal), this.#closing.signal);
   }
 
   async status(options: CallOptions = {}): Promise<FollowStatus> {
@@ -63,6 +65,18 @@ export class Mirror implements Feed {
   async #storedCheckpoints(): Promise<Checkpoint[]> {
     const { ledger, store, schema } = this.#options;
     return allCheckpoints(await store.read(schema, (db) => readCheckpoints(db, schema)), ledger.partitions);
+  }
+
+  /** An outage of only some partitions must not stop the others. */
+  async #findOutage(): Promise<Error | undefined> {
+    if (this.#reporter.last?.kind === 'live') return undefined;
+    const { ledger } = this.#options;
+    const limits = { deadlineMs: PROBE_MS, signal: this.#closing.signal };
+    const reads = Array.from({ length: ledger.partitions }, (_, at) => ledger.committedOffset({ partition: at + 1, ...limits }));
+    return Promise.any(reads).then(
+      () => undefined,
+      ({ errors }: AggregateError) => errors.find((error) => this.#isTransient(error)),
+    );
   }
 
   #onWait(): void {

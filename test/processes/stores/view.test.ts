@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -49,6 +50,44 @@ for (const [name, skip, start] of DATABASES) {
     context.diagnostic(`${transactions} transactions, ${KILLS} kills, at the end ${JSON.stringify(sums)}`);
   });
 }
+
+test('the PostgreSQL example of views.md counts each payment once, although it is killed', {
+  skip: needs('PostgreSQL'),
+}, async (context) => {
+  const { host } = (await TestPostgres.start(context)).address;
+  await using testing = await memoryLedger();
+  const accounts = testing.ledger.accounts();
+  await accounts.open(['bank', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: null })));
+  const example = /```ts\n(import \{ postgresStore .*?)```/s.exec(readFileSync('docs/views.md', 'utf8'))?.[1];
+  // The process kills itself just before or just after it first commits a row.
+  const program = `
+    import { Ledgerline } from '@ledgerline/client';
+    import { Client } from 'pg';
+    const [, url, when] = process.argv;
+    const { query } = Client.prototype;
+    Client.prototype.query = function (...args) {
+      const text = args[0].text ?? args[0];
+      this.hasApplied ||= text.startsWith('INSERT INTO credits');
+      const kill = (now) => this.hasApplied && text.includes('COMMIT') && when === now && process.kill(process.pid, 'SIGKILL');
+      kill('before');
+      const result = query.apply(this, args);
+      return result?.finally?.(() => kill('after')) ?? result;
+    };
+    const ledger = await Ledgerline.connect(url, { strict: 2 });
+    ${example}
+    console.log((await credits.read((db) => db.query('SELECT sum(cents) FROM credits'), { deadlineMs: 60_000 })).rows[0].sum);`;
+  const env = { ...process.env, DATABASE_URL: `postgres://postgres@/postgres?host=${host}` };
+  for (const when of ['before', 'after', 'never']) {
+    await accounts.transferMany([1n, 10n].map((amount) => ({ key: `${when}-${amount}`, from: 'bank', to: 'shop', amount })));
+    const service = spawn(process.execPath, ['--input-type=module', '-e', program, testing.url, when], {
+      env,
+      stdio: ['ignore', 'pipe', 'inherit'],
+      timeout: 60_000,
+    });
+    if (when === 'never') assert.equal(await firstLine(service).finally(() => kill(service)), '33');
+    else assert.deepEqual(await once(service, 'exit'), [null, 'SIGKILL']);
+  }
+});
 
 async function killInstances(scope: CleanupScope, database: ServiceTarget['database']) {
   const random = new Random(1);

@@ -21,6 +21,9 @@ export interface ConsumerKind {
   readonly pendingMax: number;
   /** Replaces the hints for an error that has stopped a partition, and returns the error to throw. */
   readonly explain?: (error: unknown, partition: number) => unknown;
+  /** See `CallerCheckOptions`. */
+  readonly forwardsBodies?: boolean;
+  readonly acceptHint?: (partition: number, next: number | undefined) => string;
 }
 
 const PLAIN_CONSUMER: ConsumerKind = { kind: 'consumer', pendingMax: PENDING_MAX };

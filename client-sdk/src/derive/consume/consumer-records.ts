@@ -3,6 +3,7 @@
 //   consumer/NAME/place/P          the checkpoint of partition P
 //   consumer/NAME/ahead/P          what was handled out of order after that checkpoint, as JSON
 //   consumer/NAME/aside/P/OFFSET   a dead letter, as JSON
+//   consumer/NAME/caller/P         see caller-records.ts
 //
 // A checkpoint advances by compare-and-set, so an instance that has lost the lease cannot move it back. `ahead` only
 // avoids redeliveries. Earlier releases do not update it, so it is valid only with the checkpoint stored inside it.
@@ -12,6 +13,7 @@ import type { Records, Store } from '../../api/api-store.ts';
 import type { TailOptions } from '../../api/api-tail.ts';
 import { parseCursor } from '../../input/cursor.ts';
 import type { VisibleParts } from '../../read/scoped-transaction.ts';
+import { type CallerRecord, type CallerRecords, callerKey, changeCaller, listCallers } from '../caller-records.ts';
 import { leaseRecordKey, SDK_SPACE } from '../lease.ts';
 
 /** More dead letters than this mean that the handler itself is broken. */
@@ -104,13 +106,35 @@ export class ConsumerRecords {
     for (const one of deadLetters) await records.set(this.#deadLetterKey(one), JSON.stringify(one));
   }
 
-  /** Sets the checkpoint unconditionally and revokes the lease, so that the next holder starts from there. */
-  async reset(partition: number, to: ConsumerPosition): Promise<void> {
+  /**
+   * Sets the checkpoint unconditionally and revokes the lease, so that the next holder starts from there. A forward move
+   * keeps what was handled beyond the new checkpoint, if `isValid` accepts it.
+   */
+  async reset(partition: number, to: ConsumerPosition, isValid = (_: Ahead) => true): Promise<void> {
     await this.#write(async (records) => {
+      const from = await records.get(this.#checkpointKey(partition));
+      const text = await records.get(this.#aheadKey(partition));
+      const found = text === undefined ? undefined : decodeAhead(text, from);
+      const offset = offsetOf(to);
+      const isKept = found !== undefined && offsetOf(from ?? to) < offset && offset < offsetOf(found.through) && isValid(found);
+      const ahead = isKept ? { through: found.through, except: found.except.filter((one) => one > offset) } : undefined;
       await records.set(this.#checkpointKey(partition), to);
-      await records.set(this.#aheadKey(partition), undefined);
+      await records.set(this.#aheadKey(partition), encodeAhead({ position: to, ahead }));
       await records.set(leaseRecordKey(this.leaseName), undefined);
     });
+  }
+
+  callers(): Promise<CallerRecords> {
+    return this.#write((records) => listCallers(records, `${this.#prefix}/`));
+  }
+
+  changeCaller(partition: number, change: (stored?: CallerRecord) => CallerRecord): Promise<void> {
+    return this.#write((records) => changeCaller(records, `${this.#prefix}/${callerKey(partition)}`, change));
+  }
+
+  /** Accepts another caller or changed rights: the next lease holder records its own. */
+  forgetCaller(partition: number): Promise<void> {
+    return this.#write((records) => records.set(`${this.#prefix}/${callerKey(partition)}`, undefined));
   }
 
   async deadLetters(): Promise<readonly StoredDeadLetter[]> {

@@ -7,23 +7,29 @@ import type { ConsumeOptions, Consumer, DeadLetter, FollowState, FollowStatus } 
 import { LedgerlineError } from '../../api/errors.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { checkDeadline } from '../../cluster/call-scope.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { checkOptions, shown } from '../../input/arguments.ts';
+import { isOfCluster, parseCursor } from '../../input/cursor.ts';
 import { Guards } from '../../input/guards.ts';
 import { checkOffset, checkPartition } from '../../input/transaction-input.ts';
 import { positionId, transactionId } from '../../read/committed-transaction.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
 import { readPosition } from '../../read/read-position.ts';
 import { checkStillVisible, idempotencyKeyOf, withTags } from '../../read/scoped-transaction.ts';
-import { STORE_HINT } from '../follow-options.ts';
+import { CallerCheck, type RightsAt } from '../caller-check.ts';
+import { type CallerRecord, withRightsChanges } from '../caller-records.ts';
+import { findOutage } from '../cluster-probe.ts';
+import { conditionsOf, STORE_HINT } from '../follow-options.ts';
 import { measureLag } from '../lag.ts';
-import { withLease } from '../lease.ts';
+import { SDK_SPACE, withLease } from '../lease.ts';
 import { StallWatch } from '../stall-watch.ts';
 import { StateReporter } from '../state-reporter.ts';
+import { includesFilter } from '../view/stored-filter.ts';
 import { CheckpointMoved } from './checkpoint-writer.ts';
 import { type ConsumerPlan, consumerPlanOf } from './consumer-plan.ts';
-import { type Checkpoint, type ConsumerPosition, ConsumerRecords, offsetOf } from './consumer-records.ts';
+import { type Ahead, type ConsumerPosition, ConsumerRecords, isOffsetOnly, offsetOf } from './consumer-records.ts';
 import { type Attempt, attemptOf } from './handler-calls.ts';
-import { deadLetterOf, PartitionConsumer, pauseMs } from './partition-consumer.ts';
+import { deadLetterOf, PartitionConsumer, type PartitionConsumerOptions, pauseMs } from './partition-consumer.ts';
 
 /** The default deadline of `status`. */
 const STATUS_MS = 10_000;
@@ -31,13 +37,22 @@ const STATUS_MS = 10_000;
 const DETAILS_MS = 10_000;
 
 /** The client methods that a consumer uses. */
-export type ConsumedLedger = Pick<LedgerReader, 'tail' | 'get' | 'committedOffset' | 'partitions'>;
+export type ConsumedLedger = Pick<LedgerReader, 'tail' | 'get' | 'committedOffset' | 'partitions' | 'cluster'>;
+
+interface ConsumerContext {
+  readonly closing: AbortSignal;
+  /** Without it, the caller has no credentials, and never yields the lease. */
+  readonly cluster?: Cluster;
+  readonly guards?: Guards;
+  readonly pause?: (failures: number) => number;
+}
 
 export class LogConsumer implements Consumer {
   readonly #ledger: ConsumedLedger;
   readonly #plan: ConsumerPlan;
   readonly #guards: Guards;
   readonly #records: ConsumerRecords;
+  readonly #callers: CallerCheck;
   readonly #stalls: StallWatch;
   readonly #attempt: Attempt;
   readonly #pauseMs: (failures: number) => number;
@@ -57,11 +72,7 @@ export class LogConsumer implements Consumer {
   constructor(
     ledger: ConsumedLedger,
     options: ConsumeOptions,
-    {
-      closing,
-      guards = new Guards(),
-      pause = pauseMs,
-    }: { readonly closing: AbortSignal; readonly guards?: Guards; readonly pause?: (failures: number) => number },
+    { closing, cluster, guards = new Guards(), pause = pauseMs }: ConsumerContext,
   ) {
     const plan = consumerPlanOf(guards.checkOptions('consume', options), ledger.partitions);
     const { label, slowMs, onState } = plan;
@@ -75,7 +86,13 @@ export class LogConsumer implements Consumer {
     this.#stalls = new StallWatch({ label, slowMs, onStall: (stall) => this.#reporter.setStall(stall) });
     this.#attempt = attemptOf(plan, this.#stalls);
     this.#signal = AbortSignal.any([this.#closing.signal, closing]);
-    this.#ended = this.#run();
+    this.#callers = new CallerCheck({
+      ...{ ledger, guards, label, forwardsBodies: plan.forwardsBodies, signal: this.#signal },
+      caller: () => cluster?.caller() ?? { name: '', isScoped: false },
+      filter: { ...conditionsOf(plan), declined: plan.declined },
+      acceptHint: plan.acceptHint ?? moveHint,
+    });
+    this.#ended = this.#run(cluster);
     // The error reaches the service through `ended`, `onState` or a warning.
     this.#ended.catch(() => {});
   }
@@ -91,12 +108,13 @@ export class LogConsumer implements Consumer {
     const read = async (partition: number) => [partition, offsetOf((await this.#records.read(partition)) ?? '0')] as const;
     const waiting = new AbortController();
     const timeout = sleep(deadlineMs, signal === undefined ? waiting.signal : AbortSignal.any([signal, waiting.signal]));
-    const checkpoints = await Promise.race([Promise.all(this.#plan.partitions.map(read)), timeout]).finally(() => waiting.abort());
+    const reading = Promise.all([Promise.all(this.#plan.partitions.map(read)), this.#records.callers()]);
+    const [checkpoints, callers] = (await Promise.race([reading, timeout]).finally(() => waiting.abort())) ?? [];
     if (signal?.aborted) throw new LedgerlineError('ABORTED', 'the call was aborted by its signal', { cause: signal.reason });
     if (checkpoints === undefined)
       throw new LedgerlineError('DEADLINE', `${this.#plan.label}: the store did not respond for ${deadlineMs} ms`, { hint: STORE_HINT });
     const remaining = { deadlineMs: Math.max(1, Math.ceil(endsAt - performance.now())), signal };
-    return { ...(await measureLag(this.#ledger, new Map(checkpoints), remaining)), state: this.#reporter.last };
+    return { ...withRightsChanges(await measureLag(this.#ledger, new Map(checkpoints), remaining), callers), state: this.#reporter.last };
   }
 
   setAside(): Promise<readonly DeadLetter[]> {
@@ -108,10 +126,12 @@ export class LogConsumer implements Consumer {
   }
 
   async deadLetters(): Promise<readonly DeadLetter[]> {
+    await this.#admit();
     return (await this.#records.deadLetters()).map(({ visible: _, ...one }) => one);
   }
 
   async retryDeadLetters(): Promise<readonly DeadLetter[]> {
+    await this.#admit();
     const stillFailing: DeadLetter[] = [];
     for (const { visible, ...one } of await this.#records.deadLetters()) {
       try {
@@ -145,7 +165,18 @@ export class LogConsumer implements Consumer {
   async moveTo(position: { readonly partition: number; readonly offset: number }): Promise<void> {
     const { partition, offset } = this.#guards.checkOptions('consumer.moveTo', position);
     const before = checkOffset(offset, { min: 1, what: 'offset' }) - 1;
-    await this.#records.reset(checkPartition(partition, this.#ledger.partitions), String(before));
+    const number = checkPartition(partition, this.#ledger.partitions);
+    const { store, name, kind } = this.#plan;
+    await store.write(SDK_SPACE, async (db, stored) => {
+      const records = new ConsumerRecords({ write: (_, run) => run(db, stored) }, name, kind);
+      const caller = (await records.callers()).get(number);
+      // What counts as handled includes the offsets that other rights hid, or that another cluster had.
+      const isSameCaller = caller === undefined || (caller.changedAt === undefined && this.#callers.readsLike(caller));
+      const isValid = ({ through }: Ahead) =>
+        isSameCaller && !isOffsetOnly(through) && isOfCluster(parseCursor(through), this.#ledger.cluster);
+      await records.reset(number, String(before), isValid);
+      await records.forgetCaller(number);
+    });
   }
 
   async close(): Promise<void> {
@@ -157,11 +188,44 @@ export class LogConsumer implements Consumer {
     return this.close();
   }
 
-  async #run(): Promise<void> {
-    const { store, takeoverMs } = this.#plan;
-    const onWait = (): void => void this.#reporter.report({ kind: 'waiting' });
+  /** Rejects if a checkpoint belongs to another caller. Returns whether every partition has a recorded caller. */
+  async #admit(): Promise<boolean> {
+    const { partitions } = this.#plan;
+    const recorded = [...(await this.#records.callers())].filter(([partition]) => partitions.includes(partition));
+    for (const [partition, stored] of recorded) {
+      await this.#callers.admit(new Map([[partition, stored]])).catch((error: unknown) => Promise.reject(this.#withHint(error, partition)));
+      if (this.#reporter.last?.kind === 'waiting') this.#warnOfFilter(stored);
+    }
+    return recorded.length === partitions.length;
+  }
+
+  /** Only a warning at every level, because a rolling deploy of a new filter is safe until that filter selects more. */
+  #warnOfFilter({ filter }: CallerRecord): void {
+    const { label, declined } = this.#plan;
+    if (includesFilter(filter, this.#plan) && (filter.declined === true || !declined)) return;
+    const message = `${label}: the lease holder has another filter, and skips transactions that this instance selects. Update all instances, or use another name`;
+    this.#guards.warn('LEDGERLINE_OTHER_FILTER', message, message);
+  }
+
+  #recordRights(at: RightsAt): Promise<void> {
+    return this.#records.changeCaller(at.partition, (stored) => this.#callers.checkNoLoss(this.#callers.nextRecord(stored, at), at));
+  }
+
+  #isTransient(error: unknown): boolean {
+    return LedgerlineError.is(error) ? error.retryable : this.#plan.store.isTransient(error);
+  }
+
+  async #run(cluster: Cluster | undefined): Promise<void> {
+    const { store, takeoverMs, partitions } = this.#plan;
+    let isAdmitted = false;
+    const onWait = async (): Promise<void> => {
+      this.#reporter.report({ kind: 'waiting' });
+      if (isAdmitted) return;
+      isAdmitted = await this.#admit().catch((error: unknown) => (this.#isTransient(error) ? false : Promise.reject(error)));
+    };
+    const probe = async () => (cluster === undefined || this.#reporter.last?.kind === 'live' ? undefined : findOutage(cluster, partitions));
     const onRetry = (cause: unknown): void => void this.#reporter.report({ kind: 'retrying', cause });
-    const lease = { store, name: this.#records.leaseName, takeoverMs, onWait, onRetry };
+    const lease = { store, name: this.#records.leaseName, takeoverMs, onWait, onRetry, findOutage: probe };
     try {
       await withLease(lease, (signal) => this.#consumeAll(signal), this.#signal);
     } catch (error) {
@@ -199,11 +263,18 @@ export class LogConsumer implements Consumer {
     while (!signal.aborted) {
       try {
         onState({ kind: 'catching-up' });
-        const stored = await this.#loadCheckpoint(partition, signal);
-        if (stored === undefined) return;
+        const start = await this.#loadCheckpoint(partition, signal);
+        if (start === undefined) return;
         // Reading the checkpoint may have needed retries.
         onState({ kind: 'catching-up' });
-        await new PartitionConsumer({ ...shared, partition, stored, onState, signal }).run();
+        await new PartitionConsumer({
+          ...shared,
+          ...start,
+          partition,
+          recordRights: (at) => this.#recordRights(at),
+          onState,
+          signal,
+        }).run();
       } catch (error) {
         if (!(error instanceof CheckpointMoved)) throw this.#withHint(error, partition);
       }
@@ -211,14 +282,18 @@ export class LogConsumer implements Consumer {
   }
 
   /** The checkpoint of a partition; a new consumer stores its first one. `undefined` if the signal was aborted. */
-  async #loadCheckpoint(partition: number, signal: AbortSignal): Promise<Checkpoint | undefined> {
+  async #loadCheckpoint(partition: number, signal: AbortSignal): Promise<Pick<PartitionConsumerOptions, 'stored' | 'rights'> | undefined> {
     for (let failures = 1; !signal.aborted; failures++) {
       try {
-        const stored = await this.#records.resume(partition);
-        return stored ?? { position: await this.#records.begin(partition, await this.#first(partition, signal)), ahead: undefined };
+        const found = await this.#records.resume(partition);
+        const stored = found ?? { position: await this.#records.begin(partition, await this.#first(partition, signal)), ahead: undefined };
+        const rights = await this.#callers.rightsAtStart(partition, (await this.#records.callers()).get(partition));
+        if (signal.aborted) break;
+        if (rights !== undefined) await this.#recordRights({ partition, offset: offsetOf(stored.position) + 1, rights });
+        return { stored, rights };
       } catch (cause) {
         if (signal.aborted) break;
-        if (!(LedgerlineError.is(cause) ? cause.retryable : this.#plan.store.isTransient(cause))) throw cause;
+        if (!this.#isTransient(cause)) throw cause;
         this.#reportState(partition, { kind: 'retrying', cause });
         await sleep(backoffMs(failures), signal);
       }
@@ -260,6 +335,11 @@ export class LogConsumer implements Consumer {
     const hint: unknown = Reflect.get(error, 'hint');
     if (!this.#hasListener) process.emitWarning(typeof hint === 'string' ? `${error.message}. ${hint}` : error.message, error.name);
   }
+}
+
+function moveHint(partition: number, next: number | undefined): string {
+  if (next !== undefined) return `call \`consumer.moveTo({ partition: ${partition}, offset: ${next} })\``;
+  return `call \`consumer.moveTo({ partition: ${partition}, offset })\` with the next offset to deliver`;
 }
 
 /** Throws unless a consumer of some role derives this idempotency key from the transaction. */

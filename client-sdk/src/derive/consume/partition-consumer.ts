@@ -6,11 +6,13 @@ import type { DeadLetter, FollowState } from '../../api/api-derive.ts';
 import type { TailState } from '../../api/api-tail.ts';
 import { LedgerlineError } from '../../api/errors.ts';
 import { recordedMessageOf, StoppedError } from '../../api/stopped-error.ts';
-import { sleep } from '../../cluster/backoff.ts';
+import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { effectsBytes } from '../../read/committed-transaction.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
+import { isSameRights, type ReadRights, rightsOf } from '../../read/read-rights.ts';
 import { idempotencyKeyOf, visiblePartsOf, withTags } from '../../read/scoped-transaction.ts';
 import type { Tail } from '../../read/tail.ts';
+import type { RightsAt } from '../caller-check.ts';
 import { conditionsOf, shouldDeliver } from '../follow-options.ts';
 import { ConditionVariable } from '../view/condition-variable.ts';
 import { CheckpointWriter } from './checkpoint-writer.ts';
@@ -50,6 +52,10 @@ export interface PartitionConsumerOptions {
   readonly partition: number;
   readonly records: ConsumerRecords;
   readonly stored: Checkpoint;
+  /** The rights that this lease holder has recorded, if any. */
+  readonly rights: ReadRights | undefined;
+  /** Rejects with FORBIDDEN if the consumer must not continue with these rights. */
+  readonly recordRights: (at: RightsAt) => Promise<void>;
   readonly attempt: Attempt;
   readonly pauseMs: (failures: number) => number;
   readonly onState: (state: FollowState) => void;
@@ -68,11 +74,13 @@ export class PartitionConsumer {
   /** Aborted by the caller's signal, or by the first failure. */
   readonly #closing = new AbortController();
   #tail: Tail | undefined;
+  #rights: ReadRights | undefined;
   #failure: { readonly error: unknown } | undefined;
 
   constructor(options: PartitionConsumerOptions) {
     const { plan, partition, records, stored, signal, onState } = options;
     this.#options = options;
+    this.#rights = options.rights;
     this.#isSerial = plan.concurrency === 1 && plan.orderBy === undefined;
     this.#pending = new Pending(stored);
     this.#scheduler = new Scheduler(plan.concurrency);
@@ -146,6 +154,8 @@ export class PartitionConsumer {
     });
     this.#tail = tail;
     for await (const page of tail.pages()) {
+      const rights = rightsOf(page);
+      if (rights !== undefined && rights !== this.#rights) await this.#recordRights(rights);
       for (const transaction of page.transactions) {
         while (this.#isFull && !signal.aborted) await this.#finished.wait();
         if (signal.aborted) return;
@@ -155,6 +165,24 @@ export class PartitionConsumer {
       if (signal.aborted) return;
       this.#pending.advance(page.offset, positionOf(page));
       this.#checkpointWriter.skipped(this.#pending.checkpoint);
+    }
+  }
+
+  /** Returns without recording them only if the consumer has ended. */
+  async #recordRights(rights: ReadRights): Promise<void> {
+    const { partition, plan, recordRights } = this.#options;
+    const { signal } = this.#closing;
+    const isRecorded = this.#rights !== undefined && isSameRights(this.#rights, rights);
+    this.#rights = rights;
+    for (let failures = 1; !isRecorded && !signal.aborted; failures++) {
+      try {
+        await recordRights({ partition, offset: offsetOf(this.#pending.read) + 1, rights });
+        return this.#state.recovered('rights');
+      } catch (cause) {
+        if (LedgerlineError.is(cause) || !plan.store.isTransient(cause)) throw cause;
+        this.#state.failed('rights', cause);
+        await sleep(backoffMs(failures), signal);
+      }
     }
   }
 

@@ -10,8 +10,12 @@ import { IsolationError } from '../../api/isolation-error.ts';
 import { StoppedError } from '../../api/stopped-error.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { historyMismatch, parseCursor } from '../../input/cursor.ts';
+import type { Guards } from '../../input/guards.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
+import { isSameRights, type ReadRights } from '../../read/read-rights.ts';
 import { withTags } from '../../read/scoped-transaction.ts';
+import type { CallerCheck } from '../caller-check.ts';
+import { type CallerRecords, callerKey, changeCaller, listCallers } from '../caller-records.ts';
 import { conditionsOf, shouldDeliver } from '../follow-options.ts';
 import { writerAfter } from './coverage.ts';
 import { type AppliedPosition, bytesOf, LogFeed, type LogItem } from './log-feed.ts';
@@ -23,6 +27,7 @@ import {
   encode,
   hasAll,
   NOTHING_APPLIED,
+  offsetIn,
   type PartitionProgress,
   type Progress,
   progressText,
@@ -49,13 +54,17 @@ export type BuildResult =
   | { readonly kind: 'aborted' }
   /** The build cannot continue. `isRecorded` is true if the failure was stored for the readers of other instances. */
   | { readonly kind: 'failed'; readonly error: Error; readonly isRecorded: boolean }
-  /** The log was compacted past this build, or its tables are gone. A new build can start from the key-value state. */
+  /** A new build is needed: the log was compacted past this one, its tables are gone, or it has other rights. */
   | { readonly kind: 'lost'; readonly isForeign?: boolean };
 
 export interface BuildOptions<Db> {
   readonly plan: ViewPlan<Db>;
   readonly ledger: LedgerReader;
+  readonly callers: CallerCheck;
+  readonly guards: Guards;
   readonly space: string;
+  /** The build may belong to another caller, and `rebuild()` is replacing it. */
+  readonly isTransferred: boolean;
   /** The build serves reads, so it must not restart, and its tables must always match a prefix of the log. */
   readonly isServing: boolean;
   /** Runs before each commit. Rejects if the view's callbacks wrote to tables that they must not modify. */
@@ -77,6 +86,8 @@ export class Build<Db> {
   /** The checkpoint as last read or written, and its encoded form. */
   #progress: Progress | undefined;
   #text: string | undefined;
+  /** By partition, the rights that this instance has recorded since it read the checkpoint. */
+  readonly #rights = new Map<number, ReadRights>();
   #batchMax = BATCH_MAX;
   #failures = 0;
 
@@ -98,6 +109,7 @@ export class Build<Db> {
         if (signal.aborted || (LedgerlineError.is(error) && error.code === 'CLOSED')) break;
         if (isForeignSpace(error)) return { kind: 'lost', isForeign: true };
         if (error instanceof BuildLost || (isCompacted(error) && this.#options.plan.applyState !== undefined)) return { kind: 'lost' };
+        if (this.#options.isTransferred && LedgerlineError.is(error) && isOutOfScope(error)) return { kind: 'lost' };
         const result = error instanceof CheckpointChanged || this.#isTransient(error) ? undefined : await this.fail(error);
         if (result !== undefined) return result;
         this.#failures++;
@@ -150,8 +162,11 @@ export class Build<Db> {
     const { plan, ledger, isServing } = this.#options;
     const empty = encode({ cluster: ledger.cluster, partitions: {} } satisfies Progress);
     this.#text = undefined;
+    this.#rights.clear();
+    let recorded: CallerRecords | undefined;
     const begin = async (call: Call<Db>, records: Records): Promise<string> => {
       const found = await progressText(records);
+      recorded = await listCallers(records);
       // Clear any recorded failure so that readers wait again: this instance may succeed where another one failed.
       await clearFailure(records);
       if (found !== undefined) return found;
@@ -163,8 +178,28 @@ export class Build<Db> {
     // The previous lease holder may be paused inside a write.
     this.#text = await this.#transact(begin, { takeoverMs: plan.takeoverMs });
     this.#progress = decode<Progress>(this.#text);
+    for (const partition of plan.partitions)
+      await this.#recordRights(partition, await this.#options.callers.rightsAtStart(partition, recorded?.get(partition)));
     if (this.#progress !== undefined && this.#progress.cluster !== ledger.cluster) await this.#moveToCluster(this.#progress, signal);
     this.#options.onProgress();
+  }
+
+  /** Rejects if the build belongs to another caller, and at level 2 if its rows were read with other rights. */
+  async #recordRights(partition: number, rights: ReadRights | undefined): Promise<void> {
+    const { plan, space, callers, guards } = this.#options;
+    const recorded = this.#rights.get(partition);
+    if (rights === undefined || (recorded !== undefined && isSameRights(recorded, rights))) return;
+    const offset = (this.#progress === undefined ? 0 : offsetIn(this.#progress, partition)) + 1;
+    await plan.store.write(space, async (_, records) => {
+      await this.#checkCurrent(records);
+      await changeCaller(records, callerKey(partition), (stored) => {
+        const next = callers.nextRecord(stored, { partition, offset, rights });
+        // Nothing is stored, so the build can continue if the rebuild fails and the earlier rights return.
+        if (next.changedAt !== undefined && guards.level >= 2) throw new BuildLost();
+        return next;
+      });
+    });
+    this.#rights.set(partition, rights);
   }
 
   /** Adopts a restored or different cluster, whose log must contain everything that was applied. */
@@ -190,6 +225,10 @@ export class Build<Db> {
     if (applyState === undefined || isServing) return;
     if (progress === undefined && (await isStartCompacted(ledger, partition, signal))) progress = { kind: 'state', from: '' };
     if (progress === undefined || progress.kind === 'log') return;
+    if ((plan.accounts ?? plan.accountPrefixes ?? plan.tags) !== undefined) {
+      const message = `${label} follows accounts, which \`applyState\` cannot load, so it lacks the compacted legs of partition ${partition}. Archive the log, and remove \`applyState\``;
+      this.#options.guards.reportAtLevel2('LEDGERLINE_STATE_WITHOUT_ACCOUNTS', message, message);
+    }
     for await (const { changes, next, offset } of stateSteps(ledger, partition, progress, signal)) {
       await this.#write(async (call) => {
         if (changes.length > 0) await call((db) => applyState(changes, db));
@@ -205,6 +244,8 @@ export class Build<Db> {
   async #applyAll(items: readonly LogItem[], signal: AbortSignal): Promise<void> {
     for (let from = 0; from < items.length && !signal.aborted; ) {
       const batch = this.#batchAt(items, from);
+      const [first] = batch;
+      if (first?.rights !== undefined) await this.#recordRights(first.partition, first.rights);
       // The number of applied items. After an exception, this is the position of the item that failed, or -1 if the
       // database failed before the first one.
       let applied = -1;
@@ -218,8 +259,11 @@ export class Build<Db> {
         this.#batchMax = Math.min(BATCH_MAX, this.#batchMax * 2);
         from += applied;
       } catch (error) {
-        if (error instanceof CheckpointChanged || this.#isTransient(error)) throw error;
-        const [first] = batch;
+        if (error instanceof CheckpointChanged || this.#isTransient(error)) {
+          // A batch that has exceeded a timeout of the database would exceed it again.
+          if (applied !== -1) this.#batchMax = Math.max(1, Math.floor(applied / 2));
+          throw error;
+        }
         if (batch.length === 1 && applied !== -1 && first?.transaction !== undefined) {
           await this.#onPoisonTransaction(first.transaction, error);
           from++;
@@ -235,6 +279,7 @@ export class Build<Db> {
     let bytes = 0;
     let to = from;
     while (to < items.length && to - from < this.#batchMax && bytes < BATCH_BYTES_MAX) {
+      if (to > from && items[to]?.rights !== undefined) break;
       const item = items[to++];
       if (item !== undefined) bytes += bytesOf(item);
     }

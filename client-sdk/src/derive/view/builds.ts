@@ -141,6 +141,16 @@ export class Builds<Db> {
     return { progress: undefined, failure: undefined };
   }
 
+  /** `undefined` if the build does not exist, or its space belongs to something else. */
+  async callersOf(build: number): Promise<BuildStatus['callers']> {
+    try {
+      return (await this.statusOf(build, this.#name)).callers;
+    } catch (error) {
+      if (await this.#isBuild(this.spaceOf(build))) throw error;
+      return undefined;
+    }
+  }
+
   async #exists(space: string): Promise<boolean> {
     return (await this.#store.spaces(space)).includes(space);
   }

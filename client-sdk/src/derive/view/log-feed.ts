@@ -5,6 +5,7 @@ import type { FollowState } from '../../api/api-derive.ts';
 import type { TailState } from '../../api/api-tail.ts';
 import { effectsBytes } from '../../read/committed-transaction.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
+import { isSameRights, type ReadRights, rightsOf } from '../../read/read-rights.ts';
 import { conditionsOf } from '../follow-options.ts';
 import { ConditionVariable } from './condition-variable.ts';
 import type { ViewFilter } from './stored-filter.ts';
@@ -26,6 +27,8 @@ export interface AppliedPosition {
 /** A position, and its transaction if that matches the filter. Applying the item advances the checkpoint there. */
 export interface LogItem extends AppliedPosition {
   readonly transaction: CommittedTransaction | undefined;
+  /** Set on the first item of a partition, and wherever the rights that selected the items change. */
+  readonly rights?: ReadRights;
 }
 
 export interface LogFeedOptions extends ViewFilter {
@@ -111,9 +114,16 @@ export class LogFeed {
       signal: this.#signal,
       onState,
     });
+    let last: ReadRights | undefined;
     for await (const page of tail.pages()) {
+      const start = this.#waiting.length;
       for (const transaction of page.transactions) this.#push({ ...positionOf(transaction), transaction });
       if (page.transactions.at(-1)?.offset !== page.offset) this.#push({ ...positionOf(page), transaction: undefined });
+      const [rights, first] = [rightsOf(page), this.#waiting[start]];
+      if (rights !== undefined && rights !== last && first !== undefined) {
+        if (last === undefined || !isSameRights(last, rights)) this.#waiting[start] = { ...first, rights };
+        last = rights;
+      }
       this.#arrived.notifyAll();
       while (this.#waitingBytes > WAITING_BYTES_MAX && !this.#signal.aborted) await this.#taken.wait();
     }

@@ -6,6 +6,7 @@
 //   progress          the checkpoint of each partition, and the cluster that it refers to
 //   failure           why the build cannot continue from exactly that checkpoint
 //   aside/P/OFFSET    a dead letter of partition P
+//   caller/P          see caller-records.ts
 //
 // Every write to a build first reads `progress`, which locks it, and writes nothing if another instance has changed it.
 // This fences a stale lease holder.
@@ -14,6 +15,7 @@ import type { DeadLetter } from '../../api/api-derive.ts';
 import type { Records } from '../../api/api-store.ts';
 import { invalid, LedgerlineError } from '../../api/errors.ts';
 import { recordedMessageOf, StoppedError } from '../../api/stopped-error.ts';
+import { type CallerRecords, listCallers } from '../caller-records.ts';
 
 const VERSION = 1;
 const PROGRESS = 'progress';
@@ -45,6 +47,8 @@ export interface ViewRecord {
   readonly types?: Types;
   /** The coverage of the serving build; see coverage.ts. */
   readonly coverage?: Coverage | undefined;
+  /** The caller `name` has requested `build`, to replace the builds of another caller. */
+  readonly accepted?: { readonly name: string; readonly build: number } | undefined;
 }
 
 export type PartitionProgress =
@@ -71,6 +75,7 @@ export interface BuildStatus {
   readonly progress: Progress | undefined;
   /** Why the build cannot continue. */
   readonly failure: Error | undefined;
+  readonly callers?: CallerRecords;
 }
 
 export const NOTHING_APPLIED: PartitionProgress = { kind: 'log', offset: 0 };
@@ -139,10 +144,11 @@ export async function readBuildStatus(records: Records, label: string): Promise<
   const text = await records.get(PROGRESS);
   const failure = decode<Failure>(await records.get(FAILURE));
   const progress = decode<Progress>(text);
-  if (failure === undefined || failure.at !== (text ?? '')) return { progress, failure: undefined };
+  const callers = await listCallers(records);
+  if (failure === undefined || failure.at !== (text ?? '')) return { progress, failure: undefined, callers };
   const { code, message, offset } = failure;
   const error = code === undefined ? new StoppedError(label, failure, message) : new LedgerlineError(code, message, { offset });
-  return { progress, failure: error };
+  return { progress, failure: error, callers };
 }
 
 export async function addDeadLetter(records: Records, transaction: CommittedTransaction, error: unknown): Promise<void> {

@@ -1,7 +1,10 @@
 // Runs a query on the serving build, if its snapshot has the wanted offsets and lacks no transaction of the reader's
 // types. Waiting and retrying are left to view.ts.
 import type { Records } from '../../api/api-store.ts';
+import type { Guards } from '../../input/guards.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
+import type { CallerCheck } from '../caller-check.ts';
+import { type CallerRecords, listCallers } from '../caller-records.ts';
 import type { Builds } from './builds.ts';
 import { uncertainOffsets } from './coverage.ts';
 import { type Missing, MissingTypes } from './missing-types.ts';
@@ -32,6 +35,8 @@ export interface ServingTablesOptions<Db> {
   readonly plan: ViewPlan<Db>;
   readonly ledger: LedgerReader;
   readonly builds: Builds<Db>;
+  readonly callers: CallerCheck;
+  readonly guards: Guards;
   /** Aborted when the view closes. */
   readonly signal: AbortSignal;
 }
@@ -75,6 +80,13 @@ export class ServingTables<Db> {
     return progress !== undefined && hasAll(progress, this.#options.ledger.cluster, wanted);
   }
 
+  /** Whether a read must wait for a build with the present rights. Rejects if the rows belong to another caller. */
+  async hasOtherRights(recorded: CallerRecords | undefined, wanted: RequiredOffsets): Promise<boolean> {
+    const { callers, guards } = this.#options;
+    const mayBeStale = wanted.size === 0;
+    return (await callers.admit(recorded, { mayBeStale })) && guards.level >= 2 && !mayBeStale;
+  }
+
   /** A transaction of the reader's types that the build may have skipped. */
   async findMissing({ progress, coverage }: Pick<Serving, 'progress' | 'coverage'>): Promise<Missing | undefined> {
     const { ledger, plan } = this.#options;
@@ -89,6 +101,7 @@ export class ServingTables<Db> {
     const reading = builds.read(async (db, records, coverage) => {
       const progress = decode<Progress>(await progressText(records));
       if (!this.includes(progress, wanted)) return this.#stateIn(records, coverage);
+      if (await this.hasOtherRights(await listCallers(records), wanted)) return this.#stateIn(records, coverage);
       const uncertain = wanted.size === 0 ? wanted : uncertainOffsets(progress, plan);
       if (uncertain.size > 0) {
         call.enter('search');

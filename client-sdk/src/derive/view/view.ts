@@ -3,7 +3,7 @@
 import type { CallOptions } from '../../api/api.ts';
 import type { BuildProgress, DeadLetter, RebuildOptions, View, ViewReadOptions, ViewStatus } from '../../api/api-derive.ts';
 import type { Records } from '../../api/api-store.ts';
-import { invalid, LedgerlineError } from '../../api/errors.ts';
+import { invalid, isOutOfScope, LedgerlineError } from '../../api/errors.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { type ClientContext, withScope } from '../../cluster/call-scope.ts';
 import { checkOptions, checkRecord, shown } from '../../input/arguments.ts';
@@ -11,6 +11,9 @@ import { checkNoAsOf } from '../../input/as-of.ts';
 import { isOfCluster, parseCursor } from '../../input/cursor.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
 import { type DecisionRows, type HasRows, ROWS } from '../../transact/rows.ts';
+import { CallerCheck } from '../caller-check.ts';
+import { listCallers, withRightsChanges } from '../caller-records.ts';
+import { conditionsOf } from '../follow-options.ts';
 import { measureLag } from '../lag.ts';
 import { StallWatch } from '../stall-watch.ts';
 import { notify, StateReporter } from '../state-reporter.ts';
@@ -36,12 +39,18 @@ const REBUILD_MS = 2 ** 31 - 1;
 const BEHIND_HINT = 'try again, or raise `deadlineMs`. `view.status()` shows the lag, and `onState` of the lease holder shows the cause';
 const BUILDING_HINT = 'the build continues: `view.status()` shows its progress. Try again, or raise `deadlineMs`';
 const TYPES_HINT = 'finish the deployment: once an instance with these `types` holds the lease, it rebuilds the view';
+const OTHER_RIGHTS: Shortfall = {
+  message: 'cannot be read yet: its tables were built with other read rights',
+  hint: "try again: once an instance with this caller's rights and `strict: 2` holds the lease, it rebuilds the view. Otherwise call `view.rebuild()`",
+  needsBuild: true,
+};
 
 export class LedgerView<Db> implements View<Db>, HasRows {
   readonly #plan: ViewPlan<Db>;
   readonly #ledger: LedgerReader;
   readonly #context: ClientContext;
   readonly #builds: Builds<Db>;
+  readonly #callers: CallerCheck;
   readonly #tables: ServingTables<Db>;
   readonly #reporter: StateReporter;
   readonly #stalls: StallWatch;
@@ -58,14 +67,29 @@ export class LedgerView<Db> implements View<Db>, HasRows {
     const { signal } = this.#closing;
     const builds = new Builds(plan);
     const reporter = new StateReporter(label, plan.onState);
+    const { guards, cluster } = context;
+    const callers = new CallerCheck({
+      ...{ ledger, guards, label, signal, filter: conditionsOf(plan) },
+      caller: () => cluster.caller(),
+      acceptHint: () => 'call `view.rebuild()`',
+    });
+    this.#callers = callers;
     this.#plan = plan;
     this.#ledger = ledger;
     this.#context = context;
     this.#builds = builds;
-    this.#tables = new ServingTables({ plan, ledger, builds, signal });
+    this.#tables = new ServingTables({ plan, ledger, builds, callers, guards, signal });
     this.#reporter = reporter;
     this.#stalls = new StallWatch({ label, slowMs, onStall: (stall) => reporter.setStall(stall) });
-    this.#worker = new ViewWorker({ plan: watched(plan, this.#stalls), ledger, builds, progress: this.#progress, reporter });
+    this.#worker = new ViewWorker({
+      plan: watched(plan, this.#stalls),
+      ledger,
+      context,
+      callers,
+      builds,
+      progress: this.#progress,
+      reporter,
+    });
     this.#committedOffsets = new SharedOffsetRequest(() => committedIn(ledger, partitions, { signal, deadlineMs: REQUEST_MS }));
     context.closing.add(this);
     this.#workerDone = this.#worker.run(signal);
@@ -121,16 +145,21 @@ export class LedgerView<Db> implements View<Db>, HasRows {
     });
   }
 
-  /** Returns the number of the build to wait for. A build that has failed is replaced. */
+  /** Returns the number of the build to wait for. A build that has failed, or is another caller's, is replaced. */
   async #startOrJoin({ restart }: { readonly restart: boolean }, call: ViewCall): Promise<number> {
     const running = (await this.#retry(call, 'store', () => this.#builds.record()))?.building;
     const failure = running === undefined ? undefined : await this.#retry(call, 'store', () => this.#tables.failureOf(running));
-    const discarded = restart || failure !== undefined ? running : undefined;
+    const isTransfer = await this.#retry(call, 'store', () => this.#worker.checkCaller()).then(
+      () => false,
+      (error: unknown) => (LedgerlineError.is(error) && isOutOfScope(error)) || Promise.reject(error),
+    );
+    const discarded = restart || isTransfer || failure !== undefined ? running : undefined;
     let isStarted = false;
     const start = (record: ViewRecord): ViewRecord => {
       if (record.building !== undefined && record.building !== discarded) return record;
       isStarted = true;
-      return withNewBuild(record);
+      const next = withNewBuild(record);
+      return isTransfer ? { ...next, accepted: { name: this.#callers.name, build: next.last } } : next;
     };
     const { last } = await this.#builds.change(start, call.scope.signal);
     if (isStarted) this.#worker.endRound();
@@ -151,7 +180,11 @@ export class LedgerView<Db> implements View<Db>, HasRows {
       }
       const isDone = isServing && missing === undefined;
       const build = (isDone ? record?.serving : record?.building) ?? first;
-      const { progress, failure } = await this.#retry(call, isDone ? 'store' : 'tables', () => this.#builds.statusOf(build, label));
+      const { progress, failure, callers } = await this.#retry(call, isDone ? 'store' : 'tables', () =>
+        this.#builds.statusOf(build, label),
+      );
+      // The lease holder makes the build, and it may be another caller.
+      await this.#retry(call, 'cluster', () => this.#callers.admit(callers));
       const applied = this.#sumOf(progress);
       if (isDone) return report({ build, applied, total: applied });
       if (failure !== undefined) throw failure;
@@ -178,7 +211,8 @@ export class LedgerView<Db> implements View<Db>, HasRows {
       const lag = await this.#retry(call, 'cluster', () => measureLag(this.#ledger, this.#offsetsOf(serving.progress), limits));
       const total = lag.partitions.reduce((all, { committed }) => all + committed, 0);
       const building = build === undefined ? undefined : { build, applied: this.#sumOf(next?.progress), total };
-      return { ...lag, building, lacksTypes: (await this.#findMissing(serving, call)) !== undefined, state: this.#reporter.last };
+      const lacksTypes = (await this.#findMissing(serving, call)) !== undefined;
+      return { ...withRightsChanges(lag, serving.callers), building, lacksTypes, state: this.#reporter.last };
     });
   }
 
@@ -198,7 +232,12 @@ export class LedgerView<Db> implements View<Db>, HasRows {
 
   async deadLetters(): Promise<readonly DeadLetter[]> {
     this.#checkOpen();
-    return (await this.#builds.read((_, records) => listDeadLetters(records))) ?? [];
+    const found = await this.#builds.read(async (_, records) => ({
+      callers: await listCallers(records),
+      all: await listDeadLetters(records),
+    }));
+    await this.#callers.admit(found?.callers, { mayBeStale: true });
+    return found?.all ?? [];
   }
 
   async close(): Promise<void> {
@@ -265,9 +304,10 @@ export class LedgerView<Db> implements View<Db>, HasRows {
 
   async #untilReadable(first: Serving, wanted: RequiredOffsets, call: ViewCall): Promise<void> {
     for (let serving = first; ; serving = await this.#retry(call, 'tables', () => this.#nextPoll())) {
+      const hasOtherRights = await this.#retry(call, 'cluster', () => this.#tables.hasOtherRights(serving.callers, wanted));
       const missing = wanted.size === 0 ? undefined : await this.#findMissing(serving, call);
-      if (missing === undefined && this.#tables.includes(serving.progress, wanted)) return;
-      call.shortfall = this.#shortfallOf(serving.progress, wanted, missing);
+      if (!hasOtherRights && missing === undefined && this.#tables.includes(serving.progress, wanted)) return;
+      call.shortfall = hasOtherRights ? OTHER_RIGHTS : this.#shortfallOf(serving.progress, wanted, missing);
       // Only a new build can add a skipped transaction.
       const next = missing === undefined ? undefined : await this.#retry(call, 'tables', () => this.#tables.failureOfNext());
       // An instance that has just started may be about to retry that build.

@@ -7,10 +7,14 @@
 //   { serving: 1 }                applies 1                                           -
 //   { serving: 1, building: 2 }   applies both; once 2 has caught up, only 2          { serving: 2 }
 //   any                           ends on `rebuild()`, on compaction past a build,    building: the next number
-//                                 or on a change of the filter
+//                                 or on a change of the filter or the rights
 import type { FollowState } from '../../api/api-derive.ts';
+import { LedgerlineError } from '../../api/errors.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
+import type { ClientContext } from '../../cluster/call-scope.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
+import { type CallerCheck, callerRefusalOf } from '../caller-check.ts';
+import { findOutage } from '../cluster-probe.ts';
 import { withLease } from '../lease.ts';
 import type { StateReporter } from '../state-reporter.ts';
 import { Build } from './build.ts';
@@ -28,6 +32,8 @@ const POLL_MS = 1_000;
 export interface WorkerOptions<Db> {
   readonly plan: ViewPlan<Db>;
   readonly ledger: LedgerReader;
+  readonly context: Pick<ClientContext, 'cluster' | 'guards'>;
+  readonly callers: CallerCheck;
   readonly builds: Builds<Db>;
   /** Notified when the tables have changed. */
   readonly progress: ConditionVariable;
@@ -70,20 +76,22 @@ export class ViewWorker<Db> {
 
   /** Updates the view whenever this instance holds the lease, until the signal is aborted. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
-    const { plan } = this.#options;
+    const { plan, context } = this.#options;
     const { store, takeoverMs } = plan;
     const onRetry = (cause: unknown): void => this.#report({ kind: 'retrying', cause });
     const lease = { store, takeoverMs, name: `view/${plan.name}`, onWait: () => this.#report({ kind: 'waiting' }), onRetry };
+    const probe = async () => (this.#reporter.last?.kind === 'live' ? undefined : findOutage(context.cluster, plan.partitions));
     this.#closing = signal;
     while (!signal.aborted) {
       try {
-        await withLease(lease, (held) => this.#work(held, signal), signal);
+        await withLease({ ...lease, findOutage: probe }, (held) => this.#work(held, signal), signal);
       } catch (thrown) {
         const isRecorded = thrown instanceof Stopped && thrown.isRecorded;
         const error = thrown instanceof Stopped ? thrown.error : (thrown as Error);
         if (!isRecorded) this.#unrecorded = error;
         this.#report({ kind: 'stopped', error });
-        await this.#waitForOtherInstance(signal);
+        // A grant or a `rebuild()` can end the refusal at any time.
+        await (callerRefusalOf(error) === undefined ? this.#waitForOtherInstance(signal) : sleep(POLL_MS, signal));
         this.#unrecorded = undefined;
       }
     }
@@ -94,6 +102,31 @@ export class ViewWorker<Db> {
     this.#round.abort();
   }
 
+  /** Rejects with FORBIDDEN if a build belongs to another caller, unless this caller has requested its replacement. */
+  async checkCaller(): Promise<void> {
+    const { builds, callers } = this.#options;
+    const record = await builds.record();
+    if (record === undefined) return;
+    for (const build of [this.#isTransferred(record) ? undefined : record.serving, record.building])
+      if (build !== undefined) await callers.admit(await builds.callersOf(build));
+  }
+
+  #isTransferred({ accepted, serving = 0 }: ViewRecord): boolean {
+    return accepted?.name === this.#options.callers.name && serving < accepted.build;
+  }
+
+  /** Returns false after a transient failure. Without this check, another caller's filter would start a rebuild. */
+  async #maybeAdmit(): Promise<boolean> {
+    try {
+      await this.checkCaller();
+      return true;
+    } catch (cause) {
+      if (!(LedgerlineError.is(cause) ? cause.retryable : this.#options.plan.store.isTransient(cause))) throw cause;
+      if (!this.#closing.aborted) this.#report({ kind: 'retrying', cause });
+      return false;
+    }
+  }
+
   /** `signal` is aborted when the lease is lost, and `closing` only when the view closes. */
   async #work(signal: AbortSignal, closing: AbortSignal): Promise<void> {
     while (!signal.aborted) {
@@ -102,6 +135,8 @@ export class ViewWorker<Db> {
       const round = new AbortController();
       this.#round = round;
       const { builds, plan } = this.#options;
+      for (let failures = 1; !signal.aborted && !(await this.#maybeAdmit()); failures++) await sleep(backoffMs(failures), signal);
+      if (signal.aborted) return;
       const record = await builds.change((now) => withTypes(now, storedFilter(plan)), signal);
       // Drop old builds in the background, because readers may hold them for a long time.
       this.#needsSweep = true;
@@ -139,6 +174,7 @@ export class ViewWorker<Db> {
       if (result.kind === 'aborted') return;
       stuck++;
       if (result.kind === 'lost') {
+        if (number === serving && stuck < running.length) this.#report({ kind: 'catching-up' });
         const now = await this.#options.builds.change((found) => withReplacement(found, number, result), signal);
         if (now.building !== building) return this.endRound();
       } else {
@@ -170,14 +206,15 @@ export class ViewWorker<Db> {
     record: ViewRecord,
     how: { readonly isServing: boolean; readonly reportsState: boolean; readonly signal: AbortSignal },
   ): RunningBuild<Db> {
-    const { plan, ledger, builds, progress } = this.#options;
+    const { plan, ledger, builds, progress, callers, context } = this.#options;
     const onState = (state: FollowState): void => {
       if (how.reportsState) this.#report(state);
     };
     const { isServing } = how;
+    const isTransferred = isServing && this.#isTransferred(record);
     const space = builds.spaceOf(number);
     const build = new Build({
-      ...{ plan, ledger, space, isServing, onState },
+      ...{ plan, ledger, callers, guards: context.guards, space, isServing, isTransferred, onState },
       checkTables: (scope) => this.#isolation.checkTables(scope, { replacesAnother: !isServing && !isFirstBuild(record, number) }),
       onLateStatement: (error) => this.#isolation.discard(space, error, this.#closing),
       onProgress: () => progress.notifyAll(),

@@ -7,6 +7,7 @@ import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
 import { FakeCluster } from '../../../support/fake-server.ts';
 import { eachWithCluster, type SdkWorld } from '../../../support/sdk-world.ts';
 import { until } from '../../../support/until.ts';
+import { collectWarnings } from '../../../support/warnings.ts';
 
 type Table = MemoryTable<string>;
 
@@ -195,6 +196,26 @@ describe('a view', () => {
     );
   });
 
+  test('shrinks a batch that exceeds a timeout of the database', async () => {
+    await Promise.all(Array.from({ length: 8 }, () => put('alice', '1')));
+    const [database, timeout] = [memoryStore<string>(), new Error('canceling statement due to statement timeout')];
+    const store: Store<Table> = {
+      write: (space, run) =>
+        database.write(space, async (db, records) => {
+          const before = Number(db.get('applied'));
+          const result = await run(db, records);
+          if (Number(db.get('applied')) - before > 3) throw timeout;
+          return result;
+        }),
+      read: (space, run) => database.read(space, run),
+      spaces: (prefix) => database.spaces(prefix),
+      drop: (space) => database.drop(space),
+      isTransient: (error) => error === timeout,
+    };
+    await using view = open(store);
+    assert.deepEqual(await view.read(rowsOf), { alice: '1', applied: '8' });
+  });
+
   test('never dead-letters a transaction because of a database failure', async () => {
     const database = memoryStore<string>();
     const refusals: Error[] = [];
@@ -304,6 +325,19 @@ describe('a view', () => {
     compactTo(4);
     await using view = open(memoryStore<string>());
     await assert.rejects(view.read(rowsOf), { code: 'COMPACTED', offset: 4 });
+  });
+
+  test('of accounts warns if it starts from the state, and stops at level 2', async (t) => {
+    const warnings = collectWarnings(t);
+    for (const key of ['a', 'b', 'c', 'd']) await put(key, '1');
+    compactTo(4);
+    const options = { accounts: ['shop'], applyState() {} };
+    await using strict = await Ledgerline.connect(world.cluster.url, { strict: 2 });
+    const stopped = strict.view({ ...BALANCES, ...options, store: memoryStore<string>(), onState() {} });
+    await assert.rejects(stopped.read(rowsOf), { code: 'INVALID', message: /compacted legs/ });
+    await using view = open(memoryStore<string>(), options);
+    await view.read(rowsOf);
+    assert.match(warnings.join(), /compacted legs/);
   });
 
   test('is rebuilt from the state when the log is compacted past its checkpoint', async () => {

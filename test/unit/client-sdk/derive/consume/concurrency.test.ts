@@ -37,6 +37,19 @@ describe('a concurrent consumer', () => {
     handled.push(transaction.offset);
   };
 
+  test('a forward move skips a failing transaction, and does not repeat the later ones', async () => {
+    await submit('axbxc');
+    const [store, handled] = [memoryStore(), [] as number[]];
+    await using first = consume({ store, handle: failingAtX(handled), concurrency: 4, attempts: 1e9 });
+    await until(() => handled.length === 3);
+    await first.close();
+    await first.moveTo({ partition: 1, offset: 3 });
+    await submit('d');
+    await using _ = consume({ store, handle: ({ offset }) => handled.push(offset) });
+    await until(() => handled.includes(6));
+    assert.deepEqual(handled, [1, 3, 5, 4, 6]);
+  });
+
   test('runs up to `concurrency` handlers at once, and one for each key', async () => {
     await submit('aabcd');
     const releases = new Map<number, () => void>();

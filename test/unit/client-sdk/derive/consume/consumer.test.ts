@@ -238,6 +238,9 @@ describe('a consumer', () => {
     assert.equal(error.code, 'OTHER_HISTORY');
     assert.match(error.hint, /restored.*moveTo/);
     assert.equal(handled, 2);
+    await first.moveTo({ partition: 1, offset: 3 });
+    await using _ = consume({ store, handle, partitions: [1] });
+    await until(() => handled === 4);
   });
 
   test('skips the stored answers of declined requests, unless it selects them', async () => {
