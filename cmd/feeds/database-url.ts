@@ -10,7 +10,7 @@ import { usageError } from '../shared/exit.ts';
 
 const URL_HINT = 'write --database postgres://USER@HOST:PORT/DATABASE, and percent-encode special characters in a password';
 const FILES_HINT = 'check sslrootcert, sslcert and sslkey, or PGSSLROOTCERT, PGSSLCERT and PGSSLKEY';
-/** `pg` accepts any scheme, and the directory of a socket. It would take other text as a database on the host `base`. */
+/** `pg` accepts any scheme, and a socket directory. It would take other text as a database on the host `base`. */
 const URL_START = /^(?:[a-z][a-z0-9+.-]*:\/\/|socket:|\/)/i;
 const HOST_LIST = /^([^/]+\/\/(?:[^/?]*@)?)([^/?@]*,[^/?@]*)([/?].*)?$/;
 /** Unlike libpq, `pg` verifies the chain and the host name in all of these modes. */

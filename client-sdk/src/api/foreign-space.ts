@@ -1,4 +1,4 @@
-// How a store tells a view that the name of a build is taken by a schema or file of something else.
+// The error of a store whose space is taken by a schema or file of something else.
 
 const CODE = 'LEDGERLINE_FOREIGN_SPACE';
 

@@ -31,6 +31,9 @@ const TABLE_NAME = "format('%I.%I', nspname, relname)";
 const CHANGED_TABLES = `SELECT ${TABLE_NAME} AS name, to_regclass(format('%I.%I', $1::name, relname))::text AS namesake FROM ${TABLES}
   AND pg_class.oid = ANY (ARRAY (SELECT relation FROM pg_locks WHERE pid = pg_backend_pid() AND mode IN ('RowExclusiveLock', 'AccessExclusiveLock')))
   ORDER BY 1`;
+/** Oldest first, because a logged table cannot reference an unlogged one. */
+const UNLOGGED_TABLES = `SELECT oid::regclass::text AS name FROM pg_class
+  WHERE relkind = 'r' AND relpersistence = 'u' AND relnamespace = quote_ident($1)::regnamespace ORDER BY oid`;
 /** Statements that can change a setting or create an object. */
 const SETTERS = ['set', 'reset', 'do', 'call'];
 const CREATORS = ['create', 'do', 'call'];
@@ -78,6 +81,7 @@ export class PostgresWrite implements WriteScope {
     await this.endCall();
     if (!isSetup) return;
     this.#mayHaveCreated = true;
+    await this.#makeTablesLogged();
     // In an empty space, DROP TABLE IF EXISTS finds the service's own table of that name.
     const remaining = new Set(await this.#tablesOutside());
     const dropped = before.filter((name) => !remaining.has(name));
@@ -168,6 +172,16 @@ export class PostgresWrite implements WriteScope {
     this.#needsReset = false;
     this.#hasChangedPath ||= row?.found !== path;
     this.#hasSet ||= this.#hasChangedPath;
+  }
+
+  /** A crash or a failover would empty an unlogged table, and keep its checkpoint. */
+  async #makeTablesLogged(): Promise<void> {
+    for (const { name } of await this.query<{ name: string }>(UNLOGGED_TABLES, [this.#options.space])) {
+      await this.query(`SAVEPOINT ledgerline; ALTER TABLE ${name} SET LOGGED; RELEASE ledgerline`).catch(async (error: Error) => {
+        await this.query('ROLLBACK TO ledgerline');
+        process.emitWarning(`a crash of PostgreSQL would empty the view's table ${name}. Remove UNLOGGED: ${error.message}`);
+      });
+    }
   }
 
   async #tablesOutside(): Promise<readonly string[]> {

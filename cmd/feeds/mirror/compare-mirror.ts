@@ -11,6 +11,7 @@ import { allCheckpoints, checkPrivileges, type Database, readMirror } from './sc
 
 /** The comparison stops after this many differences. */
 const DIFFERENCES_MAX = 1_000;
+const KEEP_HINT = 'keep these tables, and correct the rows or restore a backup of the database. The log cannot refill them';
 const NEEDS_FULL = 'dates, postings that cancel each other, holds, account settings and the contents of transactions (use --full)';
 
 export interface Verdict {
@@ -32,7 +33,8 @@ export async function compareMirror(connections: MirrorConnections, options: { r
     if ((await readMirror(pool, schema)) === undefined)
       throw usageError(`the schema ${schema} has no mirror`, 'check --database and --schema, or create it with `ledgerline mirror run`');
     const verdict = await store.read(schema, (db) => compare(db, connections, options));
-    return { ...verdict, hint: verdict.differences.length === 0 ? undefined : await repairHint(connections) };
+    if (verdict.differences.length === 0) return { ...verdict, hint: undefined };
+    return { ...verdict, hint: options.isFull && verdict.omitted.length > 0 ? KEEP_HINT : await repairHint(connections) };
   } catch (cause) {
     if (!store.isTransient(cause)) throw withNextStep(cause, schema);
     const hint = 'check the database and its timeouts, and retry';
@@ -75,7 +77,7 @@ async function repairHint(connections: MirrorConnections): Promise<string> {
     await checkHistory(undefined, { ...connections, isFollowing: true });
   } catch (error) {
     if (!LedgerlineError.is(error)) throw error;
-    return `keep these tables, and correct the rows or restore a backup of the database. The log cannot refill them: ${error.message}`;
+    return `${KEEP_HINT}: ${error.message}`;
   }
   const taken = new Set((await pool.query('SELECT nspname FROM pg_namespace')).rows.map(({ nspname }) => nspname));
   for (let version = 2; ; version++) {

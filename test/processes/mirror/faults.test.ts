@@ -337,5 +337,7 @@ describe('the mirror under faults', { skip: needs('PostgreSQL') }, () => {
     const { code, out, err } = await runAs('reader', 'verify --full --schema complete');
     assert.match(out + err, /has 4 differences .*\nnot compared: the columns of offsets 1 to .*\nnext step: keep these tables/);
     assert.equal(code, 6);
+    await db.rows('UPDATE complete.accounts SET balance = 0');
+    assert.match((await runAs('reader', 'verify --schema complete')).out, /next step: keep these tables.*compacted/);
   });
 });

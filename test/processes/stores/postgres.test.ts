@@ -161,6 +161,14 @@ describe('PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     assert.deepEqual(await store.spaces('typed'), []);
   });
 
+  test('the unlogged tables of a view become logged, and one that cannot does not fail the write', async () => {
+    const { pool, store } = single();
+    const clear = `CREATE UNLOGGED TABLE early (id int); CREATE UNLOGGED TABLE parent (id int PRIMARY KEY);
+      CREATE UNLOGGED TABLE child (id int REFERENCES parent); ALTER TABLE early ADD FOREIGN KEY (id) REFERENCES parent`;
+    await store.write('unlogged_1', async (db, _, scope) => scope?.call(() => db.query(clear), { isSetup: true }));
+    assert.deepEqual((await pool.query("SELECT relname FROM pg_class WHERE relpersistence = 'u'")).rows, [{ relname: 'early' }]);
+  });
+
   test('a reader that waited for the namespace sees its latest contents', async () => {
     const { pool, store } = single();
     await store.write('waited', async (db) => db.query('CREATE TABLE texts AS SELECT 1 AS number'));

@@ -5,7 +5,7 @@ import type { CommittedTransaction } from '../../api/api.ts';
 import type { FollowState } from '../../api/api-derive.ts';
 import type { Records, WriteOptions, WriteScope } from '../../api/api-store.ts';
 import { isOutOfScope, LedgerlineError } from '../../api/errors.ts';
-import { isForeignSpace } from '../../api/foreign-space.ts';
+import { foreignSpaceError, isForeignSpace } from '../../api/foreign-space.ts';
 import { IsolationError } from '../../api/isolation-error.ts';
 import { StoppedError } from '../../api/stopped-error.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
@@ -26,6 +26,7 @@ import {
   decode,
   encode,
   hasAll,
+  isMirror,
   NOTHING_APPLIED,
   offsetIn,
   type PartitionProgress,
@@ -171,6 +172,7 @@ export class Build<Db> {
       await clearFailure(records);
       if (found !== undefined) return found;
       if (isServing) throw new BuildLost();
+      if (await isMirror(records)) throw foreignSpaceError(`${this.#options.space} is a mirror`);
       await call((db) => plan.clear(db), { isSetup: true });
       await setProgress(records, empty);
       return empty;

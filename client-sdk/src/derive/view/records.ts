@@ -98,7 +98,11 @@ export function decode<T extends object>(text: string | undefined): T | undefine
  */
 export async function isBuild(records: Records): Promise<boolean> {
   const text = (await records.get(PROGRESS)) ?? (await records.get(FAILURE));
-  return text?.startsWith('{"v":') === true && (await records.get('mirror')) === undefined;
+  return text?.startsWith('{"v":') === true && !(await isMirror(records));
+}
+
+export async function isMirror(records: Records): Promise<boolean> {
+  return (await records.list('mirror')).size > 0;
 }
 
 export async function progressText(records: Records): Promise<string | undefined> {

@@ -10,6 +10,7 @@ import { Builds } from '#client-sdk/dist/src/derive/view/builds.js';
 import { openerOf } from '#client-sdk/dist/src/stores/sqlite-library.js';
 import { needs } from '../../../support/prerequisites.ts';
 import { temporaryDirectory } from '../../../support/processes.ts';
+import { LAST_RELEASE, releasedVersion } from '../../../support/released.ts';
 import { eachWithCluster, type SdkWorld } from '../../../support/sdk-world.ts';
 
 const PROGRESS = '{"v":1,"cluster":"other","partitions":{}}';
@@ -52,6 +53,25 @@ describe('a view among foreign spaces', () => {
     const obsolete = { books_3: { progress: PROGRESS }, books_4: { failure: '{"v":1,"at":"","message":"no"}' } };
     await create(store, { ledgerline: { 'view/books': '{"v":1,"building":5,"last":5}' }, ...foreign, ...obsolete });
     assert.deepEqual(await sweep(store), Object.keys(foreign));
+  });
+
+  test('skips a mirror that appears after its number was chosen', async () => {
+    const store = memoryStore();
+    await create(store, { ledgerline: { 'view/books': '{"v":1,"building":1,"last":1}' }, books_1: { mirror: '{}' } });
+    await buildTwice(store);
+    assert.deepEqual(await sweep(store), ['books_1', 'books_3']);
+    assert.deepEqual([...(await store.read('books_1', (_, records) => records.list('')))], [['mirror', '{}']]);
+  });
+
+  test('the last release reads and keeps a record with skipped numbers', { skip: needs('the release history') }, async () => {
+    const store = memoryStore();
+    await create(store, { books_1: {} });
+    await buildTwice(store);
+    await using released = await (await releasedVersion(LAST_RELEASE)).Ledgerline.connect(world.cluster.url);
+    await using view = released.view({ name: 'books', store, clear: () => {}, apply: () => {} });
+    await view.rebuild();
+    const { serving, skipped } = (await new Builds({ store, name: 'books', types: undefined }).record()) ?? {};
+    assert.deepEqual([serving, skipped], [4, [1]]);
   });
 
   test('continues its first build if only its record is lost', async () => {
