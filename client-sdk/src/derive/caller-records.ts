@@ -1,5 +1,5 @@
 // The record of who has advanced the checkpoint of a partition, as JSON under `caller/PARTITION`: after a consumer's
-// prefix, or in the space of a view's build. Earlier releases neither read nor change it. caller-check.ts has the rules.
+// prefix, or in the space of a view's build. Earlier releases ignore and preserve it. caller-check.ts has the rules.
 import type { FollowStatus } from '../api/api-derive.ts';
 import type { Records } from '../api/api-store.ts';
 import { invalid } from '../api/errors.ts';

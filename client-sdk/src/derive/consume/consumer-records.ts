@@ -107,8 +107,8 @@ export class ConsumerRecords {
   }
 
   /**
-   * Sets the checkpoint unconditionally and revokes the lease, so that the next holder starts from there. A forward move
-   * keeps what was handled beyond the new checkpoint, if `isValid` accepts it.
+   * Sets the checkpoint unconditionally and revokes the lease, so that the next holder starts from there. A forward
+   * move keeps what was handled beyond the new checkpoint, if `isValid` accepts it.
    */
   async reset(partition: number, to: ConsumerPosition, isValid = (_: Ahead) => true): Promise<void> {
     await this.#write(async (records) => {

@@ -185,7 +185,8 @@ test('at level 2, a view is rebuilt after each change of its grant or role, and 
   assert.deepEqual(await world.view(await world.as('ann', 2, 'reader')).rows(), { ann: 900n, bob: 7n });
 });
 
-test('at level 2, a consumer stops before it reads with fewer rights, until they return or it is moved', async () => {
+test('at level 2, a consumer stops before it reads with fewer rights, until they return or it is moved', async (t) => {
+  collectWarnings(t);
   await using world = await setUp();
   const { consume, grant, pay } = world;
   const wide = { read: ['ann', 'bob'], keyPrefix: 'ann:' };
