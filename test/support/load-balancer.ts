@@ -9,6 +9,8 @@ export interface LoadBalancer {
   readonly url: string;
   /** Connections accepted so far. */
   readonly accepted: () => number;
+  /** The bytes sent so far on the open connections. */
+  readonly bytesToClients: () => number;
   /** Resets all open connections, as a restart of the balancer does. */
   readonly reset: () => void;
 }
@@ -20,7 +22,12 @@ export function roundRobin(addresses: readonly string[]): () => string {
 }
 
 /** `pick` returns the backend, host:port. If that is down, the client's connection or call fails. */
-export async function startLoadBalancer(scope: CleanupScope, pick: () => string, layer: 4 | 7 = 4): Promise<LoadBalancer> {
+export async function startLoadBalancer(
+  scope: CleanupScope,
+  pick: () => string,
+  layer: 4 | 7 = 4,
+  { host = '127.0.0.1', port = 0 } = {},
+): Promise<LoadBalancer> {
   const sockets = new Set<Socket>();
   let accepted = 0;
   const server = layer === 4 ? connectionProxy(pick) : callProxy(pick, scope);
@@ -31,13 +38,14 @@ export async function startLoadBalancer(scope: CleanupScope, pick: () => string,
   const reset = (): void => {
     for (const socket of sockets) socket.destroy();
   };
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  await once(server.listen(port, host), 'listening');
   scope.after(async () => {
     server.close();
     reset();
   });
-  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  return { address, url: `ledgerline://${address}`, accepted: () => accepted, reset };
+  const address = `${host}:${(server.address() as AddressInfo).port}`;
+  const bytesToClients = () => [...sockets].reduce((sum, { bytesWritten }) => sum + bytesWritten, 0);
+  return { address, url: `ledgerline://${address}`, accepted: () => accepted, bytesToClients, reset };
 }
 
 function connectionProxy(pick: () => string): Server {

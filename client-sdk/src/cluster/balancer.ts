@@ -1,6 +1,6 @@
 // Reaches a particular node through an address that leads to several, such as a load balancer. It opens connections
 // until the node responds on one, and keeps one for each node that it reaches. routes.ts decides when to use it.
-import { type ChannelCredentials, type ChannelOptions, type ClientOptions, status } from '@grpc/grpc-js';
+import { type ChannelCredentials, type ClientOptions, status } from '@grpc/grpc-js';
 import { tag, WIRE_BYTES, WireReader } from '../../protocol/wire.ts';
 import { CALLS_MAX, type CallSlot, Channels } from './channels.ts';
 import { CHANNEL_OPTIONS, sendUnary, TransportError, type UnaryMethod, type UnaryOptions } from './connection.ts';
@@ -29,12 +29,6 @@ const JITTER_MS = 10;
 /** These calls may have side effects, so the response of whichever node received one is final. */
 const WRITES: readonly UnaryMethod[] = ['resolve', 'changeMembers', 'takeSnapshot', 'transferLeadership', 'finalizeUpgrade'];
 
-const LINK_OPTIONS: ChannelOptions = {
-  ...CHANNEL_OPTIONS,
-  // A DNS name with one record for each node is a balancer, too. Without shuffling, gRPC always takes the first record.
-  'grpc.service_config': JSON.stringify({ loadBalancingConfig: [{ pick_first: { shuffleAddressList: true } }] }),
-};
-
 /** One HTTP/2 connection through the balancer. */
 interface Link {
   readonly channels: Channels;
@@ -61,6 +55,8 @@ export class Balancer {
   readonly #links = new Set<Link>();
   readonly #searches = new Set<Search>();
   readonly #nodesSeen = new Set<string>();
+  /** A DNS name with one record for each node is a balancer too, so each connection starts at the next record. */
+  #rotation = 0;
   #dialing = 0;
   #tokens = DIAL_BURST;
   #tokensAt = performance.now();
@@ -76,7 +72,7 @@ export class Balancer {
   ) {
     this.#address = address;
     this.#credentials = credentials;
-    this.#options = { ...LINK_OPTIONS, ...clientOptions };
+    this.#options = { ...CHANNEL_OPTIONS, ...clientOptions };
     this.#describeRequest = describeRequest;
   }
 
@@ -132,7 +128,7 @@ export class Balancer {
 
   #open(): Link {
     if (this.#isClosed) throw new Error('the connection was closed');
-    const channels = new Channels(this.#address, this.#options, undefined, this.#credentials);
+    const channels = new Channels(this.#address, this.#options, undefined, this.#credentials, ++this.#rotation);
     const link: Link = { channels, calls: 0, node: undefined, isPerCall: false };
     this.#links.add(link);
     return link;

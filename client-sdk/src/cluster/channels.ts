@@ -2,6 +2,7 @@
 // connection has as many streams as the node allows. The pool therefore replaces a connection that takes too long to
 // open or has gone silent, and limits the number of calls on each connection.
 import { ChannelCredentials, type ChannelOptions, Client, connectivityState, status } from '@grpc/grpc-js';
+import { withRotation } from './address-rotation.ts';
 
 /** The maximum number of calls and streams on one connection. Nodes allow 256, and proxies often 100. */
 export const CALLS_MAX = 100;
@@ -50,19 +51,28 @@ export class Channels {
   readonly #credentials: ChannelCredentials;
   readonly #now: () => number;
   readonly #channels = new Set<Channel>();
+  #rotation: number;
+  #hasDialed = false;
   #isClosed = false;
 
-  /** `now` returns milliseconds on a monotonic clock. */
+  /** `now` returns milliseconds on a monotonic clock. `rotation` selects the first DNS record to try. */
   constructor(
     address: string,
     options: ChannelOptions,
     now: () => number = () => performance.now(),
     credentials: ChannelCredentials = ChannelCredentials.createInsecure(),
+    rotation = 0,
   ) {
+    this.#rotation = rotation;
     this.#address = address;
     this.#options = options;
     this.#now = now;
     this.#credentials = credentials;
+  }
+
+  /** The options of another connection that starts at the same DNS record. */
+  get options(): ChannelOptions {
+    return withRotation(this.#options, this.#rotation);
   }
 
   get size(): number {
@@ -116,7 +126,10 @@ export class Channels {
       if (leastLoaded === undefined || channel.calls < leastLoaded.calls) leastLoaded = channel;
     }
     if (leastLoaded !== undefined && this.#channels.size >= CHANNELS_MAX) return leastLoaded;
-    const client = new Client(this.#address, this.#credentials, this.#options);
+    // All connections were abandoned. Another DNS record may lead to a node that serves.
+    if (leastLoaded === undefined && this.#hasDialed) this.#rotation++;
+    this.#hasDialed = true;
+    const client = new Client(this.#address, this.#credentials, this.options);
     const channel: Channel = {
       client,
       calls: 0,

@@ -203,7 +203,6 @@ export class NodeConnection {
   /** Long-lived streams use a separate pool, so that submits never queue behind them. */
   readonly #streams: Channels;
   readonly #credentials: ChannelCredentials | undefined;
-  readonly #options: ClientOptions;
   /** The connection of the last finished download, kept for the next one. */
   #idleDownloadChannel: DownloadChannel | undefined;
   #isClosed = false;
@@ -213,9 +212,9 @@ export class NodeConnection {
     this.address = address;
     this.#credentials = credentials;
     this.#via = via;
-    this.#options = { ...CHANNEL_OPTIONS, ...clientOptions };
-    this.#calls = new Channels(address, this.#options, undefined, credentials);
-    this.#streams = new Channels(address, this.#options, undefined, credentials);
+    const options = { ...CHANNEL_OPTIONS, ...clientOptions };
+    this.#calls = new Channels(address, options, undefined, credentials);
+    this.#streams = new Channels(address, options, undefined, credentials);
   }
 
   /** The node that this connection searches for behind a load balancer; `undefined` for a direct connection. */
@@ -264,7 +263,7 @@ export class NodeConnection {
     const isReusable = windowBytes === FLOW_CONTROL_WINDOW_BYTES;
     const idle = isReusable ? this.#idleDownloadChannel : undefined;
     if (idle !== undefined) this.#idleDownloadChannel = undefined;
-    const options = { ...this.#options, 'grpc.keepalive_time_ms': -1, 'grpc-node.flow_control_window': windowBytes };
+    const options = { ...this.#calls.options, 'grpc.keepalive_time_ms': -1, 'grpc-node.flow_control_window': windowBytes };
     const channel = idle ?? new DownloadChannel(this.address, options, this.#credentials);
     const { path, requestSerialize } = ledgerService[method];
     const stream = channel.client.makeServerStreamRequest(path, requestSerialize, (bytes: Buffer) => bytes, request);

@@ -175,3 +175,17 @@ test('a connection is replaced before its cancelled calls reach the limit of a n
   assert.equal(connectionsFor(2_000, { intervalMs: 40 }), 1);
   assert.equal(connectionsFor(900, {}), 2);
 });
+
+test('a connection to a node that does not serve is replaced by one to the next DNS record', async (t) => {
+  const { port } = await nodeAt(t, '127.0.0.2:0', 'first');
+  await nodeAt(t, `127.0.0.3:${port}`, 'second');
+  t.mock.method(dns.promises, 'lookup', async () => ['127.0.0.2', '127.0.0.3'].map((address) => ({ address, family: 4 })));
+  const channels = new Channels(`node.test:${port}`, { 'grpc.service_config_disable_resolution': 1, 'grpc.enable_http_proxy': 0 });
+  t.after(() => channels.close());
+  const reached = new Set<string>();
+  for (let attempt = 0; attempt < 4; attempt++) {
+    reached.add(await ask(channels.take()).answer);
+    channels.take().release(status.UNAVAILABLE);
+  }
+  assert.deepEqual([...reached].sort(), ['first', 'second']);
+});

@@ -1,5 +1,6 @@
 // One load-balancer address is enough for a client, whatever the nodes advertise.
 import assert from 'node:assert/strict';
+import dns from 'node:dns';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { describe, type TestContext, test } from 'node:test';
@@ -141,3 +142,22 @@ describe('onlyGivenAddresses', () => {
     assert.throws(() => parseTarget('ledgerline://a:1', { onlyGivenAddresses: 'true' as never }), { code: 'INVALID' });
   });
 });
+
+for (const step of [0, 1, 2]) {
+  test(`every record of a DNS name is dialled, if each lookup rotates them by ${step}`, async (t) => {
+    const { cluster, addresses } = await hiddenCluster(t);
+    const records = addresses.map((_, at) => ({ address: `127.0.0.${at + 1}`, family: 4 }));
+    let port = 0;
+    for (const [at, { address: host }] of records.entries())
+      port = Number(new URL((await startLoadBalancer(t, () => addresses[at] ?? '', 4, { host, port })).url).port);
+    t.mock.method(dns.promises, 'lookup', async () => {
+      records.push(...records.splice(0, step));
+      return [...records];
+    });
+    const ledger = await connected(t, `ledgerline://ledger.test:${port}?onlyGivenAddresses=true`);
+    for (const [at, leader] of ['n2', 'n3', 'n1'].entries()) {
+      cluster.elect(leader);
+      assert.equal((await ledger.submit(PAYMENT)).offset, at + 1);
+    }
+  });
+}
