@@ -65,7 +65,6 @@ export class Cluster {
   readonly #described = new WeakMap<NodeConnection, DescribeResponse['partitions']>();
   #id: string | undefined;
   #partitions = 0;
-  #highestProtocol = 0;
   #limits: ClusterLimits | undefined;
   #lastFailure: unknown;
   #isClosed = false;
@@ -106,11 +105,6 @@ export class Cluster {
   /** 0 before the first contact. */
   get partitions(): number {
     return this.#partitions;
-  }
-
-  /** The highest protocol version that any node has negotiated with this client. */
-  get highestProtocol(): number {
-    return this.#highestProtocol;
   }
 
   /** `undefined` before the first contact. */
@@ -172,7 +166,6 @@ export class Cluster {
       throw new LedgerlineError('VERSION_SKEW', `${connection.address} uses protocol version ${hello.protocol}`);
     }
     this.#id = hello.cluster;
-    this.#highestProtocol = Math.max(this.#highestProtocol, hello.protocol);
     connection.node = hello.node;
     connection.isFailing = false;
     connection.failure = undefined;

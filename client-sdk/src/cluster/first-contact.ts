@@ -7,14 +7,24 @@ import type { Cluster } from './cluster.ts';
 /** Probes the seeds until one responds. */
 export async function firstContact(cluster: Cluster, scope: CallScope): Promise<void> {
   const over = aborted(scope.signal);
-  for (let failures = 0; cluster.limits === undefined; failures++) {
-    if (failures > 0) await scope.backoff(failures);
-    await Promise.race([firstResponse(cluster), over]);
-    scope.check();
-    const failure = cluster.lastFailure;
-    const isPermanent = failure instanceof LedgerlineError && (failure.code === 'VERSION_SKEW' || failure.code === 'FORBIDDEN');
-    if (cluster.limits === undefined && isPermanent) throw failure;
+  try {
+    for (let failures = 0; cluster.limits === undefined; failures++) {
+      if (failures > 0) await scope.backoff(failures);
+      await Promise.race([firstResponse(cluster), over]);
+      scope.check();
+      if (cluster.limits !== undefined) return;
+      const failure = cluster.lastFailure;
+      // During a rolling upgrade, a seed that does not respond may be the only upgraded one.
+      const isPermanent = cluster.endpoints().every(hasVersionSkew) || (failure instanceof LedgerlineError && failure.code === 'FORBIDDEN');
+      if (isPermanent) throw failure;
+    }
+  } catch (error) {
+    throw scope.hasExpired ? (cluster.endpoints().find(hasVersionSkew)?.failure ?? error) : error;
   }
+}
+
+function hasVersionSkew({ failure }: { readonly failure: unknown }): boolean {
+  return failure instanceof LedgerlineError && failure.code === 'VERSION_SKEW';
 }
 
 /** Resolves when a seed has responded, or all have failed. */

@@ -346,14 +346,15 @@ export class TailReader implements TailStreamEvents, Abortable {
     const { context, partition, tail } = this.#options;
     const others = tail.node === undefined ? await findUpgraded(context.cluster, PROTOCOL_FOLLOW) : undefined;
     if (this.#isOver) return;
-    // During a rolling upgrade, the only upgraded node may be restarting.
-    const mayReturn = others?.isCertain === false && context.cluster.highestProtocol >= PROTOCOL_FOLLOW;
-    if (others?.upgraded !== undefined || mayReturn) return this.#retry(cause, others?.upgraded);
+    if (others?.upgraded !== undefined) return this.#retry(cause, others.upgraded);
     const what = needsFollowProtocol(this.#options)
       ? '`callers`, `accountPrefixes`, `declined` and `assets` need'
       : 'a scoped caller needs';
     const message = `to read the log of partition ${partition}, ${what} a node of version 0.4.0 or later`;
-    this.#fail(new LedgerlineError('VERSION_SKEW', message, { cause, hint: 'upgrade the nodes: `status()` lists their versions' }));
+    const skew = new LedgerlineError('VERSION_SKEW', message, { cause, hint: 'upgrade the nodes: `status()` lists their versions' });
+    // During a rolling upgrade, the only upgraded node may be restarting.
+    if (others?.isCertain === false) this.#retry(skew, undefined);
+    else this.#fail(skew);
   }
 
   /** Another node may still retain the entries that this one has compacted. */
@@ -388,8 +389,8 @@ export class TailReader implements TailStreamEvents, Abortable {
     this.#failures++;
     const attempt = this.#failures;
     publishEvent('ledgerline:reconnect', () => ({ partition: this.#options.partition, attempt, cause }));
-    // A node that refuses the first stream as overloaded has responded, and its message names the limit.
-    const hasResponded = this.#wasOpen || overloadOf(cause) !== undefined;
+    // A node that refuses the first stream has responded, and the cause names its limit or version.
+    const hasResponded = this.#wasOpen || overloadOf(cause) !== undefined || (LedgerlineError.is(cause) && cause.code === 'VERSION_SKEW');
     this.#progress.report(hasResponded ? { kind: 'reconnecting', attempt, cause } : { kind: 'connecting', attempt: attempt + 1 });
     if (this.#isOver) return;
     this.#timer?.stop();

@@ -52,7 +52,8 @@ test('a tail that 0.3.0 cannot serve is VERSION_SKEW, until it finds one upgrade
   }
 
   await cluster.kill('n3', 'SIGTERM');
-  const waiting = read(scoped, { onState: ({ attempt }: { readonly attempt?: number }) => attempt === 4 && cluster.startNode('n3') });
+  await using fresh = await Ledgerline.connect(cluster.url, { ...limits, onBehalfOf: { name: 'shop', role: 'scoped' } });
+  const waiting = read(fresh, { onState: ({ attempt }: { readonly attempt?: number }) => attempt === 4 && cluster.startNode('n3') });
   assert.deepEqual(await waiting, [2]);
 });
 

@@ -7,6 +7,7 @@ import { LIMITS } from '../../support/fake-log.ts';
 import { FakeCluster } from '../../support/fake-server.ts';
 import { eachWithCluster, failureOf } from '../../support/sdk-world.ts';
 import { useSteadyTime } from '../../support/steady-time.ts';
+import { until } from '../../support/until.ts';
 
 const PAYMENT = { type: 'payment.v1', data: 'ten euros' };
 
@@ -81,6 +82,18 @@ describe('connect', () => {
     assert.equal(theirs.node('n1').submits, 0);
     await ledger.close();
     theirs.stop();
+  });
+
+  test('retries an incompatible node until the deadline while another seed is down', async (t) => {
+    const cluster = await FakeCluster.start(2);
+    t.after(() => cluster.stop());
+    cluster.protocol = 99;
+    cluster.node('n2').stop();
+    const connecting = Ledgerline.connect(cluster.url, { deadlineMs: 60_000 });
+    await until(() => cluster.node('n1').hellos >= 4, 'the client has retried');
+    cluster.protocol = 1;
+    await using ledger = await connecting;
+    assert.equal(ledger.cluster, cluster.id);
   });
 
   test('rejects a cluster with an incompatible protocol version', async () => {
