@@ -4,6 +4,7 @@
 
 import { closeSync, fstatSync, openSync, readSync, writeSync } from 'node:fs';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { jsonLine } from '../../rpc/formats/printable.ts';
 import { CommandError } from '../shared/exit.ts';
 
 export interface TraceFileOptions {
@@ -39,7 +40,7 @@ export class TraceFile {
   write(records: readonly object[]): void {
     if (this.#file === undefined) return;
     let lines = '';
-    for (const record of records) lines += `${JSON.stringify(record)}\n`;
+    for (const record of records) lines += `${jsonLine(JSON.stringify(record))}\n`;
     this.#write(lines);
   }
 

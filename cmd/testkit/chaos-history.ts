@@ -4,12 +4,13 @@ import { appendFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { LedgerlineError } from '@ledgerline/client';
 import type * as api from '@ledgerline/client/testing';
+import { jsonLine } from '../../rpc/formats/printable.ts';
 
 export const chaosHistory: typeof api.chaosHistory = (path = process.env.CHAOS_HISTORY) => {
   if (path === undefined || path === '') return { record: (_, call) => call() };
   // A synchronous append survives SIGKILL, and worker processes can share the file.
   const append = (line: object): void =>
-    appendFileSync(path, `${JSON.stringify(line, (_, value) => (typeof value === 'bigint' ? `${value}` : value))}\n`);
+    appendFileSync(path, `${jsonLine(JSON.stringify(line, (_, value) => (typeof value === 'bigint' ? `${value}` : value)))}\n`);
   // The checker compares times exactly only within one client, because each process has its own clock.
   const client = `${basename(path, '.ndjson')}:${process.pid}`;
   return {

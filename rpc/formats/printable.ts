@@ -15,6 +15,11 @@ export function escapedText(text: string): string {
   return text.replace(UNPRINTABLE, (character) => (character === '\n' || character === '\t' ? character : escaped(character)));
 }
 
+/** Escapes the characters that JSON allows in a string, but at which readers such as Python's split lines. */
+export function jsonLine(json: string): string {
+  return json.replace(/[\u0085\u2028\u2029]/g, escaped);
+}
+
 function escaped(character: string): string {
   return SHORT[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }

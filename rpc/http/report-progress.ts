@@ -1,5 +1,6 @@
 // Runs a report that can take minutes. It ends when its caller disconnects, and sends its progress on request.
 import type { AccountPrefixOptions, Ledgerline } from '@ledgerline/client';
+import { jsonLine } from '../formats/printable.ts';
 import { problemResponse } from './problem.ts';
 import { type Call, untilDisconnected } from './route.ts';
 import { beginReportEvents, EVENTS_TYPE, problemEvent } from './server-events.ts';
@@ -28,7 +29,7 @@ export function reportHandler<Query extends { readonly partition?: number | unde
       try {
         const body = await report(ledger, call, { ...options, onProgress, signal: stream.signal });
         if (!stream.hasBegun) beginReportEvents(stream);
-        stream.end(`event: result\ndata: ${body}\n\n`);
+        stream.end(`event: result\ndata: ${jsonLine(body)}\n\n`);
       } catch (error) {
         if (!stream.hasBegun) throw error;
         const { document } = problemResponse(stream.causeOf(error), { isWrite: false, partition: query.partition, caller });

@@ -1,6 +1,7 @@
 // The format of server-sent events. log-routes.ts decides which transactions a stream sends.
 import type { TailPage } from '@ledgerline/client';
 import type { onSendHookHandler } from 'fastify';
+import { jsonLine } from '../formats/printable.ts';
 import { transactionText } from './response-json.ts';
 import type { ResponseStream } from './response-stream.ts';
 
@@ -29,14 +30,14 @@ export function progressBlock(place: string | undefined): string {
 }
 
 export function problemEvent(json: string): string {
-  return `event: problem\ndata: ${json}\n\n`;
+  return `event: problem\ndata: ${jsonLine(json)}\n\n`;
 }
 
 /** Stops early if the reader pauses, and then returns the position of the last event that was written. */
 export async function sendPage(stream: ResponseStream, page: TailPage): Promise<Position | undefined> {
   for (const transaction of page.transactions) {
     const id = transaction.place === undefined ? '' : `id: ${transaction.place}\n`;
-    if (stream.buffer(`${id}data: ${transactionText(transaction)}\n\n`) && !(await stream.tryFlush())) return transaction;
+    if (stream.buffer(`${id}data: ${jsonLine(transactionText(transaction))}\n\n`) && !(await stream.tryFlush())) return transaction;
   }
   if (page.place !== page.transactions.at(-1)?.place) stream.buffer(progressBlock(page.place));
   return (await stream.tryFlush()) ? undefined : page;

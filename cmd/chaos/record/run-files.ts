@@ -1,6 +1,7 @@
 // The layout of a run's directory, and the writer of its line-oriented files.
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { jsonLine } from '../../../rpc/formats/printable.ts';
 
 export function runFiles(directory: string) {
   return {
@@ -42,7 +43,7 @@ export class LineWriter<Line> {
   }
 
   write(line: Line): void {
-    this.#pending += `${JSON.stringify(line)}\n`;
+    this.#pending += `${jsonLine(JSON.stringify(line))}\n`;
     if (this.#pending.length > FLUSH_CHARACTERS) this.flush();
   }
 

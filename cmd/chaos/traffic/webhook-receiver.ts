@@ -2,6 +2,7 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { jsonLine } from '../../../rpc/formats/printable.ts';
 import { now } from '../record/calls.ts';
 import { listenOnLoopback, type ProxyOptions } from './traffic.ts';
 
@@ -20,7 +21,8 @@ export async function startWebhookReceiver(file: string, { traffic, instance, si
     }
     const action = traffic.decide({ type: 'webhook', instance });
     traffic.counts[action === 'pass' ? 'webhooks' : 'disruptedWebhooks']++;
-    if (action !== 'fail' && action !== 'drop') appendFileSync(file, `${JSON.stringify({ time: now(), method, path, headers, body })}\n`);
+    if (action !== 'fail' && action !== 'drop')
+      appendFileSync(file, `${jsonLine(JSON.stringify({ time: now(), method, path, headers, body }))}\n`);
     if (action === 'pass') response.end();
     else if (action === 'fail') response.writeHead(503).end();
     else if (action === 'timeout') setTimeout(() => response.end(), SLOW_WEBHOOK_MS).unref();

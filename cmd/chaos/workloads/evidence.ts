@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type CallOptions, type CommittedTransaction, Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { jsonLine } from '../../../rpc/formats/printable.ts';
 import { keyJson, transactionJson } from '../../../rpc/formats/transaction-json.ts';
 import { type Call, isWrite } from '../record/calls.ts';
 import { readHistory } from '../record/read-run.ts';
@@ -165,7 +166,7 @@ async function copyLog(
 
 function lineOf(transaction: CommittedTransaction, prefix: string): string {
   const line = transactionJson(transaction, { isExact: true });
-  if (prefix === '' || belongsToRun(transaction, prefix)) return line;
+  if (prefix === '' || belongsToRun(transaction, prefix)) return jsonLine(line);
   return JSON.stringify({ offset: transaction.offset, sha256: createHash('sha256').update(line).digest('hex') });
 }
 

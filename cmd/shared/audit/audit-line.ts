@@ -1,6 +1,7 @@
 // The audit log's line format: a JSON object whose last two fields are the previous line's digest and its own. The
 // digest covers the raw bytes up to `,"digest"`, so it detects any changed byte and needs no canonical JSON.
 import { createHash } from 'node:crypto';
+import { jsonLine } from '../../../rpc/formats/printable.ts';
 
 const FORMAT = 1;
 /** `previous` of the first line. */
@@ -41,7 +42,7 @@ export function digestOf(bytes: Uint8Array): string {
 export function lineAfter(last: AuditPosition, record: AuditRecord): AuditPosition & { readonly bytes: Buffer } {
   const number = last.number + 1;
   const truncate = (_: string, value: unknown): unknown => (typeof value === 'string' ? value.slice(0, STRING_LENGTH_MAX) : value);
-  const text = JSON.stringify({ audit: FORMAT, number, ...record, previous: last.digest }, truncate).slice(0, -1);
+  const text = jsonLine(JSON.stringify({ audit: FORMAT, number, ...record, previous: last.digest }, truncate)).slice(0, -1);
   const digest = digestOf(Buffer.from(text));
   return { number, digest, bytes: Buffer.from(`${text},"digest":"${digest}"}\n`) };
 }
