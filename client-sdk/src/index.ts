@@ -71,6 +71,7 @@ export type {
   TypedInput,
   TypedTransaction,
 } from './api/api-payload.ts';
+export type { Scoped } from './api/api-scoped.ts';
 export type {
   EntriesOptions,
   FetchOptions,

@@ -29,7 +29,7 @@ export { leaseRecordKey, SDK_SPACE, withLease } from './derive/lease.ts';
 export { StateReporter } from './derive/state-reporter.ts';
 export { ConditionVariable } from './derive/view/condition-variable.ts';
 export { boundToCluster, ON_SEARCH_END, parseCursor, positionInCluster, STATEMENT_OFFSET } from './input/cursor.ts';
-export { Guards } from './input/guards.ts';
+export { ABSENT_PART_HINT, Guards, ON_WARNING, type WarningListener } from './input/guards.ts';
 export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts';
 export { committedTransaction } from './read/committed-transaction.ts';
 export { presentRights } from './read/present-rights.ts';

@@ -58,6 +58,7 @@ import { makeReceipt } from './read/receipt.ts';
 import { checkUnscoped, onlyTransactionOf, positionIfHidden } from './read/scoped-transaction.ts';
 import { PartitionSnapshots, readEntries } from './read/snapshots.ts';
 import { PartitionState } from './read/state.ts';
+import { StoredReads } from './read/stored-reads.ts';
 import type { Tail } from './read/tail.ts';
 import { type BeginOptions, OpenTransaction } from './submit/open-transaction.ts';
 import { Submits } from './submit/submits.ts';
@@ -89,10 +90,19 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   private constructor(context: ClientContext) {
     this.#context = context;
     this.#keyResolver = new KeyResolver(context, (scope, range) => this.#searchLog(scope, range));
+    const stored = new StoredReads(context, {
+      byKey: (key, options) => ownTransaction(context, key, options),
+      byOffset: (offset, options) => this.get(offset, options),
+      range: (scope, range) => this.#read(scope, range),
+    });
     this.#submits = new Submits(context, {
       search: (options) => this.#keyResolver.search(options),
       get: (offset, options) => this.get(offset, options),
       transaction: (key, options) => ownTransaction(this.#context, key, options),
+      readStored: async (key, offset, options) => {
+        this.#checkOpen();
+        return stored.read(key, offset, options);
+      },
       lookup: (key, options) => this.lookup(key, { ...options, linearizable: true }),
       limits: () => this.limits,
       checkOpen: () => this.#checkOpen(),
@@ -385,6 +395,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    */
   async offsetAt(time: Date | number, options: ReadOptions = {}): Promise<number> {
     const wanted = checkTime(time, 'time');
+    this.#context.guards.checkTime('time', wanted);
     this.#checkOptions('offsetAt', options);
     return this.#call(options, async (scope) => {
       const { node } = options;

@@ -174,6 +174,7 @@ export class AccountReader {
   transactions(options: AccountTransactionsOptions = {}): AsyncIterable<AccountTransaction> {
     const call = checkReadOptions(options, this.#partition);
     const search = checkSearch(options, this.#partition);
+    for (const name of ['since', 'until'] as const) this.#context.guards.checkTime(name, options[name]);
     return { [Symbol.asyncIterator]: () => this.#transactions(search, call) };
   }
 

@@ -1,4 +1,4 @@
-// Reads the transaction of an idempotency key for a scoped caller, also from nodes that serve no scoped tails. Unlike
+// Reads the transaction of an idempotency key, without the rest of its log entry. Unlike
 // `accounts.transaction`, it returns the header and the records, which hold the stored result of `transact`.
 import type { KeyInput } from '../api/api.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';

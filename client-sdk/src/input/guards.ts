@@ -1,9 +1,12 @@
-// Detects calls that are probably mistakes: unknown options, payments without an idempotency key, and keys that were
-// built from an object. Existing programs make such calls, so each causes one process warning, and fails with INVALID
-// only in strict mode. The text of a generated or binary key is rejected in every mode.
+// Detects calls that are probably mistakes ("Strict mode" in the README). Existing programs make such calls, so each
+// causes one process warning, and fails with INVALID only from its strict level on. The text of a generated or binary
+// key is rejected at every level.
 
+import { types } from 'node:util';
 import type { OperationKind } from '../../protocol/account-operations.ts';
+import { TIME_MIN } from '../../protocol/account-tags.ts';
 import type { WireKey } from '../../protocol/messages.ts';
+import type { Writable } from '../../protocol/transaction.ts';
 import type { CallOptions, KeyInput, RetryInput, TransactionInput } from '../api/api.ts';
 import type { ConnectOptions } from '../api/api-connect.ts';
 import type { HandlerContext } from '../api/api-derive.ts';
@@ -20,9 +23,27 @@ const WARNINGS_MAX = 1_000;
 const MOVES_MONEY: ReadonlySet<OperationKind> = new Set(['leg', 'hold', 'adjust', 'capture', 'release', 'reverse']);
 const CONTEXT_FIELDS = [...namesOf<HandlerContext>()('attempt', 'idempotencyKey', 'signal')];
 const RETRY_PAYS_TWICE = 'so every retry runs again and may pay twice. Pass an idempotency key as `key`.';
+/** Matches every key that a guard reports, and few others. */
+const SUSPICIOUS_KEY = /undefined|null|NaN|\[/;
+/** The parts of a key are its runs of letters and digits. */
+const ABSENT_PART = /(?<![\p{L}\p{N}])(?:undefined|null|NaN)(?![\p{L}\p{N}])/u;
+const ABSENT_SUBJECT = 'an idempotency key contains undefined, null or NaN';
+export const ABSENT_PART_HINT =
+  'this key may already be paid: `resolve` it before you choose another. Build keys only from values that are always present';
+const TIME_OPTIONS: ReadonlySet<string> = new Set(['effectiveAt', 'effectiveBefore', 'asOf', 'since', 'until']);
+/** An unset time may have been given any time zone, which moves it by less than a day. */
+const UNSET_TIME_MARGIN_MS = 86_400_000;
+
+/** An internal option of `connect`: a listener that replaces the process warnings of the guards. */
+export const ON_WARNING = Symbol.for('ledgerline.onWarning');
+/** A `subject` never contains an idempotency key. */
+export type WarningListener = (warning: { readonly code: string; readonly subject: string }) => void;
 
 /** The key of a transaction to reverse. `isReturned` is set if the SDK has returned it. */
 export type OriginalKey = WireKey & { readonly isReturned?: boolean };
+
+/** A key that is refused for a write may be committed already, so it must remain usable as a reference. */
+type KeyUse = 'write' | 'reference';
 
 /** The guards of one client, or of one call that has no client. */
 export class Guards {
@@ -30,8 +51,11 @@ export class Guards {
   readonly level: number;
   /** The subjects of the warnings so far. */
   readonly #warned = new Set<string>();
+  readonly #onWarning: WarningListener | undefined;
 
-  constructor({ strict = false }: Pick<ConnectOptions, 'strict'> = {}) {
+  constructor(options: Pick<ConnectOptions, 'strict'> = {}) {
+    const { strict = false } = options;
+    this.#onWarning = Reflect.get(options, ON_WARNING);
     if (![false, true, 0, 1, 2].includes(strict))
       throw invalid(`strict: expected true or false, or a level from 0 to 2, found ${shown(strict)}`);
     this.level = Number(strict);
@@ -47,8 +71,10 @@ export class Guards {
     if (typeof options !== 'object' || Array.isArray(options)) return options;
     // These have no fields to check, so `totals(date)` would pass for a call without options.
     if (options instanceof Date || options instanceof Map || options instanceof Promise) this.#reportInstance(call, options);
-    for (const name in options)
+    for (const name in options) {
       if (!names.has(name) && options[name] !== undefined && !isContextField(name, options)) this.#reportOption(call, name, names);
+      else if (TIME_OPTIONS.has(name)) this.checkTime(name, options[name]);
+    }
     return options;
   }
 
@@ -67,10 +93,26 @@ export class Guards {
     return input;
   }
 
-  /** Reports a key that contains the text of an object or of `undefined`. A key that the SDK returned always passes. */
-  checkKey(key: string | Uint8Array | KeyInput | undefined): void {
-    if (!isKeyHandle(key)) this.#checkKeyName(key);
-    else if (!hasText(key)) this.#checkKeyName(Reflect.get(this.checkOptions('the key', key), 'named'));
+  /** Reports a key that contains the text of an object or an absent value. A key that the SDK returned passes. */
+  checkKey(key: string | Uint8Array | KeyInput | undefined, use: KeyUse = 'reference'): void {
+    if (!isKeyHandle(key)) this.#checkKeyName(key, use);
+    else if (!hasText(key)) this.#checkKeyName(Reflect.get(this.checkOptions('the key', key), 'named'), use);
+  }
+
+  checkWriteTimes({ annotations, accountOperations = [] }: Pick<Writable, 'annotations' | 'accountOperations'>): void {
+    this.checkTime('effectiveAt', annotations?.effectiveAt);
+    for (const operation of accountOperations) {
+      if (operation.kind === 'hold' || operation.kind === 'adjust') this.checkTime('expiresAt', operation.expiresAt);
+      else if (operation.kind === 'closePeriod') this.checkTime('before', operation.before);
+    }
+  }
+
+  /** Reports the value that Go and .NET write for a time that was never set. */
+  checkTime(name: string, time: unknown): void {
+    const ms = typeof time === 'object' && types.isDate(time) ? time.getTime() : time;
+    if (typeof ms !== 'number' || !(Math.abs(ms - TIME_MIN) < UNSET_TIME_MARGIN_MS)) return;
+    const subject = `\`${name}\` is 0001-01-01, the value of an unset time`;
+    this.reportAtLevel2('LEDGERLINE_SUSPICIOUS_TIME', subject, `${subject}: omit it, or pass the intended time. A retry must keep its key`);
   }
 
   /** Like `checkKey`, for the `of` of a reversal. It is not the key of this call, so nothing is in doubt. */
@@ -79,7 +121,7 @@ export class Guards {
     const text = Buffer.from(bytes).toString();
     if (ENCODED_KEY_TEXT.test(text))
       throw invalid(`\`of\`: ${shown(text)} is only the text of a generated or binary key: pass the key itself, or its parsed JSON`);
-    this.#checkKeyName(text);
+    this.#checkKeyName(text, 'reference');
   }
 
   /** Reports a transaction without an idempotency key if it moves money. */
@@ -102,23 +144,21 @@ export class Guards {
   }
 
   /** Throws `INVALID` at level 2. Below it, warns once for each `subject`. */
-  reportAtLevel2(code: string, subject: string, message: string): void {
-    if (this.level >= 2) throw invalid(message);
+  reportAtLevel2(code: string, subject: string, message: string, hint?: string): void {
+    if (this.level >= 2) throw new LedgerlineError('INVALID', message, { hint });
     this.warn(code, subject, message);
   }
 
-  #checkKeyName(name: unknown): void {
+  #checkKeyName(name: unknown, use: KeyUse): void {
     const text = name instanceof Uint8Array ? Buffer.from(name).toString() : name;
-    if (typeof text !== 'string') return;
-    // Only a warning, even in strict mode, because the word may be intended.
-    if (text.includes('undefined')) {
-      const problem = 'may be built from an absent value, such as a key that a grant hides, so different requests would share it';
-      this.warn('LEDGERLINE_SUSPICIOUS_KEY', 'undefined', `the idempotency key ${shown(text)} ${problem}`);
-    }
-    if (!text.includes('[')) return;
+    if (typeof text !== 'string' || !SUSPICIOUS_KEY.test(text)) return;
     if (text.includes('[object ')) {
       const problem = 'was built from an object, so different requests share it and only the first takes effect. Build it from an id';
-      this.#report('LEDGERLINE_SUSPICIOUS_KEY', 'object', `the idempotency key ${shown(text)} ${problem}`);
+      this.#report(
+        'LEDGERLINE_SUSPICIOUS_KEY',
+        'an idempotency key was built from an object',
+        `the idempotency key ${shown(text)} ${problem}`,
+      );
     } else if (ENCODED_KEY_TEXT.test(text)) {
       // As a name, the text is an unused key: `resolve` would report a void, and a retry would pay again.
       throw new LedgerlineError('INVALID', `${shown(text)} is only the text of a generated or binary key`, {
@@ -126,6 +166,12 @@ export class Guards {
         unknownHint: 'its transaction may be in the log: pass the key itself, or its parsed JSON. To derive another key, add a prefix',
       });
     }
+    const hasAbsentPart = use === 'write' && ABSENT_PART.test(text);
+    if (!hasAbsentPart && !text.includes('undefined')) return;
+    const problem = 'may be built from an absent value, such as a key that a grant hides, so different requests would share it';
+    const message = `the idempotency key ${shown(text)} ${problem}`;
+    if (hasAbsentPart) this.reportAtLevel2('LEDGERLINE_SUSPICIOUS_KEY', ABSENT_SUBJECT, message, ABSENT_PART_HINT);
+    else this.warn('LEDGERLINE_SUSPICIOUS_KEY', ABSENT_SUBJECT, message);
   }
 
   #reportOption(call: string, name: string, names: OptionNames): void {
@@ -154,7 +200,8 @@ export class Guards {
   warn(code: string, subject: string, message: string): void {
     if (!this.#isNew(subject)) return;
     this.#warned.add(subject);
-    process.emitWarning(message, { type: 'LedgerlineWarning', code });
+    if (this.#onWarning === undefined) process.emitWarning(message, { type: 'LedgerlineWarning', code });
+    else this.#onWarning({ code, subject });
   }
 }
 

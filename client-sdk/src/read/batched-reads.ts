@@ -1,4 +1,4 @@
-// Batches concurrent reads of state keys or of accounts in a partition. Reads that start in the same event-loop
+// Batches concurrent reads of state keys, accounts or offsets in a partition. Reads that start in the same event-loop
 // iteration share a request, and each keeps its own deadline and signal. A read never joins a request that has been
 // sent, because its response could predate the read.
 import type { ErrorCode } from '../api/api.ts';
@@ -42,10 +42,12 @@ export class BatchedReads<Key, Value> {
   readonly #context: ClientContext;
   readonly #partition: number;
   readonly #fetch: Fetch<Key, Value>;
+  readonly #keysMax: number;
   #unsent: Member<Key, Value>[] = [];
   #requestsInFlight = 0;
 
-  constructor(context: ClientContext, partition: number, fetch: Fetch<Key, Value>) {
+  constructor(context: ClientContext, partition: number, fetch: Fetch<Key, Value>, keysMax = SHARED_KEYS_MAX) {
+    this.#keysMax = keysMax;
     this.#context = context;
     this.#partition = partition;
     this.#fetch = fetch;
@@ -71,7 +73,7 @@ export class BatchedReads<Key, Value> {
       let keyCount = 0;
       for (const member of unsent) {
         if (member.isLinearizable !== isLinearizable || member.isSettled) continue;
-        if (keyCount + member.keys.length > SHARED_KEYS_MAX && members.length > 0) {
+        if (keyCount + member.keys.length > this.#keysMax && members.length > 0) {
           void this.#send(members, isLinearizable);
           members = [];
           keyCount = 0;

@@ -21,9 +21,9 @@ import { operationOf } from '../input/type-version.ts';
 import type { Payloads } from '../payload/payloads.ts';
 import type { RetryCheck, SubmitCall } from './submit-call.ts';
 
-/** A scoped caller cannot read the term. */
+/** A read by key does not return the term. */
 export type StoredTransaction = Omit<CommittedTransaction, 'term'>;
-type KeyReadOptions = CallOptions & { readonly partition: number };
+export type KeyReadOptions = CallOptions & { readonly partition: number };
 
 export interface RetryCalls {
   readonly payloads: Payloads;
@@ -31,6 +31,8 @@ export interface RetryCalls {
   /** Earlier nodes refuse `get` for a scoped caller, so it reads its own transactions with `transaction`. */
   isScoped(): boolean;
   transaction(key: KeyInput, options: KeyReadOptions): Promise<StoredTransaction | undefined>;
+  /** Reads the transaction at `offset`, which holds `key`. */
+  readStored(key: KeyInput | undefined, offset: number, options: KeyReadOptions): Promise<StoredTransaction | undefined>;
   /** Must be linearizable. */
   lookup(key: KeyInput, options: CallOptions): Promise<LookupAnswer>;
   /** Sends the input as it is, without applying a schema. */
@@ -41,16 +43,6 @@ type Content = Pick<CommittedTransaction, 'type' | 'header' | 'data' | 'deltas'>
 
 type FirstAttempt = Pick<SubmitReceipt, 'offset' | 'place' | keyof AccountEffects>;
 
-/** Reads the transaction at `offset`, which holds `key`, with the call that the role of the client allows. */
-export function readStored(
-  calls: RetryCalls,
-  key: KeyInput | undefined,
-  offset: number,
-  options: KeyReadOptions,
-): Promise<StoredTransaction | undefined> {
-  return key !== undefined && calls.isScoped() ? calls.transaction(key, options) : calls.get(offset, options);
-}
-
 /** Returns the transaction at `offset`, which holds the key of `call`, if `call` is a retry of it. */
 export async function firstAttempt(calls: RetryCalls, call: SubmitCall, offset: number): Promise<FirstAttempt | undefined> {
   const { partition, deadlineMs, signal } = call;
@@ -58,7 +50,7 @@ export async function firstAttempt(calls: RetryCalls, call: SubmitCall, offset: 
   const sent: Content = call.transaction;
   let stored: StoredTransaction | undefined;
   try {
-    stored = await readStored(calls, call.key, offset, { partition, deadlineMs, signal });
+    stored = await calls.readStored(call.key, offset, { partition, deadlineMs, signal });
   } catch (error) {
     if (!LedgerlineError.is(error) || error.code !== 'COMPACTED') throw error;
     if (original === undefined || isSameContent(sent, withPayload(sent, original))) return undefined;

@@ -12,6 +12,7 @@ import { isKeyHandle, type SubmittedKey, submittedKey } from '../input/keys.ts';
 import { BULK_ITEMS_MIN, type BulkItems } from './bulk-attempt.ts';
 import { CallSequence, stoppedText, stopsSequence } from './call-sequence.ts';
 import { type BatchItem, EncodedBatch, REQUIRES, type Requirement } from './encoded-batch.ts';
+import { ListErrors, withoutStackTraces } from './list-errors.ts';
 import { type CommitStatus, statusOf } from './receipts.ts';
 import { type OrderedCalls, SubmitCall } from './submit-call.ts';
 import { SubmitSpan } from './submit-span.ts';
@@ -56,6 +57,7 @@ export class OrderedSubmit {
   #batch: EncodedBatch | undefined;
   readonly #invalid: { readonly position: number; readonly key: Key; readonly error: LedgerlineError }[] = [];
   readonly #results: OrderedResult[];
+  readonly #errors = new ListErrors();
   #startedAt = 0;
   /** The most items in the next message. */
   #messageLimit = 0;
@@ -113,7 +115,7 @@ export class OrderedSubmit {
   }
 
   addInvalid(position: number, key: Key, cause: unknown): void {
-    const error = this.#unsent(cause, key);
+    const error = this.#errors.compact(this.#unsent(cause, key));
     this.#invalid.push({ position, key: isKeyHandle(key) ? undefined : copyBytes(key), error });
     this.#noteFailure(error, position);
   }
@@ -144,6 +146,10 @@ export class OrderedSubmit {
     const { sizer } = submitter;
     for (let next = 0; next < batch.length; ) {
       const first = next;
+      if (this.#isStoppedAt(batch.item(first).position)) {
+        withoutStackTraces(() => this.#failUnsent(batch, first));
+        break;
+      }
       const sentAt = performance.now();
       const rangeOf = (limit: number) => ({ first, end: Math.min(batch.length, first + limit) });
       const bulk = rangeOf(sizer.bulkLimit(this.#messageLimit));
@@ -160,6 +166,14 @@ export class OrderedSubmit {
       }
     }
     batch.release();
+  }
+
+  /** Fails the items from `first` on, after the list has stopped. */
+  #failUnsent(batch: EncodedBatch, first: number): void {
+    for (let at = first; at < batch.length; at++) {
+      const { position, key } = batch.item(at);
+      this.#results[position] = { ok: false, error: this.#errors.compact(this.#unsent(this.#stoppedError(key), key)) };
+    }
   }
 
   /** Starts all items of the range in a bulk attempt, if none of them needs a call of its own. */
@@ -205,11 +219,10 @@ export class OrderedSubmit {
       const { position, key, settings } = item;
       if (settings.requirement < requirement && requirement > this.#metRequirement) return at;
       // The outcome of an unsent item depends on the results of earlier items with the same key.
-      if (this.#open > 0 && this.#isStoppedAt(position)) return at;
+      if (this.#isStoppedAt(position)) return at;
       if (settings.requirement > requirement) requirement = settings.requirement;
       this.#open++;
       try {
-        this.#checkNotStopped(position, key);
         const deadlineMs = this.#checkRemainingMs(settings.options, elapsedMs, key);
         const owner = this.#submits.submitter(this.#list.partition);
         const call = this.#callOf(item, { owner, sequence, deadlineMs });
@@ -251,7 +264,7 @@ export class OrderedSubmit {
     const { position, options, input } = item;
     this.#open++;
     try {
-      this.#checkNotStopped(position, input.key);
+      if (this.#isStoppedAt(position)) throw this.#stoppedError(input.key);
       const deadlineMs = this.#checkRemainingMs(options, performance.now() - this.#startedAt, input.key);
       await this.#submits.submitPrepared(item, { deadlineMs, signal: options.signal }).then(
         (receipt) => this.#resolve(this.#list.receipts ? receipt : statusOf(receipt), position),
@@ -268,7 +281,7 @@ export class OrderedSubmit {
   };
 
   readonly #reject = (cause: unknown, position: number): void => {
-    const error = itemError(cause);
+    const error = this.#errors.compact(itemError(cause));
     this.#results[position] = { ok: false, error };
     this.#noteFailure(error, position);
     if (--this.#open === 0) this.#onSettled?.();
@@ -282,11 +295,10 @@ export class OrderedSubmit {
     return this.#failure !== undefined && this.#failure.position < position;
   }
 
-  #checkNotStopped(position: number, key: Key): void {
-    if (!this.#isStoppedAt(position)) return;
+  #stoppedError(key: Key): LedgerlineError {
     const cause = itemError(this.#failure?.error);
     const hint = 'retry the list from its first failed item, with the same keys';
-    throw new LedgerlineError(cause.code, stoppedText(cause), { key: this.#handleOf(key), hint, cause });
+    return new LedgerlineError(cause.code, stoppedText(cause), { key: this.#handleOf(key), hint, cause });
   }
 
   /** A given `deadlineMs` counts from the start of the list. The client's default applies to each message. */

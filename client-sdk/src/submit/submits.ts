@@ -45,7 +45,7 @@ interface Completion {
 type Keyed = Pick<TransactOptions, 'key' | 'partition' | 'route'>;
 
 /** The dependencies that the client provides to `Submits`. */
-export interface SubmitsParts extends Pick<RetryCalls, 'get' | 'transaction' | 'lookup'> {
+export interface SubmitsParts extends Pick<RetryCalls, 'get' | 'transaction' | 'readStored' | 'lookup'> {
   readonly search: KeySearch;
   limits(): Parameters<typeof checkInput>[2]['limits'];
   /** Throws CLOSED if the client is closed. */
@@ -77,6 +77,7 @@ export class Submits {
       get: parts.get,
       isScoped: () => context.cluster.isScoped(),
       transaction: parts.transaction,
+      readStored: parts.readStored,
       lookup: parts.lookup,
     };
   }
@@ -153,7 +154,7 @@ export class Submits {
   /** Like `prepare`, for a transaction that the SDK has built, whose field names need no check. */
   prepareOwn(input: TransactionInput | RetryInput): PreparedInput {
     this.#parts.checkAcceptsWrites();
-    this.#context.guards.checkKey(input.key);
+    this.#context.guards.checkKey(input.key, 'write');
     const payload = this.#context.payloads.ofInput(input);
     return { input: payload === undefined ? input : withPayloadText(input, payload.text), payload };
   }
@@ -184,6 +185,7 @@ export class Submits {
     const operations = checked.fields.accountOperations;
     if (key === undefined) guards.checkKeyless(input.type, operations);
     for (const operation of operations ?? []) if (operation.kind === 'reverse') guards.checkOriginal(operation.of);
+    guards.checkWriteTimes(checked.fields);
     return checked;
   }
 

@@ -85,7 +85,7 @@ export class TransferWriter {
   #write(input: Fields, { buffer, start, receipts }: TransferTarget): WrittenTransfer | undefined {
     const { key, type = TRANSFER_TYPE, data, legs } = input;
     if (!isText(key, KEY_BYTES_MAX) || !isAscii(key)) return undefined;
-    this.#context.guards.checkKey(key);
+    this.#context.guards.checkKey(key, 'write');
     if (typeof type !== 'string' || this.#context.payloads.has(type)) return undefined;
     let at = type === TRANSFER_TYPE ? start + 2 : writeBytes(buffer, start + 2, TYPE_TAG, this.#types.bytesOf(type));
     at = writeBytes(buffer, at, NAMED_KEY_TAG, { text: key, length: key.length });
@@ -94,6 +94,7 @@ export class TransferWriter {
     const count = legs === undefined ? 1 : legs.length;
     const operations = receipts ? new Array<WireLeg>(count) : undefined;
     const annotations = checkAnnotations(input, 'transfer');
+    if (annotations !== undefined) this.#context.guards.checkTime('effectiveAt', annotations.effectiveAt);
     const encoded = annotations === undefined ? '' : encodeAnnotations(annotations);
     if (at + encoded.length > buffer.length) return undefined;
     const legsAt = writeLatin1(buffer, at, encoded);

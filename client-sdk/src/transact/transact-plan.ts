@@ -42,7 +42,7 @@ export function planOf(options: TransactOptions, { cluster, guards, defaultDeadl
   if (Reflect.get(options, 'commitBefore') !== undefined)
     throw invalid('`commitBefore` is not an option of `transact`: call `decision.commitBefore(time)` in the function');
   guards.checkOptions('transact', options);
-  guards.checkKey(key);
+  guards.checkKey(key, 'write');
   if (request !== undefined && key === undefined) guards.reportKeylessRequest(checkType(type));
   const partition = routed(options, cluster.partitions);
   const submitted = submittedKey({ key, partition }, cluster.partitions);

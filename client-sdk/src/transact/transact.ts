@@ -14,7 +14,7 @@ import { checkDelta } from '../input/transaction-input.ts';
 import { declinedError } from '../submit/account-errors.ts';
 import type { InDoubtKeys } from '../submit/in-doubt-keys.ts';
 import { receiptOf } from '../submit/receipts.ts';
-import { type RetryCalls, readStored } from '../submit/retries.ts';
+import type { RetryCalls } from '../submit/retries.ts';
 import type { DecisionClock } from './decision-clock.ts';
 import { answerOf, digestOf, isAnswerTo, maybeAnswerIn, recordOf } from './first-answer.ts';
 import { Contender, type KeyQueues } from './key-queues.ts';
@@ -408,7 +408,7 @@ export class Transact<T> {
     const { partition, key } = this.#plan;
     // The request may have succeeded, so the outcome is unknown until its stored result is read.
     this.#note('unknown');
-    const transaction = await readStored(this.#calls, key, offset, { partition, ...this.#options() }).catch((cause: unknown) => {
+    const transaction = await this.#calls.readStored(key, offset, { partition, ...this.#options() }).catch((cause: unknown) => {
       if (!LedgerlineError.is(cause) || cause.code !== 'COMPACTED') throw cause;
       this.#note('committed');
       const hint = 'the request was executed or declined at that time: check the state. Do not repeat it under another key';

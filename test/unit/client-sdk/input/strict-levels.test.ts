@@ -1,0 +1,61 @@
+// Keys with an absent part, and unset times: level 2 refuses them, and lower levels warn once.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type AccountStatementLine, Ledgerline, type Scoped } from '@ledgerline/client';
+import { memoryLedger } from '@ledgerline/client/testing';
+import { listOf } from '../../../support/account-history.ts';
+import { level2Inputs, PAY } from '../../../support/level-2-inputs.ts';
+import { collectWarnings } from '../../../support/warnings.ts';
+
+test('level 2 refuses an absent part of a key and an unset time in every call, and writes nothing', async (t) => {
+  collectWarnings(t);
+  await using testing = await memoryLedger({ strict: 2 });
+  const { ledger } = testing;
+  const { keys, times } = await level2Inputs(ledger);
+  const before = await ledger.committedOffset();
+  for (const [name, call] of Object.entries(keys))
+    await assert.rejects(call, { code: 'INVALID', hint: /may already be paid: `resolve` it before you choose another/ }, name);
+  for (const [name, call] of Object.entries(times)) await assert.rejects(call, { code: 'INVALID', message: /unset time/ }, name);
+  assert.equal(await ledger.committedOffset(), before);
+  for (const key of ['annulled', 'nullable:1', 'ab3NaN9', 'énull', 'NULL', 'undefinedness'])
+    await ledger.accounts().transfer({ ...PAY, key, effectiveAt: new Date('0001-01-02') });
+});
+
+test('level 1 warns once of each, and level 2 can still resolve, read and refer to such keys', async (t) => {
+  const warnings = collectWarnings(t);
+  await using testing = await memoryLedger({ strict: true });
+  const { keys, times } = await level2Inputs(testing.ledger);
+  for (const call of Object.values(keys)) await call();
+  assert.equal(warnings.length, 1);
+  for (const call of Object.values(times)) await call();
+  assert.equal(warnings.filter((warning) => warning.includes('`effectiveAt`')).length, 1);
+
+  await using ledger = await Ledgerline.connect(testing.url, { strict: 2 });
+  const accounts = ledger.accounts();
+  const key = 'shop:fee:undefined';
+  const answers = [await ledger.resolve(key), await ledger.lookup(key), await ledger.resolve('unused:null')];
+  assert.deepEqual(
+    answers.map(({ kind }) => kind),
+    ['committed', 'committed', 'void'],
+  );
+  await accounts.reverse({ key: 'refund', of: key });
+  await accounts.capture({ key: 'capture', hold: 'undefined-hold' });
+  assert.equal((await accounts.transaction(key))?.reversedBy?.key, 'refund');
+});
+
+test('`Scoped` makes the fields optional that a grant hides', async () => {
+  await using testing = await memoryLedger();
+  await level2Inputs(testing.ledger);
+  await testing.ledger.accounts().grant({ key: 'grant', name: 'shop', keyPrefix: 'shop:', read: ['shop'] });
+  await using shop = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'shop', role: 'scoped' } });
+  const transaction: Scoped = (await shop.get(2)) ?? assert.fail();
+  const line: Scoped<AccountStatementLine> = (await listOf(shop.accounts().statement('shop')))[0] ?? assert.fail();
+  const hold = transaction.holds?.[0] ?? assert.fail();
+  // @ts-expect-error The key may be hidden.
+  assert.throws(() => transaction.key.partition, TypeError);
+  // @ts-expect-error The key may be hidden.
+  assert.throws(() => line.key.toString(), TypeError);
+  // @ts-expect-error The id may be hidden.
+  assert.throws(() => hold.id.length, TypeError);
+  assert.equal(line.amount + hold.amount, 2n);
+});
