@@ -2,6 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { organizationsOf, type TlsIdentity } from '@ledgerline/client/internal';
 import type { FastifyRequest } from 'fastify';
+import type { Ambiguity } from '../../rpc/http/ambiguous-values.ts';
 import type { HttpCaller } from '../../rpc/http/api-context.ts';
 import { Problem } from '../../rpc/http/problem.ts';
 import { roleAmong } from '../../rpc/roles.ts';
@@ -47,8 +48,22 @@ export function authenticate(request: FastifyRequest, { tokens, certificates, an
   return { name: owner.name, role: owner.role === 'node' ? 'admin' : owner.role, certificateIds: encodeIds(owner.path) };
 }
 
+export function bearerToken(authorization = ''): string | undefined {
+  return /^Bearer +(\S+)$/i.exec(authorization)?.[1];
+}
+
+/** A gateway without a tokens file would serve the owner of a token with other rights, which may be wider. */
+export function findIgnoredToken({ headers }: FastifyRequest, { tokens }: Credentials): Ambiguity | undefined {
+  if (tokens !== undefined || !bearerToken(headers.authorization)?.startsWith('llt_')) return undefined;
+  return {
+    detail: 'the request has a token, but this gateway checks none',
+    hint: 'start the gateway with --tokens, or send no token',
+    level: 2,
+  };
+}
+
 function byToken(authorization: string, tokens: NonNullable<Credentials['tokens']>): HttpCaller {
-  const token = /^Bearer +(\S+)$/i.exec(authorization)?.[1];
+  const token = bearerToken(authorization);
   if (token === undefined) throw unauthenticated('the Authorization header has no bearer token', 'write `Authorization: Bearer TOKEN`');
   const caller = tokens.callerOf(token);
   if (caller !== undefined) return caller;

@@ -15,7 +15,7 @@ import { VERSION } from '../../rpc/version.ts';
 import { AUDIT_CLOSE_MS, type AuditLog } from '../shared/audit/audit-log.ts';
 import { closeWithTimeout } from '../shared/close-with-timeout.ts';
 import { CommandError } from '../shared/exit.ts';
-import { anonymousCaller, authenticate } from './authentication.ts';
+import { anonymousCaller, authenticate, findIgnoredToken } from './authentication.ts';
 import { ClientPool } from './client-pool.ts';
 import { addConsoleFiles } from './console-files.ts';
 import { gatewayAudit } from './gateway-log.ts';
@@ -25,7 +25,7 @@ import { HttpsPort } from './https-port.ts';
 import { OpenConnections } from './open-connections.ts';
 import { Readiness } from './readiness.ts';
 import { checkProtected, type GatewaySettings, hasAuthentication } from './settings.ts';
-import { ambiguityHandler } from './strict-mode.ts';
+import { ambiguityHandler, clientGuards } from './strict-mode.ts';
 import { TokenStore } from './token-store.ts';
 
 /** Longer than the idle timeout of common load balancers (60 s), so that they close a connection first. */
@@ -70,7 +70,7 @@ export async function startGateway(settings: GatewaySettings, log: Logger): Prom
   const closing = new AbortController();
   // Every open stream listens.
   setMaxListeners(0, closing.signal);
-  const pool = new ClientPool(settings.cluster, settings.limits);
+  const pool = new ClientPool(settings.cluster, settings.limits, clientGuards(settings, log));
   // With authentication, every call is made on behalf of a caller, which the nodes refuse for a scoped certificate.
   const probeName = hasAuthentication(settings) ? 'readiness check' : undefined;
   const readiness = new Readiness(() => pool.connect({ name: probeName, role: 'reader' }), log);
@@ -117,7 +117,12 @@ function createApp({ settings, log, audit, tokens, https, identity, pool, readin
     credentials.anonymous = anonymousCaller(identity);
   });
   const context: ApiContext = {
-    authenticate: (request) => authenticate(request, credentials),
+    authenticate: (request) => {
+      const caller = authenticate(request, credentials);
+      const ignored = findIgnoredToken(request, credentials);
+      if (ignored !== undefined) context.handleAmbiguity(ignored, caller, request);
+      return caller;
+    },
     ledgerFor: (caller, request) => pool.clientFor(caller, admissionOf(request)),
     handleAmbiguity: ambiguityHandler(settings, log),
     deadlineMs: settings.cluster.deadlineMs,
@@ -153,7 +158,7 @@ function createApp({ settings, log, audit, tokens, https, identity, pool, readin
     loggerInstance: log.child({}, { level: 'warn' }),
     childLoggerFactory: (logger) => logger,
     extend: (server, usage) => {
-      addGuards(server, { hosts, scheme, limits, authenticate: context.authenticate, log, audit });
+      addGuards(server, { hosts, scheme, limits, authenticate: context.authenticate, tokens, log, audit });
       addMetrics(server, async () => ({ isReady: (await state()) === 'READY', connections: connections.count, ...usage() }));
     },
   });

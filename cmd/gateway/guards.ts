@@ -7,10 +7,12 @@ import type { HttpCaller } from '../../rpc/http/api-context.ts';
 import { Problem } from '../../rpc/http/problem.ts';
 import type { AuditLog } from '../shared/audit/audit-log.ts';
 import { RepeatSuppressor } from '../shared/repeat-suppressor.ts';
+import { bearerToken } from './authentication.ts';
 import { type HostRules, isAllowedHost, isSameOrigin } from './hosts.ts';
 import { RateLimit } from './rate-limit.ts';
 import type { GatewayLimits } from './settings.ts';
 import { withoutTokens } from './token-file.ts';
+import type { TokenStore } from './token-store.ts';
 
 /** Probes address the gateway by any name, and have no credentials. */
 const PROBES = ['/livez', '/readyz'];
@@ -32,6 +34,7 @@ export interface GuardOptions {
   readonly scheme: 'http' | 'https';
   readonly limits: GatewayLimits;
   readonly authenticate: (request: FastifyRequest) => HttpCaller;
+  readonly tokens: TokenStore | undefined;
   readonly log: Logger;
   readonly audit: AuditLog;
 }
@@ -40,13 +43,24 @@ export function addGuards(app: FastifyInstance, options: GuardOptions): void {
   const limitRate = rateLimiter(options);
   app.addHook('onRequest', (request, reply, done) => {
     reply.headers(SECURITY_HEADERS);
-    const { url = '', config } = request.routeOptions;
+    const { url = '' } = request.routeOptions;
     if (!PROBES.includes(url)) checkHost(request, options);
     checkOrigin(request, options);
-    if (!request.is404 && config.permission !== 'public') limitRate(request);
+    const { tokens } = options;
+    const token = tokens !== undefined && needsCaller(request) ? bearerToken(request.headers.authorization) : undefined;
+    // The token may have been created since the last poll.
+    if (token !== undefined && tokens !== undefined && tokens.callerOf(token) === undefined) void tokens.refresh().then(() => done());
+    else done();
+  });
+  app.addHook('onRequest', (request, _reply, done) => {
+    if (needsCaller(request)) limitRate(request);
     done();
   });
   logRefusals(app, options);
+}
+
+function needsCaller({ is404, routeOptions }: FastifyRequest): boolean {
+  return !is404 && routeOptions.config.permission !== 'public';
 }
 
 function checkHost({ headers: { host = '' } }: FastifyRequest, { hosts }: GuardOptions): void {

@@ -1,4 +1,7 @@
-// Decides what happens to a valid request with an ambiguous value: `--strict` refuses it, and otherwise it is logged.
+// Decides what happens to a valid request with an ambiguous value: its strict level refuses it, and lower ones log it.
+
+import type { ConnectOptions } from '@ledgerline/client';
+import { ON_WARNING, type WarningListener } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import type { ApiContext } from '../../rpc/http/api-context.ts';
 import { Problem } from '../../rpc/http/problem.ts';
@@ -9,12 +12,21 @@ const EVENT = 'ambiguous-request';
 
 export function ambiguityHandler({ strictLevel }: GatewaySettings, log: Logger): ApiContext['handleAmbiguity'] {
   const repeats = new RepeatSuppressor({ [EVENT]: ['cause'] }, () => performance.now());
-  return ({ detail, hint }, { name: who }, request) => {
-    if (strictLevel >= 1) throw new Problem('INVALID', detail, { hint });
+  return ({ detail, hint, level = 1 }, { name: who }, request) => {
+    if (strictLevel >= level) throw new Problem('INVALID', detail, { hint });
     const admitted = repeats.take(EVENT, { cause: `${who} ${request.ip} ${detail}` });
     if (admitted === undefined) return;
     const call = `${request.method} ${request.routeOptions.url}`;
     const fields = { event: EVENT, who, remote: request.ip, call, detail, hint, repeated: admitted.repeated };
-    log.warn(fields, 'accepted a request that --strict would refuse');
+    log.warn(fields, `accepted a request that --strict-level ${level} would refuse`);
+  };
+}
+
+/** The options of a caller's client. Level 2 includes the guards of the SDK, which report each finding once. */
+export function clientGuards({ strictLevel }: GatewaySettings, log: Logger): (who: string | undefined) => ConnectOptions {
+  return (who) => {
+    const onWarning: WarningListener = ({ code, subject }) =>
+      log.warn({ event: EVENT, who, code, detail: subject }, 'accepted a request that is probably a mistake');
+    return { strict: strictLevel === 2 ? 2 : 0, [ON_WARNING]: onWarning };
   };
 }

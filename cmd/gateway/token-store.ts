@@ -1,11 +1,15 @@
 // The tokens that a running gateway accepts. It polls the file by its path, which also detects a swapped symbolic link,
 // as in a Kubernetes secret. While the file is missing or invalid, no token is accepted.
+
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { HttpCaller } from '../../rpc/http/api-context.ts';
 import { hashOf, readTokenFile, type TokenFile } from './token-file.ts';
 
 const RELOAD_MS = 500;
+/** The pause between two reloads. It bounds the work that requests with unknown tokens can cause. */
+const RELOAD_PAUSE_MS = 20;
 
 export class TokenStore {
   readonly #file: string;
@@ -15,13 +19,15 @@ export class TokenStore {
   /** The loaded content, or `undefined` after a failure. */
   #text: string | undefined;
   #failure = '';
-  #isReading = false;
+  /** Resolves when the next reload may start. */
+  #idle = Promise.resolve();
+  #queued: Promise<void> | undefined;
 
   private constructor(file: string, content: TokenFile, log: Logger) {
     this.#file = file;
     this.#log = log;
     this.#apply(content);
-    this.#timer = setInterval(() => void this.#reload(), RELOAD_MS).unref();
+    this.#timer = setInterval(() => void this.refresh(), RELOAD_MS).unref();
   }
 
   /** Throws a `CommandError` if the file is missing or invalid. */
@@ -43,10 +49,19 @@ export class TokenStore {
     clearInterval(this.#timer);
   }
 
-  async #reload(): Promise<void> {
+  /** Resolves after a reload that starts after this call. Concurrent calls share it. Never rejects. */
+  refresh(): Promise<void> {
     // With concurrent reloads, the earlier one could finish last and restore a revoked token.
-    if (this.#isReading) return;
-    this.#isReading = true;
+    this.#queued ??= this.#idle.then(() => {
+      const reloaded = this.#reload();
+      this.#queued = undefined;
+      this.#idle = reloaded.then(() => sleep(RELOAD_PAUSE_MS));
+      return reloaded;
+    });
+    return this.#queued;
+  }
+
+  async #reload(): Promise<void> {
     try {
       this.#apply(await readTokenFile(this.#file));
     } catch (cause) {
@@ -56,8 +71,6 @@ export class TokenStore {
       this.#failure = reason;
       this.#text = undefined;
       this.#byHash.clear();
-    } finally {
-      this.#isReading = false;
     }
   }
 

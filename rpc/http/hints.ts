@@ -1,7 +1,7 @@
 // The hints of SDK errors for HTTP callers, who have routes and headers instead of methods and options. A hint follows
 // from the code and the fields of the error. The SDK's own hint is used where it names nothing of the SDK.
 import type { AccountDeclineReason, ErrorCode, LedgerlineError } from '@ledgerline/client';
-import { EARLIER_ATTEMPT, keyReusedHint } from '@ledgerline/client/internal';
+import { ABSENT_PART_HINT, EARLIER_ATTEMPT, keyReusedHint } from '@ledgerline/client/internal';
 import type { Role } from '../roles.ts';
 
 export const RETRY_WRITE =
@@ -112,8 +112,12 @@ function scopedHint({ code, declined }: LedgerlineError, partition: number): str
 const KEY_CODES: readonly ErrorCode[] = ['DECLINED', 'VOID', 'KEY_REUSED', 'KEY_EXPIRED'];
 
 /** A scoped caller cannot resolve a key beyond its grant, and without `partition` it needs a grant in all of them. */
+function resolveRoute(partition: number, isScoped: boolean): string {
+  return `\`POST /v1/keys/-/resolve?key=KEY${isScoped ? `&partition=${partition}` : ''}\``;
+}
+
 function earlierAttemptHint(partition: number, isScoped: boolean): string {
-  const resolve = `\`POST /v1/keys/-/resolve?key=KEY${isScoped ? `&partition=${partition}` : ''}\``;
+  const resolve = resolveRoute(partition, isScoped);
   const otherwise = isScoped ? '. If that is forbidden, have a writer call it' : '';
   return `An earlier attempt with this Idempotency-Key may have committed, or may still commit: keep the key, or call ${resolve} before you give up or use another${otherwise}`;
 }
@@ -136,6 +140,7 @@ export function httpHint(error: LedgerlineError, { isWrite, partition = 1, hints
   const own = hints?.[error.code];
   const where = error.key?.partition ?? partition;
   const isScoped = caller?.role === 'scoped';
+  if (error.hint === ABSENT_PART_HINT) return error.hint.replace('`resolve` it', `call ${resolveRoute(where, isScoped)}`);
   const general = gatewayRoleHint(error, caller) ?? (isScoped ? scopedHint(error, where) : undefined) ?? generalHint(error, where);
   const hint = (typeof own === 'function' ? own(error) : own) ?? general ?? error.hint.replace(EARLIER_ATTEMPT, '');
   return isWrite && !KEY_CODES.includes(error.code) ? `${hint}. ${earlierAttemptHint(where, isScoped)}` : hint;

@@ -1,0 +1,105 @@
+// A gateway in this process: new tokens, strict level 2, and line separators in its output.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { pino } from 'pino';
+import { gatewaySettings } from '../../../../cmd/cli/gateway/gateway-flags.ts';
+import { startGateway } from '../../../../cmd/gateway/gateway.ts';
+import { createToken } from '../../../../cmd/gateway/token-edits.ts';
+import { newToken } from '../../../../cmd/gateway/token-file.ts';
+import { CHAIN_START, lineAfter, readLine } from '../../../../cmd/shared/audit/audit-line.ts';
+import { memoryLedger } from '../../../../cmd/testkit/index.ts';
+import { temporaryDirectory } from '../../../support/processes.ts';
+
+const PAY = { from: 'bank', to: 'shop', amount: '1' };
+const UNSET = '0001-01-01T00:00:00Z';
+const LEVEL_2 = [
+  ['transfers', 'fee:null', PAY, /may already be paid: call `POST \/v1\/keys\/-\/resolve.*before you choose another/],
+  ['transactions', 'NaN', { type: 'a', data: '' }, /may already be paid/],
+  ['transfers', `${{}}`, PAY, /built from an object/],
+  ['transfers', 'a', { ...PAY, effectiveAt: '0001-01-01T01:00:00.000000+01:00' }, /`effectiveAt`.*unset/],
+  ['holds', 'b', { ...PAY, expiresAt: UNSET }, /`expiresAt`.*unset/],
+  ['transactions', 'c', { type: 'a', operations: [{ hold: { ...PAY, id: 'c', expiresAt: UNSET } }] }, /`expiresAt`.*unset/],
+  ['period-closes', 'd', { before: UNSET }, /`before`.*unset/],
+  ...[
+    'totals?asOf',
+    'accounts?effectiveBefore',
+    'accounts/shop?effectiveBefore',
+    'account-tree?asOf',
+    'accounts/shop/statement?until',
+    'account-transactions?since',
+    'log?since',
+    'movements?until=2020-01-01T00:00:00Z&since',
+  ].map((path) => [`${path}=${UNSET}`, '', undefined, /unset time/] as const),
+] as const;
+
+async function serve(t: TestContext, flags: Readonly<Record<string, unknown>>) {
+  const memory = await memoryLedger();
+  await memory.ledger.accounts().open(['bank', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: null })));
+  const lines: string[] = [];
+  const settings = gatewaySettings(flags, {}, { url: memory.url, deadlineMs: 60_000 });
+  const log = pino({ level: 'warn' }, { write: (line: string) => void lines.push(line) });
+  const gateway = await startGateway({ ...settings, listen: { host: '127.0.0.1', port: 0 } }, log);
+  t.after(() => gateway.close(0).then(() => memory.close()));
+  const get = (path: string, headers = {}) => fetch(`${gateway.url}/v1/${path}`, { headers });
+  const send = async (path: string, key: string, body: unknown) => {
+    const post = { method: 'POST', headers: { 'content-type': 'application/json', 'idempotency-key': key }, body: JSON.stringify(body) };
+    const response = await fetch(`${gateway.url}/v1/${path}`, body === undefined ? {} : post);
+    return { status: response.status, text: await response.text() };
+  };
+  const statusWith = async (token: string) => (await get('caller', { authorization: `Bearer ${token}` })).status;
+  return { lines, get, send, statusWith };
+}
+
+test('a token is accepted as soon as it is created, even while unknown tokens cause reloads', async (t) => {
+  const tokens = join(await temporaryDirectory(t), 'tokens');
+  await createToken(tokens, { name: 'first', role: 'reader' });
+  const { statusWith } = await serve(t, { tokens });
+  for (const name of ['a', 'b', 'c']) {
+    const unknown = statusWith(newToken());
+    assert.deepEqual([await statusWith(await createToken(tokens, { name, role: 'reader' })), await unknown], [200, 401]);
+  }
+});
+
+test('level 2 refuses absent key parts, unset times, and a token that would be ignored', async (t) => {
+  const { send, statusWith } = await serve(t, { 'strict-level': '2' });
+  for (const [path, key, body, pattern] of LEVEL_2) {
+    const { status, text } = await send(path, key, body);
+    assert.equal(status, 400, path);
+    assert.match(text, pattern);
+  }
+  const transfers = [{ key: 'a:undefined' }, { key: 'b' }, { key: 'c', effectiveAt: UNSET }].map((item) => ({ ...PAY, ...item }));
+  const { results } = JSON.parse((await send('transfer-batches', '', { transfers })).text);
+  assert.deepEqual([results[0].error.code, results[1].receipt.offset, results[2].error.code], ['INVALID', 2, 'INVALID']);
+  assert.equal(JSON.parse((await send('keys/-/resolve?key=fee:null', '', {})).text).kind, 'void');
+  assert.deepEqual([await statusWith(newToken()), await statusWith('of-a-proxy')], [400, 200]);
+});
+
+test('--strict serves those requests, and logs each finding once, without the key', async (t) => {
+  const { send, statusWith, lines } = await serve(t, { strict: true });
+  for (const [path, key, body] of LEVEL_2) assert.equal((await send(path, key, body)).status, 200, path);
+  assert.equal(await statusWith(newToken()), 200);
+  const count = (text: string) => lines.filter((line) => line.includes('ambiguous-request') && line.includes(text)).length;
+  assert.deepEqual(['null or NaN', '`expiresAt`', 'checks none', 'fee:'].map(count), [1, 1, 1, 0]);
+});
+
+test('events and audit records escape the characters at which Python splits lines', async (t) => {
+  const { send, get } = await serve(t, {});
+  const id = 'a\u0085\u2028\u2029b';
+  await send('accounts', '', { id, asset: 'X', data: JSON.stringify({ id }) });
+  const { bytes } = lineAfter(CHAIN_START, { event: 'refused', who: id } as Parameters<typeof lineAfter>[1]);
+  assert.equal(readLine(bytes.subarray(0, -1))?.record.who, id);
+  const outputs = [bytes.toString()];
+  for (const path of ['log/events?from=2', 'accounts']) {
+    let text = '';
+    for await (const part of (await get(path, { accept: 'text/event-stream' })).body ?? []) {
+      text += Buffer.from(part);
+      if (/data: .*\n\n/s.test(text)) break;
+    }
+    outputs.push(text);
+  }
+  for (const text of outputs) {
+    assert.doesNotMatch(text, /[\u0085\u2028\u2029]/);
+    assert.match(text, /a\\u0085\\u2028\\u2029b/);
+  }
+});
