@@ -60,6 +60,7 @@ const SLOW = [
   'unit/client-sdk/transact/contention.test.ts',
   'unit/client-sdk/transfers/payment-fields.test.ts',
   'unit/client-sdk/transfers/transfers.test.ts',
+  'unit/cmd/gateway/whole-gateway.test.ts',
   'unit/cmd/chaos/verdict.test.ts',
   'unit/cmd/chaos/workloads/workloads.test.ts',
   'unit/cmd/cli/accounts/bookkeeping.test.ts',

@@ -52,16 +52,18 @@ export class StoredReads {
   /** A value is `undefined` if its transaction must be read alone. */
   readonly #readRanges = async ({ keys: offsets, scope }: KeysRead<number>): Promise<ReadValues<CommittedTransaction | undefined>> => {
     const found = new Map<number, CommittedTransaction | undefined>(offsets.map((offset) => [offset, undefined]));
-    for (const range of denseRanges([...found.keys()])) {
-      // Only a read by key checks that a transaction is the scoped caller's own.
-      if (this.#context.cluster.isScoped()) break;
-      try {
-        for await (const { transactions } of this.#sources.range(scope, range))
-          for (const transaction of transactions) if (found.has(transaction.offset)) found.set(transaction.offset, transaction);
-      } catch {
-        // Only a part of the range may be compacted, so each read reports its own error.
-        scope.check();
+    const ranges = denseRanges([...found.keys()]);
+    const readAll = async (inner: CallScope): Promise<void> => {
+      for (const range of ranges) {
+        // A scoped caller gets `deltas` only for its own transactions.
+        for await (const { transactions } of this.#sources.range(inner, range))
+          for (const one of transactions) if (found.has(one.offset) && one.deltas !== undefined) found.set(one.offset, one);
       }
+    };
+    if (ranges.length > 0) {
+      // A part of a range may be compacted, or the nodes may refuse a stream. The single reads get the remaining time.
+      const options = { partition: scope.partition, signal: scope.signal, deadlineMs: Math.ceil(scope.remainingMs / 2) };
+      await withScope(this.#context, options, readAll).catch(() => scope.check());
     }
     return { values: offsets.map((offset) => found.get(offset)), offset: 0 };
   };

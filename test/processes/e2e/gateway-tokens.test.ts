@@ -1,6 +1,6 @@
 // The `gateway token` commands, the tokens file as people edit it, and its reloading.
 import assert from 'node:assert/strict';
-import { chmod, lstat, mkdir, readdir, readFile, rename, stat, symlink, utimes, writeFile } from 'node:fs/promises';
+import { chmod, lstat, mkdir, readdir, readFile, rename, rm, stat, symlink, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pino } from 'pino';
@@ -51,6 +51,9 @@ test('concurrent commands lose no change, and a stale lock is reported', async (
   await utimes(`${file}.lock`, 0, 0);
   assert.match((await run('revoke a')).err, /tokens.txt.lock was left by another command\n.*delete it/);
   assert.deepEqual(await names(), added);
+  await rm(`${file}.lock`);
+  await run('revoke a');
+  assert.deepEqual(await names(), added.slice(1));
 });
 
 test('an edit keeps the comments, the permissions and a symbolic link', async (t) => {
@@ -80,6 +83,8 @@ test('the file may be saved on Windows, and an invalid line is reported without 
     await writeFile(file, `${line}\n${second}\n`);
     await assert.rejects(readTokenFile(file), { message: `${file}, line 2: ${fault}` });
   }
+  await writeFile(file, `${line}\n`);
+  assert.equal((await readTokenFile(file)).entries.length, 1);
 });
 
 test('a gateway follows the symbolic links of a Kubernetes secret when they are swapped', async (t) => {

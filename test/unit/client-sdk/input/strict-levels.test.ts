@@ -51,11 +51,8 @@ test('`Scoped` makes the fields optional that a grant hides', async () => {
   const transaction: Scoped = (await shop.get(2)) ?? assert.fail();
   const line: Scoped<AccountStatementLine> = (await listOf(shop.accounts().statement('shop')))[0] ?? assert.fail();
   const hold = transaction.holds?.[0] ?? assert.fail();
-  // @ts-expect-error The key may be hidden.
-  assert.throws(() => transaction.key.partition, TypeError);
-  // @ts-expect-error The key may be hidden.
-  assert.throws(() => line.key.toString(), TypeError);
-  // @ts-expect-error The id may be hidden.
-  assert.throws(() => hold.id.length, TypeError);
+  // This compiles only if each field is optional.
+  const hidden: [typeof transaction.key, typeof line.key, typeof hold.id] = [undefined, undefined, undefined];
+  assert.deepEqual([transaction.key, line.key, hold.id], hidden);
   assert.equal(line.amount + hold.amount, 2n);
 });

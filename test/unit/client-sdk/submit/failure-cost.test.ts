@@ -32,27 +32,29 @@ test('only the first errors of a list have stack traces, and each keeps its own 
   assert.equal(Error.stackTraceLimit, stackTraceLimit);
 });
 
-test('reused keys share one read of their log entry, and a single one does not download it', async (t) => {
-  await using testing = await memoryLedger();
-  await testing.ledger.accounts().open(ACCOUNTS);
-  const data = 'x'.repeat(500);
-  await testing.ledger.accounts().transferMany(payouts(200, { data }));
-  const balancer = await startLoadBalancer(t, () => new URL(testing.url).host);
-  await using ledger = await Ledgerline.connect(balancer.url, { onlyGivenAddresses: true });
-  const accounts = ledger.accounts();
-  const changed = payouts(100, { data, amount: 2n });
-  await assert.rejects(accounts.transfer(changed[50] ?? assert.fail()), { code: 'KEY_REUSED', outcome: 'none' });
-  await assert.rejects(
-    ledger.transact({ key: 'payout-51', type: 'a' }, () => 1),
-    { code: 'KEY_REUSED' },
-  );
-  assert.ok(balancer.bytesToClients() < 20 * data.length, `${balancer.bytesToClients()} bytes`);
+for (const role of ['writer', 'scoped'] as const)
+  test(`${role}: reused keys share one read of their log entry, and a single one does not download it`, async (t) => {
+    await using testing = await memoryLedger();
+    await testing.ledger.accounts().open(ACCOUNTS);
+    const data = 'x'.repeat(500);
+    await testing.ledger.accounts().transferMany(payouts(200, { data }));
+    await testing.ledger.accounts().grant({ key: 'grant', name: 'job', keyPrefix: 'payout-', debit: ['bank'], credit: ['shop'] });
+    const balancer = await startLoadBalancer(t, () => new URL(testing.url).host);
+    await using ledger = await Ledgerline.connect(balancer.url, { onlyGivenAddresses: true, onBehalfOf: { name: 'job', role } });
+    const accounts = ledger.accounts();
+    const changed = payouts(100, { data, amount: 2n });
+    await assert.rejects(accounts.transfer(changed[50] ?? assert.fail()), { code: 'KEY_REUSED', outcome: 'none' });
+    await assert.rejects(
+      ledger.transact({ key: 'payout-51', type: 'a' }, () => 1),
+      { code: 'KEY_REUSED' },
+    );
+    assert.ok(balancer.bytesToClients() < 20 * data.length, `${balancer.bytesToClients()} bytes`);
 
-  // Every other item is a retry with a later version of the type.
-  const results = await accounts.transferMany(changed.map((item, at) => (at % 2 === 0 ? item : { ...item, amount: 1n, type: 'pay.v2' })));
-  assert.deepEqual(
-    results.map((result) => (result.ok ? result.receipt.offset : result.error.code)),
-    changed.map((_, at) => (at % 2 === 0 ? 'KEY_REUSED' : at + 2)),
-  );
-  assert.ok(balancer.bytesToClients() < 600 * data.length, `${balancer.bytesToClients()} bytes`);
-});
+    // Every other item is a retry with a later version of the type.
+    const results = await accounts.transferMany(changed.map((item, at) => (at % 2 === 0 ? item : { ...item, amount: 1n, type: 'pay.v2' })));
+    assert.deepEqual(
+      results.map((result) => (result.ok ? result.receipt.offset : result.error.code)),
+      changed.map((_, at) => (at % 2 === 0 ? 'KEY_REUSED' : at + 2)),
+    );
+    assert.ok(balancer.bytesToClients() < 600 * data.length, `${balancer.bytesToClients()} bytes`);
+  });
