@@ -20,7 +20,7 @@ export async function level2Inputs(ledger: Ledgerline): Promise<Record<'keys' | 
     transfer: () => accounts.transfer({ ...PAY, key: 'shop:fee:undefined' }),
     transferMany: () => second({ key: 'null' }),
     bytes: () => accounts.transfer({ ...PAY, key: Buffer.from('gebühr_NaN_1') }),
-    open: () => accounts.open({ id: 'other', asset: 'EUR/2' }, { key: 'open/null' }),
+    open: () => accounts.open({ id: 'other', asset: 'EUR/2' }, { key: 'open/null' } as object),
     update: () => accounts.update({ key: 'update.null', id: 'other', max: 1n }),
     hold: () => accounts.hold({ ...PAY, key: 'undefined-hold' }),
     adjust: () => accounts.adjust({ key: 'adjust NaN', hold: 'h1', by: 1n }),

@@ -65,7 +65,7 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
   CHANGE_UNDER_WAY: { retryable: true, hint: 'try again once the previous membership change is committed' },
   QUORUM_AT_RISK: { retryable: false, hint: 'start the voters that are down first, or add and promote others: see `members()`' },
   UNKNOWN_MEMBER: { retryable: false, hint: 'correct the id: `members()` lists the members of the cluster' },
-  ALREADY_A_MEMBER: { retryable: false, hint: 'remove that member first, and wait until it is gone from `members()`, or use another id' },
+  ALREADY_A_MEMBER: { retryable: false, hint: 'give the new node an unused id, or update the addresses of that member if it has moved' },
   ID_USED: { retryable: false, hint: 'node ids are never reused: give the new node another id' },
   LAST_VOTER: { retryable: false, hint: 'add and promote another node first' },
   TOO_MANY_MEMBERS: { retryable: false, hint: 'remove a member first' },

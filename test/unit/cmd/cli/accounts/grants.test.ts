@@ -146,4 +146,5 @@ test('the error for one grant too many advises revoking another', async (context
   const { run, accounts } = await openBank(context);
   await Promise.all(Array.from({ length: 1_000 }, (_, at) => accounts.grant({ key: `grant-${at}`, name: `${at}`, keyPrefix: `${at}:` })));
   assert.match((await run(SET)).err, /TOO_LARGE: .* at most 1000 grants.*\n.*next step: find unused grants/);
+  assert.deepEqual([(await run('grants revoke 7')).code, (await run(SET)).code], [0, 0]);
 });
