@@ -62,7 +62,7 @@ before(async () => {
   gateway = await startGateway(cleanups, cluster.url, { args: [...args, '--timeout', '60s', '--max-failed-auth', '1000000'] });
   admin = new HttpClient(gateway.http, tlsFilesOf('operator', directory));
   const accounts = [
-    { id: 'bank', asset: 'EUR/2', min: null },
+    { id: 'bank', asset: 'EUR/2', min: 'none' },
     { id: 'alice', asset: 'EUR/2' },
     { id: 'bob', asset: 'EUR/2' },
   ];
@@ -134,7 +134,7 @@ test('a caller has the role of its credentials, and both logs name it', async ()
   assert.deepEqual([plain.ok, refused.error.status, refused.error.outcome], [true, 403, 'none']);
   await cards.post('/v1/transactions', { type: 't', operations: [{ transfer: forced }] }, { 'idempotency-key': 'operations' });
   // Only the nodes check this rule, although the gateway's own certificate is an admin's.
-  const mint = { id: 'mint', asset: 'EUR/2', min: null };
+  const mint = { id: 'mint', asset: 'EUR/2', min: 'none' };
   assert.equal((await writer.post('/v1/accounts', mint)).status, 403);
   assert.equal((await (await newToken('treasury', 'admin')).post('/v1/accounts', mint)).status, 200);
 
