@@ -269,7 +269,8 @@ const history = z.strictObject({
     .default({})
     .meta({
       title: '`{ partition: offset }`',
-      description: 'Accepts that the archives lack transactions up to this offset of each partition. The node stops reporting their loss.',
+      description:
+        'Accepts that the archives lack transactions up to this offset of each partition. Reads of missing ones fail with COMPACTED.',
       defaultText: 'no loss is accepted',
     }),
 });

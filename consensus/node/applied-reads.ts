@@ -1,6 +1,7 @@
 // Client reads of the applied history and its keys, on any node. After the partition closes, reads return no entries.
 // Corrupt entries are treated as not yet available.
 
+import { LostHistoryError, lossIn } from '../ports/archive.ts';
 import { DamagedEntriesError } from '../ports/errors.ts';
 import type { AppliedRange, EntriesRefusal, ReleaseBudget } from '../ports/service.ts';
 import { type Entry, type Key, type LookupResult, type Refusal, ZERO_DIGEST } from '../vocabulary/types.ts';
@@ -14,6 +15,7 @@ const STREAM_ARCHIVE_WAIT_MS = 3_000;
 const DIGEST_ARCHIVE_WAIT_MS = 800;
 
 const SHUTTING_DOWN: Refusal = { kind: 'refused', code: 'SHUTTING_DOWN', outcome: 'none' };
+const COMPACTED = { kind: 'refused', code: 'COMPACTED', outcome: 'none' } as const;
 const OVERLOADED: Refusal = { kind: 'refused', code: 'OVERLOADED', outcome: 'none' };
 
 export class AppliedReads {
@@ -72,10 +74,11 @@ export class AppliedReads {
     release?: ReleaseBudget,
   ): Promise<readonly Entry[] | EntriesRefusal> {
     const reader = this.#replica.historyReader;
-    const entries = from > reader.start.index ? await this.#read({ from, bytesMax }, { ms: STREAM_ARCHIVE_WAIT_MS, onWait: release }) : [];
+    const wait = { ms: STREAM_ARCHIVE_WAIT_MS, onWait: release };
+    const entries = from > reader.start.index ? await this.#read({ from, bytesMax }, wait).catch(lossIn) : [];
     const { index, nextOffset } = reader.start;
-    if (entries.length > 0 || from > index) return entries;
-    return { kind: 'refused', code: 'COMPACTED', outcome: 'none', offset: nextOffset, index: index + 1 };
+    if (entries instanceof LostHistoryError) return { ...COMPACTED, offset: entries.end.offset, index: entries.end.index ?? from + 1 };
+    return entries.length > 0 || from > index ? entries : { ...COMPACTED, offset: nextOffset, index: index + 1 };
   }
 
   /** See `PartitionService.digestAt`. */
@@ -84,7 +87,8 @@ export class AppliedReads {
     const { historyReader: reader, appliedIndex } = this.#replica;
     if (index === reader.base.index) return reader.base.digest;
     if (index > appliedIndex) return undefined;
-    const [entry] = await this.#read({ from: index, bytesMax: 1 }, { ms: DIGEST_ARCHIVE_WAIT_MS, onWait: release });
+    const read = await this.#read({ from: index, bytesMax: 1 }, { ms: DIGEST_ARCHIVE_WAIT_MS, onWait: release }).catch(lossIn);
+    const [entry] = read instanceof LostHistoryError ? [] : read;
     return entry?.digest ?? (index === reader.start.index ? reader.start.digest : undefined);
   }
 

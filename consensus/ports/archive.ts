@@ -15,6 +15,28 @@ export class ArchiveUnavailableError extends Error {
   }
 }
 
+/** The first entry and offset after lost history. `index` is unknown if the loss is accepted only in part. */
+export interface LossEnd {
+  readonly offset: number;
+  readonly index: number | undefined;
+}
+
+/** The archive lacks these entries, and the operator has accepted their loss. Clients get `COMPACTED`. */
+export class LostHistoryError extends ArchiveUnavailableError {
+  readonly end: LossEnd;
+
+  constructor(end: LossEnd) {
+    super(`this part of the history, before offset ${end.offset}, is no longer in the archive`, { failureCode: 'DAMAGED' });
+    this.end = end;
+  }
+}
+
+/** A rejection handler that returns a `LostHistoryError`, and rethrows all others. */
+export function lossIn(error: unknown): LostHistoryError {
+  if (error instanceof LostHistoryError) return error;
+  throw error;
+}
+
 export interface AccountCounters {
   readonly id: ByteString;
   readonly debits: bigint;
@@ -41,7 +63,7 @@ export interface ArchivedHistory {
   /**
    * The position after which archived entries continue without a gap up to `base`, the base of the local log. It is
    * `base` itself if the archive does not reach it. `undefined` while this is unknown, because the store has not
-   * responded yet: a read is then attempted, and must not be reported as compacted.
+   * responded yet: a read is then attempted, and must not be reported as compacted. Lost chunks are not a gap.
    */
   startBefore(base: LogBase): LogBase | undefined;
   /** Reads entries from `from` to at most `to`: at least one, and further ones up to about `bytesMax` of payloads. */
@@ -80,6 +102,8 @@ export interface ArchiveStatus {
   /** Totals since the node started. */
   readonly failures: number;
   readonly uploadedBytes: number;
+  /** Only for metrics: it is not sent to clients. */
+  readonly packingFailures?: number;
 }
 
 /** The end of a chunk of the archive. */

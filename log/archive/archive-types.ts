@@ -90,8 +90,8 @@ export interface ArchivedPartition {
   readonly balances: DerivedObjects;
   /** The highest chunk number up to `numberMax`, or 0. It takes a few listings, and skips missing chunks. */
   lastChunkNumber(numberMax?: number): Promise<number>;
-  /** The numbers in this inclusive range that have no object, according to listings. */
-  missingChunks(from: number, to: number): Promise<number[]>;
+  /** The numbers in this inclusive range that have no object, according to listings, or optionally a cold one. */
+  missingChunks(from: number, to: number, options?: { readonly includesCold: boolean }): Promise<number[]>;
   /** Returns `undefined` if the object does not exist. */
   chunkHead(number: number): Promise<ChunkHead | undefined>;
   /** Returns `undefined` if the object does not exist. */
@@ -112,6 +112,10 @@ export interface ArchivedPartition {
   goalOffset(): Promise<number>;
   /** Records that the archive is incomplete until its chunks reach this committed offset. */
   createGoal(offset: number): Promise<void>;
+  /** The last offset whose loss is recorded as accepted, if there is one. */
+  lostThrough(): Promise<number | undefined>;
+  /** Records that the loss of chunks before this position is accepted. */
+  recordLoss(position: Pick<LogBase, 'nextOffset'>): Promise<void>;
 }
 
 export interface Archive {

@@ -7,6 +7,10 @@ import { isCold, objectDamaged, objectTooNew } from './archive-errors.ts';
 import { ArchiveError, type DerivedObjects, type ObjectLocation } from './archive-types.ts';
 import { highestOf, listNumbers, type Numbering, objectName } from './numbered-objects.ts';
 import type { ArchiveObjects } from './objects.ts';
+import { S3Error } from './stores/s3-failures.ts';
+
+/** A search passes over at most this many unusable objects in a row, because a policy may affect thousands. */
+export const SKIPPED_MAX = 4;
 
 const VERSION = 1;
 const HEADER_AT = { checksum: 8, version: 12, cluster: 16, partition: 48, number: 56 } as const;
@@ -29,6 +33,11 @@ export async function lastNumberOf(objects: DerivedObjects, numberMax?: number):
 /** Whether an error is about one object, which a retry will not make usable. Others are failures of the store. */
 export function isUnusable(error: unknown): error is ArchiveError {
   return isCold(error) || (error instanceof ArchiveError && (error.code === 'DAMAGED' || error.code === 'VERSION'));
+}
+
+/** Like `isUnusable`, including an object that the store refuses, such as one under another KMS key. */
+export function isUnreadable(error: unknown): error is ArchiveError {
+  return isUnusable(error) || (error instanceof ArchiveError && error.cause instanceof S3Error && error.cause.status === 403);
 }
 
 /** A rejection handler that treats an unusable object as a missing one. */

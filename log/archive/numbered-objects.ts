@@ -28,6 +28,8 @@ export const GOALS: Numbering = { ...SNAPSHOTS, directory: 'goals', suffix: '.go
 export const PACKS: Numbering = { directory: 'packs', suffix: '.pack', digits: 8, levels: [5], numberMax: 10 ** 8 - 1 };
 /** The number of stored balances is an offset. There is at most one object a day, so they share one directory. */
 export const BALANCES: Numbering = { ...SNAPSHOTS, directory: 'balances', suffix: '.balances', levels: [] };
+/** The number of an accepted loss is the first offset after it. */
+export const LOSSES: Numbering = { ...BALANCES, directory: 'losses', suffix: '.loss' };
 
 const DIGITS = /^[0-9]+$/;
 
@@ -66,7 +68,7 @@ export async function highestOf(numbers: AsyncIterable<number>): Promise<number 
 export function listNumbers(
   objects: ArchiveObjects,
   numbering: Numbering,
-  range: { readonly partition: number; readonly from: number; readonly to: number },
+  range: { readonly partition: number; readonly from: number; readonly to: number; readonly omitsCold?: boolean },
 ): AsyncGenerator<number, void, undefined> {
   const { digits, levels, suffix, numberMax } = numbering;
   const from = Math.max(range.from, 1);
@@ -84,6 +86,7 @@ export function listNumbers(
     const listing = await objects.list(directory);
     if (length === undefined) {
       for (const name of [...listing.objects].reverse()) {
+        if (range.omitsCold && listing.cold?.has(name)) continue;
         const text = name.slice(0, digits);
         const isOurs = name === text + suffix && DIGITS.test(text) && text.startsWith(prefix);
         if (isOurs && from <= Number(text) && Number(text) <= to) yield Number(text);

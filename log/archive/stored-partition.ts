@@ -8,7 +8,18 @@ import { type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead, type 
 import { ByteReader } from './byte-reader.ts';
 import { CHUNK_BYTES_MAX, CHUNK_HEAD_BYTES, decodeChunk, decodeChunkHead, encodeChunk } from './chunk-format.ts';
 import { derivedObjectsOf } from './derived-objects.ts';
-import { BALANCES, CHUNKS, GOALS, highestOf, listNumbers, type Numbering, objectName, PACKS, SNAPSHOTS } from './numbered-objects.ts';
+import {
+  BALANCES,
+  CHUNKS,
+  GOALS,
+  highestOf,
+  LOSSES,
+  listNumbers,
+  type Numbering,
+  objectName,
+  PACKS,
+  SNAPSHOTS,
+} from './numbered-objects.ts';
 import type { ArchiveObjects } from './objects.ts';
 import { DESCRIPTION_BYTES, decodeDescription, encodeDescription, verifiedSnapshotFile } from './snapshot-object.ts';
 import type { StreamedContent } from './stores/object-store.ts';
@@ -30,11 +41,11 @@ export class StoredPartition implements ArchivedPartition {
     return (await highestOf(listNumbers(this.#objects, CHUNKS, { partition: this.partition, from: 1, to: numberMax }))) ?? 0;
   }
 
-  async missingChunks(from: number, to: number): Promise<number[]> {
+  async missingChunks(from: number, to: number, { includesCold } = { includesCold: false }): Promise<number[]> {
     const missing: number[] = [];
     if (from > to) return missing;
     let expected = to;
-    for await (const number of listNumbers(this.#objects, CHUNKS, { partition: this.partition, from, to })) {
+    for await (const number of listNumbers(this.#objects, CHUNKS, { partition: this.partition, from, to, omitsCold: includesCold })) {
       while (expected > number) missing.push(expected--);
       expected--;
     }
@@ -114,6 +125,15 @@ export class StoredPartition implements ArchivedPartition {
 
   async createGoal(offset: number): Promise<void> {
     await this.#objects.create(this.#locate(GOALS, offset).name, Buffer.from(`${offset}\n`));
+  }
+
+  async lostThrough(): Promise<number | undefined> {
+    const next = await highestOf(listNumbers(this.#objects, LOSSES, { partition: this.partition, from: 1, to: LOSSES.numberMax }));
+    return next && next - 1;
+  }
+
+  async recordLoss({ nextOffset }: { readonly nextOffset: number }): Promise<void> {
+    await this.#objects.create(this.#locate(LOSSES, nextOffset).name, Buffer.from(`${nextOffset}\n`));
   }
 
   #locate(numbering: Numbering, number: number): { cluster: string; partition: number; number: number; name: string; url: string } {

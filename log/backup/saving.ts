@@ -80,6 +80,8 @@ export type SaveEvent =
   | WaitingForSnapshot
   /** The cluster has compacted the log up to `offset`, so a new archive starts after it. */
   | { readonly kind: 'begins-later'; readonly partition: number; readonly offset: number }
+  /** The cluster has lost these offsets, so an archive has a hole there. */
+  | { readonly kind: 'omitted'; readonly partition: number; readonly fromOffset: number; readonly toOffset: number }
   /** The cluster has compacted entries that the backup lacks. Generation `kept` is closed and a new one starts. */
   | { readonly kind: 'new-generation'; readonly kept: string }
   /** An earlier generation has no manifest, and is too damaged for one to be written. Its files are kept. */

@@ -12,7 +12,7 @@ import {
   type StatusCode,
   WireError,
 } from '#protocol';
-import { ArchiveUnavailableError } from '../../consensus/ports/archive.ts';
+import { ArchiveUnavailableError, LostHistoryError } from '../../consensus/ports/archive.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { EnvelopeError } from '../protocol/envelope.ts';
@@ -65,6 +65,8 @@ const STATUSES: Record<CallFailure['code'], Status> = {
 /** Converts any error to a `CallFailure`: `INVALID` for a malformed message, `INTERNAL` for an unexpected error. */
 export function failureOf(cause: unknown): CallFailure {
   if (cause instanceof CallFailure) return cause;
+  if (cause instanceof LostHistoryError)
+    return new CallFailure('COMPACTED', cause.message, { offset: cause.end.offset, snapshot: undefined });
   // Clients of every release retry OVERLOADED with backoff, and report its message.
   if (cause instanceof ArchiveUnavailableError) return new CallFailure('OVERLOADED', cause.message);
   if (cause instanceof WireError) return new CallFailure('INVALID', `the message cannot be read: ${cause.message}`);

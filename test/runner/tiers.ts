@@ -102,6 +102,7 @@ const SLOW = [
   'unit/consensus/node/snapshots/thin-recovery.test.ts',
   'unit/consensus/node/state/derived-data.test.ts',
   'unit/deploy/alerts.test.ts',
+  'unit/log/archive/lost-chunks.test.ts',
   'unit/log/archive/packs.test.ts',
   'unit/log/archive/restore/restore-archive.test.ts',
   'unit/log/archive/write/archive-start.test.ts',

@@ -246,6 +246,14 @@ class SimArchivedPartition implements ArchivedPartition {
     return 0;
   }
 
+  async lostThrough(): Promise<undefined> {
+    return undefined;
+  }
+
+  async recordLoss(): Promise<void> {
+    throw new Error('a simulated node accepts no loss');
+  }
+
   async createGoal(): Promise<void> {
     throw new Error('a node records no goal');
   }

@@ -22,7 +22,9 @@ export interface LogHolder {
 export async function findHolder(
   cluster: Cluster,
   partition: number,
-  wanted: { readonly offset: number } | { readonly index: number; readonly refusedBy: NodeConnection },
+  wanted:
+    | { readonly offset: number; readonly refusedBy?: NodeConnection | undefined }
+    | { readonly index: number; readonly refusedBy: NodeConnection },
 ): Promise<LogHolder> {
   const logStarts = new Map<string, number>();
   const firstOffsets = new Map<string, number>();
@@ -34,6 +36,9 @@ export async function findHolder(
   }
   const from = 'offset' in wanted ? wanted.offset : wanted.index;
   const holders = [...logStarts].filter(([, first]) => first <= from).map(([node]) => node);
+  // A node refuses an offset after its first one only if it is lost from the archive, which all nodes share.
+  if ('offset' in wanted && holders.some((node) => node === wanted.refusedBy?.node))
+    return { holder: undefined, first: undefined, isCertain: true };
   if (holders.length === 0 && 'index' in wanted) holders.push(...longestHistories(firstOffsets, wanted.refusedBy.node));
   const holder = holders[Math.floor(Math.random() * holders.length)];
   return {

@@ -20,22 +20,28 @@ export async function offsetAt(
   time: number,
   { partition, end, timeOf }: { readonly partition: number; readonly end: number; readonly timeOf: (offset: number) => Promise<number> },
 ): Promise<number> {
-  /** The first retained offset, once a read has shown that the log is compacted. */
-  let begin: number | undefined;
-  let [low, high] = [1, end + 1];
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    try {
-      if ((await timeOf(middle)) < time) low = middle + 1;
-      else high = middle;
-    } catch (error) {
-      if (!LedgerlineError.is(error) || error.code !== 'COMPACTED' || error.offset === undefined || error.offset <= middle) throw error;
-      begin = Math.min(error.offset, end + 1);
-      low = begin;
-      high = Math.max(high, low);
+  /** The first readable transaction from an offset on. */
+  const firstFrom = async (from: number): Promise<{ readonly offset: number; readonly isEarlier: boolean }> => {
+    for (let offset = from; offset <= end; ) {
+      try {
+        return { offset, isEarlier: (await timeOf(offset)) < time };
+      } catch (error) {
+        if (!LedgerlineError.is(error) || error.code !== 'COMPACTED' || error.offset === undefined || error.offset <= offset) throw error;
+        offset = error.offset;
+      }
     }
+    return { offset: end + 1, isEarlier: false };
+  };
+  // `begin` is the first readable offset from `high` on.
+  let [low, high, begin] = [1, end + 1, end + 1];
+  while (low < high) {
+    // Usually everything before a compacted offset is compacted too, but an archive can have a hole.
+    const middle = begin > high && low === 1 ? low : Math.floor((low + high) / 2);
+    const { offset, isEarlier } = await firstFrom(middle);
+    if (isEarlier) low = offset + 1;
+    else [high, begin] = [middle, offset];
   }
-  if (low !== begin) return low;
+  if (begin <= low) return low;
   throw new LedgerlineError(
     'COMPACTED',
     `the log begins at offset ${begin}, and earlier transactions may also be in the requested time range`,

@@ -328,7 +328,7 @@ export class TailReader implements TailStreamEvents, Abortable {
       if (offset === this.#next && !this.#cannotVerifyMark.has(stream.connection)) {
         this.#cannotVerifyMark.add(stream.connection);
         this.#connect(stream.connection);
-      } else this.#onCompacted(cause).catch((failure: unknown) => this.#reconnect(failure));
+      } else this.#onCompacted(cause, stream.connection).catch((failure: unknown) => this.#reconnect(failure));
       return;
     }
     const { cluster } = this.#options.context;
@@ -358,11 +358,12 @@ export class TailReader implements TailStreamEvents, Abortable {
   }
 
   /** Another node may still retain the entries that this one has compacted. */
-  async #onCompacted(cause: unknown): Promise<void> {
+  async #onCompacted(cause: unknown, connection: NodeConnection): Promise<void> {
     const { context, partition, tail } = this.#options;
     const refusal = transportError('node', cause);
     if (tail.node !== undefined) return this.#fail(this.#compacted(refusal, refusal.offset));
-    const { holder, first, isCertain } = await findHolder(context.cluster, partition, { offset: this.#next });
+    const refusedBy = (refusal.offset ?? 0) > this.#next ? connection : undefined;
+    const { holder, first, isCertain } = await findHolder(context.cluster, partition, { offset: this.#next, refusedBy });
     if (this.#isOver) return;
     this.#compactedSince ??= performance.now();
     const mayWait = this.#mark !== undefined && performance.now() - this.#compactedSince < HOLDER_WAIT_MS;

@@ -155,6 +155,12 @@ async function withReporter<T>(
           `WARNING: partition ${event.partition}: the archive starts at offset ${event.offset + 1}, and can be restored from its first snapshot on. It has no link to earlier history: keep any earlier archive or backup`,
         );
         break;
+      case 'omitted':
+        advance(event.toOffset + 1 - event.fromOffset);
+        render.note(
+          `WARNING: partition ${event.partition}: offsets ${event.fromOffset} to ${event.toOffset} are omitted, because the cluster has lost them`,
+        );
+        break;
       case 'new-generation':
         done = 0;
         render.note(`the cluster has compacted entries that the backup lacks: ${event.kept} is kept, and a new generation begins`);

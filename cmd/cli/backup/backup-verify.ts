@@ -115,6 +115,7 @@ async function checkArchive(archive: Archive, output: OutputContext, options: Ch
   }));
   const warnings = checks.flatMap((check) => check.warnings);
   for (const warning of warnings) onNote(`WARNING: ${warning}`);
+  for (const note of checks.flatMap((check) => check.notes)) onNote(note);
   const findings = checks
     .flatMap((check) => check.findings)
     .map(({ object, what }) => ({ file: object, position: null, index: null, what }));

@@ -143,7 +143,7 @@ async function unreached(archive: Archive, partitions: readonly PartitionRange[]
     const { partition, base } = range;
     if (base.index <= (archive.identity.earlier[0]?.through[partition - 1]?.index ?? 0)) continue;
     const walk = await ChunkWalk.open(archive, partition);
-    if ((await unlessUnusable(walk.chunkWithIndex(base.index))) === undefined) found.push(range);
+    if ((await unlessUnusable(walk.runWith({ index: base.index }))) === undefined) found.push(range);
   }
   return found;
 }

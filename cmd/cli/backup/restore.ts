@@ -1,9 +1,10 @@
 // `ledgerline restore`: creates one node's data directory from a backup or an archive. When all initial members are
 // restored to the same history, they bootstrap a new cluster with it.
 
+import { existsSync } from 'node:fs';
 import { DamagedSnapshotError, fallbackNote } from '../../../log/archive/restore/partition-plan.ts';
 import { restoreArchive } from '../../../log/archive/restore/restore-archive.ts';
-import type { ArchiveUrl } from '../../../log/archive/stores/open-store.ts';
+import { type ArchiveUrl, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
 import { historyDigest } from '../../../log/backup/manifest.ts';
 import { type RestoreObserver, restoreBackup } from '../../../log/backup/restoring.ts';
 import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
@@ -40,6 +41,7 @@ export async function runRestore(args: RestoreArguments, context: Context): Prom
     ? restoreFromArchive(location.url, args, output)
     : restoreFromBackup(location.directory, args, output));
   if (archive !== undefined) warnAboutArchiveSettings(archive, config, output);
+  warnAboutMissingDirectory(config, output);
   const nextSteps = nextStepsText(config, { others, digest: historyDigest(plan.history), flags: toFlags(plan.to) });
   render.document({ node: config.node.id, data: config.node.data, ...plan.json }, () => `${plan.text}\n${nextSteps}`);
   return EXIT.ok;
@@ -142,4 +144,13 @@ function warnAboutArchiveSettings({ settings: { url }, earlier }: ArchiveSource,
         `the history in ${url}. Before you start the nodes, set archive.url to a new, empty location on all of them`,
     );
   }
+}
+
+function warnAboutMissingDirectory({ archive, file }: ServerConfig, { render }: OutputContext): void {
+  const url = archive?.mustExist ? parseArchiveUrl(archive.settings.url) : undefined;
+  if (url?.kind !== 'file' || existsSync(url.path)) return;
+  render.note(
+    `WARNING: ${url.path} does not exist, and ${file} sets archive.mustExist, so nothing would be archived. ` +
+      "Before you start the nodes, mount its volume, and create the directory for the node's user",
+  );
 }

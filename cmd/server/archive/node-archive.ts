@@ -149,9 +149,12 @@ export class NodeArchive {
       history,
       lostThrough: config.history?.lostThrough[partition],
       open: () => this.#connections.openWritable(own, this.#writerContext(known)),
-      observe: (event: ArchiverEvent | PackerEvent) => this.#log(event, { partition, url: own.settings.url }),
+      observe: (event: ArchiverEvent | PackerEvent) => {
+        if (event.kind === 'packing-failed') archiver.packingFailures++;
+        this.#log(event, { partition, url: own.settings.url });
+      },
     };
-    const archiver = new PartitionArchiver({
+    const archiver: PartitionArchiver = new PartitionArchiver({
       ...shared,
       url: own.settings.url,
       record: known.partition(partition),

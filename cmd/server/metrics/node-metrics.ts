@@ -334,9 +334,10 @@ function archiveMetrics(registry: Registry): (readings: readonly PartitionReadin
     'partition',
   );
   const failures = counter('ledgerline_archive_failures_total', 'Failed attempts to archive. The node retries automatically.', 'partition');
+  const packing = counter('ledgerline_archive_packing_failures_total', 'Failed attempts to write packs or stored balances.', 'partition');
   const uploaded = counter('ledgerline_archive_uploaded_bytes_total', 'Bytes that this node uploaded to the archive.', 'partition');
   return (readings) => {
-    for (const metric of [lag, offset, restorable, failing, failures, uploaded]) metric.reset();
+    for (const metric of [lag, offset, restorable, failing, failures, packing, uploaded]) metric.reset();
     for (const reading of readings) {
       const [{ partition }, status] = [reading.status, reading.storage.archive];
       if (status === undefined) continue;
@@ -345,6 +346,7 @@ function archiveMetrics(registry: Registry): (readings: readonly PartitionReadin
       if (status.restorableOffset !== undefined) restorable.set({ partition }, status.restorableOffset);
       failing.set({ partition }, Number(status.failure !== undefined));
       failures.inc({ partition }, status.failures);
+      packing.inc({ partition }, status.packingFailures ?? 0);
       uploaded.inc({ partition }, status.uploadedBytes);
     }
   };

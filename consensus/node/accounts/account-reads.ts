@@ -6,7 +6,7 @@ import { Grant } from '../../accounts/grant.ts';
 import { forbidden, noGrant } from '../../accounts/grant-checks.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type { AccountAnswer, AccountQuery, AccountScan, AccountScanQuery, HistoryQuery, PastQuery } from '../../ports/account-reads.ts';
-import { ArchiveUnavailableError } from '../../ports/archive.ts';
+import { ArchiveUnavailableError, LostHistoryError } from '../../ports/archive.ts';
 import type { ScopedLog, ScopedLogOptions } from '../../ports/scoped-log.ts';
 import type { AccountReadOptions, PartitionService, ReleaseBudget } from '../../ports/service.ts';
 import { allSnapshots } from '../../ports/snapshot-store.ts';
@@ -338,6 +338,8 @@ export class AccountReads {
   /** Rethrows an error not caused by missing history, unless the replica has halted and may have closed its log. */
   #refusalOf(error: unknown, kind: Kind): Refusal {
     if (this.#replica.isHalted) return SHUTTING_DOWN;
+    if (error instanceof LostHistoryError)
+      return { kind: 'refused', code: 'COMPACTED', outcome: 'none', offset: error.end.offset, detail: error.message };
     if (error instanceof ArchiveUnavailableError) return this.#unavailability() ?? { ...OVERLOADED, detail: error.message };
     if (!(error instanceof HistoryError)) throw error;
     const offset = this.#replica.history.firstOffset;

@@ -1,7 +1,7 @@
 // Reads the key index records and log entries that the leader needs to decide reversals and operations on holds.
 import { reportedHolds } from '../../accounts/reported-holds.ts';
 import type { AccountLookup, RequiredLookups } from '../../ledger/account-lookup.ts';
-import { ArchiveUnavailableError } from '../../ports/archive.ts';
+import { ArchiveUnavailableError, LostHistoryError } from '../../ports/archive.ts';
 import type { PartitionContext } from '../background/context.ts';
 import { sharedWait } from '../log/archive-fetches.ts';
 import type { AccountHistory } from './account-history.ts';
@@ -32,6 +32,7 @@ export async function runAccountLookups(context: PartitionContext, history: Acco
   const wait = sharedWait(context.timers, ARCHIVE_WAIT_MS);
   for (const offset of [...wanted.offsets].slice(0, REVERSAL_TARGETS_MAX)) {
     const logged = await history.transactionAt(offset, wait).catch((error: unknown) => {
+      if (error instanceof LostHistoryError) return 'compacted' as const;
       if (error instanceof ArchiveUnavailableError) return 'archive-unavailable' as const;
       throw error;
     });

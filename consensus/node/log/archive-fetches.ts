@@ -1,6 +1,6 @@
 // The requests of one partition to its archive. A caller waits only for a bounded time, while the request continues in
 // the background, so that a retry finds its result. Identical requests are merged, and a failure is briefly remembered.
-import { ArchiveUnavailableError } from '../../ports/archive.ts';
+import { ArchiveUnavailableError, LostHistoryError } from '../../ports/archive.ts';
 import type { Timers } from '../../ports/timers.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import type { PartitionContext } from '../background/context.ts';
@@ -85,6 +85,10 @@ export class ArchiveFetches {
           return value;
         },
         (cause: unknown) => {
+          if (cause instanceof LostHistoryError) {
+            void closableTimers.wait(fetch.isAbandoned ? RESULT_KEPT_MS : 0).then(forget);
+            throw cause;
+          }
           this.#lastFailure = messageOf(cause);
           void closableTimers.wait(FAILURE_KEPT_MS).then(forget);
           throw unavailable(this.#lastFailure, cause);

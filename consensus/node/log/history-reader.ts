@@ -2,7 +2,7 @@
 // entry that is compacted during a read is fetched from the archive. Replication, repair and the applier use
 // `EntryReader` directly, so they never depend on the archive.
 
-import type { ArchivedHistory, ArchiveUnavailableError, StoredBalances } from '../../ports/archive.ts';
+import { type ArchivedHistory, type ArchiveUnavailableError, LostHistoryError, lossIn, type StoredBalances } from '../../ports/archive.ts';
 import type { EntryRange } from '../../ports/partition-storage.ts';
 import { type Entry, type LogBase, ZERO_DIGEST } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
@@ -93,9 +93,13 @@ export class HistoryReader {
   async firstOffsetUpTo(base: LogBase, time: number, wait: ArchiveWait): Promise<number | undefined> {
     const to = base.index;
     const isGone = (): boolean => to <= this.start.index;
-    const entry = await this.#fetch(`time ${time} ${to}`, (history) => history.firstEntryAt({ time, to }), wait, isGone);
+    const entry = await this.#fetch(`time ${time} ${to}`, (history) => history.firstEntryAt({ time, to }), wait, isGone).catch(lossIn);
     const start = knownStart(this.#context.archive, this.base);
     if (start === undefined) throw this.#fetches.error("it does not reach this node's log yet");
+    if (entry instanceof LostHistoryError) {
+      if (entry.end.offset > start.nextOffset) throw entry;
+      return start.nextOffset === 1 ? 1 : undefined;
+    }
     const { index, firstOffset } = entry ?? { index: to + 1, firstOffset: base.nextOffset };
     return index > start.index + 1 || start.nextOffset === 1 ? firstOffset : undefined;
   }

@@ -1,6 +1,6 @@
 // Stores the counters of all accounts at the end of each day that has enough log. It asks the node for an ordinary past
 // report, newest day first, so that each starts from the balances of the day after it, or from the present.
-import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
+import { type ChunkEnd, LostHistoryError, lossIn } from '../../../consensus/ports/archive.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { createBalances, encodeGroup } from '../balances-object.ts';
 import type { JobContext } from './pack-job.ts';
@@ -48,10 +48,10 @@ async function lastMidnightIn(
   if (from > to) return undefined;
   const index = await history.indexOfOffset(to + 1);
   const [{ timestamp } = { timestamp: 0 }] = await history.read({ from: index, to: index, bytesMax: 0 });
-  const first = await history.firstEntryAt({ time: timestamp - (timestamp % limits.dayMs), to: index });
+  const first = await history.firstEntryAt({ time: timestamp - (timestamp % limits.dayMs), to: index }).catch(lossIn);
   // Both searches take a few requests.
   await pause({ chunks: 10 });
-  if (first === undefined || first.firstOffset <= from) return undefined;
+  if (first === undefined || first instanceof LostHistoryError || first.firstOffset <= from) return undefined;
   return { index: first.index - 1, term: 0, nextOffset: first.firstOffset, digest: first.previousDigest };
 }
 

@@ -4,7 +4,7 @@ import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { emptyBase, endOf, logEndAfter, mismatch } from '../../format/log-end.ts';
 import type { Chunk, ObjectLocation } from '../archive-types.ts';
-import { ignoreUnusable, lastNumberOf } from '../derived-objects.ts';
+import { ignoreUnusable, lastNumberOf, SKIPPED_MAX } from '../derived-objects.ts';
 import { encodeBlock, encodePackIndex, PACK_BLOCKS_MAX, type PackBlock, packedBytesOf } from '../pack-format.ts';
 import { ChunkFinder } from '../read/find-chunk.ts';
 import { openPack } from '../read/open-pack.ts';
@@ -54,19 +54,25 @@ export class PackWriter {
 }
 
 /** The next pack continues the newest usable one, or starts after an accepted loss. */
-async function findNext({ archive, checkIdentity, lostThrough = 0 }: JobContext): Promise<NextPack> {
+async function findNext({ archive, checkIdentity, service, lostThrough = 0 }: JobContext): Promise<NextPack> {
   await checkIdentity();
   const number = (await lastNumberOf(archive.packs)) + 1;
   let previous = { firstChunk: 1, after: emptyBase() };
+  let [omittedThrough, skipped] = [lostThrough, 0];
   for await (const older of archive.packs.numbers(number - 1)) {
+    if (skipped++ > SKIPPED_MAX) {
+      // A lifecycle rule may have moved all packs, and would move their replacements too.
+      omittedThrough = Math.max(lostThrough, service.logBase().nextOffset - 1);
+      break;
+    }
     const pack = await openPack(archive, older).catch(ignoreUnusable);
     const firstChunk = await pack?.confirm().catch(ignoreUnusable);
     if (pack === undefined || firstChunk === undefined) continue;
     previous = { firstChunk, after: pack.index.last };
     break;
   }
-  if (previous.after.nextOffset > lostThrough) return { number, ...previous };
-  const kept = await new ChunkFinder(archive, () => 0).find({ offset: lostThrough + 1 }).catch(ignoreUnusable);
+  if (previous.after.nextOffset > omittedThrough) return { number, ...previous };
+  const kept = await new ChunkFinder(archive, () => 0).find({ offset: omittedThrough + 1 }).catch(ignoreUnusable);
   return { number, ...previous, firstChunk: Math.max(previous.firstChunk, kept?.number ?? 1) };
 }
 

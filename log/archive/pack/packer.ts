@@ -1,5 +1,5 @@
 // Writes the derived objects of one partition in the background, while this node leads it: first the packs, and then
-// the stored balances. Nothing depends on them, so a failure to write them is only logged.
+// the stored balances. Nothing depends on them, so a failure to write them is only reported.
 import type { ArchivedHistory, ArchiveProgress, ChunkEnd } from '../../../consensus/ports/archive.ts';
 import type { Cancel, Timers } from '../../../consensus/ports/timers.ts';
 import type { LostThrough } from '../accepted-loss.ts';

@@ -5,13 +5,15 @@ import {
   type ArchivedHistory,
   type ArchivedSnapshot,
   ArchiveUnavailableError,
+  type LossEnd,
+  LostHistoryError,
   type StoredBalances,
 } from '../../../consensus/ports/archive.ts';
 import { AssertionError, defined } from '../../../consensus/vocabulary/assert.ts';
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { hasCode } from '../../format/errors.ts';
-import { isLossAccepted, type LostThrough, needsEarlierHistory } from '../accepted-loss.ts';
-import { unavailableError } from '../archive-errors.ts';
+import { isLossAccepted, type LostThrough } from '../accepted-loss.ts';
+import { ignoreDamage, unavailableError } from '../archive-errors.ts';
 import { type Archive, ArchiveError, type ArchiveIdentity, type EarlierArchive } from '../archive-types.ts';
 import type { ChunkCache } from './chunk-cache.ts';
 import { FailedReads } from './failed-reads.ts';
@@ -24,6 +26,9 @@ import { SharedRequests } from './shared-requests.ts';
 /** How long the finding that the own archive is another cluster's remains valid. An operator may correct it. */
 const FOREIGN_VALID_MS = 30_000;
 
+/** How often an earlier archive whose loss is accepted is tried again. */
+const LOST_RETRY_MS = 60_000;
+
 export interface ArchiveHistoryOptions {
   readonly partition: number;
   /** The id of this node's cluster. */
@@ -33,7 +38,7 @@ export interface ArchiveHistoryOptions {
   readonly openOwn: (() => Promise<Archive | undefined>) | undefined;
   /** The earlier archives that the node knows without a request, newest first. Each archive may name others. */
   readonly earlier: readonly EarlierArchive[];
-  /** Earlier archives are not used for history whose loss is accepted. */
+  /** Missing history up to this offset is reported as lost instead of unavailable. */
   readonly lostThrough?: LostThrough;
   /** The index before the first chunk of an earlier archive, if the node has recorded it. */
   readonly recordedStart?: (url: string) => number | undefined;
@@ -63,6 +68,8 @@ interface Span {
   through: LogBase | undefined;
   after: LogBase | undefined;
   reader: PartitionReader | undefined;
+  /** When an earlier archive whose loss is accepted was last found unusable. */
+  lostAt?: number | undefined;
 }
 
 export class ArchiveHistory implements ArchivedHistory {
@@ -84,7 +91,7 @@ export class ArchiveHistory implements ArchivedHistory {
   }
 
   /**
-   * Only the start of an archive is considered, because it never changes. Its end may lag behind the base of a follower
+   * Only the start of an archive is considered, because its end may lag behind the base of a follower
    * that has installed a snapshot, and such entries are unavailable, not compacted.
    */
   startBefore(base: LogBase): LogBase | undefined {
@@ -97,6 +104,7 @@ export class ArchiveHistory implements ArchivedHistory {
       if (start === undefined) {
         // A failure is reported by the read that follows.
         this.#loadStarts(position).catch(() => undefined);
+        if (span.lostAt !== undefined) return position;
         return span === this.#own && this.#options.cache.now() < this.#foreignUntil ? position : undefined;
       }
       position = extended(position, { start, after: span.after });
@@ -140,6 +148,8 @@ export class ArchiveHistory implements ArchivedHistory {
       }
       return earliest;
     } catch (error) {
+      // The report reads the log instead, which reveals a failure of the whole store.
+      if (error instanceof ArchiveError) return undefined;
       throw unavailableError(error);
     }
   }
@@ -164,11 +174,38 @@ export class ArchiveHistory implements ArchivedHistory {
       return await read();
     } catch (error) {
       if (error instanceof AssertionError || error instanceof ArchiveUnavailableError) throw error;
+      const end = await this.#endOfAcceptedLoss(error, target).catch((cause: unknown) => {
+        if (!(cause instanceof ArchiveError)) throw cause;
+      });
+      if (end !== undefined) throw new LostHistoryError(end);
       // A read beyond the base of the local log only probes how far the archive reaches.
       if (this.#localBase !== undefined && !isAfter(target, this.#localBase))
         this.failedReads.add({ error, repeat: async () => (await this.#isExpected(target)) && read() });
       throw unavailableError(error);
     }
+  }
+
+  /** `undefined` unless the read failed on a missing or corrupt chunk, and the loss of its target is accepted. */
+  async #endOfAcceptedLoss(error: unknown, target: ChunkTarget): Promise<LossEnd | undefined> {
+    const { lostThrough } = this.#options;
+    if (lostThrough === undefined || !(error instanceof DamagedChunkError)) return undefined;
+    let newerStart = this.#localBase;
+    for (const { reader, after, earlier } of this.#spans ?? []) {
+      if (reader?.archive.url !== error.chunk.url) {
+        if (newerStart !== undefined && reader?.start !== undefined) newerStart = extended(newerStart, { start: reader.start, after });
+        continue;
+      }
+      let end = await reader.endOfLoss(error.chunk.number, target).catch(ignoreDamage);
+      if (end === 'packed') return undefined;
+      // An earlier archive may lack its end. The end of the own one may just not be uploaded yet.
+      if (earlier !== undefined && (end === undefined || end.index > (newerStart?.index ?? end.index))) end = newerStart;
+      if (end === undefined || isAfter(target, end)) return undefined;
+      if (!isLossAccepted(end, lostThrough))
+        return 'offset' in target && target.offset <= lostThrough ? { offset: lostThrough + 1, index: undefined } : undefined;
+      if (reader.start?.index !== end.index) await reader.skipLostStart(lostThrough).catch(ignoreDamage);
+      return { offset: end.nextOffset, index: end.index + 1 };
+    }
+    return undefined;
   }
 
   /** Whether the target should be readable: it is after the start of the history, and after any accepted loss. */
@@ -213,9 +250,10 @@ export class ArchiveHistory implements ArchivedHistory {
         const after = span.after?.index ?? 0;
         const last = Math.min(searched, span.through?.index ?? to);
         if (last <= this.#floorOf(span)) continue;
+        if (span.lostAt !== undefined) break;
         try {
           const reader = await this.#open(span);
-          if (this.#hasReplica(span)) await reader.loadStart();
+          if (this.#hasReplica(span)) await reader.loadStart(this.#options.lostThrough);
           const start = this.#hasReplica(span) ? (reader.start?.index ?? 0) : 0;
           if (last <= start) continue;
           const entry = await reader.firstEntryAt({ time, to: last });
@@ -224,7 +262,7 @@ export class ArchiveHistory implements ArchivedHistory {
           failure = undefined;
           searched = Math.max(after, start);
           if (entry.index > searched + 1) break;
-          if (span.after === undefined && !needsEarlierHistory({ nextOffset: entry.firstOffset }, this.#options.lostThrough)) break;
+          if (span.after === undefined && entry.firstOffset === 1) break;
         } catch (error) {
           if (error instanceof AssertionError) throw error;
           failure = error;
@@ -247,10 +285,10 @@ export class ArchiveHistory implements ArchivedHistory {
     return Math.max(after?.index ?? 0, (earlier && this.#options.recordedStart?.(earlier.url)) ?? 0);
   }
 
-  /** Whether the history before a position is accepted as lost, or is separated from a restore's source by a gap. */
-  #isOutOfReach(span: Span, position: LogBase): boolean {
-    if (span === this.#own) return false;
-    return position.index > (span.through?.index ?? position.index) || isLossAccepted(position, this.#options.lostThrough);
+  /** Whether entries that were never archived separate a position from a restore's source. */
+  #isOutOfReach({ through }: Span, position: LogBase): boolean {
+    const isAfterLoss = this.#spans?.some(({ reader }) => reader?.hasLostStart && reader.start?.index === position.index);
+    return position.index > (through?.index ?? position.index) && !isAfterLoss;
   }
 
   /** Whether an older archive of the same cluster follows. */
@@ -323,10 +361,16 @@ export class ArchiveHistory implements ArchivedHistory {
     for (const span of await this.#allSpans()) {
       if (this.#isOutOfReach(span, position)) return;
       if (position.index <= this.#floorOf(span) || (span === this.#own && this.#options.openOwn === undefined)) continue;
-      const reader = await this.#open(span);
-      await reader.loadStart();
-      if (reader.start === undefined) return;
-      position = extended(position, { start: reader.start, after: span.after });
+      const { lostThrough, cache } = this.#options;
+      if (span.lostAt !== undefined && cache.now() < span.lostAt + LOST_RETRY_MS) return;
+      try {
+        await (await this.#open(span)).loadStart(lostThrough);
+      } finally {
+        const isLost = span !== this.#own && span.reader?.start === undefined && isLossAccepted(position, lostThrough);
+        span.lostAt = isLost ? cache.now() : undefined;
+      }
+      if (span.reader?.start === undefined) return;
+      position = extended(position, { start: span.reader.start, after: span.after });
     }
   }
 

@@ -6,12 +6,10 @@ import { objectDamaged } from '../archive-errors.ts';
 import type { ArchiveError, DerivedObjects } from '../archive-types.ts';
 import { type BalancesObject, readBalances } from '../balances-object.ts';
 import { isSamePosition } from '../chunk-format.ts';
-import { isUnusable } from '../derived-objects.ts';
+import { isUnreadable, SKIPPED_MAX } from '../derived-objects.ts';
 
 /** Fewer transactions are read from the log as fast as stored balances are found and loaded. */
 export const BALANCES_TRANSACTIONS_MIN = 10_000;
-/** One search skips at most this many unusable objects, because each is a download. */
-const SKIPPED_MAX = 4;
 
 export interface BalancesSearch {
   /** The inclusive range of offsets. */
@@ -34,7 +32,7 @@ export async function findBalances(objects: DerivedObjects, search: BalancesSear
       if (entry !== undefined && isSamePosition(baseOf(logEndAfter(entry)), balances.position)) return balances;
       throw objectDamaged(balances.url, 'it does not match the chain digest of the log');
     } catch (error) {
-      if (!isUnusable(error)) throw error;
+      if (!isUnreadable(error)) throw error;
       onSkipped(error);
     }
   }

@@ -3,6 +3,7 @@
 
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { hasCode } from '../../format/errors.ts';
+import { ignoreDamage } from '../archive-errors.ts';
 import { type ArchivedPartition, ArchiveError, type ChunkHead, type EntryRun } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
 import { SharedRequests } from './shared-requests.ts';
@@ -34,6 +35,33 @@ export function distance(head: ChunkHead, target: ChunkTarget): number {
 function holds({ last }: Known, target: ChunkTarget): boolean {
   if (last === undefined) return false;
   return 'index' in target ? target.index <= last.index : 'offset' in target && target.offset < last.nextOffset;
+}
+
+/** The first readable head in an inclusive range that ends with the newest chunk. */
+export async function firstHeadIn(
+  source: HeadSource,
+  { from, to }: { readonly from: number; readonly to: number },
+): Promise<ChunkHead | undefined> {
+  for (let number = from; number <= to; number = await firstListed(source, { after: number, newest: to })) {
+    const head = await source.chunkHead(number).catch(ignoreDamage);
+    if (head !== undefined) return head;
+  }
+  return undefined;
+}
+
+/** A binary search, because a lifecycle rule can delete millions of consecutive chunks. */
+export async function firstListed(
+  source: HeadSource,
+  { after, newest }: { readonly after: number; readonly newest: number },
+): Promise<number> {
+  let [low, high] = [after, Math.max(newest, after + 1)];
+  while (low + 1 < high) {
+    const middle = Math.floor((low + high) / 2);
+    const listed = await source.lastChunkNumber(middle);
+    if (listed > low) high = listed;
+    else low = middle;
+  }
+  return high;
 }
 
 /** Finds chunks, with a cache of heads. */
@@ -96,25 +124,30 @@ export class ChunkFinder {
   /**
    * The last readable chunk that starts at or before an index or offset, or strictly before a time. `undefined` if
    * there is none. If the target is not in that chunk, it is in the next one, which may be missing, corrupt or not yet
-   * written.
+   * written. With `skippedMax`, the search passes over only that many unusable objects. It then bisects towards the
+   * usable ones, so it may return an earlier object.
    */
-  async find(target: ChunkTarget): Promise<ChunkHead | undefined> {
+  async find(target: ChunkTarget, skippedMax?: number): Promise<ChunkHead | undefined> {
     let { before, after } = this.#bounds(target);
     if (before !== undefined && holds(before, target)) return before;
     // No readable chunk lies after `before` up to `low`, or from `high` up to `after`.
     let low = before?.number ?? 0;
     let high = after?.number ?? (await this.#discover()) + 1;
-    const budget = { damaged: DAMAGED_MAX };
+    const budget = { damaged: skippedMax ?? DAMAGED_MAX };
     for (let probes = 0; low + 1 < high; probes++) {
       let number = Math.floor((low + high) / 2);
       if (low === 0) number = 1;
-      else if (after === undefined) number = high - 1;
-      else if (before !== undefined && (probes < INTERPOLATIONS + 2 || probes % 2 === 0)) {
+      else if (after === undefined && budget.damaged >= 0) number = high - 1;
+      else if (before !== undefined && after !== undefined && budget.damaged >= 0 && (probes < INTERPOLATIONS + 2 || probes % 2 === 0)) {
         const share = distance(before, target) / (distance(before, target) - distance(after, target));
         number = Math.min(high - 1, Math.max(low + 1, before.number + Math.floor(share * (after.number - before.number))));
       }
-      const head = await this.#lastReadable({ from: low + 1, to: number }, budget);
-      if (head !== undefined && distance(head, target) < 0) {
+      const head = await this.#lastReadable({ from: low + 1, to: number }, budget).catch((error: unknown) => {
+        if (skippedMax === undefined) throw error;
+        return ignoreDamage(error) ?? ('unusable' as const);
+      });
+      if (head === 'unusable') [low, high] = before === undefined ? [number, high] : [low, number];
+      else if (head !== undefined && distance(head, target) < 0) {
         after = head;
         high = head.number;
       } else {
@@ -157,7 +190,7 @@ export class ChunkFinder {
         const head = await this.head(current);
         if (head !== undefined || current === from) return head;
       } catch (error) {
-        if (!hasCode(error, 'DAMAGED') || budget.damaged-- === 0) throw error;
+        if (!hasCode(error, 'DAMAGED') || budget.damaged-- <= 0) throw error;
         number--;
         continue;
       }

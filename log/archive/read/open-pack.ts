@@ -2,8 +2,10 @@
 // belongs to the archived history. Every function rejects with `ArchiveError`.
 
 import { equalBytes } from '../../format/bytes.ts';
-import { ignoreDamage, objectDamaged } from '../archive-errors.ts';
+import { objectDamaged } from '../archive-errors.ts';
 import type { ArchivedPartition, EntryRun } from '../archive-types.ts';
+import { isSamePosition } from '../chunk-format.ts';
+import { ignoreUnusable, SKIPPED_MAX } from '../derived-objects.ts';
 import { entryAtIndex } from '../entry-run.ts';
 import { decodeBlock, decodePackIndex, PACK_INDEX_BYTES, type PackIndex } from '../pack-format.ts';
 import { ChunkFinder } from './find-chunk.ts';
@@ -50,7 +52,7 @@ export class OpenPack {
 
   /**
    * Compares the last chain digest, which covers all earlier entries, with the chunks. Returns the number of the chunk
-   * that has the last entry now. Only a success is remembered.
+   * that has the last entry now, or had it before it was lost. Only a success is remembered.
    */
   confirm(): Promise<number> {
     this.#confirmation ??= this.#compareLastEntry().catch((error: unknown) => {
@@ -60,17 +62,26 @@ export class OpenPack {
     return this.#confirmation;
   }
 
-  async #compareLastEntry(): Promise<number> {
+  /** If the chunks around the last entry are unreadable, up to `packsMax` later packs may lead to a readable one. */
+  async #compareLastEntry(packsMax = SKIPPED_MAX): Promise<number> {
+    const partition = this.#partition;
     const { last, lastChunk } = this.index;
     const entryIn = async (number: number) => {
-      const chunk = await this.#partition.chunk(number).catch(ignoreDamage);
-      return chunk && entryAtIndex(chunk, last.index);
+      const chunk = await partition.chunk(number).catch(ignoreUnusable);
+      if (chunk !== undefined) return entryAtIndex(chunk, last.index);
+      const next = await partition.chunkHead(number + 1).catch(ignoreUnusable);
+      return next?.base.index === last.index ? next.base : undefined;
     };
     let number = lastChunk;
     let entry = await entryIn(number);
-    if (entry === undefined) {
-      number = (await new ChunkFinder(this.#partition, () => 0).find({ index: last.index }))?.number ?? 1;
+    if (entry === undefined && packsMax === SKIPPED_MAX) {
+      number = (await new ChunkFinder(partition, () => 0).find({ index: last.index }).catch(ignoreUnusable))?.number ?? 1;
       entry = await entryIn(number);
+    }
+    if (entry === undefined && packsMax > 0) {
+      const next = await openPack(partition, this.index.number + 1).catch(ignoreUnusable);
+      const isContinued = next !== undefined && isSamePosition(next.index.base, last);
+      if (isContinued && (await next.#compareLastEntry(packsMax - 1).catch(ignoreUnusable)) !== undefined) return lastChunk;
     }
     if (entry === undefined) throw objectDamaged(this.url, `no readable chunk confirms its last entry, ${last.index}`);
     if (!equalBytes(entry.digest, last.digest)) throw objectDamaged(this.url, 'it does not match the chain digest of the chunks');

@@ -1,10 +1,11 @@
 // Finds and loads the block of a pack that holds an index, an offset or a time, and reads ahead of a sequential reader.
-// It never rejects: if no usable pack has the target, the caller reads the chunks.
+// If no usable pack has the target, the caller reads the chunks.
 
 import { AssertionError, defined } from '../../../consensus/vocabulary/assert.ts';
+import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { objectDamaged } from '../archive-errors.ts';
 import type { ArchivedPartition, ArchiveError, EntryRun } from '../archive-types.ts';
-import { isUnusable, lastNumberOf } from '../derived-objects.ts';
+import { isUnreadable, lastNumberOf, SKIPPED_MAX } from '../derived-objects.ts';
 import type { PackBlock, PackIndex } from '../pack-format.ts';
 import { type ChunkCache, READ_AHEAD_CHUNKS_MAX } from './chunk-cache.ts';
 import { ChunkFinder, type ChunkTarget, distance } from './find-chunk.ts';
@@ -13,6 +14,8 @@ import { SharedRequests } from './shared-requests.ts';
 
 /** How long a listing of the packs, or the failure of a read, is relied on. */
 const VALID_MS = 10_000;
+/** The pause after a failure of the store doubles up to this time, because each attempt can delay a read. */
+const PAUSE_MS_MAX = 300_000;
 /** An index takes about 20 KiB of memory. */
 const OPEN_PACKS_MAX = 32;
 /** The number of recent blocks by which sequential readers are recognized. */
@@ -36,6 +39,7 @@ export class PackReader {
   /** Newest first. */
   #used: readonly PackBlock[] = [];
   #search: { readonly finder: ChunkFinder; readonly until: number } | undefined;
+  #pauseMs = VALID_MS;
   #pausedUntil = Number.NEGATIVE_INFINITY;
 
   constructor(partition: ArchivedPartition, options: PackReaderOptions) {
@@ -45,26 +49,54 @@ export class PackReader {
     this.#listings = new SharedRequests(options.cache.now);
   }
 
-  /** For a time, the block has the first entry of the archive with that timestamp or a later one. */
+  /** Never rejects. For a time, the block has the first entry of the archive with that timestamp or a later one. */
   async blockWith(target: ChunkTarget): Promise<EntryRun | undefined> {
     const { now } = this.#options.cache;
     if (now() < this.#pausedUntil) return undefined;
     try {
-      const pack = await this.#packWith(target);
-      return pack && (await this.#load(pack, blockNumberOf(pack.index, target)));
+      const found = await this.#locate(target);
+      const block = found && (await this.#load(found.pack, found.number));
+      if (block !== undefined) this.#pauseMs = VALID_MS;
+      return block;
     } catch (error) {
       if (error instanceof AssertionError) throw error;
       // The read of the chunks reports a failure of the store.
-      this.#pausedUntil = now() + VALID_MS;
+      if (now() < this.#pausedUntil) return undefined;
+      this.#pausedUntil = now() + this.#pauseMs;
+      this.#pauseMs = Math.min(PAUSE_MS_MAX, 2 * this.#pauseMs);
       return undefined;
     }
   }
 
-  async #packWith(target: ChunkTarget): Promise<OpenPack | undefined> {
+  /**
+   * The earliest position after the target from which usable packs reach `end`, which may be `end` itself. `undefined`
+   * if they have the target. Rejects if the store fails, because that does not prove a loss.
+   */
+  async startBefore(end: LogBase, target: ChunkTarget): Promise<LogBase | undefined> {
+    for (let position = end; ; ) {
+      const found = await this.#locate({ index: position.index }).catch((error: unknown) => {
+        if (!isUnreadable(error)) throw error;
+      });
+      if (found === undefined || (await this.#load(found.pack, found.number)) === undefined) return position;
+      const { pack } = found;
+      const number = blockNumberOf(pack.index, target);
+      if (number > 0) return (await this.#load(pack, number)) === undefined ? pack.index.blocks[number - 1]?.last : undefined;
+      if (distance(pack.index, target) >= 0) return undefined;
+      position = pack.index.base;
+    }
+  }
+
+  /** The pack that holds the target, and the number of its block. */
+  async #locate(target: ChunkTarget): Promise<{ readonly pack: OpenPack; readonly number: number } | undefined> {
     const holds = ({ index }: OpenPack): boolean => blockNumberOf(index, target) > 0;
-    const number = [...this.#open.values()].findLast(holds)?.index.number ?? (await (await this.#finder()).find(target))?.number;
-    const pack = number === undefined ? undefined : await this.#pack(number);
-    return pack !== undefined && holds(pack) ? pack : undefined;
+    const head = [...this.#open.values()].findLast(holds)?.index ?? (await (await this.#finder()).find(target, SKIPPED_MAX));
+    const pack = head && (await this.#pack(head.number));
+    if (pack === undefined) return undefined;
+    if (holds(pack)) return { pack, number: blockNumberOf(pack.index, target) };
+    if (!('time' in target)) return undefined;
+    // A time can lie between two packs.
+    const next = await this.#locate({ index: pack.index.last.index + 1 });
+    return next !== undefined && distance(next.pack.index, target) < 0 ? next : undefined;
   }
 
   /**
@@ -86,22 +118,31 @@ export class PackReader {
 
   #newFinder(lastNumber: number): ChunkFinder {
     const { packs, partition } = this.#partition;
+    const unusable = new Set<number>();
     const source = {
       partition,
-      lastChunkNumber: async (numberMax?: number) => (numberMax === undefined ? lastNumber : lastNumberOf(packs, numberMax)),
+      lastChunkNumber: async () => lastNumber,
       chunkHead: async (number: number) => {
-        try {
-          const pack = await this.#pack(number);
-          if (pack === undefined) throw objectDamaged(packs.locate(number).url, 'it is missing');
-          return pack.index;
-        } catch (error) {
-          if (!isUnusable(error)) throw error;
-          this.#options.onSkipped(error);
-          return undefined;
-        }
+        const index = unusable.has(number) ? undefined : await this.#maybeIndexOf(number);
+        if (index !== undefined) return index;
+        unusable.add(number);
+        throw objectDamaged(packs.locate(number).url, 'it is unusable');
       },
     };
     return new ChunkFinder(source, this.#options.cache.now);
+  }
+
+  async #maybeIndexOf(number: number): Promise<PackIndex | undefined> {
+    try {
+      const pack = await this.#pack(number);
+      // The oldest packs may have been deleted with their chunks.
+      if (pack !== undefined || ![...this.#open.keys()].some((open) => open < number)) return pack?.index;
+      throw objectDamaged(this.#partition.packs.locate(number).url, 'it is missing');
+    } catch (error) {
+      if (!isUnreadable(error)) throw error;
+      this.#options.onSkipped(error);
+      return undefined;
+    }
   }
 
   async #pack(number: number): Promise<OpenPack | undefined> {
@@ -124,7 +165,7 @@ export class PackReader {
       this.#used = [block, ...this.#used.filter((used) => used !== block)].slice(0, USED_BLOCKS_MAX);
       return loaded;
     } catch (error) {
-      if (!isUnusable(error)) throw error;
+      if (!isUnreadable(error)) throw error;
       onSkipped(error);
       this.#failedBlocks.set(block.base.index, cache.now() + VALID_MS);
       // The object may have been replaced since its index was read.

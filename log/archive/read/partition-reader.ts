@@ -7,17 +7,23 @@ import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { equalBytes } from '../../format/bytes.ts';
 import { hasCode } from '../../format/errors.ts';
+import { isLossAccepted, type LostThrough } from '../accepted-loss.ts';
+import { ignoreDamage } from '../archive-errors.ts';
 import { type Archive, type ArchivedPartition, ArchiveError, type EntryRun } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
 import { entryAtIndex, entryAtOffset, entryAtTime } from '../entry-run.ts';
 import type { ChunkCache } from './chunk-cache.ts';
-import { ChunkFinder, type ChunkTarget } from './find-chunk.ts';
+import { ChunkFinder, type ChunkTarget, firstHeadIn } from './find-chunk.ts';
 import { PackReader, type PackReaderOptions } from './pack-reader.ts';
+import { SharedRequests } from './shared-requests.ts';
 
 /** A statement reads around the boundary of two blocks, and a few statements run at once. */
 const RECENT_BLOCKS_MAX = 4;
 /** The objects of one read are alive together, so thousands of small entries would slow down garbage collection. */
 const BLOCK_READ_ENTRIES_MAX = 512;
+
+/** How long the end of lost chunks is relied on, because a search for it takes dozens of listings. */
+const HOLE_VALID_MS = 10_000;
 
 export type EntryRange = Parameters<ArchivedHistory['read']>[0] & { readonly ignoresPacks?: boolean };
 
@@ -41,6 +47,9 @@ export class PartitionReader {
   /** Newest first. */
   #recentBlocks: readonly EntryRun[] = [];
   #start: LogBase | undefined;
+  #hasLostStart = false;
+  readonly #startSearches: SharedRequests<undefined, LogBase | undefined>;
+  #hole: { readonly number: number; readonly end: LogBase | undefined; readonly until: number } | undefined;
 
   /** `anchors` are positions that are known from elsewhere. A chunk that contradicts one is refused. */
   constructor(archive: Archive, options: PackReaderOptions & { readonly partition: number; readonly anchors: () => readonly LogBase[] }) {
@@ -50,15 +59,46 @@ export class PartitionReader {
     this.#finder = new ChunkFinder(this.#source, options.cache.now);
     this.#packs = new PackReader(this.#source, options);
     this.#anchors = options.anchors;
+    this.#startSearches = new SharedRequests(options.cache.now);
   }
 
-  /** The position before the first chunk, once it is known. It never changes. */
+  /** The position before the first chunk, once it is known. Only an accepted loss changes it. */
   get start(): LogBase | undefined {
     return this.#start;
   }
 
-  async loadStart(): Promise<void> {
-    this.#start ??= (await this.#finder.head(1))?.base;
+  /** Whether `start` follows chunks whose loss is accepted. */
+  get hasLostStart(): boolean {
+    return this.#hasLostStart;
+  }
+
+  async loadStart(lostThrough: LostThrough): Promise<void> {
+    this.#start ??= (await this.#finder.head(1).catch(lostThrough === undefined ? undefined : ignoreDamage))?.base;
+    if (this.#start === undefined) await this.skipLostStart(lostThrough);
+  }
+
+  /** Moves `start` past the first chunks, if they are lost and that is accepted. */
+  async skipLostStart(lostThrough: LostThrough): Promise<void> {
+    if (lostThrough === undefined) return;
+    const start = await this.#startSearches.run(undefined, async () => {
+      if ((await this.#source.chunkHead(1).catch(ignoreDamage)) !== undefined) return undefined;
+      const end = await this.endOfLoss(1, { index: 0 });
+      return typeof end === 'object' && isLossAccepted(end, lostThrough) ? end : undefined;
+    });
+    if (start !== undefined) [this.#start, this.#hasLostStart] = [start, true];
+  }
+
+  /** The position at which reads resume after an unusable chunk. `undefined` if no chunk follows it. */
+  async endOfLoss(number: number, target: ChunkTarget): Promise<LogBase | 'packed' | undefined> {
+    let hole = this.#hole;
+    if (hole?.number !== number || hole.until <= this.#cache.now()) {
+      const head = await firstHeadIn(this.#source, { from: number + 1, to: await this.#source.lastChunkNumber() });
+      // All chunks look lost while a volume is not mounted.
+      await this.archive.checkIdentity();
+      hole = { number, end: head?.base, until: this.#cache.now() + HOLE_VALID_MS };
+      this.#hole = hole;
+    }
+    return hole.end && ((await this.#packs.startBefore(hole.end, target)) ?? 'packed');
   }
 
   /** Rejects if the archive has another entry at this position. Missing and corrupt objects prove nothing. */

@@ -1,17 +1,23 @@
-// Reads the objects of a partition, and reports all that are missing, damaged, or off the digest chain, and the
-// snapshots in cold storage. Chunks that an intact pack covers are only listed, unless the caller asks to read them
-// too.
+// Reads the objects of a partition, and reports all that are missing, damaged, cold, or off the digest chain, except
+// for an accepted loss. Chunks that an intact pack covers are only listed, unless the caller asks to read them too.
+
 import { countLeading } from '../../../consensus/vocabulary/binary-search.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import type { HistoryGap } from '../../backup/generations.ts';
 import { unmetGoal } from '../../backup/save-goal.ts';
 import { baseOf, logEndAfter } from '../../format/log-end.ts';
+import { acceptLoss, isLossAccepted } from '../accepted-loss.ts';
+import { isCold } from '../archive-errors.ts';
 import type { Archive, Chunk, EntryRun } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
 import { entryAtIndex } from '../entry-run.ts';
 import { objectName, SNAPSHOTS } from '../numbered-objects.ts';
+import { firstListed } from '../read/find-chunk.ts';
 import { ChunkWalk, isUnusableSnapshot, numbersIn, readAhead, UnusableChunkError } from './chunk-walk.ts';
 import { type ChunkRange, checkBalances, checkPacks, PACKED_BEYOND_CHUNKS, packedEnd } from './derived-check.ts';
+
+/** If more chunks are missing at the start, they are one finding, because a lifecycle rule can delete millions. */
+const LISTED_MISSING_MAX = 100;
 
 export interface ArchiveFinding {
   /** The URL of the object. */
@@ -31,6 +37,8 @@ export interface PartitionCheck {
   readonly balances: number;
   /** The problems of the other ones. They slow reads down, but lose no history. */
   readonly warnings: readonly string[];
+  /** What is lost and accepted, or how to accept a loss. */
+  readonly notes: readonly string[];
   /** The size of the intact objects. */
   readonly bytes: number;
   readonly findings: readonly ArchiveFinding[];
@@ -82,8 +90,11 @@ export async function checkPartition(
   const packs = await checkPacks(archive.partition(partition), { onBytes, onBlock: readsAllChunks ? () => undefined : onEntries });
   const { index: packedIndex } = await packedEnd(archive.partition(partition));
   const walk = await ChunkWalk.open(archive, partition);
+  const first = await firstListed(archive.partition(partition), { after: 0, newest: walk.lastNumber });
   const skipped = readsAllChunks ? [] : packs.covered;
-  const { findings, start, chunksRead } = await checkChunks(walk, {
+  const { findings, notes, start, chunksRead } = await checkChunks(walk, {
+    firstNumber: first > LISTED_MISSING_MAX ? first : 1,
+    lostThrough: await archive.partition(partition).lostThrough(),
     partition,
     goalOffset,
     newestIndex,
@@ -128,11 +139,14 @@ export async function checkPartition(
     packs: packs.intact,
     balances: balances.intact.length - foreign.length,
   };
-  return { partition, ...counts, warnings, bytes, findings, gap };
+  return { partition, ...counts, warnings, notes, bytes, findings, gap };
 }
 
 interface ChunksInput {
   readonly partition: number;
+  /** The chunks before it are missing. */
+  readonly firstNumber: number;
+  readonly lostThrough: number | undefined;
   readonly goalOffset: number;
   /** The index of the newest snapshot, or 0. */
   readonly newestIndex: number;
@@ -146,26 +160,32 @@ interface ChunksInput {
 
 interface ChunksCheck {
   readonly findings: ArchiveFinding[];
+  readonly notes: string[];
   readonly chunksRead: number;
   /** The base of chunk 1, if it is readable. */
   readonly start: LogBase | undefined;
 }
 
 async function checkChunks(walk: ChunkWalk, input: ChunksInput): Promise<ChunksCheck> {
-  const { partition, goalOffset, newestIndex, packedIndex, skipped, onBytes, onEntries } = input;
+  const { partition, firstNumber, lostThrough, goalOffset, newestIndex, packedIndex, skipped, onBytes, onEntries } = input;
   const errors: UnusableChunkError[] = [];
+  const lost: LostChunk[] = [];
+  if (firstNumber > 1)
+    lost.push({ number: firstNumber - 1, error: walk.unusable(firstNumber - 1, 'is missing, and so are all earlier chunks') });
   const read = (number: number) =>
     walk.chunk(number).catch((error: unknown) => {
-      if (error instanceof UnusableChunkError) return error;
+      if (error instanceof UnusableChunkError) return { number, error };
+      if (isCold(error)) return walk.unusable(number, `is in cold storage. ${error.next}`);
       throw error;
     });
-  let chunksRead = 0;
+  let chunksRead = firstNumber - 1;
   let start: LogBase | undefined;
   let previous: Chunk | undefined;
-  for await (const chunk of readAhead(numbersExcept(walk.lastNumber, skipped), read)) {
+  for await (const chunk of readAhead(numbersExcept(walk.lastNumber, [{ from: 1, to: firstNumber - 1 }, ...skipped]), read)) {
     chunksRead++;
-    if (chunk instanceof UnusableChunkError) {
-      errors.push(chunk);
+    if (chunk instanceof UnusableChunkError || 'error' in chunk) {
+      if ('error' in chunk) lost.push(chunk);
+      else errors.push(chunk);
       previous = undefined;
       continue;
     }
@@ -185,7 +205,30 @@ async function checkChunks(walk: ChunkWalk, input: ChunksInput): Promise<ChunksC
     errors.push(walk.unusable(previous.number + 1, PACKED_BEYOND_CHUNKS));
   else if (unmet !== undefined)
     errors.push(walk.unusable(walk.lastNumber + 1, `is missing, so the archive is incomplete: ${unmet}. Let it finish, or run it again`));
-  return { findings: errors.map(({ object, message }) => ({ object, what: message })), chunksRead, start };
+  const { unaccepted, notes } = await classifyLost(walk, lost, { partition, lostThrough });
+  return { findings: [...unaccepted, ...errors].map(({ object, message }) => ({ object, what: message })), notes, chunksRead, start };
+}
+
+interface LostChunk {
+  readonly number: number;
+  readonly error: UnusableChunkError;
+}
+
+/** Separates the chunks whose loss the archive records as accepted. `lost` is in ascending order. */
+async function classifyLost(
+  walk: ChunkWalk,
+  lost: readonly LostChunk[],
+  { partition, lostThrough }: Pick<ChunksInput, 'partition' | 'lostThrough'>,
+) {
+  const boundary = lostThrough === undefined ? undefined : (await walk.search(({ base }) => isLossAccepted(base, lostThrough))).before;
+  const unaccepted = lost.filter(({ number }) => number >= (boundary?.number ?? 0));
+  const notes: string[] = [];
+  if (unaccepted.length < lost.length)
+    notes.push(`partition ${partition}: the loss of chunks up to offset ${lostThrough} has been accepted`);
+  const last = unaccepted.at(-1);
+  const next = last && (await walk.search(({ number }) => number <= last.number)).after;
+  if (next !== undefined) notes.push(`partition ${partition}: put the lost chunks back from a copy. ${acceptLoss(partition, next.base)}`);
+  return { unaccepted: unaccepted.map(({ error }) => error), notes };
 }
 
 function* numbersExcept(last: number, skipped: readonly ChunkRange[]): Generator<number, void, undefined> {

@@ -1,15 +1,17 @@
 // Extends an archive from outside the cluster, for `backup save`. It follows the same rules as the nodes, through
 // `ChunkWriter`, so it needs no lock and can run beside them.
-import { BACKUP_IDLE_ROUNDS_MAX, ENTRY_OVERHEAD_BYTES } from '../../../consensus/vocabulary/limits.ts';
-import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
+
+import { BACKUP_IDLE_ROUNDS_MAX } from '../../../consensus/vocabulary/limits.ts';
+import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { type ClusterSource, CompactedError, type SaveGoal, type SaveOptions } from '../../backup/saving.ts';
 import { withStartingSnapshot } from '../../backup/starting-snapshot.ts';
 import { equalBytes } from '../../format/bytes.ts';
 import { emptyBase } from '../../format/log-end.ts';
 import { isCold } from '../archive-errors.ts';
 import { type Archive, type ArchivedPartition, ArchiveError } from '../archive-types.ts';
-import { type ChunkSource, ChunkWriter } from '../write/chunk-writer.ts';
+import { ChunkWriter } from '../write/chunk-writer.ts';
 import { ChunkWalk } from './chunk-walk.ts';
+import { RemoteLog } from './remote-log.ts';
 
 /** A node can delete a snapshot while it is uploaded. The save then starts over with the newest one. */
 const SNAPSHOT_ATTEMPTS_MAX = 3;
@@ -172,10 +174,31 @@ class PartitionSave {
       if ('end' in result) this.#advance(result.end.last, { isOwn: result.kind === 'created' });
       const isCompared = result.kind === 'created' || result.kind === 'matches';
       if (isCompared && this.last.nextOffset > goal.offset && this.last.index >= goal.index) return true;
-      idleRounds = 'end' in result ? 0 : idleRounds + 1;
+      const hasSkipped = result.kind === 'matches' && (await this.#maybeSkipHole());
+      idleRounds = hasSkipped || 'end' in result ? 0 : idleRounds + 1;
       if (idleRounds > 0) await this.#options.pause();
     }
     throw new Error(`partition ${partition}: no reachable node has applied offset ${Math.max(goal.offset, this.last.nextOffset - 1)}`);
+  }
+
+  /** Continues after entries that the cluster has lost. An unused chunk number marks them as missing. */
+  async #maybeSkipHole(): Promise<boolean> {
+    const { partition } = this.#archived;
+    const entry = await this.#log.entryAfterHole(this.last.index + 1);
+    const end = entry && (await this.#writer.findEnd());
+    if (entry === undefined || end === undefined) return false;
+    if (end.last.index !== this.last.index) {
+      // Another save was faster.
+      this.#advance(end.last, { isOwn: false });
+      return true;
+    }
+    const [fromOffset, nextOffset] = [end.last.nextOffset, entry.firstOffset];
+    await this.#archived.recordLoss({ nextOffset });
+    if (fromOffset < nextOffset) this.#options.onEvent({ kind: 'omitted', partition, fromOffset, toOffset: nextOffset - 1 });
+    const { isCreated } = await this.#archived.createChunk(end.number + 2, [entry]);
+    this.last = { ...end.last, nextOffset };
+    this.#advance(((await this.#writer.findEnd()) ?? end).last, { isOwn: isCreated });
+    return true;
   }
 
   /** Repeats a step for as long as its refusal reveals a later first index of the cluster's log. */
@@ -218,50 +241,5 @@ class PartitionSave {
     const content = { bytes: info.bytes, open: () => source.fetch(partition, { node, index, position: 0 }) };
     if ((await this.#writer.appendSnapshot(info, content)) !== 'early') return index;
     throw new Error(`partition ${partition}: no reachable node has applied the end of the archive`);
-  }
-}
-
-/** The log of a cluster, whose first index is known only once a read has been refused. */
-class RemoteLog implements ChunkSource {
-  /** The position of the first entry that was read since the first index last changed. */
-  firstRead: Pick<Entry, 'index' | 'firstOffset'> | undefined;
-  readonly #source: ClusterSource;
-  readonly #partition: number;
-  #firstIndex = 1;
-
-  constructor(source: ClusterSource, partition: number) {
-    this.#source = source;
-    this.#partition = partition;
-  }
-
-  firstIndex(): number {
-    return this.#firstIndex;
-  }
-
-  maybeAdvanceFirstIndex({ firstIndex = 0 }: CompactedError): boolean {
-    if (firstIndex <= this.#firstIndex) return false;
-    this.#firstIndex = firstIndex;
-    this.firstRead = undefined;
-    return true;
-  }
-
-  async entries({ from, bytesMax }: { readonly from: number; readonly bytesMax: number }): Promise<Entry[]> {
-    const found: Entry[] = [];
-    let bytes = 0;
-    for await (const entries of this.#source.entries(this.#partition, from)) {
-      for (const entry of entries) {
-        this.firstRead ??= { index: entry.index, firstOffset: entry.firstOffset };
-        found.push(entry);
-        bytes += entry.payload.length + ENTRY_OVERHEAD_BYTES;
-      }
-      if (bytes >= bytesMax) break;
-    }
-    return found;
-  }
-
-  async digestAt(index: number): Promise<Uint8Array | undefined> {
-    if (index >= this.#firstIndex) return (await this.entries({ from: index, bytesMax: 1 }))[0]?.digest;
-    const [next] = await this.entries({ from: index + 1, bytesMax: 1 });
-    return next?.previousDigest ?? (await this.#source.snapshots(this.#partition)).find(({ info }) => info.index === index)?.info.digest;
   }
 }

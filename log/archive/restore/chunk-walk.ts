@@ -1,12 +1,14 @@
 // Searches and reads the chunks of one partition for a restore, and uses packs for long runs of entries. A search
-// passes over missing and damaged chunks, so that they affect only the restores that need their entries.
+// passes over missing, damaged and cold chunks, so that they affect only the restores that need their entries.
+
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { ignoreDamage, isCold } from '../archive-errors.ts';
 import { type Archive, type ArchivedPartition, ArchiveError, type Chunk, type ChunkHead, type EntryRun } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
-import { entryAtIndex } from '../entry-run.ts';
-import { CHUNKS, objectName } from '../numbered-objects.ts';
+import { entryAtIndex, entryAtTime } from '../entry-run.ts';
+import { CHUNKS, directoryEndOf, objectName } from '../numbered-objects.ts';
 import { ChunkCache } from '../read/chunk-cache.ts';
+import { type ChunkTarget, firstListed } from '../read/find-chunk.ts';
 import { PackReader } from '../read/pack-reader.ts';
 
 /** Chunks that are downloaded concurrently. Most are small, so the latency of a request limits a restore. */
@@ -36,11 +38,15 @@ export function isUnusableSnapshot(error: unknown): error is ArchiveError {
   return isDamage(error) || isCold(error);
 }
 
+function isUnreadableChunk(error: unknown): boolean {
+  return error instanceof UnusableChunkError || isCold(error);
+}
+
 export async function unlessUnusable<T>(read: Promise<T>): Promise<T | undefined> {
   try {
     return await read;
   } catch (error) {
-    if (!(error instanceof UnusableChunkError)) throw error;
+    if (!isUnreadableChunk(error)) throw error;
     return undefined;
   }
 }
@@ -58,6 +64,7 @@ export class ChunkWalk {
   readonly #partition: ArchivedPartition;
   readonly #heads = new Map<number, ChunkHead | undefined>();
   readonly #packs: PackReader;
+  #hasColdChunks = false;
 
   private constructor(url: string, partition: ArchivedPartition, { lastNumber, packs }: { lastNumber: number; packs: PackReader }) {
     this.#url = url;
@@ -121,14 +128,40 @@ export class ChunkWalk {
     return { before, after };
   }
 
-  /** The chunk that contains the entry at `index`, or `undefined` if it is outside the archive. Throws as `chunk`. */
-  async chunkWithIndex(index: number): Promise<Chunk | undefined> {
-    return this.#chunkWith((base) => base.index < index);
+  /**
+   * The chunk that contains an entry or a transaction, or the block of a pack if that chunk is unreadable. `undefined`
+   * if it is outside the archive. Throws as `chunk` does.
+   */
+  async runWith(
+    target: Exclude<ChunkTarget, { time: number }>,
+  ): Promise<{ readonly run: EntryRun; readonly chunkMax: number } | undefined> {
+    try {
+      const run = await this.#chunkWith((base) => ('index' in target ? base.index < target.index : base.nextOffset <= target.offset));
+      return run && { run, chunkMax: run.number };
+    } catch (error) {
+      return { run: await this.#blockInstead(error, target), chunkMax: this.lastNumber };
+    }
   }
 
-  /** As `chunkWithIndex`, for the transaction at `offset`. */
-  async chunkWithOffset(offset: number): Promise<Chunk | undefined> {
-    return this.#chunkWith((base) => base.nextOffset <= offset);
+  /** Timestamps never decrease, so this entry proves that the archive has every transaction before `time`. */
+  async firstEntryAt(time: number): Promise<{ readonly entry: Entry; readonly isPreceded: boolean } | undefined> {
+    const neighbours = await this.search((head) => head.timestamp < time);
+    try {
+      for (let number = firstToRead(neighbours); number <= this.lastNumber; number++) {
+        const entry = entryAtTime(await this.chunk(number), time);
+        if (entry !== undefined) return { entry, isPreceded: neighbours.before !== undefined };
+      }
+      return undefined;
+    } catch (error) {
+      return { entry: entryAtTime(await this.#blockInstead(error, { time }), time) as Entry, isPreceded: true };
+    }
+  }
+
+  /** Rethrows the error of a chunk, unless a pack has the target. */
+  async #blockInstead(error: unknown, target: ChunkTarget): Promise<EntryRun> {
+    const block = isUnreadableChunk(error) ? await this.#packs.blockWith(target) : undefined;
+    if (block === undefined) throw error;
+    return block;
   }
 
   /**
@@ -181,16 +214,25 @@ export class ChunkWalk {
   async #firstReadable(from: number, to: number): Promise<ChunkHead | undefined> {
     const first = await this.#head(from);
     if (first !== undefined || from === to) return first;
-    const missing = new Set(await this.#partition.missingChunks(from + 1, to));
-    for (let number = from + 1; number <= to; number++) {
-      const head = missing.has(number) ? undefined : await this.#head(number);
-      if (head !== undefined) return head;
+    for (let start = from + 1; start <= to; ) {
+      const end = Math.min(to, directoryEndOf(start));
+      const missing = new Set(await this.#partition.missingChunks(start, end));
+      const skipped = this.#hasColdChunks ? new Set(await this.#partition.missingChunks(start, end, { includesCold: true })) : missing;
+      for (let number = start; number <= end; number++) {
+        const head = skipped.has(number) ? undefined : await this.#head(number);
+        if (head !== undefined) return head;
+      }
+      start = missing.has(end) ? await firstListed(this.#partition, { after: end, newest: to }) : end + 1;
     }
     return undefined;
   }
 
   async #head(number: number): Promise<ChunkHead | undefined> {
-    if (!this.#heads.has(number)) this.#heads.set(number, await this.#partition.chunkHead(number).catch(ignoreDamage));
+    const ignore = (error: unknown): undefined => {
+      this.#hasColdChunks ||= isCold(error);
+      return isCold(error) ? undefined : ignoreDamage(error);
+    };
+    if (!this.#heads.has(number)) this.#heads.set(number, await this.#partition.chunkHead(number).catch(ignore));
     return this.#heads.get(number);
   }
 
@@ -200,7 +242,7 @@ export class ChunkWalk {
 }
 
 /** The chunk in which the position of a search lies, or else the unusable chunk that precedes the readable ones. */
-export function firstToRead({ before, after }: Neighbours): number {
+function firstToRead({ before, after }: Neighbours): number {
   return before?.number ?? Math.max(1, (after?.number ?? 1) - 1);
 }
 

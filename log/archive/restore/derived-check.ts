@@ -1,11 +1,11 @@
 // Reads every pack and all stored balances of a partition for a verification. An unusable one is only a warning,
-// because the chunks have the same history. Every function rejects with `ArchiveError` if the store fails.
+// because the chunks have the same history. That includes any failure of the store.
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { emptyBase } from '../../format/log-end.ts';
 import { objectDamaged } from '../archive-errors.ts';
-import type { ArchivedPartition, EntryRun } from '../archive-types.ts';
+import { type ArchivedPartition, ArchiveError, type DerivedObjects, type EntryRun } from '../archive-types.ts';
 import { type BalancesObject, readBalances } from '../balances-object.ts';
-import { ignoreUnusable, isUnusable, lastNumberOf } from '../derived-objects.ts';
+import { ignoreUnusable, isUnreadable, isUnusable, SKIPPED_MAX } from '../derived-objects.ts';
 import { directoryEndOf, directoryStartOf } from '../numbered-objects.ts';
 import type { PackBlock } from '../pack-format.ts';
 import { type OpenPack, openPack } from '../read/open-pack.ts';
@@ -22,7 +22,7 @@ export interface ChunkRange {
 
 export interface PacksCheck {
   readonly intact: number;
-  /** The chunks that exist, and lie strictly inside an intact pack. In ascending order. */
+  /** The chunks that exist, are not cold, and lie strictly inside an intact pack. In ascending order. */
   readonly covered: readonly ChunkRange[];
   readonly warnings: readonly string[];
 }
@@ -36,20 +36,62 @@ interface PacksObserver {
 export const PACKED_BEYOND_CHUNKS = 'is missing: a pack has later entries, and may be their only copy';
 
 /** The end of the newest readable pack, or else of an empty log. The chunks have reached it once. */
-export async function packedEnd(partition: ArchivedPartition): Promise<LogBase> {
-  for await (const number of partition.packs.numbers()) {
-    const pack = await openPack(partition, number).catch(ignoreUnusable);
-    if (pack !== undefined) return pack.index.last;
+export async function packedEnd(partition: ArchivedPartition, onNote?: (text: string) => void): Promise<LogBase> {
+  let skipped = 0;
+  try {
+    for await (const number of partition.packs.numbers()) {
+      const pack = await openPack(partition, number).catch(ignoreUnusable);
+      if (pack !== undefined) return pack.index.last;
+      if (++skipped > SKIPPED_MAX) break;
+    }
+  } catch (error) {
+    if (!(error instanceof ArchiveError)) throw error;
+    onNote?.(`the end of the chunks is not compared with the packs: ${error.message}`);
   }
   return emptyBase();
 }
 
+/** Collects the problems of one kind of derived objects. */
+class Warnings {
+  readonly texts: string[] = [];
+  readonly #remedy: string;
+  #storeFailures = 0;
+
+  constructor(remedy: string) {
+    this.#remedy = remedy;
+  }
+
+  /** Returns false once the store has failed too often to try further objects. Rethrows all but `ArchiveError`. */
+  add(error: unknown): boolean {
+    if (!(error instanceof ArchiveError)) throw error;
+    const { message, next } = error;
+    this.texts.push(`${message}. ${isUnusable(error) ? this.#remedy : next}`);
+    if (isUnreadable(error) || ++this.#storeFailures <= SKIPPED_MAX) return true;
+    this.texts.push('the remaining objects of that kind were not checked');
+    return false;
+  }
+
+  /** Highest first. A failed listing is a warning. */
+  async numbersOf(objects: DerivedObjects): Promise<number[]> {
+    const numbers: number[] = [];
+    try {
+      for await (const number of objects.numbers()) numbers.push(number);
+    } catch (error) {
+      this.add(error);
+    }
+    return numbers;
+  }
+}
+
 export async function checkPacks(partition: ArchivedPartition, { onBytes, onBlock }: PacksObserver): Promise<PacksCheck> {
   const covered: ChunkRange[] = [];
-  const warnings: string[] = [];
-  const lastNumber = await lastNumberOf(partition.packs);
+  const warnings = new Warnings('If all chunks are intact, delete it and all later packs to have them rebuilt');
+  const numbers = await warnings.numbersOf(partition.packs);
+  // The oldest packs may have been deleted with their chunks.
+  const listed = { from: numbers.at(-1) ?? 1, to: numbers[0] ?? 0 };
   const missingIn = cachedMissingChunks(partition);
-  for await (const found of readAhead(numbersIn({ from: 1, to: lastNumber }), (number) => prepare(partition, number, missingIn))) {
+  let intact = 0;
+  for await (const found of readAhead(numbersIn(listed), (number) => prepare(partition, number, missingIn))) {
     try {
       if (found instanceof Error) throw found;
       const { pack, inner } = found;
@@ -57,12 +99,12 @@ export async function checkPacks(partition: ArchivedPartition, { onBytes, onBloc
       for await (const group of readAhead(requestsFor(blocks), (range) => pack.blocks(range))) for (const block of group) onBlock(block);
       onBytes(blocks.reduce((sum, { storedBytes }) => sum + storedBytes, 0));
       covered.push(...inner);
+      intact++;
     } catch (error) {
-      if (!isUnusable(error)) throw error;
-      warnings.push(`${error.message}. If all chunks are intact, delete it and all later packs to have them rebuilt`);
+      if (!warnings.add(error)) break;
     }
   }
-  return { intact: lastNumber - warnings.length, covered: covered.sort((left, right) => left.from - right.from), warnings };
+  return { intact, covered: covered.sort((left, right) => left.from - right.from), warnings: warnings.texts };
 }
 
 /** Divides the blocks into ranges of about `REQUEST_BYTES`. */
@@ -84,7 +126,7 @@ function cachedMissingChunks(partition: ArchivedPartition): MissingChunks {
   return async ({ from, to }) => {
     const missing: number[] = [];
     for (let start = directoryStartOf(from); start <= to; start = directoryEndOf(start) + 1) {
-      const listing = listings.get(start) ?? partition.missingChunks(start, directoryEndOf(start));
+      const listing = listings.get(start) ?? partition.missingChunks(start, directoryEndOf(start), { includesCold: true });
       listings.set(start, listing);
       missing.push(...(await listing).filter((number) => from <= number && number <= to));
     }
@@ -93,7 +135,7 @@ function cachedMissingChunks(partition: ArchivedPartition): MissingChunks {
 }
 
 /**
- * Opens a pack, and lists the chunks inside it. A missing chunk is not in `inner`, so the caller reads and reports it.
+ * Opens a pack, and lists the chunks inside it. A missing or cold chunk is not in `inner`, so the caller reads it.
  */
 async function prepare(
   partition: ArchivedPartition,
@@ -109,7 +151,7 @@ async function prepare(
     const inner = gaps.slice(1).map((gap, at) => ({ from: (gaps[at] as number) + 1, to: gap - 1 }));
     return { pack, inner: inner.filter(({ from, to }) => from <= to) };
   } catch (error) {
-    if (isUnusable(error)) return error;
+    if (error instanceof ArchiveError) return error;
     throw error;
   }
 }
@@ -117,16 +159,15 @@ async function prepare(
 /** The caller compares the positions of the intact objects with the log. */
 export async function checkBalances({ balances }: ArchivedPartition, onBytes: (bytes: number) => void) {
   const intact: Pick<BalancesObject, 'position' | 'url'>[] = [];
-  const warnings: string[] = [];
-  for await (const offset of balances.numbers()) {
+  const warnings = new Warnings('Reports read more of the log instead. To have it rebuilt, delete it');
+  for (const offset of await warnings.numbersOf(balances)) {
     try {
       const { position, url, bytes } = await readBalances(balances, offset);
       intact.push({ position, url });
       onBytes(bytes);
     } catch (error) {
-      if (!isUnusable(error)) throw error;
-      warnings.push(`${error.message}. Reports read more of the log instead. To have it rebuilt, delete it`);
+      if (!warnings.add(error)) break;
     }
   }
-  return { intact, warnings };
+  return { intact, warnings: warnings.texts };
 }

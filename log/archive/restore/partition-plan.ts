@@ -11,9 +11,9 @@ import { entryUpTo } from '../../backup/reading.ts';
 import { baseOf, emptyBase, endOf, isSameEnd, logEndAfter } from '../../format/log-end.ts';
 import { type Archive, type ArchivedPartition, ArchiveError } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
-import { entryAtOffset, entryAtTime } from '../entry-run.ts';
+import { entryAtOffset } from '../entry-run.ts';
 import { highestOf, objectName, SNAPSHOTS } from '../numbered-objects.ts';
-import { ChunkWalk, firstToRead, isUnusableSnapshot, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
+import { ChunkWalk, isUnusableSnapshot, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
 import { PACKED_BEYOND_CHUNKS, packedEnd } from './derived-check.ts';
 
 export interface PartitionTarget {
@@ -65,7 +65,7 @@ export class DamagedSnapshotError extends Error {
 export async function planPartition(archive: Archive, number: number, options: PartitionTarget & PlanOptions): Promise<PartitionPlan> {
   // Snapshots and packs follow their chunks. In this order of listings, one beyond the last chunk proves a loss.
   const newestIndex = await highestOf(archive.partition(number).snapshotIndexes());
-  const { index: packedIndex } = await packedEnd(archive.partition(number));
+  const { index: packedIndex } = await packedEnd(archive.partition(number), options.onNote);
   const walk = await ChunkWalk.open(archive, number, options.onNote);
   const planner = new Planner(archive, { ...options, number, newestIndex, packedIndex, walk });
   try {
@@ -91,7 +91,7 @@ export interface NewestPlan {
 /** Finds the start of a partition's newest state, even if later chunks are unusable. Throws `ArchiveError`. */
 export async function planNewest(archive: Archive, number: number, options: PlanOptions): Promise<NewestPlan> {
   const newestIndex = await highestOf(archive.partition(number).snapshotIndexes());
-  const packed = await packedEnd(archive.partition(number));
+  const packed = await packedEnd(archive.partition(number), options.onNote);
   const walk = await ChunkWalk.open(archive, number, options.onNote);
   const planner = new Planner(archive, { ...options, point: undefined, number, newestIndex, walk });
   const snapshot = await planner.newestSnapshot();
@@ -120,7 +120,7 @@ class Planner {
 
   async plan(): Promise<PartitionPlan> {
     const { point, baseIndex } = this.#input;
-    const reached = point?.kind === 'time' ? await this.#firstEntryAt(point.before) : undefined;
+    const reached = point?.kind === 'time' ? await this.#walk.firstEntryAt(point.before) : undefined;
     const offset = point?.kind === 'offset' ? point.last : reached === undefined ? await this.#lastOffset() : reached.entry.firstOffset - 1;
     const next = point === undefined ? undefined : await this.#maybeEntryWithOffset(offset + 1);
     // At the start of the archive, only the time of a snapshot shows that its transactions precede the target.
@@ -131,11 +131,11 @@ class Planner {
     if (info === undefined && !(await this.#startsAtFirstEntry())) return { kind: 'begins-later', first: await this.#oldestSnapshot() };
     const base =
       info === undefined ? emptyBase() : { index: info.index, term: info.term, nextOffset: info.nextOffset, digest: info.digest };
-    const chunk = offset < base.nextOffset ? undefined : await this.#walk.chunkWithOffset(offset);
-    if (offset >= base.nextOffset && chunk === undefined) return { kind: 'ends-before', lastOffset: await this.#lastOffset() };
-    const entry = chunk && entryUpTo(defined(entryAtOffset(chunk, offset), 'the entry of an offset in its chunk'), offset + 1);
+    const found = offset < base.nextOffset ? undefined : await this.#walk.runWith({ offset });
+    if (offset >= base.nextOffset && found === undefined) return { kind: 'ends-before', lastOffset: await this.#lastOffset() };
+    const entry = found && entryUpTo(defined(entryAtOffset(found.run, offset), 'the entry of an offset in its chunk'), offset + 1);
     const range = { partition: this.#input.number, base, last: entry === undefined ? base : baseOf(logEndAfter(entry)) };
-    const lastNumber = chunk?.number ?? 0;
+    const lastNumber = found?.chunkMax ?? 0;
     return {
       kind: 'planned',
       ...range,
@@ -179,16 +179,6 @@ class Planner {
     return end && end.nextOffset - 1;
   }
 
-  /** Timestamps never decrease, so this entry proves that the archive has every transaction before `time`. */
-  async #firstEntryAt(time: number): Promise<{ readonly entry: Entry; readonly isPreceded: boolean } | undefined> {
-    const neighbours = await this.#walk.search((head) => head.timestamp < time);
-    for (let number = firstToRead(neighbours); number <= this.#walk.lastNumber; number++) {
-      const entry = entryAtTime(await this.#walk.chunk(number), time);
-      if (entry !== undefined) return { entry, isPreceded: neighbours.before !== undefined };
-    }
-    return undefined;
-  }
-
   async #lastOffset(): Promise<number> {
     const { newestIndex, packedIndex = 0, number, onNote } = this.#input;
     const { lastNumber } = this.#walk;
@@ -204,13 +194,13 @@ class Planner {
 
   /** Damage after the target does not prevent a restore. */
   async #maybeEntryWithOffset(offset: number): Promise<Entry | undefined> {
-    const chunk = await unlessUnusable(this.#walk.chunkWithOffset(offset));
-    return chunk && entryAtOffset(chunk, offset);
+    const found = await unlessUnusable(this.#walk.runWith({ offset }));
+    return found && entryAtOffset(found.run, offset);
   }
 
   async #startsAtFirstEntry(): Promise<boolean> {
     const { number, newestIndex } = this.#input;
-    if (this.#walk.lastNumber > 0) return (await this.#walk.chunkWithIndex(1)) !== undefined;
+    if (this.#walk.lastNumber > 0) return (await this.#walk.runWith({ index: 1 })) !== undefined;
     return newestIndex === undefined && (this.#archive.identity.earlier[0]?.through[number - 1]?.index ?? 0) === 0;
   }
 

@@ -70,6 +70,8 @@ export interface Listing {
   readonly objects: readonly string[];
   /** Its subdirectories, sorted, without a trailing `/`. They may be empty. */
   readonly directories: readonly string[];
+  /** The objects with an archival storage class, if there are any. Such an object may have a readable copy. */
+  readonly cold?: ReadonlySet<string>;
 }
 
 /** Content of a known size. `open` is called again if an upload has to start over. */

@@ -4,7 +4,8 @@ import { text } from 'node:stream/consumers';
 import { ListObjectsV2Command, type ListObjectsV2CommandInput } from '@aws-sdk/client-s3';
 
 /** A key cannot match, because XML escapes its `<` everywhere but in a CDATA section. */
-const UNUSED_ELEMENTS = /<(LastModified|ETag|Size|StorageClass|ChecksumAlgorithm|ChecksumType|ID|DisplayName)>[^<]*<\/\1>/g;
+const UNUSED_ELEMENTS =
+  /<(LastModified|ETag|Size|ChecksumAlgorithm|ChecksumType|ID|DisplayName)>[^<]*<\/\1>|<StorageClass>STANDARD<\/StorageClass>/g;
 
 /**
  * Removes the times, sizes and checksums of the objects before the SDK parses the XML, which would otherwise take a

@@ -118,18 +118,22 @@ export class S3Store implements ObjectStore {
     const Prefix = `${this.#location.prefix}${directory === '' ? '' : `${directory}/`}`;
     const objects: string[] = [];
     const directories: string[] = [];
+    const cold = new Set<string>();
     const tokens = new Set<string>();
     for (let token: string | undefined; ; ) {
       const input = { Bucket: this.#location.bucket, Prefix, Delimiter: '/', MaxKeys: pageKeysMax, ContinuationToken: token };
-      const page = await this.#connection.request({ action }, async ({ client, options }) => {
+      const page = await this.#connection.request({ action, ...attemptsFor(directory) }, async ({ client, options }) => {
         const response = await client.send(listKeysCommand(input), options);
         if (required(response.IsTruncated, 'IsTruncated')) required(response.NextContinuationToken, 'NextContinuationToken');
         return response;
       });
-      for (const { Key = '' } of page.Contents ?? []) objects.push(Key.slice(Prefix.length));
+      for (const { Key = '', StorageClass } of page.Contents ?? []) {
+        objects.push(Key.slice(Prefix.length));
+        if (StorageClass === 'GLACIER' || StorageClass === 'DEEP_ARCHIVE') cold.add(Key.slice(Prefix.length));
+      }
       for (const common of page.CommonPrefixes ?? []) directories.push((common.Prefix ?? '').slice(Prefix.length, -1));
       // A short or empty page is not necessarily the last.
-      if (!page.IsTruncated) return listingOf({ objects, directories });
+      if (!page.IsTruncated) return { ...listingOf({ objects, directories }), ...(cold.size > 0 && { cold }) };
       token = page.NextContinuationToken ?? '';
       if (tokens.has(token))
         throw new StoreError(`cannot ${action}: the store repeats a page`, { next: 'Check that it supports ListObjectsV2' });
@@ -203,9 +207,10 @@ export class S3Store implements ObjectStore {
     const { from, etag } = wanted;
     const limit = Math.min(wanted.limit, from + RANGE_BYTES);
     const input = { ...this.#uploadOf(name).object, Range: `bytes=${from}-${limit - 1}`, IfMatch: etag };
+    const request = { action: `read ${this.url}/${name}`, ...attemptsFor(name) };
     let received: Range | undefined;
     try {
-      return await this.#connection.request({ action: `read ${this.url}/${name}` }, async ({ client, options, progress }) => {
+      return await this.#connection.request(request, async ({ client, options, progress }) => {
         if (received !== undefined) return received;
         const response = await client.send(new GetObjectCommand(input), options);
         const [, start = 0, total = response.ContentLength] = /^bytes (\d+)-\d+\/(\d+)$/.exec(response.ContentRange ?? '') ?? [];
@@ -237,6 +242,11 @@ export class S3Store implements ObjectStore {
       throw error;
     }
   }
+}
+
+/** A reader of packs or stored balances can use the chunks instead, so it does not wait for an outage to end. */
+function attemptsFor(name: string): { readonly attemptsMax?: number } {
+  return /^partition-\d+\/(packs|balances)\b/.test(name) ? { attemptsMax: 2 } : {};
 }
 
 function streamOf(bytes: Uint8Array): StreamedContent {

@@ -52,6 +52,8 @@ export class ArchiveAuditor {
   #hasFailed = false;
   /** The newest chunk that a read has found missing or corrupt, until it is examined. 0 if there is none. */
   #suspected = 0;
+  /** The offset after the last accepted hole that this node has recorded in the archive, for `backup verify`. */
+  #recordedLossEnd = 0;
 
   constructor(options: AuditorOptions) {
     this.#options = options;
@@ -78,7 +80,7 @@ export class ArchiveAuditor {
 
   /** Does what is due. Resolves with the pause before the next step, in milliseconds. Calls must not overlap. */
   async step(end: ChunkEnd | undefined, { isLeader }: { readonly isLeader: boolean }): Promise<number> {
-    const { peers, repair, record } = this.#options;
+    const { archive, peers, repair, record } = this.#options;
     const hasFailed = this.#hasFailed;
     this.#hasFailed = true;
     if (end !== undefined && this.continuousFrom === undefined) await this.#loadStart(end);
@@ -91,6 +93,11 @@ export class ArchiveAuditor {
       await record.saveHole(repair.hole && { chunk: repair.hole.last, index: repair.hole.through.index });
     const failure = repair.hole && repair.failureOf(repair.hole);
     if (failure !== undefined) throw failure;
+    const accepted = repair.hole?.through;
+    if (accepted !== undefined && accepted.nextOffset > this.#recordedLossEnd) {
+      await archive.recordLoss(accepted);
+      this.#recordedLossEnd = accepted.nextOffset;
+    }
     this.#hasFailed = false;
     return end !== undefined && isThorough && this.#isFirstPass ? 0 : AUDIT_MS;
   }

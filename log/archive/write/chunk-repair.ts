@@ -1,5 +1,6 @@
 // Uploads missing and corrupt chunks again from the local log, and remembers the newest range that it could not refill.
 // The verifier and the auditor find such chunks.
+
 import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
 import { assert } from '../../../consensus/vocabulary/assert.ts';
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
@@ -7,6 +8,7 @@ import { acceptLoss, isLossAccepted, type LostThrough } from '../accepted-loss.t
 import { ignoreDamage } from '../archive-errors.ts';
 import { ArchiveError, type Chunk } from '../archive-types.ts';
 import { isSamePosition } from '../chunk-format.ts';
+import { firstHeadIn } from '../read/find-chunk.ts';
 import { type ChunkWriter, NEW_URL } from './chunk-writer.ts';
 import type { WatchedPartition } from './hedged-requests.ts';
 
@@ -89,27 +91,12 @@ export class ChunkRepair {
     const { archive } = this.#options;
     const newest = await archive.lastChunkNumber();
     if (newest < end.number) return undefined;
-    for (let next = number + 1; next <= newest; ) {
-      const head = await archive.chunkHead(next).catch(ignoreDamage);
-      if (head !== undefined) return { number: next - 1, last: head.base };
-      next = await this.#firstListed({ after: next, newest });
-    }
+    const head = await firstHeadIn(archive, { from: number + 1, to: newest });
+    if (head !== undefined) return { number: head.number - 1, last: head.base };
     if (newest !== end.number) return undefined;
     // A newest chunk that was lost may have been uploaded again with more entries, which must not be cut off.
     const chunk = await this.#read(newest);
     return chunk === 'corrupt' || (chunk !== undefined && isSamePosition(chunk.last, end.last)) ? end : undefined;
-  }
-
-  /** A binary search, because a lifecycle rule can delete millions of consecutive chunks. */
-  async #firstListed({ after, newest }: { readonly after: number; readonly newest: number }): Promise<number> {
-    let [low, high] = [after, Math.max(newest, after + 1)];
-    while (low + 1 < high) {
-      const middle = Math.floor((low + high) / 2);
-      const listed = await this.#options.archive.lastChunkNumber(middle);
-      if (listed > low) high = listed;
-      else low = middle;
-    }
-    return high;
   }
 
   /** The start of the lost range. The head of a corrupt chunk often still shows it. */

@@ -44,6 +44,8 @@ export function hedgedPartition(archive: Archive, partition: number, timers: Tim
     snapshotInfo: inner.snapshotInfo.bind(inner),
     snapshotBytes: inner.snapshotBytes.bind(inner),
     goalOffset: inner.goalOffset.bind(inner),
+    lostThrough: inner.lostThrough.bind(inner),
+    recordLoss: inner.recordLoss.bind(inner),
     createGoal: inner.createGoal.bind(inner),
   };
 }

@@ -60,6 +60,8 @@ export class PartitionArchiver implements ArchiveProgress {
   #failedAt: number | undefined;
   #failures = 0;
   #uploadedBytes = 0;
+  /** Incremented by the owner of the packer. */
+  packingFailures = 0;
 
   constructor(options: ArchiverOptions) {
     this.#options = options;
@@ -115,6 +117,7 @@ export class PartitionArchiver implements ArchiveProgress {
       failure: failure && { code: failure.code, message: `${failure.message.replace(/\.$/, '')}. ${failure.next}` },
       failures: this.#failures,
       uploadedBytes: this.#uploadedBytes,
+      packingFailures: this.packingFailures,
     };
   }
 

@@ -229,6 +229,17 @@ s3Test('a listing keeps a key that looks like XML, and survives a stalled respon
   assert.deepEqual([(await store.list('log')).objects, proxy.faults], [['one'], 3]);
 });
 
+s3Test('a listing names cold objects, and a request for a pack is repeated only once', async ({ proxy, store, url }) => {
+  const contents = ['STANDARD', 'GLACIER_IR', 'GLACIER', 'DEEP_ARCHIVE'].map(
+    (name) => `<Contents><Key>${new URL(url).pathname.slice(1)}/log/${name}</Key><StorageClass>${name}</StorageClass></Contents>`,
+  );
+  const body = `<ListBucketResult><IsTruncated>false</IsTruncated>${contents.join('')}</ListBucketResult>`;
+  proxy.inject({ kind: 'respond', status: 200, body }, { times: 1 });
+  assert.deepEqual((await store.list('log')).cold, new Set(['GLACIER', 'DEEP_ARCHIVE']));
+  proxy.inject({ kind: 'respond', status: 503, body: '' }, { times: 2 });
+  await assert.rejects(store.get('partition-0001/packs/00000/00000001.pack', 1), /503/);
+});
+
 s3Test('no failure passes for a missing object or an empty directory', async ({ t, s3, proxy, store }) => {
   const missing = await openFor(t, { url: 's3://missing/archive' }, s3);
   await assert.rejects(missing.get('one', 1), /404 NoSuchBucket.*Create the bucket/);

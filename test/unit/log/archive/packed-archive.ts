@@ -5,7 +5,7 @@ import type { Archive } from '../../../../log/archive/archive-types.ts';
 import { objectName, PACKS } from '../../../../log/archive/numbered-objects.ts';
 import { type JobContext, PACK_LIMITS, type PackedService, type PackerEvent } from '../../../../log/archive/pack/pack-job.ts';
 import { PackWriter } from '../../../../log/archive/pack/pack-writer.ts';
-import { ArchiveHistory } from '../../../../log/archive/read/archive-history.ts';
+import { ArchiveHistory, type ArchiveHistoryOptions } from '../../../../log/archive/read/archive-history.ts';
 import { ChunkCache } from '../../../../log/archive/read/chunk-cache.ts';
 import { emptyBase } from '../../../../log/format/log-end.ts';
 import { CLUSTER } from './sample-archive.ts';
@@ -18,7 +18,7 @@ export function packName(number: number): string {
 }
 
 /** A history with empty caches. `skipped` has the messages of the derived objects that it could not use. */
-export function readerOf(archive: Archive) {
+export function readerOf(archive: Archive, options: Partial<ArchiveHistoryOptions> = {}) {
   const clock = { ms: 0 };
   const skipped: string[] = [];
   const history = new ArchiveHistory({
@@ -30,6 +30,7 @@ export function readerOf(archive: Archive) {
     openEarlier: () => assert.fail('there is no earlier archive'),
     onSkipped: (_, { message }) => skipped.push(message),
     balancesTransactionsMin: 5,
+    ...options,
   });
   const readAll = async (to: number): Promise<Entry[]> => {
     const entries: Entry[] = [];

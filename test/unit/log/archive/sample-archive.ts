@@ -12,7 +12,7 @@ import type { Entry, SnapshotInfo } from '../../../../consensus/vocabulary/types
 import { createArchive } from '../../../../log/archive/archive.ts';
 import { type Archive, ArchiveError, type ArchiveIdentity } from '../../../../log/archive/archive-types.ts';
 import { CHUNKS, objectName } from '../../../../log/archive/numbered-objects.ts';
-import { type ObjectStore, StoreError } from '../../../../log/archive/stores/object-store.ts';
+import { ColdObjectError, type ObjectStore, StoreError } from '../../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../../log/archive/stores/open-store.ts';
 import { chainDigest } from '../../../../log/format/chain-digest.ts';
 import { emptyBase } from '../../../../log/format/log-end.ts';
@@ -99,6 +99,8 @@ export class Site {
   /** The names of the packs, stored balances and snapshots that were read. */
   readonly otherReads: string[] = [];
   isDown = false;
+  /** The error with which the read of an object, or the listing of a directory, fails. */
+  faultOf: (name: string) => StoreError | undefined = () => undefined;
 
   private constructor(path: string, real: ObjectStore, isDurable: boolean) {
     this.path = path;
@@ -116,12 +118,17 @@ export class Site {
       get: (name, bytesMax, position) => {
         if (name.endsWith('.chunk')) this.requests[bytesMax < 10_000 ? 'heads' : 'chunks']++;
         else if (!name.endsWith('.json')) this.otherReads.push(name);
-        return call(() => real.get(name, bytesMax, position));
+        const fault = this.faultOf(name);
+        return fault ? Promise.reject(fault) : call(() => real.get(name, bytesMax, position));
       },
       stream: (name) => call(() => real.stream(name)),
-      list: (directory) => {
+      list: async (directory) => {
         if (!directory.includes('/packs')) this.requests.lists++;
-        return call(() => real.list(directory));
+        const fault = this.faultOf(directory);
+        if (fault !== undefined) throw fault;
+        const listing = await call(() => real.list(directory));
+        const cold = new Set(listing.objects.filter((name) => this.faultOf(`${directory}/${name}`) instanceof ColdObjectError));
+        return cold.size > 0 ? { ...listing, cold } : listing;
       },
       close: () => real.close(),
     };

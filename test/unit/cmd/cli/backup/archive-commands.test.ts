@@ -1,7 +1,7 @@
 // What `restore` and `backup verify` report for archives that are damaged, incomplete or encrypted.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
@@ -284,4 +284,14 @@ test('a restore warns about a previous archive that it cannot compare, unless it
     assert.match(err, why);
     assert.doesNotMatch((await restore(saved, ['--to', '2'])).err, /WARNING/);
   }
+});
+
+test('a restore warns if the directory of the new archive must exist, and does not', async (context) => {
+  const saved = await regularArchive(context, { entries: 1 });
+  const path = join(saved.directory, 'next');
+  const warnings = async (mustExist: boolean) => (await restore(saved, [], { archive: { url: pathToFileURL(path).href, mustExist } })).err;
+  assert.match(await warnings(true), /WARNING: .*next does not exist, .*mustExist/);
+  assert.doesNotMatch(await warnings(false), /mustExist/);
+  await mkdir(path);
+  assert.doesNotMatch(await warnings(true), /mustExist/);
 });

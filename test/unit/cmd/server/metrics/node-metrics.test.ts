@@ -64,6 +64,7 @@ test('the archive has metrics only while it is configured, and repeated scrapes 
     failure,
     failures: 3,
     uploadedBytes: 4_096,
+    packingFailures: 5,
   };
   partition.storage = { ...partition.storage, archive };
   await archiveLines();
@@ -73,6 +74,7 @@ test('the archive has metrics only while it is configured, and repeated scrapes 
     'ledgerline_archive_restorable_offset{partition="1",node="n1"} 6',
     'ledgerline_archive_failing{partition="1",node="n1"} 1',
     'ledgerline_archive_failures_total{partition="1",node="n1"} 3',
+    'ledgerline_archive_packing_failures_total{partition="1",node="n1"} 5',
     'ledgerline_archive_uploaded_bytes_total{partition="1",node="n1"} 4096',
   ]);
   partition.storage = { ...partition.storage, archive: { ...archive, offset: undefined, restorableOffset: undefined, failure: undefined } };
