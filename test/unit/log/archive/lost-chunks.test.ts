@@ -1,8 +1,11 @@
 // Reads, restores and verifications of an archive with lost or cold chunks, and with packs that the store refuses.
+
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { LostHistoryError } from '../../../../consensus/ports/archive.ts';
 import { openArchive } from '../../../../log/archive/archive.ts';
+import { BalancesWriter } from '../../../../log/archive/pack/balances-writer.ts';
+import type { PackedService } from '../../../../log/archive/pack/pack-job.ts';
 import { checkPartition } from '../../../../log/archive/restore/archive-check.ts';
 import { numbersIn } from '../../../../log/archive/restore/chunk-walk.ts';
 import { type PartitionTarget, planPartition } from '../../../../log/archive/restore/partition-plan.ts';
@@ -180,8 +183,35 @@ test('unreadable packs cost a few requests, whatever the error', async (t) => {
     const { findings, warnings } = await check();
     assert.deepEqual([findings, warnings.length > 0], [[], true]);
   }
+  site.otherReads.length = 0;
+  assert.deepEqual(await pack(archive, { nextOffset: 120 }), []);
+  assert.ok(site.otherReads.length < 10, 'the packer does not try every cold pack');
   site.faultOf = (name) => (name.endsWith('.pack') && name < packName(50) ? cold : undefined);
   const { history } = readerOf(archive);
   await history.indexOfOffset(110);
   assert.equal(history.recentBatchAt(110)?.index, 110, 'the newer packs are still used');
+});
+
+test('balances are stored for the days after an accepted loss, and again once they are deleted', async (t) => {
+  const { site, archive } = await archiveOf(t, { lost: range(1, 3) });
+  const reader = readerOf(archive, { lostThrough: 3 });
+  await startOf(reader);
+  const last = baseAt(at(ENTRIES, 12));
+  const scanAccounts = async () => ({ next: async () => ({ accounts: [], isLast: true }), close: () => undefined });
+  const context = {
+    limits: { ...LIMITS, dayMs: 50, balancesTransactionsMin: 1 },
+    archive: archive.partition(1),
+    history: reader.history,
+    service: { logBase: () => last, accountStats: () => ({ accounts: 1 }), scanAccounts } as unknown as PackedService,
+    lostThrough: 3,
+    checkIdentity: () => archive.checkIdentity(),
+    pause: async () => undefined,
+    observe: () => undefined,
+  };
+  const writer = new BalancesWriter();
+  for (let round = 0; round < 2; round++) {
+    assert.equal(await writer.writeAll(context, { number: 12, last }), true);
+    assert.deepEqual(await listed(context.archive.balances.numbers()), [9, 4]);
+    await site.remove('partition-0001/balances/0000000000000004.balances');
+  }
 });

@@ -43,7 +43,7 @@ export function readerOf(archive: Archive, options: Partial<ArchiveHistoryOption
 /** Writes all packs that are due on a node whose log is compacted up to `baseIndex`. Returns the chunks of each. */
 export async function pack(
   archive: Archive,
-  { baseIndex = Number.POSITIVE_INFINITY, limits = LIMITS, lostThrough = 0 } = {},
+  { baseIndex = Number.POSITIVE_INFINITY, nextOffset = 1, limits = LIMITS, lostThrough = 0 } = {},
 ): Promise<number[]> {
   const partition = archive.partition(1);
   const events: PackerEvent[] = [];
@@ -52,7 +52,7 @@ export async function pack(
     lostThrough,
     archive: partition,
     history: readerOf(archive).history,
-    service: { logBase: () => ({ ...emptyBase(), index: baseIndex }) } as PackedService,
+    service: { logBase: () => ({ ...emptyBase(), index: baseIndex, nextOffset }) } as PackedService,
     checkIdentity: () => archive.checkIdentity(),
     pause: async () => undefined,
     observe: (event) => events.push(event),
