@@ -70,6 +70,7 @@ test('a ledger above the default starts, refuses accounts, and places holds whil
   assert.equal(await submit(open('new'), hold(1)), 'ACCOUNTS_FULL');
   assert.equal(await submit(open('a0'), hold(1)), 'committed');
   assert.equal(await submit(hold(2)), 'ACCOUNTS_FULL');
+  assert.deepEqual([await submit({ kind: 'release', hold: hold(1).hold }), await submit(hold(3))], ['committed', 'committed']);
   t.mock.method(process.memoryUsage, 'rss', () => 8 * 1024);
   assert.equal(await submit(hold(2)), 'committed');
   assert.equal(await submit(open('new')), 'ACCOUNTS_FULL');
