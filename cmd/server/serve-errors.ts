@@ -74,11 +74,13 @@ export function serveError(error: unknown): unknown {
   if (error instanceof RolledBackError)
     return damage('ROLLED_BACK', `keep this directory. Give this node ${LAST_DIRECTORY}, or ${HOW_TO_REPLACE}`);
   if (error instanceof OthersRolledBackError) {
-    const from = error.index === undefined ? '' : ` --from ${error.index}`;
+    // The index is where the leader probed this log, which need not be the first difference.
+    const earlier = error.index === undefined ? '' : `, also before entry ${error.index}`;
     const hint =
       'keep this directory and leave this node down: it may hold the last copy of acknowledged transactions. ' +
       `Give each of the other nodes ${LAST_DIRECTORY}. If there are none, ` +
-      `\`ledgerline log dump DIR --payload${from}\` shows the transactions that they lack: submit them again, each under its own key. Then ${HOW_TO_REPLACE}`;
+      `compare \`ledgerline log dump DIR --payload\` with their log in every partition${earlier}. ` +
+      `Submit the transactions that they lack again under their original keys, except declined and void ones. Then ${HOW_TO_REPLACE}`;
     return damage('OTHERS_ROLLED_BACK', hint);
   }
   if (error instanceof LostEntriesError) {

@@ -14,7 +14,7 @@ import { chainDigest } from '../../../log/format/chain-digest.ts';
 import { Alerts } from '../../support/alerts.ts';
 import { linesSinceStart } from '../../support/file-damage.ts';
 import { bySdk, checkHealthy, checkLogs, checkStates, Load } from '../../support/load.ts';
-import { Cleanups, leaderOf, makeLeader, ready, startCluster, until } from '../../support/processes.ts';
+import { Cleanups, commandInProcess, leaderOf, makeLeader, ready, startCluster, until } from '../../support/processes.ts';
 
 const LOAD = { writers: 8, valueBytes: 200, thinkTimeMs: 100 };
 /** Transactions acknowledged between two steps. */
@@ -126,6 +126,47 @@ test('a node with a divergent history at the same index and term exits with that
   await checkHealthy(cluster, ledger);
   await checkLogs(cluster, load, bySdk(ledger));
   await checkStates(cluster, ledger, load);
+});
+
+test('after the other nodes are rolled back, the suggested dump has every lost transaction, and each commits again', async () => {
+  const pay = (key: string, data = `data of ${key}`) => ledger.submit({ type: 'pay.v1', data, key });
+  const stop = (...ids: string[]) => Promise.all(ids.map((id) => cluster.kill(id, 'SIGTERM')));
+  const stale = cluster.dataDirectory('n2');
+  await makeLeader(cluster, VICTIM);
+  await pay('pay-kept');
+  await checkHealthy(cluster, ledger);
+  await stop('n2');
+  await cp(stale, `${stale}-old`, { recursive: true });
+  cluster.startNode('n2');
+  await ready(cluster, { everyNode: true });
+  await stop('n1');
+  const lost = ['pay-1', 'pay-2', 'pay-3'];
+  for (const key of lost) await pay(key);
+  await stop('n2');
+  await stop(VICTIM);
+  await rm(stale, { recursive: true });
+  await rename(`${stale}-old`, stale);
+  // The leader of the second round probes from the end of its log, so the conflict is found after its first entry.
+  for (const round of [1, 2]) {
+    for (const id of ['n1', 'n2']) cluster.startNode(id);
+    await ready(cluster);
+    await pay(`later-${round}`);
+    if (round === 1) await stop('n1', 'n2');
+  }
+
+  const { fatal } = await diesSaying();
+  const command = /OTHERS_ROLLED_BACK.*`ledgerline (log dump .*?)`/.exec(fatal)?.[1] ?? assert.fail(fatal);
+  const words = command.split(' ').map((word) => (word === 'DIR' ? cluster.dataDirectory(VICTIM) : word));
+  const { out } = await commandInProcess([...words, '-o', 'ndjson']);
+  const recovered: string[] = [];
+  for (const { type, key, data } of out
+    .trim()
+    .split('\n')
+    .flatMap((line) => JSON.parse(line).transactions ?? [])) {
+    if (type === 'pay.v1' && !(await pay(key, data)).duplicate) recovered.push(key);
+  }
+  assert.deepEqual(recovered, lost);
+  for (const key of lost) assert.equal((await pay(key)).duplicate, true);
 });
 
 /** Rewrites the last entries so that the log diverges but still verifies. Returns the first changed index. */

@@ -22,11 +22,11 @@ describe('the errors of a node', () => {
     assert.match(full.message, /cannot write to the state: .*No space left.*\/data\/state.*Check the disk, its free space/);
   });
 
-  test('a node whose leader lacks committed entries reports how to preserve the last copy, and from which entry', () => {
+  test('a node whose leader lacks committed entries reports how to preserve the last copy', () => {
     const mapped = serveError(new OthersRolledBackError('n2 has another entry 22', 22));
     assert.ok(mapped instanceof CommandError);
     assert.deepEqual([mapped.code, mapped.exit, mapped.message], ['OTHERS_ROLLED_BACK', EXIT.damage, 'n2 has another entry 22']);
-    assert.match(mapped.hint, /keep this directory.*log dump DIR --payload --from 22`.*members replace/);
+    assert.match(mapped.hint, /keep this directory.*log dump DIR --payload`.*also before entry 22.*members replace/);
   });
 
   test('the exit status indicates to a supervisor whether a restart may help', () => {
