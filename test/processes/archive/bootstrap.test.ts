@@ -42,3 +42,23 @@ test('empty nodes wait for a restore, even if the creator of the genesis has no 
   assert.equal(await pay(), true);
   assert.match((await run('upgrade', 'finalize')).out, /^nothing to do: the cluster already has format 4/);
 });
+
+test('an empty node starts a new ledger with an unused location or without an archive, and the old one stays restorable', async (context) => {
+  const url = pathToFileURL(join(await temporaryDirectory(context), 'archive')).href;
+  const cluster = await startCluster(context, { nodes: 1, archive: { url } });
+  const { run } = commandsOf(cluster);
+  const isDuplicate = async () => JSON.parse((await run('submit', 'payment', '--key', 'payout-1', '-o', 'json')).out).duplicate;
+  assert.equal(await isDuplicate(), false);
+  await until('the payment is archived', async () => (await run('status')).out.includes('offset 1   lag 0 ms'));
+  const file = cluster.configFile('n1');
+  const original = await readFile(file, 'utf8');
+  for (const text of [original.replace(url, `${url}-new`), original.replace(/^archive:.*\n( .*\n)*/m, ''), original]) {
+    await cluster.stop();
+    await rm(cluster.dataDirectory('n1'), { recursive: true });
+    await writeFile(file, text);
+    if (text === original) assert.equal((await commandInProcess(['restore', url, '--config', file])).code, 0);
+    cluster.startNode('n1');
+    await ready(cluster);
+    assert.equal(await isDuplicate(), text === original);
+  }
+});
