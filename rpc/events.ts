@@ -140,6 +140,8 @@ export type RpcEvent =
   | ClientRefusal
   /** A client changed the cluster or the limits of an account, resolved a key or exported data, or tried to. */
   | ClientAction
+  /** A certificate has `scoped` and the higher `role`, so no grant limits it. */
+  | { readonly kind: 'scoped-role-ignored'; readonly name: string; readonly role: string }
   /** The certificate at the other end is no longer valid, so the connection was closed. */
   | {
       readonly kind: 'certificate-ended';
@@ -147,6 +149,10 @@ export type RpcEvent =
       readonly remote: string;
       readonly why: 'expired' | 'revoked' | 'untrusted';
     };
+
+/** The log message of `scoped-role-ignored`. */
+export const SCOPED_ROLE_IGNORED =
+  'a scoped certificate also has a higher role, so no grant limits it: revoke it, and issue one with one role';
 
 /** Receives events for the log. Must not throw. */
 export type LogRpc = (event: RpcEvent) => void;

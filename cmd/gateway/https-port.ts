@@ -8,6 +8,7 @@ import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { certificatesIn, TlsIdentity } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { SCOPED_ROLE_IGNORED } from '../../rpc/events.ts';
 import { expiryWarning, ownPath } from '../../rpc/tls/chain.ts';
 import { type Caller, Connections } from '../../rpc/tls/connections.ts';
 import { REVOKED_FILE } from '../shared/certs-directory.ts';
@@ -47,7 +48,11 @@ export class HttpsPort {
       this.#authorities = certificatesIn(String(ca));
     });
     this.#connections = new Connections({
-      log: ({ kind, ...fields }) => log.warn({ event: kind, ...fields }, 'closed a connection whose certificate is no longer valid'),
+      log: ({ kind, ...fields }) =>
+        log.warn(
+          { event: kind, ...fields },
+          kind === 'scoped-role-ignored' ? SCOPED_ROLE_IGNORED : 'closed a connection whose certificate is no longer valid',
+        ),
       isRevoked: (certificate, issuer) => revoked?.has(certificate, issuer) === true,
       authorities: () => this.#authorities,
     });

@@ -2,7 +2,7 @@
 // can wait until working hours. docs/operating/logs.md documents each event.
 import type { NodeEvent } from '../../consensus/node/background/events.ts';
 import type { FormingEvent } from '../../consensus/ports/forming-protocol.ts';
-import type { RpcEvent } from '../../rpc/events.ts';
+import { type RpcEvent, SCOPED_ROLE_IGNORED } from '../../rpc/events.ts';
 import { LINES_MISSING } from '../shared/line-writer.ts';
 
 type Level = 'debug' | 'info' | 'warn' | 'error' | 'fatal';
@@ -100,6 +100,7 @@ const RPC_LINES: Lines<RpcEvent['kind']> = {
   'client-refused': ['warn', 'refused a request of a client: see `detail`'],
   'client-slowed': ['info', 'throttling a client that reached the rate limit in `by`'],
   'client-acted': ['info', 'the client in `who` changed the cluster or an account, resolved a key or copied data'],
+  'scoped-role-ignored': ['warn', SCOPED_ROLE_IGNORED],
   'certificate-ended': ['info', 'closed a connection whose certificate is no longer valid'],
 };
 

@@ -11,6 +11,9 @@ import { authorityFault, type Chain, expiryOf, type IsRevoked, pathOf, presented
 import { type ClientCertificate, ClientCertificates } from './client-certificates.ts';
 import type { CertificateId } from './crl.ts';
 
+/** Bounds the memory for names that were reported in `scoped-role-ignored`. Further names are not reported. */
+const REPORTED_NAMES_MAX = 1_000;
+
 /** If `why` is set, every call is refused for that reason. */
 export type Caller = { readonly name: string; readonly role: Role; readonly path: Chain } | { readonly why: string };
 
@@ -61,6 +64,7 @@ export class Connections {
   readonly #accepted = new Map<string, Connection>();
   readonly #open = new Set<OpenConnection>();
   readonly #clients = new ClientCertificates();
+  readonly #reportedNames = new Set<string>();
   #refusals = 0;
 
   constructor({
@@ -177,9 +181,17 @@ export class Connections {
     if (path === undefined) return refusal('is from a CA that this node does not trust');
     const pathFault = revocationFault(path, this.#isRevoked) ?? authorityFault(path, Date.now());
     if (pathFault !== undefined) return refusal(pathFault);
-    const role = roleAmong(organizationsOf({ subject }));
+    const organizations = organizationsOf({ subject });
+    const role = roleAmong(organizations);
     if (role === undefined) return refusal(`has no role: its subject lacks O=${organizationOf('reader')}, or another role`);
+    if (role !== 'scoped' && organizations.includes(organizationOf('scoped'))) this.#reportIgnoredScope(name, role);
     return { name, role, presented, path, trustedBy };
+  }
+
+  #reportIgnoredScope(name: string, role: Role): void {
+    if (this.#reportedNames.has(name) || this.#reportedNames.size >= REPORTED_NAMES_MAX) return;
+    this.#reportedNames.add(name);
+    this.#log({ kind: 'scoped-role-ignored', name, role });
   }
 }
 
