@@ -22,6 +22,7 @@ import { awaitTurn } from '../runner/turn.ts';
 import { buildImage, IMAGE, removeImages } from '../support/container-image.ts';
 import { RUN_NAME, removeLeftovers } from '../support/container-leftovers.ts';
 import { checkPayment } from '../support/deployed-gateway.ts';
+import { readCompose } from '../support/deployment.ts';
 import { containerEngine } from '../support/prerequisites.ts';
 import { Cleanups, temporaryDirectory, until } from '../support/processes.ts';
 
@@ -282,7 +283,7 @@ interface ComposeService {
 }
 
 function composeFile(): ComposeFile {
-  return parse(readFileSync(join(process.cwd(), 'deploy/compose.yaml'), 'utf8'), { merge: true }) as ComposeFile;
+  return readCompose();
 }
 
 test('the Compose file starts the nodes that the configuration in the image names', () => {

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { parse } from 'yaml';
 import { commandsIn } from './page.ts';
 
 export type Variables = Readonly<Record<string, string>>;
@@ -10,6 +11,13 @@ export type Variables = Readonly<Record<string, string>>;
 export function commandsUnder(heading: string): string[] {
   const sections = readFileSync('deploy/README.md', 'utf8').split(/^##+ /m);
   return commandsIn(sections.find((section) => section.startsWith(`${heading}\n`)) ?? assert.fail(heading));
+}
+
+/** Parses the Compose file, and substitutes its variables as Compose does. The default is a new installation. */
+export function readCompose(variables: Variables = { LEDGERLINE_STRICT_LEVEL: '2' }) {
+  const substitute = (_key: unknown, value: unknown) =>
+    typeof value === 'string' ? value.replace(/\$\{(\w+):-(.*?)\}/g, (_, name, fallback) => variables[name] || fallback) : value;
+  return parse(readFileSync('deploy/compose.yaml', 'utf8'), substitute, { merge: true });
 }
 
 /** Moves the absolute paths in the text below the root. */

@@ -2,21 +2,20 @@
 // deploy/README.md. Only the addresses and the root of the paths are replaced.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, type TestContext, test } from 'node:test';
-import { parse } from 'yaml';
 import { type DevCluster, freePorts } from '../../../cmd/testkit/dev-cluster.ts';
-import { commandsUnder, readUnit, systemdPrograms, under, type Variables, variablesUnder } from '../../support/deployment.ts';
+import { commandsUnder, readCompose, readUnit, systemdPrograms, under, type Variables, variablesUnder } from '../../support/deployment.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, exitOf, startCluster, startCommand, temporaryDirectory, until, variablesFor } from '../../support/processes.ts';
 
-const { services } = parse(readFileSync('deploy/compose.yaml', 'utf8'), { merge: true });
+const { services } = readCompose();
 
 describe('a deployed feed', { skip: needs('PostgreSQL') }, () => {
   const cleanups = new Cleanups();
@@ -88,7 +87,7 @@ describe('a deployed feed', { skip: needs('PostgreSQL') }, () => {
     await once(receiver.listen(0, '127.0.0.1'), 'listening');
     context.after(() => receiver.close());
     const url = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}`;
-    const args = services.webhook.command.replace(/\$\{WEBHOOK_URL:-\}/, url).split(' ');
+    const args = readCompose({ WEBHOOK_URL: url }).services.webhook.command.split(' ');
     const feed = { root: await composeMachine(context), args, variables: services.webhook.environment };
     await checkFeed(context, feed, () => bodies.some((body) => body.includes('shop:1')));
   });

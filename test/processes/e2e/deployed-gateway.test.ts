@@ -8,7 +8,7 @@ import { parse } from 'yaml';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
 import { checkPayment } from '../../support/deployed-gateway.ts';
-import { commandsUnder, readUnit, systemdPrograms, under, type Variables, variablesUnder } from '../../support/deployment.ts';
+import { commandsUnder, readCompose, readUnit, systemdPrograms, under, type Variables, variablesUnder } from '../../support/deployment.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import {
   Cleanups,
@@ -55,7 +55,7 @@ async function checkGateway(gateway: { root: string; args: readonly string[]; va
 
 test('the gateway of the Compose file makes a payment', async (t) => {
   const root = await machineOf(t, 'etc/ledgerline/certs');
-  const { certificates, gateway } = parse(readFileSync('deploy/compose.yaml', 'utf8'), { merge: true }).services;
+  const { certificates, gateway } = readCompose().services;
   assert.deepEqual(gateway.ports, ['127.0.0.1:7400:7400']);
   const init = await commandInProcess(certificates.command.map((word: string) => under(root, word)));
   assert.equal(init.code, 0, init.err);

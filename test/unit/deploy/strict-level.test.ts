@@ -2,13 +2,17 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { parse } from 'yaml';
-import { commandsUnder } from '../../support/deployment.ts';
+import { commandsUnder, readCompose } from '../../support/deployment.ts';
 
-test('the Compose file and the installation commands select level 2', () => {
-  const { services } = parse(readFileSync('deploy/compose.yaml', 'utf8'), { merge: true });
-  for (const name of ['gateway', 'mirror', 'webhook']) assert.equal(services[name].environment.LEDGERLINE_STRICT_LEVEL, '2', name);
-  for (const heading of ['Gateway with systemd', 'Gateway on Kubernetes', 'Feeds with systemd'])
+test('the Compose file passes the level through, and defaults to 0', () => {
+  for (const name of ['gateway', 'mirror', 'webhook']) {
+    const levels = [readCompose({}), readCompose()].map(({ services }) => services[name].environment.LEDGERLINE_STRICT_LEVEL);
+    assert.deepEqual(levels, ['0', '2'], name);
+  }
+});
+
+test('the installation commands select level 2', () => {
+  for (const heading of ['Docker Compose', 'Gateway with systemd', 'Gateway on Kubernetes', 'Feeds with systemd'])
     assert.match(commandsUnder(heading).join('\n'), /LEDGERLINE_STRICT_LEVEL=2/, heading);
 });
 
