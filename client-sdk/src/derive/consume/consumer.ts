@@ -189,12 +189,12 @@ export class LogConsumer implements Consumer {
   }
 
   /** Rejects if a checkpoint belongs to another caller. Returns whether every partition has a recorded caller. */
-  async #admit(): Promise<boolean> {
+  async #admit({ isStandby = false } = {}): Promise<boolean> {
     const { partitions } = this.#plan;
     const recorded = [...(await this.#records.callers())].filter(([partition]) => partitions.includes(partition));
     for (const [partition, stored] of recorded) {
       await this.#callers.admit(new Map([[partition, stored]])).catch((error: unknown) => Promise.reject(this.#withHint(error, partition)));
-      if (this.#reporter.last?.kind === 'waiting') this.#warnOfFilter(stored);
+      if (isStandby) this.#warnOfFilter(stored);
     }
     return recorded.length === partitions.length;
   }
@@ -219,9 +219,12 @@ export class LogConsumer implements Consumer {
     const { store, takeoverMs, partitions } = this.#plan;
     let isAdmitted = false;
     const onWait = async (): Promise<void> => {
+      // An instance of another caller must never appear to be a healthy standby.
+      if (!isAdmitted)
+        isAdmitted = await this.#admit({ isStandby: true }).catch((error: unknown) =>
+          this.#isTransient(error) ? false : Promise.reject(error),
+        );
       this.#reporter.report({ kind: 'waiting' });
-      if (isAdmitted) return;
-      isAdmitted = await this.#admit().catch((error: unknown) => (this.#isTransient(error) ? false : Promise.reject(error)));
     };
     const probe = async () => (cluster === undefined || this.#reporter.last?.kind === 'live' ? undefined : findOutage(cluster, partitions));
     const onRetry = (cause: unknown): void => void this.#reporter.report({ kind: 'retrying', cause });

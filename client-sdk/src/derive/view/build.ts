@@ -146,8 +146,13 @@ export class Build<Db> {
    * checkpoint.
    */
   async #checkUnchanged(): Promise<void> {
-    const { store } = this.#options.plan;
-    await store.write(this.#options.space, (_, records) => this.#checkCurrent(records));
+    await this.#writeRecords(async () => {});
+  }
+
+  /** A write without the view's callbacks. SQLite attributes their late statements to the latest write of any kind. */
+  #writeRecords(change: (records: Records) => Promise<void>): Promise<void> {
+    const { plan, space, onLateStatement } = this.#options;
+    return plan.store.write(space, (_, records) => this.#checkCurrent(records).then(() => change(records)), { onLateStatement });
   }
 
   /**
@@ -188,12 +193,11 @@ export class Build<Db> {
 
   /** Rejects if the build belongs to another caller, and at level 2 if its rows were read with other rights. */
   async #recordRights(partition: number, rights: ReadRights | undefined): Promise<void> {
-    const { plan, space, callers, guards } = this.#options;
+    const { callers, guards } = this.#options;
     const recorded = this.#rights.get(partition);
     if (rights === undefined || (recorded !== undefined && isSameRights(recorded, rights))) return;
     const offset = (this.#progress === undefined ? 0 : offsetIn(this.#progress, partition)) + 1;
-    await plan.store.write(space, async (_, records) => {
-      await this.#checkCurrent(records);
+    await this.#writeRecords(async (records) => {
       await changeCaller(records, callerKey(partition), (stored) => {
         const next = callers.nextRecord(stored, { partition, offset, rights });
         // Nothing is stored, so the build can continue if the rebuild fails and the earlier rights return.

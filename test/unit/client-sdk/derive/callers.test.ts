@@ -101,7 +101,9 @@ test('another caller cannot wait for or take over a consumer, even an idle one, 
   const { as, consume } = world;
   const [ann, bob] = [consume(await as('ann'), { from: 'now' }), await as('bob')];
   await ann.reaches('live');
-  await assert.rejects(consume(bob).ended, REFUSED);
+  const states: string[] = [];
+  await assert.rejects(consume(bob, { onState: ({ kind }) => states.push(kind) }).ended, REFUSED);
+  assert.deepEqual(states, ['stopped']);
   await ann.close();
   const refused = consume(bob, { accounts: ['bob'] });
   for (const call of [() => refused.ended, () => refused.deadLetters(), () => refused.retryDeadLetters()])
