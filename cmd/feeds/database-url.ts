@@ -90,10 +90,12 @@ function tlsAttempts(parameters: UrlParameters, env: NodeJS.ProcessEnv): unknown
   // PostgreSQL has no TLS on a Unix socket.
   if (ssl === false || ssl === 'disable' || parameters.host?.startsWith('/')) return [false];
   const files = tlsFiles(env);
-  const unverified = { rejectUnauthorized: false };
-  if (parameters.ssl === undefined && ssl !== true && ssl !== 'no-verify') return [{ ...files, ...unverified }, false];
-  const given = { ...(typeof ssl === 'object' ? ssl : ssl === 'no-verify' && unverified), passphrase: parameters.sslpassword };
-  return Object.keys(files).length === 0 ? [given] : [{ ...files, ...given }, given];
+  const isOptional = !parameters.ssl && ssl !== true && ssl !== 'no-verify';
+  const verification = isOptional || ssl === 'no-verify' ? { rejectUnauthorized: false } : {};
+  const given = { ...(typeof ssl === 'object' ? ssl : verification), passphrase: parameters.sslpassword };
+  // An unusable file must not lead to an unencrypted connection.
+  const encrypted = Object.keys(files).length === 0 ? [given] : [{ ...files, ...given }, given];
+  return isOptional ? [...encrypted, false] : encrypted;
 }
 
 function tlsFiles(env: NodeJS.ProcessEnv): Record<string, string> {

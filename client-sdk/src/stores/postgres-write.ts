@@ -177,7 +177,9 @@ export class PostgresWrite implements WriteScope {
   /** A crash or a failover would empty an unlogged table, and keep its checkpoint. */
   async #makeTablesLogged(): Promise<void> {
     for (const { name } of await this.query<{ name: string }>(UNLOGGED_TABLES, [this.#options.space])) {
-      await this.query(`SAVEPOINT ledgerline; ALTER TABLE ${name} SET LOGGED; RELEASE ledgerline`).catch(async (error: Error) => {
+      // This rewrites the table, which can take as long as filling it.
+      const alter = () => this.#session.connection.query(`SAVEPOINT ledgerline; ALTER TABLE ${name} SET LOGGED; RELEASE ledgerline`);
+      await this.#session.watch(alter).catch(async (error: Error) => {
         await this.query('ROLLBACK TO ledgerline');
         process.emitWarning(`a crash of PostgreSQL would empty the view's table ${name}. Remove UNLOGGED: ${error.message}`);
       });

@@ -1,7 +1,7 @@
 // Compares every column of a mirror with the log. It builds the batches that the mirror would write, and sends them as
 // parameters of queries, so it writes nothing. The assets and balances of accounts are left to differences.ts.
 import { LedgerlineError } from '@ledgerline/client';
-import { checkUnscoped, RAW_TRANSACTIONS, type RawTransaction } from '@ledgerline/client/internal';
+import { checkUnscoped, parseCursor, RAW_TRANSACTIONS, type RawTransaction } from '@ledgerline/client/internal';
 import { Batch } from './batch.ts';
 import type { Comparison, Difference } from './differences.ts';
 import type { Checkpoint } from './schema.ts';
@@ -42,6 +42,9 @@ export class LogComparison {
   async *differences(): AsyncGenerator<Difference> {
     const { db, schema, checkpoints } = this.#comparison;
     const { partition, offset: last, cursor } = this.#checkpoint;
+    // history.ts has checked the digest. The text of a cursor also has the cluster id, which a restore changes.
+    if ((cursor === null ? 0 : parseCursor(cursor).offset) !== last)
+      yield { partition, accounts: [], message: `the cursor in progress is not that of offset ${last}` };
     // Each query runs once, so compiling it does not pay.
     await db.query('SET LOCAL jit = off');
     for (let from = 1; from <= last; ) {
@@ -49,8 +52,6 @@ export class LogComparison {
       const { to, next } = await this.#fill(batch, from);
       for (const table of ['transactions', 'postings'] as const) yield* this.#compareAppended(table, batch, { from, to });
       for (const table of ['accounts', 'holds'] as const) yield* this.#compareReplaced(table, batch);
-      if (to === last && batch.checkpoints[partition - 1]?.cursor !== cursor)
-        yield { partition, accounts: [], message: `the cursor in progress is not that of offset ${last}` };
       if (next > to + 1) {
         this.omitted.push(
           `the columns of offsets ${to + 1} to ${Math.min(last, next - 1)} of partition ${partition}, which the cluster no longer has`,

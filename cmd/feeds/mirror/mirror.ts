@@ -17,6 +17,8 @@ const TAKEOVER_MS = 5_000;
 const RETRY_MS = 500;
 /** The SQLSTATEs of `statement_timeout` and `transaction_timeout`. */
 const TIMEOUTS = ['57014', '25P04'];
+/** The timeouts of the driver and the store. On a slow link, the store can mistake a large batch for silence. */
+const CLIENT_TIMEOUT = /^(?:Query read timeout|PostgreSQL did not respond)/;
 /** A timeout halves the batch. Each write then raises its limit by this factor. */
 const BATCH_GROWTH = 1.02;
 /** The deadline of a check whether the cluster is reachable. */
@@ -139,7 +141,7 @@ export class Mirror implements Feed {
       this.#transactionsMax *= BATCH_GROWTH;
     } catch (cause) {
       const { count } = batch.transactions;
-      if (count > 1 && (TIMEOUTS.includes(stateOf(cause)) || messageOf(cause) === 'Query read timeout')) this.#transactionsMax = count / 2;
+      if (count > 1 && (TIMEOUTS.includes(stateOf(cause)) || CLIENT_TIMEOUT.test(messageOf(cause)))) this.#transactionsMax = count / 2;
       if (this.#isTransient(cause)) throw cause;
       const { detail, hint } = cause as { readonly detail?: string; readonly hint?: string };
       const reason = [messageOf(cause), detail && `DETAIL: ${detail}`, hint && `HINT: ${hint}`].filter(Boolean).join('; ');

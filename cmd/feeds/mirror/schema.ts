@@ -28,7 +28,7 @@ const MARKER = 'mirror';
 /** A release that adds a column raises this, so that an earlier one does not write rows without it. */
 const VERSION = 1;
 /** SQLSTATEs of a table that another instance has created first. */
-const ALREADY_CREATED = ['42P07', '23505'];
+const ALREADY_CREATED = ['42P07', '42710', '23505'];
 
 /** Ids sort by their bytes, as in the ledger. Their indexes are then also independent of the system's locales. */
 const ID = 'text COLLATE "C" NOT NULL';

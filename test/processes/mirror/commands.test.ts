@@ -271,6 +271,17 @@ describe('ledgerline mirror', { skip: needs('PostgreSQL') }, () => {
     await db.succeeds(testing, 'verify --full');
   });
 
+  test("a batch also shrinks after the store's own timeout", async (context) => {
+    const { testing, ledger, db } = await setUp(context);
+    await db.succeeds(testing, 'run --once');
+    await db.rows(`CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(1); RAISE division_by_zero; END';
+      CREATE CONSTRAINT TRIGGER slow AFTER UPDATE ON ledger.progress INITIALLY DEFERRED
+        FOR EACH ROW WHEN (NEW.log_offset > OLD.log_offset + 5) EXECUTE FUNCTION slow()`);
+    await pay(ledger, 10);
+    await db.caughtUp(ledger, db.start(context, ledger, { store: postgresStore({ pool: db.pool, timeoutMs: 500 }) }));
+    await db.succeeds(testing, 'verify --full');
+  });
+
   test('a prepared schema keeps its owner although the login is in a group, and a view leaves it alone', async (context) => {
     const { testing, ledger, db } = await setUp(context);
     const { user, url } = await addLogin(db);

@@ -1,6 +1,7 @@
 // How a feed connects to PostgreSQL: the forms of the URL, the sources of the password, and the refused databases.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { createPrivateKey } from 'node:crypto';
 import { appendFile, chown, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
@@ -151,6 +152,9 @@ describe('the database of a feed', { skip: needs('PostgreSQL') }, () => {
     const { port, ca, client } = await startWithTls(context);
     const [closed] = await freePorts(1);
     const at = (user: string, host = '127.0.0.1') => `postgres://${user}@${host}:${port}/postgres`;
+    const locked = join(await temporaryDirectory(context), 'locked.key');
+    const encoding = { type: 'pkcs8', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'secret' } as const;
+    await writeFile(locked, createPrivateKey(await readFile(client.key)).export(encoding), { mode: 0o600 });
     const cases: readonly (readonly [url: string, env?: Record<string, string>, hint?: RegExp])[] = [
       [at('postgres')],
       [at('plain')],
@@ -159,6 +163,8 @@ describe('the database of a feed', { skip: needs('PostgreSQL') }, () => {
       [at('postgres'), { PGSSLMODE: 'verify-full', PGSSLROOTCERT: ca }],
       [`${at('postgres')}?sslmode=require`, { PGSSLROOTCERT: ca }],
       [`${at('postgres')}?sslmode=verify-full&sslrootcert=${ca}`],
+      [at('postgres'), { PGSSLKEY: locked }],
+      [`${at('certified')}?sslpassword=secret`, { PGSSLCERT: client.certificate, PGSSLKEY: locked }],
       [at('certified'), { PGSSLCERT: client.certificate, PGSSLKEY: client.key }],
       [`${at('postgres', `127.0.0.1:${closed},127.0.0.1`)}?target_session_attrs=read-write`],
       ['postgres://postgres@/postgres', { PGHOST: '127.0.0.1,127.0.0.1', PGPORT: `${closed},${port}` }],
@@ -177,6 +183,7 @@ describe('the database of a feed', { skip: needs('PostgreSQL') }, () => {
       assert.match(await encryptionOf(`${at('postgres')}?sslrootcert=${unusable}`), /sslrootcert/);
       assert.match(await encryptionOf(at('postgres'), { PGSSLMODE: 'verify-full', PGSSLROOTCERT: unusable }), /PGSSLROOTCERT/);
     }
+    assert.equal(await encryptionOf(`${at('plain')}?ssl=`), 'false');
     assert.match(await encryptionOf(at('certified')), /sslcert/);
     assert.match(await encryptionOf(`${at('plain')}?sslmode=no-verify`), /sslmode/);
   });

@@ -279,6 +279,7 @@ describe('the mirror under faults', { skip: needs('PostgreSQL') }, () => {
 
     await using complete = await restoreTo(11);
     assert.notEqual(complete.cluster, original.cluster);
+    await db.succeeds(cluster, 'verify --full');
     await pay(complete, 5);
     await db.caughtUp(complete);
     await finish(cluster);

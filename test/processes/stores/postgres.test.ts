@@ -169,6 +169,15 @@ describe('PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     assert.deepEqual((await pool.query("SELECT relname FROM pg_class WHERE relpersistence = 'u'")).rows, [{ relname: 'early' }]);
   });
 
+  test('making a large table logged may take longer than the timeout', async () => {
+    const pool = postgres.pool();
+    const clear = `CREATE FUNCTION slow(id int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT id FROM pg_sleep(1.1)';
+      CREATE UNLOGGED TABLE large AS SELECT 1 AS id; CREATE INDEX ON large (slow(id))`;
+    const store = postgresStore({ pool, timeoutMs: 1_000 });
+    await store.write('large_1', async (db, _, scope) => scope?.call(() => db.query(clear), { isSetup: true }));
+    assert.deepEqual((await pool.query("SELECT relpersistence FROM pg_class WHERE relname = 'large'")).rows, [{ relpersistence: 'p' }]);
+  });
+
   test('a reader that waited for the namespace sees its latest contents', async () => {
     const { pool, store } = single();
     await store.write('waited', async (db) => db.query('CREATE TABLE texts AS SELECT 1 AS number'));

@@ -55,26 +55,30 @@ export class Builds<Db> {
    * own result. A new build skips the numbers of existing spaces.
    */
   async change(change: (record: ViewRecord) => ViewRecord, signal: AbortSignal): Promise<ViewRecord> {
-    for (let failures = 1; ; failures++) {
+    // Only the numbers in question are checked, because listing a space can wait for its writer, or fail.
+    const isTaken = new Map<number, boolean>();
+    for (let failures = 0; ; ) {
       try {
-        const taken = await this.#takenSpaces();
-        return await this.#store.write(SDK_SPACE, async (_, records) => {
+        const result = await this.#store.write(SDK_SPACE, async (_, records) => {
           const stored = await records.get(this.#key);
           const found = decode<ViewRecord>(stored) ?? this.#initial;
           const changed = change(found);
           let next = { ...changed, coverage: coverageOf(changed, coverageOf(found, this.#observed)) };
           // A build is added to the record before it is created, so a space that precedes its number is not one.
           const isNew = stored === undefined || next.last > found.last;
-          while (isNew && taken.includes(this.spaceOf(next.last))) {
+          while (isNew && isTaken.get(next.last)) {
             const later = withSkippedBuild(next);
             next = { ...later, coverage: coverageOf(later, next.coverage) };
           }
+          if (isNew && !isTaken.has(next.last)) return { unchecked: next.last };
           if (encode(next) !== stored) await records.set(this.#key, encode(next));
           return next;
         });
+        if (!('unchecked' in result)) return result;
+        isTaken.set(result.unchecked, await this.#isTaken(result.unchecked));
       } catch (error) {
         if (signal.aborted || !this.#store.isTransient(error)) throw error;
-        await sleep(backoffMs(failures), signal);
+        await sleep(backoffMs(++failures), signal);
       }
     }
   }
@@ -155,12 +159,10 @@ export class Builds<Db> {
     return (await this.#store.spaces(space)).includes(space);
   }
 
-  /** The spaces that a new build must not use. A view that has lost its record continues its first build. */
-  async #takenSpaces(): Promise<readonly string[]> {
-    const spaces = await this.#store.spaces(`${this.#name}_`);
-    const first = this.spaceOf(1);
-    const isResumed = spaces.includes(first) && (await this.record()) === undefined && (await this.#isBuild(first));
-    return isResumed ? spaces.filter((space) => space !== first) : spaces;
+  /** Whether a new build must skip the number. A view that has lost its record continues its first build. */
+  async #isTaken(build: number): Promise<boolean> {
+    const space = this.spaceOf(build);
+    return (await this.#exists(space)) && !(build === 1 && (await this.#isBuild(space)));
   }
 
   async #isBuild(space: string): Promise<boolean> {

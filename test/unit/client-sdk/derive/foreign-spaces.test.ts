@@ -81,6 +81,15 @@ describe('a view among foreign spaces', () => {
     assert.deepEqual(await sweep(store), ['books_2']);
   });
 
+  test('does not wait for a write of another view whose name starts with its own', { skip: needs('SQLite') }, async () => {
+    using store = sqliteStore({ file: ':memory:' });
+    await using _view = await store.write('books_summary_1', async () => {
+      const view = world.ledger.view({ name: 'books', store, clear: () => {}, apply: () => {} });
+      assert.equal(await view.read(() => 'served'), 'served');
+      return view;
+    });
+  });
+
   test('changes no byte of a foreign file in SQLite', { skip: needs('SQLite') }, async (context) => {
     const directory = await temporaryDirectory(context);
     const [database, text] = [join(directory, 'views.books_1.db'), join(directory, 'views.books_3.db')];
