@@ -1,7 +1,7 @@
 // One view of a committed transaction for statements, searches, reports, grants and tail filters, whichever row it came
 // from. A transfer row is read from its columns, and a general row from its postings and its encoded outcome.
 
-import { ByteReader, type ByteString, bytesOf, textOf } from '#model/bytes.js';
+import { ByteReader, type ByteString, bytesOf } from '#model/bytes.js';
 import type { Outcome, TransactionKey } from '#model/outcome.js';
 import { PostedColumns } from '#model/posted-columns.js';
 import { bytesTag, type FieldReader, readText } from '#model/protobuf-fields.js';
@@ -29,7 +29,7 @@ export interface OwnLegs {
 
 export interface Label {
   readonly key: TransactionKey;
-  readonly type: string;
+  readonly type: ByteString;
 }
 
 export interface LegVisitor {
@@ -214,7 +214,7 @@ class PostedGeneral implements Posted {
 function readLabel(fields: FieldReader): Label {
   for (let type = TRANSFER_TYPE; ; ) {
     const tag = fields.varint();
-    if (tag === bytesTag(1)) type = textOf(readText(fields));
+    if (tag === bytesTag(1)) type = readText(fields);
     else if (tag === bytesTag(4)) return { type, key: { kind: 'generated', bytes: bytesOf(readText(fields)) } };
     else if (tag === bytesTag(5)) return { type, key: { kind: 'named', bytes: bytesOf(readText(fields)) } };
     else fields.skip(tag);

@@ -63,6 +63,7 @@ class History {
     this.#random = random;
     this.#seen = seen;
     this.#requests = new AccountRequests(random.fork('requests'), {
+      prefix: 'é€:',
       books: () => this.model.books,
       now: () => testing.clock.now(),
       expiriesMs: EXPIRIES_MS,

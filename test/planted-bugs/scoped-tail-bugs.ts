@@ -49,6 +49,13 @@ export const SCOPED_TAIL_BUGS = {
     replace: 'transaction: row.transaction,',
     simulator: ['grants'],
   },
+  'foreign-type-is-latin-1': {
+    story: 'The type of a foreign transaction is sent in Latin-1, which stops the reader.',
+    file: 'consensus/node/accounts/scoped-reads.js',
+    find: 'onlyType(label.type)',
+    replace: "onlyType(Buffer.from(label.type, 'latin1').toString())",
+    unit: 'unit/client-sdk/read/scoped-tail: for random grants, a tail equals `transactions()` in their common fields: seed 1',
+  },
   'tail-sends-hidden-legs': {
     story: 'A scoped tail sends the whole outcome of each visible transaction.',
     file: LOG,

@@ -168,5 +168,5 @@ export class AccountReader {
 function fieldsOf(account: Account | AccountState | undefined): unknown {
   if (account === undefined) return undefined;
   const { asset, debits, credits, heldDebits, heldCredits, min, max, status } = account;
-  return { asset, debits, credits, heldDebits, heldCredits, min, max, status };
+  return { asset: 'openedWith' in account ? asset : textOfBytes(asset), debits, credits, heldDebits, heldCredits, min, max, status };
 }

@@ -30,7 +30,7 @@ export function differenceOf({ table, holds, closedBefore, grants }: AccountBook
     const { asset, min, max, status, metadata, minAtOpening, maxAtOpening } = settings;
     const found: Account = {
       id: textOfBytes(id),
-      asset,
+      asset: textOfBytes(asset),
       debits,
       credits,
       heldDebits,

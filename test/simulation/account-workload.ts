@@ -125,7 +125,7 @@ export class AccountWorkload {
         return {
           kind,
           id: byteStringOf(id),
-          asset,
+          asset: byteStringOf(asset),
           min,
           max,
           metadata: metadata === undefined ? '' : byteStringOf(JSON.stringify(metadata)),

@@ -307,7 +307,9 @@ export function lineOf({
 }
 
 export function assetTotalsOf(totals: readonly AssetTotal[]): ReturnType<typeof totalsOf> {
-  return Object.fromEntries(totals.map(({ asset, debits, credits }) => [asset, { debits, credits, balance: credits - debits }]));
+  return Object.fromEntries(
+    totals.map(({ asset, debits, credits }) => [textOfBytes(asset), { debits, credits, balance: credits - debits }]),
+  );
 }
 
 function transactionOf({ offset, timestamp, transaction, outcome, assets, reversedBy }: FoundTransaction) {
@@ -315,7 +317,7 @@ function transactionOf({ offset, timestamp, transaction, outcome, assets, revers
     offset,
     timestamp,
     bytes: textOf(transaction) + textOf(outcome),
-    assets: Object.fromEntries(assets.map(({ id, asset }) => [textOfBytes(id), asset])),
+    assets: Object.fromEntries(assets.map(({ id, asset }) => [textOfBytes(id), textOfBytes(asset)])),
     reversedBy: reversedBy && referenceOf(reversedBy),
   };
 }

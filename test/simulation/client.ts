@@ -90,7 +90,7 @@ export class Client {
     this.#loops++;
     const { workload } = this.#options;
     const key = { kind: 'named', bytes: Buffer.from(`${name}-${this.#options.name}`) } as const;
-    const transaction = workload.prepare({ type: 'sim.v1', header: 0, locks: [], key, seen: undefined, data: new Uint8Array(dataBytes) });
+    const transaction = workload.prepare({ type: 'sï.v1', header: 0, locks: [], key, seen: undefined, data: new Uint8Array(dataBytes) });
     for (;;) {
       const result = await this.#attempt(transaction);
       if (isSettled(result) && !(typeof result === 'object' && result.kind === 'accepted')) break;

@@ -187,7 +187,7 @@ function deliveriesOf({ firstOffset, timestamp, selection, transactions, outcome
       reverses: reverses.map(({ key, offset }) => ({ key: key || undefined, offset })),
     };
   });
-  const assetsById = Object.fromEntries(assets.map(({ id, asset }) => [textOfBytes(id), asset]));
+  const assetsById = Object.fromEntries(assets.map(({ id, asset }) => [textOfBytes(id), textOfBytes(asset)]));
   return [{ delivered, assets: assetsById, keyPrefix: scope && textOfBytes(scope.keyPrefix) }];
 }
 

@@ -87,7 +87,7 @@ export class Workload {
     const locks = this.#locks(seen);
     const hasDeltas = random.chance(this.options.deltaShare);
     return {
-      type: 'sim.v1',
+      type: 'sï.v1',
       header: random.integer(0, 3),
       locks: hasDeltas ? covering(locks) : locks,
       key: named ? this.namedKey() : this.#generatedKey(known.creationOffset),

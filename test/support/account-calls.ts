@@ -15,7 +15,7 @@ export interface SdkCall extends AccountRequest {
 }
 
 export function orderKeyOf({ serial }: SdkCall): string {
-  return `order:${serial}`;
+  return `注文:${serial}`;
 }
 
 export function usesTransact({ call, form, isStateless }: SdkCall): boolean {
@@ -80,12 +80,12 @@ async function withOrder(ledger: Ledgerline, call: SdkCall): Promise<SubmitRecei
   const { key, operations, serial } = call;
   const commitBefore = dateOf(call.commitBefore);
   if (!usesTransact(call)) {
-    const transaction = ledger.begin({ type: `order.v${call.isStateless ? serial : 1}`, key, commitBefore, ...annotationsOf(call) });
+    const transaction = ledger.begin({ type: `ordré.v${call.isStateless ? serial : 1}`, key, commitBefore, ...annotationsOf(call) });
     if (!call.isStateless) transaction.put(orderKeyOf(call), `${serial}`);
     for (const operation of operations) add(transaction, operation);
     return transaction.commit();
   }
-  const { value, receipt } = await ledger.transact({ type: 'order.v1', key, request: serial, ...annotationsOf(call) }, (decision) => {
+  const { value, receipt } = await ledger.transact({ type: 'ordré.v1', key, request: serial, ...annotationsOf(call) }, (decision) => {
     for (const operation of operations) add(decision, operation);
     if (commitBefore !== undefined) decision.commitBefore(commitBefore);
     decision.put(orderKeyOf(call), `${serial}`);

@@ -43,7 +43,7 @@ export interface AccountRequestsOptions {
 }
 
 /** Amounts of this asset go up to the largest counter. */
-const HUGE_ASSET = 'WEI/18';
+const HUGE_ASSET = 'WÉ/18';
 const ASSETS = ['EUR/2', 'EUR/2', 'EUR/2', HUGE_ASSET];
 /** Names that are prefixes of each other, multi-byte characters, and a name that is unsafe as an object property. */
 const NAMES = ['users:', 'users:a', 'shop', 'zoë:', '口座', '__proto__'];
@@ -293,7 +293,7 @@ export class AccountRequests {
   }
 
   #metadata(): Metadata {
-    return this.#random.pick([{}, { tier: this.#random.integer(1, 3) }, { name: 'Zoë' }]);
+    return this.#random.pick([{}, { tier: this.#random.integer(1, 3) }, { nöm: 'Zoë' }]);
   }
 }
 

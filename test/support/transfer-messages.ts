@@ -1,7 +1,7 @@
 // Random histories of whole submit messages, and a leader that plays them. Most transactions are transfers, and the
 // others change what the transfers may do. Two implementations that play one history can be compared step by step.
 
-import { encodeTags, encodeTransaction, type WireAccountOperation } from '@ledgerline/client/internal';
+import { byteStringOf, encodeTags, encodeTransaction, type WireAccountOperation } from '@ledgerline/client/internal';
 import { ByteWriter } from '#model/bytes.js';
 import { beginEffects, endEffects } from '#model/posting-layout.js';
 import { TransferRow } from '#model/transfer-row.js';
@@ -31,7 +31,7 @@ const USERS = [...Array.from({ length: 40 }, (_, at) => `user:${at}`), 'u', Buff
 const SHOPS = ['shop:1', 'shop:2', 'shop:3'];
 const HOT = ['user:0', 'user:1', ...SHOPS];
 const LARGE_AMOUNTS = [2n ** 31n, 2n ** 32n + 5n, 10n ** 15n - 1n, 10n ** 15n, 2n ** 52n, 2n ** 64n];
-const TAGS = [encodeTags([{ name: 'a', value: 'x' }]), encodeTags([{ name: 'order', value: 'v'.repeat(128) }])];
+const TAGS = [encodeTags([{ name: byteStringOf('é'), value: byteStringOf('€') }]), encodeTags([{ name: 'order', value: 'v'.repeat(128) }])];
 const SCOPE = 'checkout';
 
 type Fields = RequestFields & { readonly commitBefore?: number | undefined };
@@ -131,7 +131,7 @@ export class RandomRequests {
     const name = Buffer.from(`lock-${random.integer(1, 8)}`);
     const seen = random.integer(0, this.#sent.length + 100);
     const all: Partial<Fields>[] = [
-      { type: 'pay.v1' },
+      { type: 'pä.v1' },
       { header: 7 },
       { seen },
       { commitBefore: this.timestamp + EVENT_MS * random.integer(0, 4) },
@@ -163,11 +163,11 @@ export class RandomRequests {
 
   #other(): WireAccountOperation {
     const random = this.#random;
-    const hold = `own:hold-${random.integer(1, 12)}`;
+    const hold = byteStringOf(`own:höld-${random.integer(1, 12)}`);
     const { from, to, amount } = this.#leg();
     const update = { kind: 'update', id: to, min: undefined, max: undefined, status: undefined, metadata: undefined } as const;
     const all: WireAccountOperation[] = [
-      { ...open(`late:${random.integer(1, 4)}`, null), asset: random.pick(['EUR/2', 'EUR/2', 'USD/2']) },
+      { ...open(`late:${random.integer(1, 4)}`, null), asset: random.pick(['EUR/2', 'EUR/2', byteStringOf('₹/2')]) },
       { ...update, min: random.pick([null, -20n, 0n, 20n]) },
       { ...update, max: random.pick([null, 30n, 80n]) },
       { ...update, status: random.pick(['open', 'open', 'frozen'] as const) },
@@ -249,7 +249,7 @@ export function* randomHistory(random: Random, messages: number): Generator<Hist
     const stream = random.pick(requests.format < 3 ? [0] : [0, 0, 1]);
     const otherShare = random.pick([0, 0.05, 0.3]);
     const transactions = Array.from({ length: random.pick([1, 5, 40, 128, 129, 300]) }, () => requests.next(otherShare));
-    const caller = random.chance(0.3) ? undefined : { name: 'billing', via: random.pick(['', 'gateway']) };
+    const caller = random.chance(0.3) ? undefined : { name: byteStringOf('café'), via: random.pick(['', byteStringOf('pörtal')]) };
     const sender = stream === 0 ? { caller } : { caller: { name: SCOPE, via: '' }, scope: SCOPE };
     yield { kind: 'receive', stream, message: { transactions, ...sender } };
     for (let steps = random.integer(2, 10); steps > 0; steps--) {

@@ -122,7 +122,7 @@ function withoutLocksAndDeltas(transaction: Uint8Array): Uint8Array {
   return writer.take();
 }
 
-function onlyType(type: string): Uint8Array {
+function onlyType(type: ByteString): Uint8Array {
   writeBareTransaction(writer, type, 'named', new Uint8Array(0));
   return writer.take();
 }

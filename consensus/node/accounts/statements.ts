@@ -1,6 +1,7 @@
 // Statement pages and past balances, read from the chain of an account's legs. A read either returns a complete result
 // or rejects: neither compaction nor an unavailable archive silently truncates a result.
 
+import { textOf } from '#model/bytes.js';
 import type { AccountTable } from '../../accounts/account-table.ts';
 import type { Grant } from '../../accounts/grant.ts';
 import { visibleTo } from '../../accounts/visible-outcome.ts';
@@ -136,7 +137,7 @@ export function linesOf(
     const isLastOfTransaction = leg === link.legs.at(-1)?.leg;
     lines.push({
       key,
-      type: label.type,
+      type: textOf(label.type),
       effectiveAt,
       tags,
       reverses,

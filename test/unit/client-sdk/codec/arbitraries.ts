@@ -90,10 +90,15 @@ export const clientHello: fc.Arbitrary<ClientHello> = record({
   cluster: fc.option(fc.constant('ab'.repeat(32)), { nil: undefined }),
   protocolMin: uint32,
   protocolMax: uint32,
-  client: fc.string(),
+  client: fc.string({ unit: 'grapheme' }),
 });
 
-const helloFields = { cluster: fc.string(), node: fc.string(), incarnation: fc.string(), protocol: uint32 };
+const helloFields = {
+  cluster: fc.string({ unit: 'grapheme' }),
+  node: fc.string({ unit: 'grapheme' }),
+  incarnation: fc.string({ unit: 'grapheme' }),
+  protocol: uint32,
+};
 export const serverHello: fc.Arbitrary<ServerHello> = fc.oneof(
   record(helloFields),
   record({ ...helloFields, version: fc.stringMatching(/^[0-9A-Za-z.+-]{1,64}$/) }),
@@ -135,7 +140,7 @@ export const refusal: fc.Arbitrary<WireRefusal> = record(
     lock: bytes(1, 20),
     offset: uint,
     leader: fc.constantFrom('n1', 'n2'),
-    detail: fc.string({ minLength: 1 }),
+    detail: fc.string({ unit: 'grapheme', minLength: 1 }),
     decline,
     duplicate: fc.constant(true),
     blockedBy: fc.constantFrom('read' as const, 'order' as const),
@@ -148,20 +153,24 @@ export function maybe<T>(value: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> {
   return fc.option(value, { nil: undefined });
 }
 
-export const ids = fc.array(fc.string({ minLength: 1 }), { maxLength: 3 });
+export const ids = fc.array(fc.string({ unit: 'grapheme', minLength: 1 }), { maxLength: 3 });
 export const intendedSet = record({ voters: ids, learners: ids });
 export const member: fc.Arbitrary<Member> = record({
-  id: fc.string(),
-  incarnation: fc.string(),
-  peerAddress: fc.string(),
-  clientAddress: fc.string(),
+  id: fc.string({ unit: 'grapheme' }),
+  incarnation: fc.string({ unit: 'grapheme' }),
+  peerAddress: fc.string({ unit: 'grapheme' }),
+  clientAddress: fc.string({ unit: 'grapheme' }),
 });
-const newMember = record({ id: fc.string(), peerAddress: fc.string(), clientAddress: fc.string() });
+const newMember = record({
+  id: fc.string({ unit: 'grapheme' }),
+  peerAddress: fc.string({ unit: 'grapheme' }),
+  clientAddress: fc.string({ unit: 'grapheme' }),
+});
 export const membersChange: fc.Arbitrary<WireMembersChange> = fc.oneof(
   newMember.map((fields) => ({ kind: 'add' as const, ...fields })),
-  record({ kind: fc.constant('promote' as const), id: fc.string() }),
-  record({ kind: fc.constant('remove' as const), id: fc.string(), force: fc.boolean() }),
-  record({ kind: fc.constant('replace' as const), id: fc.string(), by: newMember }),
+  record({ kind: fc.constant('promote' as const), id: fc.string({ unit: 'grapheme' }) }),
+  record({ kind: fc.constant('remove' as const), id: fc.string({ unit: 'grapheme' }), force: fc.boolean() }),
+  record({ kind: fc.constant('replace' as const), id: fc.string({ unit: 'grapheme' }), by: newMember }),
 );
 const MEMBERS_REFUSALS: readonly WireMembersRefusalCode[] = [
   'CHANGE_UNDER_WAY',
@@ -176,11 +185,15 @@ const MEMBERS_REFUSALS: readonly WireMembersRefusalCode[] = [
 ];
 export const changeMembersAnswer: fc.Arbitrary<ChangeMembersAnswer> = fc.oneof(
   record({ kind: fc.constant('members-changed' as const), changed: fc.boolean(), intended: intendedSet }),
-  record({ kind: fc.constant('members-refused' as const), code: fc.constantFrom(...MEMBERS_REFUSALS), detail: fc.string() }),
+  record({
+    kind: fc.constant('members-refused' as const),
+    code: fc.constantFrom(...MEMBERS_REFUSALS),
+    detail: fc.string({ unit: 'grapheme' }),
+  }),
   refusal,
 );
 
-const place = { from: uint, to: uint, file: fc.string(), position: uint, why: fc.string() };
+const place = { from: uint, to: uint, file: fc.string({ unit: 'grapheme' }), position: uint, why: fc.string({ unit: 'grapheme' }) };
 const edge = fc.option(fc.integer({ min: 1, max: 2 ** 40 }), { nil: undefined });
 const damagedRange = fc.oneof(record(place), record({ ...place, lost: record({ firstOffset: edge, lastOffset: edge }) }));
 const storageFields = {
@@ -199,12 +212,12 @@ const storageFields = {
   isFull: fc.boolean(),
 };
 const archive = record({
-  url: fc.string(),
+  url: fc.string({ unit: 'grapheme' }),
   offset: maybe(uint),
   lagMs: uint,
   snapshotOffset: maybe(uint),
   restorableOffset: maybe(uint),
-  failure: maybe(record({ code: fc.string(), message: fc.string() })),
+  failure: maybe(record({ code: fc.string({ unit: 'grapheme' }), message: fc.string({ unit: 'grapheme' }) })),
   failures: uint,
   uploadedBytes: uint,
 });

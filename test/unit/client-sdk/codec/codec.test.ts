@@ -113,7 +113,7 @@ const selectedBatch = fc
     return { ...whole, count: 301, selection, transactions: positions.length === 0 ? Buffer.alloc(0) : whole.transactions };
   });
 const filter = record({
-  types: fc.array(fc.string(), { maxLength: 3 }),
+  types: fc.array(fc.string({ unit: 'grapheme' }), { maxLength: 3 }),
   headers: fc.array(uint32, { maxLength: 3 }),
   lockPrefixes: fc.array(bytes(1, 4), { maxLength: 3 }),
 });
@@ -263,7 +263,10 @@ describe('codec', () => {
     record({ hello: maybe(serverHello), answer: fc.oneof(record({ kind: fc.constant('offset' as const), offset: uint }), refusal) }),
     { encode: codec.encodeCommittedOffsetResponse, decode: codec.decodeCommittedOffsetResponse },
   );
-  const leaderOf = record({ partition: fc.integer({ min: 1, max: 2 ** 32 - 1 }), except: maybe(fc.string({ minLength: 1 })) });
+  const leaderOf = record({
+    partition: fc.integer({ min: 1, max: 2 ** 32 - 1 }),
+    except: maybe(fc.string({ unit: 'grapheme', minLength: 1 })),
+  });
   roundTrip('DescribeRequest', record({ hello: maybe(clientHello), leaderOf: maybe(leaderOf) }), {
     encode: codec.encodeDescribeRequest,
     decode: codec.decodeDescribeRequest,
@@ -300,7 +303,7 @@ describe('codec', () => {
             index: uint,
             isCommitted: fc.boolean(),
           }),
-          followers: fc.array(record({ id: fc.string(), matchIndex: uint, isActive: fc.boolean() }), { maxLength: 3 }),
+          followers: fc.array(record({ id: fc.string({ unit: 'grapheme' }), matchIndex: uint, isActive: fc.boolean() }), { maxLength: 3 }),
         }),
         { maxLength: 3 },
       ),
@@ -344,7 +347,7 @@ describe('codec', () => {
     'VerifySnapshotsResponse',
     record({
       hello: maybe(serverHello),
-      verdicts: fc.array(record({ index: uint, error: maybe(fc.string({ minLength: 1 })) }), { maxLength: 3 }),
+      verdicts: fc.array(record({ index: uint, error: maybe(fc.string({ unit: 'grapheme', minLength: 1 })) }), { maxLength: 3 }),
     }),
     { encode: codec.encodeVerifySnapshotsResponse, decode: codec.decodeVerifySnapshotsResponse },
   );

@@ -18,7 +18,7 @@ const TRANSACTIONS = 40;
 const PATIENT = { deadlineMs: 60_000 };
 const INSTANCES = 3;
 /** Together with the transaction counter, this is the fake cluster's maximum number of locks. */
-const ACCOUNTS = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
+const ACCOUNTS = ['a', 'b', 'c', 'd', 'e', 'é', '口'];
 /** The partitions share the tables. */
 const PARTITIONS = [1, 2];
 
@@ -162,7 +162,7 @@ class World {
     const accounts = ACCOUNTS.filter(() => this.random.chance(0.3)).map((account) => `${partition}/${account}`);
     const { record, puts } = history.add(Object.fromEntries(accounts.map((account) => [account, this.random.integer(1, 99)])));
     const deltas = Object.entries(puts).map(([put, value]) => ({ put, value: String(value) }));
-    await ledger.submit({ type: 'add', partition, deltas: [...deltas, { record }] });
+    await ledger.submit({ type: 'ädd', partition, deltas: [...deltas, { record }] });
   }
 
   async #read(): Promise<void> {

@@ -202,7 +202,7 @@ class Search {
       const offset = log.transactions.length + 1;
       const isWanted = this.#random.chance(0.15);
       if (isWanted) this.#wanted.push(offset);
-      log.append(encoded(offset, isWanted ? { type: 'wanted', header: 1 } : { type: this.#random.pick(['wanted', 'other']) }));
+      log.append(encoded(offset, isWanted ? { type: 'désiré', header: 1 } : { type: this.#random.pick(['désiré', 'other']) }));
     }
   }
 
@@ -230,7 +230,7 @@ class Search {
 
   get #after(): TailOptions {
     const { offset, place } = this.#handled;
-    const filter = { types: ['wanted'], headers: [1] };
+    const filter = { types: ['désiré'], headers: [1] };
     return place !== undefined && this.#random.chance(0.8) ? { ...filter, after: place } : { ...filter, from: offset + 1 };
   }
 

@@ -12,7 +12,7 @@ import { collectWarnings } from '../../../support/warnings.ts';
 
 const ACCOUNTS = ['bank', 'shops:1', 'shops:10', 'shops:2', 'users:a', 'users:zoë'];
 const PREFIXES = ['shop:', 'shop:x', 'pay:', 'zoë:'];
-const TAGS = ['order', 'card', 'note'];
+const TAGS = ['order', 'card', 'größe'];
 const COMMON = [
   ...['offset', 'timestamp', 'type', 'tags', 'caller', 'via', 'effectiveAt', 'changed', 'reverses', 'forcedLegs', 'closedBefore'],
   ...['legs', 'assets', 'declined'],
@@ -20,12 +20,12 @@ const COMMON = [
 
 const connectAs = ({ url }: MemoryLedger, name: string) => Ledgerline.connect(url, { onBehalfOf: { name, role: 'scoped' } });
 
-/** Writes through an admin and through the caller `shop`. Declines and refusals are part of the history. */
+/** Writes through an admin and through the caller `café`. Declines and refusals are part of the history. */
 async function writeHistory(testing: MemoryLedger, scoped: Ledgerline, random: Random): Promise<void> {
   const { ledger, clock } = testing;
   await ledger.accounts().open(ACCOUNTS.map((id) => ({ id, asset: 'EUR/2', min: id === 'bank' ? null : 0n })));
   const all = ['*'];
-  await ledger.accounts().grant({ key: 'all', name: 'shop', keyPrefix: 'shop:', debit: all, credit: all, read: all, manage: all });
+  await ledger.accounts().grant({ key: 'all', name: 'café', keyPrefix: 'shop:', debit: all, credit: all, read: all, manage: all });
   const [payments, holds] = [['pay:none'], ['pay:none']];
   const write = (step: number): Promise<unknown> => {
     const key = `${random.pick(PREFIXES)}${step}`;
@@ -35,19 +35,19 @@ async function writeHistory(testing: MemoryLedger, scoped: Ledgerline, random: R
       const [from = '', to = ''] = random.shuffle([...ACCOUNTS]);
       return { from: to !== 'bank' && random.chance(0.5) ? 'bank' : from, to, amount: BigInt(random.integer(1, 20)) };
     };
-    const tags = Object.fromEntries(TAGS.filter(() => random.chance(0.4)).map((name) => [name, `${random.integer(1, 3)}`]));
+    const tags = Object.fromEntries(TAGS.filter(() => random.chance(0.4)).map((name) => [name, `€${random.integer(1, 3)}`]));
     return random.pick<() => Promise<unknown>>([
       () => accounts.transfer({ key, tags, ...leg() }).then(() => payments.push(key)),
-      () => accounts.transfer({ key, tags, type: 'order.v1', data: key, legs: [leg(), leg()] }).then(() => payments.push(key)),
+      () => accounts.transfer({ key, tags, type: 'überweisung.v1', data: key, legs: [leg(), leg()] }).then(() => payments.push(key)),
       () => accounts.hold({ key, tags, ...leg(), expiresInMs: random.integer(1, 30) * 1_000 }).then(() => holds.push(key)),
       () => accounts.capture({ key, hold: random.pick(holds) }),
       () => accounts.release({ key, hold: random.pick(holds) }),
       () => accounts.reverse({ key, of: random.pick(payments) }),
-      () => accounts.update({ key, id: random.pick(ACCOUNTS), metadata: { step } }),
-      () => accounts.open({ id: `shops:new-${step}`, asset: 'USD/2' }),
+      () => accounts.update({ key, id: random.pick(ACCOUNTS), metadata: { étape: `№${step}` } }),
+      () => accounts.open({ id: `shops:new-${step}`, asset: '₹/2' }),
       () => client.resolve(key),
-      () => ledger.submit({ key, type: 'note.v1', deltas: [{ put: key, value: key }] }),
-      () => ledger.transact({ key, type: 'mixed.v1', tags }, (decision) => void decision.put(key, key).transfer(leg())),
+      () => ledger.submit({ key, type: 'nöte.v1', deltas: [{ put: key, value: key }] }),
+      () => ledger.transact({ key, type: '振込💶.v1', tags }, (decision) => void decision.put(key, key).transfer(leg())),
       () => clock.advance(5_000),
     ])();
   };
@@ -70,12 +70,12 @@ for (let seed = 1; seed <= runsOf(4); seed++) {
     const random = new Random(seed);
     const some = (list: readonly string[], probability: number) => list.filter(() => random.chance(probability));
     await using testing = await memoryLedger({ seed, startTime: 1e12 });
-    await using scoped = await connectAs(testing, 'shop');
+    await using scoped = await connectAs(testing, 'café');
     await writeHistory(testing, scoped, random);
     const kinds = new Set<string>();
     for (let round = 0; round < 12; round++) {
       const grant = {
-        name: 'shop',
+        name: 'café',
         keyPrefix: random.pick(['', 'shop:', ...PREFIXES]),
         read: some([...ACCOUNTS, 'shops:*', 'shops:1*', 'users:*'], 0.2),
         readTags: some(TAGS, 0.4),
@@ -95,9 +95,9 @@ test('in another cluster with the same history, a scoped view and consumer stop 
   const [ofView, ofConsumer] = [memoryStore<number>(), memoryStore()];
   for (const isFirst of [true, false]) {
     await using testing = await memoryLedger({ startTime: 1e12 });
-    await testing.ledger.accounts().grant({ key: 'grant', name: 'shop', keyPrefix: 'shop:', read: ['shop'] });
+    await testing.ledger.accounts().grant({ key: 'grant', name: 'café', keyPrefix: 'shop:', read: ['shop'] });
     await testing.ledger.accounts().open({ id: 'shop', asset: 'EUR/2' });
-    await using scoped = await connectAs(testing, 'shop');
+    await using scoped = await connectAs(testing, 'café');
     let calls = 0;
     await using view = scoped.view({ name: 'shop', store: ofView, clear() {}, apply: ({ offset }, db) => void db.set('last', offset) });
     await using consumer = scoped.consume({ name: 'shop', store: ofConsumer, handle: () => calls++ });
@@ -115,9 +115,9 @@ test('an idempotency key that is built from a hidden one causes a warning, even 
   const warnings = collectWarnings(t);
   await using testing = await memoryLedger({ strict: true });
   const accounts = testing.ledger.accounts();
-  await accounts.grant({ key: 'grant', name: 'shop', keyPrefix: 'shop:', read: ['shop'] });
+  await accounts.grant({ key: 'grant', name: 'café', keyPrefix: 'shop:', read: ['shop'] });
   const { offset } = await accounts.open({ id: 'shop', asset: 'EUR/2' });
-  await using scoped = await connectAs(testing, 'shop');
+  await using scoped = await connectAs(testing, 'café');
   const { key } = (await scoped.get(offset)) ?? assert.fail();
   await testing.ledger.submit({ key: `reward:${key}`, type: 'reward.v1', data: '' });
   assert.match(warnings.join(), /'reward:undefined' may be built from an absent value/);
@@ -145,4 +145,25 @@ test('invalid conditions and switches are rejected by name', async () => {
   const longest = { callers: ['x'.repeat(64)], accountPrefixes: ['x'.repeat(256)], declined: false, assets: false };
   assert.deepEqual(await listOf(ledger.tail({ ...longest, to: (await ledger.submit({ type: 'a', data: '' })).offset })), []);
   assert.throws(() => ledger.consume({ ...consumer, declined: true, types: ['order.v1'] }), { message: /ledgerline\.void/ });
+});
+
+test('the type of a foreign transaction arrives unchanged in a tail, a filter, a search and a statement', async () => {
+  await using testing = await memoryLedger();
+  const accounts = testing.ledger.accounts();
+  await accounts.open(['bank', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: null })));
+  await accounts.grant({ key: 'grant', name: 'café', read: ['shop'] });
+  await using scoped = await connectAs(testing, 'café');
+  for (const type of ['überweisung.v1', 'Ã©', '振込', '💶'.repeat(16), '\ufeff%41']) {
+    const { offset } = await accounts.transfer({ key: type, type, from: 'bank', to: 'shop', amount: 1n });
+    const found = [
+      ...(await listOf(scoped.tail({ from: offset, to: offset }))),
+      ...(await listOf(scoped.tail({ to: offset, types: [type] }))),
+      ...(await listOf(scoped.accounts().transactions({ since: offset }))),
+      ...(await listOf(scoped.accounts().statement('shop', { since: offset }))),
+    ];
+    assert.deepEqual(
+      found.map((one) => one.type),
+      Array(4).fill(type),
+    );
+  }
 });

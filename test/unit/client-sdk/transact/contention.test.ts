@@ -61,7 +61,7 @@ test('pipelined histories of two clients are serial, also with declines, retries
     const [first, second, target] = [random.pick(keys), random.pick(keys), random.pick(keys)];
     const isDeclined = random.chance(0.1);
     const key = random.chance(0.2) ? `request-${random.integer(1, 5)}` : undefined;
-    if (random.chance(0.05)) await ledger.submit({ type: 'blind', deltas: [{ put: target, value: `blind ${name}` }] });
+    if (random.chance(0.05)) await ledger.submit({ type: 'blïnd', deltas: [{ put: target, value: `blind ${name}` }] });
     const done = ledger.transact({ ...PATIENT, key }, async (decision) => {
       const reads = [
         [first, await decision.text(first)],

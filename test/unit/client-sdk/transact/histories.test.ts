@@ -7,7 +7,7 @@ import { Random } from '../../../../cmd/shared/random.ts';
 import { FakeCluster } from '../../../support/fake-server.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 
-const ACCOUNTS = ['a', 'b', 'c', 'd'];
+const ACCOUNTS = ['a', 'b', 'é', '口'];
 const SEEDS = runsOf(5);
 const CLIENTS = 3;
 const DECISIONS = 15;
@@ -44,7 +44,7 @@ async function decideAtRandom(ledger: Ledgerline, random: Random, name: string):
   const accounts = ACCOUNTS.filter(() => random.chance(0.5));
   const target = random.pick(ACCOUNTS);
   const decide = () =>
-    ledger.transact({ type: 'move', key }, async (decision) => {
+    ledger.transact({ type: 'möve', key }, async (decision) => {
       const reads: Values = {};
       for (const account of accounts) reads[account] = (await decision.text(account)) ?? '';
       decision.log(JSON.stringify({ reads })).put(target, `${name} ${Object.values(reads).join('').length % 97}`);
@@ -86,8 +86,8 @@ test('the checker detects a decision that commits on a stale read', async () => 
   const cluster = await FakeCluster.start(1);
   const ledger = await Ledgerline.connect(cluster.url);
   try {
-    await ledger.submit({ type: 'move', deltas: [{ put: 'a', value: 'new' }] });
-    await ledger.submit({ type: 'move', deltas: [{ record: JSON.stringify({ reads: { a: '' } }) }] });
+    await ledger.submit({ type: 'möve', deltas: [{ put: 'a', value: 'new' }] });
+    await ledger.submit({ type: 'möve', deltas: [{ record: JSON.stringify({ reads: { a: '' } }) }] });
     await assert.rejects(checkSerial(ledger), /offset 2 read a as/);
   } finally {
     await ledger.close();

@@ -15,14 +15,14 @@ const HISTORIES = runsOf(1);
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1) * 10_000;
 const STEPS = 500;
 const START_TIME = Date.UTC(2030, 0, 1);
-const MINE = ['shop:mine:1', 'shop:mine:2'];
+const MINE = ['shop:mïne:1', 'shop:mïne:2'];
 /** The caller can never read these. The admin moves secret amounts between the first two. */
 const HIDDEN = ['bank', 'shop:theirs', 'shop:capped'] as const;
 const ACCOUNTS = [...MINE, ...HIDDEN];
 
 /** Every secret text contains `SECRET`. Every secret amount begins with seven sevens, also after small postings. */
 const SECRETS = [
-  { text: 'SECRET-a', amount: 7_777_777_111_555_555n, bulk: 100_000n },
+  { text: 'SECRET-ä', amount: 7_777_777_111_555_555n, bulk: 100_000n },
   { text: 'SECRET-and-longer', amount: 777_777_722_255_555_555n, bulk: 200_000n },
 ] as const;
 const SECRET_PATTERN = /SECRET|7777777/;
@@ -74,7 +74,7 @@ async function openSide(t: TestContext, secrets: Secrets): Promise<Side> {
   const testing = await memoryLedger({ startTime: START_TIME });
   const { url, received } = await startRecorder(t, testing.url);
   const admin = await Ledgerline.connect(testing.url, { onBehalfOf: { name: text, role: 'admin' } });
-  const scoped = await Ledgerline.connect(url, { onlyGivenAddresses: true, onBehalfOf: { name: 'shop', role: 'scoped' } });
+  const scoped = await Ledgerline.connect(url, { onlyGivenAddresses: true, onBehalfOf: { name: 'café', role: 'scoped' } });
   t.after(async () => {
     for (const part of [scoped, admin, testing]) await part.close();
   });
@@ -82,10 +82,10 @@ async function openSide(t: TestContext, secrets: Secrets): Promise<Side> {
   await admin
     .accounts()
     .open([
-      ...MINE.map((id) => ({ id, asset: 'EUR', min: null })),
-      { id: 'bank', asset: 'EUR', min: -amount * 100n, metadata },
-      { id: 'shop:theirs', asset: 'EUR', metadata },
-      { id: 'shop:capped', asset: 'EUR', min: -amount, max: amount, metadata },
+      ...MINE.map((id) => ({ id, asset: '€', min: null })),
+      { id: 'bank', asset: '€', min: -amount * 100n, metadata },
+      { id: 'shop:theirs', asset: '€', metadata },
+      { id: 'shop:capped', asset: '€', min: -amount, max: amount, metadata },
     ]);
   await admin.accounts().transfer({ key: text, from: 'bank', to: 'shop:theirs', amount });
   return { ...secrets, admin, scoped, received, advance: (ms) => testing.clock.advance(ms) };
@@ -113,8 +113,8 @@ class Steps {
   #grant() {
     const random = this.#random;
     const some = () => random.pick([['*'], ['*'], ['*'], ['shop:*'], MINE]);
-    const read = random.pick([['shop:mine:*'], ['shop:mine:*'], ['shop:mine:1', 'shop:']]);
-    const grant = { key: `grant-${this.#serial}`, name: 'shop', keyPrefix: 'own:', read };
+    const read = random.pick([['shop:mïne:*'], ['shop:mïne:*'], ['shop:mïne:1', 'shop:']]);
+    const grant = { key: `grant-${this.#serial}`, name: 'café', keyPrefix: 'öwn:', read };
     const rights = { debit: some(), credit: some(), manage: some(), force: some() };
     return async ({ admin }: Side) => void (await admin.accounts().grant({ ...grant, ...rights }));
   }
@@ -131,14 +131,14 @@ class Steps {
     if (kind === 'payment' || kind === 'hold') this.#serials.foreign[kind].push(serial);
     return async ({ admin, text, amount, bulk }: Side) => {
       const accounts = admin.accounts();
-      const nameOf = (number: number) => (owner === 'own' ? `own:${number}` : `${text}:${number}`);
-      const common = { key: `${text}:${serial}`, tags: { order: text, [text]: '1' } };
+      const nameOf = (number: number) => (owner === 'own' ? `öwn:${number}` : `${text}:${number}`);
+      const common = { key: `${text}:${serial}`, tags: { ordré: text, [text]: '1' } };
       const hiddenLeg = { from: 'bank', to: 'shop:theirs', amount: bulk };
       const writes = {
-        payment: () => accounts.transfer({ ...common, type: 'pay.v1', data: text, legs: [hiddenLeg, leg] }),
+        payment: () => accounts.transfer({ ...common, type: 'pay-€.v1', data: text, legs: [hiddenLeg, leg] }),
         hold: () =>
           admin
-            .begin({ ...common, type: 'hold.v1' })
+            .begin({ ...common, type: 'hold-€.v1' })
             .hold({ id: `${text}:hidden:${serial}`, ...hiddenLeg })
             .hold({ id: common.key, ...leg, expiresInMs })
             .put(text, text)
@@ -147,11 +147,11 @@ class Steps {
         reverse: () => accounts.reverse({ ...common, of: nameOf(of) }),
         update: () =>
           admin
-            .begin({ ...common, type: 'limit.v1' })
+            .begin({ ...common, type: 'limit-€.v1' })
             .update({ id: 'shop:capped', max: amount + bulk, metadata: { text } })
             .transfer(leg)
             .commit(),
-        decline: () => accounts.transfer({ ...common, from: 'shop:theirs', to: 'shop:mine:1', amount: amount * 2n }),
+        decline: () => accounts.transfer({ ...common, from: 'shop:theirs', to: 'shop:mïne:1', amount: amount * 2n }),
       };
       await writes[kind]().catch((error: unknown) => assert.ok(LedgerlineError.is(error) && error.code === 'DECLINED', String(error)));
     };
@@ -162,11 +162,11 @@ class Steps {
     const random = this.#random;
     const serial = this.#serial;
     const [leg, id] = [this.#leg(), random.pick(ACCOUNTS)];
-    const common = { key: random.chance(0.1) ? this.#name('payment') : `own:${serial}`, tags: { order: `${serial % 3}` } };
+    const common = { key: random.chance(0.1) ? this.#name('payment') : `öwn:${serial}`, tags: { ordré: `№${serial % 3}` } };
     const [hold, of] = [this.#name('hold'), this.#name('payment')];
     const probe = random.pick([
-      { from: 'shop:theirs', to: 'shop:mine:1' },
-      { from: 'shop:mine:1', to: 'shop:capped' },
+      { from: 'shop:theirs', to: 'shop:mïne:1' },
+      { from: 'shop:mïne:1', to: 'shop:capped' },
     ]);
     const writes: Record<string, (ledger: Ledgerline) => Promise<unknown>> = {
       payment: (ledger) => ledger.accounts().transfer({ ...common, ...leg }),
@@ -181,7 +181,7 @@ class Steps {
       open: (ledger) => ledger.accounts().open([{ id, asset: 'USD' }]),
       require: (ledger) =>
         ledger
-          .begin({ ...common, type: 'check.v1' })
+          .begin({ ...common, type: 'check-€.v1' })
           .require({ account: id, balance: { gte: LARGE } })
           .commit(),
     };
@@ -200,7 +200,7 @@ class Steps {
       prefix: () => random.pick(['', 'shop:', 'shop:theirs']),
       key: () => this.#name('payment'),
       hold: () => this.#name('hold'),
-      tags: () => ({ order: random.pick(['1', SECRETS[0].text]) }),
+      tags: () => ({ ordré: random.pick(['№1', SECRETS[0].text]) }),
       time: () => START_TIME + random.integer(0, 100),
     });
     return async ({ scoped }: Side) => [read, describe(await submitRead(scoped, read))];
@@ -208,7 +208,7 @@ class Steps {
 
   /** A key or hold id of the scoped caller, or a guess of a foreign one that is correct on the first side. */
   #name(kind: 'payment' | 'hold'): string {
-    return this.#random.chance(0.7) ? `own:${this.#recent('own', kind)}` : `${SECRETS[0].text}:${this.#recent('foreign', kind)}`;
+    return this.#random.chance(0.7) ? `öwn:${this.#recent('own', kind)}` : `${SECRETS[0].text}:${this.#recent('foreign', kind)}`;
   }
 
   #recent(owner: 'own' | 'foreign', kind: 'payment' | 'hold'): number {

@@ -13,16 +13,16 @@ const HISTORIES = runsOf(1);
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1) * 10_000;
 const STEPS = sized({ quick: 100, full: 400 });
 const START_TIME = Date.UTC(2030, 0, 1);
-const READABLE = ['mine:1', 'mine:2'];
+const READABLE = ['mïne:1', 'mïne:2'];
 const HIDDEN = ['bank', 'theirs:1', 'theirs:2'];
 const ACCOUNTS = [...READABLE, ...HIDDEN];
 /** Hidden and visible tags have the same few values, so that guesses are often right. */
-const VALUES = ['1', '2'];
+const VALUES = ['1', '二'];
 const GRANTS = [
-  { keyPrefix: 'own:', read: ['mine:*'], readTags: ['order'], readKeys: ['pay:'] },
-  { read: ['mine:*'], readTags: ['order'] },
-  { keyPrefix: 'own:', read: ['mine:1'], readKeys: ['pay:'] },
-  { readKeys: ['pay:', 'own:'] },
+  { keyPrefix: 'öwn:', read: ['mïne:*'], readTags: ['order'], readKeys: ['pay:'] },
+  { read: ['mïne:*'], readTags: ['order'] },
+  { keyPrefix: 'öwn:', read: ['mïne:1'], readKeys: ['pay:'] },
+  { readKeys: ['pay:', 'öwn:'] },
 ];
 
 interface Side {
@@ -34,11 +34,11 @@ interface Side {
 
 async function openSide(t: TestContext, seed: number): Promise<Side> {
   const testing = await memoryLedger({ startTime: START_TIME });
-  const scoped = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'shop', role: 'scoped' } });
+  const scoped = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'café', role: 'scoped' } });
   t.after(async () => {
     for (const part of [scoped, testing]) await part.close();
   });
-  await testing.ledger.accounts().open(ACCOUNTS.map((id) => ({ id, asset: 'EUR', min: null })));
+  await testing.ledger.accounts().open(ACCOUNTS.map((id) => ({ id, asset: '€', min: null })));
   return { admin: testing.ledger, scoped, secret: new Random(seed) };
 }
 
@@ -59,7 +59,7 @@ function foreignWrite(random: Random, serial: number) {
       ...(secret.chance(0.7) && { [secret.pick(['customer', 'orders', 'orde'])]: secret.pick(VALUES) }),
       ...(leg === undefined ? { order: secret.pick(VALUES) } : order && { order }),
     };
-    const writing = admin.begin({ type: 'foreign.v1', key, tags });
+    const writing = admin.begin({ type: 'étranger.v1', key, tags });
     for (let count = secret.integer(leg === undefined ? 1 : 0, 3); count > 0; count--) {
       if (secret.chance(0.5)) writing.transfer(legAmong(secret, HIDDEN));
       else writing.hold({ id: `${key}:${count}`, ...legAmong(secret, HIDDEN) });
@@ -79,7 +79,7 @@ function keyedWrite(random: Random, key: string) {
     const accounts = admin.accounts();
     if (kind === 'payment') await accounts.transfer({ key, tags, data: key, ...leg });
     else if (kind === 'hold') await accounts.hold({ key, tags, ...leg });
-    else if (kind === 'deltas') await admin.begin({ type: 'pay.v1', key, tags }).transfer(leg).put(key, secret.pick(VALUES)).commit();
+    else if (kind === 'deltas') await admin.begin({ type: '支払.v1', key, tags }).transfer(leg).put(key, secret.pick(VALUES)).commit();
     else await assert.rejects(accounts.transfer({ key, tags, ...leg, to: 'unknown' }), { code: 'DECLINED' });
   };
 }
@@ -104,11 +104,11 @@ test('histories that differ only in hidden values give the same results under `r
     for (let serial = 1; serial <= STEPS; serial++) {
       const choice = random.integer(1, 100);
       if (serial % 25 === 1) {
-        const grant = { key: `grant:${serial}`, name: 'shop', ...GRANTS[Math.floor(serial / 25) % GRANTS.length] };
+        const grant = { key: `grant:${serial}`, name: 'café', ...GRANTS[Math.floor(serial / 25) % GRANTS.length] };
         await Promise.all(sides.map(({ admin }) => admin.accounts().grant(grant)));
       } else if (choice <= 20) await Promise.all(sides.map(foreignWrite(random, serial)));
       else if (choice <= 35) {
-        keys.push(`${random.pick(['pay:', 'pay:', 'own:'])}${serial}`);
+        keys.push(`${random.pick(['pay:', 'pay:', 'öwn:'])}${serial}`);
         await Promise.all(sides.map(keyedWrite(random, keys.at(-1) as string)));
       } else {
         const read = readOf(random, { keys, serial, lastOffset: await (sides[0] as Side).admin.committedOffset() });

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, test } from 'node:test';
-import { encodeTags, encodeTransaction, filterPredicate, type WireAccountOperation } from '@ledgerline/client/internal';
+import { byteStringOf, encodeTags, encodeTransaction, filterPredicate, type WireAccountOperation } from '@ledgerline/client/internal';
 import fc from 'fast-check';
 import { readBatch } from '#client-sdk/dist/src/read/batch-payload.js';
 import { ByteWriter, byteString, decimalLength } from '#model/bytes.js';
@@ -230,22 +230,22 @@ const other: fc.Arbitrary<WireAccountOperation> = fc.oneof(
 );
 const anyLeg = fc.tuple(pair, amount, fc.boolean()).map(([[from, to], moved, upTo]) => leg(from, to, moved, upTo));
 const TAGS = encodeTags([
-  { name: 'a', value: 'x' },
+  { name: byteStringOf('é'), value: byteStringOf('€') },
   { name: 'order', value: 'v'.repeat(128) },
 ]);
 const EXTRAS: readonly Extras[] = [
-  { type: 'pay.v1' },
+  { type: 'pä.v1' },
   { header: 7 },
   { seen: 1 },
   { data: Buffer.alloc(200, 1) },
   { locks: [{ mode: 'write', name: Buffer.from('lock') }] },
-  { key: { kind: 'named', bytes: Buffer.from('reused') } },
+  { key: { kind: 'named', bytes: Buffer.from('réused') } },
   { key: { kind: 'generated', bytes: Buffer.alloc(16) } },
   { annotations: { effectiveAt: undefined, tags: TAGS } },
   { annotations: { effectiveAt: -62_135_596_800_000, tags: TAGS } },
   { annotations: { effectiveAt: 0, tags: '' } },
   { caller: { name: 'checkout', via: '' } },
-  { caller: { name: 'checkout', via: 'gateway' } },
+  { caller: { name: byteStringOf('café'), via: byteStringOf('pörtal') } },
 ];
 const extras = fc.subarray([...EXTRAS], { maxLength: 3 }).map((parts): Extras => Object.assign({}, ...parts));
 /** A transaction, or a number of transactions to commit. */

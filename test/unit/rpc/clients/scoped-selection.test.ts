@@ -18,8 +18,8 @@ import { runsOf, sized } from '../../../support/property-runs.ts';
 import { offsetsOf } from '../../../support/scoped-streams.ts';
 
 const HIDDEN_ACCOUNTS = ['c', 'dormant', 'late'];
-const CALLERS = ['ann', 'bob'];
-const WORDS = ['one', 'two'];
+const CALLERS = ['ann', 'zoë'];
+const WORDS = ['one', 'twö'];
 
 async function writersOf(t: TestContext) {
   const world = await worldOf(t);
@@ -47,7 +47,7 @@ async function historyOf(t: TestContext, { shown, hidden }: Record<'shown' | 'hi
     const tags = { order: shown.pick(WORDS), secret: hidden.pick(WORDS) };
     const legs = hidden.shuffle([leg, ...Array.from({ length: hidden.integer(0, 2) }, hiddenLeg)]);
     const decide = (options: { key: string; tags: Record<string, string>; header?: number }, writer = ledger) =>
-      writer.transact({ type: 'order.v1', ...options }, (decision) => {
+      writer.transact({ type: 'ordré.v1', ...options }, (decision) => {
         decision.put(hidden.pick(WORDS), hidden.pick(WORDS));
         decision.transfer(leg);
       });
@@ -72,13 +72,13 @@ async function historyOf(t: TestContext, { shown, hidden }: Record<'shown' | 'hi
 function someFilter(random: Random): sdk.WireFilter {
   const some = <T>(values: readonly T[]): T[] => (random.chance(0.2) ? [random.pick(values)] : []);
   return {
-    types: some(['order.v1', 'ledgerline.account.transfer', 'ledgerline.void', ...WORDS]),
+    types: some(['ordré.v1', 'ledgerline.account.transfer', 'ledgerline.void', ...WORDS]),
     headers: some([0, 1, 2]),
     lockPrefixes: some(WORDS).map((word) => Buffer.from(word)),
     accounts: some(['b']),
     accountPrefixes: some(['a', 'c', 'd', 'la', 'no']),
     callers: some(CALLERS),
-    tags: sdk.encodeTags(some(['order', 'secret']).map((name) => ({ name, value: random.pick(WORDS) }))),
+    tags: sdk.encodeTags(some(['order', 'secret']).map((name) => ({ name, value: sdk.byteStringOf(random.pick(WORDS)) }))),
     declined: random.chance(0.5),
   };
 }
@@ -123,7 +123,7 @@ for (let seed = 1; seed <= runsOf(2); seed++) {
       const leg = { from, to, amount: 1n };
       const writes: (() => Promise<unknown>)[] = [
         () => ledger.accounts().transfer({ key, ...leg }),
-        () => ledger.accounts().transfer({ key, type: 'pay.v1', legs: [leg, { ...leg, to: third }], tags: { order: key }, data: key }),
+        () => ledger.accounts().transfer({ key, type: '支払.v1', legs: [leg, { ...leg, to: third }], tags: { order: key }, data: key }),
         () =>
           ledger
             .accounts()
@@ -143,7 +143,7 @@ for (let seed = 1; seed <= runsOf(2); seed++) {
     const index = new GrantIndex({ after: () => () => undefined }, (grant) => grants.get(grant.fields.name) === grant);
     const seen = { types: new Set<string>(), visible: 0, candidates: 0 };
     for (let round = 0; round < sized({ quick: 30, full: 150 }); round++) {
-      const name = random.pick([...CALLERS, 'x', 'y', 'xy']);
+      const name = sdk.byteStringOf(random.pick([...CALLERS, 'x', 'y', 'xy']));
       if (!grants.has(name) || random.chance(0.6)) {
         const read = some(() => (random.chance(0.5) ? word(1) : `${word(random.chance(0.1) ? 0 : 2)}*`));
         const rights = { read, debit: [], credit: [], manage: [], force: [], readTags: [], holdsMax: undefined };

@@ -7,7 +7,7 @@ import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { type Failure, openTail, transactionOf, type World, worldOf } from '../../../support/client-world.ts';
 import { until } from '../../../support/until.ts';
 
-const FILTER: sdk.WireFilter = { types: ['wanted'], headers: [], lockPrefixes: [] };
+const FILTER: sdk.WireFilter = { types: ['désiré'], headers: [], lockPrefixes: [] };
 
 /** Commits one entry with transactions of these types. */
 function commit({ partition }: World, ...types: readonly string[]): void {
@@ -29,7 +29,7 @@ test('a filtered tail gets its first entry, the entries with matches, and its la
   const world = await worldOf(t);
   commit(world, 'other', 'other');
   for (let entry = 0; entry < 3; entry++) commit(world, 'other');
-  commit(world, 'other', 'wanted', 'other', 'wanted');
+  commit(world, 'other', 'désiré', 'other', 'désiré');
   for (let entry = 0; entry < 3; entry++) commit(world, 'other');
   const tail = openTail(world, { fromOffset: 2, toOffset: 11, filter: FILTER });
   assert.equal(await tail.ended, undefined);
@@ -46,9 +46,9 @@ test('omit_data removes data and deltas and nothing else, with and without a fil
   const none = Buffer.alloc(0);
   const name = Buffer.alloc(200, sdk.DATA_TAG);
   const all: Partial<sdk.TransactionFields>[] = [
-    { type: 'wanted', header: sdk.DATA_TAG, data: Buffer.alloc(1000, 1) },
+    { type: 'désiré', header: sdk.DATA_TAG, data: Buffer.alloc(1000, 1) },
     { data: none },
-    { type: 'wanted', seen: 0, locks: [{ mode: 'write', name }], data: none, deltas: [{ kind: 'put', key: name, value: name }] },
+    { type: 'désiré', seen: 0, locks: [{ mode: 'write', name }], data: none, deltas: [{ kind: 'put', key: name, value: name }] },
   ];
   const whole = all.map((fields, at) => transactionOf(at, fields));
   const headers = all.map((fields, at) => transactionOf(at, { ...fields, data: none, deltas: [] }));
@@ -86,7 +86,7 @@ test('without matches a filtered tail gets progress updates, but not one per ent
 
 test('an entry that the node did not read appears as a gap, not as filtered out', async (t) => {
   const world = await worldOf(t);
-  for (const type of ['wanted', 'other', 'wanted', 'other', 'wanted']) commit(world, type);
+  for (const type of ['désiré', 'other', 'désiré', 'other', 'désiré']) commit(world, type);
   const { partition } = world;
   const read = partition.readApplied.bind(partition);
   partition.readApplied = async (options) => (await read(options)).filter(({ index }) => index !== 3);
@@ -105,8 +105,8 @@ test('every match is delivered once and the batches leave no gap, whenever entri
     const start = world.partition.appliedOffset;
     const wanted: number[] = [];
     const grow = (): void => {
-      const types = Array.from({ length: random.integer(1, 5) }, () => (random.chance(0.1) ? 'wanted' : 'other'));
-      for (const [at, type] of types.entries()) if (type === 'wanted') wanted.push(world.partition.appliedOffset + at + 1);
+      const types = Array.from({ length: random.integer(1, 5) }, () => (random.chance(0.1) ? 'désiré' : 'other'));
+      for (const [at, type] of types.entries()) if (type === 'désiré') wanted.push(world.partition.appliedOffset + at + 1);
       commit(world, ...types);
     };
     for (let entries = random.integer(0, 20); entries > 0; entries--) grow();

@@ -142,11 +142,11 @@ const exchanges: fc.Arbitrary<{ question: PeerRequest; reply: AskReply }> = fc.o
     question: { kind: 'snapshot-bytes' as const, partition: 1, index: 3, position: 0, length: 300 },
     reply: { kind: 'snapshot-bytes' as const, bytes },
   })),
-  fc.tuple(questions, fc.string({ maxLength: 900 })).map(([question, detail]) => ({
+  fc.tuple(questions, fc.string({ unit: 'binary', maxLength: 900 })).map(([question, detail]) => ({
     question,
     reply: { kind: 'refused' as const, refusal: { code: 'UNKNOWN_NODE' as const, detail } },
   })),
-  fc.tuple(questions, fc.string({ maxLength: 900 })).map(([question, detail]) => ({
+  fc.tuple(questions, fc.string({ unit: 'binary', maxLength: 900 })).map(([question, detail]) => ({
     question,
     reply: { kind: 'failed' as const, detail },
   })),

@@ -41,7 +41,7 @@ interface Entry {
   readonly offset: number;
   readonly key: string;
   /** `other` is filtered out. No attempt at `poison` succeeds. */
-  readonly type: 'paid' | 'poison' | 'other';
+  readonly type: 'payé' | 'poison' | 'other';
   isHandled: boolean;
   isDeadLetter: boolean;
 }
@@ -63,10 +63,10 @@ class History {
     this.#url = url;
     this.#plant = plant;
     const keys = random.pick([2, 5, 40]);
-    const typeOf = (share: number): Entry['type'] => (share < 0.04 ? 'poison' : share < 0.15 ? 'other' : 'paid');
+    const typeOf = (share: number): Entry['type'] => (share < 0.04 ? 'poison' : share < 0.15 ? 'other' : 'payé');
     this.#entries = Array.from({ length: TRANSACTIONS }, (_, at) => at + 1).flatMap((offset) =>
       PARTITIONS.map((partition) => {
-        const [key, type] = [`k${random.integer(1, keys)}`, offset === TRANSACTIONS ? 'paid' : typeOf(random.fraction())];
+        const [key, type] = [`k${random.integer(1, keys)}`, offset === TRANSACTIONS ? 'payé' : typeOf(random.fraction())];
         return { partition, offset, key, type, isHandled: false, isDeadLetter: false } as Entry;
       }),
     );
@@ -154,7 +154,7 @@ class History {
       }
     };
     const options: ConsumeOptions = {
-      ...{ name: 'webhooks', store, handle, concurrency, types: ['paid', 'poison'], takeoverMs: 1_500, timeoutMs: 60 },
+      ...{ name: 'webhooks', store, handle, concurrency, types: ['payé', 'poison'], takeoverMs: 1_500, timeoutMs: 60 },
       orderBy: ({ data }) => data,
       attempts: release === undefined ? 3 : 1,
       onFailure: random.chance(0.25) ? 'stop' : 'set aside',

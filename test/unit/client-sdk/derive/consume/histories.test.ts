@@ -103,7 +103,7 @@ async function run(seed: number, { isHasty }: { readonly isHasty: boolean }): Pr
   try {
     const instances = Array.from({ length: INSTANCES }, (_, id) => instance(id));
     for (let at = 0; at < TRANSACTIONS; at++)
-      await Promise.all([1, 2].map((partition) => writer.submit({ type: 'paid', partition, data: String(at) })));
+      await Promise.all([1, 2].map((partition) => writer.submit({ type: 'payé', partition, data: String(at) })));
     await Promise.all(instances);
   } finally {
     await writer.close();

@@ -62,7 +62,7 @@ test('CSV and NDJSON are read back with the same keys, legs, dates and tags, and
 });
 
 test('a cell that is escaped against formulas can be restored, and needs no further escape', () => {
-  const texts = fc.string({ unit: fc.constantFrom(...`'=-;\t\r\n "a`) });
+  const texts = fc.string({ unit: fc.constantFrom(...`'=-;\t\r\n "aé€`) });
   const content = (cell: string): string => (cell.startsWith('"') ? cell.slice(1, -1).replaceAll('""', '"') : cell);
   const isRestored = (text: string): boolean => {
     const cell = reversibleCell(text);
