@@ -138,6 +138,7 @@ export class FakeNode {
     () => ({});
   storage: StorageDescription = HEALTHY;
   clocks: DescribeResponse['clocks'];
+  describesToFail = 0;
   readonly stored = new FakeStorage(this);
   submits = 0;
   submitMessages: number[] = [];
@@ -202,7 +203,10 @@ export class FakeNode {
         const answer = this.changeScript?.(change) ?? { kind: 'members-changed', changed: true, intended: this.intended };
         return encodeChangeMembersResponse({ hello: this.hello, answer: this.#orNotLeader() ?? answer });
       }),
-      describe: this.#unary(() => encodeDescribeResponse(this.#describe())),
+      describe: (call: ServerUnaryCall<Buffer, Buffer>, callback: sendUnaryData<Buffer>) => {
+        if (this.describesToFail-- > 0) callback({ code: status.UNAVAILABLE });
+        else this.#unary(() => encodeDescribeResponse(this.#describe()))(call, callback);
+      },
       digestAt: this.#unary((request) => {
         const { index } = decodeDigestAtRequest(request);
         return encodeDigestAtResponse({

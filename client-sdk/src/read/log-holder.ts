@@ -3,6 +3,10 @@
 import type { Cluster } from '../cluster/cluster.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
 
+type Wanted =
+  | { readonly offset: number; readonly refusedBy?: NodeConnection | undefined }
+  | { readonly index: number; readonly refusedBy: NodeConnection };
+
 export interface LogHolder {
   /** A node that still has these entries. `undefined` if no responding node has them. */
   readonly holder: NodeConnection | undefined;
@@ -13,19 +17,18 @@ export interface LogHolder {
 }
 
 /**
- * Queries all nodes for one that can serve the log from an offset or an index. Never rejects. Takes a second if a node
- * does not respond.
+ * Queries all nodes for one that can serve the log from an offset or an index. Never rejects. If none can and a node
+ * does not respond, it queries them once more, which takes up to two seconds in all.
  *
  * A node reports the first index of its local log only, although it may read earlier entries from an archive. If no
  * local log has the index, the holder is the node with the longest history, if that is longer than that of `refusedBy`.
  */
-export async function findHolder(
-  cluster: Cluster,
-  partition: number,
-  wanted:
-    | { readonly offset: number; readonly refusedBy?: NodeConnection | undefined }
-    | { readonly index: number; readonly refusedBy: NodeConnection },
-): Promise<LogHolder> {
+export async function findHolder(cluster: Cluster, partition: number, wanted: Wanted): Promise<LogHolder> {
+  const found = await queryNodes(cluster, partition, wanted);
+  return found.holder !== undefined || found.isCertain ? found : queryNodes(cluster, partition, wanted);
+}
+
+async function queryNodes(cluster: Cluster, partition: number, wanted: Wanted): Promise<LogHolder> {
   const logStarts = new Map<string, number>();
   const firstOffsets = new Map<string, number>();
   for (const description of await cluster.describeAll()) {

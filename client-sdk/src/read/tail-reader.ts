@@ -366,7 +366,9 @@ export class TailReader implements TailStreamEvents, Abortable {
     const { holder, first, isCertain } = await findHolder(context.cluster, partition, { offset: this.#next, refusedBy });
     if (this.#isOver) return;
     this.#compactedSince ??= performance.now();
-    const mayWait = this.#mark !== undefined && performance.now() - this.#compactedSince < HOLDER_WAIT_MS;
+    // The read of a single offset has a deadline, within which it must report COMPACTED even if a node is down.
+    const isSingleRead = this.#mark === undefined && tail.to === this.#next;
+    const mayWait = !isSingleRead && performance.now() - this.#compactedSince < HOLDER_WAIT_MS;
     if (holder !== undefined || (!isCertain && mayWait)) this.#retry(cause, holder);
     else this.#fail(this.#compacted(refusal, first ?? refusal.offset));
   }

@@ -354,6 +354,15 @@ describe('tail', () => {
     assert.deepEqual([none.code, none.offset], ['COMPACTED', 3], 'where the log begins that begins first');
   });
 
+  test('a new tail finds the only node with its offset, although that node misses a Describe', async () => {
+    write(6);
+    for (const id of ['n1', 'n3']) cluster.node(id).firstOffset = 5;
+    for (const to of [2, 2, 2, 6, 6, 6]) {
+      cluster.node('n2').describesToFail = to === 2 ? 1 : 3;
+      assert.deepEqual(await offsets({ from: 2, to }), range(2, to));
+    }
+  });
+
   test('a tail waits for the only node that still has the next offset to restart', async () => {
     write(9);
     for (const id of ['n1', 'n3']) cluster.node(id).firstOffset = 7;
