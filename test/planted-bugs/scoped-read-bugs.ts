@@ -91,7 +91,7 @@ export const SCOPED_READ_BUGS = {
     file: QUERIES,
     find: 'hold && checkReadableHold(grant, hold)',
     replace: 'undefined',
-    unit: 'unit/consensus/node/accounts/scoped-hold-search: a search by hold is refused unless the grant may read the id of the hold',
+    unit: SECRETS,
   },
   'foreign-key-confirmed': {
     story: '`transaction` reveals whether a foreign key is used.',

@@ -9,7 +9,7 @@ import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { memoryLedger } from '../../../../cmd/testkit/memory-ledger.ts';
 import { runsOf } from '../../../support/property-runs.ts';
-import { someRead, submitRead } from '../../../support/scoped-reads.ts';
+import { type ScopedRead, someRead, submitRead } from '../../../support/scoped-reads.ts';
 
 const HISTORIES = runsOf(1);
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1) * 10_000;
@@ -206,6 +206,16 @@ class Steps {
     return async ({ scoped }: Side) => [read, describe(await submitRead(scoped, read))];
   }
 
+  /** Each read that takes a key or a hold id, with a guess that is correct on the first side. */
+  guesses(): readonly ScopedRead[] {
+    const key = `${SECRETS[0].text}:${this.#recent('foreign', 'hold')}`;
+    return [
+      { kind: 'getHold', id: key },
+      { kind: 'transactions', hold: key, tags: {}, declined: false, since: 1 },
+      ...(['transaction', 'lookup', 'resolve'] as const).map((kind) => ({ kind, key })),
+    ];
+  }
+
   /** A key or hold id of the scoped caller, or a guess of a foreign one that is correct on the first side. */
   #name(kind: 'payment' | 'hold'): string {
     return this.#random.chance(0.7) ? `öwn:${this.#recent('own', kind)}` : `${SECRETS[0].text}:${this.#recent('foreign', kind)}`;
@@ -242,7 +252,10 @@ test('no response to a scoped caller depends on what it may not read', async (t)
       const [first, second] = (await Promise.all(sides.map(step))).map(show);
       assert.equal(first, second);
     }
-    for (const { received } of sides) {
+    for (const { received, scoped } of sides) {
+      // Equal results are not enough for a guess. A search by a foreign hold would be empty on both sides, but would
+      // read the log on only one, which its duration or a COMPACTED reveals.
+      for (const read of steps.guesses()) assert.match(show(describe(await submitRead(scoped, read))), /code: 'FORBIDDEN'/, read.kind);
       const streams = [...received.values()];
       assert.ok(streams.some((bytes) => bytes.includes('shop:theirs')));
       for (const bytes of streams) assert.doesNotMatch(bytes, SECRET_PATTERN, `seed ${seed}`);
