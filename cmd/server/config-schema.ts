@@ -35,6 +35,7 @@ export const CONFIG_VARIABLES: Readonly<Record<string, readonly string[]>> = {
   LEDGERLINE_AUDIT_FILE: ['audit', 'file'],
   LEDGERLINE_METRICS_LISTEN: ['metrics', 'listen'],
   LEDGERLINE_TRACING_ENDPOINT: ['tracing', 'endpoint'],
+  LEDGERLINE_HIDE_COMPACTED_TAGS: ['accounts', 'hideCompactedTags'],
 };
 
 const nodeId = z.string('expected a name such as n1').refine(isNodeId, 'expected 1 to 64 characters of a-z, 0-9 and -, e.g. n1');
@@ -335,6 +336,15 @@ const tracing = z.strictObject({
 });
 
 const accounts = z.strictObject({
+  hideCompactedTags: z
+    .preprocess((value) => (value === 'true' || value === 'false' ? value === 'true' : value), z.boolean('expected true or false'))
+    .optional()
+    .meta({
+      title: '`true` | `false`',
+      description:
+        'The search by tag of every scoped caller fails with `COMPACTED` when it reaches compacted history, so that the error cannot confirm a [hidden tag](../grants.md#what-is-hidden). Versions before 0.5.0 reject the key, but ignore the variable.',
+      defaultText: '`false`',
+    }),
   limitsRole: oneOf(LIMITS_ROLES)
     .default('admin')
     .describe(

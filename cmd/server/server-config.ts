@@ -98,7 +98,7 @@ export interface ServerConfig {
   readonly metrics: { readonly listen?: string | undefined };
   /** The URL to export spans to. If `undefined`, the OTEL_* variables apply (tracing-settings.ts). */
   readonly tracing: { readonly endpoint?: string | undefined };
-  /** The value of `accounts.memory` is kept in `storage`. */
+  /** The other values of this section are kept in `storage`. */
   readonly accounts: { readonly limitsRole: LimitsRole };
 }
 
@@ -175,6 +175,7 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
       ...sizing,
       spaceReserveBytes: storage.spaceReserve,
       scrubBytesPerSecond: storage.scrubRate,
+      ...(accounts.hideCompactedTags && { hideCompactedTags: true }),
       ...(accounts.memory === undefined ? {} : { accountsMemoryBytes: accounts.memory }),
     },
     ...(archive && {

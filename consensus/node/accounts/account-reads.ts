@@ -312,7 +312,8 @@ export class AccountReads {
       const log = this.#appliedLog({ ms: ARCHIVE_REQUEST_MS, onWait });
       const { ledger, history } = this.#replica;
       const parts = { ledger, history, pacer: this.#pacer, datedStatements: this.#datedStatements, placements: this.#placements };
-      const read = new HistoryQueries({ ...parts, grant, log, isTimeUp: this.#startTimeBudget() }).run(query);
+      const { hideCompactedTags } = this.#context.storageOptions;
+      const read = new HistoryQueries({ ...parts, hideCompactedTags, grant, log, isTimeUp: this.#startTimeBudget() }).run(query);
       void read.then(resolve, reject).then(() => cancel?.());
     });
   }

@@ -47,6 +47,8 @@ export interface QueryParts {
   readonly placements: HoldPlacements;
   /** The rights of the caller, if it is scoped. The query has been checked against them. */
   readonly grant?: Grant | undefined;
+  /** See `StorageOptions`. */
+  readonly hideCompactedTags?: boolean | undefined;
   /** Read in the synchronous step that creates the query. */
   readonly log: AppliedLog;
   /** Whether the call has used up its time budget. */
@@ -182,8 +184,8 @@ export class HistoryQueries {
   }
 
   #search(): TransactionSearch {
-    const { history, pacer, log, grant } = this.#parts;
-    return new TransactionSearch({ history, table: this.#book.table, pacer, grant, wait: log.wait, lastOffset: log.lastOffset });
+    const { log } = this.#parts;
+    return new TransactionSearch({ ...this.#parts, table: this.#book.table, wait: log.wait, lastOffset: log.lastOffset });
   }
 }
 

@@ -33,7 +33,9 @@ export interface SearchParts {
   readonly table: AccountTable;
   readonly pacer: ReadPacer;
   readonly wait: ArchiveWait;
-  readonly grant: Grant | undefined;
+  readonly grant?: Grant | undefined;
+  /** See `StorageOptions`. */
+  readonly hideCompactedTags?: boolean | undefined;
   /** The last applied offset when the read started. */
   readonly lastOffset: number;
 }
@@ -113,10 +115,11 @@ export class TransactionSearch {
 
   /**
    * The tag index outlives the log, so a COMPACTED that depends on it would confirm a guessed tag. Such a caller gets
-   * COMPACTED whenever its search reaches compacted offsets. Other grants keep the documented behaviour that their
-   * programs rely on: a search succeeds if the index has no compacted candidate.
+   * COMPACTED whenever its search reaches compacted offsets. Without the node's setting, other grants keep the
+   * behaviour that their programs rely on: a search succeeds if the index has no compacted candidate.
    */
   get #hidesCompactedTags(): boolean {
+    if (this.#parts.grant !== undefined && this.#parts.hideCompactedTags === true) return true;
     const { keyPrefix, readTags = [], readKeys = [] } = this.#parts.grant?.fields ?? {};
     return keyPrefix === '' || readTags.length + readKeys.length > 0;
   }

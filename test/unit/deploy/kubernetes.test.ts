@@ -101,6 +101,17 @@ test('the shared configuration is valid for every pod name', async () => {
   assert.deepEqual(readdirSync(FOLDER).sort(), used.sort());
 });
 
+test('only a new installation hides compacted tags, by a variable that a rollback ignores', () => {
+  const [, name, key] = /create configmap (\S+) --from-literal=(\w+)=true/.exec(readFileSync('deploy/README.md', 'utf8')) ?? [];
+  const { containers } = (read('stateful-set.yaml') as StatefulSet).spec.template.spec;
+  const expected = { name: 'LEDGERLINE_HIDE_COMPACTED_TAGS', valueFrom: { configMapKeyRef: { name, key, optional: true } } };
+  assert.deepEqual(
+    containers[0]?.env.find((one) => one.name === expected.name),
+    expected,
+  );
+  assert.doesNotMatch(readFileSync(join(FOLDER, 'node.yaml'), 'utf8'), /hideCompactedTags/);
+});
+
 test('the gateways have the image of the nodes, and neither selects the pods of the other', () => {
   assert.deepEqual(gateway.images, kustomization.images);
   assert.deepEqual(readdirSync(join(FOLDER, 'gateway')).sort(), ['kustomization.yaml', ...gateway.resources].sort());

@@ -267,9 +267,16 @@ test('a file is decoded in the encoding that it was saved in, and never garbled'
 test('the documented example is accepted and shows the defaults', () => {
   const config = parse(readFileSync('deploy/node.yaml', 'utf8'));
   assert.deepEqual(config.cluster.limits, DEFAULT_CLUSTER_LIMITS);
-  assert.deepEqual(config.storage, DEFAULT_STORAGE_OPTIONS);
+  assert.deepEqual(config.storage, { ...DEFAULT_STORAGE_OPTIONS, hideCompactedTags: true });
   assert.ok(config.cluster.kind === 'form');
   assert.equal(config.cluster.initialMembers.length, 3);
+});
+
+test('compacted tags are hidden only on request, and the variable overrides the key', () => {
+  const enabled = `${GOOD}accounts: { hideCompactedTags: true }\n`;
+  const hides = (text: string, value = '') => parse(text, { LEDGERLINE_HIDE_COMPACTED_TAGS: value }).storage.hideCompactedTags === true;
+  assert.deepEqual([hides(GOOD), hides(enabled), hides(GOOD, 'true'), hides(enabled, 'false')], [false, true, true, false]);
+  assert.throws(() => hides(GOOD, 'yes'), /LEDGERLINE_HIDE_COMPACTED_TAGS: accounts.hideCompactedTags: expected true or false/);
 });
 
 test('account limits need the role admin, unless the configuration names writer', () => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Accounts, AccountTransactionsOptions } from '@ledgerline/client';
-import { ON_SEARCH_END, parseCursor, parseTransaction } from '@ledgerline/client/internal';
+import { ON_SEARCH_END, parseCursor, parseTransaction, presentRights } from '@ledgerline/client/internal';
 import { AccountHistory } from '../../../../../consensus/node/accounts/account-history.ts';
 import type { AnswerOf } from '../../../../../consensus/ports/account-reads.ts';
 import type { PartitionService } from '../../../../../consensus/ports/service.ts';
@@ -130,6 +130,31 @@ test('COMPACTED does not tell a grant with `readTags` whether a compacted transa
   for (const customer of ['ann', 'bob']) await assert.rejects(search({ tags: { customer } }), { code: 'COMPACTED' }, customer);
   await run(accounts.grant({ key: 'narrow', name: 'shop', keyPrefix: 'other:' }));
   assert.deepEqual((await search({ tags: { order: '2' } })).offsets, [offset]);
+});
+
+test('with `hideCompactedTags`, COMPACTED confirms no tag or hold to any grant, and other roles search as before', async (t) => {
+  const { run, cluster, accounts, load, search, scoped } = await scopedWorld(t, {
+    retention: { keep: 'snapshot' },
+    hideCompactedTags: true,
+  });
+  await run(accounts.grant({ key: 'plain', name: 'shop', keyPrefix: 'shop:', read: ['b'] }));
+  await run(accounts.hold({ key: 'other:ann', ...VISIBLE_LEG, tags: { customer: 'ann', order: '1' } }));
+  for (let round = 0; round < 3; round++) {
+    await load(120);
+    await cluster.snapshot();
+  }
+  const { offset } = await run(accounts.transfer({ key: 'shop:2', ...VISIBLE_LEG, tags: { order: '2' } }));
+  for (const customer of ['ann', 'bob']) {
+    for (const newestFirst of [false, true])
+      for (const tags of [{ customer }, { customer, order: '1' }])
+        await assert.rejects(search({ tags, newestFirst }), { code: 'COMPACTED' });
+    await assert.rejects(search({ hold: `other:${customer}` }), { code: 'FORBIDDEN' });
+  }
+  assert.deepEqual((await search({ tags: { order: '2' }, since: offset })).offsets, [offset]);
+  assert.deepEqual((await search({ tags: { order: '2' } }, accounts)).offsets, [offset]);
+  const compacted = { tail: scoped.tail.bind(scoped), committedOffset: async () => 1 };
+  const rights = await run(presentRights(compacted, { partition: 1, signal: t.signal }));
+  assert.equal(rights?.name, 'shop', 'a tail reports the rights before it fails with COMPACTED');
 });
 
 test('a search reports where it ended, and a poll from there reads only the new transactions', async (t) => {
