@@ -30,6 +30,7 @@ export { StateReporter } from './derive/state-reporter.ts';
 export { ConditionVariable } from './derive/view/condition-variable.ts';
 export { boundToCluster, ON_SEARCH_END, parseCursor, positionInCluster, STATEMENT_OFFSET } from './input/cursor.ts';
 export { ABSENT_PART_HINT, Guards, ON_WARNING, type WarningListener } from './input/guards.ts';
+export { REPORTS_WILDCARDS } from './input/literal-wildcards.ts';
 export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts';
 export { committedTransaction } from './read/committed-transaction.ts';
 export { presentRights } from './read/present-rights.ts';

@@ -45,6 +45,7 @@ import { LedgerView } from './derive/view/view.ts';
 import { viewPlanOf } from './derive/view/view-plan.ts';
 import { checkOptionalText, checkOptions, checkTransactionRecord, NO_OPTIONS } from './input/arguments.ts';
 import { checkNoAsOf } from './input/as-of.ts';
+import { checkFilterWildcards } from './input/literal-wildcards.ts';
 import type { CallName } from './input/option-names.ts';
 import { partitionOf } from './input/route.ts';
 import { checkOffset, checkPartition } from './input/transaction-input.ts';
@@ -233,7 +234,9 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   view<Db>(options: object): View<Db> {
     this.#checkOpen();
     this.#context.guards.checkOptions('view', options);
-    return new LedgerView(viewPlanOf(options as ViewOptions<Db>, this.partitions), this, this.#context);
+    const plan = viewPlanOf(options as ViewOptions<Db>, this.partitions);
+    checkFilterWildcards(this.#context.guards, plan);
+    return new LedgerView(plan, this, this.#context);
   }
 
   /**

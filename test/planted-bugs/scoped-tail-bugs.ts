@@ -56,6 +56,13 @@ export const SCOPED_TAIL_BUGS = {
     replace: "onlyType(Buffer.from(label.type, 'latin1').toString())",
     unit: 'unit/client-sdk/read/scoped-tail: for random grants, a tail equals `transactions()` in their common fields: seed 1',
   },
+  'skipped-range-gets-the-next-grant': {
+    story: 'The payments that a narrower grant has skipped are reported under the restored one.',
+    file: SELECTION,
+    find: 'const skipped = this.takeUnreported();',
+    replace: 'const skipped = [];',
+    unit: 'unit/client-sdk/read/read-rights: a page that skips a payment has the narrower rights, even if they were restored before it was read',
+  },
   'tail-sends-hidden-legs': {
     story: 'A scoped tail sends the whole outcome of each visible transaction.',
     file: LOG,

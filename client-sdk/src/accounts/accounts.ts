@@ -33,6 +33,7 @@ import { checkAnnotations } from '../input/annotations.ts';
 import { checkOptions, checkRecord, NO_OPTIONS, shown } from '../input/arguments.ts';
 import { ACCOUNT_OPERATIONS, ANNOTATIONS } from '../input/copy-input.ts';
 import { isKeyHandle } from '../input/keys.ts';
+import { checkGrantWildcards } from '../input/literal-wildcards.ts';
 import { routed } from '../input/route.ts';
 import { checkCommitBefore, checkPartition, checkType } from '../input/transaction-input.ts';
 import { checkFields, openOperations, singleOperation, transferOperations } from '../submit/account-input.ts';
@@ -245,6 +246,7 @@ export class LedgerAccounts implements AccountReads {
   #keyedTransaction<Operation extends object>(write: Write<Operation>, input: Operation & WriteFields): TransactionInput | RetryInput {
     const operations = write.operations(checkRecord(input, write.name), this.partition);
     checkKey(input.key, write.name);
+    if (write.type === GRANT.type) checkGrantWildcards(this.#context.guards, input as Partial<AccountGrantInput>);
     return this.#transaction(write, input, operations);
   }
 

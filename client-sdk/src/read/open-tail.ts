@@ -7,7 +7,9 @@ import { checkList, checkOptions, shown } from '../input/arguments.ts';
 import { checkNoAsOf } from '../input/as-of.ts';
 import { checkAfter, type ParsedCursor, parseCursor } from '../input/cursor.ts';
 import { checkFilter, checkSwitch } from '../input/filter-input.ts';
+import { checkFilterWildcards } from '../input/literal-wildcards.ts';
 import { checkOffset, checkPartition } from '../input/transaction-input.ts';
+import { hiddenFilterGuard } from './hidden-filter.ts';
 import type { HistoryMark } from './history-mark.ts';
 import { LogPages, type PageSource } from './log-pages.ts';
 import { MergedPages } from './merged-pages.ts';
@@ -56,6 +58,7 @@ function logPages(
   if (to !== undefined) checkOffset(to, { min: 0, what: 'to' });
   if (options.onState !== undefined && typeof options.onState !== 'function') throw invalid('onState: expected a function');
   const filter = checkFilter(options);
+  checkFilterWildcards(context.guards, options);
   const content = { filter, omitData: !data, assets: checkSwitch(options.assets, 'assets') };
   const tail = { to, node, signal: callerSignal, onState: options.onState?.bind(options) };
   const isRaw = Reflect.get(options, RAW_TRANSACTIONS) === true;
@@ -68,7 +71,7 @@ function logPages(
       readers: isRaw ? readers * RAW_BUFFER_DIVISOR : readers,
       ...content,
       tail,
-      onRights: Reflect.get(options, ON_RIGHTS),
+      onRights: Reflect.get(options, ON_RIGHTS) ?? (filter && hiddenFilterGuard(context.guards, options, partition)),
       committedOffset: (signal) => committedOffset(partition, signal),
     });
     return new LogPages(reader, { cluster: cluster.id, partition, from: first, to, ...content, isRaw, payloads: context.payloads });

@@ -2,6 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import type { AccountGrant, SubmitReceipt } from '@ledgerline/client';
+import { REPORTS_WILDCARDS } from '@ledgerline/client/internal';
 import { COUNT_VALUE_MAX } from '#protocol';
 import { type GrantFields, RIGHTS } from '../../../consensus/vocabulary/accounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
@@ -60,7 +61,7 @@ export function runRevoke(args: ArgumentsOf<typeof REVOKE>, context: CommandCont
 /** Sets `grant`, or revokes the grant without one. The previous grant is read first, because a receipt lacks it. */
 function change(args: ArgumentsOf<typeof REVOKE>, context: CommandContext, grant: AccountGrant | undefined): Promise<ExitCode> {
   const { name, type, data, key = `grants-${randomUUID()}` } = args;
-  const common = { key, type, data, ...parseAnyWrite(args, context) };
+  const common = { key, type, data, ...parseAnyWrite(args, context), [REPORTS_WILDCARDS]: true };
   // The command that retries an unknown outcome must have the same key.
   const { words } = context;
   const end = words.includes('--') ? words.indexOf('--') : words.length;
@@ -120,7 +121,7 @@ function report({ accounts, render }: AccountsContext, receipt: SubmitReceipt, {
 }
 
 function warningsAbout(grant: AccountGrant, grants: readonly AccountGrant[]): string[] {
-  const { name, keyPrefix, readKeys = [] } = grant;
+  const { name, keyPrefix, readKeys = [], readTags = [] } = grant;
   const covers = (prefix: string, other: string): boolean => prefix !== '' && other.startsWith(prefix);
   const overlapping = grants.filter(
     (other) => other.name !== name && (covers(keyPrefix, other.keyPrefix) || covers(other.keyPrefix, keyPrefix)),
@@ -137,7 +138,10 @@ function warningsAbout(grant: AccountGrant, grants: readonly AccountGrant[]): st
         `the key prefix '${keyPrefix}' overlaps '${other.keyPrefix}' of '${other.name}', so both callers can use, read and void the keys that match both`,
     ),
     ...[...literal].map((pattern) => `in '${pattern}', only a * at the end is a wildcard`),
-    ...readKeys.filter((prefix) => prefix.includes('*')).map((prefix) => `in the key prefix '${prefix}', * is not a wildcard`),
+    ...readTags.filter((tag) => tag.includes('*')).map((tag) => `in the tag name '${tag}', * is not a wildcard`),
+    ...[keyPrefix, ...readKeys]
+      .filter((prefix) => prefix.includes('*'))
+      .map((prefix) => `in the key prefix '${prefix}', * is not a wildcard`),
   ];
 }
 

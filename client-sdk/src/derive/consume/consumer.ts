@@ -11,6 +11,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { checkOptions, shown } from '../../input/arguments.ts';
 import { isOfCluster, parseCursor } from '../../input/cursor.ts';
 import { Guards } from '../../input/guards.ts';
+import { checkFilterWildcards } from '../../input/literal-wildcards.ts';
 import { checkOffset, checkPartition } from '../../input/transaction-input.ts';
 import { positionId, transactionId } from '../../read/committed-transaction.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
@@ -75,6 +76,7 @@ export class LogConsumer implements Consumer {
     { closing, cluster, guards = new Guards(), pause = pauseMs }: ConsumerContext,
   ) {
     const plan = consumerPlanOf(guards.checkOptions('consume', options), ledger.partitions);
+    checkFilterWildcards(guards, plan);
     const { label, slowMs, onState } = plan;
     this.#ledger = ledger;
     this.#plan = plan;

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type AccountTransaction, type CommittedTransaction, Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { compareRights, type ReadRights, rightsOf } from '@ledgerline/client/internal';
 import { memoryStore } from '@ledgerline/client/memory';
 import { type MemoryLedger, memoryLedger } from '@ledgerline/client/testing';
 import { Random } from '../../../../cmd/shared/random.ts';
@@ -90,6 +91,41 @@ for (let seed = 1; seed <= runsOf(4); seed++) {
     assert.deepEqual([...kinds].sort(), ['bare', 'declined', 'keyed', 'tagged']);
   });
 }
+
+test('what a filter loses between two random grants is reported by their comparison', async (t) => {
+  collectWarnings(t);
+  const random = new Random(1);
+  const some = (list: readonly string[]) => list.filter(() => random.chance(0.4));
+  await using testing = await memoryLedger({ seed: 1, startTime: 1e12 });
+  await using scoped = await connectAs(testing, 'café');
+  await writeHistory(testing, scoped, random);
+  const to = await testing.ledger.committedOffset();
+  const accounts = ['shops:1'];
+  const filters = [
+    {},
+    { accounts },
+    { accounts, declined: true },
+    { accountPrefixes: ['shops:'] },
+    { tags: { order: '€1' } },
+    { callers: ['café'] },
+  ];
+  for (const [at, filter] of filters.entries()) {
+    const reads: { readonly rights: ReadRights; readonly delivered: Map<number, object> }[] = [];
+    for (let round = 0; round < 8; round++) {
+      const fields = { read: [...accounts, ...some(['shops:*', 'bank'])], readTags: some(['order']), readKeys: some(['pay:']) };
+      await testing.ledger.accounts().grant({ key: `${at}-${round}`, name: 'café', keyPrefix: random.pick(['', 'shop:']), ...fields });
+      const pages = await listOf((round === 0 ? testing.ledger : scoped).tail({ to, ...filter }).pages());
+      const delivered = new Map(pages.flatMap((page) => page.transactions).map((one) => [one.offset, commonFields(one)]));
+      reads.push({ rights: pages.map(rightsOf)[0] ?? assert.fail(), delivered });
+    }
+    for (const [before, after] of reads.flatMap((one) => reads.map((other) => [one, other] as const))) {
+      const { selection, summary } = compareRights(before.rights, after.rights, filter);
+      const isLost = [...before.delivered.keys()].some((offset) => !after.delivered.has(offset));
+      assert.ok(selection.narrowed || !isLost, JSON.stringify([filter, summary]));
+      if (summary === '') assert.deepEqual(before.delivered, after.delivered);
+    }
+  }
+});
 
 test('in another cluster with the same history, a scoped view and consumer stop with OTHER_HISTORY', async () => {
   const [ofView, ofConsumer] = [memoryStore<number>(), memoryStore()];

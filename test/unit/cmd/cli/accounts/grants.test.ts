@@ -129,6 +129,7 @@ test('tags, key prefixes to read and a limit on holds are set, listed, checked a
     (await run('grants set cards --partition 1 --read-key pay:*')).err,
     /^warning: 'cards' loses its keys and holds that begin with 'card:': .*\nwarning: in the key prefix 'pay:\*', \* is not a wildcard\n$/,
   );
+  assert.match((await run('grants set cards --partition 1 --key-prefix x:* --read-tag *')).err, /tag name '\*'.*\n.*key prefix 'x:\*'/);
 });
 
 test('an incomplete command or an oversized grant is a usage error, and writes nothing', async (context) => {
