@@ -48,6 +48,7 @@ const SLOW = [
   'unit/client-sdk/payload/clock-rules.test.ts',
   'unit/client-sdk/payload/written.test.ts',
   'unit/client-sdk/read/account-transactions.test.ts',
+  'unit/client-sdk/read/filter-guards.test.ts',
   'unit/client-sdk/read/members.test.ts',
   'unit/client-sdk/read/receipt.test.ts',
   'unit/client-sdk/read/slow-download.test.ts',
