@@ -60,6 +60,8 @@ export interface ArchivedSnapshot {
 
 /** Verified reads of archived entries. A method may take seconds, and rejects only with `ArchiveUnavailableError`. */
 export interface ArchivedHistory {
+  /** The offset up to which the operator has accepted that entries may be lost. */
+  readonly lostThrough?: number | undefined;
   /**
    * The position after which archived entries continue without a gap up to `base`, the base of the local log. It is
    * `base` itself if the archive does not reach it. `undefined` while this is unknown, because the store has not

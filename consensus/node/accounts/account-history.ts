@@ -68,6 +68,12 @@ export class AccountHistory {
     return this.#parts.reader.start.nextOffset;
   }
 
+  /** Like `firstOffset`, but also past the archived offsets whose loss has been accepted. */
+  get firstIntactOffset(): number {
+    const afterLoss = (this.#context.archive?.history.lostThrough ?? 0) + 1;
+    return Math.max(this.firstOffset, Math.min(afterLoss, this.#parts.reader.base.nextOffset));
+  }
+
   /** See `HistoryReader.isArchived`. */
   isArchived(offset: number): boolean {
     return this.#parts.reader.isArchived(offset);

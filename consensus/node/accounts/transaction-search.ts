@@ -114,19 +114,21 @@ export class TransactionSearch {
   }
 
   /**
-   * The tag index outlives the log, so a COMPACTED that depends on it would confirm a guessed tag. Such a caller gets
-   * COMPACTED whenever its search reaches compacted offsets. Without the node's setting, other grants keep the
-   * behaviour that their programs rely on: a search succeeds if the index has no compacted candidate.
+   * A search that reaches an earlier offset fails with COMPACTED without consulting the tag index, which outlives the
+   * log and would confirm a guessed tag. Without the node's setting, it is 0 for the grants of cluster format 3, whose
+   * programs rely on a search succeeding if the index has no compacted candidate.
    */
-  get #hidesCompactedTags(): boolean {
-    if (this.#parts.grant !== undefined && this.#parts.hideCompactedTags === true) return true;
-    const { keyPrefix, readTags = [], readKeys = [] } = this.#parts.grant?.fields ?? {};
-    return keyPrefix === '' || readTags.length + readKeys.length > 0;
+  get #firstSearchedOffset(): number {
+    const { grant, history, hideCompactedTags } = this.#parts;
+    if (grant === undefined) return 0;
+    if (hideCompactedTags === true) return history.firstIntactOffset;
+    const { keyPrefix, readTags, readKeys } = grant.fields;
+    return keyPrefix === '' || readTags.length + readKeys.length > 0 ? history.firstOffset : 0;
   }
 
   /** Reads a slice for each tag. The rarest tag has the slice that reaches farthest, or else the smallest one. */
   async #taggedOffsets(prefixes: readonly ByteString[], rest: OffsetRange, query: SearchQuery): Promise<Candidates> {
-    const first = this.#hidesCompactedTags ? this.#parts.history.firstOffset : 0;
+    const first = this.#firstSearchedOffset;
     if ((query.newestFirst ? rest.until - 1 : rest.since) < first) throw new HistoryError('compacted');
     const range = { since: Math.max(rest.since, first), until: rest.until };
     const slices = await Promise.all(prefixes.map((prefix) => this.#slice(prefix, range, query.newestFirst)));
@@ -139,7 +141,8 @@ export class TransactionSearch {
   /** Before the local log, the index rules out a candidate, which saves a request or a needless COMPACTED. */
   async #mayMatch(prefixes: readonly ByteString[], offset: number): Promise<boolean> {
     const { history } = this.#parts;
-    if (prefixes.length < 2 || (offset < history.firstOffset ? this.#hidesCompactedTags : !history.isArchived(offset))) return true;
+    if (prefixes.length < 2 || offset < this.#firstSearchedOffset || (offset >= history.firstOffset && !history.isArchived(offset)))
+      return true;
     const slices = await Promise.all(prefixes.map((prefix) => this.#slice(prefix, { since: offset, until: offset + 1 }, false)));
     return slices.every((slice) => bytesIn(slice) > 0);
   }

@@ -90,6 +90,10 @@ export class ArchiveHistory implements ArchivedHistory {
     if (options.earlier.length > 0 || options.openOwn === undefined) this.#setEarlier(options.earlier);
   }
 
+  get lostThrough(): LostThrough {
+    return this.#options.lostThrough;
+  }
+
   /**
    * Only the start of an archive is considered, because its end may lag behind the base of a follower
    * that has installed a snapshot, and such entries are unavailable, not compacted.

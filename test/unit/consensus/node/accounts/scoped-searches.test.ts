@@ -10,13 +10,14 @@ import type { StorageOptions } from '../../../../../consensus/ports/storage-opti
 import { ACCOUNT_HISTORY_CALL_MS } from '../../../../../consensus/vocabulary/limits.ts';
 import { worldOf } from '../../../../support/account-cluster.ts';
 import { collect } from '../../../../support/account-journal.ts';
+import { RecordedArchive } from '../../../../support/recorded-archive.ts';
 
 const HIDDEN_LEG = { from: 'a', to: 'c', amount: 1n };
 const VISIBLE_LEG = { from: 'a', to: 'b', amount: 1n };
 
 /** `pages` collects the search results that the leader returns to the scoped caller. */
-async function scopedWorld(t: TestContext, storage?: Partial<StorageOptions>) {
-  const world = await worldOf(t, storage);
+async function scopedWorld(t: TestContext, storage?: Partial<StorageOptions>, prepare?: Parameters<typeof worldOf>[2]) {
+  const world = await worldOf(t, storage, prepare);
   const { run, accounts, leader } = world;
   await run(accounts.grant({ key: 'grant', name: 'shop', keyPrefix: 'shop:', read: ['b'], readTags: ['order'], readKeys: ['pay:'] }));
   const pages: AnswerOf<'transactions'>[] = [];
@@ -155,6 +156,23 @@ test('with `hideCompactedTags`, COMPACTED confirms no tag or hold to any grant, 
   const compacted = { tail: scoped.tail.bind(scoped), committedOffset: async () => 1 };
   const rights = await run(presentRights(compacted, { partition: 1, signal: t.signal }));
   assert.equal(rights?.name, 'shop', 'a tail reports the rights before it fails with COMPACTED');
+});
+
+test('with `hideCompactedTags`, a search of history whose loss is accepted fails for every tag', async (t) => {
+  const lostThrough = 10;
+  const storage = { retention: { keep: 'snapshot' }, hideCompactedTags: true } as const;
+  const { cluster, load, search } = await scopedWorld(t, storage, (nodes) => {
+    const archive = new RecordedArchive(() => assert.fail('the search has no candidate'), nodes.time);
+    archive.advanceTo(Number.MAX_SAFE_INTEGER);
+    nodes.archiveOf = () => ({ history: Object.assign(archive, { lostThrough }), progress: undefined });
+  });
+  for (let round = 0; round < 3; round++) {
+    await load(120);
+    await cluster.snapshot();
+  }
+  const tags = { customer: 'unused' };
+  await assert.rejects(search({ tags, since: lostThrough }), { code: 'COMPACTED' });
+  assert.deepEqual((await search({ tags, since: lostThrough + 1 })).offsets, []);
 });
 
 test('a search reports where it ended, and a poll from there reads only the new transactions', async (t) => {
