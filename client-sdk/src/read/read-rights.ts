@@ -1,4 +1,4 @@
-// The name and read rights under which a node selects a tail, and the effect of a change of them on a filter. It follows
+// The name and read rights under which a node selects a tail, and the effect of their change on a filter. It follows
 // the visibility rules in client.proto ("Scoped callers"). Views and consumers decide what to do about a change.
 
 import type { WireReadRights } from '../../protocol/codec-rights.ts';

@@ -55,8 +55,10 @@ test('a gateway refuses a literal `*` only at level 2', async (t) => {
     for (const response of [
       await fetch(`${gateway.url}/v1/grants/shop`, { method: 'PUT', headers, body: '{"readKeys":["pay:*"]}' }),
       await fetch(`${gateway.url}/v1/log?account=shops:*`),
-    ])
-      assert.deepEqual([response.status, WILDCARD.message.test(await response.text())], [status, status === 400]);
+    ]) {
+      assert.equal(response.status, status);
+      assert.match(await response.text(), status === 400 ? WILDCARD.message : /^\{/);
+    }
   }
 });
 
