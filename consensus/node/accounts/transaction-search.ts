@@ -9,6 +9,7 @@ import type { Grant } from '../../accounts/grant.ts';
 import { offsetInId, orderedId, tagPrefix } from '../../accounts/ordered-records.ts';
 import { visibleReference } from '../../accounts/visible-outcome.ts';
 import type { AnswerOf, FoundTransaction, KeyedQuery, OffsetRange, SearchQuery } from '../../ports/account-reads.ts';
+import { LostHistoryError } from '../../ports/archive.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import { ACCOUNT_PAGE_BYTES_MAX, STATEMENT_PAGE_LINES_MAX } from '../../vocabulary/limits.ts';
@@ -129,7 +130,10 @@ export class TransactionSearch {
   /** Reads a slice for each tag. The rarest tag has the slice that reaches farthest, or else the smallest one. */
   async #taggedOffsets(prefixes: readonly ByteString[], rest: OffsetRange, query: SearchQuery): Promise<Candidates> {
     const first = this.#firstSearchedOffset;
-    if ((query.newestFirst ? rest.until - 1 : rest.since) < first) throw new HistoryError('compacted');
+    if ((query.newestFirst ? rest.until - 1 : rest.since) < first)
+      throw first > this.#parts.history.firstOffset
+        ? new LostHistoryError({ offset: first, index: undefined })
+        : new HistoryError('compacted');
     const range = { since: Math.max(rest.since, first), until: rest.until };
     const slices = await Promise.all(prefixes.map((prefix) => this.#slice(prefix, range, query.newestFirst)));
     const reach = ({ from, to }: Slice): number => offsetInId(to) - offsetInId(from);

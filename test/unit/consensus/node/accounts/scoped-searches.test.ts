@@ -171,7 +171,7 @@ test('with `hideCompactedTags`, a search of history whose loss is accepted fails
     await cluster.snapshot();
   }
   const tags = { customer: 'unused' };
-  await assert.rejects(search({ tags, since: lostThrough }), { code: 'COMPACTED' });
+  await assert.rejects(search({ tags, since: lostThrough }), { code: 'COMPACTED', offset: lostThrough + 1 });
   assert.deepEqual((await search({ tags, since: lostThrough + 1 })).offsets, []);
 });
 
