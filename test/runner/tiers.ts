@@ -51,6 +51,7 @@ const SLOW = [
   'unit/client-sdk/read/filter-guards.test.ts',
   'unit/client-sdk/read/members.test.ts',
   'unit/client-sdk/read/receipt.test.ts',
+  'unit/client-sdk/read/scoped-tail.test.ts',
   'unit/client-sdk/read/slow-download.test.ts',
   'unit/client-sdk/read/snapshots.test.ts',
   'unit/client-sdk/read/status.test.ts',

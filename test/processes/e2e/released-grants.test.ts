@@ -1,7 +1,9 @@
 // A node before 0.2.0 ignores `onBehalfOf`, so it would serve a scoped caller with all the rights of its proxy.
+// Version 0.4.0 neither sends nor reads the rights of a tail.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
+import { presentRights } from '@ledgerline/client/internal';
 import { needs } from '../../support/prerequisites.ts';
 import { READY_MS, ready } from '../../support/processes.ts';
 import { RELEASES, releasedVersion } from '../../support/released.ts';
@@ -37,3 +39,23 @@ for (const release of RELEASES) {
     assert.equal(await ledger.committedOffset(), offset);
   });
 }
+
+test('a client of 0.4.0 ignores the rights of a tail, and a node of 0.4.0 reports none', {
+  skip: needs('the release history'),
+}, async (t) => {
+  const released = await releasedVersion('2f08052');
+  const { cluster, restart } = await startUpgradedCluster(t, released.main, { nodes: 1 });
+  const options = { deadlineMs: READY_MS, onBehalfOf: { name: 'shop', role: 'scoped' } } as const;
+  await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
+  await ledger.accounts().grant({ key: 'grant', name: 'shop', read: ['shop'] });
+  const { offset } = await ledger.accounts().open({ id: 'shop', asset: 'EUR' });
+  await using earlier = await released.Ledgerline.connect(cluster.url, options);
+  assert.deepEqual({ ...(await earlier.get(offset))?.balances }, { shop: 0n });
+  await using scoped = await Ledgerline.connect(cluster.url, options);
+  const names = () =>
+    Promise.all([scoped, ledger].map(async (one) => (await presentRights(one, { partition: 1, signal: t.signal }))?.name));
+  assert.deepEqual(await names(), ['shop', '']);
+  await restart('n1', released.main);
+  await ready(cluster);
+  assert.deepEqual(await names(), [undefined, undefined]);
+});
