@@ -110,6 +110,8 @@ export class FakeNode {
   /** The first offset that is still in its log, and the index up to which it has no digests. */
   firstOffset = 1;
   digestsCompactedTo = 0;
+  /** Offsets after `firstOffset` that its archive has lost. They must be whole batches. */
+  hole: { readonly from: number; readonly to: number } | undefined;
   /**
    * The number of batches in a tail message. More than one simulates a node that reads past the last requested offset.
    */

@@ -34,7 +34,8 @@ function refuse(call: ServerWritableStream<Buffer, Buffer>, { code, offset, snap
 }
 
 function isRefused(node: FakeNode, call: ServerWritableStream<Buffer, Buffer>, fromOffset: number): boolean {
-  const refusal = node.tailStatus ?? (fromOffset < node.firstOffset ? { code: 'COMPACTED' as const, offset: node.firstOffset } : undefined);
+  const offset = node.hole !== undefined && fromOffset >= node.hole.from ? node.hole.to + 1 : node.firstOffset;
+  const refusal = node.tailStatus ?? (fromOffset < offset ? { code: 'COMPACTED' as const, offset } : undefined);
   if (refusal !== undefined) refuse(call, refusal);
   return refusal !== undefined;
 }
@@ -79,6 +80,8 @@ export function serveTail(node: FakeNode, call: ServerWritableStream<Buffer, Buf
       next <= node.applied(partition) &&
       (toOffset === undefined || next <= toOffset)
     ) {
+      isOver = node.hole?.from === next && isRefused(node, call, next);
+      if (isOver) return;
       const batches: TailBatch[] = [];
       while (batches.length < node.tailBatches && next <= node.applied(partition)) {
         const batch = batchAt(node, next, { partition, isFirst: messages === 0 && batches.length === 0 });

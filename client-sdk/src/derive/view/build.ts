@@ -68,6 +68,8 @@ export interface BuildOptions<Db> {
   readonly isTransferred: boolean;
   /** The build serves reads, so it must not restart, and its tables must always match a prefix of the log. */
   readonly isServing: boolean;
+  /** The partitions that the next build loads from the state. A log with a hole still has its first offset. */
+  readonly compactedPartitions: Set<number>;
   /** Runs before each commit. Rejects if the view's callbacks wrote to tables that they must not modify. */
   readonly checkTables: (scope: WriteScope | undefined) => Promise<void>;
   readonly onLateStatement: (error: Error) => Promise<void>;
@@ -136,6 +138,9 @@ export class Build<Db> {
         if (items.length === 0) await this.#checkUnchanged();
         await this.#applyAll(items, signal);
       }
+    } catch (error) {
+      if (isCompacted(error) && feed.failedPartition !== undefined) this.#options.compactedPartitions.add(feed.failedPartition);
+      throw error;
     } finally {
       feed.close();
     }
@@ -229,7 +234,11 @@ export class Build<Db> {
     const { applyState, label } = plan;
     let progress = this.#progress?.partitions[partition];
     if (applyState === undefined || isServing) return;
-    if (progress === undefined && (await isStartCompacted(ledger, partition, signal))) progress = { kind: 'state', from: '' };
+    if (
+      progress === undefined &&
+      (this.#options.compactedPartitions.delete(partition) || (await isStartCompacted(ledger, partition, signal)))
+    )
+      progress = { kind: 'state', from: '' };
     if (progress === undefined || progress.kind === 'log') return;
     if ((plan.accounts ?? plan.accountPrefixes ?? plan.tags) !== undefined) {
       const message = `${label} follows accounts, which \`applyState\` cannot load, so it lacks the compacted legs of partition ${partition}. Archive the log, and remove \`applyState\``;

@@ -47,7 +47,7 @@ export class LogFeed {
   readonly #states = new Map<number, TailState>();
   #waiting: LogItem[] = [];
   #waitingBytes = 0;
-  #failure: { readonly error: unknown } | undefined;
+  #failure: { readonly error: unknown; readonly partition: number } | undefined;
   /** All items that `take` has returned have been applied. */
   #isIdle = false;
   #isLive = false;
@@ -59,7 +59,7 @@ export class LogFeed {
     for (const start of starts) this.#states.set(start.partition, { kind: 'connecting', attempt: 1 });
     for (const start of starts) {
       this.#read(start).catch((error: unknown) => {
-        this.#failure ??= { error };
+        this.#failure ??= { error, partition: start.partition };
         // Stop the other partitions too. If they were always busy, they would mask this failure.
         this.#closing.abort();
         this.#arrived.notifyAll();
@@ -82,6 +82,10 @@ export class LogFeed {
     this.#waitingBytes = 0;
     this.#taken.notifyAll();
     return taken;
+  }
+
+  get failedPartition(): number | undefined {
+    return this.#failure?.partition;
   }
 
   close(): void {

@@ -42,6 +42,7 @@ export interface WorkerOptions<Db> {
 
 export class ViewWorker<Db> {
   readonly #options: WorkerOptions<Db>;
+  readonly #compactedPartitions = new Set<number>();
   readonly #reporter: StateReporter;
   readonly #isolation: BuildIsolation<Db>;
   #closing = new AbortController().signal;
@@ -215,6 +216,7 @@ export class ViewWorker<Db> {
     const space = builds.spaceOf(number);
     const build = new Build({
       ...{ plan, ledger, callers, guards: context.guards, space, isServing, isTransferred, onState },
+      compactedPartitions: this.#compactedPartitions,
       checkTables: (scope) => this.#isolation.checkTables(scope, { replacesAnother: !isServing && !isFirstBuild(record, number) }),
       onLateStatement: (error) => this.#isolation.discard(space, error, this.#closing),
       onProgress: () => progress.notifyAll(),

@@ -320,6 +320,13 @@ describe('a view', () => {
     assert.deepEqual(await view.read(rowsOf), { ...rows, a: '4', applied: '1' });
   });
 
+  test('starts again from the state if the log has a hole', async () => {
+    for (const value of '1234567') await put('a', value);
+    for (const node of world.cluster.nodes.values()) node.hole = { from: 4, to: 6 };
+    await using view = open(memoryStore<string>(), { applyState });
+    assert.deepEqual(await view.read(rowsOf), { a: '7', applied: '0' });
+  });
+
   test('stops if the log is compacted and it cannot start from the state', async () => {
     for (const key of ['a', 'b', 'c', 'd']) await put(key, '1');
     compactTo(4);
