@@ -4,13 +4,13 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
 
 type Wanted =
-  | { readonly offset: number; readonly refusedBy?: NodeConnection | undefined }
+  | { readonly offset: number; readonly refusedBy: ReadonlySet<string | undefined> }
   | { readonly index: number; readonly refusedBy: NodeConnection };
 
 export interface LogHolder {
   /** A node that still has these entries. `undefined` if no responding node has them. */
   readonly holder: NodeConnection | undefined;
-  /** The first offset, or index, that any responding node retains. `undefined` if none responded. */
+  /** The first offset, or index, that any responding node retains. `undefined` if none responded, or in a hole. */
   readonly first: number | undefined;
   /** Whether every member responded. */
   readonly isCertain: boolean;
@@ -38,15 +38,15 @@ async function queryNodes(cluster: Cluster, partition: number, wanted: Wanted): 
     firstOffsets.set(description.hello.node, found.firstOffset);
   }
   const from = 'offset' in wanted ? wanted.offset : wanted.index;
-  const holders = [...logStarts].filter(([, first]) => first <= from).map(([node]) => node);
-  // A node refuses an offset after its first one only if it is lost from the archive, which all nodes share.
-  if ('offset' in wanted && holders.some((node) => node === wanted.refusedBy?.node))
-    return { holder: undefined, first: undefined, isCertain: true };
+  let holders = [...logStarts].filter(([, first]) => first <= from).map(([node]) => node);
+  // A node refuses an offset after its first one if the archive has a hole. Another may have it in its local log.
+  const isInHole = 'offset' in wanted && holders.some((node) => wanted.refusedBy.has(node));
+  if (isInHole) holders = holders.filter((node) => !wanted.refusedBy.has(node));
   if (holders.length === 0 && 'index' in wanted) holders.push(...longestHistories(firstOffsets, wanted.refusedBy.node));
   const holder = holders[Math.floor(Math.random() * holders.length)];
   return {
     holder: holder === undefined ? undefined : cluster.connectionTo(holder),
-    first: logStarts.size === 0 ? undefined : Math.min(...logStarts.values()),
+    first: isInHole || logStarts.size === 0 ? undefined : Math.min(...logStarts.values()),
     isCertain: cluster.members.every((node) => logStarts.has(node)),
   };
 }

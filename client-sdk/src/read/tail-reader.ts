@@ -89,6 +89,8 @@ export class TailReader implements TailStreamEvents, Abortable {
   #silentStreams = 0;
   /** When all responding nodes were first found to have compacted the next offset, on the monotonic clock. */
   #compactedSince: number | undefined;
+  /** The nodes that lack the next offset. */
+  #refusedBy: Set<string | undefined> | undefined;
 
   constructor(options: TailReaderOptions) {
     const { context, from, mark, tail, committedOffset } = options;
@@ -262,6 +264,7 @@ export class TailReader implements TailStreamEvents, Abortable {
     this.#failures = 0;
     this.#silentStreams = 0;
     this.#compactedSince = undefined;
+    if (batches.length > 0) this.#refusedBy = undefined;
     for (const batch of batches) {
       // The node may have sent batches beyond the last requested offset.
       if (this.#isComplete) break;
@@ -362,8 +365,9 @@ export class TailReader implements TailStreamEvents, Abortable {
     const { context, partition, tail } = this.#options;
     const refusal = transportError('node', cause);
     if (tail.node !== undefined) return this.#fail(this.#compacted(refusal, refusal.offset));
-    const refusedBy = (refusal.offset ?? 0) > this.#next ? connection : undefined;
-    const { holder, first, isCertain } = await findHolder(context.cluster, partition, { offset: this.#next, refusedBy });
+    this.#refusedBy ??= new Set();
+    if ((refusal.offset ?? 0) > this.#next) this.#refusedBy.add(connection.node);
+    const { holder, first, isCertain } = await findHolder(context.cluster, partition, { offset: this.#next, refusedBy: this.#refusedBy });
     if (this.#isOver) return;
     this.#compactedSince ??= performance.now();
     // The read of a single offset has a deadline, within which it must report COMPACTED even if a node is down.

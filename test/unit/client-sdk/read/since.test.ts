@@ -35,6 +35,22 @@ test('the offset for a time is the first with that timestamp or a later one, whe
   }
 });
 
+test('a time is COMPACTED only if its first transaction may be in a hole, for every set of lost offsets', async () => {
+  const end = 6;
+  for (let lost = 0; lost < 2 ** end; lost++) {
+    const keptFrom = (offset: number): number => (lost & (1 << (offset - 1)) ? keptFrom(offset + 1) : offset);
+    const timeOf = async (offset: number): Promise<number> => {
+      if (keptFrom(offset) > offset) throw new LedgerlineError('COMPACTED', 'gone', { offset: keptFrom(offset) });
+      return offset;
+    };
+    for (let time = 1; time <= end + 1; time++) {
+      const found = offsetAt(time, { partition: 1, end, timeOf });
+      if ([time - 1, time].every((offset) => keptFrom(offset) === offset)) assert.equal(await found, time);
+      else await assert.rejects(found, { code: 'COMPACTED', offset: keptFrom(time) });
+    }
+  }
+});
+
 describe('a tail since a time', () => {
   let cluster: FakeCluster;
   let ledger: Ledgerline;

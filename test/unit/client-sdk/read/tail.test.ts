@@ -363,6 +363,15 @@ describe('tail', () => {
     }
   });
 
+  test('a hole ends a tail only if every node has it', async () => {
+    write(9);
+    for (const holder of ['n1', 'n2', 'n3', undefined]) {
+      for (const [id, node] of cluster.nodes) node.hole = id === holder ? undefined : { from: 4, to: 6 };
+      if (holder === undefined) await assert.rejects(read({ to: 9 }), { code: 'COMPACTED', offset: 7 });
+      else assert.deepEqual(await Promise.all([1, 4].map((from) => offsets({ from, to: 9 }))), [range(1, 9), range(4, 9)]);
+    }
+  });
+
   test('a tail waits for the only node that still has the next offset to restart', async () => {
     write(9);
     for (const id of ['n1', 'n3']) cluster.node(id).firstOffset = 7;
