@@ -135,7 +135,7 @@ async function takeSnapshot({ ledger, signal, settings }: ClientContext, partiti
     if (performance.now() > end) {
       throw new CommandError(`partition ${partition}: no node has finished the snapshot at index ${index}`, {
         code: 'NOT_THERE_YET',
-        hint: 'nothing was saved; retry in case another snapshot was in progress, give it more time with --timeout, or save without --snapshot',
+        hint: 'nothing was saved; give it more time with --timeout, or save without --snapshot',
       });
     }
     await delay(POLL_MS, undefined, { signal });

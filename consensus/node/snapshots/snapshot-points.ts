@@ -43,14 +43,14 @@ export class SnapshotPoints {
     this.#taker = taker;
   }
 
-  /** Proposes a point, unless a snapshot is being written locally. Resolves with its index once it is applied. */
+  /** Proposes a point, unless a snapshot is pending or being written. Resolves with its index once it is applied. */
   take(): Promise<SnapshotPoint | Refusal> {
     return new Promise((resolve) => {
       const refuse = (code: RefusalCode, hint = {}) => resolve({ kind: 'refused', code, outcome: 'none', ...hint });
       this.#core.guard(() => {
         if (this.#core.leadership !== 'ready') refuse('NOT_LEADER', this.#core.leaderHint());
         else if (this.#context.space.isFull) refuse('NO_SPACE');
-        else if (!this.#taker.canTake) refuse('OVERLOADED');
+        else if (this.#pendingIndex !== 0 || !this.#taker.canTake) refuse('OVERLOADED');
         else this.#propose(resolve);
       });
       if (this.#core.isHalted) refuse('SHUTTING_DOWN');

@@ -64,8 +64,7 @@ test('the remaining history stays readable after a loss, a new key and the delet
   const [save, verify] = [deleting.next('ledgerline backup save'), deleting.next('ledgerline backup verify')];
   deleting.end();
   const deleteAndAccept = async (paths: readonly string[]): Promise<void> => {
-    // A node skips a requested snapshot while it writes another.
-    if ((await run(save)).code !== 0) await succeeds(save);
+    await succeeds(save);
     for (const path of paths) await rm(path);
     const { code, err } = await run(verify);
     assert.equal(code, 6);

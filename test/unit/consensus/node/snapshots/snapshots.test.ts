@@ -385,6 +385,14 @@ test('a snapshot request while the leader is writing one is rejected as OVERLOAD
   await cluster.close();
 });
 
+test('the leader refuses a snapshot while an earlier snapshot-point is not applied yet', async () => {
+  const cluster = await TestCluster.started(3);
+  const partition = cluster.partition(await cluster.leading());
+  const [first, second] = await cluster.resolved(Promise.all([partition.takeSnapshot(), partition.takeSnapshot()]));
+  assert.deepEqual([first.kind, second], ['snapshot-point', { kind: 'refused', code: 'OVERLOADED', outcome: 'none' }]);
+  await cluster.close();
+});
+
 test('a follower skips and reports a snapshot-point that arrives while it is still writing a snapshot', async () => {
   const cluster = await TestCluster.started(3);
   const leader = await cluster.leading();
