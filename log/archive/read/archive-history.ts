@@ -269,7 +269,9 @@ export class ArchiveHistory implements ArchivedHistory {
           if (span.after === undefined && entry.firstOffset === 1) break;
         } catch (error) {
           if (error instanceof AssertionError) throw error;
-          failure = error;
+          // The end of an older archive looks like a lost chunk, so it must not mask the failure of a newer one.
+          const mayBeOlder = failure === undefined || (failure instanceof DamagedChunkError && failure.chunk.number === 1);
+          if (mayBeOlder || this.#isOutage(span, error)) failure = error;
         }
       }
       if (failure !== undefined) throw failure;
@@ -312,12 +314,17 @@ export class ArchiveHistory implements ArchivedHistory {
         if (reader.start === undefined || precedes(reader.start) || !this.#hasReplica(span)) return await read(reader, span);
       } catch (error) {
         if (error instanceof AssertionError) throw error;
-        if (failure === undefined || hasCode(failure, 'GAP')) failure = error;
+        if (failure === undefined || hasCode(failure, 'GAP') || this.#isOutage(span, error)) failure = error;
       }
       if (!this.#hasReplica(span)) throw failure;
       const spans = await this.#allSpans();
       span = defined(spans[spans.indexOf(span) + 1], 'an older archive of the same cluster');
     }
+  }
+
+  /** Whether an open archive failed to respond. It may have the target, which must then not be reported as lost. */
+  #isOutage({ reader }: Span, error: unknown): boolean {
+    return this.#options.lostThrough !== undefined && reader !== undefined && hasCode(error, 'STORE');
   }
 
   #setEarlier(archives: readonly EarlierArchive[]): void {

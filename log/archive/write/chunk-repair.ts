@@ -1,6 +1,5 @@
 // Uploads missing and corrupt chunks again from the local log, and remembers the newest range that it could not refill.
 // The verifier and the auditor find such chunks.
-
 import type { ChunkEnd } from '../../../consensus/ports/archive.ts';
 import { assert } from '../../../consensus/vocabulary/assert.ts';
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';

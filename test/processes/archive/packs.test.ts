@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { appendFile, truncate, writeFile } from 'node:fs/promises';
+import { appendFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
@@ -13,8 +13,9 @@ import { createArchive, openArchive } from '../../../log/archive/archive.ts';
 import { objectName, PACKS } from '../../../log/archive/numbered-objects.ts';
 import { ChunkWalk } from '../../../log/archive/restore/chunk-walk.ts';
 import { openStore } from '../../../log/archive/stores/open-store.ts';
+import { metricsAddress } from '../../support/alerts.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { Cleanups, command, MAIN, SETTLE_MS, temporaryDirectory, until } from '../../support/processes.ts';
+import { Cleanups, command, enableMetrics, MAIN, SETTLE_MS, temporaryDirectory, until } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
 import { Payments } from './payments.ts';
 import { fill, indexOf, MiB, untilArchived, untilCompacted } from './progress.ts';
@@ -69,9 +70,15 @@ test('an archive of version 0.3.0 is packed, and both versions restore it', { sk
 
   program = MAIN;
   await appendFile(cluster.configFile('n1'), `archive: ${JSON.stringify({ url, keyFile })}\n`);
+  await enableMetrics(cluster, 'n1');
+  const obstacle = join(path, 'partition-0001/packs');
+  await writeFile(obstacle, '');
   const ledger = await startNodes(cleanups, cluster);
   await fill(ledger, payments, 2 * MiB);
   await untilCompacted(ledger, ({ firstIndex }) => firstIndex > last.index);
+  const metrics = async () => (await fetch(`http://${await metricsAddress(cluster, 'n1')}/metrics`)).text();
+  await until('the failure is counted', async () => /archive_packing_failures_total\{.*\} [1-9]/.test(await metrics()), SETTLE_MS);
+  await rm(obstacle);
   const pack = join(path, objectName(PACKS, { partition: 1, number: 1 }));
   await until('the first pack exists', () => existsSync(pack), SETTLE_MS);
   await untilArchived(ledger);

@@ -1,8 +1,7 @@
 // This build uses the pack and the stored balances that version 0.4.0 wrote. A reader falls back to the chunks if it
 // cannot use them, so a successful read alone would not prove that.
-
 import assert from 'node:assert/strict';
-import { cp, mkdir, readdir, truncate, writeFile } from 'node:fs/promises';
+import { cp, readdir, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
@@ -10,9 +9,7 @@ import type { Ledgerline } from '@ledgerline/client';
 import { BALANCES_TRANSACTIONS_MIN } from '../../../log/archive/read/find-balances.ts';
 import { listOf } from '../../support/account-history.ts';
 import { copying, restoring, startFixtureNode } from '../../support/fixture-node.ts';
-import { needs } from '../../support/prerequisites.ts';
-import { command, commandInProcess, temporaryDirectory, until } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { commandInProcess, temporaryDirectory, until } from '../../support/processes.ts';
 
 const FIXTURE = 'test/fixtures/release-2f08052';
 
@@ -55,12 +52,4 @@ test('a restored node reads the log from the pack of 0.4.0, and starts reports f
   assert.deepEqual(await listOf(ledger.accounts().list({ asOf })), expected);
   for (const event of ['archive-pack-skipped', 'archive-balances-skipped'])
     await until(event, async () => (await cluster.lastLines('n1', 100)).includes(event));
-});
-
-test('0.4.0 ignores the record of an accepted loss', { skip: needs('the release history') }, async (context) => {
-  const { url, partition } = await copyArchive(context);
-  await mkdir(join(partition, 'losses'));
-  await writeFile(join(partition, 'losses/0000000000000003.loss'), '3\n');
-  const { code, out, err } = await command(['backup', 'verify', url], { program: (await releasedVersion('2f08052')).main });
-  assert.equal(code, 0, out + err);
 });

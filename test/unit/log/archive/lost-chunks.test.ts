@@ -1,6 +1,7 @@
 // Reads, restores and verifications of an archive with lost or cold chunks, and with packs that the store refuses.
 
 import assert from 'node:assert/strict';
+import { cp, readFile } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { LostHistoryError } from '../../../../consensus/ports/archive.ts';
 import { openArchive } from '../../../../log/archive/archive.ts';
@@ -114,6 +115,43 @@ for (const [kind, cluster] of [
     assert.equal(await startOf(readerOf(archive, options)), 6);
   });
 }
+
+/** The own archive has the entries 5 to 12, and the previous one 1 to 6. The loss through offset 6 is accepted. */
+async function movedArchive(t: TestContext) {
+  const [old, own] = [await Site.open(t), await Site.open(t)];
+  await old.fill(ENTRIES.slice(0, 6), { size: 1 });
+  const archive = await own.fill(ENTRIES.slice(4, 12), { size: 1 });
+  const earlier = [{ url: old.store.url, cluster: CLUSTER, through: [baseAt(at(ENTRIES, 4))], restoredOffsets: [4] }];
+  const reader = readerOf(archive, { lostThrough: 6, earlier, openEarlier: () => openArchive(old.store) });
+  await startOf(reader);
+  return { old, own, history: reader.history };
+}
+
+test('an outage of the previous archive is not a loss of the entries that only it has', async (t) => {
+  const { old, own, history } = await movedArchive(t);
+  await own.remove(chunkName(2));
+  old.isDown = true;
+  assert.equal(await outcomeOf(history.indexOfOffset(6)), 'unavailable');
+});
+
+for (const fault of ['an outage', 'a loss that is not accepted']) {
+  test(`a search by time does not mistake ${fault} for the end of the previous archive`, async (t) => {
+    const { own, history } = await movedArchive(t);
+    if (fault === 'an outage') own.isDown = true;
+    else await own.remove(chunkName(6));
+    assert.equal(await outcomeOf(history.firstEntryAt({ time: at(ENTRIES, 10).timestamp, to: 12 })), 'unavailable');
+  });
+}
+
+test('a loss object is written and read as in its fixture', async (t) => {
+  const [fixture, name] = ['test/fixtures/archive-loss-1', 'partition-0001/losses/0000000000005001.loss'];
+  const { site, archive } = await archiveOf(t, { length: 1 });
+  await cp(fixture, site.path, { recursive: true });
+  assert.equal(await archive.partition(1).lostThrough(), 5000);
+  await site.remove(name);
+  await archive.partition(1).recordLoss({ nextOffset: 5001 });
+  assert.deepEqual(Buffer.from(await site.read(name)), await readFile(`${fixture}/${name}`));
+});
 
 test('a verification accepts only the recorded loss, and does not request each expired chunk', async (t) => {
   const { site, archive, check } = await archiveOf(t, { length: 120, lost: [...range(1, 110), 115] });
