@@ -1,7 +1,7 @@
 // Decides what happens to a valid request with an ambiguous value: its strict level refuses it, and lower ones log it.
 
 import type { ConnectOptions } from '@ledgerline/client';
-import { ON_WARNING, type WarningListener } from '@ledgerline/client/internal';
+import { EARLIER_ATTEMPT, ON_WARNING, type WarningListener } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import type { ApiContext } from '../../rpc/http/api-context.ts';
 import { Problem } from '../../rpc/http/problem.ts';
@@ -13,7 +13,8 @@ const EVENT = 'ambiguous-request';
 export function ambiguityHandler({ strictLevel }: GatewaySettings, log: Logger): ApiContext['handleAmbiguity'] {
   const repeats = new RepeatSuppressor({ [EVENT]: ['cause'] }, () => performance.now());
   return ({ detail, hint, level = 1 }, { name: who }, request) => {
-    if (strictLevel >= level) throw new Problem('INVALID', detail, { hint });
+    // A gateway with a lower level may have accepted an earlier attempt.
+    if (strictLevel >= level) throw new Problem('INVALID', detail, { hint: request.method === 'GET' ? hint : hint + EARLIER_ATTEMPT });
     const admitted = repeats.take(EVENT, { cause: `${who} ${request.ip} ${detail}` });
     if (admitted === undefined) return;
     const call = `${request.method} ${request.routeOptions.url}`;

@@ -10,7 +10,7 @@ import type { Writable } from '../../protocol/transaction.ts';
 import type { CallOptions, KeyInput, RetryInput, TransactionInput } from '../api/api.ts';
 import type { ConnectOptions } from '../api/api-connect.ts';
 import type { HandlerContext } from '../api/api-derive.ts';
-import { invalid, LedgerlineError } from '../api/errors.ts';
+import { EARLIER_ATTEMPT, invalid, LedgerlineError } from '../api/errors.ts';
 import { NO_OPTIONS, shown } from './arguments.ts';
 import { ENCODED_KEY_TEXT, hasText } from './key-forms.ts';
 import { isKeyHandle } from './keys.ts';
@@ -30,11 +30,13 @@ const ABSENT_PART = /(?<![\p{L}\p{N}])(?:undefined|null|NaN)(?![\p{L}\p{N}])/u;
 const ABSENT_SUBJECT = 'an idempotency key contains undefined, null or NaN';
 export const ABSENT_PART_HINT =
   'this key may already be paid: `resolve` it before you choose another. Build keys only from values that are always present';
+const OBJECT_KEY_HINT = 'this key may already be paid: `resolve` it in a client without `strict` before you choose another';
+const UNSET_TIME_HINT = `correct the time${EARLIER_ATTEMPT}. KEY_REUSED then means that the earlier attempt was processed`;
 const TIME_OPTIONS: ReadonlySet<string> = new Set(['effectiveAt', 'effectiveBefore', 'asOf', 'since', 'until']);
 /** An unset time may have been given any time zone, which moves it by less than a day. */
 const UNSET_TIME_MARGIN_MS = 86_400_000;
 
-/** An internal option of `connect`: a listener that replaces the process warnings of the guards. */
+/** The gateway's internal option of `connect`: a listener that replaces the process warnings of the guards. */
 export const ON_WARNING = Symbol.for('ledgerline.onWarning');
 /** A `subject` never contains an idempotency key. */
 export type WarningListener = (warning: { readonly code: string; readonly subject: string }) => void;
@@ -112,7 +114,7 @@ export class Guards {
     const ms = typeof time === 'object' && types.isDate(time) ? time.getTime() : time;
     if (typeof ms !== 'number' || !(Math.abs(ms - TIME_MIN) < UNSET_TIME_MARGIN_MS)) return;
     const subject = `\`${name}\` is 0001-01-01, the value of an unset time`;
-    this.reportAtLevel2('LEDGERLINE_SUSPICIOUS_TIME', subject, `${subject}: omit it, or pass the intended time. A retry must keep its key`);
+    this.reportAtLevel2('LEDGERLINE_SUSPICIOUS_TIME', subject, `${subject}: omit it, or pass the intended time`, UNSET_TIME_HINT);
   }
 
   /** Like `checkKey`, for the `of` of a reversal. It is not the key of this call, so nothing is in doubt. */
@@ -154,11 +156,11 @@ export class Guards {
     if (typeof text !== 'string' || !SUSPICIOUS_KEY.test(text)) return;
     if (text.includes('[object ')) {
       const problem = 'was built from an object, so different requests share it and only the first takes effect. Build it from an id';
-      this.#report(
-        'LEDGERLINE_SUSPICIOUS_KEY',
-        'an idempotency key was built from an object',
-        `the idempotency key ${shown(text)} ${problem}`,
-      );
+      const message = `the idempotency key ${shown(text)} ${problem}`;
+      // A caller of the gateway cannot lower the level to resolve such a key.
+      const isExempt = use === 'reference' && this.#onWarning !== undefined;
+      if (this.level >= 1 && !isExempt) throw new LedgerlineError('INVALID', message, { hint: OBJECT_KEY_HINT });
+      this.warn('LEDGERLINE_SUSPICIOUS_KEY', 'an idempotency key was built from an object', message);
     } else if (ENCODED_KEY_TEXT.test(text)) {
       // As a name, the text is an unused key: `resolve` would report a void, and a retry would pay again.
       throw new LedgerlineError('INVALID', `${shown(text)} is only the text of a generated or binary key`, {

@@ -43,6 +43,18 @@ test('level 1 warns once of each, and level 2 can still resolve, read and refer 
   assert.equal((await accounts.transaction(key))?.reversedBy?.key, 'refund');
 });
 
+test('the refusal of a payment that a lower level made warns of that attempt', async (t) => {
+  collectWarnings(t);
+  await using testing = await memoryLedger();
+  await level2Inputs(testing.ledger);
+  await using ledger = await Ledgerline.connect(testing.url, { strict: 2 });
+  for (const fields of [{ key: `fee:${{}}` }, { key: 'dated', effectiveAt: new Date('0001-01-01') }]) {
+    await testing.ledger.accounts().transfer({ ...PAY, ...fields });
+    await assert.rejects(ledger.accounts().transfer({ ...PAY, ...fields }), { hint: /may (already be paid|have committed)/ });
+  }
+  await assert.rejects(ledger.accounts().transfer({ ...PAY, key: 'dated' }), { code: 'KEY_REUSED' });
+});
+
 test('`Scoped` makes the fields optional that a grant hides', async () => {
   await using testing = await memoryLedger();
   await level2Inputs(testing.ledger);

@@ -10,6 +10,7 @@ import { newToken } from '../../../../cmd/gateway/token-file.ts';
 import { CHAIN_START, lineAfter, readLine } from '../../../../cmd/shared/audit/audit-line.ts';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
 import { temporaryDirectory } from '../../../support/processes.ts';
+import { collectWarnings } from '../../../support/warnings.ts';
 
 const PAY = { from: 'bank', to: 'shop', amount: '1' };
 const UNSET = '0001-01-01T00:00:00Z';
@@ -42,13 +43,14 @@ async function serve(t: TestContext, flags: Readonly<Record<string, unknown>>) {
   const gateway = await startGateway({ ...settings, listen: { host: '127.0.0.1', port: 0 } }, log);
   t.after(() => gateway.close(0).then(() => memory.close()));
   const get = (path: string, headers = {}) => fetch(`${gateway.url}/v1/${path}`, { headers });
-  const send = async (path: string, key: string, body: unknown) => {
-    const post = { method: 'POST', headers: { 'content-type': 'application/json', 'idempotency-key': key }, body: JSON.stringify(body) };
+  const send = async (path: string, key: string, body: unknown, more = {}) => {
+    const headers = { 'content-type': 'application/json', 'idempotency-key': key, ...more };
+    const post = { method: 'POST', headers, body: JSON.stringify(body) };
     const response = await fetch(`${gateway.url}/v1/${path}`, body === undefined ? {} : post);
     return { status: response.status, text: await response.text() };
   };
   const statusWith = async (token: string) => (await get('caller', { authorization: `Bearer ${token}` })).status;
-  return { lines, get, send, statusWith };
+  return { ledger: memory.ledger, lines, get, send, statusWith };
 }
 
 test('a token is accepted as soon as it is created, even while unknown tokens cause reloads', async (t) => {
@@ -73,6 +75,25 @@ test('level 2 refuses absent key parts, unset times, and a token that would be i
   assert.deepEqual([results[0].error.code, results[1].receipt.offset, results[2].error.code], ['INVALID', 2, 'INVALID']);
   assert.equal(JSON.parse((await send('keys/-/resolve?key=fee:null', '', {})).text).kind, 'void');
   assert.deepEqual([await statusWith(newToken()), await statusWith('of-a-proxy')], [400, 200]);
+});
+
+test('a refused retry warns of the earlier attempt, which can still be resolved, read and reversed', async (t) => {
+  collectWarnings(t);
+  const { ledger, send } = await serve(t, { 'strict-level': '2' });
+  const retries = [
+    ['fee:null', PAY],
+    [`fee:${{}}`, PAY],
+    ['time', { ...PAY, effectiveAt: UNSET }],
+    ['token', PAY, { authorization: `Bearer ${newToken()}` }],
+  ] as const;
+  for (const [key, body, headers] of retries) {
+    const { offset } = await ledger.accounts().transfer({ ...PAY, amount: 1n, key });
+    assert.match(JSON.parse((await send('transfers', key, body, headers)).text).hint, /may (already be paid|have committed)/, key);
+    const query = `?key=${encodeURIComponent(key)}`;
+    assert.equal(JSON.parse((await send(`keys/-/resolve${query}`, '', {})).text).offset, offset, key);
+    assert.equal(JSON.parse((await send(`account-transactions/-${query}`, '', undefined)).text).offset, offset, key);
+    assert.equal((await send('reversals', `refund-${offset}`, { of: key })).status, 200, key);
+  }
 });
 
 test('--strict serves those requests, and logs each finding once, without the key', async (t) => {
