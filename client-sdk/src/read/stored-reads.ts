@@ -34,17 +34,18 @@ export class StoredReads {
   async read(key: KeyInput | undefined, offset: number, options: KeyReadOptions): Promise<StoredTransaction | undefined> {
     const { partition, signal, deadlineMs = this.#context.defaultDeadlineMs } = options;
     const end = performance.now() + deadlineMs;
-    const remaining = () => ({ partition, signal, deadlineMs: Math.max(1, Math.ceil(end - performance.now())) });
+    const remaining = (share = 1) => ({ partition, signal, deadlineMs: Math.max(1, Math.ceil((end - performance.now()) * share)) });
     const batch = this.#batches.get(partition) ?? new BatchedReads(this.#context, partition, this.#readRanges, SHARED_OFFSETS_MAX);
     this.#batches.set(partition, batch);
     const { values } = await withScope(this.#context, options, (scope) => batch.read({ keys: [offset], isLinearizable: false, scope }));
     if (values[0] !== undefined) return values[0];
+    const isScoped = this.#context.cluster.isScoped();
     try {
-      const found = key && (await this.#sources.byKey(key, remaining()));
+      const found = key && (await this.#sources.byKey(key, remaining(isScoped ? 1 : 0.25)));
       if (found !== undefined) return found;
     } catch (error) {
-      // Earlier nodes and cluster formats cannot read by key.
-      if (this.#context.cluster.isScoped() || performance.now() >= end) throw error;
+      // Earlier nodes and cluster formats cannot read by key, and a hung node delays that error.
+      if (isScoped) throw error;
     }
     return this.#sources.byOffset(offset, remaining());
   }

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
+import { FakeCluster } from '../../../support/fake-server.ts';
 import { startLoadBalancer } from '../../../support/load-balancer.ts';
 
 const ACCOUNTS = ['bank', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: null }));
@@ -58,3 +59,13 @@ for (const role of ['writer', 'scoped'] as const)
     );
     assert.ok(balancer.bytesToClients() < 600 * data.length, `${balancer.bytesToClients()} bytes`);
   });
+
+test('a retry is recognized from the log if the read by key does not finish', async (t) => {
+  const cluster = await FakeCluster.start(1);
+  t.after(() => cluster.stop());
+  cluster.node('n1').accountReadScript = () => ({ kind: 'refused', code: 'OVERLOADED', outcome: 'none' });
+  await using ledger = await Ledgerline.connect(cluster.url);
+  await ledger.submit({ key: 'a', type: 'pay.v1', data: '' });
+  const { offset, duplicate } = await ledger.submit({ key: 'a', type: 'pay.v2', data: '' }, { deadlineMs: 3_000 });
+  assert.deepEqual([offset, duplicate], [1, true]);
+});
