@@ -82,7 +82,8 @@ function replyTo(request: IncomingMessage, error: unknown): Reply {
   if (error instanceof SyntaxError) return { status: 400, body: error.message };
   if (LedgerlineError.is(error) && error.outcome === 'none') {
     if (error.code === 'DECLINED') return { status: 409, body: error.reason };
-    if (error.code === 'INVALID') return { status: 400, body: error.message };
+    // The hint warns if a lower strict level may have paid the key.
+    if (error.code === 'INVALID') return { status: 400, body: `${error.message}; ${error.hint}` };
     if (error.code === 'KEY_REUSED') return { status: 422, body: 'this Idempotency-Key was used for a different request' };
     if (error.code === 'VOID') return { status: 410, body: 'this Idempotency-Key was cancelled, and nothing was paid' };
     if (error.code === 'COMPACTED' && request.method === 'GET') return { status: 410, body: 'no longer retained: pass a later `since`' };

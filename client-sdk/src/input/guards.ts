@@ -168,7 +168,7 @@ export class Guards {
         unknownHint: 'its transaction may be in the log: pass the key itself, or its parsed JSON. To derive another key, add a prefix',
       });
     }
-    const hasAbsentPart = use === 'write' && ABSENT_PART.test(text);
+    const hasAbsentPart = use === 'write' && ABSENT_PART.test(withoutDigests(text));
     if (!hasAbsentPart && !text.includes('undefined')) return;
     const problem = 'may be built from an absent value, such as a key that a grant hides, so different requests would share it';
     const message = `the idempotency key ${shown(text)} ${problem}`;
@@ -210,4 +210,13 @@ export class Guards {
 /** A handler may pass its whole context as options, for the sake of `signal`. */
 function isContextField(name: string, options: unknown): boolean {
   return CONTEXT_FIELDS.includes(name) && CONTEXT_FIELDS.every((field) => field in Object(options));
+}
+
+/**
+ * Removes SHA-256 digests in base64url, of which one in 4 million has the part `NaN` or `null` by chance. Unlike most
+ * text, a digest often alternates between the cases.
+ */
+function withoutDigests(key: string): string {
+  const isDigest = (run: string) => run.length === 43 && !run.includes('undefined') && run.split(/[a-z][\d_-]*[A-Z]/).length > 4;
+  return key.replace(/[\w-]+/g, (run) => (isDigest(run) ? '' : run));
 }

@@ -1,5 +1,6 @@
 // Keys with an absent part, and unset times: level 2 refuses them, and lower levels warn once.
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { test } from 'node:test';
 import { type AccountStatementLine, Ledgerline, type Scoped } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
@@ -53,6 +54,16 @@ test('the refusal of a payment that a lower level made warns of that attempt', a
     await assert.rejects(ledger.accounts().transfer({ ...PAY, ...fields }), { hint: /may (already be paid|have committed)/ });
   }
   await assert.rejects(ledger.accounts().transfer({ ...PAY, key: 'dated' }), { code: 'KEY_REUSED' });
+});
+
+test('a digest in base64url, as in the recipe for two partitions, may contain NaN by chance', async () => {
+  await using testing = await memoryLedger({ strict: 2 });
+  const submit = (key: string) => testing.ledger.submit({ key, type: 'a', data: '' });
+  const digest = hash('sha256', '1:2574334', 'base64url');
+  assert.match(digest, /-NaN-/);
+  await submit(`credit:${digest}`);
+  for (const key of [`${digest}:null`, `${digest}-NaN`, 'fee-NaN-'.padEnd(43, 'a'), 'fee-null-'.padEnd(43, 'A')])
+    await assert.rejects(submit(key), { code: 'INVALID' }, key);
 });
 
 test('`Scoped` makes the fields optional that a grant hides', async () => {
