@@ -25,7 +25,8 @@ export function runMove(args: MoveArguments, context: Context): Promise<ExitCode
       previous.cluster === cluster
         ? effectOf({ previousOffset, offset })
         : `it was at offset ${previousOffset} of another cluster, ${previous.cluster}`;
-    const text = `the webhook ${name} continues at offset ${offset} of partition ${partition}: ${effect}`;
+    const repeats = previous.repeats ? '. Later events that were delivered out of order are sent again' : '';
+    const text = `the webhook ${name} continues at offset ${offset} of partition ${partition}: ${effect}${repeats}`;
     render.document({ name, partition, offset, previousOffset }, () => text);
     return EXIT.ok;
   });
@@ -34,5 +35,5 @@ export function runMove(args: MoveArguments, context: Context): Promise<ExitCode
 function effectOf({ previousOffset, offset }: { readonly previousOffset: number; readonly offset: number }): string {
   if (offset > previousOffset) return `it skips offsets ${previousOffset} to ${offset - 1}`;
   if (offset < previousOffset) return `it replays offsets ${offset} to ${previousOffset - 1}`;
-  return 'its position is unchanged, and the next run may change the filters';
+  return 'its position is unchanged, and the next run may change the filters or the caller';
 }

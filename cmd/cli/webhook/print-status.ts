@@ -48,9 +48,11 @@ function holderText(holder: Holder | null): string {
   return `${isExpired ? 'none; the last was ' : ''}process ${holder.pid} on ${holder.host}, renewed at ${holder.renewedAt}`;
 }
 
-function partitionText({ partition, checkpoint, lag, lagMs, error, blockedBy }: PartitionStatus): string {
+function partitionText({ partition, checkpoint, lag, lagMs, error, caller, rightsChangedAt, blockedBy }: PartitionStatus): string {
   const age = lagMs ? ` (${Math.round(lagMs / 1000)} s)` : '';
   const lines = [`partition ${partition}: next offset ${checkpoint + 1}, lag ${lag ?? `unknown: ${error}`}${age}`];
+  if (caller !== undefined) lines.push(`caller: ${caller}`);
+  if (rightsChangedAt !== undefined) lines.push(`its read rights changed at offset ${rightsChangedAt}`);
   if (blockedBy !== undefined) {
     const { offset, webhookId, attempts, reason, response } = blockedBy;
     lines.push(`blocked by offset ${offset}, webhook-id ${webhookId}`, `attempt ${attempts}: ${reason}`);

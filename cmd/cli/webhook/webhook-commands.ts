@@ -35,7 +35,7 @@ export const STATUS = command('status [name]', 'Show the positions, lag, lease h
 }).example('$0 webhook status orders', '');
 export type StatusArguments = ArgumentsOf<typeof STATUS>;
 
-export const MOVE = command('move <name>', 'Set the next offset to deliver; the present one lets the next run change the filters', {
+export const MOVE = command('move <name>', 'Set the next offset to deliver; the present one accepts new filters or a new caller', {
   name: NAME,
   ...SHARED,
   database: DATABASE,

@@ -3,7 +3,7 @@
 // filters or another cluster therefore cannot advance a checkpoint, even if it was paused during the change.
 import { isDeepStrictEqual } from 'node:util';
 import type { Records, Store } from '@ledgerline/client';
-import { ConsumerRecords, isTransientError, isTransientSqliteError, offsetOf, stateOf } from '@ledgerline/client/internal';
+import { ConsumerRecords, isTransientError, isTransientSqliteError, leaseRecordKey, offsetOf, stateOf } from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
@@ -118,8 +118,9 @@ export class WebhookRecords {
   /**
    * Makes `offset` the next one to deliver, in the connected cluster. Returns the previous checkpoint. Only a move to
    * the present position unlocks the filters, so that a mistyped filter after any other move is still refused.
+   * `repeats` is true if events that were delivered out of order will be sent again.
    */
-  async move(partition: number, offset: number): Promise<StoredCheckpoint> {
+  async move(partition: number, offset: number): Promise<StoredCheckpoint & { readonly repeats: boolean }> {
     const { name, cluster } = this.#identity;
     const missing = new CommandError(`${this.#database.label} has no checkpoint of the webhook ${name} in partition ${partition}`, {
       code: 'NOT_FOUND',
@@ -132,13 +133,22 @@ export class WebhookRecords {
       const [position, previous] = [await consumer.read(partition), clusters[partition]];
       if (position === undefined || previous === undefined) throw missing;
       const unlocks = previous === cluster && offsetOf(position) === offset - 1;
-      // What was handled beyond a checkpoint includes the offsets that the old filters excluded, so it is forgotten.
-      for (const other of unlocks ? Object.keys(clusters).map(Number) : [])
-        await consumer.reset(other, (await consumer.read(other)) ?? '0');
-      await consumer.reset(partition, String(offset - 1));
+      const isRunning = (await records.get(leaseRecordKey(consumer.leaseName))) !== undefined;
+      // What was handled beyond a checkpoint includes the offsets that the old filters or rights excluded.
+      const isAheadValid = previous === cluster && (await consumer.callers()).get(partition)?.changedAt === undefined;
+      let repeats = false;
+      for (const one of unlocks ? Object.keys(clusters).map(Number) : [partition]) {
+        const before = await consumer.resume(one);
+        const to = one === partition ? String(offset - 1) : (before?.position ?? '0');
+        await consumer.reset(one, to, () => isAheadValid);
+        if ((await consumer.resume(one))?.ahead !== undefined) continue;
+        repeats ||= offsetOf(before?.ahead?.through ?? '0') > offsetOf(to);
+        // Skipping an event of a running webhook must not hand it to another tenant that keeps trying to start.
+        if (unlocks || !isRunning) await consumer.forgetCaller(one);
+      }
       await records.set(activityKey(`${KIND}/${name}`), undefined);
       await this.#store(records, { filters: unlocks ? undefined : filters, clusters: { ...clusters, [partition]: cluster } });
-      return { position, cluster: previous };
+      return { position, cluster: previous, repeats };
     });
   }
 
@@ -212,7 +222,7 @@ export async function readDefinition(records: Records, name: string): Promise<De
 }
 
 /** The consumer's records, inside the transaction of `records`. */
-function consumerRecords(records: Records, name: string): ConsumerRecords {
+export function consumerRecords(records: Records, name: string): ConsumerRecords {
   return new ConsumerRecords({ write: (_, run) => run(undefined, records) }, name, KIND);
 }
 
@@ -231,7 +241,7 @@ async function once<T>({ store, label }: WebhookDatabase, call: () => Promise<T>
       throw new CommandError(`cannot use ${label}: ${messageOf(cause)}`, {
         exit: isOutage ? EXIT.unreachable : permanent,
         code: 'DATABASE',
-        hint: 'check --database, and that this user may write to it',
+        hint: isOutage ? 'check the database, and try again' : 'check --database, and that this user may write to it',
       });
     }
   }

@@ -3,11 +3,13 @@ import { type Ledgerline, LedgerlineError, type PartitionLag, type Records } fro
 import { measureLag, offsetOf } from '@ledgerline/client/internal';
 import { type FailedEvent, type Holder, readActivity } from './webhook-activity.ts';
 import type { WebhookDatabase } from './webhook-database.ts';
-import { KIND, readCheckpoints, readDefinition, readNames, readRecords } from './webhook-records.ts';
+import { consumerRecords, KIND, readCheckpoints, readDefinition, readNames, readRecords } from './webhook-records.ts';
 
 export interface PartitionStatus extends Partial<PartitionLag> {
   readonly partition: number;
   readonly checkpoint: number;
+  /** The name of the certificate that the checkpoint belongs to. */
+  readonly caller: string | undefined;
   /** Why the lag is unknown. */
   readonly error?: string;
   readonly blockedBy: FailedEvent | undefined;
@@ -42,11 +44,14 @@ export async function readStatuses(database: WebhookDatabase, client: Client, on
 async function readStored(records: Records, name: string) {
   const { filters = null } = (await readDefinition(records, name)) ?? {};
   const { holder, failures } = await readActivity(records, `${KIND}/${name}`);
+  const callers = await consumerRecords(records, name).callers();
   const partitions: (PartitionStatus & { readonly cluster: string })[] = [];
   for (const [partition, { position, cluster }] of await readCheckpoints(records, name)) {
     const checkpoint = offsetOf(position);
     const blockedBy = failures.find((event) => event.partition === partition && event.offset > checkpoint);
-    partitions.push({ partition, checkpoint, cluster, blockedBy });
+    const { name: caller, changedAt } = callers.get(partition) ?? {};
+    const change = changedAt === undefined ? {} : { rightsChangedAt: changedAt };
+    partitions.push({ partition, checkpoint, cluster, caller: caller || undefined, ...change, blockedBy });
   }
   return { name, filters, holder, partitions };
 }

@@ -8,11 +8,19 @@ import {
   LedgerlineError,
   type TailFilter,
 } from '@ledgerline/client';
-import { CONSUMER_KIND, type ConsumerKind, type ConsumerPlan, consumerPlanOf, isOffsetOnly, offsetOf } from '@ledgerline/client/internal';
+import {
+  CONSUMER_KIND,
+  type ConsumerKind,
+  type ConsumerPlan,
+  callerRefusalOf,
+  consumerPlanOf,
+  isOffsetOnly,
+  offsetOf,
+} from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { webhookEventText } from '../../../rpc/http/webhook-event.ts';
-import { CommandError } from '../../shared/exit.ts';
+import { CommandError, usageError } from '../../shared/exit.ts';
 import type { Feed } from '../run-feed.ts';
 import { Destination, Gone, Rejection } from './destination.ts';
 import { Activity } from './webhook-activity.ts';
@@ -21,6 +29,7 @@ import { KIND, type Selection, type WebhookIdentity, type WebhookRecords } from 
 
 /** Turns off the warning about a slow handler, which may be waiting for `Retry-After`. It is the longest timer. */
 const SLOW_MS = 2 ** 31 - 1;
+const OFFSET_HINT = ', with the next offset that `ledgerline webhook status` shows, or an earlier one to replay events';
 
 export type DeliveryOptions = Omit<ConsumeOptions, 'store' | 'handle'> & { readonly concurrency: number };
 
@@ -68,6 +77,8 @@ function filtersOf({ types, accounts, accountPrefixes, tags = {}, callers, decli
 async function prepare(webhook: Webhook, options: DeliveryOptions, log: Logger): Promise<Selection> {
   const { records, cluster, database, client } = webhook;
   const plan = consumerPlanOf({ ...options, store: database.store, handle: () => {} }, client.ledger.partitions);
+  const { types, accounts, accountPrefixes, tags, callers } = plan;
+  const filter = { types, accounts, accountPrefixes, tags, callers };
   const stored = await records.checkpoints();
   const first = new Map<number, number>();
   const proven: number[] = [];
@@ -81,7 +92,9 @@ async function prepare(webhook: Webhook, options: DeliveryOptions, log: Logger):
         proven.push(partition);
       }
       const end = await client.ledger.committedOffset({ partition, signal: client.signal });
-      await client.checkGrant({ partition, filter: { accounts: plan.accounts }, end });
+      // A filter that cannot match must be refused before it is stored, or its correction would be refused too.
+      client.ledger.tail({ partition, ...filter }).close();
+      await client.checkGrant({ partition, filter, end });
       first.set(partition, plan.from === 'now' ? end : 0);
     } catch (error) {
       throw explain(webhook, error, partition);
@@ -128,7 +141,14 @@ function consume(
     }
   };
   // With the usual read-ahead, thousands of events would each be retried against a receiver that is down.
-  const kind: ConsumerKind = { kind: KIND, pendingMax: options.concurrency, explain: (...failure) => explain(webhook, ...failure) };
+  const kind: ConsumerKind = {
+    kind: KIND,
+    pendingMax: options.concurrency,
+    explain: (...failure) => explain(webhook, ...failure),
+    forwardsBodies: true,
+    acceptHint: (partition, next) =>
+      `run \`${webhook.moveCommand(partition, next ?? 'OFFSET')}\` while no instance runs${next === undefined ? OFFSET_HINT : ''}`,
+  };
   // `prepare` has applied `--from`. If a checkpoint is deleted later, repeating events is safer than skipping them.
   const fixed = { from: 'beginning', assets: true, attempts: Number.MAX_SAFE_INTEGER, slowMs: SLOW_MS, [CONSUMER_KIND]: kind } as const;
   const consumer = webhook.client.ledger.consume({ ...options, ...fixed, store: webhook.records.fencedStore(selection, activity), handle });
@@ -138,9 +158,10 @@ function consume(
 
 /** Gives the errors that need an operator their next step. */
 function explain({ name, records, moveCommand }: Webhook, error: unknown, partition: number): unknown {
-  if (!LedgerlineError.is(error)) return error;
+  if (!LedgerlineError.is(error) || callerRefusalOf(error) !== undefined) return error;
   const { code, message, offset = 'OFFSET', denial } = error;
   if (code === 'OTHER_HISTORY') return records.otherHistory(partition, message);
+  if (code === 'INVALID') return usageError(message, 'correct the filters: only --account-prefix matches a prefix, and none takes `*`');
   const stop = (hint: string): CommandError =>
     new CommandError(`the webhook ${name} cannot continue in partition ${partition}: ${message}`, { code, hint, cause: error });
   if (code === 'COMPACTED')

@@ -5,12 +5,14 @@ import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
+import { memoryLedger } from '../../../cmd/testkit/index.ts';
 import { copying, startFixtureNode } from '../../support/fixture-node.ts';
 import { commitMarker, deliverThrough, type RecordedDeliveries, WEBHOOKS } from '../../support/fixture-webhooks.ts';
 import { MirrorDatabase } from '../../support/mirror.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { NEWER_NODE, needs } from '../../support/prerequisites.ts';
 import { MAIN, READY_MS, temporaryDirectory } from '../../support/processes.ts';
+import { releasedVersion } from '../../support/released.ts';
 
 const FIXTURE = 'test/fixtures/release-2f08052';
 
@@ -76,4 +78,16 @@ test('webhooks of 0.4.0 resume from SQLite without a gap or a repeat, and keep t
   const database = join(await temporaryDirectory(context), 'webhooks.db');
   await cp(join(FIXTURE, 'webhooks.db'), database);
   await checkWebhooks(context, { node: NEWER_NODE, database });
+});
+
+test('0.4.0 continues the webhooks of this build', { skip: needs('a newer Node.js', 'the release history') }, async (context) => {
+  await using memory = await memoryLedger();
+  const options = { node: NEWER_NODE, url: memory.url, database: join(await temporaryDirectory(context), 'webhooks.db') };
+  await deliverThrough(context, await commitMarker(memory.ledger, 'new'), { ...options, main: MAIN });
+  const [{ main }, offset] = [await releasedVersion('2f08052'), await commitMarker(memory.ledger, 'old')];
+  const deliveries = Object.values(await deliverThrough(context, offset, { ...options, main })).flat();
+  assert.deepEqual(
+    deliveries.map(({ event }) => event.data.offset),
+    [offset, offset],
+  );
 });

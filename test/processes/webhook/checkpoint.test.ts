@@ -100,6 +100,40 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     receiver.checkIds();
   });
 
+  test('skips a failing event without repeating those that were delivered after it', async (context) => {
+    const { receiver, run, move, note } = await webhook(context, 'skipped');
+    await Promise.all([note(), note(), note(), note()]);
+    receiver.respond = (response, { event }) => response.writeHead(event.data.offset === 1 ? 422 : 200).end();
+    const instance = run('--concurrency 2');
+    await stored('skipped', 4);
+    assert.match((await move('--offset 2')).out, /it skips offsets 1 to 1\n/);
+    await instance.stop();
+    const next = run();
+    await receiver.receives(await note());
+    await next.stop();
+    assert.deepEqual(
+      receiver.offsets.filter((offset) => offset > 1),
+      [2, 3, 4, 5],
+    );
+  });
+
+  test('warns of a filter that cannot match, and at level 2 refuses it before storing it', async (context) => {
+    const { run, spawn, status } = await webhook(context, 'unmatched');
+    for (const filter of [
+      '--type transaction.committed',
+      '--type transaction.declined',
+      '--type pay*',
+      '--account merchants:*',
+      '--caller m*',
+    ])
+      assert.ok((await run(`${filter} --strict-level 2`).exits(2)).includes(filter.replace(/^\S+ /, '')), filter);
+    assert.match((await status()).err, /NOT_FOUND/);
+    const warned = spawn('--type transaction.committed --account merchants:*');
+    await warned.logs(LIVE);
+    await warned.stop();
+    assert.equal(warned.err.match(/"level":"warn".*FILTER_CANNOT_MATCH/g)?.length, 2, warned.err);
+  });
+
   test('refuses other filters, whatever their order, until the move of its hint', async (context) => {
     const { receiver, run, followHint, note } = await webhook(context, 'filters', 2);
     const first = run('--type a --type b');
@@ -144,7 +178,7 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     await stored('widened', 3);
     await narrow.stop();
     receiver.respond = (response) => response.end();
-    await followHint(await run('--type a --type b').exits(2));
+    assert.match(await followHint(await run('--type a --type b').exits(2)), /delivered out of order are sent again/);
     receiver.deliveries.length = 0;
     const wide = run('--type a --type b');
     await receiver.receives(await note('a'));

@@ -26,6 +26,7 @@ async function startSite(backup?: string) {
   cluster.startNode('n1');
   for (const [name, role] of [
     ['shop', 'scoped'],
+    ['rival', 'scoped'],
     ['cards', 'writer'],
   ] as const)
     await issue(join(directory, 'certs'), { name, role, days: 1 }, { isNew: true });
@@ -98,6 +99,37 @@ describe('a webhook on a cluster', { skip: needs('PostgreSQL') }, () => {
     await filtered.stop();
     assert.deepEqual(reader.receiver.offsets, [paid, paid + 1, untagged, late]);
     assert.notEqual(reader.receiver.deliveries[0]?.id, receiver.deliveries[1]?.id, 'a scoped id is not the hash of the key');
+  });
+
+  test('refuses another tenant, wider bodies and a narrowed grant, until the move of its hint', async () => {
+    const { as, admin, cards } = site;
+    const grant = (key: string, read: string[]) => admin.accounts().grant({ key, name: 'rival', read });
+    await grant('rival', ['merchants:8', 'buyer']);
+    const { receiver, run, move, status, followHint } = await webhook('tenants');
+    const flags = (name: string) => `${as(name)} --partition 1 --strict-level 2`;
+    await run(`${flags('rival')} --tag card=hidden`).exits(2, /card/);
+    const shop = run(flags('shop'));
+    const paid = await pay(cards, 'tenant');
+    await receiver.receives(paid);
+    const refusal = await run(flags('rival')).exits(1, /FORBIDDEN: the webhook tenants belongs to the caller 'shop'/);
+    assert.equal((await move(`${as('operator')} --partition 1 --offset 1`)).code, 0);
+    await shop.stop();
+    await run(flags('rival')).exits(1, /belongs to the caller 'shop'/);
+
+    await followHint(refusal, String(paid + 1));
+    const rival = run(flags('rival'));
+    await receiver.receives(await pay(cards, 'rival', { to: 'merchants:8' }));
+    await grant('narrowed', ['merchants:8']);
+    const held = await pay(cards, 'held', { to: 'merchants:8' });
+    assert.match(await followHint(await rival.exits(1, /lost `read` on 'buyer'/)), /its position is unchanged/);
+    assert.ok(!receiver.offsets.includes(held));
+    const accepted = run(`${flags('rival')} --account merchants:8`);
+    await receiver.receives(held);
+    await grant('widened', ['merchants:8', 'buyer']);
+    await receiver.receives(await pay(cards, 'widened', { to: 'merchants:8' }));
+    await accepted.stop();
+    assert.match((await status(...as('operator').split(' '))).out, /caller: rival\n +its read rights changed at offset \d+/);
+    await run(`${flags('operator')} --account merchants:8`).exits(1, /belongs to the caller 'rival'/);
   });
 
   test('continues in a restored cluster only from a checkpoint that it can prove, or after a move', async () => {
