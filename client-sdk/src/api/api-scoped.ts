@@ -1,6 +1,7 @@
 // The public type of a result as a scoped caller reads it.
 import type { CommittedTransaction } from './api.ts';
 
+/** The fields that a grant can hide. */
 type Hidden = 'key' | 'id' | 'header' | 'seen' | 'locks' | 'data' | 'deltas' | 'payload';
 
 /**
