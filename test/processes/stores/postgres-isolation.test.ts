@@ -67,6 +67,18 @@ describe('a view in PostgreSQL', { skip: needs('PostgreSQL') }, () => {
   describe('failures of statements', failureTests);
   describe('tables outside the schema', externalTests);
 
+  test('the schema of a renamed view can be dropped, and a rollback of the service builds it again', async () => {
+    await using old = open();
+    await balance(old);
+    await old.close();
+    await using renamed = open({ name: 'renamed' });
+    await balance(renamed);
+    await pool.query(`DROP SCHEMA view${views}_1 CASCADE`);
+    await world.ledger.submit({ type: 'credit', data: '100' });
+    await using rolledBack = open();
+    assert.deepEqual([await balance(renamed), await balance(rolledBack)], [400, 400]);
+  });
+
   test('the lexer and the server agree on which statements end a transaction', async () => {
     const texts = String.raw`COMMIT|end work|SELECT 1;abort|commit and chain|ROLLBACK AND CHAIN|/* a /* b */ c */ COMMIT|/* /* */ COMMIT */
       |SELECT ';COMMIT'|SELECT 'a'';COMMIT'|SELECT '\';COMMIT|SELECT E'\';COMMIT'|SELECT E'a''\';COMMIT'|SELECT E'\\';COMMIT
@@ -150,6 +162,24 @@ function transactionTests(): void {
     await assert.rejects(balance(broken), stoppedBy(/after the function had returned/));
     await broken.close();
     await using corrected = open();
+    assert.equal(await balance(corrected), 300);
+  });
+
+  test('`rebuild()` corrects the rows if the discard of a build could not be stored', async (context) => {
+    const warnings = warningsOf(context);
+    let kept: PoolClient | undefined;
+    const apply: Options['apply'] = (_, db) => {
+      kept = db;
+    };
+    await using broken = open({ apply });
+    await balance(broken);
+    await pool.query(`ALTER TABLE view${views}_1.ledgerline_records ADD CHECK (value NOT LIKE '%discarded%')`);
+    await assert.rejects(async () => kept?.query(CREDIT), { reason: 'late-statement' });
+    await broken.close();
+    await until(() => warnings.some((text) => text.includes('call rebuild()')));
+    await using corrected = open();
+    assert.equal(await balance(corrected), 0);
+    await corrected.rebuild(LONG_DEADLINE);
     assert.equal(await balance(corrected), 300);
   });
 }
