@@ -301,8 +301,8 @@ export interface Consumer extends AsyncDisposable {
   retrySetAside(): Promise<readonly DeadLetter[]>;
   /**
    * Moves the checkpoint, so that the partition continues at `offset`. Works while instances run, and after they have
-   * stopped. A forward move does not repeat later transactions that were handled concurrently. Any move accepts another
-   * caller or changed rights in that partition.
+   * stopped. A forward move does not repeat later transactions that were handled concurrently. A move accepts changed
+   * rights in that partition, and a move by another caller releases the checkpoint to the next lease holder.
    */
   moveTo(position: { readonly partition: number; readonly offset: number }): Promise<void>;
   /**

@@ -2,7 +2,7 @@
 // The lease holder compares the rights that selected each page, before it handles the page. Other instances query a
 // node only if they are scoped and have another name, so that reads normally work without the cluster.
 import type { TailOptions } from '../api/api-tail.ts';
-import { LedgerlineError } from '../api/errors.ts';
+import { isOutOfScope, LedgerlineError } from '../api/errors.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { Timer } from '../cluster/timer.ts';
 import type { Guards } from '../input/guards.ts';
@@ -80,14 +80,14 @@ export class CallerCheck {
    * Rejects with FORBIDDEN if the records belong to another caller. Returns whether anything was read with rights that
    * deliver other data than this caller's. With `mayBeStale`, an earlier query can replace the cluster.
    */
-  async admit(records: CallerRecords | undefined, { mayBeStale = false } = {}): Promise<boolean> {
+  async admit(records: CallerRecords | undefined, { mayBeStale = false, warns = true } = {}): Promise<boolean> {
     let isChanged = false;
     for (const [partition, stored] of records ?? []) {
       const rights = this.readsLike(stored) ? undefined : await this.#cachedRights(partition, stored, mayBeStale);
       const change = rights === undefined ? undefined : this.#compare(stored, rights, partition);
       if (change === undefined && stored.changedAt === undefined) continue;
       isChanged = true;
-      this.#warn(partition, stored.changedAt, change);
+      if (warns) this.#warn(partition, stored.changedAt, change);
     }
     return isChanged;
   }
@@ -126,19 +126,23 @@ export class CallerCheck {
 
   /** `undefined` if the filter delivers the same with both. Throws FORBIDDEN. */
   #compare(stored: CallerRecord, rights: ReadRights, partition: number): RightsChange | undefined {
-    const { label, filter, forwardsBodies = false, acceptHint } = this.#options;
+    const { filter, forwardsBodies = false } = this.#options;
     const change = compareRights(stored, rights, filter);
     // Two tenants can have different filters, and each would advance the checkpoint past the other's transactions.
     const selectsOthers = [change, compareRights(stored, rights, stored.filter)].some(
       ({ selection }) => selection.narrowed || selection.widened,
     );
-    if (change.isRenamed && (selectsOthers || (forwardsBodies && change.content.widened))) {
-      const message = `${label} belongs to ${described(stored)}, whose read rights in partition ${partition} differ from those of ${described(rights)}`;
-      throw refusal('other-caller', message, {
-        hint: `give each caller its own name or database. To transfer it instead, stop the other caller's instances, and ${acceptHint(partition, undefined)}`,
-      });
-    }
+    if (change.isRenamed && (selectsOthers || (forwardsBodies && change.content.widened)))
+      throw this.#otherCaller(stored, rights, partition);
     return isLoss(change) || change.selection.widened || change.content.widened ? change : undefined;
+  }
+
+  #otherCaller(stored: ReadRights, rights: ReadRights, partition: number): LedgerlineError {
+    const { label, acceptHint } = this.#options;
+    const message = `${label} belongs to ${described(stored)}, whose read rights in partition ${partition} differ from those of ${described(rights)}`;
+    return refusal('other-caller', message, {
+      hint: `give each caller its own name or database. To transfer it instead, stop the other caller's instances, and ${acceptHint(partition, undefined)}`,
+    });
   }
 
   #warn(partition: number, offset: number | undefined, change: RightsChange | undefined): void {
@@ -159,6 +163,9 @@ export class CallerCheck {
     }
     const rights = await this.#presentRights(partition).catch((error: unknown) => {
       if (mayBeStale && cached !== undefined && LedgerlineError.is(error) && error.retryable) return cached.rights;
+      // The node's hint would advise a grant in the other caller's partition.
+      if (LedgerlineError.is(error) && isOutOfScope(error) && stored.name !== this.name)
+        throw this.#otherCaller(stored, { name: this.name }, partition);
       throw error;
     });
     this.#cache.set(partition, { stored, queriedAt, rights });

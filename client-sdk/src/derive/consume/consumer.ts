@@ -169,6 +169,8 @@ export class LogConsumer implements Consumer {
     const before = checkOffset(offset, { min: 1, what: 'offset' }) - 1;
     const number = checkPartition(partition, this.#ledger.partitions);
     const { store, name, kind } = this.#plan;
+    // A move also works without the cluster, or without a grant.
+    const rights = this.#signal.aborted ? undefined : await this.#callers.rightsAtStart(number, undefined).catch(() => undefined);
     await store.write(SDK_SPACE, async (db, stored) => {
       const records = new ConsumerRecords({ write: (_, run) => run(db, stored) }, name, kind);
       const caller = (await records.callers()).get(number);
@@ -177,7 +179,10 @@ export class LogConsumer implements Consumer {
       const isValid = ({ through }: Ahead) =>
         isSameCaller && !isOffsetOnly(through) && isOfCluster(parseCursor(through), this.#ledger.cluster);
       await records.reset(number, String(before), isValid);
-      await records.forgetCaller(number);
+      // The recorded caller keeps its checkpoint, or another one could adopt it as soon as the lease is revoked.
+      if (rights !== undefined && caller?.name === rights.name)
+        await records.changeCaller(number, () => ({ ...rights, filter: caller.filter }));
+      else await records.forgetCaller(number);
     });
   }
 
@@ -193,12 +198,23 @@ export class LogConsumer implements Consumer {
   /** Rejects if a checkpoint belongs to another caller. Returns whether every partition has a recorded caller. */
   async #admit({ isStandby = false } = {}): Promise<boolean> {
     const { partitions } = this.#plan;
-    const recorded = [...(await this.#records.callers())].filter(([partition]) => partitions.includes(partition));
-    for (const [partition, stored] of recorded) {
-      await this.#callers.admit(new Map([[partition, stored]])).catch((error: unknown) => Promise.reject(this.#withHint(error, partition)));
+    const all = [...(await this.#records.callers())];
+    const followed = all.filter(([partition]) => partitions.includes(partition));
+    // Callers without a common partition would still share the lease and the dead letters.
+    for (const [partition, stored] of followed.length > 0 ? followed : all) {
+      await this.#callers
+        .admit(new Map([[partition, stored]]), { warns: isStandby })
+        .catch((error: unknown) => Promise.reject(this.#withHint(error, partition)));
       if (isStandby) this.#warnOfFilter(stored);
     }
-    return recorded.length === partitions.length;
+    return followed.length === partitions.length;
+  }
+
+  /** Returns false after a transient failure. Each partition is checked again before it is read. */
+  #maybeAdmit(options: { readonly isStandby: boolean }): Promise<boolean> {
+    return this.#admit(options).catch((error: unknown) =>
+      this.#signal.aborted || this.#isTransient(error) ? false : Promise.reject(error),
+    );
   }
 
   /** Only a warning at every level, because a rolling deploy of a new filter is safe until that filter selects more. */
@@ -222,10 +238,7 @@ export class LogConsumer implements Consumer {
     let isAdmitted = false;
     const onWait = async (): Promise<void> => {
       // An instance of another caller must never appear to be a healthy standby.
-      if (!isAdmitted)
-        isAdmitted = await this.#admit({ isStandby: true }).catch((error: unknown) =>
-          this.#isTransient(error) ? false : Promise.reject(error),
-        );
+      if (!isAdmitted) isAdmitted = await this.#maybeAdmit({ isStandby: true });
       this.#reporter.report({ kind: 'waiting' });
     };
     const probe = async () => (cluster === undefined || this.#reporter.last?.kind === 'live' ? undefined : findOutage(cluster, partitions));
@@ -243,6 +256,8 @@ export class LogConsumer implements Consumer {
 
   /** Consumes all partitions until the signal is aborted. If one stops, the others finish their running handlers. */
   async #consumeAll(signal: AbortSignal): Promise<void> {
+    // A caller that one partition refuses must not start in another.
+    await this.#maybeAdmit({ isStandby: false });
     const failing = new AbortController();
     const either = AbortSignal.any([signal, failing.signal]);
     // Every partition listens to it.

@@ -112,6 +112,43 @@ test('another caller cannot wait for or take over a consumer, even an idle one, 
   assert.deepEqual(await consume(bob).drain(), [7n]);
 });
 
+test('the caller of another partition cannot share the lease or the dead letters of a consumer', async () => {
+  await using world = await setUp();
+  const { as, consume, testing } = world;
+  await testing.ledger.accounts({ partition: 2 }).grant({ key: 'second', name: 'cy', read: ['cy'] });
+  const ann = consume(await as('ann'), { attempts: 1, onFailure: 'dead-letter', handle: () => assert.fail('private') });
+  await ann.reaches('live');
+  const cy = await as('cy');
+  const standby = consume(cy, { partitions: [2] });
+  await assert.rejects(standby.deadLetters(), REFUSED);
+  await assert.rejects(standby.ended, REFUSED);
+  await ann.close();
+  await assert.rejects(consume(cy, { partitions: [2] }).drain(), REFUSED);
+  await standby.moveTo({ partition: 1, offset: 1 });
+  assert.deepEqual(await consume(cy, { partitions: [2] }).drain(), []);
+});
+
+test('a caller that is refused in one partition stores nothing in another', async () => {
+  await using world = await setUp();
+  await world.consume(await world.as('ann')).drain();
+  const stored = () => world.store.read('ledgerline', (_, records) => records.list('consumer/'));
+  const before = await stored();
+  await assert.rejects(world.consume(world.testing.ledger, { partitions: [2, 1] }).ended, REFUSED);
+  assert.deepEqual(await stored(), before);
+});
+
+test('a caller that skips a transaction keeps its checkpoint', async () => {
+  await using world = await setUp();
+  const { offset } = await world.pay('ann', 1n);
+  await world.pay('ann', 2n);
+  const ann = await world.as('ann');
+  const failing = world.consume(ann, { attempts: 1, handle: (one) => assert.notEqual(one.offset, offset) });
+  await assert.rejects(failing.ended, { offset });
+  await failing.moveTo({ partition: 1, offset: offset + 1 });
+  await assert.rejects(world.consume(await world.as('bob')).drain(), REFUSED);
+  assert.deepEqual(await world.consume(ann).drain(), [2n]);
+});
+
 test('a caller is refused if it cannot read what the recorded filter selects', async () => {
   await using world = await setUp();
   await world.consume(await world.as('ann', 1, 'reader'), { accounts: ['ann'] }).drain();
