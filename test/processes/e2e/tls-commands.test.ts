@@ -95,6 +95,7 @@ test('every command that connects uses the certificates of its flags', { timeout
     'mirror run': [['--database', directory], /cannot connect to PostgreSQL/],
     'mirror verify': [['--database', directory], /cannot connect to PostgreSQL/],
     'webhook run': [[...webhook, '--to', 'https://localhost/', '--secret-file', secret, '--from', 'now'], /cannot connect to PostgreSQL/],
+    'webhook status': [webhook, /cannot connect to PostgreSQL/],
     'webhook move': [[...webhook, '--offset', '1'], /cannot connect to PostgreSQL/],
     doctor: [[], /OK +leaders/],
     'debug bundle': [['--out', join(directory, 'bundle.tar.gz')], /status\.json: the output of/],
