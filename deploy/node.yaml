@@ -61,11 +61,11 @@ limits:
   streams: 10000 # open calls
   # requestsPerSecond: 5000
   # bytesPerSecond: 20MiB
-# Use the same values on all nodes.
-accounts:
-  hideCompactedTags: true # COMPACTED cannot confirm a tag that a grant hides; earlier releases refuse this key
-  # limitsRole: admin # the minimum role to allow a negative balance, change a limit or a status, or force a posting
-  # memory: 1.5GiB # for the accounts and open holds of all partitions; the default fits the memory of the node
+# Use the same values on all nodes. Earlier releases refuse this section.
+# accounts:
+#   hideCompactedTags: true # for new clusters: COMPACTED cannot confirm a tag that a grant hides
+#   limitsRole: admin # the minimum role to allow a negative balance, change a limit or a status, or force a posting
+#   memory: 1.5GiB # for the accounts and open holds of all partitions; the default fits the memory of the node
 
 log:
   level: info

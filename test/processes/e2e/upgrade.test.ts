@@ -13,7 +13,7 @@ const UPGRADED = ALL_RELEASES.filter((commit) => commit !== '568f56a');
 for (const commit of RELEASES) {
   test(`the configuration file of ${commit} keeps its meaning`, { skip: needs('the release history') }, async () => {
     const released = await releasedVersion(commit);
-    const now = await loadConfig(join('deploy', 'node.yaml'), { LEDGERLINE_HIDE_COMPACTED_TAGS: 'false' });
+    const now = await loadConfig(join('deploy', 'node.yaml'), {});
     const then = await loadConfig(released.nodeYaml, {});
     assert.deepEqual({ ...then, file: now.file }, now);
   });

@@ -267,7 +267,7 @@ test('a file is decoded in the encoding that it was saved in, and never garbled'
 test('the documented example is accepted and shows the defaults', () => {
   const config = parse(readFileSync('deploy/node.yaml', 'utf8'));
   assert.deepEqual(config.cluster.limits, DEFAULT_CLUSTER_LIMITS);
-  assert.deepEqual(config.storage, { ...DEFAULT_STORAGE_OPTIONS, hideCompactedTags: true });
+  assert.deepEqual(config.storage, DEFAULT_STORAGE_OPTIONS);
   assert.ok(config.cluster.kind === 'form');
   assert.equal(config.cluster.initialMembers.length, 3);
 });
