@@ -256,7 +256,7 @@ class Search {
 }
 
 test('a filtered tail skips and repeats nothing across mixed filter support, disconnects, compaction and lag', async (t) => {
-  // A tail without a cursor fails with COMPACTED if the only node that has its offset does not respond in a second.
+  // A tail without a cursor fails with COMPACTED if the only node that has its offset does not respond in time.
   useSteadyTime(t);
   const seeds = Array.from({ length: runsOf(12) }, (_, seed) => seed);
   await Promise.all(

@@ -277,6 +277,27 @@ test('COMPACTED refers to the start of the archive, even if only the read reveal
   assert.equal(await run(cluster.partition(leader).digestAt(index - 1)), undefined);
 });
 
+test('the state and the log after it, which the hint of COMPACTED advises, contain every write once', async (t) => {
+  const { cluster, leader, run, load, connectLedger } = await worldOf(t, { retention: { keep: 'snapshot' } });
+  const ledger = await connectLedger([leader]);
+  const put = (key: string) => run(ledger.transact({ type: 'put.v1', key }, (decision) => void decision.put(key, key)));
+  for (const key of ['a', 'b', 'c']) {
+    await put(key);
+    await load(120);
+    await cluster.snapshot();
+  }
+  await assert.rejects(run(tailOf(ledger, { from: 1, node: leader.id })), { code: 'COMPACTED', hint: /`state\(\)\.range\(\)`/ });
+  const [page] = await run(collect(ledger.state().range().pages()));
+  const { offset, entries } = defined(page, 'a page');
+  await put('d');
+  const later = await run(tailOf(ledger, { from: offset + 1, to: await run(ledger.committedOffset()) }));
+  const writes = [...entries, ...later.flatMap(({ deltas }) => deltas).filter((delta) => delta.kind === 'put')];
+  assert.deepEqual(
+    writes.map(({ key }) => Buffer.from(key).toString()),
+    ['a', 'b', 'c', 'd'],
+  );
+});
+
 test('a log that starts after the end of the archive is unavailable there, not compacted', async (t) => {
   const { cluster, leader, archive, run } = await archivedWorld(t);
   archive.archivedIndex = 5;
