@@ -12,7 +12,7 @@ export interface PastOptions {
 
 /** The calls that no grant allows. */
 export const DENIED_CALLS = {
-  submit: (ledger, key) => ledger.submit({ type: 'note.v1', key, data: '' }),
+  submit: (ledger, key) => ledger.submit({ type: 'noté.v1', key, data: '' }),
   snapshots: (ledger) => ledger.snapshots().list(),
   state: (ledger) => ledger.state().get('order:1'),
   grants: (ledger) => ledger.accounts().grants(),

@@ -149,7 +149,7 @@ class Bank {
     return {
       ...request,
       // A later operation on a hold or a transfer inherits the first tag, and may override the second.
-      ...(random.chance(0.3) && { tags: { [`bank-${op}`]: key, 'bank-branch': String(random.integer(1, 5)) } }),
+      ...(random.chance(0.3) && { tags: { [`bank-${op}`]: key, 'bank-branch': `Zürich-支店-${random.integer(1, 5)}` } }),
       ...(isDated && { effectiveAt: Date.now() - 1000 * random.integer(...BACKDATING_SECONDS) }),
       ...(canForce && random.chance(0.03) && { force: true }),
     };

@@ -46,7 +46,7 @@ for (const hasWebAssembly of [true, false]) {
     for (const dataBytes of [0, QUEUED_BYTES_MAX - 13, QUEUED_BYTES_MAX - 12, 8_192, 8_193]) {
       const columns = new RequestColumns(random.bytes(64), 1);
       columns.keyEnd[0] = random.integer(1, 64);
-      const content = { type: 't', header: 2, data: random.bytes(dataBytes), deltaBytes: new Uint8Array(0) };
+      const content = { type: 'té', header: 2, data: random.bytes(dataBytes), deltaBytes: new Uint8Array(0) };
       digests.addKey(new TransferRequest(columns, 0));
       digests.addContent(new TransferRequest(columns, 0), content, { bytes: columns.bytes, legs: undefined, restAt: 0, restEnd: 0 });
       digests.flush();

@@ -103,8 +103,8 @@ class Model {
     for (const size of step.sizes) {
       const bytes = payloadOf(step.fill, { size, number: ++this.#made, random: this.random });
       const id = journal.begin();
-      journal.log(id, bytes.subarray(0, size >> 1), { key: `k${size % 3}` });
-      journal.log(id, bytes.subarray(size >> 1), size % 5 === 0 ? {} : { key: `k${size % 7}` });
+      journal.log(id, bytes.subarray(0, size >> 1), { key: `ké${size % 3}` });
+      journal.log(id, bytes.subarray(size >> 1), size % 5 === 0 ? {} : { key: `ké${size % 7}` });
       this.#pending.push(bytes);
       const expected = this.#committed.length + this.#pending.length;
       commits.push(journal.commit(id).then((offset) => this.#acknowledge(offset, expected)));
