@@ -214,9 +214,10 @@ function isContextField(name: string, options: unknown): boolean {
 
 /**
  * Removes SHA-256 digests in base64url, of which one in 4 million has the part `NaN` or `null` by chance. Unlike most
- * text, a digest often alternates between the cases.
+ * text, a digest often alternates between the cases. Its last character encodes only four bits.
  */
 function withoutDigests(key: string): string {
-  const isDigest = (run: string) => run.length === 43 && !run.includes('undefined') && run.split(/[a-z][\d_-]*[A-Z]/).length > 4;
+  const isDigest = (run: string) =>
+    /^.{42}[AEIMQUYcgkosw048]$/.test(run) && !run.includes('undefined') && run.split(/[a-z][\d_-]*[A-Z]/).length > 4;
   return key.replace(/[\w-]+/g, (run) => (isDigest(run) ? '' : run));
 }

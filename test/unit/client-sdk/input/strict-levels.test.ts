@@ -62,7 +62,8 @@ test('a digest in base64url, as in the recipe for two partitions, may contain Na
   const digest = hash('sha256', '1:2574334', 'base64url');
   assert.match(digest, /-NaN-/);
   await submit(`credit:${digest}`);
-  for (const key of [`${digest}:null`, `${digest}-NaN`, 'fee-NaN-'.padEnd(43, 'a'), 'fee-null-'.padEnd(43, 'A')])
+  const asLongAsDigest = 'chargeback-pi_3MtwBwLkdIwHu7ix28a3tqPa-null';
+  for (const key of [asLongAsDigest, `${digest}:null`, `${digest}-NaN`, 'fee-NaN-'.padEnd(43, 'a'), 'fee-null-'.padEnd(43, 'A')])
     await assert.rejects(submit(key), { code: 'INVALID' }, key);
 });
 
