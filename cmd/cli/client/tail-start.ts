@@ -1,6 +1,6 @@
 // Computes the start offset of `ledgerline tail` for `--since` and `--last`.
 import { readFile } from 'node:fs/promises';
-import { certificatesIn, isInlinePem, organizationsOf } from '@ledgerline/client/internal';
+import { certificatesIn, commonNameOf, isInlinePem, organizationsOf } from '@ledgerline/client/internal';
 import { roleAmong } from '../../../rpc/roles.ts';
 import type { ClientContext } from '../common/context.ts';
 
@@ -10,12 +10,15 @@ const INITIAL_SCAN_OFFSETS = 1_000;
 /** The log of a scoped caller has gaps even without a filter, and it cannot read the key-value state. */
 export interface TailClient extends ClientContext {
   readonly isScoped: boolean;
+  /** The name in the certificate. Empty without TLS. */
+  readonly caller: string;
 }
 
 export async function tailClient(client: ClientContext): Promise<TailClient> {
   const source = client.settings.tls?.certificate;
   const [own] = typeof source === 'string' ? certificatesIn(isInlinePem(source) ? source : await readFile(source)) : [];
-  return { ...client, isScoped: own !== undefined && roleAmong(organizationsOf(own.toLegacyObject())) === 'scoped' };
+  const caller = own === undefined ? '' : commonNameOf(own.toLegacyObject());
+  return { ...client, caller, isScoped: own !== undefined && roleAmong(organizationsOf(own.toLegacyObject())) === 'scoped' };
 }
 
 /** Returns the first retained offset if the error is `COMPACTED`. */

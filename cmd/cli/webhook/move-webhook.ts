@@ -1,6 +1,7 @@
 // `ledgerline webhook move`: sets the next offset that a webhook delivers, and reports what that skips or repeats.
 import { offsetOf } from '@ledgerline/client/internal';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
+import { tailClient } from '../client/tail-start.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
@@ -10,7 +11,8 @@ import { withWebhook } from './with-webhook.ts';
 export function runMove(args: MoveArguments, context: Context): Promise<ExitCode> {
   const offset = parseInteger(args.offset, { name: '--offset', min: 1, max: Number.MAX_SAFE_INTEGER });
   const partition = parsePartition(args.partition ?? '1');
-  return withWebhook(args, context, async ({ client: { ledger, render, signal }, records, name, cluster }) => {
+  return withWebhook(args, context, async ({ client, records, name, cluster }) => {
+    const { ledger, render, signal, caller } = await tailClient(client);
     if (args.partition === undefined && ledger.partitions > 1)
       throw usageError(`the cluster has ${ledger.partitions} partitions, each with its own offsets`, 'add --partition');
     const next = (await ledger.committedOffset({ partition, signal })) + 1;
@@ -19,7 +21,7 @@ export function runMove(args: MoveArguments, context: Context): Promise<ExitCode
         `offset ${offset} is beyond the end of partition ${partition}`,
         `--offset ${next} skips everything that is committed`,
       );
-    const previous = await records.move(partition, offset);
+    const previous = await records.move(partition, offset, caller);
     const previousOffset = offsetOf(previous.position) + 1;
     const effect =
       previous.cluster === cluster

@@ -120,7 +120,7 @@ export class WebhookRecords {
    * the present position unlocks the filters, so that a mistyped filter after any other move is still refused.
    * `repeats` is true if events that were delivered out of order will be sent again.
    */
-  async move(partition: number, offset: number): Promise<StoredCheckpoint & { readonly repeats: boolean }> {
+  async move(partition: number, offset: number, caller: string): Promise<StoredCheckpoint & { readonly repeats: boolean }> {
     const { name, cluster } = this.#identity;
     const missing = new CommandError(`${this.#database.label} has no checkpoint of the webhook ${name} in partition ${partition}`, {
       code: 'NOT_FOUND',
@@ -134,8 +134,9 @@ export class WebhookRecords {
       if (position === undefined || previous === undefined) throw missing;
       const unlocks = previous === cluster && offsetOf(position) === offset - 1;
       const isRunning = (await records.get(leaseRecordKey(consumer.leaseName))) !== undefined;
+      const recorded = (await consumer.callers()).get(partition);
       // What was handled beyond a checkpoint includes the offsets that the old filters or rights excluded.
-      const isAheadValid = previous === cluster && (await consumer.callers()).get(partition)?.changedAt === undefined;
+      const isAheadValid = previous === cluster && recorded?.changedAt === undefined;
       let repeats = false;
       for (const one of unlocks ? Object.keys(clusters).map(Number) : [partition]) {
         const before = await consumer.resume(one);
@@ -143,8 +144,10 @@ export class WebhookRecords {
         await consumer.reset(one, to, () => isAheadValid);
         if ((await consumer.resume(one))?.ahead !== undefined) continue;
         repeats ||= offsetOf(before?.ahead?.through ?? '0') > offsetOf(to);
-        // Skipping an event of a running webhook must not hand it to another tenant that keeps trying to start.
-        if (unlocks || !isRunning) await consumer.forgetCaller(one);
+        // Skipping an event of a running webhook, or of one's own, must not hand it to another tenant.
+        if (!unlocks && isRunning) continue;
+        if (unlocks || recorded?.name !== caller) await consumer.forgetCaller(one);
+        else await consumer.changeCaller(one, () => ({ ...recorded, changedAt: undefined, lost: undefined }));
       }
       await records.set(activityKey(`${KIND}/${name}`), undefined);
       await this.#store(records, { filters: unlocks ? undefined : filters, clusters: { ...clusters, [partition]: cluster } });

@@ -114,6 +114,7 @@ describe('a webhook on a cluster', { skip: needs('PostgreSQL') }, () => {
     const refusal = await run(flags('rival')).exits(1, /FORBIDDEN: the webhook tenants belongs to the caller 'shop'/);
     assert.equal((await move(`${as('operator')} --partition 1 --offset 1`)).code, 0);
     await shop.stop();
+    assert.equal((await move(`${as('shop')} --partition 1 --offset 2`)).code, 0);
     await run(flags('rival')).exits(1, /belongs to the caller 'shop'/);
 
     await followHint(refusal, String(paid + 1));
