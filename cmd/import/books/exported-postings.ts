@@ -2,11 +2,11 @@
 import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
 import type { ImportRecord } from '../formats/import-records.ts';
 import { trimmed } from '../records/import-key.ts';
+import { reversalLink, UNLINKED_REVERSAL } from './reversal-link.ts';
 import type { RowFile } from './row-file.ts';
 import type { FileTransfer } from './transfer-rows.ts';
 
 const REVERSAL_TYPE = 'ledgerline.account.reverse';
-export const UNLINKED_REVERSAL = 'a reversal is posted as a plain transfer, so its original can be reversed again';
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -21,9 +21,8 @@ export function exportedFields(
   const isExported = BASE_POSTING_COLUMNS.every((name) => name in row);
   if (!isExported && originalIds.length === 0) return {};
   const losses = isExported ? lossesOf(row, file) : [];
-  const isKeyedById = file.keyFields.map(({ name }) => name).join() === 'id';
-  // The link must follow from the row alone, so that the row gives the same request in every file.
-  if (originalIds.length === 1 && isKeyedById) return { losses, reverses: file.keyPrefix + trimmed(String(originalIds[0])) };
+  const { reverses } = reversalLink(originalIds, file);
+  if (reverses !== undefined) return { losses, reverses };
   // The exports of earlier releases show a reversal only by its type.
   if (originalIds.length > 0 || row.type === REVERSAL_TYPE) losses.push(UNLINKED_REVERSAL);
   return { losses };

@@ -1,6 +1,7 @@
 // Reads the file of `import --transfers`, in which each row is a transaction with one leg.
 import type { Assets } from '../../shared/assets.ts';
 import type { BadLine, ImportRecord } from '../formats/import-records.ts';
+import { reversalLink } from './reversal-link.ts';
 import { orBadLine, type ValidRow } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
 import { RowReader, type Tags } from './row-reader.ts';
@@ -17,7 +18,7 @@ export interface FileTransfer extends ValidRow {
   readonly effectiveAt: number | undefined;
   readonly tags: Tags | undefined;
   readonly data: string | undefined;
-  /** The key of the transaction that an exported reversal has reversed. */
+  /** The key of the transaction that the row reverses. */
   readonly reverses?: string;
   /** The ids that a reversal lists as its originals, even if it cannot be linked to them by `reverses`. */
   readonly originalIds?: readonly string[];
@@ -49,6 +50,7 @@ export async function* transfersOf(file: RowFile): AsyncGenerator<readonly (File
     if (effectiveAt === undefined && file.columns.get('date') !== undefined) throw new RangeError("'date' is missing");
     const legs = [{ from, to, amount: reader.units(amount, asset) }];
     const mismatch = unknownAccount === undefined ? differentAssets({ from, to }, assets) : unknownAccountWarning(unknownAccount);
+    const originalIds = reader.reversedIds([record]);
     return {
       kind: 'row',
       line,
@@ -57,7 +59,8 @@ export async function* transfersOf(file: RowFile): AsyncGenerator<readonly (File
       effectiveAt,
       tags: reader.tags([record]),
       data: reader.description([record]),
-      originalIds: reader.reversedIds([record]),
+      originalIds,
+      ...reversalLink(originalIds, file),
       unknownAccount,
       mismatch,
     };

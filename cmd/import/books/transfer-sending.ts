@@ -8,9 +8,9 @@ import { CommandError, describeError } from '../../shared/exit.ts';
 import type { ImportClient, OnTotals } from '../records/import-client.ts';
 import { RERUN } from '../records/import-sending.ts';
 import { DependentRows } from './dependent-rows.ts';
-import { UNLINKED_REVERSAL } from './exported-postings.ts';
 import { checkProbe, EXPIRED } from './grant-probe.ts';
 import { isUnused, type PredictedDecline, type PredictedDeclines } from './predicted-declines.ts';
+import { UNLINKED_REVERSAL } from './reversal-link.ts';
 import type { ReversedRows } from './reversed-rows.ts';
 import type { FileCheck } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
@@ -193,7 +193,7 @@ export class TransferSender {
 
   async #unpaidOriginalCause(row: FileTransfer): Promise<PredictedDecline | undefined> {
     const original = this.#reversed.unpaidOriginalOf(row);
-    const advice = 'correct that line, or repeat the flags of the import that paid it';
+    const advice = 'correct that line if it was not sent, or repeat the flags of the import that paid it';
     return original && (await this.#withhold(row, `line ${original.line}, which this import has not paid (${advice})`));
   }
 
