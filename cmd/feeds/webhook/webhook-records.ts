@@ -118,9 +118,14 @@ export class WebhookRecords {
   /**
    * Makes `offset` the next one to deliver, in the connected cluster. Returns the previous checkpoint. Only a move to
    * the present position unlocks the filters, so that a mistyped filter after any other move is still refused.
-   * `repeats` is true if events that were delivered out of order will be sent again.
+   * `repeats` is true if events that were delivered out of order will be sent again, and `releases` if the next run
+   * may have another caller.
    */
-  async move(partition: number, offset: number, caller: string): Promise<StoredCheckpoint & { readonly repeats: boolean }> {
+  async move(
+    partition: number,
+    offset: number,
+    caller: string,
+  ): Promise<StoredCheckpoint & Readonly<Record<'repeats' | 'releases', boolean>>> {
     const { name, cluster } = this.#identity;
     const missing = new CommandError(`${this.#database.label} has no checkpoint of the webhook ${name} in partition ${partition}`, {
       code: 'NOT_FOUND',
@@ -146,12 +151,15 @@ export class WebhookRecords {
         repeats ||= offsetOf(before?.ahead?.through ?? '0') > offsetOf(to);
         // Skipping an event of a running webhook, or of one's own, must not hand it to another tenant.
         if (!unlocks && isRunning) continue;
+        // Each partition has its own grants, so a change is accepted separately in each.
+        if (one !== partition) continue;
         if (unlocks || recorded?.name !== caller) await consumer.forgetCaller(one);
         else await consumer.changeCaller(one, () => ({ ...recorded, changedAt: undefined, lost: undefined }));
       }
       await records.set(activityKey(`${KIND}/${name}`), undefined);
       await this.#store(records, { filters: unlocks ? undefined : filters, clusters: { ...clusters, [partition]: cluster } });
-      return { position, cluster: previous, repeats };
+      const releases = recorded !== undefined && !(await consumer.callers()).has(partition);
+      return { position, cluster: previous, repeats, releases };
     });
   }
 

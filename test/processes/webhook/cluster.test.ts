@@ -131,6 +131,27 @@ describe('a webhook on a cluster', { skip: needs('PostgreSQL') }, () => {
     await accepted.stop();
     assert.match((await status(...as('operator').split(' '))).out, /caller: rival\n +its read rights changed at offset \d+/);
     await run(`${flags('operator')} --account merchants:8`).exits(1, /belongs to the caller 'rival'/);
+    assert.match((await move(`${as('operator')} --partition 1 --offset 1`)).err, /belongs to the caller that runs it next/);
+  });
+
+  test('a move accepts lost rights only in its own partition', async () => {
+    const { as, admin, cards } = site;
+    const second = admin.accounts({ partition: 2 });
+    await second.grant({ key: 'rival', name: 'rival', read: ['a', 'b'] });
+    const { receiver, run, move, status } = await webhook('partial');
+    const flags = `${as('rival')} --strict-level 2`;
+    const instance = run(flags);
+    const paid = await pay(cards, 'partial', { to: 'merchants:8' });
+    await receiver.receives(paid);
+    await until('both partitions record the caller', async () =>
+      /(caller: rival.*){2}/s.test((await status(...as('operator').split(' '))).out),
+    );
+    await second.grant({ key: 'narrowed', name: 'rival', read: ['a'] });
+    await instance.exits(1, /lost `read` on 'b'/);
+    const toEnd = () => move(`${as('rival')} --partition 1 --offset ${paid + 1}`);
+    await toEnd();
+    assert.match((await toEnd()).out, /its position is unchanged/);
+    await run(flags).exits(1, /lost `read` on 'b'/);
   });
 
   test('continues in a restored cluster only from a checkpoint that it can prove, or after a move', async () => {

@@ -71,7 +71,7 @@ export class LedgerView<Db> implements View<Db>, HasRows {
     const callers = new CallerCheck({
       ...{ ledger, guards, label, signal, filter: conditionsOf(plan) },
       caller: () => cluster.caller(),
-      acceptHint: () => 'call `view.rebuild()`',
+      acceptHint: () => 'call `view.rebuild()`. At strict level 2, a changed grant starts the rebuild automatically',
     });
     this.#callers = callers;
     this.#plan = plan;
