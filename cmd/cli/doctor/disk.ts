@@ -45,7 +45,7 @@ export async function syncFindings(machine: Machine): Promise<readonly Finding[]
     seconds = (await measureSyncs(machine)).sort((left, right) => left - right);
   } catch (error) {
     if (existsSync(data) || !['EACCES', 'EPERM', 'EROFS'].some((code) => hasCode(error, code))) throw error;
-    const remedy = 'the systemd unit creates /var/lib/ledgerline at the first start; create any other directory for the user of the node';
+    const remedy = 'at its first start, the systemd unit creates /var/lib/ledgerline; create any other directory for the user of the node';
     return [warn(`not measured, because ${data} does not exist yet, and this user cannot create it`, remedy)];
   }
   const median = seconds[Math.floor(seconds.length / 2)] ?? 0;

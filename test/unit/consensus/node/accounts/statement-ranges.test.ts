@@ -25,7 +25,7 @@ function world({ links = 200, legsEach = 1, unreadable = 0, readsInTime = Number
   const account = { number: 0, openedAt: 1, transactions: links, lastOffset: links * GAP } as Account;
   const chain = new LegChain(account, history, {} as ReadPacer, { ms: 0 });
   const legs = Array.from({ length: legsEach }, (_, leg) => ({ leg, counterparty: 1, amount: 1n }));
-  const posted = { label: () => ({}), decodeOutcome: () => ({ accounts: [{ id: account.id, balance: 0n }] }) };
+  const posted = { label: () => ({ type: 'transfer' }), decodeOutcome: () => ({ accounts: [{ id: account.id, balance: 0n }] }) };
   const reads = { started: 0, running: 0, runningMax: 0 };
   chain.linkAt = async (offset) => {
     reads.started++;
