@@ -87,7 +87,7 @@ for (const { status, writes, balances } of OUTCOMES) {
         const payment = await prepare(`${writes}-${write}-${isCommitted}`);
         const { id, from, to } = payment;
         const update = (partition: number, change: { id: string; status?: 'open' | 'closed'; max?: bigint }) =>
-          testing.ledger.accounts({ partition }).update({ key: `${id}-${change.status}`, ...change });
+          testing.ledger.accounts({ partition }).update({ key: `${id}-${change.status ?? 'limit'}`, ...change });
         if (writes > 1) await update(2, { id: to, status: 'closed' });
         if (writes > 2) await update(1, { id: from, max: 70n });
         await crashAt({ write, isCommitted }, () => send(testing.ledger, payment));
