@@ -2,6 +2,7 @@
 // the page, or expects one that the page lacks.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { parse } from 'yaml';
 
 /** Fenced blocks, also within lists. */
 const BLOCK = /^( *)```(sh|console)\n([\s\S]*?)^ *```$/gm;
@@ -34,6 +35,11 @@ export function readPage(location: string): string {
   const first = headings.find(({ title }) => anchorOf(title) === anchor) ?? assert.fail(`${location} does not exist`);
   const next = headings.find(({ index, marks }) => index > first.index && marks.length <= first.marks.length);
   return markdown.slice(first.index, next?.index);
+}
+
+/** Parses the first YAML block of a page or section. */
+export function yamlIn(location: string) {
+  return parse(/```yaml\n(.*?)```/s.exec(readPage(location))?.[1] ?? assert.fail(`${location} has no YAML`));
 }
 
 export class Page {

@@ -1,0 +1,35 @@
+{{/* Refuses the combinations of values that values.schema.json cannot express, or cannot explain. */}}
+{{- $name := include "ledgerline.fullname" . }}
+{{- if not (regexMatch "^[a-z]([-a-z0-9]{0,28}[a-z0-9])?$" $name) }}
+{{- fail "the name must start with a letter, and have at most 30 characters of a-z, 0-9 and -: set fullnameOverride" }}
+{{- end }}
+{{- if not .Values.image.repository }}
+{{- fail "set image.repository to where you pushed the image" }}
+{{- end }}
+{{- if and .Values.archive.enabled (not .Values.archive.url) }}
+{{- fail "set archive.url, or archive.enabled=false to run without an archive" }}
+{{- end }}
+{{- if and (not .Values.archive.enabled) (or .Values.archive.url .Values.config.archive) }}
+{{- fail "archive.enabled is false: remove it, or remove archive.url and config.archive" }}
+{{- end }}
+{{- $first := include "ledgerline.first" . | int }}
+{{- if and .Values.replicas (lt (int .Values.replicas) (min $first 3 | int)) }}
+{{- fail "replicas is too low: set it to at least 3, or to 0 to pause the cluster" }}
+{{- end }}
+{{- if and .Values.tls.issuerRef .Values.tls.existingSecrets }}
+{{- fail "set only one of tls.issuerRef and tls.existingSecrets" }}
+{{- end }}
+{{- if and .Values.tls.revoke (not (include "ledgerline.builtInCa" .)) }}
+{{- fail (printf "tls.revoke needs the built-in CA: put the crl.pem of your CA into the ConfigMap %s-crl" $name) }}
+{{- end }}
+{{- if and .Values.fromManifests (not (hasKey .Values "strictLevel")) }}
+{{- fail "with fromManifests, set strictLevel to the level of the existing gateways, which is 0 unless you raised it" }}
+{{- end }}
+{{- $taken := list "ca" "operator" "gateway" "prometheus" }}
+{{- range until 7 }}{{ $taken = append $taken (printf "%s-%d" $name .) }}{{ end }}
+{{- range keys .Values.clients .Values.mirrors .Values.webhooks | sortAlpha }}
+{{- if has . $taken }}
+{{- fail (printf "the certificate name %s is already in use: rename that client, mirror or webhook" .) }}
+{{- end }}
+{{- $taken = append $taken . }}
+{{- end }}

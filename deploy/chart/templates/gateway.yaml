@@ -1,0 +1,72 @@
+{{- if .Values.gateway.replicas }}
+{{- $name := print (include "ledgerline.fullname" .) "-gateway" }}
+{{- $gateway := list . "gateway" }}
+{{- $settings := .Values.gateway }}
+{{- $tokens := $settings.tokensSecret | default (ternary (print $name "-tokens") "" .Values.fromManifests) -}}
+apiVersion: v1
+kind: Service
+metadata: {{- include "ledgerline.metadata" $gateway | nindent 2 }}
+  {{- with $settings.service.annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
+spec:
+  type: {{ $settings.service.type }}
+  # Only the name, as in the Service of the nodes.
+  selector: { app.kubernetes.io/name: {{ $name }} }
+  ports:
+    - { name: https, port: 7400, targetPort: https }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {{- include "ledgerline.metadata" $gateway | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  # A gateway keeps no state, so one that is not ready must not block a drain.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels: {{- include "ledgerline.selector" $gateway | nindent 6 }}
+---
+{{ include "ledgerline.deployment" (append $gateway $settings) }}
+      containers:
+        - name: gateway
+          {{- include "ledgerline.container" . | nindent 10 }}
+          args: {{ prepend $settings.args "gateway" | toJson }}
+          env:
+            {{- include "ledgerline.clientEnv" . | nindent 12 }}
+            - { name: LEDGERLINE_GATEWAY_LISTEN, value: "0.0.0.0:7400" }
+            - { name: LEDGERLINE_GATEWAY_HTTPS_CERTIFICATE, value: /etc/ledgerline/certs/tls.crt }
+            - { name: LEDGERLINE_GATEWAY_HTTPS_KEY, value: /etc/ledgerline/certs/tls.key }
+            - { name: LEDGERLINE_GATEWAY_HTTPS_CLIENT_CA, value: /etc/ledgerline/certs/ca.crt }
+            {{- if $tokens }}
+            - { name: LEDGERLINE_GATEWAY_TOKENS, value: /etc/ledgerline/gateway/tokens.txt }
+            {{- end }}
+            {{- include "ledgerline.items" $settings.extraEnv | nindent 12 }}
+          ports:
+            - { name: https, containerPort: 7400 }
+          {{- include "ledgerline.livenessProbes" (dict "scheme" "HTTPS" "port" "https") | nindent 10 }}
+          readinessProbe:
+            httpGet: { scheme: HTTPS, port: https, path: /readyz }
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 3
+          # Keeps accepting connections until the Service has stopped sending them.
+          lifecycle:
+            preStop:
+              sleep: { seconds: 5 }
+          resources: {{ toJson $settings.resources }}
+          volumeMounts:
+            {{- include "ledgerline.clientMounts" . | nindent 12 }}
+            {{- if $tokens }}
+            - { name: tokens, mountPath: /etc/ledgerline/gateway, readOnly: true }
+            {{- end }}
+            {{- include "ledgerline.items" $settings.extraVolumeMounts | nindent 12 }}
+      volumes:
+        {{- include "ledgerline.clientVolumes" $gateway | nindent 8 }}
+        {{- with $tokens }}
+        - name: tokens
+          projected:
+            sources:
+              - secret: { name: {{ quote . }} }
+        {{- end }}
+        {{- include "ledgerline.items" $settings.extraVolumes | nindent 8 }}
+{{- end }}

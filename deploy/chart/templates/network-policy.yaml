@@ -1,0 +1,21 @@
+{{- if .Values.networkPolicy.enabled }}
+{{- $node := list . "node" -}}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "ledgerline.metadata" $node | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "ledgerline.selector" $node | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{ port: 7501 }]
+      from:
+        - podSelector:
+            matchLabels: {{- include "ledgerline.selector" $node | nindent 14 }}
+    - ports: [{ port: 7401 }, { port: 7601 }]
+      {{- with .Values.networkPolicy.from }}
+      from:
+        - podSelector: {}
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+{{- end }}

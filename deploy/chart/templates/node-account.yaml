@@ -1,0 +1,24 @@
+{{- $name := include "ledgerline.fullname" . }}
+{{- $metadata := include "ledgerline.metadata" (list . "node") | nindent 2 -}}
+apiVersion: v1
+kind: ServiceAccount
+metadata: {{- $metadata }}
+  {{- with .Values.serviceAccount.annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {{- $metadata }}
+rules:
+  # A stopping node reads the replica count, and leaves the cluster after a scale-down.
+  - { apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ quote $name }}], verbs: [get] }
+  # The bootstrap record, which prevents an empty ledger and a second restore.
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-bootstrap], verbs: [get, update] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {{- $metadata }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ quote $name }} }
+subjects:
+  - { kind: ServiceAccount, name: {{ quote $name }}, namespace: {{ quote .Release.Namespace }} }

@@ -1,0 +1,150 @@
+# Every value of the chart, with its default. Only `image.repository` and `archive` are required.
+# The manual is docs/operating/kubernetes.md. RELEASE stands for the name of the release, or `fullnameOverride`.
+
+image:
+  repository: ""
+  # The default is the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# The number of nodes: 3 to 7, or 0 to pause the cluster.
+replicas: 3
+# The volume of each node. To change its size, follow "Grow the volumes" in the manual.
+storage:
+  size: 20Gi
+  className: ""
+# The memory request and limit of each node, and its CPU request.
+memory: 2Gi
+cpu: 500m
+# Merged into node.yaml: docs/reference/configuration.md. For example, `archive: { region: eu-west-1 }`.
+config: {}
+
+archive:
+  enabled: true
+  # An unused location, such as s3://acme/ledger. A file:// URL needs a shared volume in `extraVolumes`.
+  url: ""
+  # A Secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and any other AWS_* variables. For an IAM role, set
+  # `serviceAccount.annotations` and `config.archive.credentials` instead.
+  credentialsSecret: ""
+  # A Secret with the file archive.key. Without it, the archive is not encrypted.
+  keySecret: ""
+  # The cron schedule of `ledgerline backup verify`. An empty one disables it.
+  verifySchedule: "17 3 * * 0"
+
+# The strict level of gateways and feeds. The default is 2, but with `fromManifests` you must set it.
+# strictLevel: 2
+
+# The gateway, each feed and `jobs` also accept nodeSelector, tolerations and priorityClassName, which default to
+# those of the nodes. The gateway and each feed accept affinity, podAnnotations, extraEnv, extraVolumes and
+# extraVolumeMounts too.
+gateway:
+  replicas: 2
+  # Names for its certificate and its Host check, in addition to those of the Service.
+  hosts: []
+  # A Secret with the file tokens.txt. Without it, callers need a certificate from `clients`.
+  tokensSecret: ""
+  # The highest role that a caller can have through the gateway.
+  role: admin
+  # Further flags of `ledgerline gateway`.
+  args: []
+  service: { type: ClusterIP, annotations: {} }
+  resources:
+    requests: { cpu: 250m, memory: 256Mi }
+
+# Each client gets a certificate in the Secret RELEASE-NAME-tls.
+#   shop: { role: scoped }
+clients: {}
+
+#   books:
+#     databaseSecret: books    # a Secret whose key `url` is a PostgreSQL URL
+#     replicas: 1              # a second instance is a standby
+#     args: []                 # further flags, such as --schema=books
+#     resources: { requests: { cpu: 100m, memory: 256Mi } }
+mirrors: {}
+
+# A webhook has the keys of a mirror, and these. In `ledgerline webhook` commands, its name has _ in place of -.
+#   orders:
+#     to: https://orders.example.com/ledger
+#     from: beginning          # or now
+#     secret: orders           # a Secret whose key `secret` is the output of `ledgerline webhook secret`
+#     role: reader             # sends every transaction; `scoped` sends what the grant `orders` may read
+webhooks: {}
+
+monitoring:
+  # PodMonitors and a PrometheusRule. `auto` creates them if the Prometheus Operator is installed.
+  # Only `podMonitor: true` includes the gateways, for which Prometheus gets a certificate with the role reader.
+  podMonitor: auto
+  rules: auto
+  # A ConfigMap for Grafana's dashboard sidecar.
+  dashboard: false
+  # The labels by which your Prometheus selects these objects.
+  labels: {}
+
+# Without `issuerRef` or `existingSecrets`, the chart creates a CA, and issues and renews every certificate.
+tls:
+  # The lifetime of a certificate.
+  days: 90
+  # The Secret of the built-in CA. The default is RELEASE-ca.
+  caSecret: ""
+  # Each new text revokes the existing certificates of a name once, as in `shop: leaked in March`.
+  revoke: {}
+  # A cert-manager issuer that provides ca.crt, such as { name: ledger, kind: Issuer }.
+  issuerRef: {}
+  # You create and renew the Secrets, which the notes of `helm install --dry-run` list.
+  existingSecrets: false
+
+# Restores a ledger into this release: docs/operating/kubernetes-restore.md.
+restore: {}
+
+rollout:
+  # The rollout fails after this time without progress.
+  timeoutSeconds: 600
+
+# The chart's Jobs and its test.
+jobs:
+  resources:
+    requests: { cpu: 100m, memory: 128Mi }
+
+networkPolicy:
+  # Only nodes can connect to the peer port.
+  enabled: true
+  # The NetworkPolicy peers that can connect to the client and metrics ports, besides this namespace. Empty allows all.
+  from: []
+
+# The volume source of /tmp in the nodes and the verification, which needs twice the size of a node's data.
+# The default is an emptyDir. For a large ledger, use `ephemeral`.
+scratch: {}
+
+# Keeps the selectors, addresses, tokens and settings of an installation that was created from deploy/kubernetes.
+fromManifests: false
+fullnameOverride: ""
+clusterDomain: cluster.local
+
+# For the account RELEASE of the nodes and the verification, and RELEASE-prepare, which checks a restore.
+serviceAccount:
+  annotations: {}
+
+# For all pods. If the platform assigns ids, as OpenShift does, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }
+podLabels: {}
+
+# For the nodes. Unless you set `affinity.podAntiAffinity` and `topologySpreadConstraints`, each node needs its own
+# machine, and they are spread across zones where possible.
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+affinity: {}
+topologySpreadConstraints: []
+podAnnotations: {}
+
+# For the nodes, and the Jobs that read the archive.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
