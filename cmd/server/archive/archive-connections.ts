@@ -104,6 +104,8 @@ export class ArchiveConnections {
           return createArchive(await store(), { cluster, partitions, limits, earlier }, { key });
         },
       });
+      // A follower rarely uploads, so a rolling restart would otherwise spread read-only credentials to every node.
+      await fromStore((await store()).checkWritable?.() ?? Promise.resolve());
       const [earlier] = source?.earlier ?? [];
       if (earlier !== undefined && !archive.identity.earlier.some((link) => link.cluster === earlier.cluster))
         this.#options.onEarlierMissing(earlier);

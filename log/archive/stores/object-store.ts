@@ -100,6 +100,8 @@ export interface ObjectStore {
   stream(name: string): Promise<AsyncIterable<Uint8Array> | undefined>;
   /** Lists a directory, where `''` is the root. A missing directory is empty; a missing bucket is an error. */
   list(directory: string): Promise<Listing>;
+  /** Rejects if the credentials do not allow writes. Only S3 has it. */
+  checkWritable?(): Promise<void>;
   /** Aborts the requests in progress, and releases the connections. */
   close(): void;
 }

@@ -141,6 +141,10 @@ export class S3Store implements ObjectStore {
     }
   }
 
+  checkWritable(): Promise<void> {
+    return this.#probe('single');
+  }
+
   /** Runs the probes that precede the first uploads. It writes only the probe object. */
   async checkWrites(): Promise<void> {
     try {

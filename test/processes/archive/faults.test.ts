@@ -86,6 +86,18 @@ describe('archiving', { skip: needs('SeaweedFS') }, () => {
       await untilCompacted(ledger, ({ logBytes }) => logBytes <= LIMIT_BYTES);
     });
 
+  test('reports read-only credentials on a restarted follower that has nothing to upload', async (context) => {
+    context.after(() => site.proxy.heal());
+    const follower = (await leaderOf(cluster)) === 'n1' ? 'n2' : 'n1';
+    const archiveOf = async () => (await ledger.status()).partitions[0]?.nodes.find(({ id }) => id === follower)?.storage?.archive;
+    await cluster.kill(follower);
+    site.proxy.inject({ kind: 'error', status: 403, code: 'AccessDenied' }, { when: ({ method }) => method === 'PUT' });
+    cluster.startNode(follower);
+    await until('the follower reports the refusal', async () => /cannot write to/.test((await archiveOf())?.failure?.message ?? ''));
+    site.proxy.heal();
+    await until('the follower has opened the archive', async () => (await archiveOf())?.offset !== undefined);
+  });
+
   test('continues on a replacement node, which serves the history from before its snapshot', async () => {
     await cluster.kill('n1');
     const { peer, client } = await cluster.startJoining('n4');
