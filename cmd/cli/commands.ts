@@ -12,6 +12,7 @@ import * as storage from './client/storage-commands.ts';
 import { type AddCommand, type CommandHost, group, route } from './common/declaration.ts';
 import * as doctor from './doctor/doctor-commands.ts';
 import * as gateway from './gateway/gateway-commands.ts';
+import * as kubernetes from './kubernetes/kubernetes-commands.ts';
 import * as log from './log/log-commands.ts';
 import * as members from './members/members-commands.ts';
 import * as mirror from './mirror/mirror-commands.ts';
@@ -112,6 +113,10 @@ const RUNNING_A_CLUSTER: readonly AddCommand[] = [
   route(client.TRANSFER_LEADER, async () => (await import('./client/transfer-leader.ts')).runTransferLeader),
   group('upgrade', 'Complete the upgrade of a cluster', [
     route(members.FINALIZE, async () => (await import('./members/members.ts')).runFinalize),
+  ]),
+  group('kubernetes', 'Internal commands of the Helm chart', [
+    route(kubernetes.CERTIFICATES, async () => (await import('./kubernetes/certificates.ts')).runCertificates),
+    route(kubernetes.ROLLOUT, async () => (await import('./kubernetes/rollout.ts')).runRollout),
   ]),
 ];
 

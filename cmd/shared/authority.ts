@@ -38,7 +38,7 @@ const DAY_MS = 86_400_000;
 const BACKDATE_MS = 3_600_000;
 const SERIAL_BYTES = 16;
 /** Lists the serial number and name of every issued certificate, including those whose files a renewal replaced. */
-const ISSUED_FILE = 'issued.txt';
+export const ISSUED_FILE = 'issued.txt';
 const CRL_NUMBER = '2.5.29.20';
 
 export interface CertificateRequest {
@@ -176,7 +176,8 @@ export async function revoke(directory: string, names: readonly string[]): Promi
   return file;
 }
 
-async function crlIn(file: string): Promise<Crl | undefined> {
+/** Returns `undefined` if the file is missing or empty. */
+export async function crlIn(file: string): Promise<Crl | undefined> {
   const text = await textIn(file);
   try {
     return text === '' ? undefined : await Crl.parse(pemBlocks(text)[0]?.der ?? Buffer.alloc(0));
@@ -192,7 +193,7 @@ function derInteger(value: bigint): Uint8Array<ArrayBuffer> {
 }
 
 /** Returns `''` if the file does not exist. */
-async function textIn(file: string): Promise<string> {
+export async function textIn(file: string): Promise<string> {
   try {
     return await readFile(file, 'utf8');
   } catch (cause) {
@@ -201,7 +202,7 @@ async function textIn(file: string): Promise<string> {
   }
 }
 
-function certsError(message: string, hint: string, cause?: unknown): CommandError {
+export function certsError(message: string, hint: string, cause?: unknown): CommandError {
   return new CommandError(message, { code: 'CERTS', hint, cause });
 }
 
@@ -221,7 +222,8 @@ function extensionsFor({ name, role, hosts = [] }: CertificateRequest): Extensio
   ];
 }
 
-async function openAuthority(directory: string): Promise<{ readonly certificate: Certificate; readonly key: webcrypto.CryptoKey }> {
+/** Throws unless the directory has a CA with its key. */
+export async function openAuthority(directory: string): Promise<{ readonly certificate: Certificate; readonly key: webcrypto.CryptoKey }> {
   try {
     const text = await readFile(join(directory, 'ca.crt'), 'utf8');
     const certificate = new X509Certificate(text);

@@ -80,6 +80,7 @@ const SLOW = [
   'unit/cmd/cli/import/round-trip.test.ts',
   'unit/cmd/import/formats/statements.test.ts',
   'unit/cmd/cli/import/transfers.test.ts',
+  'unit/cmd/cli/kubernetes/certificates.test.ts',
   'unit/cmd/cli/members/members.test.ts',
   'unit/cmd/server/tracing/node-tracing.test.ts',
   'unit/cmd/shared/partial-crls.test.ts',

@@ -6,7 +6,8 @@ import type { ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
-import { replicasOf } from '../../../../cmd/server/pod-scale-down.ts';
+import { replicasIn } from '../../../../cmd/server/pod-scale-down.ts';
+import { type ApiAccess, KubernetesApi } from '../../../../cmd/shared/kubernetes-api.ts';
 import { Authority } from '../../../support/certificates.ts';
 
 const FAILURES: Readonly<Record<string, readonly [respond: (response: ServerResponse) => unknown, error: RegExp]>> = {
@@ -24,13 +25,21 @@ const FAILURES: Readonly<Record<string, readonly [respond: (response: ServerResp
   ],
 };
 
+const replicasOf = async (set: string, access: ApiAccess) => replicasIn(await new KubernetesApi(access).get('statefulsets', set));
+
 test('no failure of the Kubernetes API escapes as an uncaught exception', async (t) => {
   const { cert, key } = await (await Authority.make(t)).issueForLoopback();
   let respond = (response: ServerResponse): unknown => response.end('{"spec":{"replicas":5}}');
   const server = createServer({ cert, key }, (_, response) => respond(response));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close().closeAllConnections());
-  const api = { host: '127.0.0.1', port: String((server.address() as AddressInfo).port), token: 'x\n', ca: cert, namespace: 'default' };
+  const api = {
+    host: '127.0.0.1',
+    port: String((server.address() as AddressInfo).port),
+    token: async () => 'x\n',
+    ca: cert,
+    namespace: 'default',
+  };
   assert.equal(await replicasOf('ledgerline', api), 5);
   await assert.rejects(replicasOf('ledgerline', { ...api, ca: '' }), /self.signed/);
   for (const [name, [failing, error]] of Object.entries(FAILURES)) {

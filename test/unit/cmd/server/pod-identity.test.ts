@@ -93,7 +93,7 @@ test('a node leaves when its pod is scaled away, unless the set is scaled below 
 });
 
 test('a StatefulSet reports its desired replica count, unless it is being deleted', () => {
-  assert.equal(replicasIn('{"metadata":{},"spec":{"replicas":3}}'), 3);
-  assert.throws(() => replicasIn('{"metadata":{"deletionTimestamp":"2026-01-01T00:00:00Z"},"spec":{"replicas":3}}'), /being deleted/);
-  assert.throws(() => replicasIn('{"spec":{}}'), /has no replica count/);
+  assert.equal(replicasIn({ metadata: {}, spec: { replicas: 3 } }), 3);
+  assert.throws(() => replicasIn({ metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' }, spec: { replicas: 3 } }), /being deleted/);
+  assert.throws(() => replicasIn({ spec: {} }), /has no replica count/);
 });

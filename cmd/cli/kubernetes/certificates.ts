@@ -1,0 +1,210 @@
+// `ledgerline kubernetes certificates`: keeps a release's CA, CRL and certificates in Kubernetes objects. It copies them
+// to a temporary CA directory, and saves what has changed. The rules are in docs/internals/rollout.md.
+import { X509Certificate } from 'node:crypto';
+import { appendFile, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as z from 'zod';
+import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { ROLES } from '../../../rpc/roles.ts';
+import { certsError, crlIn, ensureCertificates, ISSUED_FILE, openAuthority, revoke, textIn } from '../../shared/authority.ts';
+import { dueReason, issueIfDue } from '../../shared/authority-renewal.ts';
+import { isCertificateName, REVOKED_FILE } from '../../shared/certs-directory.ts';
+import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { KubernetesApi, type KubernetesObject } from '../../shared/kubernetes-api.ts';
+import { type Context, rendererOf } from '../common/context.ts';
+import { withTemporaryDirectory } from '../common/temporary-directory.ts';
+import { parseSpec } from './spec.ts';
+
+const REQUIRED_FILES = ['ca.crt', 'ca.key', REVOKED_FILE];
+/** The entries of `tls.revoke` that have been applied, one JSON pair per line. */
+const REVOCATIONS_FILE = 'revocations.txt';
+const CA_FILES = [...REQUIRED_FILES, ISSUED_FILE, REVOCATIONS_FILE];
+const ENCODINGS = { secrets: 'base64', configmaps: 'utf8' } as const;
+
+export const certificatesSpec = z.strictObject({
+  caSecret: z.string(),
+  /** The CA of the release that is being restored. */
+  sourceCaSecret: z.string().optional(),
+  crlConfigMap: z.string(),
+  claims: z.array(z.string()),
+  labels: z.record(z.string(), z.string()),
+  days: z.int().positive(),
+  revoke: z.record(z.string(), z.string()),
+  certificates: z
+    .array(z.object({ name: z.string().refine(isCertificateName), secret: z.string(), role: z.enum(ROLES), sans: z.array(z.string()) }))
+    .refine(
+      (all) => all.every((one) => all.find(({ name, secret }) => name === one.name || secret === one.secret) === one),
+      'nodes, gateways, clients and feeds need distinct names',
+    ),
+});
+export type CertificatesSpec = z.infer<typeof certificatesSpec>;
+
+interface Run {
+  readonly api: KubernetesApi;
+  readonly spec: CertificatesSpec;
+  readonly directory: string;
+  readonly log: (line: string) => void;
+}
+
+export async function runCertificates(args: { readonly spec: string }, context: Context): Promise<ExitCode> {
+  const spec = parseSpec(args.spec, certificatesSpec);
+  const api = await KubernetesApi.required(context.env);
+  const render = rendererOf({}, context);
+  await reconcileCertificates(api, spec, (line) => render.note(line));
+  return EXIT.ok;
+}
+
+/** Fails with status 409 if another run writes concurrently. The Job then runs it again. */
+export function reconcileCertificates(api: KubernetesApi, spec: CertificatesSpec, log: Run['log']): Promise<void> {
+  return withTemporaryDirectory(join(tmpdir(), 'ledgerline-ca-'), (directory) => reconcile({ api, spec, directory, log }));
+}
+
+async function reconcile(run: Run): Promise<void> {
+  const { api, spec, directory, log } = run;
+  // The CA is read last and written first, so it is never older than an object that this run overwrites.
+  const crl = await api.find('configmaps', spec.crlConfigMap);
+  const certificates = [];
+  for (const one of spec.certificates)
+    certificates.push({ ...one, hosts: one.sans, days: spec.days, stored: await api.find('secrets', one.secret) });
+  const ca = await api.find('secrets', spec.caSecret);
+
+  if (ca !== undefined) await checkRestoredAuthority(run, ca);
+  if (ca !== undefined) await loadAuthority(run, ca);
+  else await initializeAuthority(run, certificates.find(({ stored }) => stored !== undefined)?.stored);
+  for (const one of certificates) {
+    await unpack(run, one.stored, { 'tls.crt': `${one.name}.crt`, 'tls.key': `${one.name}.key` });
+    const reason = await dueReason(directory, one);
+    if (reason !== 'missing' && reason !== 'unusable') await recordSerial(run, one.name);
+    if (reason === 'from another CA')
+      throw certsError(`the CA for ${spec.caSecret} did not issue the certificate in ${one.secret}`, importHint(spec.caSecret));
+  }
+  await checkPublishedCrl(run, crl);
+  await applyRevocations(run);
+  for (const one of certificates) {
+    const reason = await issueIfDue(directory, one);
+    if (reason !== undefined) log(`issuing the certificate ${one.name} (${reason})`);
+  }
+
+  await save(run, 'secrets', ca ?? spec.caSecret, sameNames(CA_FILES));
+  for (const { name, secret, stored } of certificates)
+    await save(run, 'secrets', stored ?? secret, { 'ca.crt': 'ca.crt', 'tls.crt': `${name}.crt`, 'tls.key': `${name}.key` });
+  await save(run, 'configmaps', crl ?? spec.crlConfigMap, sameNames([REVOKED_FILE]));
+  log(`all ${certificates.length} certificates are up to date`);
+}
+
+async function loadAuthority(run: Run, secret: KubernetesObject): Promise<void> {
+  const { name } = secret.metadata;
+  const missing = REQUIRED_FILES.filter((file) => !secret.data?.[file]);
+  if (missing.length > 0) throw certsError(`the Secret ${name} lacks ${missing.join(', ')}`, importHint(name));
+  await unpack(run, secret, sameNames(CA_FILES));
+  await Promise.all([openAuthority(run.directory), crlIn(join(run.directory, REVOKED_FILE))]).catch((cause: unknown) => {
+    throw certsError(`the Secret ${name} is unusable: ${messageOf(cause)}`, importHint(name), cause);
+  });
+}
+
+/** `issued` is an existing Secret with a certificate of this release. */
+async function initializeAuthority(run: Run, issued: KubernetesObject | undefined): Promise<void> {
+  const { api, spec, directory, log } = run;
+  if (spec.sourceCaSecret !== undefined) {
+    const source = await api.find('secrets', spec.sourceCaSecret);
+    if (source === undefined)
+      throw certsError(
+        `a restore reuses the old CA, but the Secret ${spec.sourceCaSecret} does not exist`,
+        `set restore.release to the old release, or, ${importHint(spec.caSecret)}`,
+      );
+    log(`copying the CA from ${spec.sourceCaSecret}`);
+    return loadAuthority(run, source);
+  }
+  const existing = issued ?? (await findClaim(run));
+  if (existing !== undefined)
+    throw certsError(
+      `the Secret ${spec.caSecret} is missing, but ${existing.metadata.name} exists: a new CA would lock out the nodes and clients`,
+      importHint(spec.caSecret),
+    );
+  log('creating a CA');
+  await ensureCertificates(directory, { nodes: [], days: spec.days });
+}
+
+/** A failed installation under the same name can leave a CA behind, which a restore must not use. */
+async function checkRestoredAuthority(run: Run, ca: KubernetesObject): Promise<void> {
+  const { sourceCaSecret, caSecret } = run.spec;
+  const source = sourceCaSecret === undefined ? undefined : await run.api.find('secrets', sourceCaSecret);
+  if (source === undefined || source.data?.['ca.crt'] === ca.data?.['ca.crt'] || (await findClaim(run)) !== undefined) return;
+  throw certsError(`a restore reuses the CA in ${sourceCaSecret}, but ${caSecret} has another one`, 'restore under an unused release name');
+}
+
+async function findClaim({ api, spec }: Run): Promise<KubernetesObject | undefined> {
+  return (await Promise.all(spec.claims.map((claim) => api.find('persistentvolumeclaims', claim)))).find((claim) => claim !== undefined);
+}
+
+/** An imported CA may not list a certificate that is in use, which a revocation would then omit. */
+async function recordSerial({ directory }: Run, name: string): Promise<void> {
+  const { serialNumber } = new X509Certificate(await textIn(join(directory, `${name}.crt`)));
+  const line = `${serialNumber.toLowerCase()} ${name}\n`;
+  const file = join(directory, ISSUED_FILE);
+  if (!(await textIn(file)).includes(line)) await appendFile(file, line);
+}
+
+/** An old copy of the CA must not reinstate revoked certificates. */
+async function checkPublishedCrl({ spec, directory }: Run, stored: KubernetesObject | undefined): Promise<void> {
+  const file = join(directory, 'published.pem');
+  await writeFile(file, stored?.data?.[REVOKED_FILE] ?? '');
+  const [published, own] = [await crlIn(file), await crlIn(join(directory, REVOKED_FILE))];
+  if (own === undefined || published === undefined) return;
+  if (!published.hasIssuerOf(own)) throw certsError(`the CRL in ${spec.crlConfigMap} is from another CA`, importHint(spec.caSecret));
+  if (!published.hasEntryBeyond([own])) return;
+  throw certsError(
+    `the ConfigMap ${spec.crlConfigMap} has revocations that the CA lacks`,
+    `copy its ${REVOKED_FILE} into the Secret ${spec.caSecret}`,
+  );
+}
+
+async function applyRevocations({ spec, directory, log }: Run): Promise<void> {
+  const file = join(directory, REVOCATIONS_FILE);
+  const applied = (await textIn(file)).split('\n');
+  const issued = await textIn(join(directory, ISSUED_FILE));
+  for (const [name, reason] of Object.entries(spec.revoke)) {
+    const line = JSON.stringify([name, reason]);
+    if (applied.includes(line)) continue;
+    if (!issued.includes(` ${name}\n`))
+      throw certsError(
+        `tls.revoke: the CA has issued no certificate for '${name}'`,
+        'use the name of a client or feed, gateway or operator',
+      );
+    if (spec.certificates.some((one) => one.name === name && one.role === 'node'))
+      throw certsError(
+        `tls.revoke: ${name} is a node, and every pod has the keys of all nodes`,
+        'replace the CA: see docs/internals/rollout.md',
+      );
+    log(`revoking the certificates of ${name}`);
+    await revoke(directory, [name]);
+    await appendFile(file, `${line}\n`);
+  }
+}
+
+function importHint(secret: string): string {
+  const flags = [...REQUIRED_FILES, ISSUED_FILE].map((file) => `--from-file=${file}`).join(' ');
+  return `in the directory of the cluster's CA, run: kubectl create secret generic ${secret} ${flags}`;
+}
+
+/** The file name for each key of an object. */
+type Files = Readonly<Record<string, string>>;
+
+function sameNames(files: readonly string[]): Files {
+  return Object.fromEntries(files.map((file) => [file, file]));
+}
+
+async function unpack({ directory }: Run, secret: KubernetesObject | undefined, files: Files): Promise<void> {
+  for (const [key, file] of Object.entries(files))
+    await writeFile(join(directory, file), Buffer.from(secret?.data?.[key] ?? '', 'base64'), { mode: 0o600 });
+}
+
+/** Writes the files to an object, unless it has them already. `target` is the object, or the name of a new one. */
+async function save({ api, spec, directory }: Run, resource: keyof typeof ENCODINGS, target: KubernetesObject | string, files: Files) {
+  const object: KubernetesObject = typeof target === 'string' ? { metadata: { name: target, labels: spec.labels } } : target;
+  const data = { ...object.data };
+  for (const [key, file] of Object.entries(files))
+    data[key] = Buffer.from(await textIn(join(directory, file))).toString(ENCODINGS[resource]);
+  if (Object.keys(files).some((key) => data[key] !== (object.data?.[key] ?? ''))) await api.save(resource, { ...object, data });
+}

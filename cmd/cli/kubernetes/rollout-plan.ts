@@ -1,0 +1,167 @@
+// Decides the next step of a rollout from one observation. These pure functions implement docs/internals/rollout.md.
+import type { ClusterMembers, ClusterStatus, NodeStatus } from '@ledgerline/client';
+import type { KubernetesObject } from '../../shared/kubernetes-api.ts';
+import { stopBlockers } from '../client/can-stop.ts';
+
+interface ContainerStatus {
+  readonly restartCount?: number;
+  readonly state?: {
+    readonly running?: object;
+    readonly waiting?: { readonly reason?: string };
+    readonly terminated?: { readonly exitCode: number };
+  };
+}
+
+export interface Pod extends KubernetesObject {
+  readonly status?: {
+    readonly phase?: string;
+    readonly conditions?: readonly { readonly type: string; readonly status: string; readonly message?: string }[];
+    readonly initContainerStatuses?: readonly ContainerStatus[];
+    readonly containerStatuses?: readonly ContainerStatus[];
+  };
+}
+
+/** The pods of a StatefulSet or Deployment. */
+export interface Workload {
+  readonly replicas: number;
+  readonly pods: readonly Pod[];
+  readonly isOutdated: (pod: Pod) => boolean;
+}
+
+/** What the nodes report, or why they cannot be queried. `goals` is as in `stopBlockers`. */
+export type Cluster = { readonly status: ClusterStatus; readonly members: ClusterMembers; readonly goals: readonly number[] } | string;
+
+/**
+ * `failing` is a wait that is unlikely to end, and `restoring` one that can take hours. `force` deletes a running pod
+ * that has not passed `can-stop`.
+ */
+export type Step =
+  | { readonly kind: 'done' }
+  | { readonly kind: 'waiting' | 'failing' | 'restoring'; readonly reason: string }
+  | { readonly kind: 'evict' | 'delete' | 'force'; readonly pod: Pod };
+
+interface Problem {
+  /** Problems with the same summary count as the same. */
+  readonly summary: string;
+  /** Set if the problem is a failure, rather than a phase of a normal start. */
+  readonly failure?: string | undefined;
+}
+
+export function nextNodeStep(workload: Workload, cluster: Cluster): Step {
+  const { replicas, pods, isOutdated } = workload;
+  if (replicas === 0) return { kind: 'done' };
+  const unstarted = pods.find((pod) => isOutdated(pod) && pod.status?.phase === 'Pending' && !isTerminating(pod));
+  if (unstarted !== undefined) return replace(unstarted);
+  const changing = pendingChange(workload);
+  if (changing !== undefined) return changing;
+  const stopped = pods.filter((pod) => !isOutdated(pod) && !isRunning(pod)).map((pod) => blockedBy(pod, unreadiness(pod)));
+  if (stopped[0] !== undefined) return stopped.find(({ kind }) => kind === 'failing') ?? stopped[0];
+
+  const nodes = pods
+    .map((pod) => describeNode(pod, cluster))
+    .sort((left, right) => left.rank - right.rank || left.leaderships - right.leaderships);
+  const outdated = nodes.filter(({ pod }) => isOutdated(pod));
+  const problems = nodes.filter(({ pod }) => !isOutdated(pod)).flatMap(({ pod, problems }) => problems.map((one) => ({ pod, ...one })));
+  const candidates = outdated.filter(({ rank }) => rank === outdated[0]?.rank);
+  const next = candidates.find(({ pod, blocker }) => blocker === undefined || !isRunning(pod)) ?? candidates[0];
+  const added = problems.filter(({ summary }) => !next?.problems.some((own) => own.summary === summary));
+  const worst = added.find(({ failure }) => failure !== undefined) ?? added[0];
+  if (worst !== undefined) return blockedBy(worst.pod, worst);
+  const mayHaveQuorum =
+    pods.some(isReady) || (typeof cluster !== 'string' && cluster.status.partitions.some(({ committed }) => committed !== undefined));
+  if (next?.blocker !== undefined && isRunning(next.pod))
+    return mayHaveQuorum ? waiting(`${next.pod.metadata.name} cannot be stopped: ${next.blocker}`) : { kind: 'force', pod: next.pod };
+  if (next !== undefined) return replace(next.pod);
+  const surplus = typeof cluster === 'string' ? undefined : cluster.members.members.find(({ id }) => !nodes.some((node) => node.id === id));
+  return surplus === undefined
+    ? { kind: 'done' }
+    : waiting(`the member ${surplus.id} has no pod; if this persists, run \`ledgerline members remove ${surplus.id}\``);
+}
+
+/** The step for gateways or a feed. Their Deployment replaces the pods of an old revision itself. */
+export function nextDeploymentStep(workload: Workload): Step {
+  const { pods, isOutdated } = workload;
+  const outdated = pods.filter((pod) => isOutdated(pod) && !isTerminating(pod));
+  const broken = outdated.find((pod) => !isReady(pod));
+  if (broken !== undefined) return replace(broken);
+  const unready = pods.find((pod) => !isReady(pod) && !isTerminating(pod));
+  if (unready !== undefined) return blockedBy(unready, unreadiness(unready));
+  return pendingChange(workload) ?? (outdated[0] === undefined ? { kind: 'done' } : replace(outdated[0]));
+}
+
+function pendingChange({ replicas, pods }: Workload): Step | undefined {
+  const terminating = pods.find(isTerminating);
+  if (terminating !== undefined) return waiting(`${terminating.metadata.name} is terminating; if its machine is lost, delete that Node`);
+  return pods.length === replicas ? undefined : waiting(`there are ${pods.length} pods instead of ${replicas}`);
+}
+
+/** `rank` is 0 if the node is unready, 1 with another problem, and otherwise 2. `blocker` is why the quorum needs it. */
+function describeNode(pod: Pod, cluster: Cluster) {
+  const { name } = pod.metadata;
+  if (typeof cluster === 'string') {
+    const problems: Problem[] = [isReady(pod) ? { summary: `cannot be queried: ${cluster}` } : unreadiness(pod)];
+    return { pod, id: name, problems, rank: Number(isReady(pod)), leaderships: 0, blocker: cluster };
+  }
+  const { status, members } = cluster;
+  const reports = status.partitions.flatMap(({ nodes }) => nodes).filter(({ id }) => id === name || id.startsWith(`${name}-`));
+  // After the loss of a volume, the pod's previous node remains a member until the new one has replaced it.
+  const id = (reports.find(({ storage }) => storage !== undefined) ?? reports[0])?.id ?? name;
+  const problems = isReady(pod) ? reports.flatMap(problemsOf) : [unreadiness(pod)];
+  if (isReady(pod) && (reports.length === 0 || !members.partitions.every(({ voters }) => voters.includes(id))))
+    problems.push({ summary: 'is not a voter' });
+  const rank = Number(isReady(pod)) + Number(problems.length === 0);
+  const leaderships = status.partitions.filter(({ leader }) => leader === id).length;
+  return { pod, id, problems, rank, leaderships, blocker: stopBlockers({ node: id, ...cluster })[0]?.reason };
+}
+
+function problemsOf({ storage, isCutOff, refusal }: NodeStatus): Problem[] {
+  if (storage === undefined) return [{ summary: 'is unreachable', failure: refusal }];
+  const { archive } = storage;
+  // An unrestorable archive is a state of the cluster, which whichever node leads reports.
+  const failure = archive?.failure?.code === 'UNRESTORABLE' ? undefined : archive?.failure;
+  const isOpening = archive !== undefined && archive.offset === undefined && archive.failure === undefined;
+  return [
+    failure !== undefined && { summary: `cannot archive (${failure.code})`, failure: failure.message },
+    isOpening && { summary: 'has not opened its archive' },
+    isCutOff === true && { summary: 'is cut off from the leader' },
+    storage.isFull && { summary: 'has a full disk' },
+    storage.damagedRanges > 0 && { summary: 'has a damaged log' },
+    storage.diverged.length > 0 && { summary: 'has a state that differs from that of other nodes' },
+  ].filter((problem) => problem !== false);
+}
+
+export function containersOf({ status }: Pod): ContainerStatus[] {
+  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+}
+
+function unreadiness(pod: Pod): Problem {
+  const failures = containersOf(pod).map(({ state }) => {
+    if (state?.terminated?.exitCode) return `exit status ${state.terminated.exitCode}`;
+    return /BackOff|Err|Invalid/.test(state?.waiting?.reason ?? '') ? state?.waiting?.reason : undefined;
+  });
+  const unscheduled = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled')?.message;
+  return {
+    summary: unscheduled ? `cannot be scheduled: ${unscheduled}` : 'is not ready',
+    failure: failures.find((failure) => failure !== undefined),
+  };
+}
+
+function blockedBy(pod: Pod, { summary, failure }: Problem): Step {
+  if (pod.status?.initContainerStatuses?.some(({ state }) => state?.running))
+    return { kind: 'restoring', reason: `${pod.metadata.name} is running its init container` };
+  const reason = `${pod.metadata.name} ${summary}`;
+  return failure === undefined ? waiting(reason) : { kind: 'failing', reason: `${reason}: ${failure}` };
+}
+
+/** While several pods are unready, a disruption budget refuses even their own eviction. */
+const replace = (pod: Pod): Step => ({ kind: isReady(pod) ? 'evict' : 'delete', pod });
+const waiting = (reason: string): Step => ({ kind: 'waiting', reason });
+const isReady = (pod: Pod) => pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
+const isRunning = (pod: Pod) => pod.status?.containerStatuses?.some(({ state }) => state?.running !== undefined) === true;
+const isTerminating = (pod: Pod) => pod.metadata.deletionTimestamp !== undefined;
+
+/** Both times are from the API server's clock, in whole seconds, so the same second counts as earlier. */
+export function predates(pod: Pod, { metadata }: KubernetesObject): boolean {
+  const writes = [metadata.creationTimestamp, ...(metadata.managedFields ?? []).map(({ time }) => time)];
+  return writes.some((time = '') => Date.parse(pod.metadata.creationTimestamp ?? '') <= Date.parse(time));
+}
