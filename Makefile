@@ -221,10 +221,10 @@ archive-test: build
 package-test: build
 	@LEDGERLINE_PACKAGES=clone $(NODE) --test build/test/processes/e2e/package.test.js
 
-## Test deploy/kubernetes on a temporary cluster. Not part of test-long
-## deploy/README.md lists the required programs
+## Test the chart and deploy/kubernetes on three kubelets. Needs root. Not part of test-long
+## ONLY=chaos,manifests selects scenarios of test/processes/kubernetes
 kubernetes-test: build
-	@$(NODE) build/test/processes/kubernetes/main.js $(if $(ONLY),--only '$(ONLY)')
+	@$(NODE) build/test/processes/kubernetes/main.js $(ONLY_PATHS)
 
 ### Long forms (checks that the tests detect planted bugs)
 

@@ -71,6 +71,7 @@ set_up_conda_programs() {
     go-nocgo grpcurl                         # a quickstart, and server reflection
     seaweedfs                                # the S3 server of the archive's tests
     actionlint                               # the linter of the hosted workflows
+    kubernetes-helm                          # lints and renders the chart
     etcd kubernetes-server kubernetes-client # the control plane against which the manifests are tested
   )
   micromamba create -y -p "$logs/conda" -c conda-forge "${packages[@]}" </dev/null >"$logs/conda.log" 2>&1 && return 0

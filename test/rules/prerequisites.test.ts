@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import type { Prerequisite } from '../support/prerequisites.ts';
 
-/** Benchmarks and the Kubernetes scenario are programs, not tests. The others contain tests as text. */
-const EXEMPT = /^(bench\/|processes\/kubernetes\/(main|kubernetes|scenario)\.ts|unit\/runner\/|(support|rules)\/prerequisites\.)/;
+/** Benchmarks and the runner of the Kubernetes scenarios make their own checks. The others contain tests as text. */
+const EXEMPT = /^(bench\/|processes\/kubernetes\/(?!.*\.test\.ts)|unit\/runner\/|(support|rules)\/prerequisites\.)/;
 /** Every machine has these. */
 const BASIC_PROGRAMS = ['sh', '/bin/sh', 'git', 'npm', 'npx', 'make', 'cp', 'df', 'mkfifo', 'ps', 'tar'];
 /** Only helpers start these. The tests that call the helpers are checked through `USES`. */

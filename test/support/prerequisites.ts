@@ -20,7 +20,7 @@ export const JOURNAL_BALANCES = join(JOURNAL_DIRECTORY, 'journal-balances.csv');
 const FIRST_RELEASE = '5da6cc2';
 const POSTGRES_VERSIONS = '/usr/lib/postgresql';
 const CONTROL_PLANE = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl'];
-const KUBERNETES_NODE = ['kube-scheduler', 'kubelet', 'containerd', 'ctr', 'runc', 'dnsmasq', 'ip', 'iptables', 'mount', 'unshare'];
+const KUBERNETES_NODE = ['kube-scheduler', 'kubelet', 'containerd', 'ctr', 'runc', 'kube-proxy', 'ip', 'iptables', 'nsenter', 'unshare'];
 /** Either absolute, or relative to the directory of `kubelet`. */
 const CNI_DIRECTORIES = ['../lib/cni', '../libexec/cni', '/opt/cni/bin', '/usr/lib/cni'];
 /** Creates and mounts a file system of type `$1`. Root in a container often may not. mkfs.xfs requires 300 MiB. */
@@ -32,6 +32,7 @@ const PROBES = {
   Linux: () => process.platform === 'linux',
   root: () => process.geteuid?.() === 0,
   '/dev/full': () => existsSync('/dev/full'),
+  'cgroup v1': () => existsSync('/sys/fs/cgroup/memory/tasks'),
   'ext4 on a loop device': () => canMount('ext4'),
   'xfs on a loop device': () => canMount('xfs'),
   strace: () => succeeds('strace', '-qq', '-o', '/dev/null', '-e', 'inject=fdatasync:error=EIO', 'true'),
@@ -40,6 +41,7 @@ const PROBES = {
   curl: () => /^curl (7\.(7[1-9]|[89]\d)|[89]\.)/.test(outputOf('curl', '--version')),
   grpcurl: () => areOnPath('grpcurl'),
   actionlint: () => areOnPath('actionlint'),
+  Helm: () => areOnPath('helm'),
   promtool: () => areOnPath('promtool'),
   hledger: () => /^hledger (1\.(2[5-9]|[3-9]\d)|[2-9]\.)/.test(outputOf('hledger', '--version')),
   protoc: () => areOnPath('protoc'),

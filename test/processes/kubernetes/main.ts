@@ -1,88 +1,68 @@
-// `make kubernetes-test`: runs the manifests of deploy/kubernetes on a real Kubernetes cluster. This file builds the
-// image and creates the namespaces for everything else. Their network is isolated, and their processes terminate with
-// this one.
+// `make kubernetes-test`: runs the scenarios of this folder, or the named ones, inside the cluster of
+// test/rigs/kubernetes.sh. It attaches to the rig in RIG_DIR if there is one, and otherwise starts its own.
+// Usage: main.js [SCENARIO...] [--test PATTERN] [--keep]
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createWriteStream } from 'node:fs';
-import { mkdir, mkdtemp, readdir, rm, rmdir, writeFile } from 'node:fs/promises';
+import { existsSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
+import { delimiter, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
-import { buildImage, IMAGE, removeImages } from '../../support/container-image.ts';
-import { cniDirectory, containerEngine, needs } from '../../support/prerequisites.ts';
+import { cniDirectory, has, NEWER_NODE, needs } from '../../support/prerequisites.ts';
 
-/** The pod sandbox image, which replaces the pause image that Kubernetes would pull. */
-const PAUSE = IMAGE.replace('ledgerline:', 'ledgerline-pause:');
-const PAUSE_FILE = `FROM ${IMAGE}\nENTRYPOINT ["node","-e","process.on('SIGTERM',()=>process.exit());setInterval(()=>{},1e9)"]\n`;
+const SUFFIX = '.scenario.ts';
+const RIG_DIR = resolve(process.env.RIG_DIR ?? join(tmpdir(), `ledgerline-rig-${process.pid}`));
+const interruption = new AbortController();
 
-/** PID 1 of a namespace must reap orphaned processes, which bash does. */
-const FIRST = 'ip link set lo up && "$@"; exit $?';
-const NAMESPACES = ['--net', '--mount', '--pid', '--fork', '--mount-proc', '--kill-child'];
-
-const { values } = parseArgs({ options: { only: { type: 'string' } } });
 process.exitCode = await main();
 
 async function main(): Promise<number> {
-  const missing = needs('root', 'OpenSSL', 'a Kubernetes control plane', 'a Kubernetes node');
-  const client = missing || (await containerEngine());
-  if (typeof client === 'string') {
-    console.log(`skipped: ${client}. deploy/README.md lists the programs.`);
+  const { values, positionals } = parseArgs({ options: { test: { type: 'string' }, keep: { type: 'boolean' } }, allowPositionals: true });
+  const files = readdirSync('test/processes/kubernetes').filter((file) => file.endsWith(SUFFIX));
+  const scenarios = files.map((file) => file.slice(0, -SUFFIX.length));
+  const unknown = positionals.find((name) => !scenarios.includes(name));
+  if (unknown !== undefined) {
+    console.error(`there is no scenario '${unknown}': choose from ${scenarios.join(', ')}`);
+    return 2;
+  }
+  const missing =
+    needs('root', 'cgroup v1', 'OpenSSL', 'a Kubernetes control plane', 'a Kubernetes node') ||
+    needs('Helm', 'SeaweedFS', 'PostgreSQL', 'the release history');
+  if (missing) {
+    console.log(`skipped: ${missing}. See docs/internals/testing.md.`);
     return 0;
   }
-  const plugins = cniDirectory() ?? '';
-  const before = new Set(await controlGroups());
-  const directory = await mkdtemp(join(tmpdir(), 'ledgerline-kubernetes-'));
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => interruption.abort());
+  const isOwn = !existsSync(RIG_DIR);
   try {
-    const images = join(directory, 'images.tar');
-    await saveImages(client, { directory, images });
-    return await runInside({ directory, plugins });
+    if (isOwn && !(await start())) return 1;
+    const flags = ['--test', '--test-reporter=spec', ...(values.test === undefined ? [] : ['--test-name-pattern', values.test])];
+    const failed: string[] = [];
+    for (const name of positionals.length > 0 ? positionals : scenarios) {
+      if (interruption.signal.aborted) return 130;
+      const command = [process.execPath, ...flags, join(import.meta.dirname, `${name}.scenario.js`)];
+      if (!(await rig(['run', ...command], { RIG_NAMESPACE: name, RIG_KEEP: values.keep ? '1' : '' }))) failed.push(name);
+    }
+    console.log(failed.length > 0 ? `failed scenarios: ${failed.join(', ')}` : 'all scenarios passed');
+    return failed.length > 0 ? 1 : 0;
   } finally {
-    await rm(directory, { recursive: true, force: true });
-    // A cgroup that still has processes belongs to another program, and cannot be removed.
-    for (const group of await controlGroups()) if (!before.has(group)) await rmdir(group).catch(() => undefined);
+    if (isOwn && values.keep) console.log(`to stop the cluster: RIG_DIR=${RIG_DIR} bash test/rigs/kubernetes.sh down`);
+    else if (isOwn) await rig(['down']);
   }
 }
 
-/** Lists the cgroups of containers, which remain after their namespace is killed. */
-async function controlGroups(): Promise<string[]> {
-  const root = '/sys/fs/cgroup';
-  const parents = [root, ...(await readdir(root)).map((name) => join(root, name))].map((folder) => join(folder, 'k8s.io'));
-  const groups = parents.map(async (parent) => {
-    const entries = await readdir(parent, { withFileTypes: true }).catch(() => []);
-    return entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(parent, name));
-  });
-  return (await Promise.all(groups)).flat();
+/** The images get the newest Node.js, as with the Dockerfile. */
+function start(): Promise<boolean> {
+  const node = has('a newer Node.js') ? NEWER_NODE : process.execPath;
+  return rig(['up'], { RIG_CNI: cniDirectory(), PATH: `${dirname(node)}${delimiter}${process.env.PATH}` });
 }
 
-async function saveImages(client: ContainerRuntimeClient, { directory, images }: { directory: string; images: string }): Promise<void> {
-  const { dockerode } = client.container;
-  const scratch = join(directory, 'image');
-  try {
-    await mkdir(join(scratch, 'pause'), { recursive: true });
-    await buildImage(client, scratch);
-    await writeFile(join(scratch, 'pause', 'Dockerfile'), PAUSE_FILE);
-    await GenericContainer.fromDockerfile(join(scratch, 'pause')).build(PAUSE, { deleteOnExit: false });
-    // Saves both images in one file, because they share their layers.
-    await pipeline(await dockerode.getImage(IMAGE).get(), createWriteStream(images));
-    await pipeline(await dockerode.getImage(PAUSE).get(), createWriteStream(`${images}.pause`));
-  } finally {
-    await dockerode
-      .getImage(PAUSE)
-      .remove({ force: true })
-      .catch(() => undefined);
-    await removeImages(client);
-    await rm(scratch, { recursive: true, force: true });
-  }
-}
-
-async function runInside({ directory, plugins }: { directory: string; plugins: string }): Promise<number> {
-  const only = values.only === undefined ? [] : ['--test-name-pattern', values.only];
-  const test = [process.execPath, '--test', '--test-reporter=spec', ...only, join(import.meta.dirname, 'scenario.js')];
-  const env = { ...process.env, KUBERNETES_DIRECTORY: directory, KUBERNETES_PLUGINS: plugins, KUBERNETES_IMAGES: [IMAGE, PAUSE].join() };
-  const child = spawn('unshare', [...NAMESPACES, 'bash', '-c', FIRST, 'first', ...test], { env, stdio: 'inherit' });
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => child.kill('SIGKILL'));
-  const [code] = (await once(child, 'exit')) as [number | null];
-  return code ?? 1;
+/** Returns whether the command succeeded. It has its own process group, because `nsenter` forwards no signal. */
+async function rig(args: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<boolean> {
+  const env = { ...process.env, RIG_DIR, ...variables };
+  const child = spawn('bash', ['test/rigs/kubernetes.sh', ...args], { env, stdio: 'inherit', detached: true });
+  const stop = () => child.pid !== undefined && process.kill(-child.pid, 'SIGKILL');
+  if (args[0] !== 'down') interruption.signal.addEventListener('abort', stop);
+  const [code] = await once(child, 'exit');
+  interruption.signal.removeEventListener('abort', stop);
+  return code === 0;
 }

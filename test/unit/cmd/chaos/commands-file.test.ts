@@ -102,6 +102,7 @@ test('the examples name the nodes of the deployments that they control', async (
   assert.deepEqual(await summaryOf('systemd'), [members, ['processes', 'pauses', 'isolation']]);
   assert.deepEqual(await summaryOf('compose'), [members, ['processes', 'pauses', 'isolation']]);
   assert.deepEqual(await summaryOf('kubernetes'), [pods, ['processes', 'isolation']]);
+  assert.deepEqual(await summaryOf('chart'), [['ledger-0', 'ledger-1', 'ledger-2'], ['processes']]);
 });
 
 test('the example in the manual is valid', async () => {
