@@ -117,6 +117,9 @@ const RUNNING_A_CLUSTER: readonly AddCommand[] = [
   group('kubernetes', 'Internal commands of the Helm chart', [
     route(kubernetes.CERTIFICATES, async () => (await import('./kubernetes/certificates.ts')).runCertificates),
     route(kubernetes.ROLLOUT, async () => (await import('./kubernetes/rollout.ts')).runRollout),
+    route(kubernetes.PREPARE, async () => (await import('./kubernetes/prepare.ts')).runPrepare),
+    route(kubernetes.RESTORE, async () => (await import('./kubernetes/restore-volume.ts')).runRestoreVolume),
+    route(kubernetes.EXPORT, async () => (await import('./kubernetes/export-volume.ts')).runExportVolume),
   ]),
 ];
 

@@ -12,6 +12,7 @@ import { CommandError, EXIT } from '../shared/exit.ts';
 import type { BootstrapGuard } from './archive/bootstrap-guard.ts';
 import type { Log } from './log-lines.ts';
 import type { PartitionFiles } from './partition-files.ts';
+import type { RecordGuard } from './record-guard.ts';
 import type { FormingCluster, InitialMember, ServerConfig } from './server-config.ts';
 
 type StoredState = Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom'>;
@@ -83,6 +84,17 @@ export async function openBootstrapGuard(
   if (archive === undefined || cluster.kind === 'join' || genesisText !== undefined || restoredFrom !== undefined) return undefined;
   const { BootstrapGuard } = await import('./archive/bootstrap-guard.ts');
   return new BootstrapGuard(archive.settings, env, archive);
+}
+
+/** The record is set by a variable, which an earlier release ignores after a rollback. */
+export async function openRecordGuard(
+  directory: DataDirectory,
+  { env, log }: { readonly env: NodeJS.ProcessEnv; readonly log: Log },
+): Promise<RecordGuard | undefined> {
+  if (!env.LEDGERLINE_BOOTSTRAP_RECORD) return undefined;
+  const { openRecord } = await import('./bootstrap-record.ts');
+  const { RecordGuard } = await import('./record-guard.ts');
+  return new RecordGuard(await openRecord(env.LEDGERLINE_BOOTSTRAP_RECORD, env), directory, log);
 }
 
 /** The settings on which all nodes must agree at bootstrap, including the backup that they were restored from. */

@@ -42,7 +42,7 @@ import { PartitionFiles } from './partition-files.ts';
 import { newNodeIdFor, otherPods, type PodIdentity } from './pod-identity.ts';
 import { confirmRemoved, startPodReconciler } from './pod-reconciler.ts';
 import { leaveIfScaledDown } from './pod-scale-down.ts';
-import { checkChangedMembers, clusterEntryOf, openBootstrapGuard } from './serve-cluster.ts';
+import { checkChangedMembers, clusterEntryOf, openBootstrapGuard, openRecordGuard } from './serve-cluster.ts';
 import { rolledBack, serveError, supervisedError } from './serve-errors.ts';
 import { Peers } from './serve-peers.ts';
 import { listenToSignals } from './serve-signals.ts';
@@ -185,7 +185,10 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
     log('archive-mount-unchecked', { url: config.archive.settings.url, next: SET_MUST_EXIST });
   const guard = await openBootstrapGuard(config, directory, context.env);
   opened.push(() => guard?.close());
-  const entry = clusterEntryOf(config, directory, { newestMembership: () => node?.newestMembership(), blocker: guard?.blocker });
+  const record = await openRecordGuard(directory, context);
+  opened.push(() => record?.close());
+  const blocker = () => record?.blocker() ?? guard?.blocker();
+  const entry = clusterEntryOf(config, directory, { newestMembership: () => node?.newestMembership(), blocker });
   const { machine, peers } = entry;
   if (entry.changedMembers !== undefined) await checkChangedMembers(entry.changedMembers, files, log);
   const formingDriver = new FormingDriver({
@@ -193,7 +196,7 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
     peers,
     credentials: tls.dial,
     saveJoined: (joined) => directory.saveJoined(joined),
-    saveGenesis: (text) => directory.saveGenesis(text),
+    saveGenesis: (text) => (record ?? directory).saveGenesis(text),
     log: (event) => logEvent(log, event),
     format,
   });

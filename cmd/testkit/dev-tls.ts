@@ -32,9 +32,10 @@ export async function ensureGatewayCertificate(directory: string): Promise<TlsOp
   return files;
 }
 
-/** This process's environment without the client's TLS variables. */
+/** This process's environment without the client's TLS variables, or the bootstrap record of a real node. */
 export function nodeEnvironment(): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !CLIENT_VARIABLES.includes(name)));
+  const omitted = [...CLIENT_VARIABLES, 'LEDGERLINE_BOOTSTRAP_RECORD'];
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !omitted.includes(name)));
 }
 
 /** A command prefix that unsets the client's TLS variables, for starting a node manually. */

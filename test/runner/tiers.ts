@@ -76,6 +76,7 @@ const SLOW = [
   'unit/cmd/cli/backup/restore-link.test.ts',
   'unit/cmd/cli/client/storage-commands.test.ts',
   'unit/cmd/cli/doctor/machine.test.ts',
+  'unit/cmd/cli/kubernetes/restore.test.ts',
   'unit/cmd/cli/import/postings.test.ts',
   'unit/cmd/cli/import/round-trip.test.ts',
   'unit/cmd/import/formats/statements.test.ts',

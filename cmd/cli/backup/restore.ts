@@ -47,7 +47,7 @@ export async function runRestore(args: RestoreArguments, context: Context): Prom
   return EXIT.ok;
 }
 
-async function restoreFromBackup(directory: string, args: RestoreArguments, output: OutputContext): Promise<Restore> {
+export async function restoreFromBackup(directory: string, args: RestoreArguments, output: OutputContext): Promise<Restore> {
   const backup = await openBackup(directory);
   await warnAboutUnfinishedSave(backup, output);
   const { partitions, limits } = backup.manifest;
@@ -64,7 +64,7 @@ async function restoreFromBackup(directory: string, args: RestoreArguments, outp
 }
 
 /** Damage inside a snapshot shows only during its download. The restore then continues with a new plan. */
-async function restoreFromArchive(url: ArchiveUrl, args: RestoreArguments, output: OutputContext): Promise<Restore> {
+export async function restoreFromArchive(url: ArchiveUrl, args: RestoreArguments, output: OutputContext): Promise<Restore> {
   const { context, render } = output;
   const config = await loadConfig(args.config, context.env);
   const access = accessOf(url, args, config.archive);

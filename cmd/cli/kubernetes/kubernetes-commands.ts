@@ -7,3 +7,14 @@ const SPEC = { spec: { ...text('Settings in JSON, as the chart renders them'), d
 export const CERTIFICATES = command('certificates', 'Issue, renew and revoke the certificates of a release', SPEC);
 
 export const ROLLOUT = command('rollout', 'Replace the outdated pods of a release, one at a time', SPEC);
+
+export const PREPARE = command('prepare', 'Create the bootstrap record of a release, and check a restore', {
+  'config-text': { ...text("The nodes' configuration"), demandOption: true },
+  restore: text('The value restore, in JSON'),
+});
+
+const CONFIG = { config: { ...text('Configuration of the node, as for serve'), demandOption: true } } as const;
+
+export const RESTORE = command('restore', "Fill this pod's volume, if its release is being restored", CONFIG);
+
+export const EXPORT = command('export', 'Serve a surviving volume to the pods of a restore', CONFIG);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { metricsAddress } from '../../support/alerts.ts';
-import { commandInProcess, commandsOf, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
+import { command, commandInProcess, commandsOf, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 
 test('empty nodes wait for a restore, even if the creator of the genesis has no archive', async (context) => {
   const url = pathToFileURL(join(await temporaryDirectory(context), 'archive')).href;
@@ -61,4 +61,28 @@ test('an empty node starts a new ledger with an unused location or without an ar
     await ready(cluster);
     assert.equal(await isDuplicate(), text === original);
   }
+});
+
+test('without an archive, the bootstrap record makes an emptied node wait for a restore', async (context) => {
+  const directory = await temporaryDirectory(context);
+  const [record, backup] = [join(directory, 'record'), join(directory, 'backup')];
+  const env = { LEDGERLINE_BOOTSTRAP_RECORD: record };
+  const cluster = await startCluster(context, { nodes: 1, env });
+  const { run } = commandsOf(cluster);
+  await run('submit', 'payment', '--key', 'payout-1');
+  await run('backup', 'save', backup);
+  const recorded = await readFile(record, 'utf8');
+  assert.equal((await command(['backup', 'verify', backup], { env })).code, 0);
+  assert.equal(await readFile(record, 'utf8'), recorded, 'a trial restore does not use the record');
+
+  await cluster.stop();
+  await rm(cluster.dataDirectory('n1'), { recursive: true });
+  cluster.startNode('n1');
+  await until('the node waits', async () => (await cluster.lastLines('n1', 3)).includes('records an earlier ledger'));
+  await cluster.stop();
+  await rm(cluster.dataDirectory('n1'), { recursive: true });
+  assert.equal((await commandInProcess(['restore', backup, '--config', cluster.configFile('n1')])).code, 0);
+  cluster.startNode('n1');
+  await ready(cluster);
+  assert.equal(JSON.parse((await run('submit', 'payment', '--key', 'payout-1', '-o', 'json')).out).duplicate, true);
 });

@@ -1,0 +1,87 @@
+// Ensures that only the latest release of a ledger can serve. The bootstrap record of a restored release lists the
+// clusters that it replaces as `ancestors`, so the records of a namespace show which release that is.
+import { lookup } from 'node:dns/promises';
+import { unless } from '../../../log/format/errors.ts';
+import { RECORD_LABELS } from '../../server/bootstrap-record.ts';
+import { type CommandError, usageError } from '../../shared/exit.ts';
+import type { KubernetesApi } from '../../shared/kubernetes-api.ts';
+import { abandonHint, hasTarget, podsOf, RECORD_SUFFIX, RESTORE_PAGE, type RestoreRequest } from './restore-request.ts';
+
+interface Lineage {
+  readonly release: string;
+  /** The cluster id, or the name of the release if no node has recorded one. */
+  readonly id: string;
+  readonly ancestors: readonly string[];
+  readonly isRestoring: boolean;
+}
+
+export interface OwnRelease {
+  readonly api: KubernetesApi;
+  readonly name: string;
+  /** The domain of all Services, such as `svc.cluster.local`. */
+  readonly domain: string;
+}
+
+async function otherRecords({ api, name }: OwnRelease): Promise<Lineage[]> {
+  return (await api.list('configmaps', RECORD_LABELS)).flatMap(({ metadata, data = {} }) => {
+    const release = metadata.name.slice(0, -RECORD_SUFFIX.length);
+    if (release === name) return [];
+    return { release, id: data.cluster ?? release, ancestors: data.ancestors?.split(' ') ?? [], isRestoring: data.state === 'restoring' };
+  });
+}
+
+/** Throws if another release was restored from this one. */
+export async function checkNotReplaced(own: OwnRelease, cluster: string | undefined): Promise<void> {
+  const successor = (await otherRecords(own)).find(({ ancestors }) => ancestors.includes(cluster ?? own.name))?.release;
+  if (successor === undefined) return;
+  throw usageError(
+    `${own.name} was replaced by its restore ${successor}`,
+    `use that release. If it has never taken a payment, ${abandonHint(successor)}`,
+  );
+}
+
+/**
+ * Throws unless the source is the ledger's latest cluster, and all of its releases are stopped. `archived` has the
+ * clusters of the source archive, newest first. Returns the release of the source, and the ancestors to record.
+ */
+export async function checkFenced(own: OwnRelease, request: RestoreRequest, archived: readonly string[]) {
+  const records = await otherRecords(own);
+  const owners = request.fromClaims?.flatMap((claim) => /^data-(.+)-\d+$/.exec(claim)?.[1] ?? []) ?? [];
+  const named = [...owners, ...(request.release === undefined ? [] : [request.release])];
+  const ids = [...archived, ...named.map((name) => records.find(({ release }) => release === name)?.id ?? name)];
+  const related = records.filter(({ id, ancestors }) => [id, ...ancestors].some((one) => ids.includes(one)));
+  const releases = new Set([...named, ...related.map(({ release }) => release)]);
+  if (releases.size === 0)
+    throw usageError('the old nodes are unknown', 'set restore.release to their StatefulSet, as NAME or NAMESPACE/NAME');
+  for (const release of releases) if (release !== own.name) await checkStopped(own, release);
+  for (const { release, id, isRestoring } of related) {
+    if (isRestoring) throw usageError(`${release} is already restoring this ledger`, `finish that restore, or ${abandonHint(release)}`);
+    const isLatest = !related.some(({ ancestors }) => ancestors.includes(id));
+    const isSource = id === ids[0] || id === release;
+    if (!isLatest || isSource || (request.release === release && hasTarget(request))) continue;
+    throw usageError(
+      `${release} is the latest release of this ledger, and the source lacks its transactions`,
+      'restore from its archive and claims. To discard those transactions, name it in restore.release, and set restore.to or restore.until',
+    );
+  }
+  const source = related.find(({ id }) => id === ids[0])?.release ?? named.find((name) => name !== own.name && !name.includes('/'));
+  return { source, ancestors: [...new Set([...ids, ...related.flatMap(({ ancestors }) => ancestors)])] };
+}
+
+/** Any pod counts, because one that does not respond may be restarting, cut off, or behind a NetworkPolicy. */
+async function checkStopped({ api, domain }: OwnRelease, release: string): Promise<void> {
+  const [name = '', namespace] = release.split('/').reverse();
+  for (const pod of podsOf(name)) {
+    // The Role covers only this namespace, but the headless Service publishes every pod.
+    const found = await (namespace === undefined
+      ? api.find('pods', pod)
+      : unless('ENOTFOUND', lookup(`${pod}.${name}.${namespace}.${domain}`)));
+    if (found !== undefined) throw notFenced(`pod ${pod} still exists`);
+  }
+  const set = namespace === undefined ? await api.find<{ spec: { replicas: number } }>('statefulsets', name) : undefined;
+  if (set !== undefined && set.spec.replicas > 0) throw notFenced(`StatefulSet ${name} can still start pods`);
+}
+
+function notFenced(reason: string): CommandError {
+  return usageError(`the old cluster is not fenced: ${reason}`, `uninstall its release, and wait until its pods are gone: ${RESTORE_PAGE}`);
+}

@@ -1,0 +1,43 @@
+// The chart's `restore` value, and the names that the commands of a restore derive from a release.
+import * as z from 'zod';
+import { MEMBERS_MAX } from '../../../consensus/vocabulary/limits.ts';
+import { usageError } from '../../shared/exit.ts';
+
+export const RESTORE_PAGE = 'docs/operating/kubernetes-restore.md';
+export const RECORD_SUFFIX = '-bootstrap';
+
+const offset = z.union([z.string(), z.int()]).transform(String);
+
+/** The source and the target, without the operator's confirmations. */
+const requestSchema = z.object({
+  release: z.string().optional(),
+  from: z.string().optional(),
+  fromClaims: z.array(z.string()).optional(),
+  to: z.union([z.array(offset), offset.transform((one) => [one])]).default([]),
+  // A relative time would select another point on each pod.
+  until: z
+    .string()
+    .regex(/^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)$/, 'expected a time with its date and zone, e.g. 2026-12-23T14:03:00Z')
+    .optional(),
+});
+
+export type RestoreRequest = z.infer<typeof requestSchema>;
+
+export function parseRequest(json: string): RestoreRequest {
+  const { data, error } = requestSchema.safeParse(JSON.parse(json));
+  if (data !== undefined) return data;
+  throw usageError(error.issues.map(({ path, message }) => `restore.${path.join('.')}: ${message}`).join('; '), `see ${RESTORE_PAGE}`);
+}
+
+export function hasTarget({ to, until }: RestoreRequest): boolean {
+  return to.length > 0 || until !== undefined;
+}
+
+export function abandonHint(release: string): string {
+  return `abandon it: uninstall ${release}, and delete its own claims and ConfigMap ${release}${RECORD_SUFFIX}`;
+}
+
+/** Every pod that the StatefulSet of a release can have. */
+export function podsOf(release: string): string[] {
+  return Array.from({ length: MEMBERS_MAX }, (_, ordinal) => `${release}-${ordinal}`);
+}

@@ -1,0 +1,137 @@
+// `ledgerline kubernetes restore`: the init container that fills the volume of its own pod, as the bootstrap record
+// requests. The node checks the result against the record, because a container restart skips init containers.
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { defined } from '../../../consensus/vocabulary/assert.ts';
+import { parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
+import { historyDigest } from '../../../log/backup/manifest.ts';
+import { nodeDisk } from '../../../log/disk/node-disk.ts';
+import { withoutSystemFiles } from '../../../log/format/system-files.ts';
+import { RESTORED_FROM_FILE, readOrigin, writeRestoredFrom } from '../../../log/identity/backup-markers-file.ts';
+import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
+import { NEXT_IDENTITY_FILE } from '../../../log/identity/identity-file.ts';
+import { type BootstrapRecord, configMapRecord, type RecordStore } from '../../server/bootstrap-record.ts';
+import { loadConfig, type ServerConfig } from '../../server/server-config.ts';
+import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
+import { KubernetesApi } from '../../shared/kubernetes-api.ts';
+import { accessOf, withArchive } from '../backup/archive-access.ts';
+import type { ArchiveFlags } from '../backup/backup-commands.ts';
+import { runBackupSaveFromData } from '../backup/backup-from-data.ts';
+import type { OutputContext } from '../backup/backup-open.ts';
+import { restoreFromArchive, restoreFromBackup } from '../backup/restore.ts';
+import type { RestorePlan } from '../backup/restore-plan.ts';
+import { type Context, rendererOf } from '../common/context.ts';
+import { asCommandError } from '../common/log-errors.ts';
+import { downloadVolume, exportAddress } from './export-volume.ts';
+import { abandonHint, parseRequest, RECORD_SUFFIX, type RestoreRequest } from './restore-request.ts';
+
+/** On the new volume, because the pod's scratch space may be too small. A node ignores hidden names. */
+const STAGING_DIRECTORY = '.restore';
+/** The second attempt uses the point that another pod recorded during the first. */
+const ATTEMPTS_MAX = 2;
+
+interface Volume extends OutputContext {
+  readonly config: ServerConfig;
+  readonly store: RecordStore;
+  /** Returns the host:port at which a surviving claim is exported. */
+  readonly addressOf: (claim: string) => string;
+}
+
+export async function runRestoreVolume(args: { readonly config: string }, context: Context): Promise<ExitCode> {
+  const api = await KubernetesApi.required(context.env);
+  const config = await loadConfig(args.config, context.env);
+  const release = defined(config.pod, 'the chart sets cluster.places').set;
+  const store = configMapRecord(api, release + RECORD_SUFFIX);
+  const addressOf = (claim: string) => exportAddress({ release, claim });
+  await asCommandError(() => restoreVolume({ config, store, addressOf, context, render: rendererOf({}, context) }));
+  return EXIT.ok;
+}
+
+export async function restoreVolume(volume: Volume): Promise<void> {
+  const { config, store, render } = volume;
+  const { data } = config.node;
+  for (let attempts = 0; ; attempts++) {
+    const names = new Set(await readdir(data));
+    if (config.cluster.kind === 'join' || names.has(GENESIS_FILE) || names.has(NEXT_IDENTITY_FILE)) return;
+    await rm(join(data, STAGING_DIRECTORY), { recursive: true, force: true });
+    const record = await store.read();
+    const { restoredFrom } = await readOrigin(nodeDisk(), data, names);
+    if (record?.state === 'started' && restoredFrom?.isComplete === false) await discardAttempt(data);
+    if (record?.state !== 'restoring') return render.note(`nothing to restore: ${store.name} is ${record?.state ?? 'missing'}`);
+    if (restoredFrom?.isComplete && restoredFrom.digest === record.digest) return render.note(`${data} is restored`);
+    if (attempts === ATTEMPTS_MAX) {
+      const hint = `make sure that no old node runs. To repeat the restore, first ${abandonHint(defined(config.pod, 'a pod').set)}`;
+      throw new CommandError('the source has changed since the first volume was restored', { code: 'OTHER_HISTORY', hint });
+    }
+    await discardAttempt(data);
+    let isLate = false;
+    const plan = await fill(volume, record);
+    const warning = record.omitted ? `\nWARNING: these claims were not read, and may hold later transactions: ${record.omitted}` : '';
+    const report = plan.text + warning;
+    render.document(plan.json, () => report);
+    await store.update((current) => {
+      isLate = current?.state === 'started';
+      if (current?.state !== 'restoring' || current.digest !== undefined || current.request !== record.request) return undefined;
+      return { ...current, digest: historyDigest(plan.history), to: plan.to.join(' '), report };
+    });
+    // The others bootstrapped with this pod's previous volume, so it must rejoin empty.
+    if (isLate) await discardAttempt(data);
+  }
+}
+
+/** Empties a directory that has never served. The marker goes last, and keeps a node from starting after a crash. */
+async function discardAttempt(data: string): Promise<void> {
+  const names = withoutSystemFiles(await readdir(data));
+  if (names.length === 0) return;
+  if (!names.includes(RESTORED_FROM_FILE) && names.some(isPartition))
+    throw new CommandError(`${data} holds the log of another node`, { code: 'NOT_EMPTY', hint: 'give this pod an empty volume' });
+  await writeRestoredFrom(nodeDisk(), data, { digest: '0'.repeat(64), isComplete: false });
+  for (const name of names) if (name !== RESTORED_FROM_FILE) await rm(join(data, name), { recursive: true, force: true });
+  await nodeDisk().syncDirectory(data);
+  await rm(join(data, RESTORED_FROM_FILE));
+}
+
+function isPartition(name: string): boolean {
+  return name.startsWith('partition-');
+}
+
+async function fill(volume: Volume, record: BootstrapRecord): Promise<RestorePlan> {
+  const request = parseRequest(defined(record.request, 'a restore has a request'));
+  const args = { config: volume.config.file, to: request.to, until: request.until };
+  if (request.fromClaims?.length) {
+    const dir = await saveSurvivors(volume, request);
+    return (await restoreFromBackup(dir, { ...args, dir }, volume)).plan;
+  }
+  const dir = defined(request.from, 'the chart requires a source');
+  const point = record.to === undefined ? {} : { to: record.to.split(' '), until: undefined };
+  return (await restoreFromArchive(parseArchiveUrl(dir), { ...args, ...point, dir }, volume)).plan;
+}
+
+/** Combines copies of the surviving volumes and the archive into a backup, and returns its path. */
+async function saveSurvivors(volume: Volume, { from, fromClaims = [] }: RestoreRequest): Promise<string> {
+  const { config, context, render } = volume;
+  const staging = join(config.node.data, STAGING_DIRECTORY);
+  const fromData: string[] = [];
+  for (const claim of fromClaims) {
+    const path = join(staging, 'claims', claim);
+    await downloadVolume({ address: volume.addressOf(claim), path }, volume);
+    // A StatefulSet replaces a lost claim with an empty one of the same name.
+    if ((await readdir(path)).some(isPartition)) fromData.push(path);
+    else render.note(`WARNING: ${claim} holds no log, and is ignored`);
+  }
+  if (fromData.length === 0)
+    throw usageError('no claim in restore.fromClaims holds a log', 'correct or remove that value, and run helm upgrade');
+  if (from !== undefined) fromData.push(from);
+  const dir = join(staging, 'backup');
+  await runBackupSaveFromData({ dir, fromData, snapshot: false, ...(from === undefined ? {} : await flagsFor(from, volume)) }, context);
+  await rm(join(staging, 'claims'), { recursive: true });
+  return dir;
+}
+
+/** The old archive is read with the settings of the new one, but may be unencrypted. */
+async function flagsFor(url: string, { config, context, render }: Volume): Promise<ArchiveFlags> {
+  const access = accessOf(parseArchiveUrl(url), {}, config.archive);
+  const keyFile = await withArchive(access, { ...context, render }, async ({ isEncrypted }) => (isEncrypted ? access.keyFile : undefined));
+  const { endpoint, region, pathStyle, credentials, proxy } = access.settings;
+  return { keyFile, s3Endpoint: endpoint, s3Region: region, s3PathStyle: pathStyle, s3Credentials: credentials, s3Proxy: proxy };
+}

@@ -1,0 +1,109 @@
+// The bootstrap record: a file or a ConfigMap outside the data directory, which shows that a ledger has existed even
+// after all of its disks are lost. This module stores it, and record-guard.ts enforces it. See log/FORMAT.md.
+import { readFile, stat } from 'node:fs/promises';
+import { basename, dirname, isAbsolute } from 'node:path';
+import * as z from 'zod';
+import { nodeDisk } from '../../log/disk/node-disk.ts';
+import { removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../../log/disk/small-file.ts';
+import { unless } from '../../log/format/errors.ts';
+import { CommandError, usageError } from '../shared/exit.ts';
+import { KubernetesApi, KubernetesError } from '../shared/kubernetes-api.ts';
+import { decodeText } from '../shared/text-encoding.ts';
+
+export const RECORD_LABELS = { 'app.kubernetes.io/part-of': 'ledgerline', 'app.kubernetes.io/component': 'bootstrap-record' };
+const CONFIG_MAP = 'configmap:';
+/** A conflict means that another pod made progress, and each pod writes only a few times. */
+const CONFLICTS_MAX = 20;
+
+/** All values are strings, as in a ConfigMap. Lists are separated by spaces. Unknown keys are preserved. */
+const recordSchema = z
+  .object({
+    state: z.enum(['new', 'restoring', 'started']),
+    cluster: z.string().exactOptional(),
+    incarnations: z.string().exactOptional(),
+    request: z.string().exactOptional(),
+    ancestors: z.string().exactOptional(),
+    digest: z.string().exactOptional(),
+    omitted: z.string().exactOptional(),
+    report: z.string().exactOptional(),
+    reconciled: z.string().exactOptional(),
+    to: z.string().exactOptional(),
+  })
+  .catchall(z.string());
+
+export type BootstrapRecord = Readonly<z.infer<typeof recordSchema>>;
+type Found = BootstrapRecord | undefined;
+
+export interface RecordStore {
+  readonly kind: 'file' | 'configmap';
+  /** For messages. */
+  readonly name: string;
+  /** A missing file is `new`. A missing ConfigMap is `undefined`, because the chart creates it. */
+  read(): Promise<Found>;
+  /** Atomically stores the result of `change`, unless that is `undefined`. Calls it again after a conflict. */
+  update(change: (record: Found) => Found | Promise<Found>): Promise<void>;
+}
+
+/** `location` is the value of LEDGERLINE_BOOTSTRAP_RECORD. */
+export async function openRecord(location: string, env: NodeJS.ProcessEnv): Promise<RecordStore> {
+  if (location.startsWith(CONFIG_MAP)) return configMapRecord(await KubernetesApi.required(env), location.slice(CONFIG_MAP.length));
+  if (isAbsolute(location)) return fileRecord(location);
+  throw usageError(
+    `LEDGERLINE_BOOTSTRAP_RECORD is '${location}'`,
+    'set it to an absolute path outside the data volume, or to configmap:NAME',
+  );
+}
+
+export function configMapRecord(api: KubernetesApi, objectName: string): RecordStore {
+  const name = `ConfigMap ${objectName}`;
+  const load = async () => {
+    const object = await api.find('configmaps', objectName);
+    return { metadata: object?.metadata, record: object && parseRecord(JSON.stringify(object.data ?? {}), name) };
+  };
+  return {
+    kind: 'configmap',
+    name,
+    read: async () => (await load()).record,
+    async update(change) {
+      for (let conflicts = 0; ; conflicts++) {
+        const { metadata = { name: objectName, labels: RECORD_LABELS }, record } = await load();
+        const data = await change(record);
+        try {
+          if (data !== undefined) await api.save('configmaps', { metadata, data });
+          return;
+        } catch (error) {
+          if (!(error instanceof KubernetesError) || error.status !== 409 || conflicts === CONFLICTS_MAX) throw error;
+        }
+      }
+    },
+  };
+}
+
+function fileRecord(path: string): RecordStore {
+  const read = async (): Promise<BootstrapRecord> => {
+    // A missing directory may be an unmounted volume.
+    await stat(dirname(path));
+    const bytes = await unless('ENOENT', readFile(path));
+    return bytes === undefined ? { state: 'new' } : parseRecord(await decodeText(bytes), path);
+  };
+  return {
+    kind: 'file',
+    name: path,
+    read,
+    async update(change) {
+      const record = await change(await read());
+      if (record === undefined) return;
+      await removeIfExists(nodeDisk(), path + TEMPORARY_SUFFIX);
+      await writeSmallFile(nodeDisk(), { directory: dirname(path), name: basename(path) }, Buffer.from(`${JSON.stringify(record)}\n`));
+    },
+  };
+}
+
+function parseRecord(text: string, name: string): BootstrapRecord {
+  try {
+    return recordSchema.parse(JSON.parse(text));
+  } catch (cause) {
+    const hint = 'replace its data with {"state":"started"}';
+    throw new CommandError(`${name} is not a valid bootstrap record`, { code: 'CONFIG', hint, cause });
+  }
+}

@@ -1,0 +1,119 @@
+{{- /* The hook that creates the bootstrap record of every release, and the pods that export surviving claims. */}}
+{{- $name := include "ledgerline.fullname" . }}
+{{- $restore := .Values.restore }}
+{{- if $restore }}
+{{- if not (or $restore.from $restore.fromClaims) }}
+{{- fail "restore needs from, fromClaims or both: docs/operating/kubernetes-restore.md" }}
+{{- else if not $restore.fenced }}
+{{- fail "make sure that no old node can run again, and then set restore.fenced=true: docs/operating/kubernetes-restore.md" }}
+{{- else if or (not .Values.archive.enabled) (eq ($restore.from | default "") .Values.archive.url) }}
+{{- fail "a restore needs an unused archive.url: set it to a new prefix" }}
+{{- end }}
+{{- end }}
+{{- $prepare := list . "prepare" }}
+{{- $hook := dict "helm.sh/hook" "pre-install,pre-upgrade,pre-rollback" "argocd.argoproj.io/hook" "PreSync" }}
+{{- $access := merge (dict "helm.sh/hook-weight" "-40" "argocd.argoproj.io/sync-wave" "-40" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded") $hook }}
+apiVersion: v1
+kind: ServiceAccount
+metadata: {{- include "ledgerline.metadata" $prepare | nindent 2 }}
+  annotations: {{ merge dict $access .Values.serviceAccount.annotations | toJson }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {{- include "ledgerline.metadata" $prepare | nindent 2 }}
+  annotations: {{ toJson $access }}
+rules:
+  - { apiGroups: [""], resources: [configmaps], verbs: [create, list] }
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-bootstrap], verbs: [get, update] }
+  - { apiGroups: [""], resources: [persistentvolumeclaims, pods], verbs: [get] }
+  - { apiGroups: [apps], resources: [statefulsets], verbs: [get] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {{- include "ledgerline.metadata" $prepare | nindent 2 }}
+  annotations: {{ toJson $access }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-prepare }
+subjects:
+  - { kind: ServiceAccount, name: {{ $name }}-prepare, namespace: {{ quote .Release.Namespace }} }
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {{- include "ledgerline.metadata" $prepare | nindent 2 }}
+  annotations: {{ merge (dict "helm.sh/hook-weight" "-30" "argocd.argoproj.io/sync-wave" "-30" "helm.sh/hook-output-log-policy" "hook-failed") $hook | toJson }}
+spec:
+  backoffLimit: 2
+  ttlSecondsAfterFinished: 86400
+  # Exit status 2 is a refusal, which a retry would only repeat.
+  podFailurePolicy:
+    rules:
+      - { action: FailJob, onExitCodes: { operator: In, values: [2] } }
+  template:
+    metadata:
+      labels: {{- include "ledgerline.podLabels" $prepare | nindent 8 }}
+    spec:
+      {{- include "ledgerline.podSettings" (list . .Values.jobs) | nindent 6 }}
+      serviceAccountName: {{ $name }}-prepare
+      restartPolicy: Never
+      containers:
+        - name: prepare
+          {{- include "ledgerline.container" . | nindent 10 }}
+          resources: {{ toJson .Values.jobs.resources }}
+          args:
+            - kubernetes
+            - prepare
+            - {{ print "--config-text=" (include "ledgerline.nodeConfig" . | fromYaml | toJson) | quote }}
+            {{- if $restore }}
+            - {{ print "--restore=" (toJson $restore) | quote }}
+            {{- end }}
+          env: {{- include "ledgerline.restore.firstNodeEnv" . | nindent 12 }}
+          {{- /* Only a restore reads the archive. */}}
+          {{- if include "ledgerline.unreconciled" . }}
+          {{- include "ledgerline.archiveEnvFrom" . | nindent 10 }}
+          volumeMounts:
+            {{- include "ledgerline.scratchMount" . | nindent 12 }}
+            {{- include "ledgerline.archiveMounts" . | nindent 12 }}
+      volumes:
+        - { name: scratch, emptyDir: {} }
+        {{- include "ledgerline.archiveVolumes" . | nindent 8 }}
+      {{- end }}
+{{- if not $restore.reconciled }}
+{{- range $claim := $restore.fromClaims }}
+{{- /* `exportAddress` in export-volume.ts derives the same name. */}}
+{{- $export := list $ (print "export-" (sha256sum $claim | trunc 8)) }}
+---
+apiVersion: v1
+kind: Service
+metadata: {{- include "ledgerline.metadata" $export | nindent 2 }}
+spec:
+  clusterIP: None
+  selector: {{- include "ledgerline.selector" $export | nindent 4 }}
+  ports: [{ name: export, port: 7501 }]
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{- include "ledgerline.metadata" $export | nindent 2 }}
+spec:
+  strategy: { type: Recreate }
+  selector:
+    matchLabels: {{- include "ledgerline.selector" $export | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "ledgerline.podLabels" $export | nindent 8 }}
+    spec:
+      {{- include "ledgerline.podSettings" (list $ $.Values) | nindent 6 }}
+      automountServiceAccountToken: false
+      containers:
+        - name: export
+          {{- include "ledgerline.container" $ | nindent 10 }}
+          resources: {{ toJson $.Values.jobs.resources }}
+          args: [kubernetes, export, --config, /etc/ledgerline/node.yaml]
+          env: {{- include "ledgerline.restore.firstNodeEnv" $ | nindent 12 }}
+          volumeMounts:
+            {{- range include "ledgerline.nodeMounts" $ | fromYamlArray }}
+            - {{ ternary (merge (dict "readOnly" true) .) . (eq .name "data") | toJson }}
+            {{- end }}
+      volumes:
+        - { name: data, persistentVolumeClaim: { claimName: {{ quote $claim }}, readOnly: true } }
+        {{- include "ledgerline.nodeVolumes" $ | nindent 8 }}
+{{- end }}
+{{- end }}

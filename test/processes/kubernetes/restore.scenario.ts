@@ -1,0 +1,106 @@
+// Follows docs/operating/kubernetes-restore.md through the loss of one, two and three volumes. Each test continues
+// from the previous one.
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { after, test } from 'node:test';
+import { Cleanups } from '../../support/processes.ts';
+import { untilArchived } from '../archive/progress.ts';
+import { buildImage } from './harness/images.ts';
+import { eventually, Namespace } from './harness/namespace.ts';
+import { Payments } from './harness/payments.ts';
+import { startS3 } from './harness/services.ts';
+
+const scope = new Cleanups();
+after(() => scope.run());
+
+test('a ledger survives the loss of its volumes', async (context) => {
+  const [image, s3, ns] = await Promise.all([buildImage('restore'), startS3(scope), Namespace.create(scope, 'restore')]);
+  await ns.setSecret('s3', s3.env);
+  await ns.setSecret('archive-key', { 'archive.key': randomBytes(32).toString('hex') });
+  const urls = { first: s3.newUrl(), second: s3.newUrl(), third: s3.newUrl() };
+  const valuesOf = (url: string, restore = {}) => ({
+    image,
+    archive: { url, credentialsSecret: 's3', keySecret: 'archive-key' },
+    gateway: { replicas: url === urls.third ? 1 : 0 },
+    restore,
+  });
+  const podsOf = (release: string) => [0, 1, 2].map((ordinal) => `${release}-${ordinal}`);
+  const uninstall = (release: string) => ns.helm('uninstall', release, '--wait', '--cascade', 'foreground');
+  const step = async (name: string, body: () => Promise<void>) => {
+    let hasPassed = false;
+    await context.test(name, async () => {
+      await body();
+      hasPassed = true;
+    });
+    if (!hasPassed) assert.fail(await ns.describe());
+  };
+
+  await ns.install('first', valuesOf(urls.first));
+  // The certificate of the first release must work for all later ones.
+  const tls = await ns.tlsFiles('first-operator-tls');
+  let ledger = await ns.connect('first', tls);
+  const payments = await Payments.start(scope, ledger);
+
+  const rejoins = async (pod: string) => {
+    await payments.more();
+    await ns.loseVolumes(pod);
+    await eventually(`a new node in ${pod} votes`, async () => {
+      const { intended, stragglers } = await ledger.members();
+      return stragglers.length === 0 && !intended.voters.includes(pod) && intended.voters.some((id) => id.startsWith(`${pod}-`));
+    });
+    await ns.ready(pod);
+    await payments.more();
+  };
+  const restore = async (release: keyof typeof urls, value: object) => {
+    await ns.upgrade(release, valuesOf(urls[release], value), '--install', '--timeout=10m');
+    ledger = await ns.connect(release, tls);
+    await payments.verify(ledger);
+    payments.resume(ledger);
+  };
+  const fromClaims = { from: urls.first, fromClaims: ['data-first-0', 'data-first-1'], fenced: true };
+
+  await step('a pod that loses its volume rejoins', () => rejoins('first-1'));
+
+  await step('a restore is refused while the old nodes run', async () => {
+    await assert.rejects(ns.install('second', valuesOf(urls.second, { release: `${ns.name}/first`, from: urls.first, fenced: true })));
+    assert.match(await ns.kubectl('logs', 'job/second-prepare'), /not fenced: pod first-0/);
+  });
+
+  await step('after the loss of two volumes, the third supplies every acknowledged payment', async () => {
+    // Only the leader is certain to have received every entry.
+    await eventually('first-0 leads', () => ledger.transferLeadership({ to: 'first-0' }).then(() => true));
+    await payments.more();
+    await payments.stop();
+    await ledger.close();
+    await ns.loseVolumes('first-1', 'first-2');
+    await ns.kubectl('wait', '--for=create', 'pvc/data-first-1', '--timeout=2m');
+    await uninstall('first');
+    await restore('second', fromClaims);
+    assert.match(await ns.kubectl('logs', 'second-0', '-c', 'restore'), /data-first-1 holds no log.*proven to be committed/s);
+  });
+
+  await step('a restored pod that loses its volume rejoins, and does not restore again', () => rejoins('second-0'));
+
+  await step('after the loss of all restored volumes, the pods wait', async () => {
+    await payments.verify();
+    await untilArchived(ledger);
+    await ledger.close();
+    await ns.loseVolumes(...podsOf('second'));
+    for (const pod of podsOf('second')) {
+      await eventually(`${pod} waits`, async () => /second-bootstrap records an earlier ledger/.test(await ns.kubectl('logs', pod)));
+      assert.match(await ns.kubectl('logs', pod, '-c', 'restore'), /nothing to restore/);
+    }
+  });
+
+  await step('the archive alone restores the ledger, and the gateway starts after reconciliation', async () => {
+    await uninstall('second');
+    await assert.rejects(ns.install('first', valuesOf(urls.first)));
+    assert.match(await ns.kubectl('logs', 'job/first-prepare'), /replaced by its restore second/);
+    const fromArchive = { release: `second`, from: urls.second, fromClaims: [], fenced: true };
+    await restore('third', fromArchive);
+    assert.equal(await ns.kubectl('get', 'pods', '-l', 'app.kubernetes.io/component=gateway', '-o', 'name'), '');
+    await ns.upgrade('third', valuesOf(urls.third, { ...fromArchive, reconciled: true }));
+    await ns.kubectl('wait', '--for=jsonpath={.status.readyReplicas}=1', 'deployment/third-gateway', '--timeout=2m');
+    await payments.verify();
+  });
+});

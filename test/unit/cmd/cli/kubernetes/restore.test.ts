@@ -1,0 +1,178 @@
+// The hook and the init container of a restore, with real archives and directories. The release `old` wrote an archive
+// with the offsets 1 to 4.
+import assert from 'node:assert/strict';
+import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { get } from 'node:https';
+import { join, resolve } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { rendererOf } from '../../../../../cmd/cli/common/context.ts';
+import { runExportVolume } from '../../../../../cmd/cli/kubernetes/export-volume.ts';
+import { prepareRelease } from '../../../../../cmd/cli/kubernetes/prepare.ts';
+import { restoreVolume } from '../../../../../cmd/cli/kubernetes/restore-volume.ts';
+import { configMapRecord } from '../../../../../cmd/server/bootstrap-record.ts';
+import { loadConfig } from '../../../../../cmd/server/server-config.ts';
+import { freePorts } from '../../../../../cmd/testkit/dev-cluster.ts';
+import { Authority } from '../../../../support/certificates.ts';
+import { fakeKubernetes } from '../../../../support/kubernetes-api.ts';
+import { until } from '../../../../support/processes.ts';
+import { regularArchive } from '../../../log/archive/restore/saved-archive.ts';
+import { CLUSTER, commit } from '../../../log/backup/fake-cluster.ts';
+
+async function namespaceOf(scope: TestContext) {
+  const { api, objects } = await fakeKubernetes(scope);
+  const saved = await regularArchive(scope, { entries: 2 });
+  const stop = new AbortController();
+  scope.after(() => stop.abort());
+  const lines: string[] = [];
+  const print = (text: string) => void lines.push(text);
+  const context = { env: {}, streams: { out: print, err: print }, signal: stop.signal, isTerminal: false };
+  const output = { context, render: rendererOf({}, context) };
+  const path = (...names: string[]) => join(saved.directory, ...names);
+  const record = (name: string) => configMapRecord(api, `${name}-bootstrap`);
+  const configOf = async (id: string, extra = {}) => {
+    const places = { first: 3, peer: '127.0.0.1:100{n}', client: '127.0.0.1:200{n}' };
+    const archive = { url: pathToFileURL(path('unused')).href };
+    await mkdir(path(id), { recursive: true });
+    await writeFile(path(`${id}.yaml`), JSON.stringify({ node: { id, data: id }, cluster: { places }, archive, ...extra }));
+    return loadConfig(path(`${id}.yaml`), {});
+  };
+  const start = (name: string, cluster: string) => record(name).update((stored) => ({ ...stored, state: 'started', cluster }));
+  await start('old', CLUSTER);
+  return {
+    ...{ api, objects, saved, lines, context, path, record, configOf, start, from: saved.archive.url },
+    async prepare(name: string, restore?: object, extra = {}) {
+      await prepareRelease(
+        { api, name, domain: 'svc', config: await configOf('hook-0', extra), ...output },
+        restore && JSON.stringify(restore),
+      );
+      return (await record(name).read())?.state;
+    },
+    /** Returns the digest of the restored volume, if any. */
+    async fill(pod: string, { extra = {}, store = record('next'), addressOf = (claim: string) => claim } = {}) {
+      await restoreVolume({ config: await configOf(pod, extra), store, addressOf, ...output });
+      return /backup (\w+)\nstate complete/.exec(await readFile(path(pod, 'restored-from'), 'utf8').catch(() => ''))?.[1];
+    },
+  };
+}
+
+test('only a release without a record, a StatefulSet or claims is new, and only it can restore', async (scope) => {
+  const { api, prepare, from } = await namespaceOf(scope);
+  assert.equal(await prepare('fresh'), 'new');
+  for (const name of ['fresh', 'moved']) await api.save('statefulsets', { metadata: { name } });
+  await api.save('persistentvolumeclaims', { metadata: { name: 'data-kept-4' } });
+  for (const [name, state] of Object.entries({ fresh: 'new', moved: 'started', kept: 'started', old: 'started' })) {
+    await assert.rejects(prepare(name, { from }), /needs a new release/);
+    assert.equal(await prepare(name), state);
+  }
+});
+
+test('a refused restore records nothing', async (scope) => {
+  const { api, objects, prepare, record, from } = await namespaceOf(scope);
+  await assert.rejects(prepare('next', { from }, { archive: { url: from } }), /unused archive.url/);
+  await assert.rejects(prepare('next', { from, reconciled: true }), /before the restore/);
+  await assert.rejects(prepare('next', { from, to: 5 }), { code: 'NOT_IN_BACKUP' });
+  await assert.rejects(prepare('next', { from, until: '14:03' }), /restore.until: expected/);
+  await assert.rejects(prepare('next', { from, fromClaims: ['typo'] }), /no claim typo/);
+  await api.save('persistentvolumeclaims', { metadata: { name: 'data-old-1' } });
+  await assert.rejects(prepare('next', { from }), /data-old-1 may hold later/);
+  await api.save('statefulsets', { metadata: { name: 'old' }, spec: { replicas: 1 } });
+  await assert.rejects(prepare('next', { from }), /can still start pods/);
+  await api.save('pods', { metadata: { name: 'old-4' } });
+  await assert.rejects(prepare('next', { from }), /pod old-4 still exists/);
+  objects.delete('configmaps/old-bootstrap');
+  await assert.rejects(prepare('next', { from }), /old nodes are unknown/);
+  await assert.rejects(prepare('next', { from, release: 'old' }), /not fenced/);
+  assert.equal(await record('next').read(), undefined);
+});
+
+test('the value can be removed only after reconciliation, which is permanent', async (scope) => {
+  const { prepare, start, from } = await namespaceOf(scope);
+  for (const to of [2, 4, 4]) assert.equal(await prepare('next', { from, to }), 'restoring');
+  await assert.rejects(prepare('next'), /not reconciled/);
+  await start('next', 'second');
+  await assert.rejects(prepare('next'), /not reconciled/);
+  await assert.rejects(prepare('next', { from, to: 2 }), /needs a new release/);
+  for (const reconciled of [false, true, true]) assert.equal(await prepare('next', { from, to: 4, reconciled }), 'started');
+  await assert.rejects(prepare('next', { from, to: 4 }), /would stop its gateways/);
+  assert.equal(await prepare('next'), 'started');
+});
+
+test('a replaced release does not start again, and is restored again only deliberately', async (scope) => {
+  const { prepare, start, from } = await namespaceOf(scope);
+  await prepare('next', { from });
+  await assert.rejects(prepare('old'), /replaced by its restore next/);
+  await assert.rejects(prepare('third', { from }), /next is already restoring/);
+  await start('next', 'second');
+  for (const value of [
+    { from },
+    { from, release: 'next' },
+    { from, release: 'old', to: 4 },
+    { fromClaims: ['data-old-0'], release: 'next' },
+  ])
+    await assert.rejects(prepare('third', value), /next is the latest release/);
+  assert.equal(await prepare('third', { from, release: 'next', to: 4 }), 'restoring');
+  await assert.rejects(prepare('next', { from }), /replaced by its restore third/);
+});
+
+test('every volume gets the history of the first, until the release starts', async (scope) => {
+  const { prepare, fill, start, record, saved, path, from } = await namespaceOf(scope);
+  await prepare('next', { from });
+  const reads = [await record('next').read()];
+  const digest = await fill('next-0');
+  assert.equal(digest?.length, 64);
+  await assert.rejects(prepare('next', { from, to: 2 }), /already restored/);
+  commit(saved.cluster, { count: 2, second: 3 });
+  await saved.save();
+  // This pod read the record before the first one finished, and the archive after it grew.
+  assert.equal(await fill('next-1', { store: { ...record('next'), read: async () => reads.pop() ?? record('next').read() } }), digest);
+  // A restarted container found an emptied volume, and gave it an identity.
+  await cp(path('next-0', 'identity'), path('next-2', 'identity'));
+  assert.equal(await fill('next-2'), digest);
+  assert.equal(await fill('next-3'), undefined);
+
+  const restoring = [await record('next').read()];
+  await start('next', 'second');
+  assert.equal(await fill('next-1'), digest);
+  await rm(path('next-0'), { recursive: true });
+  assert.equal(await fill('next-0'), undefined);
+  await fill('next-0', { store: { ...record('next'), read: async () => restoring.pop() ?? record('next').read() } });
+  assert.deepEqual(await readdir(path('next-0')), []);
+});
+
+test('a volume with the log of a node is never emptied', async (scope) => {
+  const { prepare, fill, path, from } = await namespaceOf(scope);
+  await prepare('next', { from });
+  await mkdir(path('next-0', 'partition-0001'), { recursive: true });
+  await assert.rejects(fill('next-0'), { code: 'NOT_EMPTY' });
+  await writeFile(path('next-0', 'genesis'), '');
+  await fill('next-0');
+  assert.deepEqual(await readdir(path('next-0')), ['genesis', 'partition-0001']);
+});
+
+test('a survivor is exported only to nodes, and restores without an archive', async (scope) => {
+  const { api, prepare, fill, configOf, context, record, lines, path } = await namespaceOf(scope);
+  const authority = await Authority.make(scope);
+  const tls = await authority.issue('/O=ledgerline-node/CN=next-0');
+  const [port] = await freePorts(1);
+  const peer = `127.0.0.1:${port}`;
+  const node = { id: 'next-0', data: resolve('test/fixtures/release-2f08052/data') };
+  const exported = runExportVolume({ config: (await configOf('export', { node, tls, listen: { peer } })).file }, context);
+  await Promise.race([exported, until('the export listens', () => lines.join().includes('exporting'))]);
+
+  const admin = await authority.issue('/O=ledgerline-admin/CN=operator');
+  const [ca, cert, key] = await Promise.all([admin.ca, admin.certificate, admin.key].map((file) => readFile(String(file))));
+  const status = await new Promise((done, fail) => {
+    get(`https://${peer}/`, { ca, cert, key, checkServerIdentity: () => undefined }, (response) => done(response.resume().statusCode)).on(
+      'error',
+      fail,
+    );
+  });
+  assert.equal(status, 403);
+
+  for (const name of ['data-old-0', 'data-old-1']) await api.save('persistentvolumeclaims', { metadata: { name } });
+  await prepare('next', { fromClaims: ['data-old-0'] });
+  assert.equal((await fill('next-0', { extra: { tls }, addressOf: () => peer }))?.length, 64);
+  assert.match((await record('next').read())?.report ?? '', /everything +40 .*were not read.*data-old-1/s);
+  assert.ok(!(await readdir(path('next-0'))).includes('.restore'));
+});
