@@ -17,7 +17,7 @@ import { recordedLink } from './archive-link.ts';
 import { findBackup } from './generations.ts';
 import type { BackupManifest } from './manifest.ts';
 import type { BackupSource } from './reading.ts';
-import { foreignKeysError, indexedOffset } from './salvaged-keys.ts';
+import { compareKeysBinding, indexedOffset } from './salvaged-keys.ts';
 import { SalvagedLog } from './salvaged-log.ts';
 import { quarantineForeignSnapshots, SalvagedSnapshots } from './salvaged-snapshots.ts';
 import { readGoal } from './save-goal.ts';
@@ -30,6 +30,8 @@ export interface SalvagedPartition {
   readonly snapshots: SalvagedSnapshots;
   /** See `indexedOffset`. */
   readonly indexedOffset: number;
+  /** See `compareKeysBinding`. */
+  readonly boundIndex: number;
 }
 
 /** The owner of the directory. */
@@ -111,9 +113,9 @@ export class SalvagedDirectory {
     const keys = { disk: this.#disk, path: this.dataPath, partition };
     const log = SalvagedLog.ofStorage(this.path, storage);
     await quarantineForeignSnapshots(snapshots, { cluster: this.cluster, log });
-    const foreign = await foreignKeysError(keys, { cluster: this.cluster, log });
+    const { foreign, boundIndex } = await compareKeysBinding(keys, { cluster: this.cluster, log });
     const salvaged = new SalvagedSnapshots(snapshots, log, keys, foreign);
-    return { log, storage, snapshots: salvaged, indexedOffset: foreign === undefined ? await indexedOffset(keys) : 0 };
+    return { log, storage, snapshots: salvaged, boundIndex, indexedOffset: foreign === undefined ? await indexedOffset(keys) : 0 };
   }
 
   close(): Promise<void> {

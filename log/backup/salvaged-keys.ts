@@ -73,16 +73,20 @@ export async function indexedOffset({ disk, path, partition }: Omit<WantedKeys, 
   }
 }
 
-/** Returns a `CORRUPT` error if the binding of the key index contradicts the cluster or the log. */
-export async function foreignKeysError(
+/**
+ * Compares the binding of the key index with the cluster and the log. `foreign` is a `CORRUPT` error if it contradicts
+ * them. `boundIndex` is the committed entry that the binding names if the log has its chain digest, and otherwise 0.
+ */
+export async function compareKeysBinding(
   { disk, path, partition }: Omit<WantedKeys, 'throughOffset'>,
   { cluster, log }: { readonly cluster: string; readonly log: SalvagedLog },
-): Promise<LogError | undefined> {
+): Promise<{ readonly foreign?: LogError; readonly boundIndex: number }> {
   const binding = await readBinding(runFiles(disk, `${path}/${KEY_INDEX_DIRECTORY}/${KEY_RUNS_DIRECTORY}`), partition);
-  if (binding === undefined) return undefined;
+  if (binding === undefined) return { boundIndex: 0 };
   const isKnown = binding.index >= log.base.index && log.knownUpTo(binding.index) === binding.index;
   const why = whyForeign(binding, { cluster, digest: isKnown ? await log.digestAt(binding.index) : undefined });
-  return why === undefined ? undefined : corrupt(`the key index belongs to another history: ${why}`, { file: path });
+  if (why === undefined) return { boundIndex: isKnown ? binding.index : 0 };
+  return { foreign: corrupt(`the key index belongs to another history: ${why}`, { file: path }), boundIndex: 0 };
 }
 
 function checkReaches(appliedOffset: number, throughOffset: number): void {

@@ -175,7 +175,10 @@ interface CommittedIndex {
   readonly log: SalvagedLog | undefined;
 }
 
-/** Collects the applied indexes, the snapshot indexes, and the last indexes of backups of the running cluster. */
+/**
+ * Collects the applied indexes, the snapshot indexes, and the last indexes of backups of the running cluster. Both
+ * stores count, because the state advances only with deltas, and the key index only with keys and account records.
+ */
 function committedIndexes(
   { directories, progress }: { readonly directories: readonly SalvagedDirectory[]; readonly progress: readonly number[] },
   copies: readonly PartitionCopy[],
@@ -183,7 +186,7 @@ function committedIndexes(
   return directories.flatMap((directory, at) => {
     const found = copies.find((candidate) => candidate.directory === directory);
     const covered = found === undefined ? [] : [found.log.base, ...found.snapshots.all];
-    return [...covered.map(({ index }) => index), progress[at] ?? 0].map((index) => {
+    return [...covered.map(({ index }) => index), progress[at] ?? 0, found?.boundIndex ?? 0].map((index) => {
       const log = found?.log.readableUpTo(index) === index ? found.log : undefined;
       return { owner: directory.path, index, log };
     });

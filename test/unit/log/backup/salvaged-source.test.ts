@@ -2,10 +2,13 @@
 // committed entries. Otherwise it has everything that any log has, and is never reported as complete.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import type { Binding } from '../../../../consensus/ports/binding.ts';
 import type { Entry } from '../../../../consensus/vocabulary/types.ts';
 import { SalvagedDirectory } from '../../../../log/backup/salvaged-directory.ts';
 import type { Survey } from '../../../../log/backup/salvaged-source.ts';
 import { clusterIdOf } from '../../../../log/identity/genesis-file.ts';
+import { runFiles } from '../../../../log/inspect/run-files.ts';
+import { writeBinding } from '../../../../log/keys/binding-file.ts';
 import { assertSameEntries, baseAt, damage, entriesAfter, rejectsWith, seeded } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
 import { runsOf } from '../../../support/property-runs.ts';
@@ -198,6 +201,35 @@ describe('files of another cluster', () => {
     assert.equal(onlyHistory(await left.survey(['n1'])).provenOffset, left.appliedBy('n1').offset);
     left.stateCluster = OTHER_CLUSTER;
     assert.equal(onlyHistory(await left.survey(['n1'])).provenOffset, 0);
+  });
+});
+
+// Transfers have no deltas, so a node that applies only transfers does not advance its state.
+describe('the binding of the key index', () => {
+  /** n1 has uncommitted entries. Its key index is bound to the last committed one, except for `change`. */
+  async function survivor(change: Partial<Binding>) {
+    const raft = new SmallRaft();
+    raft.append(5);
+    raft.replicate('n2');
+    raft.append(3);
+    const left = await LeftDisks.of(raft);
+    const applied = left.appliedBy('n1');
+    left.isApplied = false;
+    const { digest } = raft.committed.at(-1) ?? assert.fail();
+    const disk = left.disk.mount();
+    for (const path of ['/n1/key-index', '/n1/key-index/runs']) await disk.makeDirectory(path);
+    await writeBinding(runFiles(disk, '/n1/key-index/runs'), 1, { ...applied, cluster: clusterIdOf(GENESIS), digest, ...change });
+    return { applied, ...onlyHistory(await left.survey(['n1'])) };
+  }
+
+  test('proves its entry to be committed, and no later one', async () => {
+    const { applied, provenOffset, missing, history } = await survivor({});
+    assert.deepEqual([provenOffset, missing, history.end.index], [applied.offset, 'perhaps', applied.index + 3]);
+  });
+
+  test('proves nothing with another cluster, another digest, or an entry beyond the log', async () => {
+    for (const change of [{ cluster: 'f'.repeat(64) }, { digest: new Uint8Array(32) }, { index: 1000 }])
+      assert.equal((await survivor(change)).provenOffset, 0, Object.keys(change).join());
   });
 });
 
