@@ -140,6 +140,7 @@ const COMMANDS: readonly (readonly [string | RegExp, string])[] = [
 
 /** The SDK's hint, with calls replaced by commands. */
 function hintOf({ code, offset, key, hint, declined }: CodedError): string {
+  if (code === 'EROFS') return hint ?? 'name a path on a writable volume';
   // If the key belongs to a declined transaction, there is no payment to compare with.
   if (code !== 'KEY_REUSED' || offset === undefined || declined !== undefined)
     return COMMANDS.reduce((text, [call, typed]) => text.replaceAll(call, typed), hint ?? '');

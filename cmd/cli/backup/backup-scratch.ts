@@ -61,8 +61,10 @@ export async function withScratch<T>(
     restoredBytes += bytes;
     checkFreeSpace(restoredBytes);
   };
-  return withTemporaryDirectory(join(parent, 'ledgerline-verify-'), (directory) =>
-    body({ id: NODE, directory, data: join(directory, NODE, 'data'), reserveSpace }),
+  return withTemporaryDirectory(
+    join(parent, 'ledgerline-verify-'),
+    (directory) => body({ id: NODE, directory, data: join(directory, NODE, 'data'), reserveSpace }),
+    'name a writable directory: --scratch DIR',
   );
 }
 

@@ -113,11 +113,12 @@ async function withStagingDirectory<T>(backup: string, body: (path: string) => P
       }
     });
   } catch (error) {
-    if (isCreated || !(error instanceof Error) || !('syscall' in error)) throw error;
-    throw new CommandError(`cannot create a staging directory for the archive in ${parent}: ${error.message}`, {
+    const cause = error instanceof CommandError ? error.cause : error;
+    if (isCreated || !(cause instanceof Error) || !('syscall' in cause)) throw error;
+    throw new CommandError(`cannot create a staging directory for the archive in ${parent}: ${cause.message}`, {
       code: 'IO',
       hint: 'nothing was saved; save into another directory, whose parent is writable',
-      cause: error,
+      cause,
     });
   }
 }

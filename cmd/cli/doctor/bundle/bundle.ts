@@ -111,7 +111,7 @@ async function write(file: string, folder: string, parts: readonly BundleFile[])
   try {
     await pipeline(archive, createGzip(), createWriteStream(file, { flags: 'wx', mode: 0o600 }));
   } catch (cause) {
-    const hint = 'name another file with --out';
+    const hint = 'name a new file in a writable directory with --out';
     throw new CommandError(`${file} cannot be written: ${messageOf(cause)}`, { code: 'BUNDLE', hint, cause });
   }
 }

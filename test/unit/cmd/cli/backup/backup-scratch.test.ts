@@ -1,9 +1,11 @@
 // The scratch directory of a trial restore, and requests to a restored node that is still busy.
 import assert from 'node:assert/strict';
 import { tmpdir } from 'node:os';
+import { resolve } from 'node:path';
 import { test } from 'node:test';
 import { LedgerlineError, type PartitionSnapshots } from '@ledgerline/client';
 import { stateDigest, withScratch } from '../../../../../cmd/cli/backup/backup-scratch.ts';
+import { withTemporaryDirectory } from '../../../../../cmd/cli/common/temporary-directory.ts';
 import { FreeSpace } from '../../../../../cmd/server/free-bytes.ts';
 import { BACKUP_START_MS_MAX } from '../../../../../consensus/vocabulary/limits.ts';
 
@@ -44,4 +46,11 @@ test('a trial restore is refused when its known size, or the sum of what it has 
 test('a scratch directory that does not exist is reported with the next step', async () => {
   const restore = withScratch({ parent: `${tmpdir()}/absent/scratch`, bytes: 0 }, async () => assert.fail('nothing is restored'));
   await assert.rejects(restore, { code: 'ENOENT', hint: /--scratch DIR/ });
+});
+
+test('a temporary directory that cannot be created is reported with the next step', async () => {
+  const file = resolve('package.json');
+  const body = async () => assert.fail('there is no directory');
+  await assert.rejects(withScratch({ parent: file, bytes: 0 }, body), { code: 'ENOTDIR', hint: /writable directory: --scratch DIR/ });
+  await assert.rejects(withTemporaryDirectory(`${file}/state-`, body), { code: 'ENOTDIR', hint: /TMPDIR/ });
 });
