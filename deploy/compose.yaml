@@ -1,5 +1,5 @@
-# A three-node cluster with TLS, and its HTTP gateway: docker compose -f deploy/compose.yaml up --build
-# deploy/README.md explains how to connect. The profiles monitoring, mirror and webhook add further services.
+# An evaluation setup on one machine: three nodes with TLS, and their HTTP gateway.
+# deploy/README.md has the commands. The profiles monitoring, mirror and webhook add further services.
 # The image contains deploy/node.yaml as its configuration; this file only overrides some keys.
 name: ledgerline
 
@@ -13,6 +13,8 @@ x-node: &node
   <<: *image
   restart: unless-stopped
   stop_grace_period: 10s
+  # `debug bundle` writes to the working directory.
+  working_dir: /tmp
   depends_on: { certificates: { condition: service_completed_successfully } }
   # A readiness check (the node knows every partition's leader), so that `up --wait` returns once the cluster works. A
   # failure restarts nothing.
@@ -75,7 +77,7 @@ services:
       LEDGERLINE_TLS_CERTIFICATE: /etc/ledgerline/certs/n1.crt
       LEDGERLINE_TLS_KEY: /etc/ledgerline/certs/n1.key
     ports: ["127.0.0.1:7401:7401"]
-    volumes: ["n1:/var/lib/ledgerline", "certificates:/etc/ledgerline/certs:ro"]
+    volumes: ["n1:/var/lib/ledgerline", "certificates:/etc/ledgerline/certs:ro", "scratch:/tmp"]
   n2:
     <<: *node
     environment:
@@ -84,7 +86,7 @@ services:
       LEDGERLINE_TLS_CERTIFICATE: /etc/ledgerline/certs/n2.crt
       LEDGERLINE_TLS_KEY: /etc/ledgerline/certs/n2.key
     ports: ["127.0.0.1:7402:7401"]
-    volumes: ["n2:/var/lib/ledgerline", "certificates:/etc/ledgerline/certs:ro"]
+    volumes: ["n2:/var/lib/ledgerline", "certificates:/etc/ledgerline/certs:ro", "scratch:/tmp"]
   n3:
     <<: *node
     environment:
@@ -93,7 +95,7 @@ services:
       LEDGERLINE_TLS_CERTIFICATE: /etc/ledgerline/certs/n3.crt
       LEDGERLINE_TLS_KEY: /etc/ledgerline/certs/n3.key
     ports: ["127.0.0.1:7403:7401"]
-    volumes: ["n3:/var/lib/ledgerline", "certificates:/etc/ledgerline/certs:ro"]
+    volumes: ["n3:/var/lib/ledgerline", "certificates:/etc/ledgerline/certs:ro", "scratch:/tmp"]
 
   # The HTTP API and the console, at https://127.0.0.1:7400. A caller needs a token or a client certificate.
   gateway:
@@ -184,6 +186,8 @@ volumes:
   n2:
   n3:
   certificates:
+  # Shared, so that a backup outlives the container that saved it, and every node can restore it.
+  scratch:
   tokens:
   postgres:
   postgres-socket:

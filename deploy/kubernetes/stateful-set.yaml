@@ -6,6 +6,10 @@ metadata:
   labels: { app.kubernetes.io/name: ledgerline }
 spec:
   serviceName: ledgerline
+  # Before scaling up, create the certificates of the new pods (kustomization.yaml). Nodes join and leave automatically;
+  # if one could not leave, run `ledgerline members remove`. Never change places.first in node.yaml.
+  # Below three replicas, nodes keep their membership, so 0 pauses the cluster. Scale back to the previous number before
+  # any other change. A pod that has left deletes its old data if it is recreated.
   replicas: 3
   # No node is ready until a majority is running, so OrderedReady could neither bootstrap nor restart a cluster.
   podManagementPolicy: Parallel
@@ -17,6 +21,7 @@ spec:
   template:
     metadata:
       labels: { app.kubernetes.io/name: ledgerline }
+      annotations: { cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: scratch }
     spec:
       serviceAccountName: ledgerline
       # After a scale-down, a node first leaves the cluster, and waits until all partitions have converged.
@@ -45,14 +50,16 @@ spec:
       containers:
         - name: ledgerline
           image: ledgerline
+          # `debug bundle` writes to the working directory.
+          workingDir: /tmp
           env:
             - name: LEDGERLINE_NODE_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - { name: LEDGERLINE_TLS_CA, value: /etc/ledgerline/certs/$(LEDGERLINE_NODE_ID)/ca.crt }
             - { name: LEDGERLINE_TLS_CERTIFICATE, value: /etc/ledgerline/certs/$(LEDGERLINE_NODE_ID)/tls.crt }
             - { name: LEDGERLINE_TLS_KEY, value: /etc/ledgerline/certs/$(LEDGERLINE_NODE_ID)/tls.key }
-            # New installations create this ConfigMap. After a rollback, a node ignores the variable, whereas it would
-            # refuse the key in node.yaml.
+            # To enable it: kubectl create configmap ledgerline-settings --from-literal=hideCompactedTags=true
+            # After a rollback, a node ignores the variable, whereas it would refuse the key in node.yaml.
             - name: LEDGERLINE_HIDE_COMPACTED_TAGS
               valueFrom: { configMapKeyRef: { name: ledgerline-settings, key: hideCompactedTags, optional: true } }
             # For commands in the pod: kubectl exec ledgerline-0 -- ledgerline status
@@ -89,7 +96,11 @@ spec:
             - { name: data, mountPath: /var/lib/ledgerline }
             - { name: configuration, mountPath: /etc/ledgerline/node.yaml, subPath: node.yaml, readOnly: true }
             - { name: certificates, mountPath: /etc/ledgerline/certs, readOnly: true }
+            - { name: scratch, mountPath: /tmp }
       volumes:
+        # For backups and their trial restores, on the machine's disk. It has no sizeLimit, because exceeding one would
+        # evict the node. `kubectl drain` needs --delete-emptydir-data.
+        - { name: scratch, emptyDir: {} }
         - name: configuration
           configMap: { name: ledgerline-node }
         # One secret per pod. A pod template cannot select a secret by ordinal, so every pod mounts all of them.
@@ -168,6 +179,8 @@ spec:
                       { key: tls.crt, path: ledgerline-6/tls.crt },
                       { key: tls.key, path: ledgerline-6/tls.key },
                     ]
+  # A pod with an empty volume rejoins as a new node. Wait until `ledgerline members list` shows it as a voter before you
+  # discard another volume.
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

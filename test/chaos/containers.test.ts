@@ -301,7 +301,7 @@ test('the Compose file starts the nodes that the configuration in the image name
     assert.ok(service !== undefined);
     assert.equal(service.environment?.LEDGERLINE_NODE_ID, id);
     assert.deepEqual([address, peer], [`${id}:7401`, `${id}:7501`]);
-    assert.deepEqual(service.volumes, [`${id}:/var/lib/ledgerline`, `certificates:${CERTIFICATES}:ro`]);
+    assert.deepEqual(service.volumes, [`${id}:/var/lib/ledgerline`, `certificates:${CERTIFICATES}:ro`, 'scratch:/tmp']);
     assert.ok(id in compose.volumes);
   }
 });

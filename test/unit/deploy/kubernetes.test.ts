@@ -39,6 +39,7 @@ interface StatefulSet {
 
 interface PodSpec {
   readonly containers: readonly {
+    readonly workingDir: string;
     readonly env: readonly { readonly name: string; readonly value?: string }[];
     readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
   }[];
@@ -101,8 +102,9 @@ test('the shared configuration is valid for every pod name', async () => {
   assert.deepEqual(readdirSync(FOLDER).sort(), used.sort());
 });
 
-test('only a new installation hides compacted tags, by a variable that a rollback ignores', () => {
-  const [, name, key] = /create configmap (\S+) --from-literal=(\w+)=true/.exec(readFileSync('deploy/README.md', 'utf8')) ?? [];
+test('only an optional ConfigMap hides compacted tags, by a variable that a rollback ignores', () => {
+  const [, name, key] =
+    /create configmap (\S+) --from-literal=(\w+)=true/.exec(readFileSync(join(FOLDER, 'stateful-set.yaml'), 'utf8')) ?? [];
   const { containers } = (read('stateful-set.yaml') as StatefulSet).spec.template.spec;
   const expected = { name: 'LEDGERLINE_HIDE_COMPACTED_TAGS', valueFrom: { configMapKeyRef: { name, key, optional: true } } };
   assert.deepEqual(
@@ -110,6 +112,13 @@ test('only a new installation hides compacted tags, by a variable that a rollbac
     expected,
   );
   assert.doesNotMatch(readFileSync(join(FOLDER, 'node.yaml'), 'utf8'), /hideCompactedTags/);
+});
+
+test('commands in a pod can write to the temporary directory and to the working directory', () => {
+  const { containers, volumes } = (read('stateful-set.yaml') as StatefulSet).spec.template.spec;
+  const mount = containers[0]?.volumeMounts.find(({ mountPath }) => mountPath === '/tmp');
+  const volume = volumes.find(({ name }) => name === mount?.name);
+  assert.deepEqual([containers[0]?.workingDir, volume], ['/tmp', { name: 'scratch', emptyDir: {} }]);
 });
 
 test('the gateways have the image of the nodes, and neither selects the pods of the other', () => {
