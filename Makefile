@@ -120,6 +120,13 @@ pack: $(INSTALLED)
 	@rm -rf build/packages && mkdir -p build/packages
 	@npm pack --workspaces --include-workspace-root --loglevel warn --pack-destination build/packages
 
+## Build the packages, the chart and the image in build/packages. Needs Helm and Docker
+release: pack
+	@helm package deploy/chart --destination build/packages/chart
+	@version=$$($(NODE) -p "require('./package.json').version"); \
+	  docker build -f deploy/Dockerfile -t ledgerline:$$version . && \
+	  docker save --output build/packages/ledgerline-$$version-image.tar ledgerline:$$version
+
 ## Delete the build output
 clean:
 	rm -rf build client-sdk/dist
@@ -216,6 +223,10 @@ console-test: build
 archive-test: build
 	@LEDGERLINE_ARCHIVE_SECONDS=$(or $(SECONDS),120) $(NODE) --test build/test/processes/archive/site-loss.test.js
 	@$(NODE) build/test/planted-bugs/site-loss-main.js
+
+## Follow deploy/README.md on a temporary Docker engine. Not part of test-long
+compose-test: build
+	@$(NODE) --test build/test/processes/compose/compose.scenario.js
 
 ## Pack a fresh clone, and install the packages from their files and from a git URL
 package-test: build

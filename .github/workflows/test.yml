@@ -1,5 +1,5 @@
-# Tests every change, and builds both packages for a release tag. Tests that need a program which the runner lacks are
-# skipped; .ci/run installs them all.
+# Tests every change, and builds the packages, the chart and the image for a release tag. Tests that need a program
+# which the runner lacks are skipped; .ci/run installs them all.
 name: Test
 
 on:
@@ -48,11 +48,12 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: lts/*
-      - run: make pack
+      # The runner has Helm and Docker. Nothing is pushed to a registry.
+      - run: make release
         env:
           RELEASE_TAG: ${{ github.ref_name }}
       - uses: actions/upload-artifact@v7
         with:
           name: packages
-          path: build/packages/*.tgz
+          path: build/packages
           if-no-files-found: error

@@ -281,6 +281,8 @@ test('the version is the same everywhere', () => {
   }
   const { version, packages } = JSON.parse(read('package-lock.json'));
   assert.deepEqual([version, packages[''].version, packages['client-sdk'].version], [VERSION, VERSION, VERSION]);
+  for (const key of ['version', 'appVersion'])
+    assert.equal(new RegExp(`^${key}: "?([^"\\s]+)`, 'm').exec(read('deploy/chart/Chart.yaml'))?.[1], VERSION, `the ${key} of the chart`);
   // The names of package files and images.
   for (const path of [...files('*.md'), ...files('*.yaml')]) {
     for (const [name, named] of read(path).matchAll(/(?:ledgerline(?:-client)?[-:]|newTag: )(\d+\.\d+\.\d+)/g))

@@ -61,6 +61,7 @@ const PROBES = {
   PgBouncer: () => succeeds('pgbouncer', '--version') && areOnPath('setpriv'),
   SeaweedFS: () => areOnPath('weed', 'setpriv'),
   nginx: () => areOnPath('nginx', 'setpriv'),
+  'Docker Compose': () => areOnPath('dockerd', 'docker', 'docker-compose', 'iptables', 'prometheus'),
   SQLite: () => canLoadBetterSqlite() || builtInSqlite() !== undefined,
   'SQLite with serialization': () => canLoadBetterSqlite() || 'serialize' in (builtInSqlite()?.DatabaseSync.prototype ?? {}),
   'a Kubernetes control plane': () => areOnPath(...CONTROL_PLANE),

@@ -1,0 +1,105 @@
+// `make compose-test`: follows deploy/README.md on the Docker engine of test/rigs/compose.sh. It then recovers a node's
+// data in containers that have a read-only root, as pods do.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { VERSION } from '../../../rpc/version.ts';
+import { commandsUnder } from '../../support/deployment.ts';
+import { needs } from '../../support/prerequisites.ts';
+import { Cleanups, MAIN, temporaryDirectory } from '../../support/processes.ts';
+
+const RIG = resolve('test/rigs/compose.sh');
+const STEP_MS = 600_000;
+
+/** Lays out the build as a global installation, whose image needs no network. */
+function copyPackage(target: string): void {
+  const { files } = JSON.parse(readFileSync('package.json', 'utf8'));
+  const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
+  const isRuntime = (path: string) =>
+    path.startsWith('node_modules/') && !['dev', 'devOptional', 'link'].some((key) => packages[path][key]);
+  for (const path of [...files, 'package.json', 'LICENSE', ...Object.keys(packages).filter(isRuntime)])
+    if (existsSync(path)) cpSync(path, join(target, path), { recursive: true });
+}
+
+describe('Compose', { skip: needs('root', 'cgroup v1', 'Docker Compose', 'PostgreSQL', 'curl') }, () => {
+  const cleanups = new Cleanups();
+  const installation = commandsUnder('Docker Compose');
+  let home: string;
+
+  function rig(...args: string[]): string {
+    const env = { PATH: process.env.PATH, HOME: home, RIG_DIR: join(home, 'rig') };
+    const { status, stdout, stderr } = spawnSync('bash', [RIG, ...args], {
+      cwd: join(home, 'package'),
+      env,
+      encoding: 'utf8',
+      timeout: STEP_MS,
+    });
+    assert.equal(status, 0, `${args.join(' ')}\n${stdout}${stderr}`);
+    return stdout + stderr;
+  }
+
+  const script = (commands: readonly string[]) =>
+    rig('run', 'sh', '-ec', [`ledgerline() { node '${MAIN}' "$@"; }`, ...commands].join('\n'));
+  /** Runs the commands with the directory and the variables of the installation. */
+  const shell = (...commands: string[]) => script([...installation.filter((line) => /^(cd |export |\w+=)/.test(line)), ...commands]);
+
+  before(async () => {
+    home = await temporaryDirectory(cleanups);
+    copyPackage(join(home, 'package'));
+    rig('up');
+    script(installation);
+    shell('ledgerline accounts open bank shop:1 --asset EUR/2 --min none');
+  });
+  after(async () => {
+    rig('down');
+    await cleanups.run();
+  });
+
+  test('the gateway accepts a new token', () => {
+    assert.match(shell(...commandsUnder('Gateway with Compose')), /"role": ?"scoped"/);
+  });
+
+  test('the mirror copies the accounts', () => {
+    assert.match(shell(...commandsUnder('Feeds with Compose').slice(0, 3), 'docker compose stop mirror postgres'), /shop:1/);
+  });
+
+  test('a changed setting reaches every node, and only one is down at a time', () => {
+    const since = new Date().toISOString();
+    shell('export LEDGERLINE_HIDE_COMPACTED_TAGS=false', ...commandsUnder('Change a setting'));
+    const filter = `--since ${since} --until 0s --filter event=die --filter event=health_status`;
+    const events = shell(`docker events ${filter} --format '{{.Actor.Attributes.name}} {{.Action}}'`).match(/n\d-1 .*/g);
+    assert.deepEqual(
+      events,
+      ['n1', 'n2', 'n3'].flatMap((node) => [`${node}-1 die`, `${node}-1 health_status: healthy`]),
+    );
+    assert.equal(shell('for node in n1 n2 n3; do docker compose exec -T $node env; done').match(/COMPACTED_TAGS=false/g)?.length, 3);
+  });
+
+  test('a debug bundle outlives its container', () => {
+    shell('docker compose run --rm --no-deps n1 debug bundle');
+    assert.match(shell('docker compose exec -T n2 ls'), /ledgerline-debug-.*\.tar\.gz/);
+  });
+
+  const readOnly = (flags: string, command: string) =>
+    `docker run --rm --pull never --read-only --network none -v ledgerline_n1:/var/lib/ledgerline:ro ${flags} ledgerline:${VERSION} ${command}`;
+  const save = (target: string) => `backup save ${target} --from-data /var/lib/ledgerline`;
+  const SCRATCH = '-v ledgerline_scratch:/tmp';
+
+  test('a read-only volume of a stopped node proves its last transfer to be committed', () => {
+    const paid = shell('ledgerline transfer --key last --from bank --to shop:1 --amount 0.01 -o json');
+    const [, offset] = /"offset": ?(\d+)/.exec(paid) ?? assert.fail(paid);
+    shell(`until ledgerline get ${offset} --node n1; do sleep 1; done`, 'docker compose stop');
+    assert.match(shell(readOnly(SCRATCH, save('/tmp/left'))), new RegExp(`everything up to offset ${offset} is proven`));
+    assert.match(shell(readOnly(SCRATCH, 'backup verify /tmp/left')), new RegExp(`AFTER OFFSET ${offset} MAY BE MISSING`));
+  });
+
+  test('without a writable directory, each command fails with the next step', () => {
+    const backups = '-v ledgerline_scratch:/backups';
+    assert.match(shell(`! ${readOnly(backups, save('/backups/next'))}`), /set TMPDIR to a writable directory/);
+    assert.match(shell(`! ${readOnly(SCRATCH, save('/next'))}`), /name a path on a writable volume/);
+    assert.match(shell(`! ${readOnly(backups, 'backup verify /backups/left')}`), /writable directory: --scratch DIR/);
+    assert.match(shell(`! ${readOnly('', 'debug bundle --timeout 1s')}`), /writable directory with --out/);
+  });
+});
