@@ -1,6 +1,10 @@
 #!/bin/sh
 # Replaces the pods that run an outdated revision of the StatefulSet, one at a time, and waits until all are ready.
 # It evicts them, so the PodDisruptionBudget is enforced even during a drain. It can be interrupted and rerun.
+# It needs `get` on the StatefulSet and the budget, `list` on pods, and `create` on pods/eviction.
+#
+# If the new revision does not start, correct it, apply it, and run this again. While several pods are not ready, the
+# budget refuses every eviction: delete those that crash with `kubectl delete pod`.
 #
 # Usage: kubernetes-rollout.sh [flags for kubectl, such as --namespace payments]
 #   STATEFULSET      name of the StatefulSet and of its PodDisruptionBudget (default ledgerline)

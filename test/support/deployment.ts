@@ -7,9 +7,12 @@ import { commandsIn } from './page.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 
-/** The commands of one section of deploy/README.md. */
-export function commandsUnder(heading: string): string[] {
-  const sections = readFileSync('deploy/README.md', 'utf8').split(/^##+ /m);
+/** The commands of installations that use the units or the manifests without `deploy init` or the chart. */
+export const MANUAL_INSTALLATION = 'test/fixtures/manual-installation.txt';
+
+/** The commands of one section of a page. */
+export function commandsUnder(heading: string, page = 'deploy/README.md'): string[] {
+  const sections = readFileSync(page, 'utf8').split(/^##+ /m);
   return commandsIn(sections.find((section) => section.startsWith(`${heading}\n`)) ?? assert.fail(heading));
 }
 

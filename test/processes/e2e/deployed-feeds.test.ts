@@ -1,15 +1,25 @@
 // Starts the mirror and the webhook as the Compose file and the systemd unit do, after the commands of
-// deploy/README.md. Only the addresses and the root of the paths are replaced.
+// deploy/README.md or of a manual installation. Only the addresses and the root of the paths are replaced.
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { type DevCluster, freePorts } from '../../../cmd/testkit/dev-cluster.ts';
-import { commandsUnder, readCompose, readUnit, systemdPrograms, under, type Variables, variablesUnder } from '../../support/deployment.ts';
+import {
+  commandsUnder,
+  MANUAL_INSTALLATION,
+  readCompose,
+  readUnit,
+  systemdPrograms,
+  under,
+  type Variables,
+  variablesUnder,
+} from '../../support/deployment.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -42,10 +52,14 @@ describe('a deployed feed', { skip: needs('PostgreSQL') }, () => {
   /** Runs the section's commands, with the `certificates` service as a local command and without the other services. */
   async function composeMachine(context: TestContext): Promise<string> {
     const root = await machineOf(context, 'etc/ledgerline/certs');
-    const programs = { docker: 'if [ "$4" = run ]; then shift 6; exec ledgerline "$@"; fi' };
+    const programs = { docker: 'if [ "$2" = run ]; then shift 4; exec ledgerline "$@"; fi' };
     const env = { ...variablesFor(cluster), certs: join(root, 'etc/ledgerline') };
     const shell = await OperatorShell.open(context, { url: cluster.url, programs, env });
     for (const command of commandsUnder('Feeds with Compose')) await shell.run(under(root, command));
+    for (const name of ['books', 'orders']) {
+      const { validTo } = new X509Certificate(readFileSync(join(root, `etc/ledgerline/certs/${name}.crt`)));
+      assert.ok(new Date(validTo).getFullYear() >= new Date().getFullYear() + 9, `nothing renews ${name}, which expires on ${validTo}`);
+    }
     return root;
   }
 
@@ -95,7 +109,7 @@ describe('a deployed feed', { skip: needs('PostgreSQL') }, () => {
   test('of the systemd unit copies a payment', async (context) => {
     const root = await machineOf(context, 'certs');
     const shell = await OperatorShell.open(context, { url: '', cwd: root, programs: systemdPrograms(root) });
-    for (const command of commandsUnder('Feeds with systemd')) await shell.run(under(root, command));
+    for (const command of commandsUnder('Feeds with systemd', MANUAL_INSTALLATION)) await shell.run(under(root, command));
     await checkFeed(context, { root, ...readUnit(root, 'ledgerline-feed@.service', 'books') }, isMirrored());
   });
 });

@@ -1,5 +1,6 @@
 // Starts the gateway as the Compose file, the systemd unit and the Kubernetes manifests do, after the commands of
-// deploy/README.md. Only the addresses and the root of the paths are replaced. The containers suite runs the image.
+// deploy/README.md or of a manual installation. Only the addresses and the root of the paths are replaced.
+// The containers suite runs the image.
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -8,7 +9,16 @@ import { parse } from 'yaml';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
 import { checkPayment } from '../../support/deployed-gateway.ts';
-import { commandsUnder, readCompose, readUnit, systemdPrograms, under, type Variables, variablesUnder } from '../../support/deployment.ts';
+import {
+  commandsUnder,
+  MANUAL_INSTALLATION,
+  readCompose,
+  readUnit,
+  systemdPrograms,
+  under,
+  type Variables,
+  variablesUnder,
+} from '../../support/deployment.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import {
   Cleanups,
@@ -21,6 +31,8 @@ import {
   variablesFor,
 } from '../../support/processes.ts';
 
+const [SET_GRANT = '', CREATE_TOKEN = ''] = commandsUnder('Gateway with Compose');
+
 const cleanups = new Cleanups();
 let cluster: DevCluster;
 let directory: string;
@@ -29,7 +41,7 @@ before(async () => {
   directory = await temporaryDirectory(cleanups);
   cluster = await startCluster(cleanups, { directory, nodes: 1, isTls: true });
   const shell = await OperatorShell.open(cleanups, { url: cluster.url, env: variablesFor(cluster) });
-  for (const command of commandsUnder('HTTP gateway')) await shell.run(command);
+  await shell.run(SET_GRANT);
 });
 after(() => cleanups.run());
 
@@ -61,7 +73,7 @@ test('the gateway of the Compose file makes a payment', async (t) => {
   assert.equal(init.code, 0, init.err);
   mkdirSync(join(root, 'etc/ledgerline/gateway'));
   writeFileSync(under(root, gateway.environment.LEDGERLINE_GATEWAY_TOKENS), '');
-  const [, words = ''] = /exec -T gateway ledgerline (.*)\)$/.exec(commandsUnder('Gateway with Compose')[0] ?? '') ?? [];
+  const [, words = ''] = /exec -T gateway ledgerline (.*)\)$/.exec(CREATE_TOKEN) ?? [];
   const { out } = await commandInProcess(words.split(' '), { env: variablesUnder(root, gateway.environment) });
   await checkGateway({ root, args: gateway.command, variables: gateway.environment, host: 'localhost', token: out.trim() });
 });
@@ -70,7 +82,7 @@ test('the gateway of the systemd unit makes a payment', async (t) => {
   const root = await machineOf(t, 'certs');
   const shell = await OperatorShell.open(cleanups, { url: '', cwd: root, programs: systemdPrograms(root) });
   let token = '';
-  for (const command of commandsUnder('Gateway with systemd')) {
+  for (const command of commandsUnder('Gateway with systemd', MANUAL_INSTALLATION)) {
     const { out } = await shell.run(under(root, command));
     if (command.includes('token create')) token = out.trim();
   }
@@ -87,7 +99,7 @@ test('the gateway of the Kubernetes manifests makes a payment', async (t) => {
   const calls = join(root, 'kubectl-calls');
   const programs = { kubectl: `echo "$*" >>'${calls}'` };
   const shell = await OperatorShell.open(cleanups, { url: '', cwd: root, programs, env: { certs: join(root, 'certs') } });
-  const { out } = await shell.run([...commandsUnder('Gateway on Kubernetes'), 'echo "$TOKEN"'].join('\n'));
+  const { out } = await shell.run([...commandsUnder('Gateway on Kubernetes', MANUAL_INSTALLATION), 'echo "$TOKEN"'].join('\n'));
   const { containers, volumes } = parse(readFileSync('deploy/kubernetes/gateway/deployment.yaml', 'utf8')).spec.template.spec;
   const [{ args, env, volumeMounts }] = containers;
   // Mounts the secrets that the commands created, as the kubelet would.

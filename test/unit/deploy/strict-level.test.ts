@@ -11,9 +11,8 @@ test('the Compose file passes the level through, and defaults to 0', () => {
   }
 });
 
-test('the installation commands select level 2', () => {
-  for (const heading of ['Docker Compose', 'Gateway with systemd', 'Gateway on Kubernetes', 'Feeds with systemd'])
-    assert.match(commandsUnder(heading).join('\n'), /LEDGERLINE_STRICT_LEVEL=2/, heading);
+test('the Compose commands select level 2', () => {
+  assert.match(commandsUnder('Docker Compose').join('\n'), /LEDGERLINE_STRICT_LEVEL=2/);
 });
 
 test('the units and manifests select no level', () => {
