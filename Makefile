@@ -31,7 +31,7 @@ LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cut
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
   bench-log bench-storage bench-webhook bank chaos-bank strangers chaos crash views replacement packages console-million \
-  bench-mirror bench-aged release compose-test
+  bench-mirror bench-aged release compose-test systemd-test
 
 ### First steps
 
@@ -231,6 +231,12 @@ compose-test: build
 ## Pack a fresh clone, and install the packages from their files and from a git URL
 package-test: build
 	@LEDGERLINE_PACKAGES=clone $(NODE) --test build/test/processes/e2e/package.test.js
+
+## Test the bundles of `deploy init` on machines with systemd. Not part of test-long
+## Needs root, cgroup v1, systemd-nspawn, debootstrap, SeaweedFS and PostgreSQL
+systemd-test: build pack
+	@bash test/rigs/systemd.sh up build/packages/ledgerline-[0-9]*.tgz && trap 'bash test/rigs/systemd.sh down' EXIT && \
+	  bash test/rigs/systemd.sh run $(NODE) --test-reporter=spec build/test/processes/systemd/site.js
 
 ## Test the chart and deploy/kubernetes on three kubelets. Needs root. Not part of test-long
 ## ONLY=chaos,manifests selects scenarios of test/processes/kubernetes

@@ -10,6 +10,7 @@ import * as client from './client/client-commands.ts';
 import * as receipt from './client/receipt-commands.ts';
 import * as storage from './client/storage-commands.ts';
 import { type AddCommand, type CommandHost, group, route } from './common/declaration.ts';
+import * as deploy from './deploy/deploy-commands.ts';
 import * as doctor from './doctor/doctor-commands.ts';
 import * as gateway from './gateway/gateway-commands.ts';
 import * as kubernetes from './kubernetes/kubernetes-commands.ts';
@@ -97,6 +98,12 @@ const SQL_AND_WEBHOOKS: readonly AddCommand[] = [
 ];
 
 const RUNNING_A_CLUSTER: readonly AddCommand[] = [
+  group('deploy', 'Install a cluster on machines with systemd', [
+    route(deploy.INIT, async () => (await import('./deploy/init.ts')).runInit),
+    route(deploy.INSTALL, async () => (await import('./deploy/scripts.ts')).runInstall),
+    route(deploy.SALVAGE, async () => (await import('./deploy/scripts.ts')).runSalvage),
+    route(deploy.RESTORE, async () => (await import('./deploy/scripts.ts')).runRestore),
+  ]),
   route(server.SERVE, async () => (await import('./serve/run-serve.ts')).runServe),
   route(gateway.GATEWAY, async () => (await import('./gateway/run-gateway.ts')).runGateway, TOKEN_COMMANDS),
   route(client.STATUS, async () => (await import('./client/status.ts')).runStatus),

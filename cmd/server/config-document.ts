@@ -20,7 +20,7 @@ export function configError(message: string, cause?: unknown): CommandError {
 }
 
 /** Throws a `CommandError` unless the text is a YAML or JSON mapping. */
-export function parseDocument(text: string, file: string): Record<string, unknown> {
+export function parseDocument(text: string, file: string, keys = 'node and cluster'): Record<string, unknown> {
   let document: unknown;
   try {
     // The parser's warnings would quote lines of the file on standard error, secrets included.
@@ -30,7 +30,7 @@ export function parseDocument(text: string, file: string): Record<string, unknow
     throw configError(`${file}${origin}: not YAML or JSON: ${syntaxErrorText(cause, text)}`, cause);
   }
   if (typeof document !== 'object' || document === null || Array.isArray(document)) {
-    throw configError(`${file}: expected the keys node and cluster, found ${document === null ? 'nothing' : typeof document}`);
+    throw configError(`${file}: expected the keys ${keys}, found ${document === null ? 'nothing' : typeof document}`);
   }
   return document as Record<string, unknown>;
 }

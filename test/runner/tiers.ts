@@ -106,6 +106,8 @@ const SLOW = [
   'unit/consensus/node/snapshots/thin-recovery.test.ts',
   'unit/consensus/node/state/derived-data.test.ts',
   'unit/deploy/alerts.test.ts',
+  'unit/deploy/site-init.test.ts',
+  'unit/deploy/site-install.test.ts',
   'unit/log/archive/lost-chunks.test.ts',
   'unit/log/archive/packs.test.ts',
   'unit/log/archive/restore/restore-archive.test.ts',

@@ -52,6 +52,9 @@ export function readUnit(root: string, name: string, instance = '') {
   const fromFiles = valuesOf('EnvironmentFile').flatMap((file) => readFileSync(under(root, file), 'utf8').trim().split('\n'));
   const variables: Variables = Object.fromEntries([...valuesOf('Environment'), ...fromFiles].map((line) => line.split(/=(.*)/, 2)));
   const command = valuesOf('ExecStart').join();
-  const [, ...args] = command.replace(/\$(\w+)/g, (_, variable: string) => variables[variable] ?? '').split(' ');
+  const [, ...args] = command
+    .replace(/\$(\w+)/g, (_, variable: string) => variables[variable] ?? '')
+    .trim()
+    .split(' ');
   return { args, variables, valuesOf };
 }

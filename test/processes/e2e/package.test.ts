@@ -179,19 +179,18 @@ async function outputOf(cwd: string, file: string, env: NodeJS.ProcessEnv = {}):
   return JSON.parse(stdout);
 }
 
-const MACHINES = ['n1', 'n2', 'n3'];
-
-/** Each simulated machine has its own root folder. */
-function pathOn(machine: string, path: string): string {
-  return join(scratch, machine, path);
-}
-
-/** Runs the installed unit file as systemd would. */
-async function startUnit(machine: string): Promise<void> {
-  const unit = readFileSync(pathOn(machine, '/etc/systemd/system/ledgerline.service'), 'utf8');
-  const [, words = ''] = /^ExecStart=ledgerline (.*)$/m.exec(unit) ?? [];
-  const args = words.replace('/etc/', pathOn(machine, '/etc/')).split(' ');
-  const child = spawn(join(scratch, 'global/bin/ledgerline'), args, { cwd: scratch, stdio: 'ignore' });
+/** Starts the node of a bundle as its unit does, on one loopback address. `make systemd-test` runs install.sh. */
+function startUnit(host: string): void {
+  const etc = join(scratch, 'site', host, 'etc');
+  const [, words = ''] = /^ExecStart=ledgerline (.*)$/m.exec(readFileSync(join(etc, 'systemd/system/ledgerline.service'), 'utf8')) ?? [];
+  const env = {
+    ...process.env,
+    LEDGERLINE_NODE_DATA: join(scratch, host),
+    LEDGERLINE_LISTEN_CLIENT: `${host}:7401`,
+    LEDGERLINE_LISTEN_PEER: `${host}:7501`,
+    LEDGERLINE_METRICS_LISTEN: `${host}:7601`,
+  };
+  const child = spawn(join(scratch, 'global/bin/ledgerline'), words.replace('/etc', etc).split(' '), { env, stdio: 'ignore' });
   const ended = new Promise((resume) => child.once('close', resume));
   units.after(async () => {
     child.kill('SIGTERM');
@@ -199,71 +198,35 @@ async function startUnit(machine: string): Promise<void> {
   });
 }
 
-/** Applies the documented settings. All simulated machines share this host, so each has its own ports. */
-async function configure(): Promise<string> {
-  const ports = await freePorts(2 * MACHINES.length);
-  const initialMembers = MACHINES.map((id, at) => ({ id, peer: `127.0.0.1:${ports[2 * at]}`, client: `127.0.0.1:${ports[2 * at + 1]}` }));
-  for (const { id, peer, client } of initialMembers) {
-    const file = pathOn(id, '/etc/ledgerline/node.yaml');
-    const config = parse(readFileSync(file, 'utf8')) as { cluster: object };
-    const node = { id, data: pathOn(id, '/var/lib/ledgerline') };
-    const tls = { ca: 'ca.crt', certificate: `${id}.crt`, key: `${id}.key`, revoked: 'crl.pem' };
-    writeFileSync(file, stringify({ ...config, node, listen: { client, peer }, cluster: { ...config.cluster, initialMembers }, tls }));
-  }
-  return `ledgerline://${initialMembers.map(({ client }) => client).join(',')}`;
-}
-
-/** Follows docs/operating/first-install.md on three machines. */
+/** Follows docs/operating/first-install.md on three simulated machines, which share one installation of the package. */
 async function installByPage(): Promise<void> {
-  const page = new Page('docs/operating/first-install.md');
+  const path = 'docs/operating/first-install.md';
+  const page = new Page(path);
   const shell = await OperatorShell.open(cleanups, {
     url: '',
     cwd: scratch,
     env: { ...NPM_ENVIRONMENT, npm_config_prefix: join(scratch, 'global') },
-    programs: {
-      ledgerline: `exec '${join(scratch, 'global/bin/ledgerline')}' "$@"`,
-      useradd: 'exit 0',
-      // The service user does not exist on the test machine.
-      install: 'shift; exec /usr/bin/install "$@"',
-    },
-    onStubCall: async ({ machine, words }) => {
-      if (words[0] === 'enable') await startUnit(machine);
-    },
+    programs: { ledgerline: `exec '${join(scratch, 'global/bin/ledgerline')}' "$@"`, scp: 'test -f "$2/install.sh"' },
+    stubbed: ['ssh'],
+    onStubCall: async ({ words: [, host = ''] }) => startUnit(host),
   });
-  const onEach = async (command: string): Promise<void> => {
-    for (const on of MACHINES)
-      await shell.run(command, { on, values: command.includes(' /etc/') ? { ' /etc/': ` ${pathOn(on, '/etc/')}` } : {} });
-  };
-  // The simulated machines share one installation of the package.
   await shell.run(page.next(`sudo npm install --global ./${basename(tarball('ledgerline-0'))}`));
-  await onEach(page.next('sudo useradd'));
-  for (const machine of MACHINES) mkdirSync(pathOn(machine, '/etc/systemd/system'), { recursive: true });
-  await onEach(page.next('sudo mkdir'));
-  await onEach(page.next('sudo cp'));
-  await onEach(page.next('sudo cp'));
-  await shell.run(page.next('ledgerline certs init'));
-  const install = page.next('sudo install');
-  for (const on of MACHINES) {
-    const files = `certs/ca.crt certs/crl.pem certs/${on}.crt certs/${on}.key`;
-    await shell.run(install, { on, values: { 'ca.crt crl.pem n1.crt n1.key': files, ' /etc/': ` ${pathOn(on, '/etc/')}` } });
-  }
-  const url = await configure();
-  await onEach(page.next('sudo -u ledgerline ledgerline serve'));
-  await onEach(page.next('sudo systemctl daemon-reload'));
-  await onEach(page.next('sudo systemctl enable --now ledgerline'));
-  const exported = [page.next('export LEDGERLINE_URL=').replace(/ledgerline:.*/, url)];
-  for (const name of ['CA', 'CERTIFICATE']) exported.push(page.next(`export LEDGERLINE_TLS_${name}=`));
-  const environment = exported.join('; ');
+  // The ports are fixed, so each run has its own addresses. Only Linux has more than one on loopback.
+  const hosts = needs('Linux') ? ['127.0.0.1'] : [2, 3, 4].map((last) => `127.${(process.pid >> 8) & 255}.${process.pid & 255}.${last}`);
+  const site = parse(/```yaml\n(.*?)```/s.exec(readFileSync(path, 'utf8'))?.[1] ?? '');
+  const archive = { url: `file://${await temporaryDirectory(cleanups)}` };
+  writeFileSync(join(scratch, 'site.yaml'), stringify({ ...site, hosts, archive }));
+  await shell.run(page.next('ledgerline deploy init'));
+  await shell.run(page.next('for host'), { values: { 'n1 n2 n3': hosts.join(' ') } });
+  const environment = page.next('. site/operator.env');
   await shell.repeat(`${environment}; ${page.next('ledgerline status --check')}`);
-  await shell.run(`${environment}; ${page.next('ledgerline submit hello')}`);
-  assert.match((await shell.run(`${environment}; ${page.next('ledgerline tail')}`)).out, /hello/);
-  for (const command of ['certs issue payments', 'grants set', 'accounts open', 'accounts open', 'transfer'])
+  for (const command of ['grants set', 'accounts open', 'accounts open', 'transfer', 'gateway token create'])
     await shell.run(`${environment}; ${page.next(`ledgerline ${command}`)}`);
-  const asService = `${environment}; ${page.next('export LEDGERLINE_TLS_CERTIFICATE=')}`;
-  await shell.run(`${asService}; ${page.next('ledgerline transfer')}`);
-  const refused = await shell.run(`${asService}; ${page.next('ledgerline transfer')}`, { exit: 1 });
-  assert.match(refused.err, /FORBIDDEN.*lacks the right `debit` on account "bank"/);
   page.end();
+  const pay = `${environment}; LEDGERLINE_TLS_CERTIFICATE=site/certs/payments.crt LEDGERLINE_TLS_KEY=site/certs/payments.key ledgerline transfer`;
+  await shell.run(`${pay} --key pay:1 --from wallets:alice --to shop --amount 12.00`);
+  const refused = await shell.run(`${pay} --key pay:2 --from bank --to shop --units 100`, { exit: 1 });
+  assert.match(refused.err, /FORBIDDEN.*lacks the right `debit` on account "bank"/);
   await units.run();
 }
 

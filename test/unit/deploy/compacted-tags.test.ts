@@ -24,7 +24,7 @@ test('Compose hides compacted tags only after the installation commands, or if a
   }
 });
 
-test('the shipped configuration hides compacted tags only with the lines of the first installation', () => {
-  const [, added] = /```yaml\n(.*?)```/s.exec(readFileSync('docs/operating/first-install.md', 'utf8')) ?? [];
+test('the shipped configuration hides compacted tags only if the key is added', () => {
+  const added = 'accounts: { hideCompactedTags: true }';
   assert.deepEqual([hidesTags(SHIPPED), hidesTags(SHIPPED + added)], [false, true]);
 });

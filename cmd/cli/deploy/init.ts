@@ -1,0 +1,146 @@
+// `ledgerline deploy init`: writes the directory of a site, with its CA, its secrets and a bundle for each machine.
+// It contacts no machine.
+import { X509Certificate } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { parseDestination } from '../../feeds/webhook/destination.ts';
+import { parseConfig } from '../../server/server-config.ts';
+import { type CertificateRequest, ensureCertificates } from '../../shared/authority.ts';
+import { issueIfDue } from '../../shared/authority-renewal.ts';
+import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { outputPathOf } from '../../shared/output-paths.ts';
+import { pathOf } from '../../shared/paths.ts';
+import { shellLine } from '../../shared/shell.ts';
+import { type Context, rendererOf } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
+import { MANIFEST, type Manifest, NODE_UNIT, readJson, replaceFile } from './bundle.ts';
+import type { INIT } from './deploy-commands.ts';
+import { parseSite, readText, type Site, siteError } from './site-file.ts';
+import { loadSecrets } from './site-secrets.ts';
+import { type Inputs, machinesOf, nodeConfig, prometheusConfig, type Service, servicesOf, urlOf } from './site-services.ts';
+import { type Cluster, isRestoring, planSite, type SiteState, stateSchema } from './site-state.ts';
+
+export async function runInit(args: ArgumentsOf<typeof INIT>, context: Context): Promise<ExitCode> {
+  const render = rendererOf(args, context);
+  const [file, out] = [pathOf(args.file), outputPathOf(args.out)];
+  const [stateFile, certs] = [join(out, 'state.json'), join(out, 'certs')];
+  const site = parseSite(await readText(file), file);
+  const before: SiteState = existsSync(stateFile) ? await readJson(stateFile, stateSchema) : { version: 1 };
+  const { cluster, state } = planSite(site, before, checkedSettings(site));
+  if (existsSync(stateFile) && !['ca.crt', 'ca.key', 'crl.pem'].every((name) => existsSync(join(certs, name))))
+    throw siteError(`${certs} lacks ca.crt, ca.key or crl.pem`, 'restore them from your copy: the cluster would not trust a new CA');
+  const hasHistory = before.cluster?.archive !== undefined || site.restore?.from.startsWith('/') === false;
+  const { credentials, texts } = await loadSecrets(site, { out, hasHistory });
+  const { issued, expires } = await renewCertificates(site, certs);
+  await replaceFile(stateFile, jsonText(state));
+
+  const secret = (name: string): string => texts.get(name) ?? readFileSync(join(certs, name), 'utf8');
+  const inputs = { site, cluster, credentials, secret, unit: (name: string) => packaged(`systemd/${name}`) };
+  const services = servicesOf(inputs);
+  // A machine that has lost all its services keeps a bundle, which stops them.
+  const earlier = (await readdir(out)).filter((name) => existsSync(join(out, name, MANIFEST)));
+  const machines = [...new Set([...services.map(({ machine }) => machine), ...earlier])];
+  for (const host of machines) await writeBundle(out, { host, services }, inputs);
+  await writeOperatorFiles(out, services, inputs);
+
+  render.document({ out, machines, issued, expires }, () =>
+    [
+      `${out} has the bundles of ${machines.join(', ')}. Keep a secure copy of it elsewhere: a restore needs its keys.`,
+      `New certificates: ${issued.join(', ') || 'none'}. Run this command and install again well before ${expires}, the first expiry.`,
+      `Copy each bundle to its machine, and run there, one at a time: sudo sh HOST/${isRestoring(site) ? 'restore' : 'install'}.sh`,
+    ].join('\n'),
+  );
+  for (const note of before.cluster === undefined ? [] : notesOn(site, before.cluster)) render.note(note);
+  return EXIT.ok;
+}
+
+/** Checks the settings as the services will, and returns those that are fixed at bootstrap. */
+function checkedSettings(site: Site): Cluster['fixed'] {
+  for (const { to, args } of Object.values(site.webhooks)) parseDestination(to, { allowHttp: args.includes('--allow-http') });
+  const { cluster } = parseConfig(nodeConfig(site, site.hosts[0]?.id ?? '', site.hosts), { file: `${site.file}: config`, env: {} });
+  const limits = Object.entries(cluster.limits).map(([key, value]) => [`limits.${key}`, value]);
+  return { partitions: cluster.partitions, acknowledge: cluster.acknowledge, ...Object.fromEntries(limits) };
+}
+
+async function renewCertificates(site: Site, directory: string): Promise<{ issued: string[]; expires: string }> {
+  const { hosts, gateway, clients, mirrors, webhooks, tls } = site;
+  const wanted: Omit<CertificateRequest, 'days'>[] = [
+    ...hosts.map(({ id }) => ({ name: id, role: 'node' as const })),
+    { name: 'operator', role: 'admin' },
+    ...(gateway ? [{ name: 'gateway', role: gateway.role, hosts: [...new Set([...gateway.hosts, ...machinesOf(site, gateway)])] }] : []),
+    ...[...(gateway ? ['prometheus'] : []), ...Object.keys(mirrors)].map((name) => ({ name, role: 'reader' as const })),
+    ...Object.entries({ ...clients, ...webhooks }).map(([name, { role }]) => ({ name, role })),
+  ];
+  await ensureCertificates(directory, { nodes: [], ...tls });
+  const issued: string[] = [];
+  for (const one of wanted) if ((await issueIfDue(directory, { ...one, ...tls })) !== undefined) issued.push(one.name);
+  const ends = wanted.map(({ name }) => Date.parse(new X509Certificate(readFileSync(join(directory, `${name}.crt`))).validTo));
+  return { issued, expires: new Date(Math.min(...ends)).toISOString().slice(0, 10) };
+}
+
+async function writeBundle(out: string, { host, services }: { host: string; services: readonly Service[] }, inputs: Inputs): Promise<void> {
+  const { site, cluster, credentials } = inputs;
+  const directory = join(out, host);
+  const own = services.filter(({ machine, unit }) => machine === host && (unit === NODE_UNIT || !isRestoring(site)));
+  const hasNode = own.some(({ unit }) => unit === NODE_UNIT);
+  const manifest: Manifest = {
+    version: 1,
+    host,
+    origin: cluster.restore === undefined ? '' : `${cluster.restore.from} ${cluster.restore.into ?? ''}`,
+    restoreFrom: isRestoring(site) ? site.restore?.from : undefined,
+    node: hasNode ? { url: urlOf(site), needsData: cluster.needsData, variables: credentials } : undefined,
+    services: own.map(({ unit, user, files }) => ({ unit, user, files: Object.keys(files) })),
+  };
+  if (existsSync(join(directory, MANIFEST))) await rm(join(directory, 'etc'), { recursive: true, force: true });
+  for (const [path, text] of own.flatMap(({ files }) => Object.entries(files))) await replaceFile(join(directory, path), text);
+  for (const name of ['install', 'salvage', 'restore']) {
+    // On some distributions, sudo omits /usr/local/bin from PATH.
+    const script = `#!/bin/sh\nPATH=$PATH:/usr/local/bin:/usr/sbin\nexec ledgerline deploy ${name} "$(dirname "$0")" "$@"\n`;
+    await replaceFile(join(directory, `${name}.sh`), script);
+  }
+  await replaceFile(join(directory, MANIFEST), jsonText(manifest));
+}
+
+async function writeOperatorFiles(out: string, services: readonly Service[], { site, secret }: Inputs): Promise<void> {
+  const variables = {
+    URL: urlOf(site),
+    TLS_CA: join(out, 'certs/ca.crt'),
+    TLS_CERTIFICATE: join(out, 'certs/operator.crt'),
+    TLS_KEY: join(out, 'certs/operator.key'),
+    GATEWAY_TOKENS: join(out, 'secrets/tokens.txt'),
+    STRICT_LEVEL: String(site.strictLevel),
+  };
+  const lines = Object.entries(variables).map(([name, value]) => `export LEDGERLINE_${name}=${shellLine([value])}\n`);
+  await replaceFile(join(out, 'operator.env'), lines.join(''));
+  await replaceFile(join(out, 'monitoring/prometheus.yaml'), prometheusConfig(services));
+  for (const name of ['monitoring/alerts.yaml', 'monitoring/dashboard.json']) await replaceFile(join(out, name), packaged(name));
+  for (const name of site.gateway ? ['ca.crt', 'prometheus.crt', 'prometheus.key'] : [])
+    await replaceFile(join(out, 'monitoring', name), secret(name));
+}
+
+/** What the bundles cannot do, or the operator may have overlooked. */
+function notesOn(site: Site, { archive, nodes }: Cluster): string[] {
+  if (isRestoring(site))
+    return archive === undefined || archive === site.restore?.from
+      ? []
+      : [`WARNING: restore.from is not ${archive}, the latest archive of this site, which may have later transactions`];
+  const added = site.hosts.filter(({ id, join }) => join && !nodes.some((node) => node.id === id));
+  const removed = nodes.map(({ id }) => id).filter((id) => site.removed.includes(id));
+  const commands = added.flatMap(({ id, host }, at) => {
+    const node = `${id} --peer ${host}:7501 --client ${host}:7401`;
+    return removed[at] === undefined ? [`add ${node}`, `promote ${id}`] : [`replace ${removed[at]} --by ${node}`];
+  });
+  commands.push(...removed.slice(added.length).map((id) => `remove ${id}`));
+  const advice = 'Install the bundles of new nodes first, and the others only after:';
+  return commands.length === 0 ? [] : [advice, ...commands.map((words) => `ledgerline members ${words}`)];
+}
+
+/** Reads a file of the package's folder `deploy`. */
+function packaged(path: string): string {
+  return readFileSync(new URL(`../../deploy/${path}`, import.meta.resolve('#bin/ledgerline.js')), 'utf8');
+}
+
+function jsonText(value: object): string {
+  return `${JSON.stringify(value, undefined, 2)}\n`;
+}

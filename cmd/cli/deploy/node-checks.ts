@@ -1,0 +1,112 @@
+// The checks before a bundle starts, restores or stops a node. An empty ledger, or a restore that runs twice, would pay
+// old idempotency keys again.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { holdsHistory } from '../../../log/archive/archive.ts';
+import { openStore, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
+import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
+import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
+import { loadConfig, type ServerConfig } from '../../server/server-config.ts';
+import { DATA, NODE_CONFIG, NODE_UNIT } from './bundle.ts';
+import { type Installation, refusal } from './installation.ts';
+
+/** Attempts are a second apart. This leaves time for the previous machine of a rolling restart to catch up. */
+const ATTEMPTS_MAX = 30;
+const RESTORE = 'docs/operating/restore.md#with-bundles';
+const AFTER_LOSS = `if the other nodes have a quorum, replace this one (docs/operating/maintenance.md#with-bundles); otherwise follow ${RESTORE}`;
+
+/** The environment for reading the node's configuration. The operator's own variables would override its keys. */
+export function nodeVariables(installation: Installation): Record<string, string> {
+  return { ...installation.manifest.node?.variables, LEDGERLINE_NODE_DATA: installation.path(DATA) };
+}
+
+export function bundledConfig(installation: Installation): Promise<ServerConfig> {
+  return loadConfig(join(installation.directory, NODE_CONFIG), nodeVariables(installation));
+}
+
+/** Whether the data directory belongs to a cluster that has bootstrapped. */
+export function isBootstrapped(installation: Installation): boolean {
+  return existsSync(installation.path(`${DATA}/${GENESIS_FILE}`));
+}
+
+export async function checkCanStart(installation: Installation): Promise<void> {
+  const { manifest, record, machine } = installation;
+  const config = await bundledConfig(installation);
+  // While a restore is pending, only restore.sh can have created the right directory, and it leaves a record.
+  const origin = record?.origin ?? (manifest.restoreFrom === undefined ? manifest.origin : '');
+  const isRestored = existsSync(installation.path(`${DATA}/${RESTORED_FROM_FILE}`));
+  if (origin !== manifest.origin && (isBootstrapped(installation) || isRestored))
+    throw refusal(`${DATA} and this bundle belong to different clusters`, `use the latest bundle, or follow ${RESTORE}`);
+  const checked = await machine.run(['ledgerline', 'serve', '--check-config', '--config', config.file], nodeVariables(installation));
+  if (!checked.isOk) throw refusal(checked.output, 'nothing was installed');
+  // A renewal must not depend on the store.
+  if (await installation.isCurrent(NODE_UNIT)) return;
+  const isUsed = await isArchiveUsed(installation, config);
+  if (config.cluster.kind === 'join' || isBootstrapped(installation)) return;
+  if (isUsed) throw refusal(`${config.archive?.settings.url} holds a ledger that ${DATA} is not part of`, AFTER_LOSS);
+  if (isRestored || !manifest.node?.needsData) return;
+  const hint = `${AFTER_LOSS}. Only if the site has never bootstrapped, delete its state.json, and run deploy init again`;
+  throw refusal(`${DATA} has no data, so the node could start an empty ledger`, manifest.restoreFrom ? 'run restore.sh instead' : hint);
+}
+
+export async function checkCanRestore(installation: Installation): Promise<void> {
+  const config = await bundledConfig(installation);
+  if (await isArchiveUsed(installation, config))
+    throw refusal(`${config.archive?.settings.url} already holds a ledger, which may be newer than the source`, AFTER_LOSS);
+  if (isBootstrapped(installation) || (await installation.isActive(NODE_UNIT)))
+    throw refusal(`the node is running, or ${DATA} belongs to a cluster`, `stop the node, and move the directory away: ${RESTORE}`);
+  // A restored node is not ready before this one has started, so a ready node belongs to another cluster.
+  const { output } = await query(installation, config, ['health', '--check', 'readiness', '--timeout', '3s', '--output', 'json']);
+  if (/"health":\s*"serving"/.test(output)) throw refusal('a cluster still serves on these hosts', `stop all old nodes first: ${RESTORE}`);
+}
+
+/** Throws unless the node can use the archive's location. */
+async function isArchiveUsed(installation: Installation, { archive }: ServerConfig): Promise<boolean> {
+  if (archive === undefined) return false;
+  const url = parseArchiveUrl(archive.settings.url);
+  if (url.kind === 'file') {
+    await installation.ensureUser('ledgerline');
+    if (!(await installation.machine.run(['runuser', '-u', 'ledgerline', '--', 'test', '-w', url.path])).isOk)
+      throw refusal(`the user ledgerline cannot write to ${url.path}`, 'mount the shared volume, and create the directory for that user');
+  }
+  try {
+    const store = await openStore(archive.settings, { env: nodeVariables(installation), isReadOnly: url.kind === 'file' });
+    const [isUsed] = await Promise.all([holdsHistory(store), store.checkWritable?.()]).finally(() => store.close());
+    return isUsed;
+  } catch (error) {
+    throw refusal(`${url.url} cannot be used: ${messageOf(error)}`, 'nothing was installed; check the store, and the archive in site.yaml');
+  }
+}
+
+export async function waitUntilStoppable(installation: Installation): Promise<void> {
+  const config = await bundledConfig(installation);
+  const hint = 'run install.sh again when the cluster is healthy. To accept an outage, first run: systemctl stop ledgerline';
+  await waitFor(installation, ['can-stop', config.node.id], hint);
+}
+
+export async function waitUntilCaughtUp(installation: Installation): Promise<void> {
+  const hint = 'do not continue with the next machine; see journalctl -u ledgerline';
+  await waitFor(installation, ['health', '--check', 'caught-up', '--url', 'ledgerline://127.0.0.1:7401'], hint);
+}
+
+async function waitFor(installation: Installation, words: readonly string[], hint: string): Promise<void> {
+  const config = await bundledConfig(installation);
+  for (let attempt = 1; ; attempt++) {
+    const { isOk, output } = await query(installation, config, [...words, '--timeout', '5s']);
+    if (isOk) return;
+    if (attempt === ATTEMPTS_MAX) throw refusal(output, hint);
+    if (attempt === 1) installation.machine.report(`waiting for: ledgerline ${words.join(' ')}`);
+    await installation.machine.pause();
+  }
+}
+
+/** Runs a client command with the node's certificate. */
+function query({ machine, manifest }: Installation, { tls }: ServerConfig, words: readonly string[]) {
+  return machine.run(['ledgerline', ...words], {
+    LEDGERLINE_URL: manifest.node?.url ?? '',
+    LEDGERLINE_TLS_CA: String(tls?.ca),
+    LEDGERLINE_TLS_CERTIFICATE: String(tls?.certificate),
+    LEDGERLINE_TLS_KEY: String(tls?.key),
+  });
+}

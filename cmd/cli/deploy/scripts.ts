@@ -1,0 +1,106 @@
+// The steps of install.sh, salvage.sh and restore.sh, which run as root on the machine of a bundle.
+import { execFile } from 'node:child_process';
+import { chown, mkdir } from 'node:fs/promises';
+import { setTimeout as delay } from 'node:timers/promises';
+import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
+import { pathOf } from '../../shared/paths.ts';
+import type { Context } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
+import { DATA, NODE_CONFIG, NODE_UNIT } from './bundle.ts';
+import type { INSTALL, RESTORE, SALVAGE } from './deploy-commands.ts';
+import { Installation, type Machine, refusal } from './installation.ts';
+import {
+  bundledConfig,
+  checkCanRestore,
+  checkCanStart,
+  isBootstrapped,
+  nodeVariables,
+  waitUntilCaughtUp,
+  waitUntilStoppable,
+} from './node-checks.ts';
+
+/** A service with wrong settings normally exits within this time. */
+const STARTUP_SECONDS = 3;
+
+export async function runInstall(args: ArgumentsOf<typeof INSTALL>, context: Context, machine = thisMachine(context)): Promise<ExitCode> {
+  const installation = await Installation.open(pathOf(args.bundle), machine);
+  const { node, services, host } = installation.manifest;
+  await installation.checkOwner();
+  if (node !== undefined) await checkCanStart(installation);
+  const isServing = isBootstrapped(installation) && (await installation.isActive(NODE_UNIT));
+  if (node === undefined && isServing)
+    throw refusal('this bundle has no node, but one is running', 'remove it first with `ledgerline members remove`, which stops it');
+  // The files come before `can-stop`, because a cluster with expired certificates needs them to respond.
+  await installation.writeFiles();
+  const outdated: string[] = [];
+  for (const { unit } of services) if (!(await installation.isCurrent(unit))) outdated.push(unit);
+  if (outdated.includes(NODE_UNIT)) {
+    if (isServing) await waitUntilStoppable(installation);
+    await installation.restart(NODE_UNIT);
+    if (isServing) await waitUntilCaughtUp(installation);
+  }
+  // All stop before any starts, because a feed can take over the port of another.
+  const others = outdated.filter((unit) => unit !== NODE_UNIT);
+  for (const unit of others) await installation.execute(['systemctl', 'stop', unit]);
+  for (const unit of others) await installation.restart(unit);
+  for (let second = 0; second < STARTUP_SECONDS && outdated.length > 0; second++) await machine.pause();
+  for (const unit of outdated) if (!(await installation.isActive(unit))) throw refusal(`${unit} has exited`, `see journalctl -u ${unit}`);
+  machine.report(`${host} is up to date`);
+  return EXIT.ok;
+}
+
+export async function runSalvage(args: ArgumentsOf<typeof SALVAGE>, context: Context, machine = thisMachine(context)): Promise<ExitCode> {
+  const installation = await Installation.open(pathOf(args.bundle), machine);
+  const from = sourceOf(installation);
+  const { archive } = await bundledConfig(installation);
+  const { endpoint, region, pathStyle, credentials, proxy } = archive?.settings ?? {};
+  const store = { s3Endpoint: endpoint, s3Region: region, s3PathStyle: pathStyle, s3Credentials: credentials, s3Proxy: proxy };
+  // Without an archive, restore.from may name the backup that this command creates.
+  const fromData = from === pathOf(args.backup) ? args.directories : [...args.directories, from];
+  const { runBackupSaveFromData } = await import('../backup/backup-from-data.ts');
+  return runBackupSaveFromData(
+    { dir: args.backup, fromData, snapshot: false, ...(!from.startsWith('/') && { ...store, keyFile: archive?.keyFile }) },
+    { ...context, env: nodeVariables(installation) },
+  );
+}
+
+export async function runRestore(args: ArgumentsOf<typeof RESTORE>, context: Context, machine = thisMachine(context)): Promise<ExitCode> {
+  const installation = await Installation.open(pathOf(args.bundle), machine);
+  const from = sourceOf(installation);
+  await installation.checkOwner();
+  await checkCanRestore(installation);
+  // The restored node records the path of the archive's key, so it must be the installed one.
+  await installation.writeFiles();
+  await mkdir(installation.path(DATA), { recursive: true, mode: 0o700 });
+  await chown(installation.path(DATA), await installation.ensureUser('ledgerline'), -1);
+  // systemd starts the node, so the advice to run `serve` does not apply.
+  const streams = { ...context.streams, out: (text: string) => context.streams.out(text.replace(/^Then start .*\n/m, '')) };
+  const { runRestore: restoreNode } = await import('../backup/restore.ts');
+  await restoreNode(
+    { ...args, dir: args.backup ?? from, config: installation.path(NODE_CONFIG) },
+    { ...context, streams, env: nodeVariables(installation) },
+  );
+  return runInstall(args, context, machine);
+}
+
+function sourceOf({ manifest }: Installation): string {
+  if (manifest.node === undefined) throw refusal('this bundle has no node', 'run install.sh instead');
+  if (manifest.restoreFrom !== undefined) return manifest.restoreFrom;
+  throw refusal('this bundle has no restore, or it is already reconciled', 'follow docs/operating/restore.md#with-bundles');
+}
+
+function thisMachine({ env, signal, streams }: Context): Machine {
+  if (process.geteuid?.() !== 0) throw usageError('this command needs root', 'run the script with sudo');
+  return {
+    root: '/',
+    run: ([program = '', ...args], variables) =>
+      new Promise((resolve, reject) => {
+        execFile(program, args, { env: { PATH: env.PATH, ...variables }, signal }, (error, stdout, stderr) => {
+          if (signal.aborted) reject(signal.reason);
+          else resolve({ isOk: error === null, output: (stdout + stderr).trim() || (error?.message ?? '') });
+        });
+      }),
+    pause: () => delay(1_000, undefined, { signal }),
+    report: (line) => streams.out(`${line}\n`),
+  };
+}

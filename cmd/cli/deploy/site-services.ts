@@ -1,0 +1,173 @@
+// Renders the configuration, units and keys of every service of a site. It writes nothing.
+import { stringify } from 'yaml';
+import { parseArchiveUrl } from '../../../log/archive/stores/archive-url.ts';
+import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
+import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
+import { shellLine } from '../../shared/shell.ts';
+import { ARCHIVE_KEY, DATA, NODE_CONFIG, NODE_UNIT, UNITS } from './bundle.ts';
+import type { Site } from './site-file.ts';
+import type { Cluster } from './site-state.ts';
+
+type Texts = Readonly<Record<string, string>>;
+
+export interface Service {
+  readonly machine: string;
+  readonly unit: string;
+  readonly user: string;
+  /** The content of each absolute path. */
+  readonly files: Texts;
+  /** The Prometheus job, and the port of the metrics. */
+  readonly scrape?: { readonly job: string; readonly port: number };
+}
+
+export interface Inputs {
+  readonly site: Site;
+  readonly cluster: Cluster;
+  readonly credentials: Texts;
+  /** Returns a secret or a file of the CA. */
+  readonly secret: (name: string) => string;
+  /** Returns a file of deploy/systemd. */
+  readonly unit: (name: string) => string;
+}
+
+const FIRST_FEED_PORT = 7602;
+const HEADER = '# Written by `ledgerline deploy init`. To change it, edit site.yaml.\n';
+
+export function urlOf({ hosts }: Site): string {
+  return `ledgerline://${hosts.map(({ host }) => `${host}:7401`).join(',')}`;
+}
+
+/** By default, a gateway or a feed has two instances, for failover. */
+export function machinesOf({ hosts }: Site, { machines }: { readonly machines?: readonly string[] | undefined }): string[] {
+  return [...new Set(machines ?? hosts.slice(0, 2).map(({ host }) => host))];
+}
+
+export function nodeConfig({ hosts, archive, config }: Site, id: string, initialMembers: Cluster['initialMembers']): string {
+  const members = initialMembers.some((member) => member.id === id)
+    ? { initialMembers: initialMembers.map(({ id, host }) => ({ id, peer: `${host}:7501`, client: `${host}:7401` })) }
+    : { join: hosts.filter((other) => other.id !== id).map(({ host }) => `${host}:7501`) };
+  const document = {
+    ...config,
+    node: { id, data: DATA },
+    listen: { client: '0.0.0.0:7401', peer: '0.0.0.0:7501' },
+    cluster: { ...members, ...config.cluster },
+    archive: archive.enabled ? { url: archive.url, mustExist: true, keyFile: 'archive.key', ...config.archive } : undefined,
+    tls: { ca: 'ca.crt', certificate: `${id}.crt`, key: `${id}.key`, revoked: 'crl.pem' },
+    accounts: { hideCompactedTags: true, ...config.accounts },
+    metrics: { listen: '0.0.0.0:7601' },
+  };
+  return HEADER + stringify(document);
+}
+
+export function servicesOf(inputs: Inputs): Service[] {
+  return [...nodes(inputs), ...verification(inputs), ...gateways(inputs), ...feeds(inputs)];
+}
+
+function nodes(inputs: Inputs): Service[] {
+  const { site, cluster, credentials } = inputs;
+  const archive = site.archive.url === undefined ? undefined : parseArchiveUrl(site.archive.url);
+  const directories = archive?.kind === 'file' ? [JSON.stringify(archive.path.replaceAll('%', '%%'))] : [];
+  return site.hosts.map(({ id, host }) => {
+    const needsData = cluster.needsData && cluster.initialMembers.some((member) => member.id === id);
+    const dropIn = [
+      '[Unit]',
+      // Either file suffices. This also holds at boot, when install.sh does not run.
+      ...(needsData ? [GENESIS_FILE, RESTORED_FROM_FILE].map((name) => `AssertPathExists=|${DATA}/${name}`) : []),
+      `RequiresMountsFor=${[DATA, ...directories].join(' ')}`,
+      '[Service]',
+      'StateDirectory=ledgerline-bootstrap',
+      'Environment=LEDGERLINE_BOOTSTRAP_RECORD=/var/lib/ledgerline-bootstrap/record.json',
+      // With `-`, a missing directory stops only the archiving.
+      ...directories.map((quoted) => `ReadWritePaths="-${quoted.slice(1)}`),
+    ];
+    const files = {
+      ...unitFiles(inputs, [NODE_UNIT]),
+      [`${UNITS}/${NODE_UNIT}.d/site.conf`]: `${HEADER}${dropIn.join('\n')}\n`,
+      [NODE_CONFIG]: nodeConfig(site, id, cluster.initialMembers),
+      '/etc/ledgerline/environment': environment(credentials),
+      ...keyFiles(inputs, { directory: '/etc/ledgerline', name: id }, archive === undefined ? [] : ['archive.key']),
+    };
+    return { machine: host, unit: NODE_UNIT, user: 'ledgerline', files, scrape: { job: 'ledgerline', port: 7601 } };
+  });
+}
+
+/** Runs on the last node, which by default has no gateway or feed. */
+function verification(inputs: Inputs): Service[] {
+  const { hosts, archive, config } = inputs.site;
+  if (archive.url === undefined) return [];
+  const { endpoint, region, pathStyle, credentials, proxy }: Readonly<Record<string, unknown>> = config.archive ?? {};
+  const settings = Object.entries({ endpoint, region, 'path-style': pathStyle, credentials, proxy });
+  const flags = settings.filter(([, value]) => value !== undefined).map(([name, value]) => `--s3-${name}=${value}`);
+  const unit = 'ledgerline-verify.timer';
+  const files = {
+    ...unitFiles(inputs, [unit, 'ledgerline-verify.service']),
+    '/etc/ledgerline/verify': environment({ ARCHIVE: shellLine([archive.url, '--key-file', ARCHIVE_KEY, ...flags]) }),
+  };
+  return hosts.slice(-1).map(({ host }) => ({ machine: host, unit, user: 'ledgerline', files }));
+}
+
+function gateways(inputs: Inputs): Service[] {
+  const { site } = inputs;
+  if (site.gateway === undefined) return [];
+  const [unit, directory] = ['ledgerline-gateway.service', '/etc/ledgerline-gateway'];
+  const files = {
+    ...unitFiles(inputs, [unit]),
+    [`${directory}/environment`]: clientEnvironment(site, { GATEWAY_FLAGS: shellLine(site.gateway.args) }),
+    ...keyFiles(inputs, { directory, name: 'gateway' }, ['tokens.txt']),
+  };
+  const service = { unit, user: 'ledgerline-gateway', files, scrape: { job: 'gateways', port: 7400 } };
+  return machinesOf(site, site.gateway).map((machine) => ({ machine, ...service }));
+}
+
+function feeds(inputs: Inputs): Service[] {
+  const { site, secret } = inputs;
+  return Object.entries({ ...site.mirrors, ...site.webhooks }).flatMap(([name, feed], at) => {
+    const [directory, port] = [`/etc/ledgerline-feed/${name}`, FIRST_FEED_PORT + at];
+    const webhook = site.webhooks[name];
+    const command = webhook
+      ? ['webhook', 'run', name, '--to', webhook.to, '--from', webhook.from, '--secret-file', `${directory}/${name}.secret`]
+      : ['mirror', 'run'];
+    const files = {
+      ...unitFiles(inputs, ['ledgerline-feed@.service']),
+      [`${directory}/environment`]: clientEnvironment(site, {
+        FEED: shellLine([...command, '--listen', `0.0.0.0:${port}`, ...feed.args]),
+        LEDGERLINE_DATABASE: secret(`${name}.database`),
+      }),
+      ...keyFiles(inputs, { directory, name }, webhook ? [`${name}.secret`] : []),
+    };
+    const service = { unit: `ledgerline-feed@${name}.service`, user: `ledgerline-${name}`, files, scrape: { job: 'feeds', port } };
+    return machinesOf(site, feed).map((machine) => ({ machine, ...service }));
+  });
+}
+
+/** A complete Prometheus configuration, with the job names that the alerts expect. */
+export function prometheusConfig(services: readonly Service[]): string {
+  const https = { scheme: 'https', tls_config: { ca_file: 'ca.crt', cert_file: 'prometheus.crt', key_file: 'prometheus.key' } };
+  const jobs = [...new Set(services.flatMap(({ scrape }) => scrape?.job ?? []))].map((job) => ({
+    job_name: job,
+    scrape_interval: '15s',
+    ...(job === 'gateways' && https),
+    static_configs: [{ targets: services.flatMap(({ machine, scrape }) => (scrape?.job === job ? `${machine}:${scrape.port}` : [])) }],
+  }));
+  return HEADER + stringify({ rule_files: ['alerts.yaml'], scrape_configs: jobs });
+}
+
+function unitFiles({ unit }: Inputs, names: readonly string[]): Texts {
+  return Object.fromEntries(names.map((name) => [`${UNITS}/${name}`, unit(name)]));
+}
+
+function keyFiles({ secret }: Inputs, { directory, name }: { directory: string; name: string }, more: readonly string[]): Texts {
+  return Object.fromEntries(
+    ['ca.crt', 'crl.pem', `${name}.key`, `${name}.crt`, ...more].map((file) => [`${directory}/${file}`, secret(file)]),
+  );
+}
+
+function clientEnvironment(site: Site, variables: Texts): string {
+  return environment({ LEDGERLINE_URL: urlOf(site), LEDGERLINE_STRICT_LEVEL: String(site.strictLevel), ...variables });
+}
+
+/** systemd and the shell read this quoting alike. */
+function environment(variables: Texts): string {
+  const lines = Object.entries(variables).map(([name, value]) => `${name}="${value.replace(/["\\`$]/g, '\\$&')}"\n`);
+  return HEADER + lines.join('');
+}

@@ -1,0 +1,59 @@
+# Every key of the file for `ledgerline deploy init`: docs/operating/first-install.md. Only `hosts` and `archive` are
+# required. Paths are relative to this file. SITE stands for the directory in --out.
+
+# The machines of the nodes, as host names or IPv4 addresses. By default, a node's id is the first label of its name.
+# A node that is added later has `join: true`: docs/operating/maintenance.md#with-bundles.
+hosts: [n1, n2.example.com, { host: 10.0.0.3, id: n3 }]
+# The ids of former members.
+removed: []
+
+# Or { enabled: false }, with scheduled backups instead.
+archive:
+  # An unused location. The directory of a file:// URL must be shared by all nodes, and writable by the user ledgerline.
+  url: s3://acme-ledger/production
+  # Lines such as AWS_ACCESS_KEY_ID=VALUE. On EC2, set `config.archive.credentials: instance` instead.
+  credentialsFile: s3.env
+  # The encryption key, which cannot be changed. By default, one is generated as SITE/secrets/archive.key.
+  # keyFile: archive.key
+# Merged into node.yaml, except for `node`, `listen`, `tls` and `metrics`: docs/reference/configuration.md.
+# `cluster` is fixed at bootstrap. `accounts.hideCompactedTags` defaults to true. Use absolute paths.
+config:
+  archive: { region: eu-west-1 }
+  storage: { retention: { bytes: 10GiB } }
+
+# The lifetime of a certificate.
+tls: { days: 90 }
+# For the gateways, the feeds and SITE/operator.env.
+strictLevel: 2
+
+# Each gets SITE/certs/NAME.crt and NAME.key. After you remove a client or lower its role, revoke its certificates.
+clients:
+  payments: { role: scoped }
+
+gateway:
+  # Any machines, also without a node. The default is the first two of `hosts`.
+  machines: [n1, edge]
+  # Further names by which callers reach it.
+  hosts: [pay.example.com]
+  # The highest role that a caller can have. Use writer if operators do not need the gateway.
+  role: admin
+  # Further flags.
+  args: [--max-rate=500]
+
+# A feed also takes `machines` and `args`. Its second instance is a standby. Feeds serve metrics on ports from 7602.
+mirrors:
+  books:
+    # Contains a PostgreSQL URL.
+    databaseFile: books.url
+webhooks:
+  orders:
+    to: https://orders.example.com/ledger
+    from: beginning # or now
+    databaseFile: books.url
+    # A reader sends every transaction. With scoped, first set a grant that has the webhook's name.
+    role: reader
+    # By default, the signing secret is generated as SITE/secrets/orders.secret.
+    # secretFile: orders.secret
+
+# See docs/operating/restore.md#with-bundles.
+# restore: { from: s3://acme-ledger/old, fenced: true, reconciled: false }

@@ -1,0 +1,226 @@
+// Follows the manual on machines with a real systemd, under payments. `make systemd-test` runs this file on the network
+// of test/rigs/systemd.sh, as the operator's workstation. The steps build on each other.
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { createServer as createHttpServer } from 'node:http';
+import { connect, createServer, type NetConnectOpts } from 'node:net';
+import { join, resolve } from 'node:path';
+import { pipeline } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { after, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Ledgerline } from '@ledgerline/client';
+import { parse, stringify } from 'yaml';
+import { issue } from '../../../cmd/shared/authority.ts';
+import { checkPayment } from '../../support/deployed-gateway.ts';
+import { OperatorShell } from '../../support/operator-shell.ts';
+import { commandsIn, Page, readPage } from '../../support/page.ts';
+import { TestPostgres } from '../../support/postgres.ts';
+import { Cleanups, SETTLE_MS, temporaryDirectory, until } from '../../support/processes.ts';
+import { TestS3 } from '../../support/s3.ts';
+
+const RIG = `bash '${resolve('test/rigs/systemd.sh')}'`;
+const WORKSTATION = '10.95.0.1';
+const HOSTS = ['n1', 'n2', 'n3'];
+const INSTALL = 'docs/operating/first-install.md';
+const RESTORE = 'docs/operating/restore.md#with-bundles';
+const MEMBERS = 'docs/operating/maintenance.md#with-bundles';
+
+const cleanups = new Cleanups();
+const directory = await temporaryDirectory(cleanups);
+const [s3, postgres] = await Promise.all([TestS3.start(cleanups), TestPostgres.start(cleanups)]);
+const programs = {
+  ssh: `[ "$1" != -t ] || shift; exec ${RIG} ssh "$@"`,
+  scp: `case $2 in *:*) ssh "\${2%:*}" tar c "\${2#*:}" | tar x ;; *) eval "to=\\\${$#}"; shift
+    for from; do [ "$from" = "$to" ] || tar c -C "$(dirname "$from")" "$(basename "$from")" | ssh "\${to%:}" tar x; done ;; esac`,
+};
+const shell = await OperatorShell.open(cleanups, {
+  url: '',
+  cwd: directory,
+  programs,
+  env: { RIG_DIR: process.env.RIG_DIR, RIG_INSIDE: '1' },
+});
+const certs = join(directory, 'site/certs');
+const tlsOf = (name: string) => ({ ca: `${certs}/ca.crt`, certificate: `${certs}/${name}.crt`, key: `${certs}/${name}.key` });
+const site: Record<string, unknown> = {};
+const delivered: string[] = [];
+/** The offset of each acknowledged key. */
+const paid = new Map<string, number>();
+let hasFailed = false;
+after(() => cleanups.run());
+
+function step(name: string, body: () => Promise<void>): void {
+  test(name, async (t) => {
+    if (hasFailed) return t.skip('an earlier step failed');
+    hasFailed = true;
+    await body();
+    hasFailed = false;
+  });
+}
+
+function forward(port: number, target: NetConnectOpts): void {
+  createServer((socket) => pipeline(socket.unref(), connect(target).unref(), socket, () => {}))
+    .listen(port, WORKSTATION)
+    .unref();
+}
+
+function edit(keys: object): void {
+  writeFileSync(join(directory, 'site.yaml'), stringify(Object.assign(site, keys)));
+}
+
+function yamlIn(location: string) {
+  return parse((/```yaml\n(.*?)```/s.exec(readPage(location))?.[1] ?? '').replaceAll('acme-ledger', 'ledgerline'));
+}
+
+const asOperator = (command: string) => shell.run(`. site/operator.env; ${command}`);
+const healthy = () => shell.repeat('. site/operator.env; ledgerline status --check');
+const [INIT = '', INSTALL_ALL = ''] = commandsIn(readPage(`${INSTALL}#3-install-the-bundles`));
+
+/** The manual's loops stop at an error, but do not fail. Returns the output. */
+async function onAll(loop: string): Promise<string> {
+  return (await shell.run(loop, { values: { '|| break': '|| exit 1' } })).out;
+}
+
+const apply = () => onAll(`${INIT}\n${INSTALL_ALL}`);
+const connectService = () =>
+  Ledgerline.connect('ledgerline://n1:7401,n2:7401,n3:7401', { tls: tlsOf('payments'), defaultDeadlineMs: SETTLE_MS });
+const pay = (ledger: Ledgerline, key: string) => ledger.accounts().transfer({ key, from: 'wallets:alice', to: 'shop', amount: 1n });
+
+/** No payment may fail while `body` runs. */
+async function underPayments(body: () => Promise<unknown>): Promise<void> {
+  await using ledger = await connectService();
+  let isOver = false;
+  const payments = async (): Promise<void> => {
+    for (; !isOver; await sleep(250)) paid.set(`pay:${paid.size}`, (await pay(ledger, `pay:${paid.size}`)).offset);
+  };
+  await Promise.all([payments(), body().finally(() => (isOver = true))]);
+}
+
+async function checkPaidOnce(): Promise<void> {
+  await healthy();
+  await using ledger = await connectService();
+  assert.equal((await ledger.accounts().get('shop'))?.balance, BigInt(paid.size));
+  for (const [key, offset] of paid) assert.equal((await pay(ledger, key)).offset, offset, key);
+}
+
+async function checkFeeds(): Promise<void> {
+  const [pool, key] = [postgres.pool(), `pay:${paid.size}`];
+  await underPayments(async () => {});
+  await until('the webhook delivers', () => delivered.some((body) => body.includes(`"${key}"`)));
+  await until('the mirror copies', async () => (await pool.query('SELECT FROM ledger.transactions WHERE key = $1', [key])).rowCount === 1);
+}
+
+const loseDisk = (host: string) => shell.run(`ssh ${host} 'sudo systemctl stop ledgerline && sudo rm -rf /var/lib/ledgerline*'`);
+
+function writeCredentials(env = s3.env): void {
+  const variables = Object.entries({ ...env, AWS_ENDPOINT_URL_S3: `http://${WORKSTATION}:9000` });
+  writeFileSync(join(directory, 's3.env'), variables.map((pair) => pair.join('=')).join('\n'));
+}
+
+step('the first installation gives a healthy cluster', async () => {
+  forward(9000, { host: '127.0.0.1', port: Number(new URL(s3.endpoint).port) });
+  writeCredentials();
+  const [install] = commandsIn(readPage(`${INSTALL}#1-install`));
+  for (const host of HOSTS) await shell.run(`ssh ${host} 'cd /share && ${install}'`);
+  edit(yamlIn(INSTALL));
+  await apply();
+  await healthy();
+  for (const command of commandsIn(readPage(`${INSTALL}#5-add-a-service`))) await asOperator(command);
+});
+
+step('gateways and feeds are added, and a second installation restarts nothing', async () => {
+  forward(5432, { path: `${postgres.address.host}/.s.PGSQL.5432` });
+  writeFileSync(join(directory, 'books.url'), `postgres://postgres@${WORKSTATION}/postgres`);
+  const receiver = createHttpServer(async (request, response) => {
+    if (request.url === '/?a=$b&c=%20') delivered.push(await text(request));
+    response.setHeader('connection', 'close').end();
+  });
+  await once(receiver.listen(8080, WORKSTATION).unref(), 'listening');
+  const keys = yamlIn(`${INSTALL}#gateways-and-feeds`);
+  Object.assign(keys.webhooks.orders, { to: `http://${WORKSTATION}:8080/?a=$b&c=%20`, args: ['--allow-http'] });
+  edit(keys);
+  const token = (await asOperator('ledgerline gateway token create till --role writer')).out.trim();
+  await underPayments(async () => {
+    assert.doesNotMatch(await apply(), /started ledgerline\.service/);
+    assert.doesNotMatch(await apply(), /started/);
+  });
+  await checkPayment({ url: 'https://n2:7400', host: 'pay.example.com', token, operator: tlsOf('operator') });
+  await checkFeeds();
+  await shell.run('ssh n3 "systemctl is-active ledgerline-verify.timer && sudo systemctl start ledgerline-verify.service"');
+});
+
+step('a renewal takes effect without a restart', async () => {
+  for (const name of HOSTS) await issue(certs, { name, role: 'node', days: 0.01 }, { isNew: false });
+  await underPayments(async () => {
+    assert.doesNotMatch(await apply(), /started/);
+    for (const host of HOSTS) {
+      const expiry = Date.parse(new X509Certificate(readFileSync(tlsOf(host).certificate)).validTo) / 1000;
+      const metric = new RegExp(`^ledgerline_certificate_expires_timestamp_seconds.* ${expiry}$`, 'm');
+      await until(`${host} reloads`, async () => metric.test(await (await fetch(`http://${host}:7601/metrics`)).text()));
+    }
+  });
+});
+
+step('a read-only credential is refused, and a changed setting restarts each node', () =>
+  underPayments(async () => {
+    writeCredentials(s3.readOnlyEnv);
+    await assert.rejects(apply(), /production cannot be used/);
+    writeCredentials();
+    edit({ config: { limits: { connections: 500 } } });
+    assert.equal((await apply()).match(/started ledgerline\.service/g)?.length, 3);
+  }),
+);
+
+step('every service returns after a power cut of all machines', async () => {
+  await underPayments(async () => {
+    for (const action of ['off', 'on']) for (const host of HOSTS) await shell.run(`${RIG} ${action} ${host}`);
+  });
+  await checkPaidOnce();
+  await checkFeeds();
+});
+
+step('the cluster is restored after a lost majority', async () => {
+  // The survivor leads, so it has every payment, including those that are not archived.
+  await shell.repeat('. site/operator.env; ledgerline transfer-leader --to n1');
+  await underPayments(() => sleep(1_000));
+  for (const host of ['n2', 'n3']) await loseDisk(host);
+  const page = new Page(RESTORE);
+  await shell.run(page.next('for host'));
+  const keys = yamlIn(RESTORE);
+  edit(keys);
+  await shell.run(page.next('ledgerline deploy init'));
+  await assert.rejects(apply(), /could start an empty ledger/);
+  for (const command of ['scp', 'ssh', 'scp']) await shell.run(page.next(command));
+  await onAll(page.next('for host'));
+  await shell.repeat(page.next('. site/operator.env'));
+  page.end();
+  await checkPaidOnce();
+  await shell.run('ssh n1 systemctl is-active ledgerline-gateway ledgerline-feed@orders', { exit: 3 });
+  await shell.run('ssh n1 cp -r n1 stale');
+  edit({ restore: { ...keys.restore, reconciled: true } });
+  await underPayments(apply);
+  await checkFeeds();
+});
+
+step('a node that lost its disk is replaced', async () => {
+  await underPayments(async () => {
+    await loseDisk('n3');
+    edit(yamlIn(MEMBERS));
+    for (const command of commandsIn(readPage(MEMBERS))) await asOperator(command);
+  });
+  await checkPaidOnce();
+});
+
+step('after the loss of all disks, only a restore of the latest archive starts a ledger', async () => {
+  await asOperator(`set -a; . ./s3.env; ledgerline backup save s3://ledgerline/production-2 --key-file site/secrets/archive.key`);
+  for (const host of HOSTS) await loseDisk(host);
+  assert.match((await shell.run('ssh n1 sudo systemctl start ledgerline', { exit: 1 })).err, /Assertion failed/);
+  assert.match((await shell.run('ssh n1 sudo sh stale/restore.sh left', { exit: 1 })).err, /already holds a ledger/);
+  const { archive } = yamlIn(RESTORE);
+  const restore = { from: archive.url, fenced: true };
+  edit({ hosts: HOSTS, removed: [], archive: { ...archive, url: 's3://ledgerline/production-3' }, restore });
+  await onAll(`${INIT}\n${INSTALL_ALL.replace('install.sh', 'restore.sh')}`);
+  await checkPaidOnce();
+});
