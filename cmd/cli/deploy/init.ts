@@ -95,8 +95,9 @@ async function writeBundle(out: string, { host, services }: { host: string; serv
   if (existsSync(join(directory, MANIFEST))) await rm(join(directory, 'etc'), { recursive: true, force: true });
   for (const [path, text] of own.flatMap(({ files }) => Object.entries(files))) await replaceFile(join(directory, path), text);
   for (const name of ['install', 'salvage', 'restore']) {
+    const command = shellLine(['ledgerline', 'deploy', name]);
     // On some distributions, sudo omits /usr/local/bin from PATH.
-    const script = `#!/bin/sh\nPATH=$PATH:/usr/local/bin:/usr/sbin\nexec ledgerline deploy ${name} "$(dirname "$0")" "$@"\n`;
+    const script = `#!/bin/sh\nPATH=$PATH:/usr/local/bin:/usr/sbin\nexec ${command} "$(dirname "$0")" "$@"\n`;
     await replaceFile(join(directory, `${name}.sh`), script);
   }
   await replaceFile(join(directory, MANIFEST), jsonText(manifest));
@@ -133,7 +134,7 @@ function notesOn(site: Site, { archive, nodes }: Cluster): string[] {
   });
   commands.push(...removed.slice(added.length).map((id) => `remove ${id}`));
   const advice = 'Install the bundles of new nodes first, and the others only after:';
-  return commands.length === 0 ? [] : [advice, ...commands.map((words) => `ledgerline members ${words}`)];
+  return commands.length === 0 ? [] : [advice, ...commands.map((words) => ['ledgerline', 'members', words].join(' '))];
 }
 
 /** Reads a file of the package's folder `deploy`. */

@@ -1,5 +1,5 @@
-// Applies a bundle to a machine: its users, files and units. It never touches the data directory. node-checks.ts decides
-// whether the node may start and stop.
+// Applies a bundle to a machine: its users, files and units. It never touches the data directory. node-checks.ts
+// decides whether the node may start and stop.
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, rm } from 'node:fs/promises';
@@ -106,7 +106,7 @@ export class Installation {
     return Number(await this.execute(['id', '-u', user]));
   }
 
-  /** Removes the services that the bundle lacks, and writes the files of the others. It can be repeated after a crash. */
+  /** Removes the services that the bundle lacks, and writes the files of the others. Idempotent. */
   async writeFiles(): Promise<void> {
     const old = this.#record?.services ?? [];
     for (const { unit } of old.filter(({ unit }) => !this.manifest.services.some((service) => service.unit === unit))) {

@@ -68,7 +68,10 @@ async function isArchiveUsed(installation: Installation, { archive }: ServerConf
   if (url.kind === 'file') {
     await installation.ensureUser('ledgerline');
     if (!(await installation.machine.run(['runuser', '-u', 'ledgerline', '--', 'test', '-w', url.path])).isOk)
-      throw refusal(`the user ledgerline cannot write to ${url.path}`, 'mount the shared volume, and create the directory for that user');
+      throw refusal(
+        `${url.path} is not writable by the user ledgerline`,
+        'mount the shared volume, and create the directory for that user',
+      );
   }
   try {
     const store = await openStore(archive.settings, { env: nodeVariables(installation), isReadOnly: url.kind === 'file' });

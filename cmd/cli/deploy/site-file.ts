@@ -116,7 +116,7 @@ export function parseSite(text: string, file: string): Site {
   if (lookalikesIn(text, file).length > 0) throw invalid([]);
   let document: unknown;
   try {
-    document = parseDocument(text, file, 'hosts and archive');
+    document = parseDocument(text.replace(/\r\n?/g, '\n'), file, 'hosts and archive');
   } catch (error) {
     throw invalid([messageOf(error)]);
   }

@@ -1,4 +1,4 @@
-// `ledgerline deploy init`: the product accepts what it writes, and a later run keeps secrets and refuses unsafe changes.
+// `ledgerline deploy init`: the product accepts what it writes, and a later run refuses unsafe changes.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
@@ -82,7 +82,7 @@ test('a bundle has only its own keys, and a later run changes only certificates 
   const keysOf = (host: string) => keys.filter((name) => name.startsWith(`${host}/`)).map((name) => basename(name));
   assert.deepEqual([keysOf('edge'), keysOf('10.0.0.3')], [['gateway.key'], ['archive.key', 'n3.key']]);
   for (const name of keys) assert.equal(statSync(path('site', name)).mode & 0o077, 0, name);
-  assert.match(await init(EXAMPLE), /New certificates: none\./);
+  assert.match(await init(EXAMPLE.replaceAll('\n', '\r')), /New certificates: none\./);
   assert.deepEqual(filesIn(path('site')), first);
   await issue(path('site/certs'), { name: 'n1', role: 'node', days: 0.01 }, { isNew: false });
   assert.match(await init(EXAMPLE), /New certificates: n1\./);
