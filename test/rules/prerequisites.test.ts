@@ -18,6 +18,7 @@ const PROGRAMS: Readonly<Record<string, Prerequisite>> = {
   promtool: 'promtool',
   protoc: 'protoc',
   openssl: 'OpenSSL',
+  bash: 'Bash',
   curl: 'curl',
   hledger: 'hledger',
   go: 'Go',
@@ -50,7 +51,7 @@ const DETECTION: readonly (readonly [RegExp, string])[] = [
 function violations(path: string, text: string): string[] {
   const lines = text.split('\n').filter((line) => !/^\s*(\/\/|\/?\*)/.test(line));
   const found = DETECTION.filter(([pattern]) => lines.some((line) => pattern.test(line))).map(([, problem]) => problem);
-  const isTest = path.endsWith('.test.ts');
+  const isTest = /\.(test|scenario)\.ts$/.test(path);
   const declared = [...text.matchAll(/\bneeds\(([^)]*)\)/g)].map(([, names]) => names).join();
   for (const [, program = ''] of text.matchAll(SPAWN)) {
     const isDeclared = isTest ? program in PROGRAMS && declared.includes(`'${PROGRAMS[program]}'`) : HELPER_PROGRAMS.includes(program);

@@ -39,6 +39,7 @@ const PROBES = {
 
   OpenSSL: () => areOnPath('openssl'),
   curl: () => /^curl (7\.(7[1-9]|[89]\d)|[89]\.)/.test(outputOf('curl', '--version')),
+  Bash: () => areOnPath('bash'),
   grpcurl: () => areOnPath('grpcurl'),
   actionlint: () => areOnPath('actionlint'),
   Helm: () => areOnPath('helm'),

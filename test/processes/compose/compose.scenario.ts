@@ -23,7 +23,7 @@ function copyPackage(target: string): void {
     if (existsSync(path)) cpSync(path, join(target, path), { recursive: true });
 }
 
-describe('Compose', { skip: needs('root', 'cgroup v1', 'Docker Compose', 'PostgreSQL', 'curl') }, () => {
+describe('Compose', { skip: needs('root', 'cgroup v1', 'Bash', 'Docker Compose', 'PostgreSQL', 'curl') }, () => {
   const cleanups = new Cleanups();
   const installation = commandsUnder('Docker Compose');
   let home: string;
