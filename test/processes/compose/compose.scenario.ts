@@ -20,7 +20,7 @@ function copyPackage(target: string): void {
   const isRuntime = (path: string) =>
     path.startsWith('node_modules/') && !['dev', 'devOptional', 'link'].some((key) => packages[path][key]);
   for (const path of [...files, 'package.json', 'LICENSE', ...Object.keys(packages).filter(isRuntime)])
-    if (existsSync(path)) cpSync(path, join(target, path), { recursive: true });
+    if (existsSync(path)) cpSync(path, join(target, path), { recursive: true, dereference: true });
 }
 
 describe('Compose', { skip: needs('root', 'cgroup v1', 'Bash', 'Docker Compose', 'PostgreSQL', 'curl') }, () => {
@@ -66,10 +66,13 @@ describe('Compose', { skip: needs('root', 'cgroup v1', 'Bash', 'Docker Compose',
   });
 
   test('a changed setting reaches every node, and only one is down at a time', () => {
-    const since = new Date().toISOString();
-    shell('export LEDGERLINE_HIDE_COMPACTED_TAGS=false', ...commandsUnder('Change a setting'));
-    const filter = `--since ${since} --until 0s --filter event=die --filter event=health_status`;
-    const events = shell(`docker events ${filter} --format '{{.Actor.Attributes.name}} {{.Action}}'`).match(/n\d-1 .*/g);
+    const events = shell(
+      "docker events --filter event=die --filter event=health_status --format 'event {{.Actor.Attributes.name}} {{.Action}}' &",
+      'trap "kill $!" EXIT',
+      'export LEDGERLINE_HIDE_COMPACTED_TAGS=false',
+      ...commandsUnder('Change a setting'),
+      'ledgerline status',
+    ).match(/(?<=^event ledgerline-)n\d-1 .*/gm);
     assert.deepEqual(
       events,
       ['n1', 'n2', 'n3'].flatMap((node) => [`${node}-1 die`, `${node}-1 health_status: healthy`]),
