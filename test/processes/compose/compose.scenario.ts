@@ -13,6 +13,11 @@ import { Cleanups, MAIN, temporaryDirectory } from '../../support/processes.ts';
 const RIG = resolve('test/rigs/compose.sh');
 const STEP_MS = 600_000;
 
+const readOnly = (flags: string, command: string) =>
+  `docker run --rm --pull never --read-only --network none -v ledgerline_n1:/var/lib/ledgerline:ro ${flags} ledgerline:${VERSION} ${command}`;
+const save = (target: string) => `backup save ${target} --from-data /var/lib/ledgerline`;
+const SCRATCH = '-v ledgerline_scratch:/tmp';
+
 /** Lays out the build as a global installation, whose image needs no network. */
 function copyPackage(target: string): void {
   const { files } = JSON.parse(readFileSync('package.json', 'utf8'));
@@ -84,11 +89,6 @@ describe('Compose', { skip: needs('root', 'cgroup v1', 'Bash', 'Docker Compose',
     shell('docker compose run --rm --no-deps n1 debug bundle');
     assert.match(shell('docker compose exec -T n2 ls'), /ledgerline-debug-.*\.tar\.gz/);
   });
-
-  const readOnly = (flags: string, command: string) =>
-    `docker run --rm --pull never --read-only --network none -v ledgerline_n1:/var/lib/ledgerline:ro ${flags} ledgerline:${VERSION} ${command}`;
-  const save = (target: string) => `backup save ${target} --from-data /var/lib/ledgerline`;
-  const SCRATCH = '-v ledgerline_scratch:/tmp';
 
   test('a read-only volume of a stopped node proves its last transfer to be committed', () => {
     const paid = shell('ledgerline transfer --key last --from bank --to shop:1 --amount 0.01 -o json');
