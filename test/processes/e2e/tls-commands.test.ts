@@ -9,7 +9,7 @@ import { Cleanups, commandInProcess, commandsOf, startCluster, temporaryDirector
 
 /** Commands that never connect to a cluster that the caller names. */
 const OFFLINE =
-  /^(?:serve|dev|demo|restore|backup verify|receipt verify|webhook secret|audit verify|certs .*|gateway token .*|chaos (?:check|faults)|log (?:ls|dump|verify|stats))$/;
+  /^(?:serve|dev|demo|restore|backup verify|receipt verify|webhook secret|audit verify|certs .*|kubernetes .*|deploy .*|gateway token .*|chaos (?:check|faults)|log (?:ls|dump|verify|stats))$/;
 
 const cleanups = new Cleanups();
 let cluster: DevCluster;

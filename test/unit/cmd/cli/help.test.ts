@@ -9,7 +9,7 @@ const SECTIONS = [
   'Holds and reversals: hold adjust capture release reverse',
   'Transactions and state: submit import tail get lookup resolve state',
   'SQL and webhooks: mirror webhook',
-  'Running a cluster: serve gateway status health members can-stop transfer-leader upgrade',
+  'Running a cluster: deploy serve gateway status health members can-stop transfer-leader upgrade kubernetes',
   'Security and auditing: certs grants audit receipt',
   'Backup and recovery: backup restore snapshot log',
   'Diagnostics and testing: doctor debug chaos',
