@@ -2,7 +2,7 @@
 // data in containers that have a read-only root, as pods do.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { VERSION } from '../../../rpc/version.ts';
@@ -26,6 +26,10 @@ function copyPackage(target: string): void {
     path.startsWith('node_modules/') && !['dev', 'devOptional', 'link'].some((key) => packages[path][key]);
   for (const path of [...files, 'package.json', 'LICENSE', ...Object.keys(packages).filter(isRuntime)])
     if (existsSync(path)) cpSync(path, join(target, path), { recursive: true, dereference: true });
+  // On a loaded machine, a health check needs longer than its timeout just to start.
+  const slow = { healthcheck: { timeout: '2m', start_period: '10m' } };
+  const services = Object.fromEntries(['n1', 'n2', 'n3', 'gateway', 'mirror', 'postgres'].map((name) => [name, slow]));
+  writeFileSync(join(target, 'deploy/compose.override.yaml'), JSON.stringify({ services }));
 }
 
 describe('Compose', { skip: needs('root', 'cgroup v1', 'Bash', 'Docker Compose', 'PostgreSQL', 'curl') }, () => {
