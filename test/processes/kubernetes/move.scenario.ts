@@ -1,0 +1,119 @@
+// Installs 0.4.0 from its own manifests and manual. Then runs the procedures of docs/operating/kubernetes.md under
+// payments: moves the installation to the chart, and grows its volumes.
+import assert from 'node:assert/strict';
+import { symlink, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { after, before, test } from 'node:test';
+import { commandsIn, readPage, yamlIn } from '../../support/page.ts';
+import { Cleanups } from '../../support/processes.ts';
+import { releasedVersion } from '../../support/released.ts';
+import { buildImage, buildReleasedImage } from './harness/images.ts';
+import { eventually, Namespace, run } from './harness/namespace.ts';
+import { Payments } from './harness/payments.ts';
+
+const MANUAL = 'docs/operating/kubernetes.md';
+const PODS = ['ledgerline-0', 'ledgerline-1', 'ledgerline-2'];
+const scope = new Cleanups();
+let ns: Namespace;
+let payments: Payments;
+let values: object;
+let token = '';
+
+const certs = (file = ''): string => join(ns.directory, 'certs', file);
+const fieldOf = (path: string, ...objects: string[]) => ns.kubectl('get', ...objects, '-o', `jsonpath={.items[*].${path}}`);
+
+function shell(commands: readonly string[]): Promise<string> {
+  const script = [`cd '${ns.directory}'`, `kubectl() { command kubectl --namespace ${ns.name} "$@"; }`, ...commands].join('\n');
+  return run('sh', ['-ec', script], { HELM_NAMESPACE: ns.name, certs: certs() });
+}
+
+/** Runs the commands of a section for the release `ledgerline`, with these changes to its values. */
+async function follow(section: string, changes: object, only = /^/): Promise<void> {
+  values = { ...values, ...changes };
+  await writeFile(join(ns.directory, 'values.yaml'), JSON.stringify(values));
+  const commands = commandsIn(readPage(`${MANUAL}#${section}`)).filter((command) => only.test(command));
+  await shell(commands.map((command) => command.replace(/\bledger\b/g, 'ledgerline')));
+}
+
+/** Pays with the original token and CA. Only strict level 0 accepts the amount. */
+function payThrough(host: string): Promise<string> {
+  const headers = [`Authorization: Bearer ${token}`, `Idempotency-Key: ${host}`, 'Content-Type: application/json'];
+  const request = [...headers.flatMap((header) => ['-H', header]), '-d', '{"from": "bank", "to": "shop", "amount": 1.00}'];
+  return run('curl', [
+    '-sS',
+    '--fail-with-body',
+    '--noproxy',
+    '*',
+    '--max-time',
+    '30',
+    '--cacert',
+    certs('ca.crt'),
+    ...request,
+    `https://${host}:7400/v1/transfers`,
+  ]);
+}
+
+before(async () => {
+  ns = await Namespace.create(scope, 'move');
+  await buildReleasedImage();
+  values = { ...yamlIn(`${MANUAL}#move-from-the-manifests`), image: await buildImage('move') };
+  await symlink(resolve('deploy'), join(ns.directory, 'deploy'));
+  const { directory, main } = await releasedVersion('2f08052');
+  const commandsUnder = (anchor: string) => commandsIn(readPage(join(directory, `source/deploy/README.md#${anchor}`)));
+  const installation = ['kubernetes', 'gateway-on-kubernetes']
+    .map(commandsUnder)
+    .flatMap((commands) => commands.slice(0, commands.findIndex((command) => command.startsWith('kubectl apply')) + 1));
+  const output = await shell([
+    `cd '${directory}/source'`,
+    `ledgerline() { '${process.execPath}' '${main}' "$@"; }`,
+    ...installation.filter((command) => !command.startsWith('certs=')).map((command) => command.replace('--role scoped', '--role writer')),
+    'kubectl scale deployment/ledgerline-gateway --replicas=1',
+    'printf %s "$TOKEN"',
+  ]);
+  token = output.split('\n').at(-1) ?? '';
+  await ns.ready(...PODS);
+  const ledger = await ns.connect('ledgerline', { ca: certs('ca.crt'), certificate: certs('operator.crt'), key: certs('operator.key') });
+  await ledger.accounts().open([
+    { id: 'bank', asset: 'EUR/2', min: null },
+    { id: 'shop', asset: 'EUR/2' },
+  ]);
+  payments = await Payments.start(scope, ledger);
+  await eventually('the old gateway pays', () => payThrough('ledgerline-gateway').then(Boolean));
+});
+after(() => scope.run());
+
+test('a move without `fromManifests` fails, and payments continue', async () => {
+  await assert.rejects(
+    follow('move-from-the-manifests', { fromManifests: false, gateway: { replicas: 1 } }),
+    /immutable|Forbidden: updates/,
+  );
+  await payThrough('ledgerline-gateway');
+  await payments.more();
+});
+
+test('the corrected move keeps the volumes, CA, tokens, level and addresses', async () => {
+  const kept = async () => [
+    await fieldOf('metadata.uid', 'pvc'),
+    await fieldOf('spec.clusterIP', 'services'),
+    JSON.parse(await payThrough('ledgerline-gateway')).offset,
+  ];
+  const original = await kept();
+  await follow('move-from-the-manifests', { fromManifests: true }, /^helm/);
+  await ns.kubectl('rollout', 'status', 'deployment/ledgerline-gateway', '--timeout=3m');
+  assert.equal(await fieldOf('spec.containers[0].image', 'pod', ...PODS), PODS.map(() => 'ledgerline:move').join(' '));
+  await eventually('the gateway pays under its qualified name', () => payThrough(`ledgerline-gateway.${ns.name}.svc`).then(Boolean));
+  assert.deepEqual(await kept(), original);
+  await payments.more();
+  await ns.helm('test', 'ledgerline');
+});
+
+test('the volumes grow without a restart', async () => {
+  const pods = await fieldOf('metadata.uid', 'pod', ...PODS);
+  await follow('grow-the-volumes', { storage: { size: '200Gi' } });
+  assert.equal(await fieldOf('spec.resources.requests.storage', 'pvc'), '200Gi 200Gi 200Gi');
+  assert.equal(await fieldOf('spec.volumeClaimTemplates[0].spec.resources.requests.storage', 'statefulsets'), '200Gi');
+  assert.equal(await fieldOf('status.readyReplicas', 'statefulsets'), '3');
+  assert.equal(await fieldOf('metadata.uid', 'pod', ...PODS), pods);
+  await payments.more();
+  await payments.verify();
+});
