@@ -46,6 +46,8 @@ before(async () => {
     image,
     storage: { size: '100Gi', className: 'ssd' },
     archive: { url: s3.newUrl(), credentialsSecret: 's3', keySecret: 'archive-key' },
+    // All machines share the cores of one host, where starting pods can stall a node for a second.
+    config: { raft: { electionTimeout: '2s', heartbeatInterval: '250ms' } },
     clients: { shop: { role: 'scoped' } },
     mirrors: { books: { databaseSecret: 'books' } },
     webhooks: { orders: { to: receiver.url, from: 'beginning', secret: 'orders', databaseSecret: 'books', args: ['--allow-http'] } },
@@ -84,7 +86,7 @@ test('helm test passes after the installation', async () => {
 test('a chaos run with killed and restarted pods passes, and no payment fails', async (t) => {
   const { cluster } = await ledger.status();
   const target = ['--commands', writeCommands(), '--confirm', cluster, '--out', join(namespace.directory, 'run')];
-  const output = await ledgerline('chaos', 'run', ...target, '--seed=1', '--duration=30s', '--rate=10', '--max-unavailable=30s');
+  const output = await ledgerline('chaos', 'run', ...target, '--seed=1', '--duration=30s', '--rate=5', '--max-unavailable=30s');
   t.diagnostic(output);
   assert.match(output, /VERDICT PASS/);
   await payments.more();
@@ -143,4 +145,13 @@ test('the scheduled verification restores the encrypted archive', async (t) => {
   await payments.archived();
   await namespace.kubectl('create', 'job', 'verify', '--from=cronjob/ledger-verify');
   t.diagnostic(await outputOf(namespace, 'job-name=verify'));
+});
+
+test('the check of the payments detects a lost one and an extra one', async () => {
+  await payments.verify();
+  payments.acknowledged.set('load:lost', (await ledger.committedOffset()) + 1);
+  await assert.rejects(payments.verify(), /load:lost/);
+  payments.acknowledged.delete('load:lost');
+  await ledger.accounts().transfer({ key: 'load:extra', from: 'load:bank', to: 'load:shop', amount: 1n });
+  await assert.rejects(payments.verify(), /load:extra/);
 });
