@@ -1,4 +1,4 @@
-// One `helm install` gives a cluster with TLS, gateways, an archive, a mirror and a webhook, which survives killed pods.
+// One `helm install` gives a cluster with TLS, gateways, an archive, a mirror and a webhook, and survives killed pods.
 import assert from 'node:assert/strict';
 import { createHmac, randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -62,7 +62,8 @@ before(async () => {
 /** Waits until the first pod with this label has succeeded, and returns its log. */
 async function outputOf(where: Namespace, label: string): Promise<string> {
   const phase = () => where.kubectl('get', 'pods', '-l', label, '-o', 'jsonpath={.items[*].status.phase}');
-  await eventually(`the pod with ${label} exits`, async () => /Succeeded|Failed/.test(await phase()));
+  // After a timeout, the assertion below reports the log.
+  await eventually('the pod exits', async () => /Succeeded|Failed/.test(await phase()), 300_000).catch(() => undefined);
   const log = await where.kubectl('logs', '-l', label, '--tail=-1');
   assert.equal(await phase(), 'Succeeded', log);
   return log;

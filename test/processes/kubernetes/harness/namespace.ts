@@ -45,7 +45,7 @@ export class Namespace {
     this.#scope = scope;
   }
 
-  /** Creates an empty namespace that enforces the `restricted` policy. Short names resolve if it has the scenario's name. */
+  /** Creates an empty namespace with the `restricted` policy. Short names resolve if it has the scenario's name. */
   static async create(scope: CleanupScope, name: string): Promise<Namespace> {
     // Anywhere else, kubectl would delete a namespace in the developer's current context.
     assert.ok(process.env.RIG_INSIDE, 'run scenarios with `make kubernetes-test`');
