@@ -7,6 +7,7 @@ import { Ledgerline, type PartitionSnapshots } from '@ledgerline/client';
 import { BACKUP_START_MS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import type { NodeId } from '../../../consensus/vocabulary/types.ts';
 import type { History } from '../../../log/backup/manifest.ts';
+import { CONFIG_VARIABLES } from '../../server/config-schema.ts';
 import { FreeSpace } from '../../server/free-bytes.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
 import { outputPathOf } from '../../shared/output-paths.ts';
@@ -96,8 +97,8 @@ export async function queryRestoredNode(
     basePort: 0,
     limits: history.limits,
     storage: { spaceReserve: 0, scrubRate: 0 },
-    // The scratch node must not archive, even if the command runs in the environment of a real node.
-    env: { LEDGERLINE_ARCHIVE_URL: '' },
+    // The command may run in the environment of a real node, whose identity, ports and archive must not be used.
+    env: Object.fromEntries(Object.keys(CONFIG_VARIABLES).map((name) => [name, ''])),
     onUnexpectedExit: () => nodeExited.abort(),
   });
   const stopSignal = AbortSignal.any([signal, nodeExited.signal]);

@@ -72,7 +72,7 @@ test('without an archive, the bootstrap record makes an emptied node wait for a 
   await run('submit', 'payment', '--key', 'payout-1');
   await run('backup', 'save', backup);
   const recorded = await readFile(record, 'utf8');
-  assert.equal((await command(['backup', 'verify', backup], { env })).code, 0);
+  assert.equal((await command(['backup', 'verify', backup], { env: { ...env, LEDGERLINE_NODE_ID: 'ledger-0' } })).code, 0);
   assert.equal(await readFile(record, 'utf8'), recorded, 'a trial restore does not use the record');
 
   await cluster.stop();
