@@ -108,6 +108,7 @@ const SLOW = [
   'unit/deploy/alerts.test.ts',
   'unit/deploy/site-init.test.ts',
   'unit/deploy/site-install.test.ts',
+  'unit/deploy/chart-restore.test.ts',
   'unit/deploy/chart.test.ts',
   'unit/log/archive/lost-chunks.test.ts',
   'unit/log/archive/packs.test.ts',

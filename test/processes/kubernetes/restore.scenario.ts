@@ -2,31 +2,32 @@
 // from the previous one.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { after, test } from 'node:test';
+import { after, type TestContext, test } from 'node:test';
+import { commandsIn, readPage } from '../../support/page.ts';
 import { Cleanups } from '../../support/processes.ts';
 import { untilArchived } from '../archive/progress.ts';
 import { buildImage } from './harness/images.ts';
-import { eventually, Namespace } from './harness/namespace.ts';
+import { eventually, Namespace, run } from './harness/namespace.ts';
 import { Payments } from './harness/payments.ts';
 import { startS3 } from './harness/services.ts';
 
 const scope = new Cleanups();
 after(() => scope.run());
 
-test('a ledger survives the loss of its volumes', async (context) => {
-  const [image, s3, ns] = await Promise.all([buildImage('restore'), startS3(scope), Namespace.create(scope, 'restore')]);
-  await ns.setSecret('s3', s3.env);
-  await ns.setSecret('archive-key', { 'archive.key': randomBytes(32).toString('hex') });
-  const urls = { first: s3.newUrl(), second: s3.newUrl(), third: s3.newUrl() };
-  const valuesOf = (url: string, restore = {}) => ({
-    image,
-    archive: { url, credentialsSecret: 's3', keySecret: 'archive-key' },
-    gateway: { replicas: url === urls.third ? 1 : 0 },
-    restore,
-  });
-  const podsOf = (release: string) => [0, 1, 2].map((ordinal) => `${release}-${ordinal}`);
-  const uninstall = (release: string) => ns.helm('uninstall', release, '--wait', '--cascade', 'foreground');
-  const step = async (name: string, body: () => Promise<void>) => {
+const SECRETS = { credentialsSecret: 's3', keySecret: 'archive-key' };
+const COMMANDS = commandsIn(readPage('docs/operating/kubernetes-restore.md'));
+
+const podsOf = (release: string) => [0, 1, 2].map((ordinal) => `${release}-${ordinal}`);
+
+/** Runs the page's command with this beginning, for another release. */
+function follow(ns: Namespace, beginning: string, release: string): Promise<string> {
+  const command = COMMANDS.find((line) => line.startsWith(beginning)) ?? assert.fail(`the page has no ${beginning}`);
+  return run('sh', ['-c', `${command.replace(/ledger2?/, release)} --namespace ${ns.name}`]);
+}
+
+/** Returns a function that runs a subtest, and ends the scenario if that fails. */
+function stepsOf(context: TestContext, ns: Namespace) {
+  return async (name: string, body: () => Promise<void>) => {
     let hasPassed = false;
     await context.test(name, async () => {
       await body();
@@ -34,6 +35,15 @@ test('a ledger survives the loss of its volumes', async (context) => {
     });
     if (!hasPassed) assert.fail(await ns.describe());
   };
+}
+
+test('a ledger survives the loss of its volumes', async (context) => {
+  const [image, s3, ns] = await Promise.all([buildImage('restore'), startS3(scope), Namespace.create(scope, 'restore')]);
+  await ns.setSecret('s3', s3.env);
+  await ns.setSecret('archive-key', { 'archive.key': randomBytes(32).toString('hex') });
+  const urls = { first: s3.newUrl(), second: s3.newUrl(), third: s3.newUrl() };
+  const valuesOf = (url: string, restore = {}) => ({ image, archive: { url, ...SECRETS }, gateway: { replicas: 0 }, restore });
+  const step = stepsOf(context, ns);
 
   await ns.install('first', valuesOf(urls.first));
   // The certificate of the first release must work for all later ones.
@@ -52,7 +62,8 @@ test('a ledger survives the loss of its volumes', async (context) => {
     await payments.more();
   };
   const restore = async (release: keyof typeof urls, value: object) => {
-    await ns.upgrade(release, valuesOf(urls[release], value), '--install', '--timeout=10m');
+    await ns.upgrade(release, valuesOf(urls[release], value), '--install', '--timeout=10m', '--set=gateway.replicas=1');
+    assert.match(await follow(ns, 'kubectl get configmap', release), /LAST OFFSET/);
     ledger = await ns.connect(release, tls);
     await payments.verify(ledger);
     payments.resume(ledger);
@@ -74,7 +85,7 @@ test('a ledger survives the loss of its volumes', async (context) => {
     await ledger.close();
     await ns.loseVolumes('first-1', 'first-2');
     await ns.kubectl('wait', '--for=create', 'pvc/data-first-1', '--timeout=2m');
-    await uninstall('first');
+    await follow(ns, 'helm uninstall', 'first');
     await restore('second', fromClaims);
     assert.match(await ns.kubectl('logs', 'second-0', '-c', 'restore'), /data-first-1 holds no log.*proven to be committed/s);
   });
@@ -93,13 +104,13 @@ test('a ledger survives the loss of its volumes', async (context) => {
   });
 
   await step('the archive alone restores the ledger, and the gateway starts after reconciliation', async () => {
-    await uninstall('second');
+    await follow(ns, 'helm uninstall', 'second');
     await assert.rejects(ns.install('first', valuesOf(urls.first)));
     assert.match(await ns.kubectl('logs', 'job/first-prepare'), /replaced by its restore second/);
-    const fromArchive = { release: `second`, from: urls.second, fromClaims: [], fenced: true };
+    const fromArchive = { release: 'second', from: urls.second, fromClaims: [], fenced: true };
     await restore('third', fromArchive);
     assert.equal(await ns.kubectl('get', 'pods', '-l', 'app.kubernetes.io/component=gateway', '-o', 'name'), '');
-    await ns.upgrade('third', valuesOf(urls.third, { ...fromArchive, reconciled: true }));
+    await ns.upgrade('third', valuesOf(urls.third, { ...fromArchive, reconciled: true }), '--set=gateway.replicas=1');
     await ns.kubectl('wait', '--for=jsonpath={.status.readyReplicas}=1', 'deployment/third-gateway', '--timeout=2m');
     await payments.verify();
   });
