@@ -229,7 +229,7 @@ test('every make target that the documents name exists', () => {
 });
 
 test('every page for operators has a test that runs its commands', () => {
-  const tests = files('test/processes/*.test.ts').map(read);
+  const tests = [...files('test/processes/*.test.ts'), ...files('test/processes/*.scenario.ts')].map(read);
   const missing = (pages: readonly string[]): string[] =>
     pages.filter((page) => !tests.some((text) => text.includes(`'${page}'`) || text.includes(`'${page}#`)));
   assert.deepEqual(missing(files('docs/operating/*.md')), []);
