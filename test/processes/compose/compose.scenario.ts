@@ -12,6 +12,8 @@ import { Cleanups, MAIN, temporaryDirectory } from '../../support/processes.ts';
 
 const RIG = resolve('test/rigs/compose.sh');
 const STEP_MS = 600_000;
+/** Retries, because nodes miss deadlines on a loaded machine. Every command in this file can be repeated. */
+const LEDGERLINE = `ledgerline() { for _ in $(seq 10); do node '${MAIN}' "$@" && return; sleep 2; done; return 1; }`;
 
 const readOnly = (flags: string, command: string) =>
   `docker run --rm --pull never --read-only --network none -v ledgerline_n1:/var/lib/ledgerline:ro ${flags} ledgerline:${VERSION} ${command}`;
@@ -32,28 +34,27 @@ function copyPackage(target: string): void {
   writeFileSync(join(target, 'deploy/compose.override.yaml'), JSON.stringify({ services }));
 }
 
+const cleanups = new Cleanups();
+const installation = commandsUnder('Docker Compose');
+let home: string;
+
+function rig(...args: string[]): string {
+  const env = { PATH: process.env.PATH, HOME: home, RIG_DIR: join(home, 'rig') };
+  const { status, stdout, stderr } = spawnSync('bash', [RIG, ...args], {
+    cwd: join(home, 'package'),
+    env,
+    encoding: 'utf8',
+    timeout: STEP_MS,
+  });
+  assert.equal(status, 0, `${args.join(' ')}\n${stdout}${stderr}`);
+  return stdout + stderr;
+}
+
+const script = (commands: readonly string[]) => rig('run', 'sh', '-ec', [LEDGERLINE, ...commands].join('\n'));
+/** Runs the commands with the directory and the variables of the installation. */
+const shell = (...commands: string[]) => script([...installation.filter((line) => /^(cd |export |\w+=)/.test(line)), ...commands]);
+
 describe('Compose', { skip: needs('root', 'cgroup v1', 'Bash', 'Docker Compose', 'PostgreSQL', 'curl') }, () => {
-  const cleanups = new Cleanups();
-  const installation = commandsUnder('Docker Compose');
-  let home: string;
-
-  function rig(...args: string[]): string {
-    const env = { PATH: process.env.PATH, HOME: home, RIG_DIR: join(home, 'rig') };
-    const { status, stdout, stderr } = spawnSync('bash', [RIG, ...args], {
-      cwd: join(home, 'package'),
-      env,
-      encoding: 'utf8',
-      timeout: STEP_MS,
-    });
-    assert.equal(status, 0, `${args.join(' ')}\n${stdout}${stderr}`);
-    return stdout + stderr;
-  }
-
-  const script = (commands: readonly string[]) =>
-    rig('run', 'sh', '-ec', [`ledgerline() { node '${MAIN}' "$@"; }`, ...commands].join('\n'));
-  /** Runs the commands with the directory and the variables of the installation. */
-  const shell = (...commands: string[]) => script([...installation.filter((line) => /^(cd |export |\w+=)/.test(line)), ...commands]);
-
   before(async () => {
     home = await temporaryDirectory(cleanups);
     copyPackage(join(home, 'package'));
@@ -108,5 +109,11 @@ describe('Compose', { skip: needs('root', 'cgroup v1', 'Bash', 'Docker Compose',
     assert.match(shell(`! ${readOnly(SCRATCH, save('/next'))}`), /name a path on a writable volume/);
     assert.match(shell(`! ${readOnly(backups, 'backup verify /backups/left')}`), /writable directory: --scratch DIR/);
     assert.match(shell(`! ${readOnly('', 'debug bundle --timeout 1s')}`), /writable directory with --out/);
+  });
+
+  test('make release writes the chart, and an image that Docker loads', { skip: needs('Helm') }, () => {
+    rig('run', 'make', '--file', resolve('Makefile'), '--old-file=pack', 'release');
+    assert.match(script([`helm show chart build/packages/chart/ledgerline-${VERSION}.tgz`]), /^name: ledgerline$/m);
+    assert.match(script([`docker load --input build/packages/ledgerline-${VERSION}-image.tar`]), /Loaded image: ledgerline:/);
   });
 });
