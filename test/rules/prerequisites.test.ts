@@ -9,7 +9,7 @@ const EXEMPT = /^(bench\/|processes\/kubernetes\/(?!.*\.test\.ts)|unit\/runner\/
 /** Every machine has these. */
 const BASIC_PROGRAMS = ['sh', '/bin/sh', 'git', 'npm', 'npx', 'make', 'cp', 'df', 'mkfifo', 'ps', 'tar'];
 /** Only helpers start these. The tests that call the helpers are checked through `USES`. */
-const HELPER_PROGRAMS = ['openssl', 'promtool', 'setpriv', 'ldd', 'umount', 'python3'];
+const HELPER_PROGRAMS = ['openssl', 'promtool', 'setpriv', 'ldd', 'umount', 'python3', 'helm'];
 const SPAWN = /(?<![.#\w])(?:spawn|spawnSync|execFile|execFileSync|execute|promisify\(execFile\))\(\s*'([\w./-]+)'/g;
 
 /** The programs that a test may start itself, with their prerequisites. */
@@ -33,6 +33,7 @@ const USES: readonly (readonly [RegExp, string])[] = [
   [/\bstartPgBouncer\(/, 'PgBouncer'],
   [/\bTestS3\.start\(/, 'SeaweedFS'],
   [/\bstartNginx\(/, 'nginx'],
+  [/\bchart-rendering\.ts'/, 'Helm'],
   [/\bLoopDisk\.make\(/, 'on a loop device'],
   [/\bstartControlPlane\(/, 'a Kubernetes control plane'],
   [/\breleased(Version|Protocol)\(/, 'the release history'],
