@@ -91,7 +91,7 @@ export function nextDeploymentStep(workload: Workload): Step {
 
 function pendingChange({ replicas, pods }: Workload): Step | undefined {
   const terminating = pods.find(isTerminating);
-  if (terminating !== undefined) return waiting(`${terminating.metadata.name} is terminating; if its machine is lost, delete that Node`);
+  if (terminating !== undefined) return waiting(`${terminating.metadata.name} is terminating`);
   return pods.length === replicas ? undefined : waiting(`there are ${pods.length} pods instead of ${replicas}`);
 }
 
