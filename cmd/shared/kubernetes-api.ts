@@ -100,7 +100,7 @@ export class KubernetesApi {
     return (await this.#call<{ items: T[] }>('GET', resource, `?labelSelector=${encodeURIComponent(selector.join())}`)).items;
   }
 
-  /** Creates the object, or replaces it if it has a `resourceVersion`. Status 409 means that another write came first. */
+  /** Creates the object, or replaces it if it has a `resourceVersion`. Status 409 means a conflicting write. */
   save<T extends KubernetesObject>(resource: Resource, object: T): Promise<T> {
     const { name, resourceVersion } = object.metadata;
     return resourceVersion === undefined ? this.#call('POST', resource, '', object) : this.#call('PUT', resource, `/${name}`, object);

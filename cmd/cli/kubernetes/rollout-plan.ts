@@ -95,7 +95,7 @@ function pendingChange({ replicas, pods }: Workload): Step | undefined {
   return pods.length === replicas ? undefined : waiting(`there are ${pods.length} pods instead of ${replicas}`);
 }
 
-/** `rank` is 0 if the node is unready, 1 with another problem, and otherwise 2. `blocker` is why the quorum needs it. */
+/** `rank` is 0 for an unready node, 1 with another problem, and otherwise 2. `blocker` is why the quorum needs it. */
 function describeNode(pod: Pod, cluster: Cluster) {
   const { name } = pod.metadata;
   if (typeof cluster === 'string') {
