@@ -124,7 +124,7 @@ export function parseSite(text: string, file: string): Site {
   if (error !== undefined) throw invalid(error.issues.flatMap((issue) => problemsOf(issue, { file, document })));
   const { hosts, removed, clients, mirrors, webhooks } = data;
   const names = [...hosts.map(({ id }) => id), ...removed, ...[clients, mirrors, webhooks].flatMap(Object.keys)];
-  for (const list of [hosts.map(({ host }) => host), ['ca', 'operator', 'gateway', 'prometheus', ...names]]) {
+  for (const list of [hosts.map(({ host }) => host), ['ca', 'archive', 'operator', 'gateway', 'prometheus', ...names]]) {
     const repeated = list.map((name) => name.toLowerCase()).find((name, at, all) => all.indexOf(name) !== at);
     if (repeated !== undefined)
       throw siteError(`${file}: the name ${repeated} is reserved or used twice`, 'give each node, client and feed its own name');

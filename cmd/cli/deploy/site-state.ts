@@ -40,6 +40,7 @@ export function planSite(site: Site, state: SiteState, fixed: Cluster['fixed']):
   if (restore !== undefined && restore.from === archive.url)
     throw siteError(`${file}: archive.url is the source of the restore`, 'set archive.url to an unused location');
   if (isRestoring(site)) {
+    checkNotRestored(site, state.cluster);
     const pending = newCluster(site, fixed);
     return { cluster: pending, state: { ...state, pending } };
   }
@@ -55,6 +56,15 @@ export function planSite(site: Site, state: SiteState, fixed: Cluster['fixed']):
     throw siteError(`${file}: restore.reconciled is true, but this restore has not begun`, `remove it, and follow ${RESTORE}`);
   const cluster = before === undefined ? newCluster(site, fixed) : changedCluster(site, before, fixed);
   return { cluster, state: { version: 1, cluster } };
+}
+
+/** A path is exempt, because it can hold a newer backup. */
+function checkNotRestored({ file, restore }: Site, cluster: Cluster | undefined): void {
+  if (restore === undefined || restore.from.startsWith('/') || restore.from !== cluster?.restore?.from) return;
+  throw siteError(
+    `${file}: ${restore.from} was already restored, and lacks the transactions since then`,
+    `set restore.from to ${cluster.archive ?? 'the latest backup'}. Only to discard those transactions, delete state.json in --out instead`,
+  );
 }
 
 function newCluster({ hosts, file, archive, restore }: Site, fixed: Cluster['fixed']): Cluster {

@@ -104,6 +104,8 @@ test('an invalid file is refused before anything is written', async (t) => {
     [{ hosts: ['a.x', 'a.y'] }, /a is reserved or used twice/],
     [{ hosts: [{ host: 'n1', join: true }] }, /no joining nodes/],
     [{ clients: { operator: { role: 'reader' } } }, /operator is reserved/],
+    // Its TLS key would be the archive's encryption key, which has the same file name.
+    [{ mirrors: { archive: { databaseFile: 'books.url' } } }, /archive is reserved/],
     [{ mirrors: { books: { databaseFile: 's3.env' } } }, /only a PostgreSQL URL/],
     [{ config: { storage: { retension: 'snapshot' } } }, /config: storage.retension: unknown key/],
     [{ config: { archive: { url: 's3://acme/two' } } }, /deploy init sets it/],
@@ -159,7 +161,17 @@ test('a restore can be withdrawn until it is reconciled, and its nodes never sta
     await init(site);
     assert.match(readFileSync(path('site/n1/etc/systemd/system/ledgerline.service.d/site.conf'), 'utf8'), /^AssertPathExists/m);
   }
-  assert.match(await init({ ...RESTORING, archive: { url: 's3://acme/three' } }), /WARNING: restore.from is not s3:\/\/acme\/two/);
+});
+
+test('the source of a reconciled restore is not restored again', async (t) => {
+  const { path, init } = await testSite(t);
+  for (const site of [SITE, RESTORING, RECONCILED]) await init(site);
+  const restoring = (from: string) => ({ ...SITE, archive: { url: 's3://acme/three' }, restore: { from, fenced: true } });
+  assert.match(await init(restoring('s3://acme/one'), 2), /already restored.*s3:\/\/acme\/two/s);
+  assert.match(await init(restoring('s3://replica/two')), /WARNING: restore.from is not s3:\/\/acme\/two/);
+  assert.doesNotMatch(await init(restoring('s3://acme/two')), /WARNING/);
+  rmSync(path('site/state.json'));
+  await init(restoring('s3://acme/one'));
 });
 
 test('a site that began with a restore cannot become a new ledger', async (t) => {
