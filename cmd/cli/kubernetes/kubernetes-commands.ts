@@ -8,8 +8,10 @@ export const CERTIFICATES = command('certificates', 'Issue, renew and revoke the
 
 export const ROLLOUT = command('rollout', 'Replace the outdated pods of a release, one at a time', SPEC);
 
-export const PREPARE = command('prepare', 'Create the bootstrap record of a release, and check a restore', {
+export const PREPARE = command('prepare', 'Create the bootstrap record of a release, and check its values', {
   'config-text': { ...text("The nodes' configuration"), demandOption: true },
+  replicas: { ...text('The value replicas'), demandOption: true },
+  issuer: text('The value tls.issuerRef.name'),
   restore: text('The value restore, in JSON'),
 });
 

@@ -13,8 +13,11 @@ import { archivePlan, archiveTargetsOf } from '../backup/archive-plan.ts';
 import type { OutputContext } from '../backup/backup-open.ts';
 import { checkTarget } from '../backup/restore-target.ts';
 import { type Context, rendererOf } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
+import type { PREPARE } from './kubernetes-commands.ts';
 import { checkFenced, checkNotReplaced, type OwnRelease } from './restore-fencing.ts';
 import { abandonHint, hasTarget, parseRequest, podsOf, RECORD_SUFFIX, RESTORE_PAGE, type RestoreRequest } from './restore-request.ts';
+import { checkUpgrade } from './upgrade-checks.ts';
 
 /** Well below Helm's default timeout, so that the hook reports an unreachable store itself. */
 const STORE_RETRY_MS = 20_000;
@@ -29,15 +32,13 @@ interface RestoreValue {
   readonly isReconciled: boolean;
 }
 
-export async function runPrepare(
-  args: { readonly configText: string; readonly restore?: string | undefined },
-  context: Context,
-): Promise<ExitCode> {
+export async function runPrepare(args: ArgumentsOf<typeof PREPARE>, context: Context): Promise<ExitCode> {
   const api = await KubernetesApi.required(context.env);
   const config = parseConfig(args.configText, { file: '/etc/ledgerline/node.yaml', env: context.env });
   const { set: name, own } = defined(config.pod, 'the chart sets cluster.places');
   // An absolute name cannot match a wildcard in a search domain.
   const domain = /\.(svc\..+):/.exec(own.peer)?.[1]?.concat('.') ?? 'svc';
+  await checkUpgrade(api, { name, replicas: Number(args.replicas), issuer: args.issuer });
   await prepareRelease({ api, name, domain, config, context, render: rendererOf({}, context) }, args.restore);
   return EXIT.ok;
 }

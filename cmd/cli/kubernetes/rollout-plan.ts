@@ -156,9 +156,9 @@ function blockedBy(pod: Pod, { summary, failure }: Problem): Step {
 /** While several pods are unready, a disruption budget refuses even their own eviction. */
 const replace = (pod: Pod): Step => ({ kind: isReady(pod) ? 'evict' : 'delete', pod });
 const waiting = (reason: string): Step => ({ kind: 'waiting', reason });
-const isReady = (pod: Pod) => pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
+export const isReady = (pod: Pod) => pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
 const isRunning = (pod: Pod) => pod.status?.containerStatuses?.some(({ state }) => state?.running !== undefined) === true;
-const isTerminating = (pod: Pod) => pod.metadata.deletionTimestamp !== undefined;
+export const isTerminating = (pod: Pod) => pod.metadata.deletionTimestamp !== undefined;
 
 /** Both times are from the API server's clock, in whole seconds, so the same second counts as earlier. */
 export function predates(pod: Pod, { metadata }: KubernetesObject): boolean {

@@ -35,6 +35,7 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {{- include "ledgerline.metadata" $node | nindent 2 }}
+  annotations: { ledgerline/issuer: {{ (.Values.tls.issuerRef).name | default "" | quote }} }
 spec:
   serviceName: {{ quote $name }}
   replicas: {{ .Values.replicas }}
@@ -91,5 +92,10 @@ spec:
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim
-      metadata: { name: data }
+      metadata:
+        name: data
+        {{- if not .Values.fromManifests }}
+        # Claims inherit the selector's instance label, by which Argo CD can select objects to prune.
+        annotations: { argocd.argoproj.io/sync-options: "Prune=false,Delete=false" }
+        {{- end }}
       spec: {{- include "ledgerline.claimSpec" . | nindent 8 }}

@@ -62,6 +62,10 @@ spec:
             - kubernetes
             - prepare
             - {{ print "--config-text=" (include "ledgerline.nodeConfig" . | fromYaml | toJson) | quote }}
+            - --replicas={{ .Values.replicas }}
+            {{- with (.Values.tls.issuerRef).name }}
+            - {{ print "--issuer=" . | quote }}
+            {{- end }}
             {{- if $restore }}
             - {{ print "--restore=" (toJson $restore) | quote }}
             {{- end }}

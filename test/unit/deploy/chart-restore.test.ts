@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { exportAddress } from '../../../cmd/cli/kubernetes/export-volume.ts';
+import { ISSUER_ANNOTATION } from '../../../cmd/cli/kubernetes/upgrade-checks.ts';
 import { yamlIn } from '../../support/page.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { environmentOf, find, render } from './chart-rendering.ts';
@@ -17,6 +18,15 @@ describe('a restore with the chart', { skip: needs('Helm') }, () => {
       'configmap:ledger-bootstrap',
     );
     assert.equal(find(manifests, 'Job/ledger-prepare').metadata.annotations['helm.sh/hook'], 'pre-install,pre-upgrade,pre-rollback');
+  });
+
+  test('shares its hook with the checks of an upgrade', () => {
+    const manifests = render({ image, archive, replicas: 5, tls: { issuerRef: { name: 'company' } } });
+    assert.deepEqual(find(manifests, 'Job/ledger-prepare').spec.template.spec.containers[0].args.slice(3), [
+      '--replicas=5',
+      '--issuer=company',
+    ]);
+    assert.equal(find(manifests, 'StatefulSet/ledger').metadata.annotations[ISSUER_ANNOTATION], 'company');
   });
 
   test('needs a source, fencing and another archive', () => {
