@@ -139,8 +139,9 @@ const COMMANDS: readonly (readonly [string | RegExp, string])[] = [
 ];
 
 /** The SDK's hint, with calls replaced by commands. */
-function hintOf({ code, offset, key, hint, declined }: CodedError): string {
-  if (code === 'EROFS') return hint ?? 'name a path on a writable volume';
+function hintOf({ code, offset, key, hint, declined, syscall }: CodedError): string {
+  // A recursive mkdir of Node.js reports ENOENT on a read-only file system.
+  if (code === 'EROFS' || (code === 'ENOENT' && syscall === 'mkdir')) return hint ?? 'name a path on a writable volume';
   // If the key belongs to a declined transaction, there is no payment to compare with.
   if (code !== 'KEY_REUSED' || offset === undefined || declined !== undefined)
     return COMMANDS.reduce((text, [call, typed]) => text.replaceAll(call, typed), hint ?? '');
@@ -174,6 +175,7 @@ function declineOf({
 }
 
 interface CodedError extends Error {
+  readonly syscall?: string;
   readonly code: string;
   readonly outcome?: string;
   readonly hint?: string;
