@@ -125,6 +125,14 @@ export class Installation {
     await this.execute(['systemctl', 'daemon-reload']);
   }
 
+  /** Installs only the key of the archive, if there is one, and returns its path. */
+  async writeArchiveKey(): Promise<string | undefined> {
+    const key = this.#texts.get(ARCHIVE_KEY);
+    if (key === undefined) return undefined;
+    await this.#write(ARCHIVE_KEY, key, { mode: 0o400, uid: await this.ensureUser('ledgerline') });
+    return this.path(ARCHIVE_KEY);
+  }
+
   async restart(unit: string): Promise<void> {
     await this.execute(['systemctl', 'enable', unit]);
     await this.execute(['systemctl', 'restart', unit]);

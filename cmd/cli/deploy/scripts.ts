@@ -52,6 +52,9 @@ export async function runInstall(args: ArgumentsOf<typeof INSTALL>, context: Con
 export async function runSalvage(args: ArgumentsOf<typeof SALVAGE>, context: Context, machine = thisMachine(context)): Promise<ExitCode> {
   const installation = await Installation.open(pathOf(args.bundle), machine);
   const from = sourceOf(installation);
+  await installation.checkOwner();
+  // The backup passes this path on to the restored nodes, which cannot read the bundle.
+  const keyFile = await installation.writeArchiveKey();
   const { archive } = await bundledConfig(installation);
   const { endpoint, region, pathStyle, credentials, proxy } = archive?.settings ?? {};
   const store = { s3Endpoint: endpoint, s3Region: region, s3PathStyle: pathStyle, s3Credentials: credentials, s3Proxy: proxy };
@@ -59,7 +62,7 @@ export async function runSalvage(args: ArgumentsOf<typeof SALVAGE>, context: Con
   const fromData = from === pathOf(args.backup) ? args.directories : [...args.directories, from];
   const { runBackupSaveFromData } = await import('../backup/backup-from-data.ts');
   return runBackupSaveFromData(
-    { dir: args.backup, fromData, snapshot: false, ...(!from.startsWith('/') && { ...store, keyFile: archive?.keyFile }) },
+    { dir: args.backup, fromData, snapshot: false, ...(!from.startsWith('/') && { ...store, keyFile }) },
     { ...context, env: nodeVariables(installation) },
   );
 }

@@ -11,6 +11,7 @@ import { promisify } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
 import { BasicTracerProvider } from '@opentelemetry/sdk-trace-base';
 import { parse, stringify } from 'yaml';
+import { runSalvage } from '../../../cmd/cli/deploy/scripts.ts';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { Collector } from '../../support/collector.ts';
 import { checkMirrorUnderChaos, checkWebhookUnderChaos } from '../../support/feed-chaos.ts';
@@ -19,6 +20,7 @@ import { Page } from '../../support/page.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, firstLine, temporaryDirectory, until } from '../../support/processes.ts';
 import { TestS3 } from '../../support/s3.ts';
+import { TestMachine } from '../../support/site.ts';
 
 const ROOT = process.cwd();
 const MANIFEST = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { dependencies: object };
@@ -228,6 +230,16 @@ async function installByPage(): Promise<void> {
   const refused = await shell.run(`${pay} --key pay:2 --from bank --to shop --units 100`, { exit: 1 });
   assert.match(refused.err, /FORBIDDEN.*lacks the right `debit` on account "bank"/);
   await units.run();
+
+  // A backup of a surviving disk must name the installed key, because the restored nodes use that path.
+  const restore = { from: archive.url, fenced: true };
+  writeFileSync(join(scratch, 'site.yaml'), stringify({ hosts, archive: { url: `${archive.url}-2` }, restore }));
+  await shell.run('ledgerline deploy init site.yaml --out site');
+  const [survivor = '', backup, machine] = [hosts[0], join(scratch, 'left'), new TestMachine(join(scratch, 'machine'))];
+  const context = { env: {}, signal: AbortSignal.timeout(INSTALL_MS), isTerminal: false, streams: { out() {}, err() {} } };
+  await runSalvage({ bundle: join(scratch, 'site', survivor), backup, directories: [join(scratch, survivor)] }, context, machine);
+  const manifest = JSON.parse(readFileSync(join(backup, 'manifest.json'), 'utf8'));
+  assert.equal(manifest.archive.keyFile, join(machine.root, 'etc/ledgerline/archive.key'));
 }
 
 /** Starts the dev cluster of docs/first-service.md from the same package. */
