@@ -103,6 +103,8 @@ rollout:
 
 # The chart's Jobs and its test.
 jobs:
+  # For example, to disable a sidecar that would keep a Job from completing.
+  podAnnotations: {}
   resources:
     requests: { cpu: 100m, memory: 128Mi }
 

@@ -10,8 +10,8 @@ export interface Mention {
 /** A valid value for every argument, including `--role`. */
 export const VALUE = 'reader';
 
-/** The user in `sudo -u ledgerline` is not the command. */
-const START = /(?<![\w@.=-]|version of |-u |--unit )ledgerline(?= [a-z][\w-]*)|(?<=`)ledgerline(?=\n)/g;
+/** The user in `sudo -u ledgerline` and the name of a Helm release are not the command. */
+const START = /(?<![\w@.=-]|version of |-u |--unit |--install )ledgerline(?= [a-z][\w-]*)|(?<=`)ledgerline(?=\n)/g;
 const SHELL_BLOCK = /^ *```(?:sh|console)\n[\s\S]*?```/gm;
 /** A shell word, or the text that ends the command. */
 const SHELL_WORD = /(?<end>\n|#|\d?>|<(?![\w-]+>)|[|;&)])|(?:<[\w-]+>|'[^']*'|"[^"]*"|\$\([^)]*\)|[^\s|;&)])+/g;

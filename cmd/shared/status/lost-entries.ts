@@ -47,7 +47,8 @@ function offsetsText({
 export function withoutQuorum(partitions: readonly PartitionStatus[]): string {
   const which = `no quorum in partition ${partitions.map(({ partition }) => partition).join(', ')}`;
   const unreachable = new Set(partitions.flatMap(({ nodes }) => nodes.filter(({ storage }) => storage === undefined).map(({ id }) => id)));
-  if (unreachable.size > 0) return `${which}: start the nodes that are unreachable: ${[...unreachable].join(', ')}`;
+  if (unreachable.size > 0)
+    return `${which}: start the nodes that are unreachable: ${[...unreachable].join(', ')}. If their disks are lost, see docs/operating/restore.md`;
   if (partitions.some((partition) => lostEntries(partition).length > 0)) return `${which}: entries are lost, see above`;
   return `${which}, though all nodes respond: an election may be in progress; if this persists, the nodes' logs show what they are waiting for`;
 }

@@ -64,6 +64,7 @@ activeDeadlineSeconds: 900
 template:
   metadata:
     labels: {{- include "ledgerline.podLabels" . | nindent 6 }}
+    annotations: {{ toJson $root.Values.jobs.podAnnotations }}
   spec:
     restartPolicy: Never
     serviceAccountName: {{ include "ledgerline.fullname" $root }}-{{ last . }}

@@ -50,6 +50,7 @@ spec:
   template:
     metadata:
       labels: {{- include "ledgerline.podLabels" $prepare | nindent 8 }}
+      annotations: {{ toJson $.Values.jobs.podAnnotations }}
     spec:
       {{- include "ledgerline.podSettings" (list . .Values.jobs) | nindent 6 }}
       serviceAccountName: {{ $name }}-prepare

@@ -75,6 +75,7 @@ spec:
   template:
     metadata:
       labels: {{- include "ledgerline.podLabels" (list . "rollout") | nindent 8 }}
+      annotations: {{ toJson $.Values.jobs.podAnnotations }}
     spec:
       restartPolicy: Never
       serviceAccountName: {{ $name }}-rollout

@@ -6,6 +6,7 @@ metadata: {{- include "ledgerline.metadata" $test | nindent 2 }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
+    {{- with .Values.jobs.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   {{- include "ledgerline.podSettings" (list . .Values.jobs) | nindent 2 }}
   restartPolicy: Never

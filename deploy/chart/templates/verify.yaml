@@ -17,6 +17,7 @@ spec:
       template:
         metadata:
           labels: {{- include "ledgerline.podLabels" $verify | nindent 12 }}
+          annotations: {{ toJson $.Values.jobs.podAnnotations }}
         spec:
           {{- include "ledgerline.podSettings" (list . .Values.jobs) | nindent 10 }}
           restartPolicy: Never

@@ -52,8 +52,8 @@ let hasFailed = false;
 after(() => cleanups.run());
 
 function step(name: string, body: () => Promise<void>): void {
-  test(name, async (t) => {
-    if (hasFailed) return t.skip('an earlier step failed');
+  test(name, async () => {
+    assert.ok(!hasFailed, 'an earlier step failed');
     hasFailed = true;
     await body();
     hasFailed = false;

@@ -303,4 +303,12 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
     writeFileSync(join(cwd, 'tests.json'), JSON.stringify({ rule_files: ['rules.json'], tests }));
     assert.match(execFileSync('promtool', ['test', 'rules', 'tests.json'], { cwd, encoding: 'utf8' }), /SUCCESS/);
   });
+
+  test('the pods of all Jobs get their annotations', () => {
+    const manifests = render({ ...MINIMAL, jobs: { podAnnotations: { inject: 'false' } } });
+    const jobs = manifests.filter(({ kind }) => ['Job', 'CronJob', 'Pod'].includes(kind));
+    assert.equal(jobs.length, 6);
+    for (const job of jobs)
+      assert.equal(((job.spec.jobTemplate ?? job).spec.template ?? job).metadata.annotations.inject, 'false', idOf(job));
+  });
 });

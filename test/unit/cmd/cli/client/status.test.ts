@@ -150,7 +150,10 @@ test('the transactions in lost entries are listed as far as they are known', () 
 test('without a quorum, the advice is to start only the unreachable nodes', () => {
   const partitionOf = (...nodes: NodeStatus[]) => statusOf(nodes).partitions;
   const away: NodeStatus = { ...nodeOf('n2'), role: 'unreachable', digest: '', storage: undefined };
-  assert.equal(withoutQuorum(partitionOf(nodeOf('n1'), away)), 'no quorum in partition 1: start the nodes that are unreachable: n2');
+  assert.equal(
+    withoutQuorum(partitionOf(nodeOf('n1'), away)),
+    'no quorum in partition 1: start the nodes that are unreachable: n2. If their disks are lost, see docs/operating/restore.md',
+  );
   assert.match(withoutQuorum(partitionOf(nodeOf('n1', { damage: [LOST], damagedRanges: 1 }))), /entries are lost, see above$/);
   assert.match(withoutQuorum(partitionOf(nodeOf('n1'))), /though all nodes respond: an election may be in progress/);
 });
