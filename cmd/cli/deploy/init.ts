@@ -48,6 +48,7 @@ export async function runInit(args: ArgumentsOf<typeof INIT>, context: Context):
     [
       `${out} has the bundles of ${machines.join(', ')}. Keep a secure copy of it elsewhere: a restore needs its keys.`,
       `New certificates: ${issued.join(', ') || 'none'}. Run this command and install again well before ${expires}, the first expiry.`,
+      ...(isRestoring(site) ? ['If a disk survives, first run salvage.sh there, and pass its backup to restore.sh.'] : []),
       `Copy each bundle to its machine, and run there, one at a time: sudo sh HOST/${isRestoring(site) ? 'restore' : 'install'}.sh`,
     ].join('\n'),
   );

@@ -8,6 +8,7 @@ import { openStore, parseArchiveUrl } from '../../../log/archive/stores/open-sto
 import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
 import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
 import { loadConfig, type ServerConfig } from '../../server/server-config.ts';
+import { shellLine } from '../../shared/shell.ts';
 import { DATA, NODE_CONFIG, NODE_UNIT } from './bundle.ts';
 import { type Installation, refusal } from './installation.ts';
 
@@ -70,7 +71,7 @@ async function isArchiveUsed(installation: Installation, { archive }: ServerConf
     if (!(await installation.machine.run(['runuser', '-u', 'ledgerline', '--', 'test', '-w', url.path])).isOk)
       throw refusal(
         `${url.path} is not writable by the user ledgerline`,
-        'mount the shared volume, and create the directory for that user',
+        `mount the shared volume, and run: ${shellLine(['sudo', 'install', '-d', '--owner=ledgerline', url.path])}`,
       );
   }
   try {

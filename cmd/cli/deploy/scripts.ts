@@ -1,8 +1,11 @@
 // The steps of install.sh, salvage.sh and restore.sh, which run as root on the machine of a bundle.
 import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { chown, mkdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
+import { outputPathOf } from '../../shared/output-paths.ts';
 import { pathOf } from '../../shared/paths.ts';
 import type { Context } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
@@ -60,6 +63,7 @@ export async function runSalvage(args: ArgumentsOf<typeof SALVAGE>, context: Con
   const store = { s3Endpoint: endpoint, s3Region: region, s3PathStyle: pathStyle, s3Credentials: credentials, s3Proxy: proxy };
   // Without an archive, restore.from may name the backup that this command creates.
   const fromData = from === pathOf(args.backup) ? args.directories : [...args.directories, from];
+  await createForOperator(outputPathOf(args.backup), context.env);
   const { runBackupSaveFromData } = await import('../backup/backup-from-data.ts');
   return runBackupSaveFromData(
     { dir: args.backup, fromData, snapshot: false, ...(!from.startsWith('/') && { ...store, keyFile }) },
@@ -84,6 +88,14 @@ export async function runRestore(args: ArgumentsOf<typeof RESTORE>, context: Con
     { ...context, streams, env: nodeVariables(installation) },
   );
   return runInstall(args, context, machine);
+}
+
+/** The files of a backup belong to the owner of its directory, and the user of sudo must copy them. */
+async function createForOperator(directory: string, { SUDO_UID }: NodeJS.ProcessEnv): Promise<void> {
+  if (!SUDO_UID || existsSync(directory)) return;
+  await mkdir(dirname(directory), { recursive: true });
+  await mkdir(directory, { mode: 0o700 });
+  await chown(directory, Number(SUDO_UID), -1);
 }
 
 function sourceOf({ manifest }: Installation): string {
