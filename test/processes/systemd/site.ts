@@ -40,7 +40,7 @@ const shell = await OperatorShell.open(cleanups, {
   url: '',
   cwd: directory,
   programs,
-  env: { RIG_DIR: process.env.RIG_DIR, RIG_INSIDE: '1' },
+  env: { RIG_DIR: process.env.RIG_DIR, RIG_BASE: process.env.RIG_BASE, RIG_INSIDE: '1' },
 });
 const certs = join(directory, 'site/certs');
 const tlsOf = (name: string) => ({ ca: `${certs}/ca.crt`, certificate: `${certs}/${name}.crt`, key: `${certs}/${name}.key` });
