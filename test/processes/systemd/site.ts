@@ -78,12 +78,14 @@ const asOperator = (command: string) => shell.run(`. site/operator.env; ${comman
 const healthy = () => shell.repeat('. site/operator.env; ledgerline status --check');
 const [INIT = '', INSTALL_ALL = ''] = commandsIn(readPage(`${INSTALL}#3-install-the-bundles`));
 
-/** The manual's loops stop at an error, but do not fail. Returns the output. */
+/** Runs a loop of the manual with a timeout for each host, and fails at an error. Returns the output. */
 async function onAll(loop: string): Promise<string> {
-  return (await shell.run(loop, { values: { '|| break': '|| exit 1' } })).out;
+  let output = '';
+  for (const host of HOSTS) output += (await shell.run(loop, { values: { 'n1 n2 n3': host, '|| break': '|| exit 1' } })).out;
+  return output;
 }
 
-const apply = () => onAll(`${INIT}\n${INSTALL_ALL}`);
+const apply = (script = 'install.sh') => shell.run(INIT).then(() => onAll(INSTALL_ALL.replace('install.sh', script)));
 const connectService = () =>
   Ledgerline.connect('ledgerline://n1:7401,n2:7401,n3:7401', { tls: tlsOf('payments'), defaultDeadlineMs: SETTLE_MS });
 const pay = (ledger: Ledgerline, key: string) => ledger.accounts().transfer({ key, from: 'wallets:alice', to: 'shop', amount: 1n });
@@ -193,6 +195,7 @@ step('the cluster is restored after a lost majority', async () => {
   await shell.run(page.next('ledgerline deploy init'));
   await assert.rejects(apply(), /could start an empty ledger/);
   for (const command of ['scp', 'ssh', 'scp']) await shell.run(page.next(command));
+  await shell.run(`grep '"/etc/ledgerline/archive.key"' left/manifest.json`);
   await onAll(page.next('for host'));
   await shell.repeat(page.next('. site/operator.env'));
   page.end();
@@ -221,6 +224,6 @@ step('after the loss of all disks, only a restore of the latest archive starts a
   const { archive } = yamlIn(RESTORE);
   const restore = { from: archive.url, fenced: true };
   edit({ hosts: HOSTS, removed: [], archive: { ...archive, url: 's3://ledgerline/production-3' }, restore });
-  await onAll(`${INIT}\n${INSTALL_ALL.replace('install.sh', 'restore.sh')}`);
+  await apply('restore.sh');
   await checkPaidOnce();
 });
