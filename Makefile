@@ -26,7 +26,7 @@ LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cut
   chaos-run chaos-planted-bugs chaos-service view-test soak replacement-test upgrade-test bad-clients-test \
   console-test archive-test package-test
 
-.PHONY: build help demo dev test test-slow test-all test-long coverage lint fix verify proto pages pack clean sim \
+.PHONY: build help demo dev test test-slow test-all test-long coverage lint fix verify proto pages models pack clean sim \
   sim-daily shrink model exhaustive crash-states bit-sweep kill-test kill-points-test chaos-run power-cuts view-test \
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
@@ -112,6 +112,10 @@ proto: $(INSTALLED)
 ## Regenerate docs/reference and the list of metrics. Commit the result
 pages: build
 	@$(NODE) build/test/rules/pages/pages.js
+
+## Regenerate the models of the Python, Go and Java clients. Commit the result
+models: build
+	@$(NODE) build/test/rules/models/generate.js
 
 ## Build both packages in build/packages. RELEASE_TAG=v1.2.3 first checks the version
 pack: $(INSTALLED)

@@ -9,6 +9,12 @@ import type { ContainerRuntimeClient } from 'testcontainers';
 
 /** Debian's interpreter, which can import Debian's packages. */
 export const SYSTEM_PYTHON = '/usr/bin/python3';
+/** The interpreter that runs the Python client and its tools. */
+export const CLIENT_PYTHON = process.env.LEDGERLINE_PYTHON ?? 'python3';
+/** The dependencies of the Java client, from Debian. */
+export const JACKSON_JARS = ['databind', 'core', 'annotations'].map((name) => `/usr/share/java/jackson-${name}.jar`);
+/** Debian's Maven repository. Maven writes to its repository, so tests use a copy. */
+export const MAVEN_REPOSITORY = '/usr/share/maven-repo';
 /** A Node.js binary with `node:sqlite`. */
 export const NEWER_NODE = process.env.LEDGERLINE_NEWER_NODE ?? '';
 /** A real journal, and the balances that hledger computed from it. They are third-party data, kept elsewhere. */
@@ -19,6 +25,11 @@ export const JOURNAL_BALANCES = join(JOURNAL_DIRECTORY, 'journal-balances.csv');
 /** A clone that has this commit also has the later releases. */
 const FIRST_RELEASE = '5da6cc2';
 const POSTGRES_VERSIONS = '/usr/lib/postgresql';
+const MAVEN_ARTIFACTS = [
+  ...['compiler', 'resources', 'jar', 'surefire'].map((name) => `org/apache/maven/plugins/maven-${name}-plugin`),
+  'org/junit/jupiter',
+  'com/fasterxml/jackson/core/jackson-databind',
+];
 const CONTROL_PLANE = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl'];
 const KUBERNETES_NODE = ['kube-scheduler', 'kubelet', 'containerd', 'ctr', 'runc', 'kube-proxy', 'ip', 'iptables', 'nsenter', 'unshare'];
 /** Either absolute, or relative to the directory of `kubelet`. */
@@ -53,8 +64,13 @@ const PROBES = {
 
   Python: () => /Python 3\.(9|\d\d)/.test(outputOf('python3', '--version')),
   'protobuf for Python': () => succeeds(SYSTEM_PYTHON, '-c', 'import google.protobuf'),
-  Go: () => /go1\.(2[1-9]|[3-9]\d)/.test(outputOf('go', 'version')),
+  httpx: () => hasPythonModules('httpx'),
+  'Python tools': () => hasPythonModules('httpx', 'mypy', 'ruff', 'hatchling', 'pip'),
+  Go: () => /go1\.(2[3-9]|[3-9]\d)/.test(outputOf('go', 'version')),
+  staticcheck: () => areOnPath('staticcheck'),
   Java: () => /javac (1[7-9]|[2-9]\d)/.test(outputOf('javac', '--version')),
+  Jackson: () => JACKSON_JARS.every((jar) => existsSync(jar)),
+  Maven: () => areOnPath('mvn') && MAVEN_ARTIFACTS.every((artifact) => existsSync(join(MAVEN_REPOSITORY, artifact))),
   'a newer Node.js': () => NEWER_NODE !== '' && succeeds(NEWER_NODE, '--eval', "require('node:sqlite')"),
 
   // setpriv stops a server when the test process dies.
@@ -138,6 +154,11 @@ function succeeds(program: string, ...args: readonly string[]): boolean {
 function outputOf(program: string, ...args: readonly string[]): string {
   // Without this variable, Go may download another toolchain.
   return spawnSync(program, args, { encoding: 'utf8', env: { ...process.env, GOTOOLCHAIN: 'local' } }).stdout ?? '';
+}
+
+function hasPythonModules(...names: readonly string[]): boolean {
+  const probe = 'import importlib.util as u, sys; sys.exit(sys.version_info < (3, 10) or not all(map(u.find_spec, sys.argv[1:])))';
+  return succeeds(CLIENT_PYTHON, '-c', probe, ...names);
 }
 
 function canMount(fileSystem: string): boolean {
