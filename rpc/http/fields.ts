@@ -50,11 +50,22 @@ const AMOUNT_NOTE = 'in the smallest unit of the asset, as a string of digits. A
 
 export const amount = z
   .custom<string | number>((value) => isInteger(value, AMOUNT), { error: amountError })
-  .meta({ type: 'string', pattern: AMOUNT.source, examples: ['1250'], description: `An amount ${AMOUNT_NOTE}.` });
+  .meta({
+    type: 'string',
+    'x-ledgerline-type': 'amount',
+    pattern: AMOUNT.source,
+    examples: ['1250'],
+    description: `An amount ${AMOUNT_NOTE}.`,
+  });
 
 export const signedAmount = z
   .custom<string | number>((value) => isInteger(value, SIGNED_AMOUNT), { error: amountError })
-  .meta({ type: 'string', pattern: SIGNED_AMOUNT.source, description: `An amount that may be negative, ${AMOUNT_NOTE}.` });
+  .meta({
+    type: 'string',
+    'x-ledgerline-type': 'amount',
+    pattern: SIGNED_AMOUNT.source,
+    description: `An amount that may be negative, ${AMOUNT_NOTE}.`,
+  });
 
 /** `null` is accepted but not published, because generated clients send it for a nullable field that is not set. */
 export function balanceLimit(description: string) {
@@ -63,7 +74,12 @@ export function balanceLimit(description: string) {
       error: (issue) => `${amountError(issue)}. For no limit, send "none"`,
     })
     .transform((value) => (value === 'none' ? null : value))
-    .meta({ type: 'string', pattern: LIMIT.source, description: `${description} A limit may be negative, and is ${AMOUNT_NOTE}.` });
+    .meta({
+      type: 'string',
+      'x-ledgerline-type': 'limit',
+      pattern: LIMIT.source,
+      description: `${description} A limit may be negative, and is ${AMOUNT_NOTE}.`,
+    });
 }
 
 /** Passed through unchanged: a copy would lose a member named `__proto__`. */

@@ -13,7 +13,7 @@ type Shape<Input> = {
   [Name in keyof Input]-?: undefined extends Input[Name] ? z.ZodOptional<z.ZodType<Input[Name]>> : z.ZodType<Input[Name]>;
 };
 
-const key = z.union([text, z.strictObject({ base64 }), z.strictObject({ generated: generatedKey })]);
+const key = z.union([text, z.strictObject({ base64 }), z.strictObject({ generated: generatedKey })]).meta({ 'x-ledgerline-type': 'key' });
 
 const bounds = z
   .strictObject({ eq: signedAmount, gte: signedAmount, lte: signedAmount })

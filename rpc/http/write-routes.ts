@@ -68,6 +68,7 @@ export const content = {
     .meta({
       type: 'integer',
       format: 'int64',
+      'x-ledgerline-type': 'time',
       description: 'Fails with TOO_LATE from this time on, in milliseconds since 1970. An RFC 3339 time is also accepted.',
     }),
 };

@@ -1,0 +1,114 @@
+// Describes the models of the HTTP API without reference to a language, from the OpenAPI document. The emitters beside
+// this file turn the description into source code.
+import { defined } from '../../../consensus/vocabulary/assert.ts';
+import { ROUTES } from '../../../rpc/http/api.ts';
+import { openApiDocument } from '../../../rpc/http/openapi.ts';
+
+/** The comments give the JSON form. */
+export type Scalar =
+  | 'string'
+  | 'boolean'
+  | 'integer' // up to 2^53
+  | 'amount' // a string of digits, which may be negative
+  | 'limit' // an amount, or "none"; only in requests
+  | 'timeMs' // milliseconds since 1970
+  | 'timeText' // RFC 3339; only in requests
+  | 'base64'
+  | 'key' // a string, {"base64": ...} or {"generated": ...}
+  | 'json'; // an object with any members
+
+export type FieldType =
+  | { readonly kind: Scalar }
+  /** A string. A response can have a value that is not listed. */
+  | { readonly kind: 'enum'; readonly values: readonly string[] }
+  /** The keys of a map are strings. */
+  | { readonly kind: 'list' | 'map'; readonly of: FieldType }
+  | { readonly kind: 'model'; readonly name: string };
+
+export interface Field {
+  /** The name in JSON. */
+  readonly name: string;
+  /** It can be empty. */
+  readonly doc: string;
+  readonly type: FieldType;
+  /** False if the field can be absent or null. */
+  readonly isRequired: boolean;
+}
+
+export interface Model {
+  /** The name of the component in /openapi.json. */
+  readonly name: string;
+  readonly doc: string;
+  /** No model is part of both a request and a response. */
+  readonly isRequest: boolean;
+  readonly fields: readonly Field[];
+}
+
+/** Returns the content of each generated file, by its path in the repository. */
+export type Emitter = () => Readonly<Record<string, string>>;
+
+interface Schema {
+  readonly $ref?: string;
+  readonly type?: string | readonly string[];
+  readonly description?: string;
+  readonly format?: string;
+  readonly contentEncoding?: string;
+  readonly enum?: readonly string[];
+  readonly anyOf?: readonly Schema[];
+  readonly items?: Schema;
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly additionalProperties?: Schema | boolean;
+  readonly required?: readonly string[];
+  readonly 'x-ledgerline-type'?: keyof typeof MARKS;
+}
+
+const MARKS = { amount: 'amount', limit: 'limit', time: 'timeMs', key: 'key' } as const;
+/** The phrases about the JSON form, which do not apply to the types of a client. */
+const JSON_NOTES = [
+  /, as a string of digits\. A JSON number is also accepted if it is a safe integer/,
+  /, in milliseconds since 1970/,
+  /^Milliseconds since 1970\./,
+  / An RFC 3339 time is also accepted\./,
+];
+
+/** Returns the named components and all that they refer to. Each model follows those that it uses. */
+export function describeModels(names: readonly string[]): Model[] {
+  const { schemas } = (openApiDocument(ROUTES) as { components: { schemas: Record<string, Schema> } }).components;
+  const models = new Map<string, Model>();
+
+  function componentType(name: string): FieldType {
+    const schema = defined(schemas[name], `the component ${name}`);
+    if (schema.properties === undefined) return typeOf(schema);
+    const fields = Object.entries(schema.properties).map(([fieldName, field]) => ({
+      name: fieldName,
+      doc: JSON_NOTES.reduce((doc, note) => doc.replace(note, ''), field.description ?? ''),
+      type: typeOf(withoutNull(field)),
+      isRequired: schema.required?.includes(fieldName) === true && withoutNull(field) === field,
+    }));
+    models.set(name, { name, doc: schema.description ?? '', isRequest: schema.additionalProperties === false, fields });
+    return { kind: 'model', name };
+  }
+
+  function typeOf(schema: Schema): FieldType {
+    const { $ref, type, items, additionalProperties: values, 'x-ledgerline-type': mark } = schema;
+    if (mark !== undefined) return { kind: MARKS[mark] };
+    if ($ref !== undefined) return componentType($ref.replace(/.*\//, ''));
+    if (schema.enum !== undefined) return { kind: 'enum', values: schema.enum };
+    if (schema.format === 'date-time') return { kind: 'timeText' };
+    if (schema.contentEncoding === 'base64') return { kind: 'base64' };
+    if (type === 'string' || type === 'boolean' || type === 'integer') return { kind: type };
+    if (items !== undefined) return { kind: 'list', of: typeOf(items) };
+    if (type !== 'object' || schema.properties !== undefined) throw new Error(`no model type describes ${JSON.stringify(schema)}`);
+    return typeof values === 'object' && Object.keys(values).length > 0 ? { kind: 'map', of: typeOf(values) } : { kind: 'json' };
+  }
+
+  for (const name of names) componentType(name);
+  return [...models.values()];
+}
+
+/** Returns the same object if the schema does not allow null. */
+function withoutNull(schema: Schema): Schema {
+  if (Array.isArray(schema.type) && schema.type[1] === 'null') return { ...schema, type: schema.type[0] };
+  const [first, second] = schema.anyOf ?? [];
+  return first !== undefined && second?.type === 'null' ? first : schema;
+}
