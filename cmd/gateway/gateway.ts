@@ -61,8 +61,11 @@ interface Parts {
   readonly closing: AbortSignal;
 }
 
-/** Resolves when the gateway listens, even if the cluster is down. Throws if a setting or a file is unusable. */
-export async function startGateway(settings: GatewaySettings, log: Logger): Promise<Gateway> {
+/**
+ * Resolves when the gateway listens, even if the cluster is down. Throws if a setting or a file is unusable. `extend`
+ * can add hooks to the routes of the API.
+ */
+export async function startGateway(settings: GatewaySettings, log: Logger, extend?: (app: FastifyInstance) => void): Promise<Gateway> {
   checkProtected(settings);
   // Clients connect later, but a wrong setting must fail now.
   parseTarget(settings.cluster.url, {});
@@ -89,6 +92,7 @@ export async function startGateway(settings: GatewaySettings, log: Logger): Prom
     if (settings.https !== undefined) https = await HttpsPort.open(settings.https, log);
     const connections = new OpenConnections();
     const app = createApp({ settings, log, audit, tokens, https, identity, pool, readiness, connections, closing: closing.signal });
+    extend?.(app);
     const url = await listen(app, settings);
     audit.begin();
     log.info({ event: 'listening', url, authentication: hasAuthentication(settings) }, 'the gateway is listening');

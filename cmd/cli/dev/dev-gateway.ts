@@ -15,7 +15,7 @@ import { ensureGatewayCertificate } from '../../testkit/dev-tls.ts';
 const HOST = '127.0.0.1';
 const DEADLINE_MS = 10_000;
 /** Ctrl-C also stops the nodes, so a request in flight would otherwise delay the exit until its deadline. */
-const DRAIN_MS = 1_000;
+export const DRAIN_MS = 1_000;
 const TOKEN_NAME = 'dev';
 const EXAMPLE_ACCOUNTS = '[{"id": "bank", "asset": "EUR/2", "min": "none"}, {"id": "alice", "asset": "EUR/2"}]';
 const EXAMPLE_TRANSFER = '{"from": "bank", "to": "alice", "amount": "1200"}';
@@ -28,23 +28,35 @@ export interface DevGateway {
   close(): Promise<void>;
 }
 
-/** Listens on the base port, or on a free port if that is unavailable. */
-export async function startDevGateway(
-  url: string,
-  { directory, basePort, isTls }: DevClusterOptions,
-  { timeZone, strictLevel }: Pick<GatewaySettings, 'timeZone' | 'strictLevel'>,
-): Promise<DevGateway> {
-  const tls = isTls === true ? await ensureGatewayCertificate(directory) : undefined;
-  const tokensFile = join(directory, 'tokens.txt');
-  const token = tls === undefined ? undefined : await replaceToken(tokensFile);
-  const settings: Omit<GatewaySettings, 'listen'> = {
-    cluster: { url, tls, deadlineMs: DEADLINE_MS },
-    ...(tls === undefined ? {} : { https: { certificate: tls.certificate, key: tls.key, clientCa: tls.ca }, tokensFile }),
+type DevSettings = Pick<GatewaySettings, 'timeZone' | 'strictLevel'>;
+
+/** The settings of a gateway without credentials, on a free port. */
+export function devGatewaySettings(url: string, { timeZone, strictLevel }: DevSettings): GatewaySettings {
+  return {
+    listen: { host: HOST, port: 0 },
+    cluster: { url, tls: undefined, deadlineMs: DEADLINE_MS },
     isBehindProxy: false,
     strictLevel,
     allowedHosts: [],
     limits: DEFAULT_LIMITS,
     timeZone,
+  };
+}
+
+/** Listens on the base port, or on a free port if that is unavailable. */
+export async function startDevGateway(
+  url: string,
+  { directory, basePort, isTls }: DevClusterOptions,
+  devSettings: DevSettings,
+): Promise<DevGateway> {
+  const tls = isTls === true ? await ensureGatewayCertificate(directory) : undefined;
+  const tokensFile = join(directory, 'tokens.txt');
+  const token = tls === undefined ? undefined : await replaceToken(tokensFile);
+  const plain = devGatewaySettings(url, devSettings);
+  const settings: GatewaySettings = {
+    ...plain,
+    cluster: { ...plain.cluster, tls },
+    ...(tls === undefined ? {} : { https: { certificate: tls.certificate, key: tls.key, clientCa: tls.ca }, tokensFile }),
   };
   const log = openGatewayLog(process.stderr.fd, 'warn');
   const listenOn = (port: number) => startGateway({ ...settings, listen: { host: HOST, port } }, log);

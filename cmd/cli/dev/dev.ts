@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterStatus } from '@ledgerline/client';
 import { MEMBERS_MAX, PARTITIONS_MAX } from '../../../consensus/vocabulary/limits.ts';
-import { CommandError, describeError, EXIT, type ExitCode } from '../../shared/exit.ts';
+import { CommandError, describeError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { outputPathOf } from '../../shared/output-paths.ts';
 import { parentGone } from '../../shared/parent-gone.ts';
 import { shellLine } from '../../shared/shell.ts';
@@ -19,7 +19,7 @@ import { type Context, rendererOf } from '../common/context.ts';
 import type { Renderer } from '../common/render.ts';
 import { tableText } from '../common/table.ts';
 import { withTemporaryDirectory } from '../common/temporary-directory.ts';
-import type { DevArguments } from '../serve/server-commands.ts';
+import { DEV, type DevArguments } from '../serve/server-commands.ts';
 import type { DevGateway } from './dev-gateway.ts';
 
 /** Long enough for bootstrap and the first election, even on a busy machine. */
@@ -32,6 +32,13 @@ export async function runDev(args: DevArguments, context: Context): Promise<Exit
   const partitions = parseInteger(args.partitions, { name: '--partitions', min: 1, max: PARTITIONS_MAX });
   const basePort = parseInteger(args.basePort, { name: '--base-port', min: 0, max: 65_000 });
   const render = rendererOf(args, context);
+  if (args.memory) {
+    checkMemoryFlags(args);
+    const parentPid = process.ppid;
+    const { serveFromMemory } = await import('./dev-memory.ts');
+    await serveFromMemory({ partitions, parentPid, render }, context);
+    return EXIT.ok;
+  }
   if (basePort !== 0) await checkPortsFree(basePort, nodes);
   const isTemporary = args.data === undefined && !args.keep;
   const { restart, takeOrders } = args;
@@ -52,6 +59,23 @@ export async function runDev(args: DevArguments, context: Context): Promise<Exit
   else await runIn(args.data === undefined ? await mkdtemp(outputPathOf(prefix)) : outputPathOf(args.data));
   render.note('all nodes stopped');
   return EXIT.ok;
+}
+
+function checkMemoryFlags({ nodes, basePort, data, keep, restart, tls }: DevArguments): void {
+  const conflicts = {
+    nodes: nodes !== '1' && nodes !== DEV.flags.nodes.default,
+    'base-port': basePort !== '0' && basePort !== DEV.flags['base-port'].default,
+    data: data !== undefined,
+    keep,
+    restart,
+    tls,
+  };
+  for (const [flag, isGiven] of Object.entries(conflicts))
+    if (isGiven)
+      throw usageError(
+        `--${flag} cannot be combined with --memory`,
+        'omit one: --memory runs one node on free ports, without files or TLS',
+      );
 }
 
 interface DevContext {

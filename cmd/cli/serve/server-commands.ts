@@ -24,6 +24,7 @@ export const DEV = command('dev', 'Run a cluster of real processes on this machi
   keep: toggle('Keep the temporary directory'),
   restart: toggle('Restart a node that exits unexpectedly'),
   tls: toggle('Create certificates and require mutual TLS'),
+  memory: toggle('For tests: run one node in memory, on free ports, until the parent exits or a piped input ends'),
   ...STRICT_LEVEL,
   'take-orders': { type: 'boolean', default: false, hidden: true },
   output: OUTPUT,
