@@ -1,0 +1,96 @@
+// Declares the tests of one language. The variables SCENARIO, a regular expression, and CLIENT select among them.
+import assert from 'node:assert/strict';
+import { after, describe, test } from 'node:test';
+import { defined } from '../../../consensus/vocabulary/assert.ts';
+import { needs } from '../../support/prerequisites.ts';
+import { type CleanupScope, Cleanups, temporaryDirectory } from '../../support/processes.ts';
+import { startDriver } from './driver.ts';
+import type { Language } from './language.ts';
+import { measureMemory, measureRate, startBenchmarkLedger } from './measure.ts';
+import { copySource, install } from './run.ts';
+import { runScenario, Violation } from './runner.ts';
+import { OUTCOME_SCENARIOS } from './scenarios/outcomes.ts';
+import { READ_SCENARIOS } from './scenarios/reads.ts';
+import { WRITE_SCENARIOS } from './scenarios/writes.ts';
+import { startSite } from './site.ts';
+
+const SCENARIOS = [...OUTCOME_SCENARIOS, ...READ_SCENARIOS, ...WRITE_SCENARIOS];
+/** Most scenarios spend their time waiting for a backoff. */
+const CONCURRENCY = 6;
+
+/** A resource that is created on first use, and lasts until the end of the enclosing suite or file. */
+function shared<Value>(create: (scope: CleanupScope) => Promise<Value>): () => Promise<Value> {
+  const cleanups = new Cleanups();
+  let value: Promise<Value> | undefined;
+  after(() => cleanups.run());
+  return () => {
+    value ??= create(cleanups);
+    return value;
+  };
+}
+
+export function testConformance(language: Language): void {
+  const { SCENARIO = '', CLIENT } = process.env;
+  const scenarios = SCENARIOS.filter(({ name }) => new RegExp(SCENARIO).test(name));
+  assert.notEqual(scenarios.length, 0, `no scenario matches ${SCENARIO}`);
+  describe(`conformance in ${language.name}`, { skip: language.skip }, () => {
+    const site = shared(startSite);
+    const project = shared((scope) => install(scope, language));
+    for (const client of language.clients) {
+      describe(client, { concurrency: CONCURRENCY, skip: (CLIENT ?? client) !== client }, () => {
+        const driver = shared(async (scope) => startDriver(scope, await (await project()).driver(client)));
+        for (const scenario of scenarios) {
+          test(scenario.name, async (context) => {
+            const started = await driver();
+            if (!(await runScenario(context, await site(), started, scenario))) context.skip('does not apply to this client');
+          });
+        }
+      });
+    }
+  });
+}
+
+export function testPlantedBugs(language: Language): void {
+  describe(`planted bugs in ${language.name}`, { skip: language.skip }, () => {
+    const site = shared(startSite);
+    for (const bug of language.bugs) {
+      test(`${bug.name} fails the scenario ${bug.scenario}`, async (context) => {
+        const scenario = defined(
+          SCENARIOS.find(({ name }) => name === bug.scenario),
+          `the scenario ${bug.scenario}`,
+        );
+        const project = await install(context, language, bug);
+        const driver = startDriver(context, await project.driver(language.clients[0]));
+        await assert.rejects(runScenario(context, await site(), driver, scenario), Violation);
+      });
+    }
+  });
+}
+
+export function testPackage(language: Language): void {
+  describe(`the package for ${language.name}`, { skip: language.skip }, () => {
+    const source = shared((scope) => copySource(scope, language));
+    const project = shared((scope) => install(scope, language));
+    test('passes lint', async () => language.lint(await source()));
+    test('passes its unit tests', async () => language.unitTests(await source()));
+    test('provides TestLedger to an empty project', async () => (await project()).testWithLedger());
+
+    test('runs a checkout service that passes a chaos run through the gateway', async (context) => {
+      const { runCheckout } = await import('./checkout.ts');
+      const { verdict, summary, service } = await runCheckout(await (await project()).service(), await temporaryDirectory(context));
+      assert.equal(verdict, 'PASS', summary);
+      for (const name of ['unknownCommitted', 'unknownUncommitted', 'lateCommit', 'lostResponse'])
+        assert.ok((service?.[name] ?? 0) > 0, `${name} in ${JSON.stringify(service)}`);
+    });
+
+    test('has a benchmark that posts every transfer and reads every line', { skip: needs('Linux') }, async (context) => {
+      const url = await startBenchmarkLedger(context);
+      for (const client of language.clients) {
+        const command = await (await project()).benchmark(client);
+        for (const size of [1, 3]) await measureRate(context, command, url, { size, calls: 2, warmUpRounds: 0, rounds: 1 });
+        const [peak = 0] = await measureMemory(context, command, [2_000]);
+        assert.ok(peak > 0);
+      }
+    });
+  });
+}
