@@ -53,7 +53,7 @@ install_engine() {
 set_up_debian_programs() {
   local packages=()
   # The tools of the certificate, quickstart and real-disk tests.
-  type openssl curl strace setpriv mkfs.ext4 mkfs.xfs >/dev/null 2>&1 || packages+=(openssl curl strace util-linux e2fsprogs xfsprogs)
+  type openssl curl jq strace setpriv mkfs.ext4 mkfs.xfs >/dev/null 2>&1 || packages+=(openssl curl jq strace util-linux e2fsprogs xfsprogs)
   # A second protobuf implementation, for the tests of clients in other languages.
   { command -v protoc && /usr/bin/python3 -c 'import google.protobuf'; } >/dev/null 2>&1 || packages+=(protobuf-compiler python3-protobuf)
   # The browser in which the console and the chaos report are tested.
@@ -61,6 +61,9 @@ set_up_debian_programs() {
   # The independent oracle of the imports, the export and balances by value date.
   command -v hledger >/dev/null || packages+=(hledger)
   command -v javac >/dev/null || packages+=(default-jdk-headless)
+  # Maven builds the Java client offline, from Debian's repository.
+  local maven=(maven libjackson2-databind-java junit5 libsurefire-java libmaven-{compiler,resources,jar}-plugin-java)
+  dpkg -s "${maven[@]}" >/dev/null 2>&1 || packages+=("${maven[@]}")
   [ "${#packages[@]}" = 0 ] || install "${packages[@]}"
 }
 
@@ -68,7 +71,10 @@ set_up_debian_programs() {
 set_up_conda_programs() {
   local packages=(
     nodejs=26                                # the newest LTS version
-    go-nocgo grpcurl                         # a quickstart, and server reflection
+    go-nocgo staticcheck                     # the Go client
+    python=3.10 httpx                        # the Python client, on its oldest version
+    mypy ruff hatchling pip                  # its checks and its wheel
+    grpcurl                                  # server reflection
     seaweedfs                                # the S3 server of the archive's tests
     actionlint                               # the linter of the hosted workflows
     kubernetes-helm                          # lints and renders the chart
@@ -178,4 +184,5 @@ set_up_generators || missing "openapi-typescript and quicktype"
 wait "$conda" || missing "the programs from conda-forge"
 wait "$sqlite" || missing "the build and better-sqlite3"
 export PATH="$PATH:$logs/conda/bin"
+export LEDGERLINE_PYTHON="$logs/conda/bin/python3"
 export LEDGERLINE_NEWER_NODE="$logs/conda/bin/node"
