@@ -11,8 +11,8 @@ type JsonSchema = z.core.JSONSchema.JSONSchema;
 
 const DESCRIPTION = `A replicated double-entry ledger. Amounts are strings of digits in the smallest unit of the asset.
 
-Every payment needs an \`Idempotency-Key\`. After a 5xx response or a connection failure its outcome is unknown: repeat \
-the request with the same key. Use a new key for the same payment only after \`DECLINED\` or \`VOID\`.`;
+Every payment needs an \`Idempotency-Key\`. Only a receipt with that key means that it is paid. Even a 4xx can follow \
+a commit, because proxies repeat requests: retry with the same key. Use a new key for the same payment only after \`DECLINED\` or \`VOID\`.`;
 
 const TAGS: Readonly<Record<Route['tag'], string>> = {
   Payments: 'Transfers, holds and reversals.',
