@@ -30,7 +30,7 @@ LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cut
   sim-daily shrink model exhaustive crash-states bit-sweep kill-test kill-points-test chaos-run power-cuts view-test \
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
-  bench-log bench-storage bench-webhook bank chaos-bank strangers chaos crash views replacement packages console-million \
+  bench-clients bench-log bench-storage bench-webhook bank chaos-bank strangers chaos crash views replacement packages console-million \
   bench-mirror bench-aged release compose-test systemd-test
 
 ### First steps
@@ -305,6 +305,10 @@ bench-aged: build
 ## The checkpoint is in PostgreSQL, or with SQLITE=1 in a file, which needs Node.js 22.13
 bench-webhook: build
 	@$(NODE) build/test/bench/webhook.js $(if $(SQLITE),--sqlite) $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
+
+## An HTTP client against a bare loop, and its memory: CLIENT=python, go or java; ONLY=rate or memory
+bench-clients: build
+	@$(NODE) build/test/bench/clients.js $(CLIENT) $(ONLY)
 
 ## The mirror against COPY in PostgreSQL, its memory and its lag: TRANSFERS=1000000 ROUNDS=3
 ## Memory is also measured with a tenth of the transfers. SHORT=1 is a smoke test
