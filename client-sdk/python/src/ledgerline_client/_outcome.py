@@ -1,0 +1,181 @@
+"""The outcome rules: which response settles a call, and when and where to retry. The transports perform the I/O.
+
+A proxy can repeat a request unseen, so even the rejection of a first attempt does not prove that nothing committed.
+"""
+
+import json
+import logging
+import random
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass
+from email.utils import parsedate_to_datetime
+from typing import Any, Generic, TypeVar, cast
+
+import httpx
+
+from ._config import Config
+from ._errors import Declined, KeyReused, LedgerlineError, Unsettled, Voided
+from ._values import Key
+
+T = TypeVar("T", covariant=True)
+
+SETTLING_CODES: dict[str, type[LedgerlineError]] = {"DECLINED": Declined, "VOID": Voided, "KEY_REUSED": KeyReused}
+MALFORMED = (AttributeError, LookupError, TypeError, ValueError)
+"""What a decoder raises for JSON of another shape."""
+
+_BACKOFF_SECONDS_MIN = 0.05
+_BACKOFF_SECONDS_MAX = 2.0
+_RESPONSE_BYTES_MAX = 256 * 2**20  # Far more than any page or receipt. It stops an endless body.
+_logger = logging.getLogger("ledgerline_client")
+
+
+@dataclass(slots=True)
+class Call(Generic[T]):
+    """A serialized request. `decode` raises one of `MALFORMED` unless the JSON is the result of this request."""
+
+    method: str
+    target: str
+    partition: int
+    decode: Callable[[Any], T]
+    body: bytes | None = None
+    key: Key | None = None
+    sends_key: bool = False
+    may_be_absent: bool = False
+    may_be_file: bool = False
+    is_report: bool = False
+    """A report can read the whole log, so one attempt may take until the deadline."""
+
+
+class Failure(Exception):
+    """An attempt, or an item of a batch, that has no result. The status is 0 if there was no response."""
+
+    def __init__(self, detail: str, status: int = 0, document: Any = None) -> None:
+        is_problem = (
+            isinstance(document, dict) and document.get("type") == f"urn:ledgerline:error:{document.get('code')}"
+        )
+        self.problem: dict[str, Any] = document if is_problem and status >= 400 else {}
+        self.status = status
+        self.code = str(self.problem.get("code", "UNAUTHENTICATED" if status == 401 else "UNAVAILABLE"))
+        self.detail = str(self.problem.get("detail", detail))
+        is_transient = status in (401, 408, 429) or status >= 500 or not self.problem
+        self.retryable = is_transient and self.code not in SETTLING_CODES and self.code != "WRONG_CLUSTER"
+
+    def error(self, call: Call[object], key: Key | None) -> LedgerlineError:
+        message, hint = f"{self.code}: {self.detail}", self.problem.get("hint", "")
+        kind = LedgerlineError if call.method == "GET" else SETTLING_CODES.get(self.code, Unsettled)
+        if kind is Unsettled:
+            step = "repeat the call" if self.retryable else "correct the cause, and repeat the call"
+            step += "" if key is None else f" with the same key {key!r}"
+            message, hint = f"outcome unknown: {message}", f"{hint}; {step}" if hint and self.status < 500 else step
+        hint = hint or "check the URLs, the credentials and the gateways, and repeat the call"
+        error = kind(
+            message,
+            code=self.code,
+            hint=hint,
+            key=key,
+            partition=call.partition,
+            retryable=self.retryable,
+            problem=self.problem,
+        )
+        error.__cause__ = self.__cause__
+        return error
+
+
+class Attempts(Generic[T]):
+    """The retry state of one call. A transport calls `begin`, `request` and `result`, and `backoff` on failure."""
+
+    def __init__(self, config: Config, call: Call[T], deadline: float) -> None:
+        self.call = call
+        self.failure: Failure | None = None
+        self.retry_after = 0.0
+        self._config = config
+        self._ends_at = time.monotonic() + deadline
+        self._gateway_index = config.gateway_index
+        self.reset()
+
+    def reset(self) -> None:
+        self._backoff = _BACKOFF_SECONDS_MIN
+        self._unauthenticated_count = 0
+
+    @property
+    def needs_token(self) -> bool:
+        return self._config.authorization is None or self._unauthenticated_count > 0
+
+    def begin(self) -> float:
+        """Returns the time limit of the next attempt in seconds, or raises the error of the call."""
+        remaining = self._ends_at - time.monotonic()
+        if self._config.is_closed:
+            self.failure = Failure("the client is closed")
+            self.failure.code, self.failure.retryable = "CLOSED", False
+        if self.failure and (remaining <= 0 or not self.failure.retryable):
+            raise self.failure.error(self.call, self.call.key)
+        self.retry_after = 0.0
+        return remaining if self.call.is_report else min(remaining, self._config.attempt_seconds)
+
+    def request(self, http: httpx.Client | httpx.AsyncClient, timeout: httpx.Timeout) -> httpx.Request:
+        call, headers = self.call, {}
+        if call.body is not None:
+            headers["Content-Type"] = "application/json"
+        if call.sends_key:
+            headers["Idempotency-Key"] = cast(str, call.key)
+        if self._config.authorization:
+            headers["Authorization"] = self._config.authorization
+        url = httpx.URL(self._config.urls[self._gateway_index] + call.target)
+        # The default parameters of the user's HTTP client would otherwise replace the query.
+        params = url.params if http.params else None
+        return http.build_request(call.method, url, params=params, content=call.body, headers=headers, timeout=timeout)
+
+    def result(self, response: httpx.Response, body: bytearray) -> T:
+        call, status, document = self.call, response.status_code, None
+        if status == 200 and call.may_be_file and "attachment" in response.headers.get("content-disposition", ""):
+            return cast(T, bytes(body))
+        self.retry_after = _retry_after_seconds(response.headers.get("retry-after"))
+        with suppress(*MALFORMED):
+            document = json.loads(body)
+            if status == 200:
+                return call.decode(document)
+        failure = Failure(
+            f"a response with the status {status} is not a gateway's response to this request", status, document
+        )
+        if call.may_be_absent and failure.code == "NOT_FOUND" and not failure.detail.startswith("there is no route"):
+            return cast(T, None)
+        raise failure
+
+    def backoff(self, cause: Exception) -> float:
+        """Records a failed attempt, and returns the seconds to wait before `begin`."""
+        remaining = max(0.0, self._ends_at - time.monotonic())
+        urls = self._config.urls
+        if isinstance(cause, Failure):
+            failure = self.failure = cause
+        else:
+            failure = Failure(f"no complete response from {urls[self._gateway_index]}: {cause!r}")
+            failure.__cause__ = cause
+            # An attempt that the deadline interrupted is less informative than the one before it.
+            if remaining > 0 or self.failure is None:
+                self.failure = failure
+        if failure.status == 401:
+            self._unauthenticated_count += 1
+            failure.retryable &= self._unauthenticated_count <= len(urls)
+        if not failure.retryable:
+            return 0.0
+        _logger.info("an attempt on %s failed: %s: %s", urls[self._gateway_index], failure.code, failure.detail)
+        if failure.status != 429:
+            self._config.gateway_index = self._gateway_index = (self._gateway_index + 1) % len(urls)
+        delay = max(self.retry_after, self._backoff * random.uniform(0.5, 1))
+        self._backoff = min(2 * self._backoff, _BACKOFF_SECONDS_MAX)
+        return min(delay, remaining)
+
+
+def append_bounded(buffer: bytearray, chunk: bytes | bytearray) -> None:
+    buffer += chunk
+    if len(buffer) > _RESPONSE_BYTES_MAX:
+        raise Failure(f"the response exceeds {_RESPONSE_BYTES_MAX} bytes")
+
+
+def _retry_after_seconds(header: str | None) -> float:
+    if header:
+        with suppress(ValueError, OverflowError):
+            return float(header) if header.isdigit() else parsedate_to_datetime(header).timestamp() - time.time()
+    return 0.0

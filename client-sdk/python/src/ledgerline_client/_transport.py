@@ -1,0 +1,117 @@
+"""The I/O of the synchronous client. `_outcome` and `_events` make every decision."""
+
+import os
+import time
+from collections.abc import Generator, Iterator
+from contextlib import ExitStack, closing, suppress
+from typing import TypeVar
+
+import httpx
+
+from ._config import Config
+from ._events import Events, is_event_stream
+from ._outcome import Attempts, Call, append_bounded
+from ._routes import Pages
+from ._time_limit import limit_new_connections, remaining_seconds, time_limit
+from .models import Transaction
+
+T = TypeVar("T")
+
+
+class Transport:
+    def __init__(self, config: Config, http: httpx.Client | None) -> None:
+        self._config = config
+        self._http = http or httpx.Client(**config.http_options)
+        self._pid = os.getpid()
+
+    def close(self) -> None:
+        self._config.is_closed = True
+        if self._config.owns_http:
+            self._http.close()
+
+    def call(self, call: Call[T]) -> T:
+        return self.run(Attempts(self._config, call, self._config.deadline))
+
+    def run(self, attempts: Attempts[T]) -> T:
+        while True:
+            seconds = attempts.begin()
+            try:
+                with time_limit(seconds), closing(self._send(attempts, httpx.Timeout(seconds))) as response:
+                    return attempts.result(response, _read(response))
+            except Exception as cause:
+                delay = attempts.backoff(cause)
+            time.sleep(delay)
+
+    def iterate(self, pages: Pages[T]) -> Iterator[T]:
+        cursor = None
+        while True:
+            items, cursor = self.call(pages(cursor))
+            yield from items
+            if cursor is None:
+                return
+
+    def follow(self, events: Events) -> Generator[Transaction, None, None]:
+        while events.is_open:
+            seconds = events.begin()
+            try:
+                with ExitStack() as stack:
+                    with time_limit(seconds):
+                        response = self._send(
+                            events.attempts, httpx.Timeout(seconds, read=self._config.silence_seconds)
+                        )
+                        stack.callback(response.close)
+                        if not is_event_stream(response):
+                            events.attempts.result(response, _read(response))
+                    for chunk in response.iter_bytes():
+                        yield from events.parse(chunk)
+                raise EOFError("the event stream ended")
+            except Exception as cause:
+                delay = events.backoff(cause)
+            time.sleep(delay)
+
+    def _send(self, attempts: Attempts[object], timeout: httpx.Timeout) -> httpx.Response:
+        config = self._config
+        # On a connection that is shared after a fork, one process could read the decline of another's payment.
+        if config.owns_http and self._pid != os.getpid():
+            self._http, self._pid = httpx.Client(**config.http_options), os.getpid()
+        if config.load_token and attempts.needs_token:
+            config.set_token(config.load_token())
+        request = attempts.request(self._http, timeout)
+        request.extensions["trace"] = limit_new_connections
+        return self._http.send(request, stream=True, follow_redirects=False)
+
+
+def _read(response: httpx.Response) -> bytearray:
+    body = bytearray()
+    for chunk in response.iter_bytes():
+        remaining_seconds()  # The user's HTTP client can have older connections, which have no time limit.
+        append_bounded(body, chunk)
+    return body
+
+
+class Tail(Iterator[Transaction]):
+    """An endless iterator over the log. Use it in a `with` statement, or call `close`."""
+
+    def __init__(self, transport: Transport, events: Events) -> None:
+        self._events = events
+        self._transactions = transport.follow(events)
+
+    @property
+    def place(self) -> str | None:
+        """The position after the transactions returned so far. Pass it as `after` to resume."""
+        return self._events.place
+
+    def close(self) -> None:
+        """Ends the iteration. Another thread that is waiting in it returns at the next heartbeat or retry."""
+        self._events.close()
+        with suppress(ValueError):  # The generator is running.
+            self._transactions.close()
+
+    def __next__(self) -> Transaction:
+        return next(self._transactions)
+
+    def __enter__(self) -> "Tail":
+        return self
+
+    def __exit__(self, *_exception: object) -> None:
+        self.close()

@@ -1,0 +1,160 @@
+"""Tests what is specific to Python. The conformance suite covers the outcome rules."""
+
+import asyncio
+import io
+import os
+import pickle
+import socket
+import tempfile
+import threading
+import time
+import unittest
+from contextlib import redirect_stdout, suppress
+from datetime import datetime, timedelta, timezone
+from decimal import Decimal
+from pathlib import Path
+from typing import Any
+
+import httpx
+
+from ledgerline_client import AsyncLedgerline, Declined, GeneratedKey, Ledgerline, TestLedger, Unsettled
+from ledgerline_client.models import Receipt
+
+
+class ClientTest(unittest.TestCase):
+    server: TestLedger
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.server = TestLedger(partitions=2)
+        cls.addClassCleanup(cls.server.close)
+
+    def setUp(self) -> None:
+        self.ledger = Ledgerline(self.server.url).partition(2)
+        self.addCleanup(self.ledger.close)
+        self.account = self._testMethodName
+        self.opened = self.ledger.open(
+            accounts=[{"id": "bank", "asset": "EUR/2", "min": "none"}, {"id": self.account, "asset": "EUR/2"}]
+        )
+
+    def pay(self, key: str, **fields: Any) -> Receipt:
+        return self.ledger.transfer(key=key, **{"from_": "bank", "to": self.account, "amount": 1, **fields})
+
+    def test_the_readme_example_pays(self) -> None:
+        example = (Path(__file__).parents[1] / "README.md").read_text().split("```")[1].removeprefix("python")
+        with redirect_stdout(io.StringIO()) as output:
+            exec(example.replace("http://127.0.0.1:7400", self.server.url), {})
+        self.assertEqual(output.getvalue(), "[1200]\n")
+
+    def test_only_an_int_is_an_amount(self) -> None:
+        for amount in (12.0, True, "12", Decimal(12)):
+            with self.assertRaisesRegex(TypeError, "smallest unit"):
+                self.pay("amount", amount=amount)
+        self.assertEqual(self.pay("amount", amount=2**100).balances[self.account], 2**100)
+
+    def test_a_time_needs_a_zone(self) -> None:
+        noon = datetime(2020, 1, 31, 12, 0, 0, 123000, timezone(timedelta(hours=2)))
+        with self.assertRaisesRegex(ValueError, "no time zone"):
+            self.pay("time", effective_at=noon.replace(tzinfo=None))
+        self.pay("time", effective_at=noon)
+        lines = self.ledger.statement(self.account, by="effectiveAt", since=noon)
+        self.assertEqual([line.effective_at for line in lines], [noon])
+
+    def test_none_keeps_a_limit(self) -> None:
+        self.ledger.update(self.account, key="keep", min=None, max=5)
+        self.assertEqual([(one.min, one.max) for one in self.ledger.list(prefix=self.account)], [(0, 5)])
+
+    def test_a_mistaken_argument_is_refused(self) -> None:
+        untyped: Any = self.ledger
+        self.assertRaisesRegex(TypeError, "'amont'", untyped.capture, key="k", hold="h", amont=1)
+        self.assertRaisesRegex(TypeError, "'prefx'", untyped.list, prefx="a")
+        self.assertRaisesRegex(TypeError, "a key is", untyped.resolve, None)
+        self.assertRaisesRegex(TypeError, "an id is", untyped.get, None)
+        self.assertRaisesRegex(ValueError, "is empty", untyped.tail, accounts=[])
+
+    def test_binary_values_and_generated_keys_round_trip(self) -> None:
+        self.ledger.submit(key="bytes", type="test", deltas=[{"put": b"\xfb\xff", "value": b"\x00\xfe"}])
+        entry, opening = self.ledger.get_state(b"\xfb\xff"), self.ledger.transaction(self.opened.key)
+        assert entry and opening
+        self.assertIsInstance(self.opened.key, GeneratedKey)
+        self.assertEqual((entry.value, opening.offset), (b"\x00\xfe", self.opened.offset))
+
+    def test_an_error_survives_pickling(self) -> None:
+        with self.assertRaises(Declined) as caught:
+            self.pay("pickle", from_=self.account, to="bank")
+        copy = pickle.loads(pickle.dumps(caught.exception))
+        self.assertEqual((type(copy), str(copy)), (Declined, str(caught.exception)))
+        self.assertEqual((copy.key, copy.partition, copy.reason), ("pickle", 2, "INSUFFICIENT_FUNDS"))
+
+    def test_large_transfers_are_split_into_batches(self) -> None:
+        sizes: list[int] = []
+        with httpx.Client(
+            event_hooks={"request": [lambda request: sizes.append(len(request.content))]}, trust_env=False
+        ) as http:
+            ledger = Ledgerline(self.server.url, http_client=http).partition(2)
+            results = ledger.transfer_many(
+                {"key": f"large-{n}", "from_": "bank", "to": self.account, "amount": 1, "data": "x" * 60_000}
+                for n in range(20)
+            )
+        self.assertEqual(([type(result) for result in results], len(sizes)), ([Receipt] * 20, 2))
+
+    def test_a_statement_resumes_and_exports(self) -> None:
+        self.pay("first")
+        self.pay("second")
+        first = next(self.ledger.statement(self.account))
+        self.assertEqual([line.key for line in self.ledger.statement(self.account, after=first.cursor)], ["second"])
+        file = self.ledger.request("GET", "/v1/accounts/-/statement", query={"id": self.account, "format": "csv"})
+        self.assertIn(b",second,", file)
+
+    @unittest.skipUnless(hasattr(os, "fork"), "needs fork")
+    def test_a_forked_process_has_its_own_connections(self) -> None:
+        inherited = self.ledger._transport._http
+        if (child := os.fork()) == 0:
+            try:
+                self.pay("fork")
+                os._exit(self.ledger._transport._http is inherited)
+            finally:
+                os._exit(2)
+        self.assertEqual(os.waitpid(child, 0)[1], 0)
+        self.assertTrue(self.pay("fork").duplicate)
+
+    def test_an_asynchronous_tail_continues_after_a_timeout(self) -> None:
+        async def follow() -> None:
+            async with (
+                AsyncLedgerline(self.server.url) as ledger,
+                ledger.partition(2).tail(after=self.opened.place) as tail,
+            ):
+                with self.assertRaises(asyncio.TimeoutError):
+                    await asyncio.wait_for(anext(tail), 0.2)
+                receipt = self.pay("tail")
+                self.assertEqual(((await anext(tail)).key, tail.place), ("tail", receipt.place))
+
+        asyncio.run(follow())
+
+    def test_the_deadline_covers_headers_that_arrive_slowly(self) -> None:
+        def respond() -> None:
+            with suppress(OSError), listener.accept()[0] as connection:
+                for byte in b"HTTP/1.1 200 OK\r\nPadding: " + b"x" * 1000:
+                    connection.send(bytes([byte]))
+                    time.sleep(0.05)
+
+        with socket.create_server(("127.0.0.1", 0)) as listener:
+            threading.Thread(target=respond, daemon=True).start()
+            start = time.monotonic()
+            with Ledgerline(f"http://127.0.0.1:{listener.getsockname()[1]}", deadline=0.5) as ledger:
+                self.assertRaises(Unsettled, ledger.release, key="slow", hold="h")
+        self.assertLess(time.monotonic() - start, 25)
+
+    def test_a_token_file_has_one_word(self) -> None:
+        with tempfile.TemporaryDirectory() as directory:
+            path = Path(directory, "token")
+            for content in (b"", b"secret\nsecret", "secret".encode("utf-16")):
+                path.write_bytes(content)
+                with self.assertRaisesRegex(ValueError, "^(?!.*secret).*check token"):
+                    Ledgerline(self.server.url, token_file=path)
+            path.write_bytes(b"\xef\xbb\xbfsecret\r\n")
+            with Ledgerline(self.server.url, token_file=path) as ledger:
+                self.assertEqual(ledger._config.authorization, "Bearer secret")
+
+    def test_a_missing_program_names_the_next_step(self) -> None:
+        self.assertRaisesRegex(FileNotFoundError, "install the npm package", TestLedger, command=["./missing"])
