@@ -1,0 +1,70 @@
+// How the shared tests lint, package and run the Python client, and the bugs that they plant in it.
+import { cp, readdir } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { CLIENT_PYTHON, needs } from '../../../support/prerequisites.ts';
+import type { Command, Language } from '../language.ts';
+import { run } from '../run.ts';
+
+const PROGRAMS = resolve('test/processes/clients/python');
+
+export const language: Language = {
+  name: 'python',
+  skip: needs('Python tools'),
+  clients: ['python', 'python-async'],
+  bugs: [
+    {
+      name: 'receipt-key-unchecked',
+      file: 'src/ledgerline_client/_routes.py',
+      correct: 'receipt.key != key',
+      planted: 'False',
+      scenario: 'receipt-of-other-key',
+    },
+    {
+      name: 'rejection-reported-as-decline',
+      file: 'src/ledgerline_client/_outcome.py',
+      correct: 'SETTLING_CODES.get(self.code, Unsettled)',
+      planted: 'SETTLING_CODES.get(self.code, Declined)',
+      scenario: 'forbidden-after-commit',
+    },
+    {
+      name: 'new-key-on-retry',
+      file: 'src/ledgerline_client/_outcome.py',
+      correct: 'return min(delay, remaining)',
+      planted: 'self.call.key, self.call.decode = f"{self.call.key}-retry", dict\n        return min(delay, remaining)',
+      scenario: 'reset-after-commit',
+    },
+    {
+      name: 'empty-page-ends-list',
+      file: 'src/ledgerline_client/_transport.py',
+      correct: 'if cursor is None:',
+      planted: 'if cursor is None or not items:',
+      scenario: 'empty-pages',
+    },
+  ],
+
+  async lint(cwd) {
+    const files = ['--config', 'pyproject.toml', '.', PROGRAMS];
+    await run([CLIENT_PYTHON, '-m', 'ruff', 'check', '--no-cache', ...files], { cwd });
+    await run([CLIENT_PYTHON, '-m', 'ruff', 'format', '--check', '--no-cache', ...files], { cwd });
+    await run([CLIENT_PYTHON, '-m', 'mypy'], { cwd });
+  },
+
+  async unitTests(cwd) {
+    await run([CLIENT_PYTHON, '-m', 'unittest', 'discover', 'tests'], { cwd, env: { PYTHONPATH: 'src' } });
+  },
+
+  async install(source, project) {
+    const [dist, packages] = [join(source, 'dist'), join(project, 'packages')];
+    await run([CLIENT_PYTHON, '-m', 'hatchling', 'build', '-t', 'wheel', '-d', dist], { cwd: source });
+    const wheels = await readdir(dist);
+    await run([CLIENT_PYTHON, '-m', 'pip', 'install', '--no-index', '--no-deps', '--target', packages, ...wheels], { cwd: dist });
+    await cp(join(source, 'examples'), project, { recursive: true });
+    const python = (...args: string[]): Command => ['env', `PYTHONPATH=${packages}`, CLIENT_PYTHON, ...args];
+    return {
+      driver: async (client) => python(join(PROGRAMS, 'driver.py'), client),
+      service: async () => python(join(project, 'checkout.py')),
+      benchmark: async (client) => python(join(PROGRAMS, 'benchmark.py'), client),
+      testWithLedger: async () => void (await run(python('-m', 'unittest', 'test_checkout'), { cwd: project })),
+    };
+  },
+};
