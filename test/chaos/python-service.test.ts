@@ -10,7 +10,7 @@ import { temporaryDirectory } from '../support/processes.ts';
 
 const SHORT = { seed: 1, durationMs: 2_000, rate: 5, maxUnavailableMs: 120_000 };
 
-describe('the Python service', { skip: needs('Python'), concurrency: 2 }, () => {
+describe('the Python service', { skip: needs('httpx'), concurrency: 2 }, () => {
   test('passes with TLS, and meets every unknown outcome and every kind of kill', async (context) => {
     const faults = SERVICE_FAULTS.map(({ name }) => name);
     const { verdict, summary, service, report } = await runPythonService(await temporaryDirectory(context), undefined, {
@@ -19,7 +19,7 @@ describe('the Python service', { skip: needs('Python'), concurrency: 2 }, () => 
       tls: true,
     });
     assert.equal(verdict, 'PASS', summary);
-    // The quickstart gives up after five attempts.
+    // The service retries every second until its deadline of five seconds.
     for (const name of ['unknownCommitted', 'unknownUncommitted', 'lateCommit', 'lostResponse', 'interruptingKills'])
       assert.ok((service?.[name] ?? 0) >= 5, `${name} in ${JSON.stringify(service)}`);
     const page = readFileSync(report, 'utf8');

@@ -4,10 +4,11 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ChaosOptions, type ChaosResult, runChaos } from '@ledgerline/client/testing';
+import { CLIENT_PYTHON } from '../support/prerequisites.ts';
 
 export interface ServiceBug {
   readonly name: string;
-  readonly file: 'pay.py' | 'service.py';
+  readonly file: 'ledgerline_client/_outcome.py' | 'service.py';
   readonly correct: string;
   readonly planted: string;
   /** A fault that exposes the bug on its own. */
@@ -19,9 +20,10 @@ export interface ServiceBug {
 export const SERVICE_BUGS: readonly ServiceBug[] = [
   {
     name: 'new-key-on-retry',
-    file: 'pay.py',
-    correct: '        if attempt < ATTEMPTS_MAX:\n',
-    planted: '        if attempt < ATTEMPTS_MAX:\n            request.add_header("Idempotency-Key", os.urandom(8).hex())\n',
+    file: 'ledgerline_client/_outcome.py',
+    correct: '        return min(delay, remaining)\n',
+    planted:
+      '        if self.call.sends_key:\n            self.call.key, self.call.decode = random.randbytes(8).hex(), dict\n        return min(delay, remaining)\n',
     fault: 'lost-response',
     symptom: /order "[\d-]+" was paid at offset \d+ of partition 1 and at offset \d+/,
   },
@@ -29,8 +31,7 @@ export const SERVICE_BUGS: readonly ServiceBug[] = [
     name: 'refund-after-timeout',
     file: 'service.py',
     correct: '        return 503\n',
-    planted:
-      '        call("POST", "/v1/transfers", {"from": "shop", "to": "cards", "amount": "100"}, f"refund-{order}")\n        return 503\n',
+    planted: '        ledger.transfer(key=f"refund-{order}", from_="shop", to="cards", amount=100)\n        return 503\n',
     fault: 'unknown-committed',
     symptom: /orders were confirmed, but the shop has the money of/,
   },
@@ -54,22 +55,23 @@ export const SERVICE_BUGS: readonly ServiceBug[] = [
     name: 'cursor-saved-before-webhook',
     file: 'service.py',
     correct: '                deliver(transaction)\n',
-    planted: '                save_cursor(transaction["place"])\n                deliver(transaction)\n',
+    planted: '                save_cursor(tail.place)\n                deliver(transaction)\n',
     fault: 'interrupt-service',
     symptom: /payments had no webhook/,
   },
 ];
 
-/** Copies the service into `cwd`, plants the bug, if any, and runs it. */
+/** Copies the service and the client into `cwd`, plants the bug, if any, and runs it. */
 export function runPythonService(cwd: string, bug: ServiceBug | undefined, options: ChaosOptions): Promise<ChaosResult> {
   cpSync('docs/quickstarts/chaos', cwd, { recursive: true });
   cpSync('docs/quickstarts/pay.py', join(cwd, 'pay.py'));
+  cpSync('client-sdk/python/src', cwd, { recursive: true });
   if (bug !== undefined) {
     const source = readFileSync(join(cwd, bug.file), 'utf8');
     assert.ok(source.includes(bug.correct), `${bug.name} no longer applies to ${bug.file}`);
     writeFileSync(join(cwd, bug.file), source.replace(bug.correct, bug.planted));
   }
-  const commands = { service: 'python3 service.py', load: 'python3 load.py', check: 'python3 check.py' };
+  const commands = { service: `'${CLIENT_PYTHON}' service.py`, load: `'${CLIENT_PYTHON}' load.py`, check: `'${CLIENT_PYTHON}' check.py` };
   return runChaos({ ...commands, gateway: true, uniqueTags: ['order'], cwd, ...options });
 }
 

@@ -3,21 +3,10 @@ import json
 import os
 import sys
 import time
-import urllib.parse
 import urllib.request
 from pathlib import Path
 
-from pay import call
-
-
-def read_payments():
-    query = {"account": "shop", "from": 1}
-    while True:
-        page = call("GET", "/v1/log?" + urllib.parse.urlencode(query))
-        yield from (transaction for transaction in page["items"] if transaction["legs"])
-        if page["next"] is None:
-            return
-        query["cursor"] = page["next"]
+from pay import connect
 
 
 def delivered_offsets():
@@ -26,11 +15,12 @@ def delivered_offsets():
 
 
 orders = set(Path(os.environ["CHAOS_DIRECTORY"], "orders.txt").read_text().split())
-payments = list(read_payments())
-unpaid = orders - {payment.get("tags", {}).get("order") for payment in payments}
+with connect() as ledger:
+    payments = list(ledger.statement("shop"))
+    balance = ledger.get("shop").balance
+unpaid = orders - {payment.tags.get("order") for payment in payments}
 if unpaid:
     sys.exit(f"{len(unpaid)} confirmed orders were not paid, such as {sorted(unpaid)[:20]}")
-balance = int(call("GET", "/v1/accounts/shop")["balance"])
 if balance != 100 * len(orders):
     sys.exit(f"{len(orders)} orders were confirmed, but the shop has the money of {balance // 100}")
 # A wrong refund and a second payment would cancel out in the balance.
@@ -39,9 +29,9 @@ if len(payments) != len(orders):
 
 # Webhooks are sent in log order, so the service has caught up when the last one has arrived.
 deadline = time.monotonic() + 60
-while payments[-1]["offset"] not in delivered_offsets() and time.monotonic() < deadline:
+while payments[-1].offset not in delivered_offsets() and time.monotonic() < deadline:
     time.sleep(0.2)
-missing = {payment["offset"] for payment in payments} - delivered_offsets()
+missing = {payment.offset for payment in payments} - delivered_offsets()
 if missing:
     sys.exit(f"{len(missing)} payments had no webhook, such as those at the offsets {sorted(missing)[:20]}")
 print(f"{len(orders)} orders were each paid once, and had a webhook")

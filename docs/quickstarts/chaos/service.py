@@ -1,26 +1,26 @@
-"""A payment service on the quickstart's client. It pays each order once, and sends a webhook for each payment."""
+"""A payment service on the Python client. It pays each order once, and sends a webhook for each payment."""
 import json
 import os
-import sys
 import threading
 import time
-import urllib.parse
 import urllib.request
 from http.client import HTTPException
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from pay import OutcomeUnknown, call
+from ledgerline_client import Unsettled
+from pay import connect
 
 CURSOR_FILE = Path(os.environ["CHAOS_DIRECTORY"], "cursor.txt")
+ledger = connect(deadline=5)
 
 
 def pay_order(order):
     """Returns the status for the customer. After a 503, the customer must retry."""
     key = f"order-{order}"
     try:
-        call("POST", "/v1/transfers", {"from": "cards", "to": "shop", "amount": "100", "tags": {"order": order}}, key)
-    except OutcomeUnknown:
+        ledger.transfer(key=key, from_="cards", to="shop", amount=100, tags={"order": order})
+    except Unsettled:
         return 503
     return 200
 
@@ -38,7 +38,7 @@ class Handler(BaseHTTPRequestHandler):
 
 def deliver(transaction):
     """Retries until the receiver accepts the webhook. The receiver must tolerate duplicates."""
-    body = json.dumps({"offset": transaction["offset"]}).encode()
+    body = json.dumps({"offset": transaction.offset}).encode()
     while True:
         try:
             return urllib.request.urlopen(os.environ["CHAOS_WEBHOOK_URL"], body, timeout=2).close()
@@ -54,23 +54,15 @@ def save_cursor(cursor):
 
 
 def send_webhooks():
-    while True:
-        time.sleep(0.2)
-        start = {"after": CURSOR_FILE.read_text()} if CURSOR_FILE.exists() else {"from": 1}
-        try:
-            page = call("GET", "/v1/log?" + urllib.parse.urlencode({"account": "shop", **start}))
-        except OutcomeUnknown as error:
-            print(error, file=sys.stderr)
-            continue
-        for transaction in page["items"]:
-            if transaction["legs"]:
+    with ledger.tail(accounts=["shop"], after=CURSOR_FILE.read_text() if CURSOR_FILE.exists() else None) as tail:
+        for transaction in tail:
+            if transaction.legs:
                 deliver(transaction)
-                save_cursor(transaction["place"])
-        if page.get("place"):
-            save_cursor(page["place"])
+            save_cursor(tail.place)
 
 
-call("POST", "/v1/accounts", [{"id": "cards", "asset": "EUR/2", "min": "none"}, {"id": "shop", "asset": "EUR/2"}])
+with connect() as setup:
+    setup.open(accounts=[{"id": "cards", "asset": "EUR/2", "min": "none"}, {"id": "shop", "asset": "EUR/2"}])
 if os.environ["CHAOS_INSTANCE"] == "1":
     threading.Thread(target=send_webhooks, daemon=True).start()
 ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_forever()
