@@ -114,7 +114,7 @@ export const WRITE_SCENARIOS: readonly Scenario[] = [
     name: 'zero-differs-from-unset',
     steps: [
       HOLD,
-      { method: 'capture', key: '@zero', args: { hold: '@auth', amount: '0' }, error: { kind: /^(Error|Unsettled)$/ } },
+      { method: 'capture', key: '@zero', args: { hold: '@auth', amount: '0', keepRest: true }, value: { legs: [{ amount: '0' }] } },
       { method: 'capture', key: '@all', args: { hold: '@auth' }, value: { legs: [LEG] } },
     ],
   },
