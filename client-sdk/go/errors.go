@@ -1,0 +1,137 @@
+// Errors, and the classification of failed responses.
+
+package ledgerline
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+)
+
+// The kinds of an [Error], for use with [errors.Is].
+var (
+	// ErrDeclined means that no money moved, and the key is consumed. A new key is safe.
+	ErrDeclined = errors.New("declined")
+	// ErrVoided means that nothing can commit under the key. A new key is safe.
+	ErrVoided = errors.New("voided")
+	// ErrKeyReused means that a different request committed under the key. The payment may have been made.
+	ErrKeyReused = errors.New("key reused")
+	// ErrUnsettled means that the write may have committed, or may still commit. Repeat it with the same key, or call
+	// [Client.Resolve].
+	ErrUnsettled = errors.New("outcome unknown")
+	// ErrNotFound means that the subject of a read does not exist.
+	ErrNotFound = errors.New("not found")
+)
+
+// Error describes a failed call. Use [errors.As] to obtain it.
+type Error struct {
+	Key       string // The idempotency key of a write.
+	Partition int
+	Code      string // The gateway's code, or the client's INVALID, DEADLINE, ABORTED or CLOSED.
+	Message   string
+	Hint      string   // The next step.
+	Reason    string   // The reason for a decline, such as "INSUFFICIENT_FUNDS".
+	Offset    int64    // With ErrKeyReused, the transaction that has the key.
+	Retryable bool     // Whether the same call can succeed later without a correction.
+	Problem   *Problem // The gateway's problem document, or nil.
+
+	kind   error
+	cause  error
+	status int
+}
+
+func (e *Error) Error() string {
+	text := "ledgerline: "
+	if e.Key != "" {
+		text += fmt.Sprintf("key %q: ", e.Key)
+	}
+	if e.kind == ErrUnsettled {
+		text += "outcome unknown, keep the same key: "
+	}
+	text += e.summary()
+	if e.Hint != "" {
+		text += " (" + e.Hint + ")"
+	}
+	return text
+}
+
+func (e *Error) summary() string { return strings.TrimPrefix(e.Code+": "+e.Message, ": ") }
+
+// Is reports whether target is the kind of e.
+func (e *Error) Is(target error) bool { return target == e.kind }
+
+// Unwrap returns the cause. After a deadline or cancellation, it wraps both the context's error and the last failure.
+func (e *Error) Unwrap() error { return e.cause }
+
+func (e *Error) isSettled() bool {
+	return e.kind == ErrDeclined || e.kind == ErrVoided || e.kind == ErrKeyReused
+}
+
+func invalid(cause error, hint string) *Error {
+	return &Error{Code: "INVALID", Message: cause.Error(), Hint: hint, cause: cause}
+}
+
+func transient(cause error) *Error {
+	return &Error{Message: cause.Error(), Retryable: true, cause: cause}
+}
+
+// foreign describes a response that the gateway did not produce, such as a proxy's error page.
+func foreign(status int) *Error {
+	message := fmt.Sprintf("an HTTP %d response that is not the gateway's response to this request", status)
+	return &Error{Message: message, Retryable: true, status: status}
+}
+
+func responseError(status int, body []byte) *Error {
+	problem := decode(body, (*Problem).isValid)
+	if problem == nil || status < http.StatusBadRequest {
+		return foreign(status)
+	}
+	return problem.toError(status)
+}
+
+func (p *Problem) isValid() bool {
+	return p != nil && p.Code != "" && p.Type == "urn:ledgerline:error:"+p.Code
+}
+
+func (p *Problem) toError(status int) *Error {
+	e := &Error{Code: p.Code, Message: p.Detail, Hint: p.Hint, Reason: p.Reason, Offset: p.Offset, Problem: p}
+	e.status = status
+	switch {
+	case p.Code == "DECLINED":
+		e.kind = ErrDeclined
+	case p.Code == "VOID":
+		e.kind = ErrVoided
+	case p.Code == "KEY_REUSED":
+		e.kind = ErrKeyReused
+	case p.Code == "WRONG_CLUSTER":
+	// A retry on another gateway could hide that the cluster was restored.
+	case status == http.StatusUnauthorized, status == http.StatusRequestTimeout, status == http.StatusTooManyRequests,
+		status >= http.StatusInternalServerError:
+		e.Retryable = true
+	case p.Code == "NOT_FOUND" && !strings.HasPrefix(p.Detail, "there is no route"):
+		e.kind = ErrNotFound
+	}
+	return e
+}
+
+// writeError returns the error of a write. Even a 4xx to the first attempt can follow a commit, because HTTP libraries
+// and proxies repeat requests by themselves.
+func (c *Client) writeError(key string, failure *Error) *Error {
+	e := *failure
+	e.Key, e.Partition = key, c.partition
+	if !e.isSettled() {
+		e.kind = ErrUnsettled
+	}
+	return &e
+}
+
+// decode returns nil unless body is the JSON of a valid T.
+func decode[T any](body []byte, isValid func(*T) bool) *T {
+	value := new(T)
+	if json.Unmarshal(body, value) != nil || !isValid(value) {
+		return nil
+	}
+	return value
+}

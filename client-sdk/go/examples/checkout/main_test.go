@@ -1,0 +1,48 @@
+// Tests the service against an in-memory ledger.
+
+package main
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"ledgerline"
+	"ledgerline/ledgerlinetest"
+)
+
+func TestCheckout(t *testing.T) {
+	ctx := context.Background()
+	ledger := ledgerlinetest.New(t, nil)
+	handler, err := newHandler(ctx, ledger.Client)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	// An order is paid once, despite a lost response and a repeated request.
+	ledger.DropNextResponse()
+	for range 2 {
+		response := httptest.NewRecorder()
+		handler.ServeHTTP(response, httptest.NewRequest(http.MethodPost, "/17", nil))
+		if response.Code != http.StatusOK {
+			t.Fatalf("status = %d, want 200", response.Code)
+		}
+	}
+	if shop, err := ledger.Client.Get(ctx, "shop", nil); err != nil || shop.Balance != ledgerline.Units(100) {
+		t.Fatalf("Get = %+v, %v, want a balance of 100", shop, err)
+	}
+
+	// A hold expires by the ledger's clock.
+	hold := ledgerline.NewHold{ID: "refund", From: "shop", To: "cards", Amount: ledgerline.Units(100)}
+	hold.ExpiresAt = ledger.Advance(0).Add(time.Hour)
+	ledger.DropNextResponse()
+	if receipt, err := ledger.Client.Hold(ctx, "refund-17", hold); err != nil || !receipt.Duplicate {
+		t.Fatalf("Hold = %+v, %v, want the receipt of a retry", receipt, err)
+	}
+	ledger.Advance(2 * time.Hour)
+	if got, err := ledger.Client.GetHold(ctx, "refund"); err != nil || got.State != "expired" {
+		t.Fatalf("GetHold = %+v, %v, want an expired hold", got, err)
+	}
+}
