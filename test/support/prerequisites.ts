@@ -50,6 +50,7 @@ const PROBES = {
 
   OpenSSL: () => areOnPath('openssl'),
   curl: () => /^curl (7\.(7[1-9]|[89]\d)|[89]\.)/.test(outputOf('curl', '--version')),
+  jq: () => areOnPath('jq'),
   Bash: () => areOnPath('bash'),
   grpcurl: () => areOnPath('grpcurl'),
   actionlint: () => areOnPath('actionlint'),

@@ -1,15 +1,17 @@
 // Runs the commands of docs/quickstarts as printed, against `ledgerline dev --tls`: through a proxy that loses and
-// refuses responses, directly, and after kill -9. A language that is not installed is skipped.
+// replaces responses, directly, and after kill -9. test/processes/clients covers the other retry rules of the clients.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { request } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { needs } from '../../support/prerequisites.ts';
+import { CLIENT_PYTHON, JACKSON_JARS, needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, exitOf, firstLine, startCommand } from '../../support/processes.ts';
 
 const FOLDER = 'docs/quickstarts';
@@ -29,16 +31,64 @@ interface Dev {
   readonly tls: { readonly ca: string };
 }
 
-/** What the proxy does with a payment: lose the response, first calling any function, send a status, or forward it. */
-type Fault = 'lose-response' | (() => void) | number | undefined;
+/** A response of the proxy's own. With `isStalled`, its body never ends. */
+interface Reply {
+  readonly status: number;
+  readonly body?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly isStalled?: true;
+}
 
-const BODIES: Readonly<Record<number, string>> = { 401: '{"code":"UNAUTHENTICATED"}', 409: '{"code":"VOID"}' };
+/**
+ * What the proxy does with a payment: lose the response, first calling any function; commit it, but return the 401
+ * of a repeat on another gateway; reply itself; or forward it.
+ */
+type Fault = 'lose-response' | (() => void) | 'hidden-retry' | Reply | undefined;
 
+const MAINTENANCE: Reply = { status: 200, body: '<html>Back soon</html>' };
+const UNKNOWN = /outcome unknown.*same key/s;
+
+/** `setUp` is a script that makes the client available to the command. It can write to `directory`. */
 const PROGRAMS = [
-  { file: 'pay.py', skip: needs('Python') },
-  { file: 'pay.go', skip: needs('Go') },
-  { file: 'Pay.java', skip: needs('Java') },
+  {
+    file: 'pay.py',
+    skip: needs('httpx'),
+    setUp: (directory: string) => `export PYTHONPATH=../../client-sdk/python/src PYTHONPYCACHEPREFIX='${directory}'
+      python3() { command '${CLIENT_PYTHON}' "$@"; }`,
+  },
+  { file: 'pay.go', skip: needs('Go'), setUp: () => '' },
+  {
+    file: 'Pay.java',
+    skip: needs('Java', 'Jackson'),
+    setUp: (directory: string) => `export CLASSPATH='${[join(directory, 'classes'), ...JACKSON_JARS].join(delimiter)}'
+      [ -d '${directory}/classes' ] ||
+        javac -J-XX:TieredStopAtLevel=1 -encoding UTF-8 -d '${directory}/classes' $(find ../../client-sdk/java/src/main -name '*.java')`,
+  },
 ];
+
+function problem(status: number, code: string): Reply {
+  const document = {
+    type: `urn:ledgerline:error:${code}`,
+    title: code,
+    status,
+    detail: code,
+    code,
+    outcome: 'none',
+    reason: null,
+    hint: 'the hint',
+  };
+  return { status, body: JSON.stringify(document), headers: { 'content-type': 'application/problem+json' } };
+}
+
+function receipt(fields: object): Reply {
+  return { status: 200, body: JSON.stringify({ partition: 1, offset: 3, duplicate: false, durable: true, key: INVOICE, ...fields }) };
+}
+
+/** The shell blocks of the curl quickstart. `sleep` prints its delay instead of waiting. */
+function curlBlocks(): string[] {
+  const section = read('README.md').split('## Quickstart: curl')[1] ?? '';
+  return [...section.matchAll(/^```sh\n([\s\S]+?)^```/gm)].map(([, block]) => `sleep() { echo "sleep $1" >&2; }\n${block}`);
+}
 
 function read(name: string): string {
   return readFileSync(`${FOLDER}/${name}`, 'utf8');
@@ -57,8 +107,11 @@ async function startProxy(scope: CleanupScope, dev: Dev, faults: Readonly<Record
     const key = incoming.headers['idempotency-key'];
     const fault = faults[String(key)]?.[keys.filter((one) => one === key).length];
     if (typeof key === 'string') keys.push(key);
-    if (typeof fault === 'number')
-      return void incoming.resume().on('end', () => outgoing.writeHead(fault, { 'Retry-After': '0' }).end(BODIES[fault] ?? 'busy'));
+    const reply = ({ status, headers, body = '', isStalled }: Reply): void => {
+      outgoing.writeHead(status, headers).write(body);
+      if (!isStalled) outgoing.end();
+    };
+    if (typeof fault === 'object') return void incoming.resume().on('end', () => reply(fault));
     const headers = { ...incoming.headers, host: new URL(dev.http).host };
     const forwarded = request(`${dev.http}${incoming.url}`, {
       method: incoming.method,
@@ -70,7 +123,7 @@ async function startProxy(scope: CleanupScope, dev: Dev, faults: Readonly<Record
     forwarded.on('response', (response) => {
       if (typeof fault === 'function') fault();
       if (fault === undefined) response.pipe(outgoing.writeHead(response.statusCode ?? 502, response.headers));
-      else response.resume().on('end', () => outgoing.destroy());
+      else response.resume().on('end', () => (fault === 'hidden-retry' ? reply(problem(401, 'UNAUTHENTICATED')) : outgoing.destroy()));
     });
     incoming.pipe(forwarded);
   });
@@ -82,13 +135,13 @@ async function startProxy(scope: CleanupScope, dev: Dev, faults: Readonly<Record
 }
 
 /** `kill` sends SIGKILL to the script and its children. */
-async function run(script: string, { http, token, tls }: Dev, kill?: AbortSignal): Promise<{ isOk: boolean; out: string; err: string }> {
+async function run(script: string, { http, token, tls }: Dev, kill?: AbortSignal) {
   const gateway = { LEDGERLINE_HTTP: http, LEDGERLINE_TOKEN: token, LEDGERLINE_TLS_CA: tls.ca };
   const env = { ...process.env, ...OFFLINE, ...QUICK_GO_BUILD, ...SHORT_LIVED_JVM, ...gateway };
   const child = spawn('sh', ['-ec', script], { cwd: FOLDER, env, detached: kill !== undefined });
   kill?.addEventListener('abort', () => process.kill(-(child.pid ?? assert.fail()), 'SIGKILL'));
   const [[status], out, err] = await Promise.all([exitOf(child, RUN_MS), text(child.stdout), text(child.stderr)]);
-  return { isOk: status === 0, out, err };
+  return { isOk: status === 0, status, out, err };
 }
 
 /** Kills the script between the commit of the invoice and its receipt, and returns the output of the next run. */
@@ -104,33 +157,32 @@ async function rerunAfterKill(scope: CleanupScope, script: string): Promise<stri
 /** Checks the failure handling of a script, and returns its output from the run with a lost response and a rerun. */
 async function exercise(scope: CleanupScope, script: string): Promise<{ first: string; second: string }> {
   const dev = await startDev(scope);
-  const flaky = await startProxy(scope, dev, { [INVOICE]: ['lose-response', 429, 503], 'invoice-4712': ['lose-response'] });
+  const flaky = await startProxy(scope, dev, {
+    [INVOICE]: [MAINTENANCE, 'lose-response', { status: 429 }, { status: 503 }],
+    'invoice-4712': ['lose-response'],
+  });
   const first = await run(script, { ...dev, http: flaky.http });
   assert.ok(first.isOk, first.err);
   assert.deepEqual([...new Set(flaky.keys)], ['top-up-1', INVOICE, 'invoice-4712']);
   const second = await run(script, dev);
   assert.ok(second.isOk, second.err);
 
-  const down = await startProxy(scope, dev, { [INVOICE]: Array(9).fill(503) });
-  const unknown = await run(script, { ...dev, http: down.http });
-  assert.match(unknown.err, /outcome unknown.*same key/);
-  assert.deepEqual([unknown.isOk, down.keys.filter((key) => key !== 'top-up-1')], [false, Array(5).fill(INVOICE)]);
-
-  for (const [faults, isUnknown] of [
-    [['lose-response', 429, 401], true],
-    [[503, 401], true],
-    [[503, 409], false],
-  ] as const) {
+  const cases: readonly (readonly [Fault[], boolean])[] = [
+    [Array(9).fill('hidden-retry'), true],
+    [['lose-response', { status: 429 }, problem(403, 'FORBIDDEN')], true],
+    [[{ status: 503 }, problem(409, 'VOID')], false],
+  ];
+  for (const [faults, isUnknown] of cases) {
     const proxy = await startProxy(scope, dev, { [INVOICE]: faults });
-    const { isOk, err } = await run(script, { ...dev, http: proxy.http });
-    assert.equal(isOk, false, `${faults}: ${err}`);
-    if (isUnknown) assert.match(err, /outcome unknown/, `${faults}: ${err}`);
-    else assert.doesNotMatch(err, /outcome unknown/, `${faults}: ${err}`);
+    const { isOk, out, err } = await run(script, { ...dev, http: proxy.http });
+    assert.deepEqual([isOk, proxy.keys.at(-1)], [false, INVOICE], err);
+    assert.doesNotMatch(out, /invoice-4711/);
+    if (isUnknown) assert.match(err, UNKNOWN);
+    else assert.doesNotMatch(err, UNKNOWN);
   }
 
   const rejected = await run(script, { ...dev, token: 'wrong' });
   assert.match(rejected.err, /UNAUTHENTICATED/);
-  assert.doesNotMatch(rejected.err, /outcome unknown/);
   assert.deepEqual([rejected.isOk, rejected.out], [false, '']);
   return { first: first.out, second: second.out };
 }
@@ -141,10 +193,12 @@ test('the code on the page is an excerpt of pay.py', () => {
   for (const [, excerpt = ''] of excerpts) assert.ok(read('pay.py').includes(excerpt));
 });
 
-for (const { file, skip } of PROGRAMS) {
+for (const { file, skip, setUp } of PROGRAMS) {
   test(`${file} pays once despite a lost response or a kill, and keeps an unknown outcome`, { skip }, async (context) => {
     const page = read('README.md');
-    const command = new RegExp(`\\| \`(.* ${file})\``).exec(page)?.[1] ?? assert.fail('no command');
+    const directory = mkdtempSync(join(tmpdir(), 'quickstart-'));
+    context.after(() => rmSync(directory, { recursive: true }));
+    const command = `${setUp(directory)}\n${new RegExp(`\\| \`([^|]*${file}"?)\``).exec(page)?.[1] ?? assert.fail('no command')}`;
     const printed = /^```text\n([\s\S]+?)^```/m.exec(page)?.[1] ?? assert.fail('no output');
     assert.deepEqual(await exercise(context, command), {
       first: printed.replace(`${INVOICE}: paid`, `${INVOICE}: already paid`),
@@ -155,9 +209,9 @@ for (const { file, skip } of PROGRAMS) {
 }
 
 test('the curl commands pay once despite a lost response or a kill, and keep an unknown outcome', {
-  skip: needs('curl'),
+  skip: needs('curl', 'jq'),
 }, async (context) => {
-  const script = [...read('README.md').matchAll(/^```sh\n([\s\S]+?)^```/gm)].map(([, block]) => block).join('');
+  const script = curlBlocks().join('');
   const { first, second } = await exercise(context, script);
   const outcomes = (out: string): unknown[] => {
     const [, topUp, invoice, decline, message, account, payment] = out
@@ -169,4 +223,60 @@ test('the curl commands pay once despite a lost response or a kill, and keep an 
   assert.deepEqual(outcomes(first), [false, true, 'INSUFFICIENT_FUNDS', 'invoice-4712: declined', '3800', 'committed']);
   assert.deepEqual(outcomes(second), [true, true, 'INSUFFICIENT_FUNDS', 'invoice-4712: declined', '3800', 'committed']);
   assert.deepEqual(outcomes(await rerunAfterKill(context, script)), outcomes(second));
+});
+
+test("the curl function trusts only the gateway's responses", { skip: needs('curl', 'jq') }, async (context) => {
+  const dev = await startDev(context);
+  const [api = '', open] = curlBlocks();
+  assert.equal((await run(api + open, dev)).status, 0);
+  const pay = async (faults: readonly Fault[], key = INVOICE) => {
+    const { http, keys } = await startProxy(context, dev, { [INVOICE]: faults });
+    const script = `${api}api '/v1/transfers?partition=1' -H 'Idempotency-Key: ${key}' -d '{"from": "bank", "to": "shop", "amount": "1"}'`;
+    return { ...(await run(script, { ...dev, http })), attempts: keys.length };
+  };
+
+  await context.test('it retries any other response, and follows no redirect', async () => {
+    const login = await startProxy(context, dev, {});
+    for (const faults of [
+      [{ status: 200 }, { status: 200, body: '{"status":"ok"}' }, receipt({ key: 'other' }), receipt({ partition: 2 })],
+      [{ status: 422, body: '{"code":"DECLINED"}' }, { status: 404 }, { status: 307, headers: { location: login.http } }],
+      [problem(408, 'REQUEST_TIMEOUT'), problem(429, 'RATE_LIMITED'), { ...receipt({}), isStalled: true as const }],
+    ]) {
+      const { status, attempts, out, err } = await pay(faults);
+      assert.deepEqual([status, attempts], [0, faults.length + 1], err);
+      assert.deepEqual(JSON.parse(out).balances, { bank: '-1', shop: '1' });
+    }
+    assert.deepEqual(login.keys, []);
+  });
+
+  await context.test('it waits for the longer of Retry-After and its backoff, and stops after five attempts', async () => {
+    const { status, attempts, err } = await pay(Array(9).fill({ ...problem(503, 'UNAVAILABLE'), headers: { 'Retry-After': '3' } }));
+    assert.deepEqual([status, attempts, err.match(/(?<=^sleep ).*/gm)], [3, 5, ['3', '3', '4', '8']]);
+    assert.match(err, UNKNOWN);
+  });
+
+  await context.test('only DECLINED and VOID permit a new key', async () => {
+    for (const [fault, expected] of [
+      [problem(422, 'DECLINED'), 2],
+      [problem(409, 'VOID'), 2],
+      [problem(409, 'KEY_REUSED'), 3],
+      [problem(503, 'WRONG_CLUSTER'), 3],
+      [problem(404, 'NOT_FOUND'), 3],
+      ['hidden-retry', 3],
+    ] as const) {
+      const { status, attempts, out, err } = await pay([fault]);
+      assert.deepEqual([status, attempts], [expected, 1], JSON.stringify(fault));
+      assert.match(out + err, /the hint/);
+    }
+    assert.equal((await run(`${api}api /v1/accounts/absent`, dev)).status, 1);
+  });
+
+  await context.test('it sends no key that a header could alter', async () => {
+    for (const key of ['rent-Müller', '"a"', ' a', 'a ', 'a\n', 'a'.repeat(65)]) {
+      const { status, attempts, err } = await pay([], key);
+      assert.deepEqual([status, attempts], [3, 0], key);
+      assert.match(err, /may already be paid: resolve it first/);
+    }
+    for (const key of ['a'.repeat(64), '-a "b" \\ $c']) assert.equal(JSON.parse((await pay([], key)).out).key, key);
+  });
 });
