@@ -168,6 +168,7 @@ const RETIRED: readonly (readonly [RegExp, string])[] = [
 
 /** Markdown and comments use the terms of the field. Code spans and code blocks may quote any name or output. */
 export const usesStandardTerms: Rule = ({ path, text }) => {
+  if (path.endsWith('.py')) return linesMatching(pythonComments(text), RETIRED);
   const lines = path.endsWith('.md')
     ? text.replace(/^ *```[\s\S]*?^ *```/gm, (block) => block.replace(/[^\n]/g, '')).split('\n')
     : text.split('\n').map((line) => /(?:^ *\/?\*+|(?:^| )\/\/) (.*)/.exec(line)?.[1] ?? '');
@@ -192,6 +193,11 @@ function linesMatching(text: string, banned: readonly (readonly [RegExp, string]
     for (const [pattern, what] of banned) if (pattern.test(line)) found.push(`line ${at + 1}: ${what}: ${line.trim()}`);
   }
   return found;
+}
+
+/** Keeps only comments and docstrings, without their code spans. Preserves line numbers. */
+function pythonComments(text: string): string {
+  return text.replace(/("""[\s\S]*?"""|# .*)|./g, '$1').replace(/`+[^`\n]*`+/g, '`…`');
 }
 
 /** Preserves line numbers. */

@@ -93,6 +93,19 @@ test('development dependencies that compile native code may not run install scri
   );
 });
 
+test('the Python, Go and Java clients are outside both packages and the context of the image', () => {
+  const listed: string[] = ['', 'client-sdk/'].flatMap((folder) =>
+    JSON.parse(read(`${folder}package.json`)).files.map((path: string) => `${folder}${path}/`),
+  );
+  for (const client of ['client-sdk/python', 'client-sdk/go', 'client-sdk/java']) {
+    assert.deepEqual(
+      listed.filter((path) => path.startsWith(`${client}/`) || client.startsWith(path)),
+      [],
+    );
+    assert.ok(read('.dockerignore').split('\n').includes(client), client);
+  }
+});
+
 test('the package contains the alerts, and every page that its messages, alerts and sample files name', () => {
   const listing = execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], { encoding: 'utf8', stdio: 'pipe' });
   // npm 10 runs `prepare` despite --ignore-scripts, and its output precedes the listing.

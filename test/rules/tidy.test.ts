@@ -34,6 +34,15 @@ test('every source file follows the house rules', () => {
   assert.deepEqual(found, []);
 });
 
+test('Python, Go and Java files follow the rules that do not depend on the language', () => {
+  const found: string[] = [];
+  for (const path of files('*.py', '*.go', '*.java', '*.toml', '*pom.xml', '*go.mod')) {
+    for (const rule of [hasNarrowComments, hasNoBannedWords, namesNoMachine, citesNothingOutside, usesStandardTerms])
+      found.push(...rule({ path, text: read(path) }).map((problem) => `${path}: ${problem}`));
+  }
+  assert.deepEqual(found, []);
+});
+
 test('no text file names a machine, a registry or an external document', () => {
   const found: string[] = [];
   for (const path of files('*.md', '*.yaml', '*.yml', '*.json', '*.proto', 'Makefile', '.ci/*', 'deploy/*', 'test/golden/*.txt')) {
@@ -67,6 +76,8 @@ test('each rule accepts a good file and finds the planted mistake', () => {
     [usesStandardTerms, 'docs/a.md', 'It returns `under way`.\n```\nnobody\n```\n', 'The payment is under way.\n'],
     [usesStandardTerms, 'cmd/a.ts', "const user = 'nobody'; // Repairs it.\n", `run(); /${'/'} Mends it.\n`],
     [usesStandardTerms, 'cmd/a.ts', '/** The lease holder renews it. */\n', '/** Who has it renews it. */\n'],
+    [usesStandardTerms, 'a.py', 'user = "nobody"  # Repairs it.\n', 'run()  # Mends it.\n'],
+    [usesStandardTerms, 'a.py', '"""Runs as ``nobody``."""\n', '"""Runs.\n\nMends it.\n"""\n'],
     [hasNarrowLines, 'docs/a.md', `${'é'.repeat(120)}\n`, `| ${'a'.repeat(119)}\n`],
     [hasNarrowComments, 'cmd/a.ts', `const a = '${'a'.repeat(120)}';\n`, `  // ${'a'.repeat(116)}\n`],
     [assertsMatchesDirectly, 'test/a.ts', 'assert.match(err, /x/);\n', 'assert.deepEqual([code, /x/.test(err)], [5, true]);\n'],
@@ -283,9 +294,11 @@ test('the version is the same everywhere', () => {
   assert.deepEqual([version, packages[''].version, packages['client-sdk'].version], [VERSION, VERSION, VERSION]);
   for (const key of ['version', 'appVersion'])
     assert.equal(new RegExp(`^${key}: "?([^"\\s]+)`, 'm').exec(read('deploy/chart/Chart.yaml'))?.[1], VERSION, `the ${key} of the chart`);
+  assert.equal(/^version = "(.*)"/m.exec(read('client-sdk/python/pyproject.toml'))?.[1], VERSION, 'pyproject.toml');
+  assert.equal(/<version>(.*?)</.exec(read('client-sdk/java/pom.xml'))?.[1], VERSION, 'pom.xml');
   // The names of package files and images.
   for (const path of [...files('*.md'), ...files('*.yaml')]) {
-    for (const [name, named] of read(path).matchAll(/(?:ledgerline(?:-client)?[-:]|newTag: )(\d+\.\d+\.\d+)/g))
+    for (const [name, named] of read(path).matchAll(/(?:ledgerline(?:[-_]client)?[-:]|newTag: )(\d+\.\d+\.\d+)/g))
       assert.equal(named, VERSION, `${path}: ${name}`);
   }
 });
