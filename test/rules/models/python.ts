@@ -1,4 +1,4 @@
-// Emits the models of the Python client: a TypedDict and an encoder for each request, and a dataclass for each response.
+// Emits the models of the Python client: a TypedDict for each request, and a dataclass for each response.
 // It also derives the asynchronous client from the synchronous one, so that their methods cannot differ.
 import { readFileSync } from 'node:fs';
 import { describeModels, type Emitter, type Field, type FieldType, type Model, type Scalar } from './description.ts';
