@@ -1,0 +1,105 @@
+package ledgerline;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import ledgerline.model.BatchTransfer;
+import ledgerline.model.Receipt;
+
+/** One request of {@code transferMany}. It is repeated whole, and keeps each item's first settled result. */
+final class Batch {
+  /** The gateway's limit. */
+  private static final int TRANSFERS_MAX = 1_000;
+  /** Below the default body limits of the gateway and nginx. */
+  private static final int BYTES_MAX = 1_000_000;
+
+  record Item(boolean ok, Receipt receipt, JsonNode error) {}
+
+  record Response(List<Item> results) {}
+
+  private final List<String> keys;
+  private final long partition;
+  private final TransferResult[] results;
+
+  private Batch(List<String> keys, long partition) {
+    this.keys = keys;
+    this.partition = partition;
+    results = new TransferResult[keys.size()];
+  }
+
+  static List<TransferResult> sendAll(Transport transport, long partition, List<BatchTransfer> transfers) {
+    List<String> keys = transfers.stream().map(transfer -> (String) transfer.toMap().get("key")).toList();
+    keys.forEach(key -> Request.checkKey(key, partition));
+    var all = new ArrayList<TransferResult>(keys.size());
+    boolean isSettled = true;
+    while (isSettled && all.size() < keys.size()) {
+      int start = all.size();
+      int count = Math.min(TRANSFERS_MAX, keys.size() - start);
+      Request request = request(partition, transfers.subList(start, start + count));
+      while (request.body().length > BYTES_MAX && count > 1) {
+        count /= 2;
+        request = request(partition, transfers.subList(start, start + count));
+      }
+      var results = new Batch(keys.subList(start, start + count), partition).send(transport, request);
+      isSettled = results.stream().allMatch(Batch::isSettled);
+      all.addAll(results);
+    }
+    var unsent = Failure.temporary("ABORTED", "not sent, because an earlier transfer is unsettled", null);
+    for (String key : keys.subList(all.size(), keys.size())) {
+      all.add(new TransferResult(key, null, new UnsettledException(unsent, key, partition)));
+    }
+    return Collections.unmodifiableList(all);
+  }
+
+  private static Request request(long partition, List<BatchTransfer> transfers) {
+    var body = Map.of("transfers", transfers);
+    return Request.of("POST", "/v1/transfer-batches", Map.of("partition", partition), null, body);
+  }
+
+  private static boolean isSettled(TransferResult result) {
+    return result != null && !(result.error() instanceof UnsettledException);
+  }
+
+  private List<TransferResult> send(Transport transport, Request request) {
+    try {
+      transport.call(request, this::merge);
+    } catch (Failure failure) {
+      // The failure of a whole request settles no item, whatever its code.
+      for (int i = 0; i < results.length; i++) {
+        if (results[i] != null && (results[i].ok() || !results[i].error().retryable())) continue;
+        results[i] = new TransferResult(keys.get(i), null, new UnsettledException(failure, keys.get(i), partition));
+      }
+    }
+    return List.of(results);
+  }
+
+  private Void merge(byte[] body) throws IOException, Failure {
+    List<Item> items = Json.read(body, Response.class).results();
+    Json.expect(items != null && items.size() == keys.size() && !items.contains(null), "a result for each transfer");
+    // An error does not name its key, so nothing is kept from a response that has another request's receipt.
+    for (int i = 0; i < results.length; i++) {
+      Item item = items.get(i);
+      if (item.ok) Ledgerline.checkReceipt(item.receipt, keys.get(i), partition);
+      else Json.expect(item.error != null, "a result for each transfer");
+    }
+    Failure pending = null;
+    for (int i = 0; i < results.length; i++) {
+      Item item = items.get(i);
+      String key = keys.get(i);
+      Failure failure = item.ok ? null : Failure.ofDocument(item.error);
+      if (failure != null && failure.isWrongCluster()) pending = failure;
+      if (isSettled(results[i])) continue;
+      if (failure == null) {
+        results[i] = new TransferResult(key, item.receipt, null);
+      } else {
+        results[i] = new TransferResult(key, null, failure.toWriteException(key, partition));
+        if (pending == null && (failure.isRetryable() || failure.status == 401)) pending = failure;
+      }
+    }
+    if (pending != null) throw pending;
+    return null;
+  }
+}

@@ -1,0 +1,57 @@
+package ledgerline;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+/**
+ * A failed call. A write throws one of the subclasses, and a new key for the same payment is safe only after
+ * {@link DeclinedException} or {@link VoidedException}.
+ */
+public sealed class LedgerlineException extends RuntimeException
+    permits DeclinedException, VoidedException, KeyReusedException, UnsettledException {
+  private static final long serialVersionUID = 1;
+
+  final Failure failure;
+  private final String key;
+  private final long partition;
+
+  LedgerlineException(Failure failure, String key, long partition) {
+    super(failure.code + (key == null ? "" : " (key " + key + ")") + ": " + failure.getMessage(), failure.getCause());
+    this.failure = failure;
+    this.key = key;
+    this.partition = partition;
+  }
+
+  /** Returns the idempotency key, or null if the call has none. */
+  public String key() {
+    return key;
+  }
+
+  public long partition() {
+    return partition;
+  }
+
+  /** Returns the error code of the last attempt, such as {@code FORBIDDEN}. */
+  public String code() {
+    return failure.code;
+  }
+
+  /** Returns the next step, for a person to read. */
+  public String hint() {
+    return failure.hint;
+  }
+
+  /** Returns the offset in the log that the error refers to, or null. */
+  public Long offset() {
+    return failure.problem.path("offset").isNumber() ? failure.problem.get("offset").asLong() : null;
+  }
+
+  /** Returns whether the same call can succeed later without a correction. */
+  public boolean retryable() {
+    return failure.isRetryable();
+  }
+
+  /** Returns the gateway's problem document, which is empty if there was none. */
+  public JsonNode problem() {
+    return failure.problem.deepCopy();
+  }
+}

@@ -1,0 +1,178 @@
+package ledgerline;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/** Sends requests to the gateways, with retries, failover and a deadline. */
+final class Transport {
+  private static final System.Logger LOG = System.getLogger("ledgerline");
+  private static final long BACKOFF_MS_MIN = 50;
+  private static final long BACKOFF_MS_MAX = 2_000;
+  /** Keeps sums of nanoseconds from overflowing. */
+  static final Duration FOREVER = Duration.ofDays(36_500);
+
+  /** Decodes the body of a 200. It throws {@code IOException} if that is not the expected response. */
+  interface Decoder<T> {
+    T decode(byte[] body) throws IOException, Failure;
+  }
+
+  final Set<Tail> tails = ConcurrentHashMap.newKeySet();
+  final Duration silence;
+  private final List<String> urls;
+  private final Token token;
+  private final HttpClient http;
+  private final boolean ownsHttp;
+  private final Duration deadline;
+  private final Duration attemptTimeout;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private volatile int preferredGateway;
+
+  Transport(LedgerlineBuilder settings, HttpClient http) {
+    this.http = http;
+    ownsHttp = settings.httpClient == null;
+    urls = settings.urls;
+    token = settings.token;
+    deadline = settings.deadline;
+    attemptTimeout = settings.attemptTimeout;
+    silence = settings.silence;
+  }
+
+  <T> T call(Request request, Decoder<T> decoder) throws Failure {
+    var attempts = new Attempts(deadline, closed);
+    while (true) {
+      try (ResponseBody body = attempts.send(request).body()) {
+        return decoder.decode(body.readAll(attempts.attemptEndNanos));
+      } catch (Failure | IOException | InterruptedException e) {
+        attempts.awaitRetry(e);
+      }
+    }
+  }
+
+  void close() {
+    closed.countDown();
+    tails.forEach(Tail::close);
+    try {
+      // Before Java 21, only garbage collection closes an HttpClient.
+      if (ownsHttp && http instanceof AutoCloseable closeable) closeable.close();
+    } catch (Exception e) {
+      LOG.log(System.Logger.Level.WARNING, "cannot close the HTTP client", e);
+    }
+  }
+
+  /** Parses both forms of Retry-After, and ignores an invalid value. */
+  static long retryAfterMs(String value) {
+    if (value.matches("\\d{1,12}")) return Long.parseLong(value) * 1_000;
+    try {
+      var time = ZonedDateTime.parse(value, DateTimeFormatter.RFC_1123_DATE_TIME);
+      return Duration.between(Instant.now(), time.toInstant()).toMillis();
+    } catch (DateTimeParseException e) {
+      return 0;
+    }
+  }
+
+  /** The retry state of one call or tail. */
+  final class Attempts {
+    private final long endNanos;
+    private final CountDownLatch cancelled;
+    private final Set<Integer> refusedReloadedToken = new HashSet<>();
+    private boolean hasReloadedToken;
+    private int gateway = preferredGateway;
+    private long backoffMs = BACKOFF_MS_MIN;
+    private long retryAfterMs;
+    private long attemptEndNanos;
+    private Failure last;
+
+    Attempts(Duration limit, CountDownLatch cancelled) {
+      this.endNanos = System.nanoTime() + limit.toNanos();
+      this.cancelled = cancelled;
+    }
+
+    /** Makes one attempt, and returns a 200 whose body the caller must close. */
+    HttpResponse<ResponseBody> send(Request request) throws IOException, InterruptedException, Failure {
+      if (closed.getCount() == 0) {
+        throw Failure.permanent("CLOSED", "the client is closed", "repeat the call on a new client, with the same key");
+      }
+      if (Thread.interrupted()) throw new InterruptedException();
+      retryAfterMs = 0;
+      var builder = HttpRequest.newBuilder(URI.create(urls.get(gateway) + request.target()));
+      request.headers().forEach(builder::header);
+      if (token != null) builder.header("Authorization", "Bearer " + token.get());
+      if (request.body() != null) {
+        builder.header("Content-Type", "application/json");
+        builder.method(request.method(), HttpRequest.BodyPublishers.ofByteArray(request.body()));
+      } else {
+        builder.method(request.method(), HttpRequest.BodyPublishers.noBody());
+      }
+      long timeoutNanos = Math.max(1, Math.min(attemptTimeout.toNanos(), endNanos - System.nanoTime()));
+      attemptEndNanos = System.nanoTime() + timeoutNanos;
+      builder.version(HttpClient.Version.HTTP_1_1).timeout(Duration.ofNanos(timeoutNanos));
+      HttpResponse<ResponseBody> response;
+      try {
+        response = http.send(builder.build(), info -> new ResponseBody());
+      } catch (RuntimeException e) {
+        // HttpClient reports some malformed responses as IllegalArgumentException.
+        throw new IOException(e);
+      }
+      retryAfterMs = response.headers().firstValue("Retry-After").map(Transport::retryAfterMs).orElse(0L);
+      if (response.statusCode() == 200) return response;
+      try (ResponseBody body = response.body()) {
+        throw Failure.ofResponse(response.statusCode(), body.readAll(attemptEndNanos));
+      }
+    }
+
+    /** Returns when the next attempt is due, or throws if there must be none. */
+    void awaitRetry(Exception cause) throws Failure {
+      if (cause instanceof InterruptedException) throw interrupted();
+      String url = urls.get(gateway);
+      last = cause instanceof Failure failure ? failure : Failure.temporary("UNAVAILABLE", url + ": " + cause, cause);
+      if (last.status == 401) {
+        if (token != null) token.invalidate();
+        if (hasReloadedToken) refusedReloadedToken.add(gateway);
+        if (refusedReloadedToken.size() == urls.size()) throw last;
+        hasReloadedToken = true;
+      } else if (!last.isRetryable()) {
+        throw last;
+      }
+      LOG.log(System.Logger.Level.DEBUG, "an attempt on {0} failed with {1}: {2}", url, last.code, last.getMessage());
+      if (last.status != 429) {
+        gateway = (gateway + 1) % urls.size();
+        preferredGateway = gateway;
+      }
+      long waitMs = Math.max(retryAfterMs, ThreadLocalRandom.current().nextLong(backoffMs / 2, backoffMs));
+      backoffMs = Math.min(2 * backoffMs, BACKOFF_MS_MAX);
+      long waitNanos = Math.min(TimeUnit.MILLISECONDS.toNanos(waitMs), endNanos - System.nanoTime());
+      try {
+        if (cancelled.await(waitNanos, TimeUnit.NANOSECONDS) || endNanos - System.nanoTime() <= 0) throw last;
+      } catch (InterruptedException e) {
+        throw interrupted();
+      }
+    }
+
+    /** Forgets earlier failures, once a stream works again. */
+    void reset() {
+      backoffMs = BACKOFF_MS_MIN;
+      hasReloadedToken = false;
+      refusedReloadedToken.clear();
+    }
+
+    private Failure interrupted() {
+      Thread.currentThread().interrupt();
+      return Failure.temporary("ABORTED", "the thread was interrupted", last);
+    }
+  }
+}

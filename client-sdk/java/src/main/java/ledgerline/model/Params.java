@@ -1,0 +1,69 @@
+package ledgerline.model;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The parameters of a request. Each {@code with} method returns a copy. A null argument leaves the field unset, and
+ * unset fields are not sent.
+ */
+public abstract class Params {
+  private final Map<String, Object> fields;
+
+  Params(Map<String, Object> fields) {
+    this.fields = Collections.unmodifiableMap(fields);
+  }
+
+  /** Returns the fields that are set, by their names in the HTTP API. */
+  @JsonValue
+  public final Map<String, Object> toMap() {
+    return fields;
+  }
+
+  static Map<String, Object> required(Object... namesAndValues) {
+    var fields = new LinkedHashMap<String, Object>();
+    for (int i = 0; i < namesAndValues.length; i += 2) {
+      String name = (String) namesAndValues[i];
+      fields.put(name, snapshot(Objects.requireNonNull(namesAndValues[i + 1], name)));
+    }
+    return fields;
+  }
+
+  final Map<String, Object> with(String name, Object value) {
+    var copy = new LinkedHashMap<>(fields);
+    copy.compute(name, (unused, previous) -> snapshot(value));
+    return copy;
+  }
+
+  private static Object snapshot(Object value) {
+    if (value instanceof BigInteger) return value.toString();
+    if (value instanceof Instant time) return time.truncatedTo(ChronoUnit.MILLIS).toString();
+    if (value instanceof byte[] bytes) return Base64.getEncoder().encodeToString(bytes);
+    if (value instanceof List<?> list) return List.copyOf(list);
+    if (value instanceof Map<?, ?> map) return Collections.unmodifiableMap(new LinkedHashMap<>(map));
+    return value;
+  }
+
+  @Override
+  public final boolean equals(Object other) {
+    return other instanceof Params params && getClass() == params.getClass() && fields.equals(params.fields);
+  }
+
+  @Override
+  public final int hashCode() {
+    return fields.hashCode();
+  }
+
+  @Override
+  public final String toString() {
+    return getClass().getSimpleName() + fields;
+  }
+}

@@ -1,0 +1,165 @@
+package ledgerline;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import ledgerline.model.AccountUpdate;
+import ledgerline.model.BatchTransfer;
+import ledgerline.model.Key;
+import ledgerline.model.Limit;
+import ledgerline.model.NewAccount;
+import ledgerline.model.NewDelta;
+import ledgerline.model.NewHold;
+import ledgerline.model.NewTransaction;
+import ledgerline.model.StatementLine;
+import ledgerline.model.StatementQuery;
+import ledgerline.model.TailQuery;
+import ledgerline.model.Transfer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the client against a ledger in memory. The conformance suite covers network faults. */
+@Timeout(300)
+class LedgerlineTest {
+  private static final Transfer PAYMENT = Transfer.of("bank", "shop", 5);
+  private static TestLedger test;
+  private static Ledgerline ledger;
+
+  @BeforeAll
+  static void start() {
+    test = TestLedger.start();
+    ledger = test.client();
+    ledger.open(NewAccount.of("bank", "EUR/2").withMin(Limit.NONE), NewAccount.of("shop", "EUR/2"));
+  }
+
+  @AfterAll
+  static void stop() {
+    test.close();
+    assertEquals(0, ProcessHandle.current().children().count());
+  }
+
+  @Test
+  void retriesAfterADroppedResponse() {
+    test.dropNextResponse();
+    assertTrue(ledger.transfer("dropped", PAYMENT).duplicate());
+  }
+
+  @Test
+  void advancingTheClockExpiresAHold() {
+    Instant expiry = test.advance(Duration.ZERO).plusSeconds(3_600);
+    ledger.hold("hold", NewHold.of("bank", "shop", 1).withExpiresAt(expiry.plusNanos(1)).withCommitBefore(expiry));
+    assertEquals(expiry, ledger.getHold("hold").orElseThrow().expiresAt());
+    test.advance(Duration.ofHours(2));
+    assertEquals("expired", ledger.getHold("hold").orElseThrow().state());
+  }
+
+  @Test
+  void aRetryCanOrderItsTagsDifferently() {
+    var tags = new TreeMap<>(Map.of("a", "1", "b", "2"));
+    ledger.transfer("tagged", PAYMENT.withTags(tags));
+    assertTrue(ledger.transfer("tagged", PAYMENT.withTags(tags.descendingMap())).duplicate());
+  }
+
+  @Test
+  void storesBytesThatAreNotText() {
+    byte[] bytes = {-1, -5, 0};
+    var delta = NewDelta.create().withPutBytes(bytes).withValueBytes(bytes);
+    assertEquals(List.of(), ledger.submit("bytes", NewTransaction.of("note").withDeltas(List.of(delta))).legs());
+    assertArrayEquals(bytes, ledger.getState(bytes).orElseThrow().valueBytes());
+  }
+
+  @Test
+  void continuesAStatementAfterALine() {
+    ledger.open(NewAccount.of("lines", "EUR/2"));
+    for (int i = 1; i <= 2; i++) ledger.transfer("line-" + i, Transfer.of("bank", "lines", i));
+    var query = StatementQuery.create().withBy(StatementQuery.By.EFFECTIVE_AT);
+    var rest = ledger.statement("lines", query.withCursor(ledger.statement("lines", query).iterator().next().cursor()));
+    assertEquals(List.of(Key.of("line-2")), rest.stream().map(StatementLine::key).toList());
+  }
+
+  @Test
+  void splitsLargeTransfersIntoSeveralBatches() {
+    var transfers = IntStream.range(0, 25)
+        .mapToObj(i -> BatchTransfer.of("large-" + i, "bank", "shop", 1).withData("x".repeat(200_000)));
+    assertEquals(25, ledger.transferMany(transfers.toList()).stream().filter(TransferResult::ok).count());
+  }
+
+  @Test
+  void closingTheClientEndsATailAndRefusesCalls() throws Exception {
+    var client = Ledgerline.builder().urls(test.url()).build();
+    var tail = client.tail(TailQuery.create().withTypes(List.of("unused")));
+    var hasNext = CompletableFuture.supplyAsync(tail.iterator()::hasNext);
+    while (tail.place() == null && !hasNext.isDone()) Thread.sleep(10);
+    client.close();
+    client.close();
+    assertFalse(hasNext.get(10, TimeUnit.SECONDS));
+    assertEquals("CLOSED", assertThrows(UnsettledException.class, () -> client.transfer("closed", PAYMENT)).code());
+  }
+
+  @Test
+  void anInterruptedWriteIsUnsettledAndKeepsTheInterruptStatus() {
+    Thread.currentThread().interrupt();
+    assertEquals("stop", assertThrows(UnsettledException.class, () -> ledger.transfer("stop", PAYMENT)).key());
+    assertTrue(Thread.interrupted());
+  }
+
+  @Test
+  void doesNotResolveAKeyThatCannotBeEncoded() {
+    assertThrows(IllegalArgumentException.class, () -> ledger.resolve("rent-\ud800"));
+  }
+
+  @Test
+  void nullDoesNotRemoveALimit() {
+    var update = AccountUpdate.create().withMin(null).withMax(Limit.NONE);
+    assertEquals("{\"max\":\"none\"}", new String(Json.write(update), UTF_8));
+  }
+
+  @Test
+  void retryAfterCanBeADate() {
+    String inAnHour = DateTimeFormatter.RFC_1123_DATE_TIME.format(ZonedDateTime.now().plusHours(1));
+    assertEquals(3_600_000, Transport.retryAfterMs(inAnHour), 60_000);
+  }
+
+  @Test
+  void refusesInvalidSettingsWithoutDisclosingSecrets(@TempDir Path directory) throws IOException {
+    Path empty = Files.createFile(directory.resolve("empty"));
+    var redirecting = HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NORMAL).build();
+    List<Function<LedgerlineBuilder, LedgerlineBuilder>> mistakes = List.of(
+        settings -> settings.urls(),
+        settings -> settings.urls("ledgerline://127.0.0.1:1"),
+        settings -> settings.urls("http://user:secret@127.0.0.1:1"),
+        settings -> settings.token("secret\nsecret"),
+        settings -> settings.tokenFile(empty),
+        settings -> settings.tokenFile(directory),
+        settings -> settings.caFile(empty),
+        settings -> settings.deadline(Duration.ZERO),
+        settings -> settings.httpClient(redirecting));
+    for (var mistake : mistakes) {
+      var settings = Ledgerline.builder().urls(test.url());
+      var error = assertThrows(IllegalArgumentException.class, () -> mistake.apply(settings).build());
+      assertFalse(error.getMessage().contains("secret"));
+    }
+  }
+}
