@@ -188,7 +188,8 @@ public final class Driver {
       case "release" -> ledger.release(key, Release.of(args.text("hold")));
       case "reverse" -> ledger.reverse(key, Reversal.of(args.text("of")));
       case "submit" -> ledger.submit(key, NewTransaction.of(args.text("type")).withData(args.text("data"))
-          .withDeltas(args.list("deltas", one -> NewDelta.create().withPut(one.text("put")).withValue(one.text("value"))))
+          .withDeltas(args.list("deltas", one ->
+              NewDelta.create().withPut(one.text("put")).withValue(one.text("value"))))
           .withOperations(args.list("operations", Driver::operation)));
       case "resolve" -> ledger.resolve(key);
       case "transaction" -> ledger.transaction(key);
