@@ -1,20 +1,17 @@
 // `make models`: writes the models of the clients in other languages.
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Emitter } from './description.ts';
+import { emit as emitGo } from './go.ts';
+import { emit as emitJava } from './java.ts';
+import { emit as emitPython } from './python.ts';
 
 /** Returns the content of each generated file, by its path in the repository. */
-export async function generatedModels(): Promise<Record<string, string>> {
-  const files = {};
-  for (const language of ['python', 'go', 'java'].filter((name) => existsSync(`test/rules/models/${name}.ts`))) {
-    const { emit } = (await import(`./${language}.js`)) as { emit: Emitter };
-    Object.assign(files, emit());
-  }
-  return files;
+export function generatedModels(): Record<string, string> {
+  return { ...emitPython(), ...emitGo(), ...emitJava() };
 }
 
 if (process.argv[1] === import.meta.filename)
-  for (const [path, text] of Object.entries(await generatedModels())) {
+  for (const [path, text] of Object.entries(generatedModels())) {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text);
   }
