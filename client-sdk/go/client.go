@@ -145,7 +145,11 @@ func (b *backend) untilClosed(ctx context.Context) (context.Context, context.Can
 
 func (b *backend) token(ctx context.Context) (string, error) {
 	if b.config.TokenFunc != nil {
-		return b.config.TokenFunc(ctx)
+		token, err := b.config.TokenFunc(ctx)
+		if err != nil {
+			return "", err
+		}
+		return cleanToken(token)
 	}
 	if b.config.TokenFile == "" {
 		return cleanToken(b.config.Token)

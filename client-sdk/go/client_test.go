@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -26,6 +27,10 @@ func serve(t *testing.T, handler http.HandlerFunc) *Client {
 	}
 	t.Cleanup(func() { client.Close() })
 	return client
+}
+
+func sendReceipt(w http.ResponseWriter, _ *http.Request) {
+	w.Write([]byte(`{"key":"k","partition":1,"offset":1}`))
 }
 
 func TestAmountsAreExactIntegers(t *testing.T) {
@@ -75,6 +80,37 @@ func TestCancellationIsUnsettled(t *testing.T) {
 	client := serve(t, func(http.ResponseWriter, *http.Request) { cancel() })
 	if _, err := client.Transfer(ctx, "k", payment); !errors.Is(err, ErrUnsettled) || !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v, want both ErrUnsettled and context.Canceled", err)
+	}
+}
+
+func TestTheCallAfterACancellationUsesTheNextGateway(t *testing.T) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var attempts atomic.Int32
+	client := serve(t, func(http.ResponseWriter, *http.Request) { attempts.Add(1); cancel() })
+	client.urls = append(client.urls, serve(t, sendReceipt).urls...)
+	client.Transfer(ctx, "k", payment)
+	if _, err := client.Transfer(context.Background(), "k", payment); err != nil || attempts.Load() != 1 {
+		t.Errorf("got %v after %d attempts on the first gateway, want a receipt after 1", err, attempts.Load())
+	}
+}
+
+func TestAnEmptyFilterDoesNotSelectEverything(t *testing.T) {
+	ctx, cancel := context.WithCancel(context.Background())
+	client := serve(t, func(http.ResponseWriter, *http.Request) { cancel() })
+	for _, params := range []*TailParams{{Accounts: []string{}}, {Headers: []int64{}}} {
+		var err error
+		for _, err = range client.Tail(params).All(ctx) {
+		}
+		if details := new(Error); !errors.As(err, &details) || details.Code != "INVALID" {
+			t.Errorf("got %v, want INVALID", err)
+		}
+	}
+}
+
+func TestTheTokenOfACallbackIsTrimmed(t *testing.T) {
+	config := Config{TokenFunc: func(context.Context) (string, error) { return "t\n", nil }}
+	if got, err := (&backend{config: config}).token(context.Background()); got != "t" {
+		t.Errorf("got %q, %v, want t", got, err)
 	}
 }
 

@@ -126,11 +126,18 @@ func checkUTF8(value any) (err error) {
 		for name, text := range value {
 			err = cmp.Or(err, checkUTF8(name), checkUTF8(text))
 		}
-	case url.Values:
-		for _, texts := range value {
-			for _, text := range texts {
-				err = cmp.Or(err, checkUTF8(text))
-			}
+	}
+	return err
+}
+
+// checkQuery rejects invalid text, and an empty filter, which would be omitted and therefore select everything.
+func checkQuery(query url.Values) (err error) {
+	for name, texts := range query {
+		if len(texts) == 0 {
+			return fmt.Errorf("the filter on %s is empty: pass at least one value, or nil to select everything", name)
+		}
+		for _, text := range texts {
+			err = cmp.Or(err, checkUTF8(text))
 		}
 	}
 	return err
@@ -152,6 +159,7 @@ func (c *Client) query(options any) url.Values {
 		case []string:
 			query[name] = append(query[name], value...)
 		case []int64:
+			query[name] = make([]string, 0, len(value))
 			for _, n := range value {
 				query.Add(name, strconv.FormatInt(n, 10))
 			}

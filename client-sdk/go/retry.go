@@ -54,8 +54,8 @@ func (r *retrier) run(ctx context.Context, attempt func() *Error) *Error {
 		if r.last == nil || ctx.Err() == nil {
 			r.last = failure
 		}
-		// This also applies at the deadline, so that the next call avoids an unresponsive gateway.
-		if failure.status != http.StatusTooManyRequests && ctx.Err() != context.Canceled {
+		// This also applies once ctx has ended, so that the next call avoids an unresponsive gateway.
+		if failure.status != http.StatusTooManyRequests {
 			next := (r.gateway + 1) % int32(len(r.urls))
 			r.preferred.CompareAndSwap(r.gateway, next)
 			r.gateway = next
@@ -98,7 +98,7 @@ func (r *retrier) send(ctx context.Context, call call) (*http.Response, *Error) 
 		target += "?" + call.query.Encode()
 	}
 	request, err := http.NewRequestWithContext(ctx, call.method, target, bytes.NewReader(call.body))
-	if err = cmp.Or(err, checkUTF8(call.query)); err != nil {
+	if err = cmp.Or(err, checkQuery(call.query)); err != nil {
 		return nil, invalid(err, "correct the arguments")
 	}
 	token, err := r.token(ctx)

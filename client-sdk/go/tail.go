@@ -18,6 +18,7 @@ import (
 )
 
 // TailParams selects the transactions of a tail. Without After, From or Since, it starts at the beginning of the log.
+// A nil slice selects everything, and an empty one is an error.
 type TailParams struct {
 	After           string            `query:"after"` // The Place of a tail or a transaction.
 	From            int64             `query:"from"`  // The first offset.

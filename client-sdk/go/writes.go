@@ -63,7 +63,7 @@ func (c *Client) Submit(ctx context.Context, key string, transaction NewTransact
 }
 
 // Resolve returns the final outcome of a key in this partition. If nothing has committed under the key, it voids it.
-// The key can contain any bytes.
+// A decline also has the Kind "committed", so check Declined. The key can contain any bytes.
 func (c *Client) Resolve(ctx context.Context, key string) (*KeyResolution, error) {
 	call := call{method: http.MethodPost, path: "/v1/keys/-/resolve", query: c.keyQuery(key), body: []byte("{}")}
 	result, err := fetch(ctx, c, call, func(r *KeyResolution) bool { return r.Kind == "committed" || r.Kind == "void" })
