@@ -71,6 +71,8 @@ class ClientTest(unittest.TestCase):
         self.assertRaisesRegex(TypeError, "a key is", untyped.resolve, None)
         self.assertRaisesRegex(TypeError, "an id is", untyped.get, None)
         self.assertRaisesRegex(ValueError, "is empty", untyped.tail, accounts=[])
+        self.assertRaisesRegex(ValueError, "is empty", untyped.tail, accounts=set())
+        self.assertRaisesRegex(ValueError, "is empty", untyped.tail, accounts=iter([]))
 
     def test_binary_values_and_generated_keys_round_trip(self) -> None:
         self.ledger.submit(key="bytes", type="test", deltas=[{"put": b"\xfb\xff", "value": b"\x00\xfe"}])
@@ -130,6 +132,38 @@ class ClientTest(unittest.TestCase):
                 self.assertEqual(((await anext(tail)).key, tail.place), ("tail", receipt.place))
 
         asyncio.run(follow())
+
+    def test_a_cancelled_call_or_tail_leaves_an_unresponsive_gateway(self) -> None:
+        async def cancel_and_repeat(urls: list[str]) -> None:
+            async with AsyncLedgerline(urls) as ledger, ledger.partition(2).tail() as tail:
+                for call in (ledger.totals, tail.__anext__):
+                    with self.assertRaises(asyncio.TimeoutError):
+                        await asyncio.wait_for(call(), 0.2)
+                    self.assertIsNotNone(await asyncio.wait_for(call(), 10))
+
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            asyncio.run(cancel_and_repeat([f"http://127.0.0.1:{silent.getsockname()[1]}", self.server.url]))
+
+    def test_a_tail_keeps_its_filter_when_the_list_changes(self) -> None:
+        accounts = [self.account]
+        with self.ledger.tail(accounts=accounts, after=self.opened.place) as tail:
+            accounts[0] = "unrelated"
+            self.pay("filter")
+            self.ledger.open(id="unrelated", asset="EUR/2")
+            self.assertEqual(next(tail).key, "filter")
+
+    def test_a_hook_that_hides_the_problem_ends_the_call(self) -> None:
+        with httpx.Client(event_hooks={"response": [httpx.Response.raise_for_status]}, trust_env=False) as http:
+            self.ledger = Ledgerline(self.server.url, http_client=http, deadline=5).partition(2)
+            with self.assertRaisesRegex(Unsettled, "remove raise_for_status") as caught:
+                self.pay("hook", from_=self.account, to="bank")
+        self.assertFalse(caught.exception.retryable)
+
+    def test_the_token_overrides_the_credentials_of_the_http_client(self) -> None:
+        sent: list[httpx.Request] = []
+        with httpx.Client(auth=("other", "secret"), event_hooks={"request": [sent.append]}, trust_env=False) as http:
+            Ledgerline(self.server.url, http_client=http, token="own").totals()
+        self.assertEqual(sent[0].headers["Authorization"], "Bearer own")
 
     def test_the_deadline_covers_headers_that_arrive_slowly(self) -> None:
         def respond() -> None:

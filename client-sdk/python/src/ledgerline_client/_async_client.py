@@ -128,7 +128,10 @@ class AsyncLedgerline:
         return await self._transport.call(self._routes.write("transactions", key, fields))
 
     async def resolve(self, key: Key) -> models.KeyResolution:
-        """Finds the write that committed under the key in this partition, or voids the key so that none can."""
+        """Finds the write that committed under the key in this partition, or voids the key so that none can.
+
+        A decline also has the kind `committed`, so check `declined`.
+        """
         return await self._transport.call(self._routes.resolve(key))
 
     async def get(self, id: str, **filters: Unpack[_filters.Past]) -> models.Account | None:

@@ -40,6 +40,9 @@ class AsyncTransport:
                         return attempts.result(response, await _read(response))
             except Exception as cause:
                 delay = attempts.backoff(cause)
+            except anyio.get_cancelled_exc_class():
+                attempts.switch_gateway()
+                raise
             await anyio.sleep(delay)
 
     async def iterate(self, pages: Pages[T]) -> AsyncIterator[T]:
@@ -54,6 +57,7 @@ class AsyncTransport:
     async def follow(self, events: Events) -> AsyncGenerator[Transaction, None]:
         while events.is_open:
             seconds = events.begin()
+            response: httpx.Response | None = None
             try:
                 async with AsyncExitStack() as stack:
                     with anyio.fail_after(seconds):
@@ -67,6 +71,10 @@ class AsyncTransport:
                 raise EOFError("the event stream ended")
             except Exception as cause:
                 delay = events.backoff(cause)
+            except anyio.get_cancelled_exc_class():
+                if response is None:
+                    events.attempts.switch_gateway()
+                raise
             await anyio.sleep(delay)
 
     async def _send(self, attempts: Attempts[object], silence_seconds: float | None) -> httpx.Response:
@@ -74,7 +82,8 @@ class AsyncTransport:
             token = self._config.load_token()
             self._config.set_token(await token if inspect.isawaitable(token) else token)
         request = attempts.request(self._http, httpx.Timeout(None, read=silence_seconds))
-        return await self._http.send(request, stream=True, follow_redirects=False)
+        auth = None if self._config.authorization else self._http.auth
+        return await self._http.send(request, auth=auth, stream=True, follow_redirects=False)
 
 
 async def _read(response: httpx.Response) -> bytearray:

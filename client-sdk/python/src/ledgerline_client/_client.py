@@ -127,7 +127,10 @@ class Ledgerline:
         return self._transport.call(self._routes.write("transactions", key, fields))
 
     def resolve(self, key: Key) -> models.KeyResolution:
-        """Finds the write that committed under the key in this partition, or voids the key so that none can."""
+        """Finds the write that committed under the key in this partition, or voids the key so that none can.
+
+        A decline also has the kind `committed`, so check `declined`.
+        """
         return self._transport.call(self._routes.resolve(key))
 
     def get(self, id: str, **filters: Unpack[_filters.Past]) -> models.Account | None:

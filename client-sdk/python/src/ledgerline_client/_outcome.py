@@ -149,6 +149,12 @@ class Attempts(Generic[T]):
         urls = self._config.urls
         if isinstance(cause, Failure):
             failure = self.failure = cause
+        elif isinstance(cause, httpx.HTTPStatusError) and str(cause.request.url).startswith(
+            f"{urls[self._gateway_index]}/v1/"
+        ):
+            # The lost problem could be WRONG_CLUSTER, or one that ends a tail.
+            failure = self.failure = Failure("a hook of http_client discarded the response: remove raise_for_status")
+            failure.code, failure.retryable, failure.__cause__ = "INVALID", False, cause
         else:
             failure = Failure(f"no complete response from {urls[self._gateway_index]}: {cause!r}")
             failure.__cause__ = cause
@@ -162,10 +168,14 @@ class Attempts(Generic[T]):
             return 0.0
         _logger.info("an attempt on %s failed: %s: %s", urls[self._gateway_index], failure.code, failure.detail)
         if failure.status != 429:
-            self._config.gateway_index = self._gateway_index = (self._gateway_index + 1) % len(urls)
+            self.switch_gateway()
         delay = max(self.retry_after, self._backoff * random.uniform(0.5, 1))
         self._backoff = min(2 * self._backoff, _BACKOFF_SECONDS_MAX)
         return min(delay, remaining)
+
+    def switch_gateway(self) -> None:
+        """Cancellation needs this too, or a caller with a short timeout would never leave an unresponsive gateway."""
+        self._config.gateway_index = self._gateway_index = (self._gateway_index + 1) % len(self._config.urls)
 
 
 def append_bounded(buffer: bytearray, chunk: bytes | bytearray) -> None:

@@ -1,6 +1,6 @@
 """Builds the call of each method, for both clients. Ids and keys go in the query, because proxies can alter paths."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime
 from typing import Any, TypeVar
 from urllib.parse import quote, urlencode
@@ -190,7 +190,11 @@ def query_of(filters: Fields, shape: type) -> dict[str, Any]:
         if any(":" in name for name in tags):
             raise ValueError("the name of a tag cannot contain a colon")
         query["tag"] = [f"{name}:{value}" for name, value in tags.items()]
-    return query
+    # A tail encodes its query again when it reconnects, so it needs its own copy of each list.
+    return {
+        name: list(value) if isinstance(value, Iterable) and not isinstance(value, str | bytes) else value
+        for name, value in query.items()
+    }
 
 
 def _is_report(query: Fields) -> bool:

@@ -78,7 +78,8 @@ class Transport:
             config.set_token(config.load_token())
         request = attempts.request(self._http, timeout)
         request.extensions["trace"] = limit_new_connections
-        return self._http.send(request, stream=True, follow_redirects=False)
+        auth = None if config.authorization else self._http.auth
+        return self._http.send(request, auth=auth, stream=True, follow_redirects=False)
 
 
 def _read(response: httpx.Response) -> bytearray:
