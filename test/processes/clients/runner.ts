@@ -31,8 +31,7 @@ function traceOf({ method }: Step, attempts: readonly Attempt[], results: readon
   return [`${method} returned ${JSON.stringify(results).slice(0, 600)}`, ...lines].join('\n');
 }
 
-/** Returns false if the client lacks a feature that the scenario needs. */
-export async function runScenario(scope: CleanupScope, site: Site, driver: Driver, scenario: Scenario): Promise<boolean> {
+export async function runScenario(scope: CleanupScope, site: Site, driver: Driver, scenario: Scenario): Promise<void> {
   const client = site.nextPrefix();
   const tokenFile = join(site.directory, `${client}token`);
   await writeFile(tokenFile, 'expired\n');
@@ -48,7 +47,6 @@ export async function runScenario(scope: CleanupScope, site: Site, driver: Drive
   const call = ({ method, key, args = {}, partition, cancelAfterMs, withinMs = SETTLE_MS }: Step) =>
     driver({ client, method, key, args, partition, cancelAfterMs }, withinMs);
   const { error } = await call({ method: 'connect', args: fill({ ...SETTINGS, ...scenario.settings }) });
-  if (error?.kind === 'Unsupported') return false;
   assert.ifError(error);
   const reports: Report[] = [];
   let trace = '';
@@ -61,7 +59,6 @@ export async function runScenario(scope: CleanupScope, site: Site, driver: Drive
       const results = await Promise.all(copies.map(call));
       trace = traceOf(step, attempts, results);
       for (const [at, result] of results.entries()) {
-        if (step.cancelAfterMs !== undefined && result.error?.kind === 'Unsupported') return false;
         checkResult(step, result);
         reports.push(...reportsOf(copies[at] ?? step, result));
         values.set('<last place>', Object(result.value).place);
@@ -76,5 +73,4 @@ export async function runScenario(scope: CleanupScope, site: Site, driver: Drive
     throw cause instanceof assert.AssertionError ? new Violation(`${cause.message}\n${trace}`) : cause;
   }
   assert.ifError((await call({ method: 'close' })).error);
-  return true;
 }

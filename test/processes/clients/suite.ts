@@ -40,9 +40,11 @@ export function testConformance(language: Language): void {
       describe(client, { concurrency: CONCURRENCY, skip: (CLIENT ?? client) !== client }, () => {
         const driver = shared(async (scope) => startDriver(scope, await (await project()).driver(client)));
         for (const scenario of scenarios) {
-          test(scenario.name, async (context) => {
+          const cancels = scenario.steps.some(({ cancelAfterMs }) => cancelAfterMs !== undefined);
+          const skip = cancels && client === language.uncancellable && 'does not apply to this client';
+          test(scenario.name, { skip }, async (context) => {
             const started = await driver();
-            if (!(await runScenario(context, await site(), started, scenario))) context.skip('does not apply to this client');
+            await runScenario(context, await site(), started, scenario);
           });
         }
       });

@@ -73,7 +73,6 @@ def outcome(result):
             TypeError: "Error",
             ValueError: "Error",
             asyncio.CancelledError: "Cancelled",
-            NotImplementedError: "Unsupported",
         }
         return {"error": {"kind": kinds.get(type(result), "Crash"), "message": repr(result)}}
     return {"value": dump(result)}
@@ -120,8 +119,6 @@ async def perform(request):
         clients[request["client"]] = connect(args)
         return None
     if "cancelAfterMs" in request:
-        if not IS_ASYNC:
-            raise NotImplementedError
         asyncio.get_running_loop().call_later(request["cancelAfterMs"] / 1000, asyncio.current_task().cancel)
     ledger = clients[request["client"]]
     if "partition" in request:

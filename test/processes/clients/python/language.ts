@@ -11,6 +11,7 @@ export const language: Language = {
   name: 'python',
   skip: needs('Python tools'),
   clients: ['python', 'python-async'],
+  uncancellable: 'python',
   bugs: [
     {
       name: 'receipt-key-unchecked',
