@@ -28,7 +28,7 @@ public class Pay {
       System.out.println("status of invoice-4712: " + ledger.transaction("invoice-4712").orElseThrow().status());
       System.out.println("alice: " + ledger.get("alice").orElseThrow().balance());
     } catch (UnsettledException e) {
-      System.err.println("outcome unknown (" + e.getMessage() + "); repeat it with the same key");
+      System.err.println("outcome unknown (" + e.getMessage() + "; " + e.hint() + "); repeat it with the same key");
       System.exit(1);
     }
   }

@@ -47,7 +47,10 @@ public final class LedgerlineBuilder {
     return loadToken(() -> Files.readString(file, UTF_8));
   }
 
-  /** Calls the supplier for the first request, and again after each 401. It must be thread-safe. */
+  /**
+   * Calls the supplier for the first request, and again after each 401. It must be thread-safe, and needs its own
+   * timeout, because the deadline does not interrupt it.
+   */
   public LedgerlineBuilder tokenSupplier(Supplier<String> supplier) {
     token = new Token(supplier::get);
     return this;
@@ -90,6 +93,9 @@ public final class LedgerlineBuilder {
     check(!urls.isEmpty(), "set the URL of at least one gateway");
     boolean hasTlsFiles = caFile != null || certificateFile != null;
     check(httpClient == null || !hasTlsFiles, "with your own HTTP client, configure TLS in its SSLContext");
+    check(
+        httpClient == null || token == null || httpClient.authenticator().isEmpty(),
+        "build the HTTP client without an Authenticator, which makes it drop the token");
     var http = HttpClient.newBuilder();
     if (hasTlsFiles) http.sslContext(Tls.context(caFile, certificateFile, keyFile));
     return new Ledgerline(new Transport(this, httpClient == null ? http.build() : httpClient), 1);

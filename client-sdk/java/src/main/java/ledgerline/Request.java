@@ -31,6 +31,10 @@ record Request(String method, String target, Map<String, String> headers, byte[]
   static String target(String path, Map<String, ?> query) {
     var text = new StringJoiner("&", "?", "").setEmptyValue("");
     query.forEach((name, value) -> {
+      // A query cannot express an empty list, and without the parameter the filter would select everything.
+      if (value instanceof Iterable<?> items && !items.iterator().hasNext()) {
+        throw new IllegalArgumentException("the list for " + name + " is empty: add a value, or leave it unset");
+      }
       for (Object item : values(value)) text.add(encode(name) + "=" + encode(item.toString()));
     });
     return path + text;

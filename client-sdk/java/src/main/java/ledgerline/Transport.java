@@ -1,10 +1,12 @@
 package ledgerline;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
@@ -15,8 +17,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Sends requests to the gateways, with retries, failover and a deadline. */
 final class Transport {
@@ -74,6 +78,23 @@ final class Transport {
     }
   }
 
+  /** {@code send} is cheaper, but never times out while all threads of the caller's executor are busy. */
+  private HttpResponse<ResponseBody> exchange(HttpRequest request) throws IOException, InterruptedException {
+    if (http.executor().isEmpty()) return http.send(request, info -> new ResponseBody());
+    var body = new ResponseBody();
+    var response = http.sendAsync(request, info -> body);
+    try {
+      return response.get(request.timeout().orElseThrow().toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      throw new IOException(e.getCause());
+    } catch (TimeoutException | InterruptedException e) {
+      response.cancel(true);
+      body.close();
+      if (e instanceof InterruptedException interruption) throw interruption;
+      throw new HttpTimeoutException("the request timed out, or the HTTP client's executor has no free thread");
+    }
+  }
+
   /** Parses both forms of Retry-After, and ignores an invalid value. */
   static long retryAfterMs(String value) {
     if (value.matches("\\d{1,12}")) return Long.parseLong(value) * 1_000;
@@ -123,7 +144,7 @@ final class Transport {
       builder.version(HttpClient.Version.HTTP_1_1).timeout(Duration.ofNanos(timeoutNanos));
       HttpResponse<ResponseBody> response;
       try {
-        response = http.send(builder.build(), info -> new ResponseBody());
+        response = exchange(builder.build());
       } catch (RuntimeException e) {
         // HttpClient reports some malformed responses as IllegalArgumentException.
         throw new IOException(e);
@@ -138,6 +159,8 @@ final class Transport {
     /** Returns when the next attempt is due, or throws if there must be none. */
     void awaitRetry(Exception cause) throws Failure {
       if (cause instanceof InterruptedException) throw interrupted();
+      // Jackson quotes the body, in which a proxy may have echoed the token.
+      if (cause instanceof JsonProcessingException) cause = new IOException("the response is not the expected JSON");
       String url = urls.get(gateway);
       last = cause instanceof Failure failure ? failure : Failure.temporary("UNAVAILABLE", url + ": " + cause, cause);
       if (last.status == 401) {

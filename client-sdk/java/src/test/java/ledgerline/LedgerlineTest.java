@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.Authenticator;
+import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,10 +18,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -131,6 +136,50 @@ class LedgerlineTest {
   }
 
   @Test
+  void refusesATagWithoutANameBeforeAnyBatchIsSent() {
+    var transfer = BatchTransfer.of("unnamed", "bank", "shop", 1);
+    assertThrows(NullPointerException.class, () -> transfer.withTags(Collections.singletonMap(null, "1")));
+  }
+
+  @Test
+  void doesNotQuoteAResponseThatEchoesTheToken() throws IOException {
+    var server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    var settings = Ledgerline.builder().urls("http://127.0.0.1:" + server.getAddress().getPort()).token("secret");
+    server.createContext("/", exchange -> {
+      try (exchange) {
+        exchange.getResponseHeaders().set("Retry-After", "60");
+        exchange.sendResponseHeaders(200, 0);
+        exchange.getResponseBody().write(exchange.getRequestHeaders().getFirst("Authorization").getBytes(UTF_8));
+      }
+    });
+    server.start();
+    try (var client = settings.deadline(Duration.ofSeconds(3)).build()) {
+      Throwable error = assertThrows(UnsettledException.class, () -> client.transfer("echoed", PAYMENT));
+      for (; error != null; error = error.getCause()) assertFalse(error.toString().contains("secret"), error::toString);
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void keepsTheDeadlineWhileTheExecutorOfTheHttpClientIsBusy() throws Exception {
+    var pool = Executors.newSingleThreadExecutor();
+    var settings = Ledgerline.builder().urls(test.url()).httpClient(HttpClient.newBuilder().executor(pool).build());
+    try (var patient = settings.build(); var client = settings.deadline(Duration.ofMillis(100)).build()) {
+      var call = pool.submit(() -> assertThrows(UnsettledException.class, () -> client.transfer("busy", PAYMENT)));
+      assertTrue(call.get(30, TimeUnit.SECONDS).retryable());
+      assertEquals(Key.of("busy"), patient.transfer("busy", PAYMENT).key());
+    } finally {
+      pool.shutdownNow();
+    }
+  }
+
+  @Test
+  void anEmptyFilterDoesNotSelectEveryAccount() {
+    assertThrows(IllegalArgumentException.class, () -> ledger.tail(TailQuery.create().withAccounts(List.of())));
+  }
+
+  @Test
   void nullDoesNotRemoveALimit() {
     var update = AccountUpdate.create().withMin(null).withMax(Limit.NONE);
     assertEquals("{\"max\":\"none\"}", new String(Json.write(update), UTF_8));
@@ -146,6 +195,7 @@ class LedgerlineTest {
   void refusesInvalidSettingsWithoutDisclosingSecrets(@TempDir Path directory) throws IOException {
     Path empty = Files.createFile(directory.resolve("empty"));
     var redirecting = HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NORMAL).build();
+    var authenticating = HttpClient.newBuilder().authenticator(new Authenticator() {}).build();
     List<Function<LedgerlineBuilder, LedgerlineBuilder>> mistakes = List.of(
         settings -> settings.urls(),
         settings -> settings.urls("ledgerline://127.0.0.1:1"),
@@ -155,6 +205,7 @@ class LedgerlineTest {
         settings -> settings.tokenFile(directory),
         settings -> settings.caFile(empty),
         settings -> settings.deadline(Duration.ZERO),
+        settings -> settings.token("secret").httpClient(authenticating),
         settings -> settings.httpClient(redirecting));
     for (var mistake : mistakes) {
       var settings = Ledgerline.builder().urls(test.url());

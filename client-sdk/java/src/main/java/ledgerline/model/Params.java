@@ -48,7 +48,11 @@ public abstract class Params {
     if (value instanceof Instant time) return time.truncatedTo(ChronoUnit.MILLIS).toString();
     if (value instanceof byte[] bytes) return Base64.getEncoder().encodeToString(bytes);
     if (value instanceof List<?> list) return List.copyOf(list);
-    if (value instanceof Map<?, ?> map) return Collections.unmodifiableMap(new LinkedHashMap<>(map));
+    if (value instanceof Map<?, ?> map) {
+      // Serialization would fail too late: transferMany may have committed earlier batches by then.
+      map.keySet().forEach(name -> Objects.requireNonNull(name, "a key of the map is null"));
+      return Collections.unmodifiableMap(new LinkedHashMap<>(map));
+    }
     return value;
   }
 
