@@ -4,13 +4,14 @@ import asyncio
 import io
 import os
 import pickle
+import signal
 import socket
 import tempfile
 import threading
 import time
 import unittest
 from contextlib import redirect_stdout, suppress
-from datetime import datetime, timedelta, timezone
+from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
 from pathlib import Path
 from typing import Any
@@ -44,7 +45,7 @@ class ClientTest(unittest.TestCase):
         example = (Path(__file__).parents[1] / "README.md").read_text().split("```")[1].removeprefix("python")
         with redirect_stdout(io.StringIO()) as output:
             exec(example.replace("http://127.0.0.1:7400", self.server.url), {})
-        self.assertEqual(output.getvalue(), "[1200]\n")
+        self.assertEqual(output.getvalue(), "[1200, 450, 10, 10]\n")
 
     def test_only_an_int_is_an_amount(self) -> None:
         for amount in (12.0, True, "12", Decimal(12)):
@@ -59,6 +60,47 @@ class ClientTest(unittest.TestCase):
         self.pay("time", effective_at=noon)
         lines = self.ledger.statement(self.account, by="effectiveAt", since=noon)
         self.assertEqual([line.effective_at for line in lines], [noon])
+
+    def test_a_date_is_not_a_time(self) -> None:
+        day: Any = date(2020, 1, 1)
+        with self.assertRaisesRegex(TypeError, "a datetime with a time zone"):
+            self.ledger.statement(self.account, since=day)
+
+    def test_successive_event_loops_have_their_own_connections(self) -> None:
+        ledger = AsyncLedgerline(self.server.url).partition(2)
+        for n in range(3):
+            receipt = asyncio.run(ledger.transfer(key=f"loop-{n}", from_="bank", to=self.account, amount=1))
+            self.assertFalse(receipt.duplicate)
+        asyncio.run(ledger.close())
+
+    @unittest.skipUnless(hasattr(signal, "setitimer"), "needs setitimer")
+    def test_the_exception_of_a_signal_handler_propagates(self) -> None:
+        class SoftTimeLimit(Exception):
+            pass
+
+        def interrupt(*_args: object) -> None:
+            raise SoftTimeLimit
+
+        self.addCleanup(signal.signal, signal.SIGALRM, signal.signal(signal.SIGALRM, interrupt))
+        with (
+            socket.create_server(("127.0.0.1", 0)) as silent,
+            Ledgerline(f"http://127.0.0.1:{silent.getsockname()[1]}", deadline=2) as ledger,
+        ):
+            for call in (lambda: ledger.release(key="signal", hold="h"), lambda: next(ledger.tail())):
+                with self.assertRaises(SoftTimeLimit):
+                    signal.setitimer(signal.ITIMER_REAL, 0.2)
+                    call()
+
+    def test_unsent_batches_are_not_retryable_after_wrong_cluster(self) -> None:
+        problem = {"type": "urn:ledgerline:error:WRONG_CLUSTER", "code": "WRONG_CLUSTER"}
+        with httpx.Client(transport=httpx.MockTransport(lambda _: httpx.Response(503, json=problem))) as http:
+            results: list[Any] = Ledgerline(self.server.url, http_client=http).transfer_many(
+                {"key": str(n)} for n in range(1001)
+            )
+        self.assertEqual(
+            {(type(one), one.code, one.retryable) for one in results}, {(Unsettled, "WRONG_CLUSTER", False)}
+        )
+        self.assertIn("not sent", str(results[-1]))
 
     def test_none_keeps_a_limit(self) -> None:
         self.ledger.update(self.account, key="keep", min=None, max=5)

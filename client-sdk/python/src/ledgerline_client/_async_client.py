@@ -39,7 +39,7 @@ class AsyncLedgerline:
         cert_file: A PEM file with a client certificate.
         key_file: A PEM file with its private key.
         deadline: The time limit in seconds of a call, a batch or a page, including retries.
-        http_client: Your own HTTP client, which `close` leaves open. Do not share it between processes.
+        http_client: Your own HTTP client, which `close` leaves open. Use it in only one process and event loop.
     """
 
     def __init__(

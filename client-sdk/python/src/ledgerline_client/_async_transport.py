@@ -1,5 +1,6 @@
 """The I/O of the asynchronous client. `_outcome` and `_events` make every decision."""
 
+import asyncio
 import inspect
 from collections.abc import AsyncGenerator, AsyncIterator
 from contextlib import AsyncExitStack, aclosing, suppress
@@ -20,12 +21,20 @@ T = TypeVar("T")
 class AsyncTransport:
     def __init__(self, config: Config, http: httpx.AsyncClient | None) -> None:
         self._config = config
-        self._http = http or httpx.AsyncClient(**config.http_options)
+        self._pool = _running_loop(), http or httpx.AsyncClient(**config.http_options)
+
+    def _http(self) -> httpx.AsyncClient:
+        """A connection of an earlier event loop would send the request, but fail to read the response."""
+        loop, http = self._pool
+        if self._config.owns_http and loop is not _running_loop():
+            http = httpx.AsyncClient(**self._config.http_options)
+            self._pool = _running_loop(), http
+        return http
 
     async def close(self) -> None:
         self._config.is_closed = True
         if self._config.owns_http:
-            await self._http.aclose()
+            await self._http().aclose()
 
     async def call(self, call: Call[T]) -> T:
         return await self.run(Attempts(self._config, call, self._config.deadline))
@@ -81,9 +90,16 @@ class AsyncTransport:
         if self._config.load_token and attempts.needs_token:
             token = self._config.load_token()
             self._config.set_token(await token if inspect.isawaitable(token) else token)
-        request = attempts.request(self._http, httpx.Timeout(None, read=silence_seconds))
-        auth = None if self._config.authorization else self._http.auth
-        return await self._http.send(request, auth=auth, stream=True, follow_redirects=False)
+        http = self._http()
+        request = attempts.request(http, httpx.Timeout(None, read=silence_seconds))
+        auth = None if self._config.authorization else http.auth
+        return await http.send(request, auth=auth, stream=True, follow_redirects=False)
+
+
+def _running_loop() -> asyncio.AbstractEventLoop | None:
+    with suppress(RuntimeError):
+        return asyncio.get_running_loop()
+    return None
 
 
 async def _read(response: httpx.Response) -> bytearray:

@@ -1,7 +1,7 @@
 """Splits transfers into batches, and applies the outcome rules to each transfer."""
 
 from collections.abc import Iterable, Iterator
-from typing import Any
+from typing import Any, TypeGuard
 
 from ._config import Config
 from ._errors import LedgerlineError, Unsettled
@@ -39,14 +39,19 @@ class Batches:
             self._add(items[len(items) // 2 :])
 
     def __iter__(self) -> Iterator[Attempts[None]]:
-        is_stopped = False
+        blocker: Unsettled | None = None
         target = self._routes.target("transfer-batches", {})
         for batch in self._batches:
             call = Call("POST", target, self._routes.partition, batch.record, batch.body)
             attempts = Attempts(self._config, call, self._config.deadline)
-            if not is_stopped:
+            if blocker is None:
                 yield attempts
+            if _are_receipts(batch.outcomes):
+                self.results += batch.outcomes
+                continue
             last = attempts.failure or Failure("not sent, because an earlier transfer is unsettled")
+            if blocker:
+                last.code, last.retryable = blocker.code, blocker.retryable
             if last.code in SETTLING_CODES:
                 last = Failure(f"the batch as a whole failed with {last.code}, which settles none of its transfers")
             for key, outcome in zip(batch.keys, batch.outcomes, strict=True):
@@ -54,7 +59,8 @@ class Batches:
                     self.results.append(outcome)
                 else:
                     error = (last if outcome is None or outcome.retryable else outcome).error(call, key)
-                    is_stopped |= isinstance(error, Unsettled)
+                    if isinstance(error, Unsettled) and (blocker is None or blocker.retryable):
+                        blocker = error
                     self.results.append(error)
 
 
@@ -73,10 +79,14 @@ class _Batch:
         if len(results) != len(self.keys):
             raise ValueError("the results of another batch")
         # A problem has no key, so one foreign receipt discredits the declines beside it.
-        received = [
-            receipt(result["receipt"], key) if result["ok"] is True else _failure(result["error"])
-            for key, result in zip(self.keys, results, strict=True)
-        ]
+        received: list[Receipt | Failure] = []
+        results.reverse()
+        for key in self.keys:
+            result = results.pop()  # Freeing each item offsets the allocations that trigger the garbage collector.
+            received.append(receipt(result["receipt"], key) if result["ok"] is True else _failure(result["error"]))
+        if not any(outcomes) and _are_receipts(received):
+            outcomes[:] = received
+            return
         decisive = None
         for index, outcome in enumerate(received):
             known = outcomes[index]
@@ -88,6 +98,10 @@ class _Batch:
                 decisive = outcome
         if decisive:
             raise decisive
+
+
+def _are_receipts(outcomes: Iterable[object]) -> TypeGuard[list[Receipt]]:
+    return set(map(type, outcomes)) == {Receipt}
 
 
 def _failure(document: Any) -> Failure:

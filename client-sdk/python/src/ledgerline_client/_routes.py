@@ -1,7 +1,7 @@
 """Builds the call of each method, for both clients. Ids and keys go in the query, because proxies can alter paths."""
 
 from collections.abc import Callable, Iterable, Mapping
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any, TypeVar
 from urllib.parse import quote, urlencode
 
@@ -173,6 +173,7 @@ class Routes:
                 raise ValueError("not a page")
             return [decode_item(item) for item in items], cursor
 
+        self.target(resource, query)  # Rejects an invalid filter before iteration starts.
         start = query.pop("after", None)
         # A cursor does not store a long filter, so every page repeats the query.
         return lambda cursor: self._read(
@@ -211,7 +212,7 @@ def _parameter(name: str, value: object) -> object:
         raise ValueError(f"the filter on {name} is empty: pass at least one value, or None to select everything")
     if isinstance(value, bool):
         return str(value).lower()
-    return encode_time(value) if isinstance(value, datetime) else value
+    return encode_time(value) if isinstance(value, date) else value
 
 
 def _id(id: str) -> dict[str, Any]:

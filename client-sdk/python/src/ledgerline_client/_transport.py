@@ -10,12 +10,25 @@ import httpx
 
 from ._config import Config
 from ._events import Events, is_event_stream
-from ._outcome import Attempts, Call, append_bounded
+from ._outcome import MALFORMED, Attempts, Call, Failure, append_bounded
 from ._routes import Pages
 from ._time_limit import limit_new_connections, remaining_seconds, time_limit
 from .models import Transaction
 
 T = TypeVar("T")
+
+# Other exceptions propagate, because a signal handler cancels a call by raising one, as Celery's soft time limit does.
+# httpx raises RuntimeError if another thread closes the client.
+_ATTEMPT_ERRORS = (
+    Failure,
+    httpx.HTTPError,
+    httpx.InvalidURL,
+    OSError,
+    EOFError,
+    OverflowError,
+    RuntimeError,
+    *MALFORMED,
+)
 
 
 class Transport:
@@ -38,7 +51,7 @@ class Transport:
             try:
                 with time_limit(seconds), closing(self._send(attempts, httpx.Timeout(seconds))) as response:
                     return attempts.result(response, _read(response))
-            except Exception as cause:
+            except _ATTEMPT_ERRORS as cause:
                 delay = attempts.backoff(cause)
             time.sleep(delay)
 
@@ -65,7 +78,7 @@ class Transport:
                     for chunk in response.iter_bytes():
                         yield from events.parse(chunk)
                 raise EOFError("the event stream ended")
-            except Exception as cause:
+            except _ATTEMPT_ERRORS as cause:
                 delay = events.backoff(cause)
             time.sleep(delay)
 
@@ -75,7 +88,10 @@ class Transport:
         if config.owns_http and self._pid != os.getpid():
             self._http, self._pid = httpx.Client(**config.http_options), os.getpid()
         if config.load_token and attempts.needs_token:
-            config.set_token(config.load_token())
+            try:
+                config.set_token(config.load_token())
+            except Exception as cause:  # An earlier attempt may have committed, so the write must end as `Unsettled`.
+                raise Failure(f"cannot load the token: {cause!r}") from cause
         request = attempts.request(self._http, timeout)
         request.extensions["trace"] = limit_new_connections
         auth = None if config.authorization else self._http.auth
