@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -72,6 +73,24 @@ func TestInvalidCallsSendNothing(t *testing.T) {
 		if !errors.As(err, &details) || details.Code != "INVALID" || details.Retryable {
 			t.Errorf("call %d: got %v, want INVALID", i, err)
 		}
+	}
+}
+
+func TestAnEmptyKeyIsReportedAsMissing(t *testing.T) {
+	_, err := serve(t, sendReceipt).Transfer(context.Background(), "", payment)
+	if err == nil || !strings.HasPrefix(err.Error(), "ledgerline: INVALID: an idempotency key is required") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestAnErrorQuotesTheStartOfAProxyResponse(t *testing.T) {
+	client := serve(t, func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, "no healthy upstream\nsecret"+strings.Repeat("x", 5000), http.StatusUnauthorized)
+	})
+	client.config.Token = "secret"
+	_, err := client.Transfer(context.Background(), "k", payment)
+	if err == nil || !strings.Contains(err.Error(), `no healthy upstream\n[token]`) || len(err.Error()) > 1000 {
+		t.Errorf("got %v", err)
 	}
 }
 

@@ -25,6 +25,10 @@ var (
 	ErrNotFound = errors.New("not found")
 )
 
+var errNoKey = errors.New("an idempotency key is required")
+
+const maxExcerptBytes = 200
+
 // Error describes a failed call. Use [errors.As] to obtain it.
 type Error struct {
 	Key       string // The idempotency key of a write.
@@ -47,8 +51,10 @@ func (e *Error) Error() string {
 	if e.Key != "" {
 		text += fmt.Sprintf("key %q: ", e.Key)
 	}
-	if e.kind == ErrUnsettled {
+	if e.kind == ErrUnsettled && e.Key != "" {
 		text += "outcome unknown, keep the same key: "
+	} else if e.kind == ErrUnsettled && e.cause != errNoKey {
+		text += "outcome unknown: "
 	}
 	text += e.summary()
 	if e.Hint != "" {
@@ -86,7 +92,11 @@ func foreign(status int) *Error {
 func responseError(status int, body []byte) *Error {
 	problem := decode(body, (*Problem).isValid)
 	if problem == nil || status < http.StatusBadRequest {
-		return foreign(status)
+		e := foreign(status)
+		if excerpt := strings.TrimSpace(string(body[:min(len(body), maxExcerptBytes)])); excerpt != "" {
+			e.Message += fmt.Sprintf(": %q", excerpt)
+		}
+		return e
 	}
 	return problem.toError(status)
 }

@@ -129,6 +129,9 @@ func (r *retrier) send(ctx context.Context, call call) (*http.Response, *Error) 
 	if failure != nil {
 		return nil, failure
 	}
+	if token != "" && decode(body, (*Problem).isValid) == nil { // A proxy's error page can echo the headers.
+		body = bytes.ReplaceAll(body, []byte(token), []byte("[token]"))
+	}
 	return nil, responseError(response.StatusCode, body)
 }
 

@@ -104,7 +104,7 @@ func encodeWrite(key string, model json.Marshaler) ([]byte, *Error) {
 // checkKey accepts only keys that every HTTP library, proxy and gateway passes on unchanged.
 func checkKey(key string) *Error {
 	if key == "" {
-		return invalid(errors.New("an idempotency key is required"), "derive it from the payment, as in order-17")
+		return invalid(errNoKey, "derive it from the payment, as in order-17")
 	}
 	isQuoted := len(key) >= 2 && key[0] == '"' && key[len(key)-1] == '"'
 	if len(key) > maxKeyLength || !isPrintable(key) || strings.TrimSpace(key) != key || isQuoted {
