@@ -271,6 +271,12 @@ test("the curl function trusts only the gateway's responses", { skip: needs('cur
     assert.equal((await run(`${api}api /v1/accounts/absent`, dev)).status, 1);
   });
 
+  await context.test('it finds the key in any spelling, and refuses a body that a retry would lack', async () => {
+    for (const flag of ["-H 'IDEMPOTENCY-KEY: ü'", "-H'Idempotency-Key: ü'"])
+      assert.match((await run(`${api}api /v1/transfers ${flag}`, dev)).err, /resolve it first/);
+    assert.match((await run(`${api}echo | api /v1/transfers -d @-`, dev)).err, /cannot reread standard input/);
+  });
+
   await context.test('it sends no key that a header could alter', async () => {
     for (const key of ['rent-Müller', '"a"', ' a', 'a ', 'a\n', 'a'.repeat(65)]) {
       const { status, attempts, err } = await pay([], key);
