@@ -21,7 +21,7 @@ export function exportedFields(
   const isExported = BASE_POSTING_COLUMNS.every((name) => name in row);
   if (!isExported && originalIds.length === 0) return {};
   const losses = isExported ? lossesOf(row, file) : [];
-  const { reverses } = reversalLink(originalIds, file);
+  const { reverses } = reversalLink(originalIds, record, file);
   if (reverses !== undefined) return { losses, reverses };
   // The exports of earlier releases show a reversal only by its type.
   if (originalIds.length > 0 || row.type === REVERSAL_TYPE) losses.push(UNLINKED_REVERSAL);

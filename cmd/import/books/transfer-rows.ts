@@ -60,7 +60,7 @@ export async function* transfersOf(file: RowFile): AsyncGenerator<readonly (File
       tags: reader.tags([record]),
       data: reader.description([record]),
       originalIds,
-      ...reversalLink(originalIds, file),
+      ...reversalLink(originalIds, record, file),
       unknownAccount,
       mismatch,
     };

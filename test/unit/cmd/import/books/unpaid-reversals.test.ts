@@ -164,7 +164,7 @@ test('a refund waits if its payment may be an unreadable line, and warns if the 
 
 test('a full refund in a file of transfers is a reversal, so it cannot be repeated', async (context) => {
   const { testing, balance } = await openBank(context);
-  const load = (rows: string) => runImporter(testing.ledger, '--transfers --force', `id,from,to,amount,reverses\n${rows}\n`);
+  const load = (rows: string) => runImporter(testing.ledger, '--transfers --force --column id=no', `no,from,to,amount,reverses\n${rows}\n`);
   const { declined } = await load('p,alice,bank,5.00,\nr,bank,alice,5.00,p\ns,bank,alice,5.00,p');
   assert.deepEqual([declined.map(({ reason }) => reason), await balance('alice')], [['ALREADY_REVERSED'], 0n]);
   // Earlier releases ignored the column.
