@@ -29,7 +29,7 @@ export function runMove(args: MoveArguments, context: Context): Promise<ExitCode
         : `it was at offset ${previousOffset} of another cluster, ${previous.cluster}`;
     const repeats = previous.repeats ? '. Later events that were delivered out of order are sent again' : '';
     const text = `the webhook ${name} continues at offset ${offset} of partition ${partition}: ${effect}${repeats}`;
-    if (previous.releases && previousOffset !== offset)
+    if (previous.releases && (previousOffset !== offset || previous.cluster !== cluster))
       render.note('warning: the webhook is stopped, so its checkpoint now belongs to the caller that runs it next');
     render.document({ name, partition, offset, previousOffset }, () => text);
     return EXIT.ok;
