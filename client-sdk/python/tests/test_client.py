@@ -91,6 +91,17 @@ class ClientTest(unittest.TestCase):
                     signal.setitimer(signal.ITIMER_REAL, 0.2)
                     call()
 
+    def test_a_failing_hook_leaves_a_write_unsettled(self) -> None:
+        class HookError(Exception):
+            pass
+
+        def fail(_response: httpx.Response) -> None:
+            raise HookError
+
+        with httpx.Client(event_hooks={"response": [fail]}) as http:
+            ledger = Ledgerline(self.server.url, http_client=http, deadline=0.5)
+            self.assertRaises(Unsettled, ledger.release, key="hook-error", hold="h")
+
     def test_unsent_batches_are_not_retryable_after_wrong_cluster(self) -> None:
         problem = {"type": "urn:ledgerline:error:WRONG_CLUSTER", "code": "WRONG_CLUSTER"}
         with httpx.Client(transport=httpx.MockTransport(lambda _: httpx.Response(503, json=problem))) as http:

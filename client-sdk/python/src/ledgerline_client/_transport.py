@@ -36,6 +36,8 @@ class Transport:
         self._config = config
         self._http = http or httpx.Client(**config.http_options)
         self._pid = os.getpid()
+        # The hooks of the caller's HTTP client can raise anything, even after an earlier attempt has committed.
+        self._errors: tuple[type[Exception], ...] = _ATTEMPT_ERRORS if config.owns_http else (Exception,)
 
     def close(self) -> None:
         self._config.is_closed = True
@@ -51,7 +53,7 @@ class Transport:
             try:
                 with time_limit(seconds), closing(self._send(attempts, httpx.Timeout(seconds))) as response:
                     return attempts.result(response, _read(response))
-            except _ATTEMPT_ERRORS as cause:
+            except self._errors as cause:
                 delay = attempts.backoff(cause)
             time.sleep(delay)
 
