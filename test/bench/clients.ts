@@ -5,9 +5,10 @@ import { install } from '../processes/clients/run.ts';
 import { Cleanups } from '../support/processes.ts';
 import { figure, markdownTable } from './markdown-table.ts';
 
+/** The JVM optimizes a method only after 5,000 calls or more. */
 const WORKLOADS: readonly Workload[] = [
-  { size: 1, calls: 50, warmUpRounds: 10, rounds: 21 },
-  { size: 1_000, calls: 1, warmUpRounds: 10, rounds: 21 },
+  { size: 1, calls: 50, warmUpRounds: 150, rounds: 51 },
+  { size: 1_000, calls: 1, warmUpRounds: 50, rounds: 51 },
 ];
 const LENGTHS = [100_000, 1_000_000];
 
