@@ -23,6 +23,7 @@ config: {}
 archive:
   enabled: true
   # An unused location, such as s3://acme/ledger. A file:// URL needs a shared volume in `extraVolumes`.
+  # The nodes get `mustExist: true`, so create its directory first.
   url: ""
   # A Secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and any other AWS_* variables. For an IAM role, set
   # `serviceAccount.annotations` and `config.archive.credentials` instead.

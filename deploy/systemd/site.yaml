@@ -10,6 +10,7 @@ removed: []
 # Or { enabled: false }, with scheduled backups instead.
 archive:
   # An unused location. The directory of a file:// URL must be shared by all nodes, and writable by the user ledgerline.
+  # The nodes get `mustExist: true`, so create it first.
   url: s3://acme-ledger/production
   # Lines such as AWS_ACCESS_KEY_ID=VALUE. On EC2, set `config.archive.credentials: instance` instead.
   credentialsFile: s3.env
