@@ -61,7 +61,7 @@ export const SCOPED_TAIL_BUGS = {
     file: SELECTION,
     find: 'const skipped = this.takeUnreported();',
     replace: 'const skipped = [];',
-    unit: 'unit/client-sdk/read/read-rights: a page that skips a payment has the narrower rights, even if they were restored before it was read',
+    unit: 'unit/rpc/clients/scoped-selection: a range that a narrower grant has skipped is reported under that grant',
   },
   'tail-sends-hidden-legs': {
     story: 'A scoped tail sends the whole outcome of each visible transaction.',

@@ -167,3 +167,27 @@ for (let seed = 1; seed <= runsOf(2); seed++) {
     assert.ok(seen.candidates < 1.2 * seen.visible, 'the index skips most hidden transactions');
   });
 }
+
+test('a range that a narrower grant has skipped is reported under that grant', async (t) => {
+  const { run, accounts, partition, entries } = await writersOf(t);
+  const grant = (key: string, id: string) => run(accounts.grant({ key, name: 'shop', read: [id] }));
+  let { offset: scanned } = await grant('first', 'b');
+  const selection = await run(ScopedSelection.open(partition, 'shop', { filter: undefined, toOffset: undefined }));
+  assert.ok(selection instanceof ScopedSelection);
+  const payAndScan = async (key: string) => {
+    const { offset } = await run(accounts.transfer({ key, from: 'a', to: 'b', amount: 1n }));
+    const batches = selection.select((await entries()).filter(({ firstOffset }) => firstOffset > scanned));
+    assert.ok(!('kind' in batches));
+    scanned = offset;
+    return batches.map(({ firstOffset, scope }) => [firstOffset, scope?.rights?.grant?.read.join()]);
+  };
+  await payAndScan('visible');
+  await grant('narrowed', 'c');
+  assert.deepEqual(await payAndScan('hidden'), []);
+  const hidden = scanned;
+  await grant('restored', 'b');
+  assert.deepEqual(await payAndScan('visible again'), [
+    [hidden, 'c'],
+    [scanned, 'b'],
+  ]);
+});
