@@ -102,6 +102,11 @@ class ClientTest(unittest.TestCase):
             ledger = Ledgerline(self.server.url, http_client=http, deadline=0.5)
             self.assertRaises(Unsettled, ledger.release, key="hook-error", hold="h")
 
+    def test_a_batch_with_an_unsafe_key_is_refused(self) -> None:
+        for key in ("", "a" * 65, "ü", "a\n", " a", '"a"'):
+            with self.assertRaisesRegex(Unsettled, "printable ASCII"):
+                self.ledger.transfer_many([{"key": "a"}, {"key": key}])
+
     def test_unsent_batches_are_not_retryable_after_wrong_cluster(self) -> None:
         problem = {"type": "urn:ledgerline:error:WRONG_CLUSTER", "code": "WRONG_CLUSTER"}
         with httpx.Client(transport=httpx.MockTransport(lambda _: httpx.Response(503, json=problem))) as http:

@@ -78,6 +78,7 @@ function decoded(type: FieldType, value: string): string {
     case 'list':
       return decoded(type.of, 'item') === 'item' ? value : `[${decoded(type.of, 'item')} for item in ${value}]`;
     case 'map':
+      if (type.of.kind === 'amount') return `_values.decode_amounts(${value})`;
       return decoded(type.of, 'item') === 'item' ? value : `{name: ${decoded(type.of, 'item')} for name, item in ${value}.items()}`;
     case 'model':
       return `_decode_${snakeCase(type.name)}(${value})`;
@@ -118,6 +119,7 @@ function request(model: Model): string[] {
 
 function argument({ name, type, isRequired }: Field): string {
   if (type.kind === 'base64') return `_values.decode_bytes(json, "${name}")`;
+  if (isRequired && type.kind === 'key') return `value if type(value := json["${name}"]) is str else ${decoded(type, 'value')}`;
   if (isRequired) return decoded(type, `json["${name}"]`);
   const [value, member, empty] = [decoded(type, 'value'), `json.get("${name}")`, absent(type)];
   if (empty !== 'None') return value === 'value' ? `${member} or ${empty}` : `${value} if (value := ${member}) else ${empty}`;

@@ -66,8 +66,7 @@ class Batches:
 
 class _Batch:
     def __init__(self, routes: Routes, keys: list[str], body: bytes) -> None:
-        for key in keys:
-            routes.check_key(key)
+        routes.check_keys(keys)
         self.keys = keys
         self.body = body
         self.outcomes: list[Receipt | Failure | None] = [None] * len(keys)

@@ -1,6 +1,6 @@
 """Builds the call of each method, for both clients. Ids and keys go in the query, because proxies can alter paths."""
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import date, datetime
 from typing import Any, TypeVar
 from urllib.parse import quote, urlencode
@@ -45,6 +45,15 @@ class Routes:
         if not isinstance(partition, int) or isinstance(partition, bool) or partition < 1:
             raise ValueError(f"a partition is an int from 1, not {partition!r}")
         self.partition = int(partition)
+
+    def check_keys(self, keys: Sequence[str]) -> None:
+        """Checks keys without spaces or quotes together, which is several times faster."""
+        if set(map(type, keys)) == {str} and all(keys) and max(map(len, keys)) <= _KEY_CHARACTERS_MAX:
+            text = "".join(keys)
+            if text.isascii() and text.isprintable() and " " not in text and '"' not in text:
+                return
+        for key in keys:
+            self.check_key(key)
 
     def check_key(self, key: str) -> None:
         """HTTP libraries and the gateway alter any other key in a header, which could merge two payments."""

@@ -19,7 +19,7 @@ Key = str | bytes | GeneratedKey
 Encoder = Callable[[Any], Any]
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
-_JSON = json.JSONEncoder(separators=(",", ":"), allow_nan=False)
+_JSON = json.JSONEncoder(separators=(",", ":"), allow_nan=False, check_circular=False)
 
 
 def serialize(body: object) -> bytes:
@@ -40,6 +40,8 @@ def object_encoder(**fields: tuple[str, Encoder | None]) -> Callable[[Mapping[st
                 continue
             if convert is None:
                 members[name] = value
+            elif convert is encode_amount and type(value) is int:
+                members[name] = f"{value}"  # Saves a call for each transfer of a batch.
             elif convert is encode_bytes and not isinstance(value, str):
                 members[name + "Base64"] = convert(value)
             else:
@@ -54,11 +56,16 @@ def list_encoder(encode: Encoder) -> Encoder:
 
 
 def encode_amount(amount: object) -> str:
-    if type(amount) is int:
-        return str(amount)
     if isinstance(amount, int) and not isinstance(amount, bool):
         return str(int(amount))
     raise TypeError(f"an amount is an int in the smallest unit, such as 1250 for 12.50 in EUR/2, not {amount!r}")
+
+
+def decode_amounts(amounts: dict[str, Any]) -> dict[str, int]:
+    """Converts in place, which is faster than a comprehension."""
+    for name, text in amounts.items():
+        amounts[name] = int(text)
+    return amounts
 
 
 def encode_limit(limit: object) -> str:
