@@ -2,6 +2,7 @@
 
 import type { ReplyOutcome } from '#model/transfer-row.js';
 import type { ByteString, DeclineReason } from '../vocabulary/accounts.ts';
+import type { Unfit } from '../vocabulary/fitness.ts';
 import { STATE_READ_VALUES_BYTES_MAX } from '../vocabulary/limits.ts';
 import type {
   Committed,
@@ -214,6 +215,8 @@ export interface FollowerStatus {
   readonly matchIndex: number;
   /** It responded within the last election timeout. */
   readonly isActive: boolean;
+  /** One lane between it and the leader delivers nothing, although the other one works. */
+  readonly isLinkStalled?: true;
 }
 
 export interface PartitionStatus {
@@ -231,6 +234,8 @@ export interface PartitionStatus {
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly appliedOffset: number;
+  /** Absent while this replica is fit. */
+  readonly unfit?: Unfit;
 }
 
 /** The part of the applied log that a reader requests. */
@@ -268,7 +273,7 @@ export interface PartitionService {
   readApplied(options: AppliedRange, release?: ReleaseBudget): Promise<readonly Entry[]>;
   /**
    * Calls back when entries are applied, a repair makes applied entries readable again, `firstOffset` moves, or the
-   * known leader changes. One call may cover many entries. Returns a function that unsubscribes.
+   * known leader or the fitness changes. One call may cover many entries. Returns a function that unsubscribes.
    */
   onApplied(callback: () => void): () => void;
   /**
