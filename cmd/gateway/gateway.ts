@@ -19,6 +19,7 @@ import { CommandError } from '../shared/exit.ts';
 import { anonymousCaller, authenticate, findIgnoredToken } from './authentication.ts';
 import { ClientPool } from './client-pool.ts';
 import { addConsoleFiles } from './console-files.ts';
+import { ContactMonitor } from './contact-monitor.ts';
 import { gatewayAudit } from './gateway-log.ts';
 import { addMetrics } from './gateway-metrics.ts';
 import { addGuards } from './guards.ts';
@@ -145,6 +146,7 @@ function createApp(parts: Parts): FastifyInstance {
   identity?.follow(() => {
     credentials.anonymous = anonymousCaller(identity);
   });
+  const monitor = new ContactMonitor(() => readiness.client(), log, closing);
   const context: ApiContext = {
     authenticate: (request) => {
       const caller = authenticate(request, credentials);
@@ -153,6 +155,7 @@ function createApp(parts: Parts): FastifyInstance {
       return caller;
     },
     ledgerFor: (caller, request) => pool.clientFor(caller, admissionOf(request)),
+    contactWith: (partition) => monitor.contactWith(partition),
     handleAmbiguity: ambiguityHandler(settings, log),
     deadlineMs: settings.cluster.deadlineMs,
     requestsMax: limits.requestsMax,

@@ -14,6 +14,7 @@ export class Readiness {
   readonly #connect: () => Promise<Ledgerline>;
   readonly #log: Logger;
   #ledger: Ledgerline | undefined;
+  #connecting: Promise<Ledgerline> | undefined;
   #checking: Promise<void> | undefined;
   #checkedAt = Number.NEGATIVE_INFINITY;
   #state = 'CONNECTING';
@@ -31,6 +32,17 @@ export class Readiness {
     return this.#state;
   }
 
+  /** The gateway's own client of the cluster, which `close` closes. After a rejection, the next call connects again. */
+  async client(): Promise<Ledgerline> {
+    this.#connecting ??= this.#connect().catch((error: unknown) => {
+      this.#connecting = undefined;
+      throw error;
+    });
+    this.#ledger = await this.#connecting;
+    if (this.#isClosed) await this.#ledger.close();
+    return this.#ledger;
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#ledger?.close();
@@ -38,9 +50,7 @@ export class Readiness {
 
   async #check(): Promise<void> {
     try {
-      this.#ledger ??= await this.#connect();
-      if (this.#isClosed) return await this.#ledger.close();
-      const { cluster, partitions } = await this.#ledger.status();
+      const { cluster, partitions } = await (await this.client()).status();
       if (!partitions.some(({ nodes }) => nodes.some(({ role }) => role !== 'unreachable')))
         return this.#fail('UNREACHABLE', 'no node responds');
       if (this.#state !== 'READY') this.#log.info({ event: 'cluster-reachable', cluster }, 'connected to the cluster');

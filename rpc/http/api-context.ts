@@ -30,6 +30,9 @@ declare module 'fastify' {
   }
 }
 
+/** What the gateway reaches of a partition: its leader, only a follower with current data, or neither. */
+export type Contact = 'leader' | 'follower' | 'none';
+
 export interface ApiContext {
   /**
    * Authenticates the request with the current credentials, or throws a `Problem`. An open stream calls it
@@ -41,6 +44,8 @@ export interface ApiContext {
    * until the response to `request` has ended. Rejects with LedgerlineError.
    */
   ledgerFor(caller: HttpCaller, request: FastifyRequest): Ledgerline | Promise<Ledgerline>;
+  /** Called for each request, and periodically for each open stream. An election does not change the result. */
+  contactWith(partition: number): Contact;
   /** Called before a valid request with an ambiguous value is served. Throws a `Problem` to refuse the request. */
   handleAmbiguity(ambiguity: Ambiguity, caller: HttpCaller, request: FastifyRequest): void;
   /** The deadline of each call to the cluster. */

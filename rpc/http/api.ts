@@ -21,12 +21,14 @@ import { admissionOf, InFlight } from './in-flight.ts';
 import { parseBody } from './json-body.ts';
 import { LOG_ROUTES } from './log-routes.ts';
 import { LOOKUP_ROUTES } from './lookup-routes.ts';
+import { LOST_DEADLINE_MS, partitionLost, partitionOfRequest } from './lost-partition.ts';
 import { openApiDocument } from './openapi.ts';
 import { resumedQuery } from './page-cursor.ts';
 import { Problem } from './problem.ts';
 import { STREAM_TIMING, Streams, type StreamTiming } from './response-stream.ts';
 import { addPlainRoute, type Call, type Route } from './route.ts';
 import { EVENTS_TYPE, sendRetryableProblemAsEvent } from './server-events.ts';
+import { withTimeout } from './with-timeout.ts';
 import { WRITE_ROUTES } from './write-routes.ts';
 
 export const ROUTES: readonly Route[] = [
@@ -165,21 +167,32 @@ interface Shared {
 
 function addRoute(app: FastifyInstance, route: Route, { context, streams, inFlight, afterReads }: Shared): void {
   const options = { deadlineMs: context.deadlineMs };
+  const cutOffOptions = { deadlineMs: Math.min(context.deadlineMs, LOST_DEADLINE_MS) };
   const isList = route.query instanceof z.ZodObject && 'cursor' in route.query.shape;
   const callOf = (request: FastifyRequest, reply: FastifyReply): Call => {
     const caller = callerOf(request);
     checkEncoding(request.url);
     if (isList) request.query = resumedQuery(request);
-    return {
+    const parts = {
       params: route.params && checked(route.params, request.params, 'path'),
       query: checked(route.query, request.query, 'query'),
       body: route.body && checked(route.body, request.body, 'body'),
+    };
+    const partition = partitionOfRequest(request, parts);
+    // The routes about the cluster must wait for unresponsive nodes in order to report them.
+    const isCutOff = route.tag !== 'Cluster' && context.contactWith(partition) !== 'leader';
+    return {
+      params: parts.params,
+      query: parts.query,
+      body: parts.body,
+      partition,
+      isCutOff,
       key: route.needsKey ? idempotencyKey(request.raw) : '',
       caller,
       request,
       reply,
-      options,
-      stream: (send) => streams.run(caller, reply, send),
+      options: isCutOff ? cutOffOptions : options,
+      stream: (send) => streams.run({ caller, reply, partition }, send),
     };
   };
   app.route({
@@ -202,12 +215,14 @@ function addRoute(app: FastifyInstance, route: Route, { context, streams, inFlig
       const call = callOf(request, reply);
       const ambiguity = call.body === undefined ? undefined : findAmbiguity(request.bodyBytes?.toString() ?? '');
       if (ambiguity !== undefined) context.handleAmbiguity(ambiguity, call.caller, request);
+      // A load balancer may route the caller's next connection to another gateway.
+      if (call.isCutOff) reply.header('connection', 'close');
       let body: string | undefined;
       const release = admissionOf(request).hold();
       try {
         if ('handle' in route) {
           const ledger = context.ledgerFor(call.caller, request);
-          body = await route.handle(ledger instanceof Promise ? await connected(ledger) : ledger, call);
+          body = await route.handle(ledger instanceof Promise ? await connected(ledger, call) : ledger, call);
         } else body = route.handleLocally(call, context);
       } finally {
         release();
@@ -228,9 +243,9 @@ function checkEncoding(url: string): void {
 }
 
 /** If the cluster rejects the gateway's own certificate or settings, the caller must not get a 4xx. */
-async function connected(connecting: Promise<Ledgerline>): Promise<Ledgerline> {
+async function connected(connecting: Promise<Ledgerline>, { isCutOff, partition }: Call): Promise<Ledgerline> {
   try {
-    return await connecting;
+    return await (isCutOff ? withTimeout(connecting, LOST_DEADLINE_MS, () => partitionLost(partition)) : connecting);
   } catch (error) {
     if (!LedgerlineError.is(error) || error.denial === 'caller-certificate' || (error.code !== 'FORBIDDEN' && error.code !== 'INVALID'))
       throw error;

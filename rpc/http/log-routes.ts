@@ -162,7 +162,16 @@ async function sendUntilPause(
       giveUp = undefined;
     }
   };
+  let reconnecting: NodeJS.Timeout | undefined;
+  const onWorking = (): void => {
+    clearTimeout(reconnecting);
+    reconnecting = undefined;
+  };
   const onState = (state: TailState): void => {
+    const stallMs = Math.max(deadlineMs, stream.reconnectMs);
+    if (state.kind === 'live' || (state.kind === 'catching-up' && state.waitsFor?.what === 'log')) onWorking();
+    if (state.kind === 'connecting' || state.kind === 'reconnecting')
+      reconnecting ??= setTimeout(() => stream.interrupt(timeoutError(overload, stallMs)), stallMs);
     overload.onState(state);
     watchRejections();
     if (state.kind === 'live') release();
@@ -175,6 +184,7 @@ async function sendUntilPause(
       if (page === undefined) return undefined;
       overload.onProgress();
       watchRejections();
+      onWorking();
       if (!stream.hasBegun) await beginEvents(stream);
       const last = await sendPage(stream, page);
       if (last !== undefined) return last.place === undefined ? { partition, from: last.offset + 1 } : { partition, after: last.place };
@@ -182,6 +192,7 @@ async function sendUntilPause(
   } finally {
     tail.close();
     clearTimeout(giveUp);
+    clearTimeout(reconnecting);
     release();
   }
 }

@@ -1,13 +1,14 @@
 // A response that is written incrementally, with backpressure: an event stream or an export. It is interrupted when
-// the caller disconnects, stops reading or loses its credentials, and when the gateway shuts down.
+// the caller disconnects, stops reading or loses its credentials, and when the gateway loses the partition or shuts down.
 import type { ServerResponse } from 'node:http';
 import type { FastifyReply } from 'fastify';
 import type { ApiContext, HttpCaller } from './api-context.ts';
+import { partitionLost } from './lost-partition.ts';
 import { MemoryBudget, type Reservation } from './memory-budget.ts';
 import { Problem } from './problem.ts';
 
 export interface StreamTiming {
-  /** How often an open stream authenticates its caller again. */
+  /** How often an open stream authenticates its caller again, and checks the contact with its partition. */
   readonly authenticateMs: number;
   /** How often an event stream sends a comment, which keeps proxies from closing an idle connection. */
   readonly heartbeatMs: number;
@@ -17,9 +18,20 @@ export interface StreamTiming {
    * How long a reader may accept no data of a stream, or take to read any other response, before it is disconnected.
    */
   readonly stallMs: number;
+  /**
+   * How long the tail of an event stream may reconnect without progress, as on a link that loses only large packets.
+   * It exceeds the 31 s in which the SDK raises its timeout for a large entry on a slow link.
+   */
+  readonly reconnectMs: number;
 }
 
-export const STREAM_TIMING: StreamTiming = { authenticateMs: 1_000, heartbeatMs: 15_000, pauseMs: 500, stallMs: 60_000 };
+export const STREAM_TIMING: StreamTiming = {
+  authenticateMs: 1_000,
+  heartbeatMs: 15_000,
+  pauseMs: 500,
+  stallMs: 60_000,
+  reconnectMs: 35_000,
+};
 
 /** Text is collected up to this length before it is written. With one item, it bounds what a slow reader can pin. */
 const CHUNK_LENGTH = 32 * 1024;
@@ -29,6 +41,12 @@ const READ_AHEAD_BYTES = 4 * 1024 * 1024;
 const READ_AHEAD_BYTES_MAX = 4 * READ_AHEAD_BYTES;
 /** A stream that has not paused after this time has a working reader, and no longer delays the others. */
 const PROBATION_MS = 2_000;
+
+interface StreamRequest {
+  readonly caller: HttpCaller;
+  readonly reply: FastifyReply;
+  readonly partition: number;
+}
 
 /** Counts the open streams of each caller. */
 export class Streams {
@@ -52,7 +70,7 @@ export class Streams {
   }
 
   /** Rejects only if `send` fails before the response has begun. After that, a failure aborts the connection. */
-  async run(caller: HttpCaller, reply: FastifyReply, send: (stream: ResponseStream) => Promise<void>): Promise<undefined> {
+  async run({ caller, reply, partition }: StreamRequest, send: (stream: ResponseStream) => Promise<void>): Promise<undefined> {
     const { name } = caller;
     const { closing, streamsMax } = this.#context;
     if (closing.aborted) throw shuttingDown();
@@ -60,7 +78,10 @@ export class Streams {
     if (open.size >= streamsMax) throw new Problem('TOO_MANY_STREAMS', `a caller can have at most ${streamsMax} open streams and exports`);
     const stream = new ResponseStream(reply, this.#timing, () => this.#readAhead.reserve(name, READ_AHEAD_BYTES));
     this.#open.set(name, open.add(stream));
-    const timer = setInterval(() => this.#authenticate(stream, reply, caller), this.#timing.authenticateMs);
+    const timer = setInterval(() => {
+      this.#authenticate(stream, reply, caller);
+      if (this.#context.contactWith(partition) === 'none') stream.interrupt(partitionLost(partition));
+    }, this.#timing.authenticateMs);
     try {
       await send(stream);
     } catch (error) {
@@ -113,6 +134,10 @@ export class ResponseStream {
   /** Aborted when the stream is interrupted. */
   get signal(): AbortSignal {
     return this.#interruption.signal;
+  }
+
+  get reconnectMs(): number {
+    return this.#timing.reconnectMs;
   }
 
   get hasBegun(): boolean {

@@ -15,6 +15,10 @@ export interface Call<Params = unknown, Query = unknown, Body = unknown> {
   readonly body: Body;
   /** The idempotency key. Empty if the route needs none. */
   readonly key: string;
+  /** The partition that the request names, or 1. */
+  readonly partition: number;
+  /** The request needs a leader that the gateway has been unable to reach. */
+  readonly isCutOff: boolean;
   readonly caller: HttpCaller;
   readonly request: FastifyRequest;
   readonly reply: FastifyReply;

@@ -45,6 +45,17 @@ export class FaultyLink {
     rule.remove();
   }
 
+  /** Resets all connections, or silently drops their data, until the returned function is called. */
+  cut(fault: 'refused' | 'dropped'): () => void {
+    const rule = this.#proxy.apply(Object.values(LINKS), { kind: 'discard' });
+    this.refuses = () => fault === 'refused';
+    if (fault === 'refused') this.#proxy.reset(Object.values(LINKS));
+    return () => {
+      this.refuses = () => false;
+      rule.remove();
+    };
+  }
+
   #replace(effect: LinkEffect): void {
     this.#rules.get(effect.kind)?.remove();
     this.#rules.set(effect.kind, this.#proxy.apply(Object.values(LINKS), effect));

@@ -45,6 +45,7 @@ export async function serveApi(memory: MemoryLedger, overrides: Partial<ApiConte
   const context = {
     authenticate,
     ledgerFor: () => memory.ledger,
+    contactWith: () => 'leader' as const,
     handleAmbiguity: () => undefined,
     deadlineMs: 60_000,
     requestsMax: 4_096,

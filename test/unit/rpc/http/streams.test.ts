@@ -10,6 +10,7 @@ import { Problem } from '../../../../rpc/http/problem.ts';
 import { Transaction } from '../../../../rpc/http/response-schemas.ts';
 import type { StreamTiming } from '../../../../rpc/http/response-stream.ts';
 import { FakeCluster } from '../../../support/fake-server.ts';
+import { FaultyLink } from '../../../support/faulty-link.ts';
 import { until } from '../../../support/processes.ts';
 import { assertProblem, checkSchema, type ServedApi, serveApi } from './served-api.ts';
 
@@ -212,4 +213,34 @@ test('an EventSource gets a retryable problem as a stream that ends, so that it 
   const api = await serve(t);
   assertProblem(await api.send('GET', `${EVENTS}&from=0`, { headers }), [400, 'INVALID']);
   assertProblem(await api.send('GET', EVENTS, { headers: { ...headers, authorization: 'Bearer wrong' } }), [401, 'UNAUTHENTICATED']);
+});
+
+test('the loss of a partition ends only its streams, whether a parameter or a place selects it', async (t) => {
+  let lost = 0;
+  const api = await serve(t, { contactWith: (partition) => (partition === lost ? 'none' : 'leader') });
+  const { place = '' } = await ledger.submit({ type: 'second', data: '', partition: 2 });
+  const kept = await api.open('GET', '/v1/log/events?type=kept');
+  const ended = await Promise.all([
+    api.open('GET', '/v1/log/events?partition=2'),
+    api.open('GET', `/v1/log/events?after=${place}`),
+    api.open('GET', '/v1/log/events', { headers: { 'last-event-id': place } }),
+  ]);
+  lost = 2;
+  for (const response of ended) assert.match(await text(response), /event: problem\ndata: .*partition 2.*"UNAVAILABLE"/);
+  await submit('kept');
+  await blocksUntil(kept, '"type":"kept"');
+});
+
+test('a gateway that has lost the partition does not make a new caller wait for its connection', async (t) => {
+  const api = await serve(t, { contactWith: () => 'none', ledgerFor: () => new Promise(() => undefined) });
+  assertProblem(await api.get('/v1/accounts/shop'), [503, 'UNAVAILABLE'], /another gateway/);
+});
+
+test('a stream ends if its tail keeps reconnecting, although the gateway reaches the leader', async (t) => {
+  const link = await FaultyLink.to(t, Number(new URL(memory.url).port));
+  await using linked = await Ledgerline.connect(`ledgerline://127.0.0.1:${link.port}`, { onlyGivenAddresses: true, deadlineMs: WAIT_MS });
+  const api = await serve(t, { ledgerFor: () => linked, deadlineMs: 2_000 }, { reconnectMs: 0 });
+  const response = await api.open('GET', `/v1/log/events?from=${(await ledger.committedOffset()) + 2}`);
+  link.cut('refused');
+  assert.match(await text(response), /event: problem\ndata: .*no node sent the log/);
 });
