@@ -6,7 +6,7 @@ import { runCommandLine } from '../../cmd/cli/command-line.ts';
 import { ALL_RELEASES } from '../support/released.ts';
 import { surfaceOf } from './public-surface.ts';
 
-test('every command, flag, configuration key, protocol field, route, metric and event of the releases still exists', async () => {
+test('every command, flag, configuration key, chart value, protocol field, route, metric and event of the releases still exists', async () => {
   const help = async (words: readonly string[]): Promise<string> => {
     let text = '';
     const streams = { out: (part: string) => (text += part), err: () => undefined };
@@ -21,5 +21,16 @@ test('every command, flag, configuration key, protocol field, route, metric and 
   assert.deepEqual(missingIn(await surfaceOf({ root, help })), []);
 
   const renamed = async (words: readonly string[]): Promise<string> => (await help(words)).replace('--skip-bad ', '--ignore-bad ');
-  assert.deepEqual([...new Set(missingIn(await surfaceOf({ root, help: renamed })))], ['command ledgerline import --skip-bad']);
+  const edit = (text: string): string =>
+    text
+      .replace(/"(verifySchedule|scrubRate)"/g, '"renamed"')
+      .replace(' secretFile: line.optional(),', '')
+      .replace(' caFile: Text,', '');
+  assert.deepEqual([...new Set(missingIn(await surfaceOf({ root, help: renamed, edit })))].sort(), [
+    'chart value archive.verifySchedule',
+    'chart value config.storage.scrubRate',
+    'command ledgerline import --skip-bad',
+    'issuer keys.caFile',
+    'site webhooks.*.secretFile',
+  ]);
 });

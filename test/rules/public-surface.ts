@@ -1,9 +1,9 @@
 // Lists the names that programs and operators depend on, one per line, from the source tree of any version. `node
 // build/test/rules/public-surface.js COMMIT` prints the fixture of a release. The types are compared in
-// released-types.ts.
+// released-types.ts, and the Python, Go and Java clients in clients/.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import protobuf from 'protobufjs';
@@ -14,6 +14,8 @@ export interface Version {
   readonly root: string;
   /** The output of `ledgerline WORDS --help`. */
   help(words: readonly string[]): string | Promise<string>;
+  /** Changes the text of each file that is read, to plant a removal. */
+  readonly edit?: (text: string) => string;
 }
 
 /** Kind, file, and a pattern whose first group is the name. Tests keep the pages equal to the code. */
@@ -26,16 +28,21 @@ const NAMES_IN_FILES = [
 ] as const;
 
 export async function surfaceOf(version: Version): Promise<string[]> {
-  const { root } = version;
-  const read = (path: string): string => (existsSync(join(root, path)) ? readFileSync(join(root, path), 'utf8') : '');
+  const { root, edit = (text) => text } = version;
+  const read = (path: string): string => (existsSync(join(root, path)) ? edit(readFileSync(join(root, path), 'utf8')) : '');
   const commandFiles = readdirSync(join(root, 'cmd'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.ts'))
     .map((name) => join('cmd', name));
   const configFile = commandFiles.find((path) => read(path).includes('const schema = z.strictObject({\n  node:'));
   if (configFile === undefined) throw new Error(`${root}: no file of cmd declares the schema of the node configuration`);
+  const keysIn = async (kind: string, path: string, name: string): Promise<string[]> =>
+    read(path) === '' ? [] : keysOf(await schemaOf({ root, path, text: read(path), name }), `${kind} `);
   const lines = [
     ...(await commandsOf(version, [])),
-    ...keysOf(await configSchemaOf(root, join(root, configFile)), 'configuration '),
+    ...(await keysIn('configuration', configFile, 'schema')),
+    ...(await keysIn('site', 'cmd/cli/deploy/site-file.ts', 'schema')),
+    ...(await keysIn('issuer', 'cmd/gateway/issuers-file.ts', 'Entry')),
+    ...keysOf(JSON.parse(read('deploy/chart/values.schema.json') || '{}'), 'chart value '),
     ...commandFiles.flatMap((path) => (read(path).match(/\bLEDGERLINE_[A-Z_]*[A-Z]\b/g) ?? []).map((name) => `variable ${name}`)),
     ...['client-sdk/client.proto', 'rpc/peer.proto'].flatMap((path) => protocolOf(protobuf.parse(read(path), { keepCase: true }).root)),
     ...NAMES_IN_FILES.flatMap(([kind, path, pattern]) => [...read(path).matchAll(pattern)].map(([, name]) => `${kind} ${name}`)),
@@ -62,6 +69,11 @@ async function commandsOf(version: Version, words: readonly string[]): Promise<s
 
 interface JsonSchema {
   readonly properties?: Readonly<Record<string, JsonSchema>>;
+  readonly additionalProperties?: JsonSchema | boolean;
+  readonly propertyNames?: JsonSchema;
+  readonly definitions?: Readonly<Record<string, JsonSchema>>;
+  readonly $ref?: string;
+  readonly not?: JsonSchema;
   readonly items?: JsonSchema;
   readonly anyOf?: readonly JsonSchema[];
   readonly enum?: readonly unknown[];
@@ -69,12 +81,12 @@ interface JsonSchema {
 }
 
 /** In the releases, the schema is private to its module, so the module is bundled with an extra export. */
-async function configSchemaOf(root: string, file: string): Promise<JsonSchema> {
+async function schemaOf({ root, path, text, name }: Readonly<Record<'root' | 'path' | 'text' | 'name', string>>): Promise<JsonSchema> {
   const directory = mkdtempSync(join(process.cwd(), 'build', 'surface-'));
   try {
     const outfile = join(directory, 'config.js');
-    const contents = `${readFileSync(file, 'utf8')}\nexport { schema as probed };`;
-    const stdin = { contents, loader: 'ts', resolveDir: join(file, '..') } as const;
+    const contents = `${text}\nexport { ${name} as probed };`;
+    const stdin = { contents, loader: 'ts', resolveDir: join(root, path, '..') } as const;
     await build({ ...optionsFor(root), stdin, outfile, packages: 'external' });
     const { probed } = (await import(pathToFileURL(outfile).href)) as { probed: z.ZodType };
     return z.toJSONSchema(probed, { io: 'input', unrepresentable: 'any' }) as JsonSchema;
@@ -83,12 +95,19 @@ async function configSchemaOf(root: string, file: string): Promise<JsonSchema> {
   }
 }
 
-function keysOf(schema: JsonSchema, path: string): string[] {
+/** `*` stands for a name that the user chooses. A key that accepts no value is omitted. */
+function keysOf(schema: JsonSchema, path: string, definitions = schema.definitions): string[] {
+  const { $ref, anyOf = [], items, properties = {}, propertyNames, additionalProperties } = schema;
   const values = schema.enum ?? (schema.const === undefined ? [] : [schema.const]);
+  const parts = [...anyOf, items, definitions?.[basename($ref ?? '')]].filter((part) => part !== undefined);
   return [
     ...values.map((value) => `${path.slice(0, -1)} = ${value}`),
-    ...[...(schema.anyOf ?? []), ...(schema.items === undefined ? [] : [schema.items])].flatMap((part) => keysOf(part, path)),
-    ...Object.entries(schema.properties ?? {}).flatMap(([key, value]) => [`${path}${key}`, ...keysOf(value, `${path}${key}.`)]),
+    ...parts.flatMap((part) => keysOf(part, path, definitions)),
+    ...(propertyNames?.enum ?? []).map((key) => `${path}${key}`),
+    ...(typeof additionalProperties === 'object' ? keysOf(additionalProperties, `${path}*.`, definitions) : []),
+    ...Object.entries(properties)
+      .filter(([, value]) => value.not === undefined)
+      .flatMap(([key, value]) => [`${path}${key}`, ...keysOf(value, `${path}${key}.`, definitions)]),
   ];
 }
 

@@ -21,6 +21,7 @@ const QUICK = [
 const SLOW = [
   'conformance/account-model.test.ts',
   'rules/compiling.test.ts',
+  'rules/clients',
   'rules/released-types.test.ts',
   'unit/bench/transfers.test.ts',
   'unit/client-sdk/accounts/account-paging.test.ts',
@@ -109,6 +110,7 @@ const SLOW = [
   'unit/consensus/node/snapshots/thin-recovery.test.ts',
   'unit/consensus/node/state/derived-data.test.ts',
   'unit/deploy/alerts.test.ts',
+  'unit/deploy/released-sites.test.ts',
   'unit/deploy/site-init.test.ts',
   'unit/deploy/site-install.test.ts',
   'unit/deploy/chart-restore.test.ts',
@@ -152,6 +154,7 @@ const SLOW = [
 /** The parts of the slow tier that are in every shard. */
 const IN_EVERY_SHARD = [
   ...UNIT_SUITES,
+  'rules/clients',
   'rules/released-types.test.ts',
   'processes/e2e/package.test.ts',
   'processes/e2e/upgrade-last-release.test.ts',

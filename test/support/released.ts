@@ -13,10 +13,15 @@ import { type BuildOptions, build, type Plugin } from 'esbuild';
 export const RELEASES = ['5da6cc2', '3da0ee5'] as const;
 /** The releases that cannot read cluster format 3. */
 export const RELEASES_BEFORE_FORMAT_3 = [...RELEASES, '568f56a'] as const;
-export const LAST_RELEASE = '2f08052';
+export const LAST_RELEASE = 'e106efe';
 /** Every released commit, oldest first. Public names, types and message bytes are compared with each. */
-export const ALL_RELEASES = [...RELEASES_BEFORE_FORMAT_3, 'f47f8a6', LAST_RELEASE] as const;
+export const ALL_RELEASES = [...RELEASES_BEFORE_FORMAT_3, 'f47f8a6', '2f08052', LAST_RELEASE] as const;
 export type Release = (typeof ALL_RELEASES)[number];
+
+/** The given release and all later ones. */
+export function releasesFrom(first: Release): readonly Release[] {
+  return ALL_RELEASES.slice(ALL_RELEASES.indexOf(first));
+}
 
 const VERSIONS: Readonly<Record<Release, string | undefined>> = {
   '5da6cc2': undefined,
@@ -24,6 +29,7 @@ const VERSIONS: Readonly<Record<Release, string | undefined>> = {
   '568f56a': '0.2.0',
   f47f8a6: '0.3.0',
   '2f08052': '0.4.0',
+  e106efe: '0.5.0',
 };
 const BUILD = join(process.cwd(), 'build');
 const run = promisify(execFile);
@@ -85,6 +91,26 @@ async function bundleLedger(work: string): Promise<void> {
   const modules = ['rpc/protocol/envelope.ts', 'consensus/ledger/ledger.ts', 'consensus/vocabulary/batch.ts'];
   const stdin = { contents: modules.map((path) => `export * from './${path}';`).join('\n'), resolveDir: source };
   await build({ ...optionsFor(source), stdin, outfile: join(work, 'ledger.js'), packages: 'external' });
+}
+
+/** The functions of `ledgerline deploy` of a release from 0.5.0 on. */
+export async function releasedDeploy(commit: Release): Promise<object> {
+  const directory = join(BUILD, `release-deploy-${commit}`);
+  if (!existsSync(directory)) await buildRelease(commit, directory, bundleDeploy);
+  return (await import(pathToFileURL(join(directory, 'source', 'deploy.js')).href)) as object;
+}
+
+/** The output is inside the release's package, so that it reads the release's own systemd units. */
+async function bundleDeploy(work: string): Promise<void> {
+  const source = join(work, 'source');
+  const contents = ['init', 'scripts'].map((name) => `export * from './cmd/cli/deploy/${name}.ts';`).join('\n');
+  await build({
+    ...optionsFor(source),
+    stdin: { contents, resolveDir: source },
+    outfile: join(source, 'deploy.js'),
+    packages: 'external',
+    target: 'node20',
+  });
 }
 
 /** Builds the command of a release with another value for some of its `PACK_LIMITS`, and returns its path. */

@@ -1,14 +1,17 @@
 // `node build/test/support/write-release-fixture.js` writes test/fixtures/release-COMMIT with the server, the command
 // and the client of the last release: a data directory, a backup, an archive with packs and stored balances, the
 // messages of the client, and the databases of a mirror and of webhooks, which stop halfway through the log.
+// It adds a scoped view and consumer, a bootstrap record, an archive with an accepted loss, and a site with its bundle.
 // It needs PostgreSQL and LEDGERLINE_NEWER_NODE.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { appendFile, cp, mkdir, writeFile } from 'node:fs/promises';
+import { appendFile, cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import http2 from 'node:http2';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { untilArchived } from '../processes/archive/progress.ts';
+import { drainConsumer, scopedAs, updateView } from './fixture-checkpoints.ts';
+import { type Deploy, FixtureSite } from './fixture-site.ts';
 import { commitMarker, deliverThrough, type RecordedDeliveries } from './fixture-webhooks.ts';
 import { checkFormat3History, writeFormat3History } from './format-3-history.ts';
 import { FORMAT_4_GRANTS, writeFormat4History } from './format-4-history.ts';
@@ -16,7 +19,7 @@ import { MirrorDatabase } from './mirror.ts';
 import { TestPostgres } from './postgres.ts';
 import { NEWER_NODE, needs, postgresDirectory } from './prerequisites.ts';
 import { Cleanups, READY_MS, ready, startCluster, temporaryDirectory, until } from './processes.ts';
-import { LAST_RELEASE, releasedVersion, releasedWithPackLimits } from './released.ts';
+import { LAST_RELEASE, releasedDeploy, releasedVersion, releasedWithPackLimits } from './released.ts';
 import { runProgram } from './released-programs.ts';
 
 /** With the real limits, a pack needs 100 chunks, and stored balances need 20,000 transactions and a midnight. */
@@ -63,7 +66,7 @@ function observed<F extends CallableFunction, Argument, Result>(target: F, onCal
 
 assert.equal(needs('PostgreSQL', 'a newer Node.js'), false);
 const fixture = `test/fixtures/release-${LAST_RELEASE}`;
-const { main, Ledgerline } = await releasedVersion(LAST_RELEASE);
+const { main, Ledgerline, directory } = await releasedVersion(LAST_RELEASE);
 const keep = (name: string, source: string) => cp(source, join(fixture, name), { recursive: true, filter: isContent });
 
 async function succeeds(...args: string[]): Promise<void> {
@@ -77,6 +80,13 @@ async function keepSchema(name: string, { url }: MirrorDatabase, schema: string)
   await writeFile(join(fixture, name), dump.replace(/^(--.*|SET (?!client_encoding).*|\\(un)?restrict .*|)\n/gm, ''));
 }
 
+async function keepCheckpoints(url: string, database: MirrorDatabase): Promise<void> {
+  const { postgresStore } = await import(pathToFileURL(join(directory, 'postgres.js')).href);
+  await using ledger = await Ledgerline.connect(url, scopedAs('auditor'));
+  for (const follow of [updateView, drainConsumer]) await follow(ledger, postgresStore({ pool: database.pool }));
+  await keepSchema('checkpoints.sql', database, 'ledgerline|markers_1');
+}
+
 // This fails if the fixture exists.
 await mkdir(fixture);
 const cleanups = new Cleanups();
@@ -85,7 +95,9 @@ try {
   const [backup, archive, sqlite] = [join(scratch, 'backup'), join(scratch, 'archive'), join(scratch, 'webhooks.db')];
   const database = await MirrorDatabase.create(await TestPostgres.start(cleanups));
   let program = main;
-  const cluster = await startCluster(cleanups, { nodes: 1, program: () => program });
+  const record = join(scratch, 'bootstrap-record');
+  const cluster = await startCluster(cleanups, { nodes: 1, program: () => program, env: { LEDGERLINE_BOOTSTRAP_RECORD: record } });
+  const configuration = await readFile(cluster.configFile('n1'), 'utf8');
   const { url } = cluster;
   const saveChunk = () => succeeds('backup', 'save', pathToFileURL(archive).href, '--url', url);
   const deliver = (offset: number, store: string) => deliverThrough(cleanups, offset, { node: NEWER_NODE, main, url, database: store });
@@ -109,11 +121,13 @@ try {
   await writeFormat4History(ledger);
   const pending = await deliver(await commitMarker(ledger, 'end'), database.url);
   await writeFile(join(fixture, 'deliveries.json'), `${JSON.stringify({ delivered, pending } satisfies RecordedDeliveries)}\n`);
+  await keepCheckpoints(url, database);
   await saveChunk();
   await succeeds('backup', 'save', backup, '--url', url);
   await cluster.stop();
   await keep('data', cluster.dataDirectory('n1'));
   await keep('backup', backup);
+  await keep('bootstrap-record', record);
   const writes = [...messages].filter((line) => line.startsWith('Submit '));
 
   // The archive is enabled only now, because the data directory records its temporary path.
@@ -129,6 +143,22 @@ try {
   await checkFormat3History(ledger, FORMAT_4_GRANTS);
   const reads = [...messages].filter((line) => !line.startsWith('Submit '));
   await writeFile(join(fixture, 'messages.txt'), `${[...writes, ...reads].join('\n')}\n`);
+
+  // A restored node has no copy of the second chunk, so it cannot repair the archive.
+  await cluster.stop();
+  program = main;
+  await rm(cluster.dataDirectory('n1'), { recursive: true });
+  await writeFile(cluster.configFile('n1'), `${configuration}history: { lostThrough: { 1: ${checkpoint} } }\n`);
+  await succeeds('restore', pathToFileURL(archive).href, '--config', cluster.configFile('n1'));
+  for (const name of ['packs', 'log/0000/000/0000000002.chunk']) await rm(join(archive, 'partition-0001', name), { recursive: true });
+  cluster.startNode('n1');
+  await ready(cluster);
+  await succeeds('backup', 'save', pathToFileURL(join(scratch, 'archive-with-loss')).href, '--url', url);
+  await keep('archive-with-loss', join(scratch, 'archive-with-loss'));
+
+  const site = new FixtureSite(await temporaryDirectory(cleanups));
+  await site.create((await releasedDeploy(LAST_RELEASE)) as Deploy);
+  await site.save(join(fixture, 'deploy'));
 } finally {
   await cleanups.run();
 }

@@ -1,4 +1,4 @@
-// This build uses the pack and the stored balances that version 0.4.0 wrote. A reader falls back to the chunks if it
+// This build uses the pack and the stored balances that each release wrote. A reader falls back to the chunks if it
 // cannot use them, so a successful read alone would not prove that.
 import assert from 'node:assert/strict';
 import { cp, readdir, truncate } from 'node:fs/promises';
@@ -10,46 +10,55 @@ import { BALANCES_TRANSACTIONS_MIN } from '../../../log/archive/read/find-balanc
 import { listOf } from '../../support/account-history.ts';
 import { copying, restoring, startFixtureNode } from '../../support/fixture-node.ts';
 import { commandInProcess, temporaryDirectory, until } from '../../support/processes.ts';
+import { releasesFrom } from '../../support/released.ts';
 
-const FIXTURE = 'test/fixtures/release-2f08052';
-
-async function copyArchive(context: TestContext): Promise<{ readonly url: string; readonly partition: string }> {
+async function copyArchive(context: TestContext, fixture: string): Promise<{ readonly url: string; readonly partition: string }> {
   const directory = await temporaryDirectory(context);
-  await cp(join(FIXTURE, 'archive'), directory, { recursive: true });
+  await cp(join(fixture, 'archive'), directory, { recursive: true });
   return { url: pathToFileURL(directory).href, partition: join(directory, 'partition-0001') };
 }
 
-test('the pack and the stored balances of 0.4.0 are verified without a warning', async (context) => {
-  const { url } = await copyArchive(context);
-  const { code, out, err } = await commandInProcess(['backup', 'verify', url, '--all-chunks', '-o', 'json']);
-  assert.equal(code, 0, out + err);
-  const { checked, warnings } = JSON.parse(out);
-  assert.deepEqual([checked[0].packs, checked[0].balances, warnings], [1, 1, []]);
-});
+for (const commit of releasesFrom('2f08052')) {
+  const fixture = `test/fixtures/release-${commit}`;
 
-test('a restored node reads the log from the pack of 0.4.0, and starts reports from its stored balances', async (context) => {
-  const { url, partition } = await copyArchive(context);
-  const { ledger: original } = await startFixtureNode(context, copying(FIXTURE));
-  const { cluster, ledger } = await startFixtureNode(context, restoring(url));
-  const to = await original.committedOffset();
-  const logOf = async (client: Ledgerline) =>
-    (await listOf(client.tail({ from: 1, to }))).map(({ offset, timestamp, key, type, legs }) => ({ offset, timestamp, key, type, legs }));
-  assert.deepEqual(await logOf(ledger), await logOf(original));
+  test(`the pack and the stored balances of ${commit} are verified without a warning`, async (context) => {
+    const { url } = await copyArchive(context, fixture);
+    const { code, out, err } = await commandInProcess(['backup', 'verify', url, '--all-chunks', '-o', 'json']);
+    assert.equal(code, 0, out + err);
+    const { checked, warnings } = JSON.parse(out);
+    assert.deepEqual([checked[0].packs, checked[0].balances, warnings], [1, 1, []]);
+  });
 
-  // A node uses stored balances only if they save it this much log.
-  await Promise.all(Array.from({ length: BALANCES_TRANSACTIONS_MIN }, () => ledger.submit({ type: 'note', data: '' })));
-  const [balances = ''] = await readdir(join(partition, 'balances'));
-  const asOf = Number.parseInt(balances, 10);
-  const expected = await listOf(original.accounts().list({ asOf }));
-  assert.deepEqual(await listOf(ledger.accounts().list({ asOf })), expected);
-  assert.doesNotMatch(await cluster.lastLines('n1', 100), /archive-\w+-skipped/);
+  test(`a restored node reads the log from the pack of ${commit}, and starts reports from its stored balances`, async (context) => {
+    const { url, partition } = await copyArchive(context, fixture);
+    const { ledger: original } = await startFixtureNode(context, copying(fixture));
+    const { cluster, ledger } = await startFixtureNode(context, restoring(url));
+    const to = await original.committedOffset();
+    const logOf = async (client: Ledgerline) =>
+      (await listOf(client.tail({ from: 1, to }))).map(({ offset, timestamp, key, type, legs }) => ({
+        offset,
+        timestamp,
+        key,
+        type,
+        legs,
+      }));
+    assert.deepEqual(await logOf(ledger), await logOf(original));
 
-  // The same reads report corrupt objects, which proves that they use them.
-  await cluster.stop();
-  for (const name of [`balances/${balances}`, 'packs/00000/00000001.pack']) await truncate(join(partition, name), 1);
-  cluster.startNode('n1');
-  await logOf(ledger);
-  assert.deepEqual(await listOf(ledger.accounts().list({ asOf })), expected);
-  for (const event of ['archive-pack-skipped', 'archive-balances-skipped'])
-    await until(event, async () => (await cluster.lastLines('n1', 100)).includes(event));
-});
+    // A node uses stored balances only if they save it this much log.
+    await Promise.all(Array.from({ length: BALANCES_TRANSACTIONS_MIN }, () => ledger.submit({ type: 'note', data: '' })));
+    const [balances = ''] = await readdir(join(partition, 'balances'));
+    const asOf = Number.parseInt(balances, 10);
+    const expected = await listOf(original.accounts().list({ asOf }));
+    assert.deepEqual(await listOf(ledger.accounts().list({ asOf })), expected);
+    assert.doesNotMatch(await cluster.lastLines('n1', 100), /archive-\w+-skipped/);
+
+    // The same reads report corrupt objects, which proves that they use them.
+    await cluster.stop();
+    for (const name of [`balances/${balances}`, 'packs/00000/00000001.pack']) await truncate(join(partition, name), 1);
+    cluster.startNode('n1');
+    await logOf(ledger);
+    assert.deepEqual(await listOf(ledger.accounts().list({ asOf })), expected);
+    for (const event of ['archive-pack-skipped', 'archive-balances-skipped'])
+      await until(event, async () => (await cluster.lastLines('n1', 100)).includes(event));
+  });
+}

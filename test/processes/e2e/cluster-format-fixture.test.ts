@@ -2,7 +2,7 @@
 // wrote those of format 2: three accounts, a deposit, a reversed transfer, a decline, an open and a captured hold, a
 // snapshot, and one more transfer. Those of format 3 have the history of format-3-history.ts, as does
 // release-f47f8a6, which version 0.3.0 wrote together with an archive and the messages of its client. Those of
-// format 4 have the history of format-4-history.ts. Version 0.4.0 wrote release-2f08052, which has both histories.
+// format 4 have the history of format-4-history.ts. The fixtures of 0.4.0 and later releases have both histories.
 
 import assert from 'node:assert/strict';
 import { cp, readFile } from 'node:fs/promises';
@@ -32,6 +32,7 @@ const FORMATS: readonly Fixture[] = [
 const RELEASES: Readonly<Record<string, Fixture>> = {
   '0.3.0': { path: 'test/fixtures/release-f47f8a6', format: 3, check: (ledger) => checkFormat3History(ledger) },
   '0.4.0': { path: 'test/fixtures/release-2f08052', format: 4, check: checkBothHistories },
+  '0.5.0': { path: 'test/fixtures/release-e106efe', format: 4, check: checkBothHistories },
 };
 
 async function checkNode({ format, check }: Fixture, { cluster, ledger }: FixtureNode): Promise<void> {

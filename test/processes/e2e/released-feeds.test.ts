@@ -1,4 +1,4 @@
-// This build continues the mirror and the webhooks that version 0.4.0 stopped halfway through the log of its fixture.
+// This build continues the mirror and the webhooks that each release stopped halfway through the log of its fixture.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { cp, readFile } from 'node:fs/promises';
@@ -12,42 +12,21 @@ import { MirrorDatabase } from '../../support/mirror.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { NEWER_NODE, needs } from '../../support/prerequisites.ts';
 import { MAIN, READY_MS, temporaryDirectory } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { releasedVersion, releasesFrom } from '../../support/released.ts';
 
-const FIXTURE = 'test/fixtures/release-2f08052';
-
-async function loadDump(context: TestContext, name: string): Promise<MirrorDatabase> {
+async function loadDump(context: TestContext, file: string): Promise<MirrorDatabase> {
   const database = await MirrorDatabase.create(await TestPostgres.start(context));
-  await database.psql(['--file', join(FIXTURE, name)]);
+  await database.psql(['--file', file]);
   return database;
 }
-
-test('a mirror of 0.4.0 is verified, resumes, and then has the rows of a new mirror', { skip: needs('PostgreSQL') }, async (context) => {
-  const { cluster, ledger } = await startFixtureNode(context, copying(FIXTURE));
-  const database = await loadDump(context, 'mirror.sql');
-  // A row gets another `xmin` if it is written again.
-  const rowVersions = () => database.rows('SELECT log_offset, xmin FROM ledger.transactions ORDER BY log_offset');
-  const before = await rowVersions();
-  assert.ok(before.length > 0 && before.length < (await ledger.committedOffset()));
-  await database.succeeds(cluster, 'verify');
-
-  // This changes a hold and two accounts that the release has mirrored.
-  const { offset } = await ledger.accounts().capture({ key: 'capture', hold: 'dated:hold' });
-  await database.succeeds(cluster, 'run --once');
-  await database.succeeds(cluster, 'verify');
-  const after = await rowVersions();
-  assert.deepEqual([after.length, after.slice(0, before.length)], [offset, before]);
-  await database.succeeds(cluster, 'run --once --schema rebuilt');
-  assert.deepEqual(await database.contents(), await database.contents('rebuilt'));
-});
 
 /** Resumes each webhook, and then replays the whole log. The ids and bodies must be those that the release sent. */
 async function checkWebhooks(
   context: TestContext,
-  { node, database }: { readonly node: string; readonly database: string },
+  { fixture, node, database }: Readonly<Record<'fixture' | 'node' | 'database', string>>,
 ): Promise<void> {
-  const { delivered, pending }: RecordedDeliveries = JSON.parse(await readFile(join(FIXTURE, 'deliveries.json'), 'utf8'));
-  const { cluster, ledger } = await startFixtureNode(context, copying(FIXTURE));
+  const { delivered, pending }: RecordedDeliveries = JSON.parse(await readFile(join(fixture, 'deliveries.json'), 'utf8'));
+  const { cluster, ledger } = await startFixtureNode(context, copying(fixture));
   const options = { node, main: MAIN, url: cluster.url, database };
   const offset = await commitMarker(ledger, 'upgraded');
   const resumed = await deliverThrough(context, offset, options);
@@ -65,29 +44,54 @@ async function checkWebhooks(
     assert.deepEqual(replayed, [delivered[name], resumed[name]].flat());
 }
 
-test('webhooks of 0.4.0 resume from PostgreSQL without a gap or a repeat, and keep their ids', {
-  skip: needs('PostgreSQL'),
-}, async (context) => {
-  const { url } = await loadDump(context, 'webhooks.sql');
-  await checkWebhooks(context, { node: process.execPath, database: url });
-});
+for (const commit of releasesFrom('2f08052')) {
+  const fixture = `test/fixtures/release-${commit}`;
 
-test('webhooks of 0.4.0 resume from SQLite without a gap or a repeat, and keep their ids', {
-  skip: needs('a newer Node.js'),
-}, async (context) => {
-  const database = join(await temporaryDirectory(context), 'webhooks.db');
-  await cp(join(FIXTURE, 'webhooks.db'), database);
-  await checkWebhooks(context, { node: NEWER_NODE, database });
-});
+  test(`a mirror of ${commit} is verified, resumes, and then has the rows of a new mirror`, {
+    skip: needs('PostgreSQL'),
+  }, async (context) => {
+    const { cluster, ledger } = await startFixtureNode(context, copying(fixture));
+    const database = await loadDump(context, join(fixture, 'mirror.sql'));
+    // A row gets another `xmin` if it is written again.
+    const rowVersions = () => database.rows('SELECT log_offset, xmin FROM ledger.transactions ORDER BY log_offset');
+    const before = await rowVersions();
+    assert.ok(before.length > 0 && before.length < (await ledger.committedOffset()));
+    await database.succeeds(cluster, 'verify');
 
-test('0.4.0 continues the webhooks of this build', { skip: needs('a newer Node.js', 'the release history') }, async (context) => {
-  await using memory = await memoryLedger();
-  const options = { node: NEWER_NODE, url: memory.url, database: join(await temporaryDirectory(context), 'webhooks.db') };
-  await deliverThrough(context, await commitMarker(memory.ledger, 'new'), { ...options, main: MAIN });
-  const [{ main }, offset] = [await releasedVersion('2f08052'), await commitMarker(memory.ledger, 'old')];
-  const deliveries = Object.values(await deliverThrough(context, offset, { ...options, main })).flat();
-  assert.deepEqual(
-    deliveries.map(({ event }) => event.data.offset),
-    [offset, offset],
-  );
-});
+    // This changes a hold and two accounts that the release has mirrored.
+    const { offset } = await ledger.accounts().capture({ key: 'capture', hold: 'dated:hold' });
+    await database.succeeds(cluster, 'run --once');
+    await database.succeeds(cluster, 'verify');
+    const after = await rowVersions();
+    assert.deepEqual([after.length, after.slice(0, before.length)], [offset, before]);
+    await database.succeeds(cluster, 'run --once --schema rebuilt');
+    assert.deepEqual(await database.contents(), await database.contents('rebuilt'));
+  });
+
+  test(`webhooks of ${commit} resume from PostgreSQL without a gap or a repeat, and keep their ids`, {
+    skip: needs('PostgreSQL'),
+  }, async (context) => {
+    const { url } = await loadDump(context, join(fixture, 'webhooks.sql'));
+    await checkWebhooks(context, { fixture, node: process.execPath, database: url });
+  });
+
+  test(`webhooks of ${commit} resume from SQLite without a gap or a repeat, and keep their ids`, {
+    skip: needs('a newer Node.js'),
+  }, async (context) => {
+    const database = join(await temporaryDirectory(context), 'webhooks.db');
+    await cp(join(fixture, 'webhooks.db'), database);
+    await checkWebhooks(context, { fixture, node: NEWER_NODE, database });
+  });
+
+  test(`${commit} continues the webhooks of this build`, { skip: needs('a newer Node.js', 'the release history') }, async (context) => {
+    await using memory = await memoryLedger();
+    const options = { node: NEWER_NODE, url: memory.url, database: join(await temporaryDirectory(context), 'webhooks.db') };
+    await deliverThrough(context, await commitMarker(memory.ledger, 'new'), { ...options, main: MAIN });
+    const [{ main }, offset] = [await releasedVersion(commit), await commitMarker(memory.ledger, 'old')];
+    const deliveries = Object.values(await deliverThrough(context, offset, { ...options, main })).flat();
+    assert.deepEqual(
+      deliveries.map(({ event }) => event.data.offset),
+      [offset, offset],
+    );
+  });
+}

@@ -26,7 +26,7 @@ import {
   temporaryDirectory,
   until,
 } from '../../support/processes.ts';
-import { type Release, type Released, releasedVersion } from '../../support/released.ts';
+import { type Release, type Released, releasedVersion, releasesFrom } from '../../support/released.ts';
 import { Exits, keptOnFailure, Operator, Reader } from './replacement.ts';
 
 /** How long each variant repeats the upgrade and rollback. With 0, it runs once. */
@@ -96,6 +96,7 @@ interface World {
   readonly variant: Variant;
   readonly cluster: DevCluster;
   readonly programs: Programs;
+  readonly commit: Release;
   readonly released: Released;
   readonly exits: Exits;
   readonly random: Random;
@@ -210,7 +211,7 @@ async function play(world: World): Promise<void> {
       for (const load of loads) await load.more(10);
     }
   } while (performance.now() < end);
-  await (released.version === '0.4.0' ? upgradeWithinFormat : upgradeForGood)(world, ledger);
+  await (releasesFrom('2f08052').includes(world.commit) ? upgradeWithinFormat : upgradeForGood)(world, ledger);
   for (const load of loads) await load.more(10);
   for (const load of loads) await load.stop();
 
@@ -275,7 +276,7 @@ export function testRollingUpgrade({
       },
     });
     const finalize = await prepareByPage(context, cluster, new Page(page));
-    const world = { context, variant, cluster, programs, released, exits, random, say, finalize };
+    const world = { context, variant, cluster, programs, commit, released, exits, random, say, finalize };
     await keptOnFailure(context, cluster, () => play(world));
   });
 }

@@ -23,6 +23,7 @@ type Fields = Readonly<Record<string, unknown>>;
  */
 const ADDED_FIELDS: Readonly<Record<string, Fields>> = {
   f47f8a6: { readTags: [], readKeys: [], holdsMax: undefined },
+  '2f08052': {},
   [LAST_RELEASE]: {},
 };
 

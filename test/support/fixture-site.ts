@@ -1,0 +1,89 @@
+// The site of a release fixture: its site.yaml, the directory of `deploy init`, and a machine with an installed bundle.
+// The fixture has no keys, certificates or secrets, and a placeholder for the directory in which it was written.
+import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { stringify } from 'yaml';
+import type { runInit } from '../../cmd/cli/deploy/init.ts';
+import type { runInstall } from '../../cmd/cli/deploy/scripts.ts';
+import { TestMachine } from './site.ts';
+
+const PLACEHOLDER = '/FIXTURE';
+export const KEY_MATERIAL = /(?:\.(?:key|crt|pem)|secret)$/;
+/** The state of the CA is useless without its key, and no command reads the files for Prometheus. */
+const UNUSED = /^site\/(?:certs|monitoring)\//;
+
+/** The commands of a release or of this build. */
+export interface Deploy {
+  readonly runInit: typeof runInit;
+  readonly runInstall: typeof runInstall;
+}
+
+export class FixtureSite {
+  readonly machine: TestMachine;
+  readonly #directory: string;
+  readonly #context = { env: {}, signal: new AbortController().signal, isTerminal: false, streams: { out() {}, err() {} } };
+
+  constructor(directory: string) {
+    this.#directory = directory;
+    this.machine = new TestMachine(this.path('root'));
+  }
+
+  path(name: string): string {
+    return join(this.#directory, name);
+  }
+
+  /** Creates a site with every kind of service, and installs its bundle. */
+  async create(deploy: Deploy): Promise<void> {
+    const site = {
+      hosts: ['n1'],
+      archive: { url: `file://${this.path('archive')}` },
+      config: { cluster: { partitions: 2 } },
+      clients: { payments: { role: 'scoped' } },
+      gateway: { args: ['--max-rate=500'] },
+      mirrors: { books: { databaseFile: 'books.url' } },
+      webhooks: { orders: { to: 'https://orders.example.com/ledger', from: 'beginning', databaseFile: 'books.url' } },
+    };
+    await mkdir(this.path('archive'));
+    await this.#write('books.url', 'postgres://finance@db/books\n');
+    await this.#write('site.yaml', stringify(site));
+    await this.init(deploy);
+    await this.install(deploy);
+  }
+
+  async init({ runInit }: Deploy): Promise<void> {
+    await runInit({ file: this.path('site.yaml'), out: this.path('site'), output: 'json' }, this.#context);
+  }
+
+  /** Returns the calls that the installation made. */
+  async install({ runInstall }: Deploy): Promise<string[]> {
+    await runInstall({ bundle: this.path('site/n1') }, this.#context, this.machine);
+    return this.machine.calls.splice(0);
+  }
+
+  /** The name and the text of each file. */
+  async files(): Promise<(readonly [string, string])[]> {
+    const files: [string, string][] = [];
+    for (const name of (await readdir(this.#directory, { recursive: true })).sort())
+      if ((await stat(this.path(name))).isFile()) files.push([name, await readFile(this.path(name), 'utf8')]);
+    return files;
+  }
+
+  /** Of the machine, only the record is kept, because its other files are copies from the bundle. */
+  async save(fixture: string): Promise<void> {
+    for (const [name, text] of await this.files()) {
+      if (KEY_MATERIAL.test(name) || UNUSED.test(name) || (name.startsWith('root/') && !name.endsWith('installed.json'))) continue;
+      await new FixtureSite(fixture).#write(name, text.replaceAll(this.#directory, PLACEHOLDER));
+    }
+  }
+
+  /** Overwrites the files of this site with those of a fixture. */
+  async load(fixture: string): Promise<void> {
+    for (const [name, text] of await new FixtureSite(fixture).files())
+      await this.#write(name, text.replaceAll(PLACEHOLDER, this.#directory));
+  }
+
+  async #write(name: string, text: string): Promise<void> {
+    await mkdir(dirname(this.path(name)), { recursive: true });
+    await writeFile(this.path(name), text);
+  }
+}

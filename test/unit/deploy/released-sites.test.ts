@@ -1,0 +1,57 @@
+// This build upgrades the sites and machines of each release, and installs its bundles.
+import assert from 'node:assert/strict';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { type TestContext, test } from 'node:test';
+import { runInit } from '../../../cmd/cli/deploy/init.ts';
+import { runInstall } from '../../../cmd/cli/deploy/scripts.ts';
+import { type Deploy, FixtureSite, KEY_MATERIAL } from '../../support/fixture-site.ts';
+import { needs } from '../../support/prerequisites.ts';
+import { temporaryDirectory } from '../../support/processes.ts';
+import { releasedDeploy, releasesFrom } from '../../support/released.ts';
+
+const CURRENT = { runInit, runInstall };
+const ROLLING_RESTART = [
+  'can-stop',
+  'ledgerline.service',
+  'health',
+  'ledgerline-verify.timer',
+  'ledgerline-gateway.service',
+  'ledgerline-feed@books.service',
+  'ledgerline-feed@orders.service',
+];
+
+async function runningSite(context: TestContext, deploy: Deploy): Promise<FixtureSite> {
+  const site = new FixtureSite(await temporaryDirectory(context));
+  await site.create(deploy);
+  await mkdir(site.path('root/var/lib/ledgerline/key-index'), { recursive: true });
+  await writeFile(site.path('root/var/lib/ledgerline/genesis'), '');
+  return site;
+}
+
+for (const commit of releasesFrom('e106efe')) {
+  test(`the bundle of ${commit} is installed, and its site keeps its fixed settings`, async (context) => {
+    const site = await runningSite(context, CURRENT);
+    await site.load(`test/fixtures/release-${commit}/deploy`);
+    assert.deepEqual(await site.install(CURRENT), ROLLING_RESTART);
+
+    const text = await readFile(site.path('site.yaml'), 'utf8');
+    await writeFile(site.path('site.yaml'), text.replace('partitions: 2', 'partitions: 3'));
+    await assert.rejects(site.init(CURRENT), /partitions is fixed at 2/);
+    await writeFile(site.path('site.yaml'), text);
+    await site.init(CURRENT);
+    await site.install(CURRENT);
+  });
+
+  test(`a site of ${commit} keeps its keys through an upgrade and a rollback`, { skip: needs('the release history') }, async (context) => {
+    const released = (await releasedDeploy(commit)) as Deploy;
+    const site = await runningSite(context, released);
+    const keys = async () => (await site.files()).filter(([name]) => KEY_MATERIAL.test(name));
+    const before = await keys();
+    assert.ok(before.length > 0);
+    for (const deploy of [CURRENT, released]) {
+      await site.init(deploy);
+      assert.deepEqual(await site.install(deploy), ROLLING_RESTART);
+      assert.deepEqual(await keys(), before);
+    }
+  });
+}
