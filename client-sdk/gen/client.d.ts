@@ -1570,6 +1570,7 @@ export namespace ledgerline {
 				id: string;
 				matchIndex: number;
 				isActive: boolean;
+				isLinkStalled: boolean;
 				static encode(message: ledgerline.client.v1.Follower.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.Follower & ledgerline.client.v1.Follower.$Shape;
 			}
@@ -1578,6 +1579,7 @@ export namespace ledgerline {
 					id?: string;
 					matchIndex?: number;
 					isActive?: boolean;
+					isLinkStalled?: boolean;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.client.v1.Follower.$Properties;
@@ -1624,6 +1626,7 @@ export namespace ledgerline {
 				storage: ledgerline.client.v1.Storage;
 				membership: ledgerline.client.v1.Membership;
 				followers: ledgerline.client.v1.Follower[];
+				unfit: ledgerline.client.v1.UnfitStatus;
 				static encode(message: ledgerline.client.v1.PartitionDescription.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.PartitionDescription & ledgerline.client.v1.PartitionDescription.$Shape;
 			}
@@ -1641,9 +1644,28 @@ export namespace ledgerline {
 					storage?: ledgerline.client.v1.Storage.$Properties;
 					membership?: ledgerline.client.v1.Membership.$Properties;
 					followers?: ledgerline.client.v1.Follower.$Properties[];
+					unfit?: ledgerline.client.v1.UnfitStatus.$Properties;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.client.v1.PartitionDescription.$Properties;
+			}
+			class UnfitStatus {
+				constructor(properties?: ledgerline.client.v1.UnfitStatus.$Properties);
+				$unknowns?: Uint8Array[];
+				reason: string;
+				forMs: number;
+				canServe: boolean;
+				static encode(message: ledgerline.client.v1.UnfitStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.UnfitStatus & ledgerline.client.v1.UnfitStatus.$Shape;
+			}
+			namespace UnfitStatus {
+				interface $Properties {
+					reason?: string;
+					forMs?: number;
+					canServe?: boolean;
+					$unknowns?: Uint8Array[];
+				}
+				type $Shape = ledgerline.client.v1.UnfitStatus.$Properties;
 			}
 			class LogPosition {
 				constructor(properties?: ledgerline.client.v1.LogPosition.$Properties);

@@ -7385,6 +7385,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				Follower.prototype.id = "";
 				Follower.prototype.matchIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 				Follower.prototype.isActive = false;
+				Follower.prototype.isLinkStalled = false;
 				Follower.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -7398,6 +7399,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						writer.uint32(16).uint64(message.matchIndex);
 					if (message.isActive != null && $Object.hasOwnProperty.call(message, "isActive") && message.isActive !== false)
 						writer.uint32(24).bool(message.isActive);
+					if (message.isLinkStalled != null && $Object.hasOwnProperty.call(message, "isLinkStalled") && message.isLinkStalled !== false)
+						writer.uint32(32).bool(message.isLinkStalled);
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -7455,6 +7458,15 @@ export const ledgerline = $root.ledgerline = (() => {
 									message.isActive = value;
 								else
 									delete message.isActive;
+								continue;
+							}
+						case 4: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.bool())
+									message.isLinkStalled = value;
+								else
+									delete message.isLinkStalled;
 								continue;
 							}
 						}
@@ -7616,6 +7628,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				PartitionDescription.prototype.storage = null;
 				PartitionDescription.prototype.membership = null;
 				PartitionDescription.prototype.followers = $util.emptyArray;
+				PartitionDescription.prototype.unfit = null;
 				PartitionDescription.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -7648,6 +7661,8 @@ export const ledgerline = $root.ledgerline = (() => {
 					if (message.followers != null && message.followers.length)
 						for (let i = 0; i < message.followers.length; ++i)
 							$root.ledgerline.client.v1.Follower.encode(message.followers[i], writer.uint32(98).fork(), _depth + 1).ldelim();
+					if (message.unfit != null && $Object.hasOwnProperty.call(message, "unfit"))
+						$root.ledgerline.client.v1.UnfitStatus.encode(message.unfit, writer.uint32(106).fork(), _depth + 1).ldelim();
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -7781,6 +7796,12 @@ export const ledgerline = $root.ledgerline = (() => {
 								message.followers.push($root.ledgerline.client.v1.Follower.decode(reader, reader.size(), $undefined, _depth + 1));
 								continue;
 							}
+						case 13: {
+								if (wireType !== 2)
+									break;
+								message.unfit = $root.ledgerline.client.v1.UnfitStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.unfit);
+								continue;
+							}
 						}
 						reader.skipType(wireType, _depth, tag);
 						if (!reader.discardUnknown) {
@@ -7798,6 +7819,106 @@ export const ledgerline = $root.ledgerline = (() => {
 					return message;
 				};
 				return PartitionDescription;
+			})();
+			v1.UnfitStatus = (function() {
+				const UnfitStatus = function (properties) {
+					if (properties)
+						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+							if (properties[keys[i]] != null && keys[i] !== "__proto__")
+								this[keys[i]] = properties[keys[i]];
+				};
+				UnfitStatus.prototype.reason = "";
+				UnfitStatus.prototype.forMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				UnfitStatus.prototype.canServe = false;
+				UnfitStatus.encode = function (message, writer, _depth) {
+					if (!writer)
+						writer = $Writer.create();
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $util.recursionLimit)
+						throw $Error("max depth exceeded");
+					if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+						writer.uint32(10).string(message.reason);
+					if (message.forMs != null && $Object.hasOwnProperty.call(message, "forMs") && (typeof message.forMs === "object" ? message.forMs.low || message.forMs.high : message.forMs !== 0))
+						writer.uint32(16).uint64(message.forMs);
+					if (message.canServe != null && $Object.hasOwnProperty.call(message, "canServe") && message.canServe !== false)
+						writer.uint32(24).bool(message.canServe);
+					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+						for (let i = 0; i < message.$unknowns.length; ++i)
+							writer.raw(message.$unknowns[i]);
+					return writer;
+				};
+				UnfitStatus.decode = function (reader, length, _end, _depth, _target) {
+					if (!(reader instanceof $Reader))
+						reader = $Reader.create(reader);
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $Reader.recursionLimit)
+						throw $Error("max depth exceeded");
+					let end, message, value;
+					if (length === $undefined)
+						end = reader.len;
+					else {
+						end = reader.pos + length;
+						if (end > reader.len)
+							throw $RangeError("index out of range");
+						length = reader.len;
+						reader.len = end;
+					}
+					message = _target || new $root.ledgerline.client.v1.UnfitStatus();
+					while (reader.pos < end) {
+						let start = reader.pos;
+						let tag = reader.tag();
+						if (tag === _end) {
+							_end = $undefined;
+							break;
+						}
+						let wireType = tag & 7;
+						switch (tag >>>= 3) {
+						case 1: {
+								if (wireType !== 2)
+									break;
+								if ((value = reader.stringVerify()).length)
+									message.reason = value;
+								else
+									delete message.reason;
+								continue;
+							}
+						case 2: {
+								if (wireType !== 0)
+									break;
+								if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+									message.forMs = value;
+								else
+									delete message.forMs;
+								continue;
+							}
+						case 3: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.bool())
+									message.canServe = value;
+								else
+									delete message.canServe;
+								continue;
+							}
+						}
+						reader.skipType(wireType, _depth, tag);
+						if (!reader.discardUnknown) {
+							$util.makeProp(message, "$unknowns", false);
+							(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+						}
+					}
+					if (length !== $undefined) {
+						if (reader.pos !== end)
+							throw $RangeError("index out of range");
+						reader.len = length;
+					}
+					if (_end !== $undefined)
+						throw $Error("missing end group");
+					return message;
+				};
+				return UnfitStatus;
 			})();
 			v1.LogPosition = (function() {
 				const LogPosition = function (properties) {

@@ -22,6 +22,7 @@ import { bool, enumeration, openEnumeration, string, uint32, uint64 } from './fi
 import { v1 } from './generated.ts';
 import type { ClockStatus } from './types/clocks.ts';
 import type { ClusterLimits } from './types/common.ts';
+import type { UnfitStatus } from './types/fitness.ts';
 import type { IntendedSet, Member } from './types/members.ts';
 
 /** Makes the node delay its response until the partition has a leader other than `except`, or a timeout expires. */
@@ -46,6 +47,7 @@ const membership = message({
 });
 export type WireMembership = ValueOf<typeof membership>;
 
+const unfit: Field<UnfitStatus> = message({ reason: string, forMs: uint64, canServe: bool });
 const partition = message({
   partition: uint32,
   role: enumeration([undefined, 'follower', 'pre-candidate', 'candidate', 'leader'], 'role'),
@@ -58,7 +60,8 @@ const partition = message({
   firstOffset: uint64,
   storage: required(optional(storage), 'the description of a partition has no storage field'),
   membership: optional(membership),
-  followers: repeated(message({ id: string, matchIndex: uint64, isActive: bool })),
+  followers: repeated(message({ id: string, matchIndex: uint64, isActive: bool, isLinkStalled: omitted(nonDefault(bool)) })),
+  unfit: omitted(optional(unfit)),
 });
 export interface PartitionDescription extends ValueOf<typeof partition> {
   readonly membership: WireMembership;

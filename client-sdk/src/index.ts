@@ -6,6 +6,7 @@ export type * from '../protocol/types/activity.ts';
 export type { ArchiveStatus } from '../protocol/types/archive.ts';
 export type { ClockDifference, ClockStatus, TimeAhead } from '../protocol/types/clocks.ts';
 export type { ClusterLimits, Denial, Outcome } from '../protocol/types/common.ts';
+export type { UnfitStatus } from '../protocol/types/fitness.ts';
 export type { IntendedSet, Member } from '../protocol/types/members.ts';
 export type { LogEntry, Snapshot, SnapshotPosition } from '../protocol/types/storage.ts';
 export type {

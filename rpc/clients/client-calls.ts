@@ -11,6 +11,7 @@ import {
   type ReadScheduler,
   VALUES_TOO_LARGE,
 } from '../../consensus/ports/service.ts';
+import { consequencesOf } from '../../consensus/vocabulary/fitness.ts';
 import { STATE_READ_KEYS_MAX, STATE_READ_PAIRS_MAX, STATE_READ_VALUES_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { isAddress, isNodeId } from '../../consensus/vocabulary/node-id.ts';
 import type { NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
@@ -72,9 +73,17 @@ export function describe(
 }
 
 function descriptionOf(partition: PartitionService): client.PartitionDescription {
-  const { membership, membershipIndex, isMembershipCommitted, ...status } = partition.status();
+  const { membership, membershipIndex, isMembershipCommitted, followers, unfit, ...status } = partition.status();
   return {
     ...status,
+    // Earlier clients know only `isActive`, and must not count a follower with a stalled link towards the quorum.
+    followers: followers.map(({ id, matchIndex, isActive, isLinkStalled = false }) => ({
+      id,
+      matchIndex,
+      isActive: isActive && !isLinkStalled,
+      isLinkStalled: isActive && isLinkStalled,
+    })),
+    ...(unfit && { unfit: { reason: unfit.reason, forMs: Math.round(unfit.forMs), canServe: consequencesOf(unfit.reason).canServe } }),
     firstOffset: partition.firstOffset(),
     storage: storageOf(partition),
     membership: { ...membership, index: membershipIndex, isCommitted: isMembershipCommitted },

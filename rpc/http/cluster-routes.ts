@@ -52,6 +52,14 @@ const StorageStatus = z
   })
   .meta({ id: 'StorageStatus', description: 'The storage of one partition on one node.' });
 
+const UnfitStatus = z
+  .object({
+    reason: z.string().describe('For example `stalled-disk`, `stalled-network` or `loading`. Later releases may add reasons.'),
+    forMs: integer.describe('How long the node has been unfit without interruption, for any reason.'),
+    canServe: z.boolean().describe('True if the node still serves current data, although perhaps slowly.'),
+  })
+  .meta({ id: 'UnfitStatus', description: 'Why a node cannot do its job in a partition.' });
+
 const NodeStatus = z
   .object({
     id: z.string(),
@@ -66,6 +74,8 @@ const NodeStatus = z
     dropsAccountHistory: z.boolean().optional().describe('True if the node has accounts, and deletes history without an archive.'),
     refusal: optionalText.describe('Why the node rejects the gateway, or is not trusted by it.'),
     isCutOff: z.boolean().optional().describe('True if the node has no contact with the leader.'),
+    isLinkStalled: z.boolean().optional().describe('True if the network loses some of the traffic between the node and the leader.'),
+    unfit: UnfitStatus.optional(),
   })
   .meta({ id: 'NodeStatus', description: 'One partition on one node.' });
 

@@ -18,6 +18,7 @@ import type {
   SubmitReply,
 } from '../../consensus/ports/service.ts';
 import { batchTransactions, encodeBatch } from '../../consensus/vocabulary/batch.ts';
+import type { Unfit } from '../../consensus/vocabulary/fitness.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../consensus/vocabulary/limits.ts';
 import type {
   Entry,
@@ -82,6 +83,7 @@ export class FakePartition implements PartitionService {
   membershipIndex = 0;
   isMembershipCommitted = true;
   followers: readonly FollowerStatus[] = [];
+  unfit: Unfit | undefined;
 
   constructor(partition: number) {
     this.partition = partition;
@@ -93,7 +95,14 @@ export class FakePartition implements PartitionService {
     const common = { partition: this.partition, role: 'leader' as const, term: 3, leader: this.leader, appliedOffset: this.appliedOffset };
     const { membership, membershipIndex, isMembershipCommitted, followers } = this;
     const configured = { membership, membershipIndex, isMembershipCommitted, followers };
-    return { ...common, ...configured, lastIndex, commitIndex: lastIndex, appliedIndex: lastIndex };
+    return {
+      ...common,
+      ...configured,
+      lastIndex,
+      commitIndex: lastIndex,
+      appliedIndex: lastIndex,
+      ...(this.unfit && { unfit: this.unfit }),
+    };
   }
 
   openSubmitStream() {

@@ -12,6 +12,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { callLeader } from '../cluster/leader-call.ts';
 import { checkRecord, shown } from '../input/arguments.ts';
 import { refusalError } from '../submit/refusal-errors.ts';
+import { isResponding } from './partition-health.ts';
 
 /** The log of this partition stores the intended membership. */
 const FIRST_PARTITION = 1;
@@ -42,7 +43,7 @@ export async function clusterMembers(context: ClientContext, options: CallOption
     const members = authority.members.map((member) => ({ ...member })).sort((left, right) => (left.id < right.id ? -1 : 1));
     const partitions = authority.partitions.flatMap(({ partition }) => {
       const view = viewOf(answers, partition);
-      return view === undefined ? [] : [partitionMembers(view, intended, members)];
+      return view === undefined ? [] : [withFitness(partitionMembers(view, intended, members), answers)];
     });
     return { intended, members, partitions, stragglers: partitions.filter(({ isConverged }) => !isConverged) };
   });
@@ -89,11 +90,22 @@ function partitionMembers({ answer, partition }: View, intended: IntendedSet, kn
     index,
     isCommitted,
     lastIndex: leader === '' ? 0 : partition.lastIndex,
-    progress: leader === '' ? [] : [own, ...followers],
+    progress:
+      leader === '' ? [] : [own, ...followers.map((one) => ({ id: one.id, matchIndex: one.matchIndex, isActive: isResponding(one) }))],
     isConverged: isAsIntended && isCommitted && leader !== '',
     missing,
     leaving,
   };
+}
+
+/** Adds each member's own verdict to the progress that the leader reports. */
+function withFitness(members: PartitionMembers, answers: readonly DescribeResponse[]): PartitionMembers {
+  const progress = members.progress.map((member) => {
+    const own = answers.find(({ hello }) => hello?.node === member.id);
+    const unfit = own?.partitions.find(({ partition }) => partition === members.partition)?.unfit;
+    return unfit === undefined ? member : { ...member, unfit };
+  });
+  return { ...members, progress };
 }
 
 function difference(current: WireMembership, intended: IntendedSet, known: readonly Member[]) {

@@ -1,6 +1,6 @@
 // Derives the health of a partition from the descriptions of its nodes: its leader, its active members, and whether it
 // can commit. These are pure functions; status.ts queries the nodes.
-import type { DescribeResponse, PartitionDescription, WireMembership } from '../../protocol/codec-describe.ts';
+import type { DescribeResponse, PartitionDescription, WireFollower, WireMembership } from '../../protocol/codec-describe.ts';
 
 /** One partition as each responding node describes it, by node id. */
 export type PartitionView = ReadonlyMap<string, PartitionDescription>;
@@ -25,7 +25,17 @@ export function leaderOf(view: PartitionView): { readonly id: string; readonly t
   return leader.id === '' ? { id: '', term: highest } : leader;
 }
 
-/** The leader and the followers that it has heard from within an election timeout. Empty if no leader responded. */
+/** Whether the leader has heard from the follower within an election timeout. */
+export function isResponding({ isActive, isLinkStalled }: WireFollower): boolean {
+  return isActive || isLinkStalled === true;
+}
+
+/** The followers whose link to the leader is stalled. */
+export function stalledLinks(view: PartitionView): string[] {
+  return (view.get(leaderOf(view).id)?.followers ?? []).filter(({ isLinkStalled }) => isLinkStalled).map(({ id }) => id);
+}
+
+/** The leader and the followers that it can replicate to. Empty if no leader responded. */
 function activeNodes(view: PartitionView): string[] {
   const { id } = leaderOf(view);
   const followers = view.get(id)?.followers;
@@ -37,7 +47,7 @@ export function cutOffNodes(view: PartitionView): string[] {
   const { id: leader } = leaderOf(view);
   const followers = view.get(leader)?.followers;
   if (followers !== undefined)
-    return followers.filter(({ id, isActive }) => view.has(id) && (!isActive || view.get(id)?.leader !== leader)).map(({ id }) => id);
+    return followers.filter((one) => view.has(one.id) && (!isResponding(one) || view.get(one.id)?.leader !== leader)).map(({ id }) => id);
   // The leader did not respond to this client. If some nodes report a leader, those that do not are cut off from it.
   const leaderless = [...view].filter(([, description]) => description.leader === undefined).map(([id]) => id);
   return leaderless.length < view.size ? leaderless : [];

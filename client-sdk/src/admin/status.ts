@@ -10,7 +10,7 @@ import type { ClusterStatus, NodeStatus } from '../api/api.ts';
 import { sleep } from '../cluster/backoff.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import { ATTEMPT_MS, type Cluster } from '../cluster/cluster.ts';
-import { cutOffNodes, isOutOfSpace, isStalled, leaderOf, type PartitionView, viewOf } from './partition-health.ts';
+import { cutOffNodes, isOutOfSpace, isStalled, leaderOf, type PartitionView, stalledLinks, viewOf } from './partition-health.ts';
 import { pendingUpgradeOf } from './upgrade.ts';
 
 /** How long to keep polling a node that appears cut off. After an election, followers need time to reconnect. */
@@ -69,11 +69,17 @@ async function confirmFaults(first: Descriptions, partitions: readonly number[],
     stalled = stalled.filter((partition) => isStalled(viewOf(first, partition), viewOf(now, partition)));
     const elapsedMs = performance.now() - startedAt;
     const looksCutOff = elapsedMs < CUT_OFF_MS && partitions.some((partition) => cutOffNodes(viewOf(now, partition)).length > 0);
+    const isInDoubt = stalled.length > 0 || looksCutOff || partitions.some((partition) => hasUnconfirmedLink(viewOf(now, partition)));
     if (elapsedMs >= STALL_MS) return { descriptions, stalled };
-    if ((stalled.length === 0 && !looksCutOff) || elapsedMs >= budgetMs || scope.isOver) return { descriptions, stalled: [] };
+    if (!isInDoubt || elapsedMs >= budgetMs || scope.isOver) return { descriptions, stalled: [] };
     await sleep(POLL_MS, scope.signal);
     descriptions = byNode(await Promise.all([...now.keys()].map((node) => describeNode(cluster, node))));
   }
+}
+
+/** A stalled link has no duration, unless the follower is also unfit. Only polling shows whether the stall lasts. */
+function hasUnconfirmedLink(view: PartitionView): boolean {
+  return stalledLinks(view).some((id) => view.get(id)?.unfit === undefined);
 }
 
 /** Returns `undefined` if the node does not respond. */
@@ -122,7 +128,14 @@ async function partitionStatus(
   ]);
   // Without a quorum there is no leader to be cut off from.
   const cutOff = committed === undefined ? [] : cutOffNodes(view);
-  const nodes = described.map((node): NodeStatus => (cutOff.includes(node.id) ? { ...node, isCutOff: true } : node));
+  const links = stalledLinks(view);
+  const nodes = described.map(
+    (node): NodeStatus => ({
+      ...node,
+      ...(cutOff.includes(node.id) ? { isCutOff: true } : {}),
+      ...(links.includes(node.id) ? { isLinkStalled: true } : {}),
+    }),
+  );
   const joint = isJoint ? { outgoing: membership.outgoing, voters: membership.voters } : undefined;
   const status = { partition, leader, term, committed, digestIndex, joint, nodes };
   if (membership !== undefined && committed !== undefined && isOutOfSpace(view, membership)) return { ...status, blocked: 'no-space' };
@@ -194,10 +207,12 @@ async function nodeStatus(id: string, description: PartitionDescription | undefi
     const unknown = { id, role: 'unreachable', last: 0, applied: 0, digest: '', storage: undefined } as const;
     return refusal === undefined ? unknown : { ...unknown, refusal };
   }
-  const { lastIndex, appliedIndex, storage } = description;
+  const { lastIndex, appliedIndex, storage, unfit } = description;
   const isLearner = description.role === 'follower' && options.membership?.learners.includes(id) === true;
   const role = isLearner ? 'learner' : description.role;
-  return { id, role, last: lastIndex, applied: appliedIndex, digest: await digestAt(id, options), storage };
+  // The node may have to read the digest from its disk.
+  const digest = unfit?.reason === 'stalled-disk' ? '' : await digestAt(id, options);
+  return { id, role, last: lastIndex, applied: appliedIndex, digest, storage, ...(unfit === undefined ? {} : { unfit }) };
 }
 
 /** The node's chain digest in hexadecimal, or `''` if it has none. Never rejects. */

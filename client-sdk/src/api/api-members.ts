@@ -1,4 +1,5 @@
 // The public types of membership: the members of the cluster, the progress of each partition, and membership changes.
+import type { UnfitStatus } from '../../protocol/types/fitness.ts';
 import type { IntendedSet, Member } from '../../protocol/types/members.ts';
 
 /** The replication progress of a member, as known to the leader of the partition. */
@@ -9,6 +10,8 @@ export interface MemberProgress {
   readonly matchIndex: number;
   /** Whether the member responded within the last election timeout. */
   readonly isActive: boolean;
+  /** Present if the member itself reports to this client that it is unfit. */
+  readonly unfit?: UnfitStatus;
 }
 
 /**

@@ -5,6 +5,7 @@ import type { AccountDecline, AccountEffects } from '../../protocol/types/accoun
 import type { ArchiveStatus } from '../../protocol/types/archive.ts';
 import type { ClockStatus } from '../../protocol/types/clocks.ts';
 import type { KeyInput } from '../../protocol/types/common.ts';
+import type { UnfitStatus } from '../../protocol/types/fitness.ts';
 import type { AccountAnnotations } from './api-account-annotations.ts';
 import type { ClusterFormat } from './api-upgrade.ts';
 
@@ -278,6 +279,10 @@ export interface NodeStatus {
    * Set if the node responds to this client but has no contact with the leader, and so does not count toward a quorum.
    */
   readonly isCutOff?: true;
+  /** Set if the network loses some of the traffic between the node and the leader, such as all large packets. */
+  readonly isLinkStalled?: true;
+  /** Absent if the node is fit or unreachable, or runs a release that does not report its fitness. */
+  readonly unfit?: UnfitStatus;
 }
 
 /** The result of `status()`. */
@@ -301,7 +306,7 @@ export interface ClusterStatus {
     readonly committed: number | undefined;
     /**
      * Present if the partition has a leader but cannot commit. `no-space`: too few voters have free disk space.
-     * `not-acknowledged`: entries have been waiting for more than a second for a majority to write them to disk.
+     * `not-acknowledged`: entries have been waiting for more than a second for a majority to receive and store them.
      */
     readonly blocked?: 'no-space' | 'not-acknowledged';
     /** The index at which the digests of the nodes are compared. All responding nodes have reached it. */

@@ -22,7 +22,7 @@ const SECTIONS: readonly (readonly [string, RegExp])[] = [
   ['Stores', /store/],
   ['Inclusion proofs', /receipt/],
   ['Snapshots and log entries', / (\w*Snapshot\w*|NodeVerdicts|LogEntry|FetchOptions|EntriesOptions)$/],
-  ['Cluster administration', /members|upgrade|clocks|activity| (Cluster\w+|NodeStatus|StorageStatus|ArchiveStatus|Leadership\w+)$/],
+  ['Cluster administration', /members|upgrade|clocks|fitness|activity| (Cluster\w+|NodeStatus|StorageStatus|ArchiveStatus|Leadership\w+)$/],
   ['Metrics and traces', /events|tracing/],
   ['Errors', /error| (\w+Error|ErrorCode|Denial|Outcome)$/],
   ['Testing', /testing/],

@@ -42,6 +42,21 @@ describe('status', () => {
     assert.ok((await partition()).nodes.every(({ isCutOff }) => isCutOff === undefined));
   });
 
+  test('a stalled link is reported only if it lasts, and the follower still counts as responding', async () => {
+    const leader = cluster.node('n1');
+    await ledger.status();
+    let lastStalled = leader.hellos + 1;
+    leader.membershipScript = () => {
+      const isLinkStalled = leader.hellos <= lastStalled;
+      return { followers: [{ id: 'n3', matchIndex: 0, isActive: !isLinkStalled, isLinkStalled }] };
+    };
+    assert.equal((await partition()).nodes[2]?.isLinkStalled, undefined);
+    lastStalled = Number.POSITIVE_INFINITY;
+    const { isLinkStalled, isCutOff } = (await partition()).nodes[2] ?? assert.fail();
+    assert.deepEqual([isLinkStalled, isCutOff], [true, undefined]);
+    assert.deepEqual((await ledger.members()).partitions[0]?.progress[1], { id: 'n3', matchIndex: 0, isActive: true });
+  });
+
   test('one full disk of three blocks nothing, and two do', async () => {
     fill('n2');
     assert.equal((await partition()).blocked, undefined);

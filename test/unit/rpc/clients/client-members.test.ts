@@ -35,6 +35,18 @@ test('describe reports the members, the intended set and the progress of each pa
   assert.deepEqual([partitions[1]?.membership.isCommitted, partitions[1]?.followers], [true, []]);
 });
 
+test('describe reports fitness, and a follower with a stalled link is inactive for earlier clients', async (t) => {
+  const world = await worldOf(t);
+  world.partition.unfit = { reason: 'slow-disk', forMs: 1200.4, hasFitterPeer: true };
+  world.partition.followers = [{ id: 'n2' as NodeId, matchIndex: 5, isActive: true, isLinkStalled: true }];
+  const { partitions } = await describe(world);
+  assert.deepEqual(
+    partitions.map(({ unfit }) => unfit),
+    [{ reason: 'slow-disk', forMs: 1200, canServe: true }, undefined],
+  );
+  assert.deepEqual(partitions[0]?.followers, [{ id: 'n2', matchIndex: 5, isActive: false, isLinkStalled: true }]);
+});
+
 test('changes reach the node unmodified, and its response is returned', async (t) => {
   const world = await worldOf(t);
   const changes: sdk.WireMembersChange[] = [

@@ -1,0 +1,14 @@
+// The public type of a node's verdict on its own progress.
+
+/** Why a node cannot do its job in a partition. A few seconds of unfitness are normal, for example after a restart. */
+export interface UnfitStatus {
+  /**
+   * `full-disk`, `stalled-disk`, `stalled-network`, `loading`, `lagging`, `slow-disk` or `wrong-clock`. Later releases
+   * may add others.
+   */
+  readonly reason: string;
+  /** How long the node has been unfit without interruption, for any reason, in milliseconds. */
+  readonly forMs: number;
+  /** Whether the node still serves current data and could lead, although perhaps slowly. */
+  readonly canServe: boolean;
+}
