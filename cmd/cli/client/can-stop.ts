@@ -3,7 +3,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterMembers, ClusterStatus, NodeStatus, PartitionMembers } from '@ledgerline/client';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
-import { BLOCKED, canBecomeLeader } from '../../shared/status/concerns.ts';
+import { canBecomeLeader } from '../../shared/status/concerns.ts';
+import { blockedText, canServe, unfitText } from '../../shared/status/fitness.ts';
 import { type Context, withClient } from '../common/context.ts';
 import type { CanStopArguments } from './client-commands.ts';
 
@@ -16,7 +17,7 @@ const POLL_MS = 50;
 
 type PartitionStatus = ClusterStatus['partitions'][number];
 
-/** A voter that the quorum would need, but that is unavailable or behind. */
+/** A voter that the quorum would need, but that is unavailable, behind or unable to serve. */
 export interface MissingVoter {
   readonly id: string;
   /** Its lag in entries, or `null` if this command or its leader cannot reach it. */
@@ -95,10 +96,13 @@ function blockerOf(options: {
     return found?.storage === undefined || isCutOff ? null : Math.max(0, goal - found.applied);
   };
   const isFull = (id: string): boolean => nodes.find((one) => one.id === id)?.storage?.isFull === true;
+  // A stalled link to the leader no longer matters once that leader has stopped.
+  const isReliable = (id: string): boolean =>
+    lagOf(id) === 0 && nodes.some((one) => one.id === id && canServe(one) && (!one.isLinkStalled || node === leader));
   // A joint configuration needs a majority of both sets.
   for (const voters of [membership.voters, membership.outgoing]) {
     const others = voters.filter((id) => id !== node);
-    const missing = others.map((id) => ({ id, lag: lagOf(id), isFull: isFull(id) })).filter((one) => one.lag !== 0 || one.isFull);
+    const missing = others.filter((id) => !isReliable(id)).map((id) => ({ id, lag: lagOf(id), isFull: isFull(id) }));
     const left = others.length - missing.length;
     const needed = Math.floor(voters.length / 2) + 1;
     if (voters.length === 0 || left >= needed) continue;
@@ -106,9 +110,13 @@ function blockerOf(options: {
     const reason = `without ${node} there would be ${left} of ${voters.length} voters, and ${needed} are needed${why}`;
     return [{ partition: number, missing, reason }];
   }
-  if (leader === '' || committed === undefined) return [{ partition: number, missing: [], reason: 'it has no leader now' }];
-  if (blocked !== undefined) return [{ partition: number, missing: [], reason: `it commits nothing: ${BLOCKED[blocked]}` }];
-  const canLead = nodes.some((one) => one.id !== node && membership.voters.includes(one.id) && lagOf(one.id) === 0 && canBecomeLeader(one));
+  // If the leader cannot serve, stopping it ends the outage.
+  const isSickLeader = node === leader && nodes.some(({ id, unfit }) => id === node && unfit?.canServe === false);
+  if (!isSickLeader && (leader === '' || committed === undefined))
+    return [{ partition: number, missing: [], reason: 'it has no leader now' }];
+  if (!isSickLeader && blocked !== undefined)
+    return [{ partition: number, missing: [], reason: `it commits nothing: ${blockedText(partition)}` }];
+  const canLead = nodes.some((one) => one.id !== node && membership.voters.includes(one.id) && isReliable(one.id) && canBecomeLeader(one));
   if (canLead) return [];
   return [
     { partition: number, missing: [], reason: `no node but ${node} can lead: ledgerline status shows what is wrong with the others` },
@@ -116,8 +124,11 @@ function blockerOf(options: {
 }
 
 function missingText({ id, lag, isFull }: MissingVoter, nodes: readonly NodeStatus[]): string {
-  if (nodes.some((node) => node.id === id && node.isCutOff)) return `${id} does not respond to its leader`;
+  const { isCutOff, isLinkStalled, unfit } = nodes.find((node) => node.id === id) ?? {};
+  if (isCutOff) return `${id} does not respond to its leader`;
   if (lag === null) return `${id} does not respond`;
   if (isFull) return `the disk of ${id} is full`;
+  if (unfit?.canServe === false && (unfit.reason !== 'lagging' || lag === 0)) return `${id} ${unfitText(unfit)}`;
+  if (isLinkStalled) return `${id} has a stalled link to its leader`;
   return `${id} lacks ${lag} ${lag === 1 ? 'entry' : 'entries'}`;
 }

@@ -128,7 +128,7 @@ export type TransferLeaderArguments = ArgumentsOf<typeof TRANSFER_LEADER>;
 export const HEALTH = command('health', 'Run a health check on each node of the URL; exit 0 if all pass', {
   ...SHARED,
   check: {
-    ...text('The check: liveness (the node responds), readiness (it knows its leaders) or caught-up (it also has every committed entry)'),
+    ...text('The check: liveness (the node responds), readiness (it knows its leaders) or caught-up (it also serves current data)'),
     default: 'readiness',
   },
 });

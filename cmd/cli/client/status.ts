@@ -3,7 +3,8 @@
 import type { ArchiveStatus, ClusterStatus, NodeStatus } from '@ledgerline/client';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { archiveProgressOf, archiveProgressText } from '../../shared/status/archive-status.ts';
-import { BLOCKED, lagOf, warningsOf } from '../../shared/status/concerns.ts';
+import { lagOf, warningsOf } from '../../shared/status/concerns.ts';
+import { blockedText } from '../../shared/status/fitness.ts';
 import { withoutQuorum } from '../../shared/status/lost-entries.ts';
 import { pendingFeatures } from '../../shared/status/pending-upgrade.ts';
 import { bytesAmount } from '../../shared/units.ts';
@@ -53,8 +54,8 @@ export function exceededThresholds(status: ClusterStatus, maxima: { readonly lag
 
 /**
  * `{cluster, acknowledge, partitions: [{partition, leader, term, committed, digestIndex, joint, nodes}], attention}`.
- * Unknown or absent values are `null`. `archive`, `clocks`, `blocked`, `isCutOff`, `isUpgradePending` and
- * `clusterFormat` are present only when they apply.
+ * Unknown or absent values are `null`. `archive`, `clocks`, `blocked`, `isCutOff`, `isLinkStalled`, `unfit`,
+ * `isUpgradePending` and `clusterFormat` are present only when they apply.
  */
 export function statusJson(status: ClusterStatus): unknown {
   return {
@@ -91,11 +92,11 @@ function nodeArchiveJson(archive: ArchiveStatus | undefined): object {
 }
 
 function nodeJson(node: NodeStatus, nodes: readonly NodeStatus[]): unknown {
-  const { id, version, isProtected, role, last, applied, digest, storage, isCutOff } = node;
+  const { id, version, isProtected, role, last, applied, digest, storage, isCutOff, isLinkStalled, unfit } = node;
   const lag = lagOf(node, nodes);
   const disk = storage === undefined ? null : { ...storage, claim: storage.claim ?? null, ...nodeArchiveJson(storage.archive) };
-  const contact = isCutOff ? { isCutOff } : {};
-  return { id, version: version ?? null, isProtected: isProtected ?? null, role, last, applied, lag, digest, storage: disk, ...contact };
+  const faults = { ...(isCutOff && { isCutOff }), ...(isLinkStalled && { isLinkStalled }), ...(unfit && { unfit }) };
+  return { id, version: version ?? null, isProtected: isProtected ?? null, role, last, applied, lag, digest, storage: disk, ...faults };
 }
 
 export function statusText(status: ClusterStatus): string {
@@ -103,10 +104,11 @@ export function statusText(status: ClusterStatus): string {
   // Not part of `warningsOf`, because a rolling restart waits for `--check` to pass.
   if (status.isUpgradePending)
     lines.push(`upgrade not finalized: rollback is possible, and ${pendingFeatures(status)} need \`ledgerline upgrade finalize\``);
-  for (const { partition, leader, term, committed, blocked, digestIndex, joint, nodes } of status.partitions) {
+  for (const each of status.partitions) {
+    const { partition, leader, term, committed, blocked, digestIndex, joint, nodes } = each;
     const known = committed === undefined ? 'unknown, no quorum' : String(committed);
     lines.push('', `partition ${partition}   leader ${leader === '' ? 'none' : leader}   term ${term}   committed offset ${known}`);
-    if (blocked !== undefined) lines.push(`NOTHING COMMITS: ${BLOCKED[blocked]}`);
+    if (blocked !== undefined) lines.push(`NOTHING COMMITS: ${blockedText(each)}`);
     if (joint !== undefined) lines.push(`joint membership: from ${joint.outgoing.join(', ')} to ${joint.voters.join(', ')}`);
     const archive = archiveProgressOf(nodes);
     if (archive !== undefined) lines.push(`archive ${archiveProgressText(archive)}`);
@@ -125,6 +127,8 @@ export function statusText(status: ClusterStatus): string {
         rows: nodes.map(nodeRow),
       }),
     );
+    const unfit = nodes.flatMap(({ id, unfit }) => (unfit === undefined ? [] : `${id} (${unfit.reason})`));
+    if (unfit.length > 0) lines.push(`unfit: ${unfit.join(', ')}`);
   }
   const warnings = warningsOf(status);
   if (warnings.length > 0) lines.push('', ...warnings.map((warning) => `! ${warning}`));

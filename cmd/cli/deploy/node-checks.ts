@@ -14,6 +14,8 @@ import { type Installation, refusal } from './installation.ts';
 
 /** Attempts are a second apart. This leaves time for the previous machine of a rolling restart to catch up. */
 const ATTEMPTS_MAX = 30;
+/** The limit while the restarted node responds. A node of a large ledger needs minutes to load its keys. */
+const LOADING_ATTEMPTS_MAX = 600;
 const RESTORE = 'docs/operating/restore.md#with-bundles';
 const AFTER_LOSS = `if the other nodes have a quorum, replace this one (docs/operating/maintenance.md#with-bundles); otherwise follow ${RESTORE}`;
 
@@ -90,7 +92,7 @@ export async function waitUntilStoppable(installation: Installation): Promise<vo
 }
 
 export async function waitUntilCaughtUp(installation: Installation): Promise<void> {
-  const hint = 'do not continue with the next machine; see journalctl -u ledgerline';
+  const hint = 'do not continue with the next machine; see ledgerline status and journalctl -u ledgerline';
   await waitFor(installation, ['health', '--check', 'caught-up', '--url', 'ledgerline://127.0.0.1:7401'], hint);
 }
 
@@ -99,7 +101,7 @@ async function waitFor(installation: Installation, words: readonly string[], hin
   for (let attempt = 1; ; attempt++) {
     const { isOk, output } = await query(installation, config, [...words, '--timeout', '5s']);
     if (isOk) return;
-    if (attempt === ATTEMPTS_MAX) throw refusal(output, hint);
+    if (attempt >= (output.includes('not-serving') ? LOADING_ATTEMPTS_MAX : ATTEMPTS_MAX)) throw refusal(output, hint);
     if (attempt === 1) installation.machine.report(`waiting for: ledgerline ${words.join(' ')}`);
     await installation.machine.pause();
   }

@@ -18,21 +18,22 @@ import type { DoctorArguments } from './doctor-commands.ts';
 import { type Check, type Diagnosis, diagnosisJson, type Finding, fail } from './finding.ts';
 import { clusterLogFindings, logFileFindings, machineLogFindings } from './log.ts';
 import { memoryFindings } from './memory.ts';
-import { lagFindings, leaderFindings, reachabilityFindings, votersFindings } from './nodes.ts';
+import { fitnessFindings, lagFindings, leaderFindings, reachabilityFindings, votersFindings } from './nodes.ts';
 import { clusterProtectionFindings, portFindings, protectionFindings } from './ports.ts';
 import { clusterRetentionFindings, machineRetentionFindings } from './retention.ts';
+import { StalledDiskError, unlessStalled } from './stalled-disk.ts';
 import { type Cluster, clusterOf, type Machine, machineOf } from './subjects.ts';
 
 /** The checks of a node's machine, in order. */
 export const MACHINE_CHECKS: readonly Check<Machine>[] = [
   { name: 'versions', run: () => machineVersionFindings(process.version) },
   { name: 'memory', run: memoryFindings },
-  { name: 'free space', run: spaceFindings },
-  { name: 'disk speed', run: syncFindings },
+  { name: 'free space', run: (machine) => unlessStalled(spaceFindings(machine)) },
+  { name: 'disk speed', run: (machine) => unlessStalled(syncFindings(machine)) },
   { name: 'log', run: machineLogFindings },
   { name: 'archive', run: machineArchiveFindings },
   { name: 'retention', run: machineRetentionFindings },
-  { name: 'messages', run: logFileFindings },
+  { name: 'messages', run: (machine) => unlessStalled(logFileFindings(machine)) },
   { name: 'open files', run: openFilesFindings },
   { name: 'ports', run: portFindings },
   { name: 'protection', run: protectionFindings },
@@ -46,6 +47,7 @@ const CLUSTER_CHECKS: readonly Check<Cluster>[] = [
   { name: 'leaders', run: leaderFindings },
   { name: 'voters', run: votersFindings },
   { name: 'versions', run: clusterVersionFindings },
+  { name: 'fitness', run: fitnessFindings },
   { name: 'lag', run: lagFindings },
   { name: 'log', run: clusterLogFindings },
   { name: 'archive', run: clusterArchiveFindings },
@@ -81,12 +83,13 @@ export async function runDoctor(args: DoctorArguments, context: Context): Promis
 /** `file` is the node's configuration. If it is invalid, no other check can run. */
 export async function diagnoseMachine(file: string, { env }: Context): Promise<Diagnosis[]> {
   let checked: Awaited<ReturnType<typeof readChecked>>;
+  let machine: Machine;
   try {
-    checked = await readChecked(file, env);
+    checked = await unlessStalled(readChecked(file, env));
+    machine = await unlessStalled(machineOf(checked, env));
   } catch (error) {
     return [{ check: 'configuration', ...failureOf(error) }];
   }
-  const machine = await machineOf(checked, env);
   return [...named('configuration', configurationFindings(checked)), ...(await runChecks(MACHINE_CHECKS, machine))];
 }
 
@@ -110,6 +113,7 @@ async function runChecks<Subject>(checks: readonly Check<Subject>[], subject: Su
       found.push(...named(name, await run(subject)));
     } catch (error) {
       found.push({ check: name, ...failureOf(error) });
+      if (error instanceof StalledDiskError) break;
     }
   }
   return found;
@@ -120,6 +124,8 @@ function named(check: string, findings: readonly Finding[]): Diagnosis[] {
 }
 
 function failureOf(error: unknown): Finding {
+  if (error instanceof StalledDiskError)
+    return fail(error.message, 'check the volume and the kernel log: docs/operating/runbook.md#an-unfit-node');
   const { message, hint } = describeError(serveError(error));
   if (/\bE(?:ACCES|PERM)\b/.test(message)) return fail(message, 'run this as the user of the node, such as sudo -u ledgerline');
   if (error instanceof LogError) return fail(message.replace(`. ${error.next}`, ''), error.next.replace(/\.$/, ''));

@@ -25,6 +25,7 @@ const BY_TOPIC: Readonly<Record<Concern['topic'], ((message: string) => Finding)
   'histories-differ': (message) => fail(message, DAMAGE),
   unreachable: undefined,
   'cut-off': undefined,
+  unfit: undefined,
   blocked: undefined,
   clock: undefined,
   'archive-failing': undefined,

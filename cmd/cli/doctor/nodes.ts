@@ -1,6 +1,6 @@
-// The node checks of a cluster: reachability, peer connectivity, commit progress, lag and fault tolerance.
+// The node checks of a cluster: reachability, peer connectivity, commit progress, fitness, lag and fault tolerance.
 import type { ClusterStatus, NodeStatus } from '@ledgerline/client';
-import { BLOCKED } from '../../shared/status/concerns.ts';
+import { blockedText, fitnessProblems, isAvailable } from '../../shared/status/fitness.ts';
 import { voterFindings } from './configuration.ts';
 import { type Finding, fail, orOk, warn } from './finding.ts';
 import type { Cluster } from './subjects.ts';
@@ -12,7 +12,7 @@ const RUNBOOK = 'docs/operating/runbook.md';
 const PEERS_REMEDY = `check the peer ports, firewalls and certificates; the logs of the nodes name the cause: ${RUNBOOK}`;
 const BLOCKED_REMEDIES = {
   'no-space': 'free disk space, and start the nodes that are down: docs/operating/runbook.md',
-  'not-acknowledged': 'check the disks; the `outage` line in the log of the leader names the nodes: docs/operating/logs.md',
+  'not-acknowledged': 'check the network and the disks; the `outage` line in the log of the leader names the nodes: docs/operating/logs.md',
 } as const;
 
 export function reachabilityFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {
@@ -48,7 +48,8 @@ export function leaderFindings({ status }: Pick<Cluster, 'status'>): readonly Fi
   const found = leaderless.length === 0 ? [] : [fail(`nothing commits in ${listed(leaderless)}`, remedy)];
   for (const reason of ['no-space', 'not-acknowledged'] as const) {
     const partitions = status.partitions.filter(({ blocked }) => blocked === reason);
-    if (partitions.length > 0) found.push(fail(`nothing commits in ${listed(partitions)}: ${BLOCKED[reason]}`, BLOCKED_REMEDIES[reason]));
+    const causes = [...new Set(partitions.map(blockedText))].join('; ');
+    if (partitions.length > 0) found.push(fail(`nothing commits in ${listed(partitions)}: ${causes}`, BLOCKED_REMEDIES[reason]));
   }
   return orOk(found, 'every partition has a leader, and commits');
 }
@@ -57,7 +58,7 @@ export function leaderFindings({ status }: Pick<Cluster, 'status'>): readonly Fi
 export function votersFindings({ members, status }: Pick<Cluster, 'members'> & Partial<Pick<Cluster, 'status'>>): readonly Finding[] {
   const { voters } = members.intended;
   const nodes = status?.partitions.flatMap((partition) => partition.nodes) ?? [];
-  const missing = voters.filter((voter) => nodes.some((node) => node.id === voter && !isContributing(node)));
+  const missing = voters.filter((voter) => nodes.some((node) => node.id === voter && !isAvailable(node)));
   const available = voters.length - missing.length;
   const spare = available - (Math.floor(voters.length / 2) + 1);
   const margin = spare < 0 ? 'see the other checks' : `${spare === 0 ? 'no' : spare} more may fail`;
@@ -66,10 +67,12 @@ export function votersFindings({ members, status }: Pick<Cluster, 'members'> & P
   return orOk(voterFindings(voters.length, 'the cluster has'), summary);
 }
 
-function isContributing({ storage, isCutOff }: NodeStatus): boolean {
-  return storage !== undefined && !storage.isFull && !isCutOff;
+export function fitnessFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {
+  const found = fitnessProblems(status).map(({ message, remedy, canServe }) => (canServe ? warn : fail)(message, remedy));
+  return orOk(found, 'no node reports a lasting stall or slowdown');
 }
 
+/** Counts entries, which also works for the releases that do not report their fitness. */
 export function lagFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {
   const found = status.partitions.flatMap(({ partition, nodes }) => {
     const newest = Math.max(0, ...nodes.map(({ applied }) => applied));
@@ -78,5 +81,10 @@ export function lagFindings({ status }: Pick<Cluster, 'status'>): readonly Findi
       warn(`${id} lacks ${newest - applied} entries of partition ${partition}`, 'check its disk and its log'),
     );
   });
-  return orOk(found, 'all reachable nodes are caught up');
+  const nodes = status.partitions.flatMap((partition) => partition.nodes);
+  const unfit = new Set(nodes.filter(({ unfit }) => unfit?.canServe === false).map(({ id }) => id));
+  return orOk(
+    found,
+    unfit.size === 0 ? 'all reachable nodes are caught up' : `no reachable node lags, apart from the unfit ${[...unfit].join(', ')}`,
+  );
 }

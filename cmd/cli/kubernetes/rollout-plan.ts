@@ -1,6 +1,7 @@
 // Decides the next step of a rollout from one observation. These pure functions implement docs/internals/rollout.md.
 import type { ClusterMembers, ClusterStatus, NodeStatus } from '@ledgerline/client';
 import type { KubernetesObject } from '../../shared/kubernetes-api.ts';
+import { unfitText } from '../../shared/status/fitness.ts';
 import { stopBlockers } from '../client/can-stop.ts';
 
 interface ContainerStatus {
@@ -43,6 +44,8 @@ export type Step =
 interface Problem {
   /** Problems with the same summary count as the same. */
   readonly summary: string;
+  /** What the node reports as the cause. */
+  readonly cause?: string | undefined;
   /** Set if the problem is a failure, rather than a phase of a normal start. */
   readonly failure?: string | undefined;
 }
@@ -106,7 +109,8 @@ function describeNode(pod: Pod, cluster: Cluster) {
   const reports = status.partitions.flatMap(({ nodes }) => nodes).filter(({ id }) => id === name || id.startsWith(`${name}-`));
   // After the loss of a volume, the pod's previous node remains a member until the new one has replaced it.
   const id = (reports.find(({ storage }) => storage !== undefined) ?? reports[0])?.id ?? name;
-  const problems = isReady(pod) ? reports.flatMap(problemsOf) : [unreadiness(pod)];
+  const cause = reports.map(whyNotServing).find((text) => text !== undefined);
+  const problems: Problem[] = isReady(pod) ? reports.flatMap(problemsOf) : [{ ...unreadiness(pod), cause }];
   if (isReady(pod) && (reports.length === 0 || !members.partitions.every(({ voters }) => voters.includes(id))))
     problems.push({ summary: 'is not a voter' });
   const rank = Number(isReady(pod)) + Number(problems.length === 0);
@@ -114,17 +118,26 @@ function describeNode(pod: Pod, cluster: Cluster) {
   return { pod, id, problems, rank, leaderships, blocker: stopBlockers({ node: id, ...cluster })[0]?.reason };
 }
 
-function problemsOf({ storage, isCutOff, refusal }: NodeStatus): Problem[] {
+/** Slowness is not a reason to stop a rollout. Earlier releases report only a full disk. */
+function whyNotServing({ unfit, storage }: NodeStatus): string | undefined {
+  if (storage?.isFull) return unfitText({ reason: 'full-disk' });
+  return unfit?.canServe === false ? unfitText(unfit) : undefined;
+}
+
+function problemsOf(node: NodeStatus): Problem[] {
+  const { storage, isCutOff, isLinkStalled, refusal } = node;
   if (storage === undefined) return [{ summary: 'is unreachable', failure: refusal }];
   const { archive } = storage;
   // An unrestorable archive is a state of the cluster, which whichever node leads reports.
   const failure = archive?.failure?.code === 'UNRESTORABLE' ? undefined : archive?.failure;
   const isOpening = archive !== undefined && archive.offset === undefined && archive.failure === undefined;
+  const unfitness = whyNotServing(node);
   return [
     failure !== undefined && { summary: `cannot archive (${failure.code})`, failure: failure.message },
     isOpening && { summary: 'has not opened its archive' },
     isCutOff === true && { summary: 'is cut off from the leader' },
-    storage.isFull && { summary: 'has a full disk' },
+    isLinkStalled === true && { summary: 'has a stalled link to the leader' },
+    unfitness !== undefined && { summary: unfitness },
     storage.damagedRanges > 0 && { summary: 'has a damaged log' },
     storage.diverged.length > 0 && { summary: 'has a state that differs from that of other nodes' },
   ].filter((problem) => problem !== false);
@@ -146,10 +159,10 @@ function unreadiness(pod: Pod): Problem {
   };
 }
 
-function blockedBy(pod: Pod, { summary, failure }: Problem): Step {
+function blockedBy(pod: Pod, { summary, cause, failure }: Problem): Step {
   if (pod.status?.initContainerStatuses?.some(({ state }) => state?.running))
     return { kind: 'restoring', reason: `${pod.metadata.name} is running its init container` };
-  const reason = `${pod.metadata.name} ${summary}`;
+  const reason = `${pod.metadata.name} ${summary}${cause === undefined ? '' : `: it ${cause}`}`;
   return failure === undefined ? waiting(reason) : { kind: 'failing', reason: `${reason}: ${failure}` };
 }
 

@@ -1,6 +1,7 @@
 // Formats the output of `ledgerline members`: each member's role and progress, and why a partition has not converged.
 // All functions are pure.
 import type { ClusterMembers, IntendedSet, MemberProgress, PartitionMembers } from '@ledgerline/client';
+import { unfitText } from '../../shared/status/fitness.ts';
 import { tableText } from '../common/table.ts';
 
 /** The number of hex digits of an incarnation to display. */
@@ -119,9 +120,16 @@ export function stragglerText(partition: PartitionMembers): string {
 function progressText({ progress, lastIndex }: PartitionMembers, id: string): string {
   const one = progress.find((member) => member.id === id);
   if (one === undefined) return '';
+  if (one.unfit?.canServe === false) return ` (it ${unfitText(one.unfit)}, and is at index ${one.matchIndex} of ${lastIndex})`;
   return one.isActive
     ? ` (at index ${one.matchIndex} of ${lastIndex})`
     : ` (it does not respond, and is at index ${one.matchIndex} of ${lastIndex})`;
+}
+
+/** Why the member cannot serve in some partition, as in `n4 has a full disk`. `undefined` if it reports no reason. */
+export function notServingText({ partitions }: ClusterMembers, id: string | undefined): string | undefined {
+  const unfit = partitions.flatMap(({ progress }) => progress).find((one) => one.id === id && one.unfit?.canServe === false)?.unfit;
+  return unfit && `${id} ${unfitText(unfit)}`;
 }
 
 /** Describes the member with the largest lag, as in `n4 at index 120 of 4000`. `undefined` if none lags. */

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type ClusterMembers, type IntendedSet, LedgerlineError } from '@ledgerline/client';
 import type { ClientContext } from '../common/context.ts';
 import { maybeProgress } from '../common/progress.ts';
-import { slowestText } from './members-text.ts';
+import { notServingText, slowestText } from './members-text.ts';
 
 const POLL_MS = 200;
 
@@ -11,6 +11,8 @@ export interface ConvergenceTarget {
   readonly intended: IntendedSet;
   /** The id and incarnation of a removed member. The wait continues while it is still listed. */
   readonly gone?: { readonly id: string; readonly incarnation: string | undefined } | undefined;
+  /** The member that must also be able to serve. A leader of an earlier release promotes it regardless. */
+  readonly incoming?: string | undefined;
   /** The deadline, on the `performance.now()` clock. */
   readonly end: number;
 }
@@ -26,15 +28,21 @@ export async function waitForPartitions(client: ClientContext, awaited: Converge
   using progress = await maybeProgress(client, { label: 'converging', total: client.ledger.partitions, unit: 'partitions' });
   let wasSeen = false;
   let members: ClusterMembers | undefined;
+  const reported = new Set<string>();
   for (;;) {
     const found = await poll(client);
     members = found ?? members;
     if (found !== undefined) {
-      progress.update(found.partitions.length - found.stragglers.length, slowestText(found));
+      const obstacle = notServingText(found, awaited.incoming);
+      progress.update(found.partitions.length - found.stragglers.length, obstacle ?? slowestText(found));
+      if (obstacle !== undefined && !reported.has(obstacle) && !client.isTerminal && client.render.format === 'table') {
+        reported.add(obstacle);
+        client.render.note(`waiting: ${obstacle}`);
+      }
       // Once the new set has been seen, a different one is a later change by another operator. Wait for the
       // partitions to converge on that one.
       wasSeen ||= isSameSet(found.intended, awaited.intended);
-      if (wasSeen && hasConverged(found, awaited)) return { isConverged: true, members };
+      if (wasSeen && obstacle === undefined && hasConverged(found, awaited)) return { isConverged: true, members };
     }
     if (performance.now() >= awaited.end) return { isConverged: false, members };
     await delay(POLL_MS, undefined, { signal: client.signal });

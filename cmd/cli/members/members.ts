@@ -5,7 +5,7 @@ import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit
 import { type ClientFlags, DEFAULT_TIMEOUT, DEFAULT_WAIT, parseDuration } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import type { AddArguments, ChangeArguments, ReplaceArguments } from './members-commands.ts';
-import { intendedText, membersJson, membersText, stragglersJson, stragglerText } from './members-text.ts';
+import { intendedText, membersJson, membersText, notServingText, stragglersJson, stragglerText } from './members-text.ts';
 import { type ConvergenceResult, waitForPartitions } from './members-wait.ts';
 
 /** Exits with 4 if a partition has no leader. */
@@ -75,7 +75,7 @@ async function runChange(args: ChangeArguments, context: Context, change: Member
       () => client.ledger.changeMembers(change, { signal: client.signal, deadlineMs }),
     );
     client.writes.clear();
-    return finish(waiting, result, { wait: args.wait, gone });
+    return finish(waiting, result, { wait: args.wait, gone, incoming: incomingMember(change) });
   });
 }
 
@@ -99,17 +99,28 @@ async function removedMember({ ledger, signal }: ClientContext, change: MembersC
   return members.find(({ id }) => id === change.id);
 }
 
+/** The member that this change promotes, or that replaces another one. */
+function incomingMember(change: MembersChange): string | undefined {
+  if (change.kind === 'replace') return change.by.id;
+  return change.kind === 'promote' ? change.id : undefined;
+}
+
 interface FinishOptions {
   readonly wait: boolean;
+  readonly incoming?: string | undefined;
   readonly gone?: { readonly id: string; readonly incarnation: string } | undefined;
 }
 
 /** Waits for convergence if requested, and prints the result. On timeout, lists the stragglers and exits with 1. */
-async function finish(waiting: ChangeContext, { changed, intended }: MembersChanged, { wait, gone }: FinishOptions): Promise<ExitCode> {
+async function finish(
+  waiting: ChangeContext,
+  { changed, intended }: MembersChanged,
+  { wait, gone, incoming }: FinishOptions,
+): Promise<ExitCode> {
   const { client, end } = waiting;
-  const waited = wait ? await waitForPartitions(client, { intended, gone, end }) : undefined;
+  const waited = wait ? await waitForPartitions(client, { intended, gone, incoming, end }) : undefined;
   printResult(client, { changed, intended }, waited);
-  if (waited !== undefined && !waited.isConverged) throw notConverged(waiting, waited);
+  if (waited !== undefined && !waited.isConverged) throw notConverged(waiting, waited, incoming);
   return EXIT.ok;
 }
 
@@ -129,13 +140,17 @@ function printResult(
   });
 }
 
-function notConverged({ timeout }: ChangeContext, { members }: ConvergenceResult): CommandError {
+function notConverged({ timeout }: ChangeContext, { members }: ConvergenceResult, incoming: string | undefined): CommandError {
+  const obstacle = members && notServingText(members, incoming);
   const reasons = members?.stragglers.map(stragglerText) ?? ['no node responds'];
-  const why =
-    reasons.length === 0 ? 'the leader of partition 1 has not seen the change yet, or still lists the removed member' : reasons.join('; ');
+  const why = reasons.join('; ') || obstacle || 'the leader of partition 1 has not seen the change yet, or still lists the removed member';
+  const action =
+    obstacle === undefined
+      ? 'Start the nodes that are named'
+      : `Keep the other nodes running, and check the log and the free disk space of ${incoming}`;
   return new CommandError(`not converged within ${timeout}: ${why}`, {
     code: 'NOT_CONVERGED',
-    hint: 'the change is accepted. Start the nodes that are named: the partitions then converge automatically. ledgerline members list shows their progress, and the same command waits for them again',
+    hint: `the change is accepted. ${action}: the partitions then converge automatically. ledgerline members list shows their progress, and the same command waits for them again`,
   });
 }
 

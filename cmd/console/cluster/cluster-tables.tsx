@@ -3,6 +3,7 @@
 import type { ClusterStatus, NodeActivity, NodeStatus } from '@ledgerline/client';
 import { wallClockAt } from '../../../rpc/formats/time-zone.ts';
 import { lagOf } from '../../shared/status/concerns.ts';
+import { isLasting } from '../../shared/status/fitness.ts';
 import { bytesAmount } from '../../shared/units.ts';
 import { useTimeZone } from '../api/caller.ts';
 import { Badge, Card, Empty, Table } from '../ui/page.tsx';
@@ -71,6 +72,7 @@ export function NodesCard({ status, partition }: { readonly status: ClusterStatu
             </td>
             <td class="node-role">
               <Role node={node} />
+              <Fitness node={node} />
             </td>
             <td class="number">{count(node.storage && node.applied)}</td>
             <td class="number">{count(lagOf(node, nodes))}</td>
@@ -90,6 +92,19 @@ function Role({ node: { role, isCutOff } }: { readonly node: NodeStatus }) {
   if (isCutOff) return <Badge tone="bad">Cut off</Badge>;
   if (role === 'leader') return <span class="badge leader-badge">Leader</span>;
   return <Badge tone={role === 'unreachable' ? 'bad' : role.endsWith('candidate') ? 'unsure' : 'neutral'}>{ROLE_NAMES[role]}</Badge>;
+}
+
+function Fitness({ node: { unfit, isLinkStalled } }: { readonly node: NodeStatus }) {
+  const reason = unfit?.reason.replaceAll('-', ' ') ?? (isLinkStalled && 'stalled link');
+  // A full disk has its badge beside the free space.
+  if (!reason || unfit?.reason === 'full-disk') return null;
+  const tone = isLasting(unfit) && !unfit.canServe ? 'bad' : 'unsure';
+  return (
+    <>
+      {' '}
+      <Badge tone={tone}>{reason.charAt(0).toUpperCase() + reason.slice(1)}</Badge>
+    </>
+  );
 }
 
 export function ClientsCard({ status, nodes }: { readonly status: ClusterStatus; readonly nodes: readonly NodeActivity[] }) {

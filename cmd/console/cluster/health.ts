@@ -1,7 +1,8 @@
 // Summarizes a cluster's status in words, such as "3 of 3 nodes, can lose 1". It counts voters as `ledgerline can-stop`
 // does, and lists the problems that `ledgerline status` prints. These are pure functions.
 import type { ClusterStatus, NodeStatus } from '@ledgerline/client';
-import { BLOCKED, type Concern, canBecomeLeader, concernsOf } from '../../shared/status/concerns.ts';
+import { type Concern, canBecomeLeader, concernsOf } from '../../shared/status/concerns.ts';
+import { blockedText, isAvailable, isLasting } from '../../shared/status/fitness.ts';
 import { withoutQuorum } from '../../shared/status/lost-entries.ts';
 
 /** An older status proves nothing. It allows for the poll interval and the timeouts of unreachable nodes. */
@@ -58,9 +59,7 @@ function healthOfSample({ status, previous }: StatusSample): Health {
   const quorums = partitions.map((partition) => quorumOf(partition, previous));
   const problems = new Set([
     ...(leaderless.length > 0 ? [withoutQuorum(leaderless)] : []),
-    ...blocked.flatMap(({ partition, blocked }) =>
-      blocked === undefined ? [] : `partition ${partition} commits nothing: ${BLOCKED[blocked]}`,
-    ),
+    ...blocked.map((one) => `partition ${one.partition} commits nothing: ${blockedText(one)}`),
     ...concerns.map(({ message }) => message),
     ...quorums.flatMap(({ behind }) => behind.map((id) => `${id}: catching up with the leader`)),
   ]);
@@ -90,12 +89,17 @@ function healthOfSample({ status, previous }: StatusSample): Health {
 function quorumOf(partition: PartitionStatus, previous: ClusterStatus | undefined): { canLose: number; behind: string[] } {
   const before = previous?.partitions.find((one) => one.partition === partition.partition)?.nodes ?? [];
   const goal = Math.max(0, ...before.map(({ applied }) => applied));
-  const isUsable = (node: NodeStatus): boolean => isConnected(node) && node.storage?.isFull === false && node.applied >= goal;
+  const isUsable = (node: NodeStatus): boolean => isAvailable(node) && node.applied >= goal;
   const [voters = []] = voterSets(partition);
-  const candidates = partition.nodes.filter((node) => voters.includes(node.id) && isUsable(node) && canBecomeLeader(node));
+  // A successor needs no working link to the leader that it replaces.
+  const candidates = partition.nodes.filter(
+    (node) => voters.includes(node.id) && isConnected(node) && node.applied >= goal && canBecomeLeader(node),
+  );
   return {
     canLose: Math.max(0, Math.min(spareVoters(partition, isUsable), candidates.length - 1)),
-    behind: partition.nodes.filter((node) => isConnected(node) && node.role !== 'learner' && node.applied < goal).map(({ id }) => id),
+    behind: partition.nodes
+      .filter((node) => isConnected(node) && node.role !== 'learner' && node.applied < goal && !isLasting(node.unfit))
+      .map(({ id }) => id),
   };
 }
 

@@ -4,6 +4,7 @@ import type { ClusterStatus, NodeStatus } from '@ledgerline/client';
 import { bytesAmount } from '../units.ts';
 import { type ArchiveConcern, archiveConcerns } from './archive-status.ts';
 import { clockWarnings } from './clock-text.ts';
+import { blockedText, canServe, fitnessProblems } from './fitness.ts';
 import { lostEntries } from './lost-entries.ts';
 
 /** The category of a problem. `ledgerline doctor` maps each one to a finding. */
@@ -12,6 +13,7 @@ type Topic =
   | 'entries-lost'
   | 'unreachable'
   | 'cut-off'
+  | 'unfit'
   | 'blocked'
   | 'damage'
   | 'unclear-end'
@@ -45,7 +47,7 @@ export function concernsOf(status: ClusterStatus): Concern[] {
     const where = status.partitions.length > 1 ? `, partition ${partition}` : '';
     add('entries-lost', ...lostEntries(each));
     // `no-space` is omitted here, because each full disk is reported for its own node.
-    if (each.blocked === 'not-acknowledged') add('blocked', `partition ${partition} commits nothing: ${BLOCKED[each.blocked]}`);
+    if (each.blocked === 'not-acknowledged') add('blocked', `partition ${partition} commits nothing: ${blockedText(each)}`);
     const leaderFirstIndex = nodes.find(({ id }) => id === each.leader)?.storage?.firstIndex ?? 0;
     for (const node of nodes) {
       const name = `${node.id}${where}`;
@@ -59,18 +61,13 @@ export function concernsOf(status: ClusterStatus): Concern[] {
         `partition ${partition}: the nodes' histories differ at index ${digestIndex}: stop writing and keep all disks`,
       );
   }
+  add('unfit', ...fitnessProblems(status).map(({ message }) => message));
   if (status.clocks !== undefined) add('clock', ...clockWarnings(status.clocks));
   return [...found, ...archiveConcerns(status)];
 }
 
 const NEEDS_SNAPSHOT =
   'waits for a snapshot, and does not count towards the quorum. If this persists, check the logs and the free disk space of all nodes';
-
-/** Why a partition with a leader commits nothing. */
-export const BLOCKED = {
-  'no-space': 'too few voters have free disk space',
-  'not-acknowledged': 'the disks of a majority do not acknowledge writes',
-} as const;
 
 function nodeConcerns(node: NodeStatus, { name, leader }: { readonly name: string; readonly leader: string }): Concern[] {
   const { id, storage, refusal } = node;
@@ -107,9 +104,10 @@ export function lagOf({ applied, storage }: NodeStatus, nodes: readonly NodeStat
   return storage === undefined ? null : Math.max(...nodes.map((node) => node.applied)) - applied;
 }
 
-/** A node cannot lead if its disk is full, or if its log is corrupt or its tail is in doubt. */
-export function canBecomeLeader({ role, storage }: NodeStatus): boolean {
-  if (storage === undefined || storage.isFull) return false;
+/** A node cannot lead if it cannot serve, or if its log is corrupt or its tail is in doubt. */
+export function canBecomeLeader(node: NodeStatus): boolean {
+  const { role, storage } = node;
+  if (storage === undefined || !canServe(node)) return false;
   const isIntact = storage.damagedRanges === 0 || storage.damage.every(({ to }) => to <= storage.snapshotIndex);
   return role === 'leader' || (storage.claim === undefined && isIntact);
 }

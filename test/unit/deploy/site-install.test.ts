@@ -49,6 +49,27 @@ test('an installation restarts only what changed, and a running node only after 
   assert.equal(existsSync(path('root/etc/ledgerline-gateway/gateway.key')), false);
 });
 
+test('an installation waits minutes for a restarted node that responds, but not for one that is down', async (t) => {
+  for (const [output, expected] of [
+    ['not-serving', 'installed'],
+    ['no-answer', 'no-answer'],
+  ] as const) {
+    const { install, change, machine, markBootstrapped } = await setUp(t);
+    await install();
+    markBootstrapped();
+    await change(DEBUG);
+    const isOk = () => machine.calls.at(-1) === 'can-stop' || machine.calls.length > 120;
+    Object.defineProperty(machine, 'cluster', { get: () => ({ isOk: isOk(), output }) });
+    assert.equal(
+      await install().then(
+        () => 'installed',
+        ({ message }: Error) => message,
+      ),
+      expected,
+    );
+  }
+});
+
 test('a renewal needs no restart, cluster or store', async (t) => {
   const { path, install, change } = await setUp(t);
   await install();

@@ -12,6 +12,8 @@ const STATES = {
   down: { role: 'unreachable', last: 0, applied: 0, digest: '', storage: undefined },
   cutOff: { isCutOff: true },
   full: { storage: { ...HEALTHY_STORAGE, isFull: true } },
+  stalled: { unfit: { reason: 'stalled-disk', forMs: 60_000, canServe: false } },
+  badLink: { isLinkStalled: true },
   behind: { applied: 9 },
   inDoubt: { storage: { ...HEALTHY_STORAGE, claim: { index: 10, term: 1 } } },
   learner: { role: 'learner', applied: 2 },
@@ -102,7 +104,7 @@ test('a failure of a proxy or of authentication is not attributed to the cluster
 });
 
 test('the cluster can lose a node exactly if can-stop allows every node to stop, and every warning of status is listed', () => {
-  const states = ['up', 'down', 'cutOff', 'full', 'behind', 'inDoubt', 'learner'] as const;
+  const states = ['up', 'down', 'cutOff', 'full', 'stalled', 'badLink', 'behind', 'inDoubt', 'learner'] as const;
   const combinations = (length: number): State[][] =>
     length === 1 ? [['up']] : combinations(length - 1).flatMap((start) => states.map((state) => [...start, state]));
   for (const combination of [2, 3, 4, 5].flatMap(combinations)) {

@@ -16,23 +16,28 @@ interface Given {
   readonly storage?: Readonly<Record<string, Partial<StorageStatus>>>;
   /** The nodes that the leader cannot reach. */
   readonly cutOff?: readonly string[];
+  readonly faults?: Readonly<Record<string, Pick<NodeStatus, 'unfit' | 'isLinkStalled'>>>;
+  readonly outage?: { readonly blocked: 'not-acknowledged' } | { readonly committed: undefined };
 }
 
 /** Returns the reasons not to stop `node`, for one partition with 100 required entries. */
-function reasons(node: string, { applied, leader = 'n1', outgoing = [], learners = [], storage = {}, cutOff = [] }: Given): string[] {
+function reasons(
+  node: string,
+  { applied, leader = 'n1', outgoing = [], learners = [], storage = {}, cutOff = [], faults = {}, outage }: Given,
+): string[] {
   const ids = Object.keys(applied);
   const voters = ids.filter((id) => !learners.includes(id) && !(outgoing.length > 0 && id === 'n4'));
   const nodes = ids.map((id): NodeStatus => {
     const at = applied[id];
     if (at === undefined) return { id, role: 'unreachable', last: 0, applied: 0, digest: '', storage: undefined };
     const role = id === leader ? 'leader' : 'follower';
-    return { id, role, last: at, applied: at, digest: 'aa', storage: { ...HEALTHY_STORAGE, ...storage[id] } };
+    return { id, role, last: at, applied: at, digest: 'aa', storage: { ...HEALTHY_STORAGE, ...storage[id] }, ...faults[id] };
   });
   const common = { partition: 1, leader, committed: leader === '' ? undefined : 100 };
   const status: ClusterStatus = {
     cluster: 'c',
     acknowledge: 'durable',
-    partitions: [{ ...common, term: 1, digestIndex: 1, joint: undefined, nodes }],
+    partitions: [{ ...common, term: 1, digestIndex: 1, joint: undefined, nodes, ...outage }],
   };
   const progress = ids.map((id) => ({ id, matchIndex: 100, isActive: !cutOff.includes(id) }));
   const partition = { ...common, voters, outgoing, learners, index: 0, isCommitted: true, lastIndex: 100, progress };
@@ -97,4 +102,41 @@ test('a leader can be stopped only if another node can lead', () => {
   assert.match(reasons('n1', { applied: five, storage })[0] ?? '', /^no node but n1 can lead/);
   assert.deepEqual(reasons('n2', { applied, storage: { n2: damaged, n3: claim } }), []);
   assert.deepEqual(reasons('n1', { applied, storage: { n2: { ...damaged, snapshotIndex: 6 }, n3: claim } }), [], 'a snapshot covers it');
+});
+
+const CAUGHT_UP = { n1: 100, n2: 100, n3: 100 };
+
+test('a voter that cannot serve does not count, even for a moment, and can itself be stopped', () => {
+  for (const [reason, text] of [
+    ['loading', 'is loading its keys or a snapshot'],
+    ['stalled-disk', 'has a stalled disk'],
+    ['lagging', 'is lagging behind its peers'],
+    ['overheated', 'reports the condition overheated'],
+  ] as const) {
+    const given = { applied: CAUGHT_UP, faults: { n3: { unfit: { reason, forMs: 0, canServe: false } } } };
+    assert.deepEqual(reasons('n1', given), [`without n1 there would be 1 of 3 voters, and 2 are needed: n3 ${text}`]);
+    assert.deepEqual(reasons('n3', given), []);
+    assert.deepEqual(reasons('n1', { ...given, applied: { ...CAUGHT_UP, n4: 100, n5: 100 } }), []);
+  }
+});
+
+test('a slow voter counts', () => {
+  assert.deepEqual(
+    reasons('n1', { applied: CAUGHT_UP, faults: { n3: { unfit: { reason: 'slow-disk', forMs: 60_000, canServe: true } } } }),
+    [],
+  );
+});
+
+test('either end of a stalled link can be stopped, but not the third node', () => {
+  const given: Given = { applied: CAUGHT_UP, faults: { n3: { isLinkStalled: true } } };
+  assert.match(reasons('n2', given).join(), /n3 has a stalled link to its leader$/);
+  assert.deepEqual([reasons('n1', given), reasons('n3', given)], [[], []]);
+});
+
+test('during an outage, the leader can be stopped only if it is the node that cannot serve', () => {
+  const faults = { n1: { unfit: { reason: 'stalled-network', forMs: 0, canServe: false } } };
+  for (const outage of [{ blocked: 'not-acknowledged' }, { committed: undefined }] as const) {
+    assert.deepEqual(reasons('n1', { applied: CAUGHT_UP, outage, faults }), []);
+    assert.equal(reasons('n1', { applied: CAUGHT_UP, outage }).length, 1);
+  }
 });

@@ -51,7 +51,39 @@ test('a cut-off voter, a leader out of reach and a stalled partition need attent
   assert.deepEqual(warningsOf(statusOf([away, nodeOf('n2')])), ['n1: leads, but cannot be reached from here']);
   const well = statusOf([nodeOf('n1')]);
   const stalled = { ...well, partitions: well.partitions.map((one) => ({ ...one, blocked: 'not-acknowledged' as const })) };
-  assert.match(warningsOf(stalled).join(), /^partition 1 commits nothing: the disks of a majority/);
+  assert.match(
+    warningsOf(stalled).join(),
+    /^partition 1 commits nothing: a majority does not acknowledge writes, because of the network or the disks$/,
+  );
+});
+
+function unfitNode(id: string, reason: string, forMs: number): NodeStatus {
+  return { ...nodeOf(id), unfit: { reason, forMs, canServe: false } };
+}
+
+test('unfitness is shown at once, and needs attention after ten seconds', () => {
+  const after = (forMs: number) => statusOf([nodeOf('n1'), unfitNode('n2', 'stalled-disk', forMs)]);
+  assert.deepEqual(warningsOf(after(9_999)), []);
+  assert.match(statusText(after(1)), /^unfit: n2 \(stalled-disk\)$/m);
+  assert.match(JSON.stringify(statusJson(after(1))), /"unfit":{"reason":"stalled-disk","forMs":1,"canServe":false}/);
+  assert.deepEqual(warningsOf(after(10_000)), ['n2 has a stalled disk (unfit for 10.0 s)']);
+});
+
+test('a fault is reported once with its partitions, even if its reason is from a later release', () => {
+  const sick = (forMs: number) => [nodeOf('n1'), unfitNode('n2', 'overheated', forMs)];
+  assert.deepEqual(warningsOf(statusOf(sick(30_000), sick(20_000))), ['n2 reports the condition overheated (unfit for 30.0 s)']);
+  assert.match(warningsOf(statusOf(sick(0), sick(20_000))).join(), /^n2 reports the condition overheated in partition 2 /);
+  const full = { ...unfitNode('n1', 'full-disk', 20_000), storage: { ...STORAGE, isFull: true } };
+  assert.deepEqual(warningsOf(statusOf([full])), ['n1: disk full, read-only (1 B free)']);
+});
+
+test('a stalled link is attributed to the node that reports a stalled network, and never to disks', () => {
+  const behindLink = (id: string): NodeStatus => ({ ...nodeOf(id), isLinkStalled: true });
+  assert.deepEqual(warningsOf(statusOf([nodeOf('n1'), behindLink('n2')])), ['n2 has a stalled link to the leader n1']);
+  const status = statusOf([unfitNode('n1', 'stalled-network', 500), behindLink('n2'), behindLink('n3')]);
+  assert.deepEqual(warningsOf(status), []);
+  const partitions = status.partitions.map((one) => ({ ...one, blocked: 'not-acknowledged' as const }));
+  assert.deepEqual(warningsOf({ ...status, partitions }), ['partition 1 commits nothing: n1 has stalled links to its peers']);
 });
 
 test("a follower needs attention if its log ends before the leader's begins", () => {

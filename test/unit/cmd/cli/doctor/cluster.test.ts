@@ -86,6 +86,21 @@ test('a voter that is cut off fails the check, and counts against the voters tha
   assert.equal(found.find(({ check }) => check === 'voters')?.message, '3 voters, 2 available: no more may fail');
 });
 
+test('lasting unfitness fails the check if the node cannot serve, and is otherwise a warning', async () => {
+  const stalled = { reason: 'stalled-disk', forMs: 30_000, canServe: false };
+  const nodes = [{}, { unfit: { ...stalled, reason: 'slow-disk', canServe: true } }, { unfit: stalled }];
+  assert.deepEqual(await concerns({ nodes }), [
+    'WARN fitness: n2 has a much slower disk than its peers (unfit for 30.0 s)',
+    'FAIL fitness: n3 has a stalled disk (unfit for 30.0 s)',
+  ]);
+  const found = await diagnoseCluster(async () => clusterWith({ nodes }), { signal: new AbortController().signal });
+  assert.deepEqual(
+    found.filter(({ check }) => check === 'voters' || check === 'lag').map(({ message }) => message),
+    ['3 voters, 2 available: no more may fail', 'no reachable node lags, apart from the unfit n3'],
+  );
+  assert.deepEqual(await concerns({ nodes: [{}, {}, { unfit: { ...stalled, forMs: 3_000 } }] }), []);
+});
+
 test('a partition that has a leader but cannot commit fails the check', async () => {
   for (const blocked of ['no-space', 'not-acknowledged'] as const) {
     const partitions = clusterWith().status.partitions.map((partition) => ({ ...partition, blocked }));

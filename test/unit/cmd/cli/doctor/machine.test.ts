@@ -272,3 +272,12 @@ test('directories that systemd has yet to create cause warnings, but an unwritab
   assert.deepEqual(await problems('var/lib/ledgerline'), ['WARN disk speed', 'WARN messages']);
   assert.deepEqual(await problems('data'), ['FAIL disk speed', 'WARN messages']);
 });
+
+test('a disk that hangs fails the measurement after ten seconds', async (context) => {
+  const machine = await machineIn(context);
+  const disk: Disk = { ...machine.disk, open: () => new Promise(() => {}) };
+  context.mock.timers.enable({ apis: ['setTimeout'] });
+  const measured = MACHINE_CHECKS.find(({ name }) => name === 'disk speed')?.run({ ...machine, disk });
+  context.mock.timers.tick(10_000);
+  await assert.rejects(async () => measured, /the disk did not respond within 10 s/);
+});

@@ -8,7 +8,7 @@ import { type KubernetesApi, KubernetesError } from '../../../../../cmd/shared/k
 import { HEALTHY_STORAGE } from '../../../../support/storage-status.ts';
 
 /** `denied` and `opening` describe the archive. A `lagging` node still passes its readiness probe. */
-type Health = 'ok' | 'denied' | 'opening' | 'lagging' | 'unready' | 'crashing' | 'restarting';
+type Health = 'ok' | 'denied' | 'opening' | 'lagging' | 'loading' | 'slow-disk' | 'unready' | 'crashing' | 'restarting';
 
 function podOf(name: string, health: Health, { revision = 'old', createdAt = 0 } = {}): Pod {
   return {
@@ -34,7 +34,18 @@ function clusterOf(healths: readonly Health[]): Cluster {
     const archive = { ...counters, url: 's3://a', offset: health === 'opening' ? undefined : 0, failure };
     const storage = health === 'crashing' ? undefined : { ...HEALTHY_STORAGE, archive };
     const applied = health === 'lagging' ? 1 : 9;
-    return { id: at === 2 ? 'a-2-5f0c11ab' : `a-${at}`, role: at === 0 ? 'leader' : 'follower', last: 9, applied, digest: '', storage };
+    const fitness = (health === 'loading' || health === 'slow-disk') && {
+      unfit: { reason: health, forMs: 0, canServe: health !== 'loading' },
+    };
+    return {
+      id: at === 2 ? 'a-2-5f0c11ab' : `a-${at}`,
+      role: at === 0 ? 'leader' : 'follower',
+      last: 9,
+      applied,
+      digest: '',
+      storage,
+      ...fitness,
+    };
   });
   const common = { partition: 1, leader: 'a-0', committed: 9 };
   const intended = { voters: nodes.map(({ id }) => id), learners: [] };
@@ -114,6 +125,19 @@ test('a store that never responds stops the rollout too', async () => {
     'evict 1',
     'no progress for 60 seconds: a-1 has not opened its archive',
   ]);
+});
+
+test('a node that is loading holds up the rollout, and a slow one does not', async () => {
+  assert.deepEqual(await release('ok', 'ok', 'ok')('values', 'loading'), [
+    'evict 1',
+    'no progress for 60 seconds: a-1 is loading its keys or a snapshot',
+  ]);
+  assert.deepEqual(await release('ok', 'ok', 'ok')('values', 'slow-disk'), ['evict 1', 'evict 2', 'evict 0']);
+  const pods = [podOf('a-0', 'ok'), podOf('a-1', 'unready'), podOf('a-2', 'ok')];
+  assert.deepEqual(nextNodeStep({ replicas: 3, pods, isOutdated: (pod) => pod !== pods[1] }, clusterOf(['ok', 'loading', 'ok'])), {
+    kind: 'waiting',
+    reason: 'a-1 is not ready: it is loading its keys or a snapshot',
+  });
 });
 
 test('a problem that all nodes had does not block the replacements, but is reported', async () => {

@@ -67,6 +67,16 @@ test('a change waits for lagging partitions, and lists them on timeout', async (
   assert.deepEqual([(await running).code, (await running).out.split('\n')[0]], [0, 'nothing to change: voters n1; learners n4']);
 });
 
+test('a promoted node must be able to serve, even if the partitions have converged', async (t) => {
+  const host = await hostOf(t);
+  host.world.partition.unfit = { reason: 'loading', forMs: 0, hasFitterPeer: true };
+  const { error, err } = await host.run(runPromote, { id: 'n1', wait: true, timeout: '3s' });
+  assert.equal(err, 'waiting: n1 is loading its keys or a snapshot\n');
+  assert.equal(error?.message, 'not converged within 3s: n1 is loading its keys or a snapshot');
+  host.world.partition.unfit = { reason: 'slow-disk', forMs: 0, hasFitterPeer: true };
+  assert.equal((await host.run(runPromote, { id: 'n1', wait: true })).code, 0);
+});
+
 test('an interrupted wait for an accepted change exits with 130', async (t) => {
   const host = await hostOf(t);
   host.world.node.convergesAtOnce = false;
