@@ -91,7 +91,8 @@ export function logNodeEvent(log: Log, event: NodeEvent): void {
 function nextStepOf({ why, silent }: Outage): string {
   const names = silent.join(', ');
   if (silent.length === 0) return 'all voters respond: read the logs of the others, and run `ledgerline status`';
-  if (why === 'not-acknowledged') return `check the disks of ${names}: they are not persisting the entries that this node sends`;
+  if (why === 'not-acknowledged')
+    return `check the disks of ${names}, and the network to them: \`ledgerline status\` shows which is stalled`;
   return `start ${names}, or repair the network between them and this node`;
 }
 

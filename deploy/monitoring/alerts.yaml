@@ -16,7 +16,18 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }}: partition {{ $labels.partition }} cannot commit, although {{ $labels.node }} is its leader"
-          description: "Disk writes hang on other nodes. The leader's log event `outage` lists them: docs/operating/logs.md."
+          description: "Disks or links are stalled. `ledgerline status` shows which: docs/operating/runbook.md, an unfit node."
+      # Nodes of earlier releases report only a full disk.
+      - alert: LedgerlineMajorityUnfit
+        expr: >-
+          2 * count by (job, partition) (
+          (ledgerline_can_serve == 0 or (ledgerline_voters and on (job, node) ledgerline_disk_full > 0))
+          unless ledgerline_is_voter == 0) >= max by (job, partition) (ledgerline_voters)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }}: the voters that can serve partition {{ $labels.partition }} are not a majority"
+          description: "`ledgerline status` shows the reasons: docs/operating/runbook.md, an unfit node."
       - alert: LedgerlineNodeDown
         expr: up{job=~"ledgerline.*"} == 0
         for: 1m
@@ -92,7 +103,7 @@ groups:
           description: "Start all voters, so that they can resolve it: docs/operating/runbook.md."
       - alert: LedgerlineDiskFull
         expr: ledgerline_disk_full > 0
-        labels: { severity: critical }
+        labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: the disk of {{ $labels.node }} is full, and the node refuses transactions"
           description: "Free space, and the node resumes automatically: docs/operating/runbook.md."
@@ -146,6 +157,23 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: entries on the disk of {{ $labels.node }} were corrupt"
           description: "Repair is automatic, but the disk may be failing: docs/operating/runbook.md."
+      # A full disk and a wrong clock have their own alerts. A node of a large ledger loads for minutes at every start.
+      - alert: LedgerlineNodeUnfit
+        expr: >-
+          group by (job, node) (ledgerline_unfit_seconds{reason!~"full-disk|wrong-clock|loading"} >= 10
+          or ledgerline_unfit_seconds{reason="loading"} >= 600)
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.node }} is running, but is stalled, slow or behind"
+          description: "`ledgerline status` shows the reason. Stop no other node: docs/operating/runbook.md, an unfit node."
+      - alert: LedgerlineLinkStalled
+        expr: group by (job, node, follower) (ledgerline_follower_link_stalled > 0)
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: the network loses some of the traffic between {{ $labels.node }} and {{ $labels.follower }}"
+          description: "Check the MTU and the firewalls between the peer ports: docs/operating/runbook.md, an unfit node."
       - alert: LedgerlineFollowerBehind
         expr: ledgerline_follower_lag_entries > 10000 or ledgerline_follower_active == 0
         for: 10m

@@ -1,6 +1,6 @@
 // grpc.health.v1 on the client port, for orchestrators. `liveness` is SERVING while the process responds. The empty
 // name, for the whole server, is SERVING after bootstrap. `readiness` is SERVING while the node knows the leader of
-// every partition. `caught-up` is SERVING while it also has all committed entries, and free disk space.
+// every partition. `caught-up` is SERVING while it also has all committed entries, and is fit to serve them.
 // Liveness does not depend on the quorum, because an orchestrator must not restart nodes when the quorum is lost.
 import {
   type MethodDefinition,
@@ -12,6 +12,7 @@ import {
 } from '@grpc/grpc-js';
 import { grpc } from '#gen/health.js';
 import type { NodeService } from '../../consensus/ports/service.ts';
+import { consequencesOf } from '../../consensus/vocabulary/fitness.ts';
 
 const wire = grpc.health.v1;
 type Request = grpc.health.v1.HealthCheckRequest;
@@ -131,9 +132,9 @@ export class HealthService {
 
   /** Recomputes `caught-up`. Concurrent callers share one computation. Never rejects. */
   #refreshCaughtUp(): Promise<void> {
-    this.#refreshing ??= isCaughtUp(this.#node).then((caughtUp) => {
+    this.#refreshing ??= whyNotCaughtUp(this.#node).then((reason) => {
       this.#refreshing = undefined;
-      this.#set(CAUGHT_UP, caughtUp && this.#node !== undefined ? SERVING : NOT_SERVING);
+      this.#set(CAUGHT_UP, reason === undefined && this.#node !== undefined ? SERVING : NOT_SERVING);
     });
     return this.#refreshing;
   }
@@ -157,18 +158,23 @@ export class HealthService {
   }
 }
 
-/**
- * Whether every partition can serve a linearizable read here, which implies that this node has every committed entry.
- * False while the disk is full: the node then accepts no entries, so it is not safe to stop other nodes.
- */
-export async function isCaughtUp(node: NodeService | undefined): Promise<boolean> {
-  if (node === undefined || node.partition(1)?.storageStatus().isFull === true) return false;
-  const nothing = { kind: 'get-many', keys: [] } as const;
-  const reads = Array.from({ length: node.genesis.partitions }, (_, at) =>
-    node.partition(at + 1)?.readState(nothing, { kind: 'linearizable' }, CAUGHT_UP_MS),
-  );
-  const answers = await Promise.all(reads).catch(() => [undefined]);
-  return answers.every((answer) => answer !== undefined && answer.kind !== 'refused');
+/** Why this node must not be relied on while another one is stopped, or `undefined` if it can be. Never rejects. */
+export async function whyNotCaughtUp(node: NodeService | undefined): Promise<string | undefined> {
+  if (node === undefined) return 'this node is starting or stopping';
+  const reasons = await Promise.all(Array.from({ length: node.genesis.partitions }, (_, at) => whyBehind(node, at + 1)));
+  return reasons.find((reason) => reason !== undefined);
+}
+
+async function whyBehind(node: NodeService, number: number): Promise<string | undefined> {
+  const partition = node.partition(number);
+  const { unfit, leader } = partition?.status() ?? {};
+  const reason = partition?.storageStatus().isFull ? 'full-disk' : unfit?.reason;
+  if (!consequencesOf(reason).canServe) return `this node cannot serve partition ${number}: ${reason}`;
+  // A slow replica could miss the deadline of the read. If it fell behind, its reason would be `lagging`.
+  if (reason === 'slow-disk' && leader !== undefined) return undefined;
+  // A replica that has just started is not yet known to lag. A linearizable read proves that it has all commits.
+  const answer = await partition?.readState({ kind: 'get-many', keys: [] }, { kind: 'linearizable' }, CAUGHT_UP_MS).catch(() => undefined);
+  return answer === undefined || answer.kind === 'refused' ? `this node lacks committed entries of partition ${number}` : undefined;
 }
 
 function answerOf(found: ServingStatus): Answer {

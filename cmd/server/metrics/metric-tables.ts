@@ -3,9 +3,12 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 import type { NodeEvent } from '../../../consensus/node/background/events.ts';
 import type { PartitionStatus, StorageStatus } from '../../../consensus/ports/service.ts';
+import { consequencesOf } from '../../../consensus/vocabulary/fitness.ts';
+import type { NodeId } from '../../../consensus/vocabulary/types.ts';
 
 /** The status of one partition on this node. */
 export interface PartitionReading {
+  readonly id: NodeId;
   readonly status: PartitionStatus;
   readonly storage: StorageStatus;
 }
@@ -27,6 +30,16 @@ export const PARTITION_GAUGES: readonly PartitionGauge[] = [
     name: 'ledgerline_is_leader',
     help: '1 if this node leads the partition, else 0.',
     read: ({ status }) => Number(status.role === 'leader'),
+  },
+  {
+    name: 'ledgerline_is_voter',
+    help: '1 if this node is a voter of the partition, else 0.',
+    read: ({ id, status }) => Number(status.membership.voters.includes(id)),
+  },
+  {
+    name: 'ledgerline_can_serve',
+    help: '0 if this node is unfit for a reason that keeps it from serving current data, else 1.',
+    read: ({ status }) => Number(consequencesOf(status.unfit?.reason).canServe),
   },
   { name: 'ledgerline_term', help: 'Current Raft term on this node.', read: ({ status }) => status.term },
   {

@@ -9,7 +9,7 @@ import type { NodeService } from '../../../consensus/ports/service.ts';
 import { DECLINE_REASONS } from '../../../consensus/vocabulary/accounts.ts';
 import type { KeyIndexStats } from '../../../log/keys/node-key-index.ts';
 import type { ClientMeter, RpcEvent } from '../../../rpc/events.ts';
-import { isCaughtUp, partitionsWithoutLeader } from '../../../rpc/health/health.ts';
+import { partitionsWithoutLeader, whyNotCaughtUp } from '../../../rpc/health/health.ts';
 import { VERSION } from '../../../rpc/version.ts';
 import { EVENT_COUNTERS, metricFactory, PARTITION_GAUGES, type PartitionReading } from './metric-tables.ts';
 import { timedDisk } from './timed-disk.ts';
@@ -57,6 +57,18 @@ export class NodeMetrics {
     '1 if a follower responded within the last election timeout, else 0. Reported by the leader.',
     'partition',
     'follower',
+  );
+  readonly #linkStalled = this.#create.gauge(
+    'ledgerline_follower_link_stalled',
+    '1 if the network loses some of the traffic with a follower, such as all large packets, else 0. Reported by the leader.',
+    'partition',
+    'follower',
+  );
+  readonly #unfit = this.#create.gauge(
+    'ledgerline_unfit_seconds',
+    'How long this node has been unfit without interruption; absent while it is fit. `reason` is the current reason.',
+    'partition',
+    'reason',
   );
   readonly #freeBytes = this.#create.gauge('ledgerline_disk_free_bytes', 'Free space of the file system with the data directory.');
   readonly #full = this.#create.gauge(
@@ -185,9 +197,7 @@ export class NodeMetrics {
 
   /** The reason why this node is not caught up, or `undefined` if it is. */
   async whyNotCaughtUp(): Promise<string | undefined> {
-    const why = this.whyNotReady();
-    if (why !== undefined || (await isCaughtUp(this.#sources?.node))) return why;
-    return 'this node lacks committed entries, or its disk is full';
+    return this.whyNotReady() ?? whyNotCaughtUp(this.#sources?.node);
   }
 
   /** All metrics in the Prometheus text format. */
@@ -206,7 +216,8 @@ export class NodeMetrics {
     this.#readTls(this.#tlsSource);
     this.#readAccounts(this.#sources?.node);
     this.#readKeyIndex(this.#sources?.keyIndexStats?.());
-    for (const gauge of [this.#outage, this.#lag, this.#active, this.#clock, this.#ahead, this.#streams]) gauge.reset();
+    for (const gauge of [this.#outage, this.#lag, this.#active, this.#linkStalled, this.#unfit, this.#clock, this.#ahead, this.#streams])
+      gauge.reset();
     for (const { gauge } of this.#partitions) gauge.reset();
     const readings = readingsOf(this.#sources?.node);
     this.#readArchive(readings);
@@ -227,11 +238,13 @@ export class NodeMetrics {
 
   #readPartition(reading: PartitionReading): void {
     const { status, storage } = reading;
-    const { partition, followers, lastIndex } = status;
+    const { partition, followers, lastIndex, unfit } = status;
+    if (unfit !== undefined) this.#unfit.set({ partition, reason: unfit.reason }, unfit.forMs / 1000);
     for (const { read, gauge } of this.#partitions) gauge.set({ partition }, read(reading));
-    for (const { id: follower, matchIndex, isActive } of followers) {
+    for (const { id: follower, matchIndex, isActive, isLinkStalled = false } of followers) {
       this.#lag.set({ partition, follower }, lastIndex - matchIndex);
       this.#active.set({ partition, follower }, Number(isActive));
+      this.#linkStalled.set({ partition, follower }, Number(isLinkStalled));
     }
     // All partitions are on one disk.
     this.#freeBytes.set(storage.freeBytes);
@@ -240,8 +253,9 @@ export class NodeMetrics {
 }
 
 function readingsOf(node: NodeService | undefined): PartitionReading[] {
-  const services = Array.from({ length: node?.genesis.partitions ?? 0 }, (_, at) => node?.partition(at + 1) ?? []).flat();
-  return services.map((service) => ({ status: service.status(), storage: service.storageStatus() }));
+  if (node === undefined) return [];
+  const services = Array.from({ length: node.genesis.partitions }, (_, at) => node.partition(at + 1) ?? []).flat();
+  return services.map((service) => ({ id: node.id, status: service.status(), storage: service.storageStatus() }));
 }
 
 /**

@@ -57,6 +57,16 @@ const MISSING_ARCHIVE: Case = [
   'ledgerline_archive_restorable_offset 0',
 ];
 
+/** Three voters, of which n2 cannot serve, and a learner that cannot serve either. */
+const ONE_OF_THREE_UNFIT = [
+  'ledgerline_voters{node="n1"} 3',
+  'ledgerline_can_serve{node="n2"} 0',
+  'ledgerline_voters{node="n2"} 3',
+  'ledgerline_disk_full{node="n2"} 1',
+  'ledgerline_can_serve{node="n4"} 0',
+  'ledgerline_is_voter{node="n4"} 0',
+];
+
 type Case = readonly [metric: string, well: string, ill: string, ...steady: string[]];
 
 /**
@@ -66,6 +76,14 @@ type Case = readonly [metric: string, well: string, ill: string, ...steady: stri
 const CASES: Readonly<Record<string, Case>> = {
   LedgerlineNoLeader: ['ledgerline_has_leader{partition="1"}', '1x120', '1 0x119'],
   LedgerlineNothingCommits: ['ledgerline_outage{why="not-acknowledged"}', '_x120', '1x120'],
+  LedgerlineMajorityUnfit: ['ledgerline_can_serve{node="n1"}', '1x114 0 1x4', '1 0x119', ...ONE_OF_THREE_UNFIT],
+  LedgerlineNodeUnfit: [
+    'ledgerline_unfit_seconds{reason="stalled-disk"}',
+    '9x120',
+    '0+60x120',
+    'ledgerline_unfit_seconds{reason="full-disk"} 900',
+  ],
+  LedgerlineLinkStalled: ['ledgerline_follower_link_stalled{follower="n3"}', '0x113 1 1 0x4', '0 1x119'],
   LedgerlineNodeDown: ['up{job="ledgerline"}', '1x120', '1 0x119'],
   LedgerlineClusterGone: ['up{job="ledgerline"}', '1x120', '1x10 stale'],
   LedgerlineNodeMissing: ['up{job="ledgerline"}', '1x120', '1x10 stale', ...ONE_OF_THREE_INACTIVE],
@@ -104,6 +122,8 @@ const CASES: Readonly<Record<string, Case>> = {
 };
 
 const FURTHER_CASES: readonly (readonly [alert: string, Case])[] = [
+  ['LedgerlineMajorityUnfit', ['ledgerline_disk_full{node="n1"}', '0x120', '0 1x119', ...ONE_OF_THREE_UNFIT]],
+  ['LedgerlineNodeUnfit', ['ledgerline_unfit_seconds{reason="loading"}', '_x106 0+60x14', '0+60x120']],
   ['LedgerlineUnrestorable', MISSING_ARCHIVE],
   ['LedgerlineNoGateway', ['up{job="gateway"}', '1x120', '0x120', 'up{job="pushgateway"} 0']],
   ['LedgerlineNoGateway', ['ledgerline_gateway_ready{job="api"}', '1x120', '1x10 stale']],

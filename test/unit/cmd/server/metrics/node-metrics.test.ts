@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { type TestContext, test } from 'node:test';
 import { listenForScrapes } from '../../../../../cmd/server/metrics/metrics-server.ts';
 import { NodeMetrics } from '../../../../../cmd/server/metrics/node-metrics.ts';
+import type { NodeId } from '../../../../../consensus/vocabulary/types.ts';
 import { memoryDisk } from '../../../../../log/memory/memory-disk.ts';
 import { ListenError } from '../../../../../rpc/server-options.ts';
 import { VERSION } from '../../../../../rpc/version.ts';
@@ -45,6 +46,43 @@ test('a node is live before it serves, ready while it knows all leaders, and not
   assert.equal((await ask('/readyz'))[0], 503);
   assert.match((await ask('/caught-up')).join(), /^503,this node does not serve clients/);
   assert.deepEqual(await linesOf(metrics, 'ledgerline_has_leader'), []);
+});
+
+test('a partition that cannot serve fails only /caught-up, and a slow one fails no check', async (t) => {
+  const metrics = new NodeMetrics('n1');
+  const { ask } = await serve(t, metrics);
+  const node = new FakeNode();
+  const partition = node.partitions[1] ?? assert.fail();
+  metrics.serve({ node, openStreams: () => [] });
+  for (const reason of ['loading', 'lagging', 'stalled-disk', 'stalled-network', 'full-disk'] as const) {
+    partition.unfit = { reason, forMs: 0, hasFitterPeer: false };
+    assert.deepEqual(await ask('/caught-up'), [503, `this node cannot serve partition 2: ${reason}\n`]);
+    for (const path of ['/livez', '/readyz']) assert.deepEqual(await ask(path), [200, 'ok\n']);
+  }
+  partition.unfit = { reason: 'wrong-clock', forMs: 60_000, hasFitterPeer: true };
+  assert.deepEqual(await ask('/caught-up'), [200, 'ok\n']);
+  partition.unfit = { ...partition.unfit, reason: 'slow-disk' };
+  partition.readState = async () => ({ kind: 'refused', code: 'OVERLOADED', outcome: 'none' });
+  assert.deepEqual(await ask('/caught-up'), [200, 'ok\n']);
+});
+
+test('the metrics of fitness follow the verdict, and no reason outlives it', async () => {
+  const metrics = new NodeMetrics('n1');
+  const node = new FakeNode();
+  const partition = node.partitions[1] ?? assert.fail();
+  metrics.serve({ node, openStreams: () => [] });
+  const lines = async () => (await metrics.text()).match(/(?<=^ledgerline_)(is_voter|can_serve|unfit|follower_link)\w*{partition="2".*/gm);
+  partition.unfit = { reason: 'stalled-network', forMs: 1_500, hasFitterPeer: true };
+  partition.followers = [{ id: 'n2' as NodeId, matchIndex: 0, isActive: true, isLinkStalled: true }];
+  assert.deepEqual(await lines(), [
+    'is_voter{partition="2",node="n1"} 1',
+    'can_serve{partition="2",node="n1"} 0',
+    'follower_link_stalled{partition="2",follower="n2",node="n1"} 1',
+    'unfit_seconds{partition="2",reason="stalled-network",node="n1"} 1.5',
+  ]);
+  partition.unfit = undefined;
+  partition.followers = [];
+  assert.deepEqual(await lines(), ['is_voter{partition="2",node="n1"} 1', 'can_serve{partition="2",node="n1"} 1']);
 });
 
 test('the archive has metrics only while it is configured, and repeated scrapes do not inflate its counters', async () => {
