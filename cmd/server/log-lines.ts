@@ -148,6 +148,8 @@ const DRIVER_LINES: Lines<Exclude<NodeEvent['kind'], 'core'>> = {
   'clock-differs': ['warn', 'detected clock skew on a node: set up NTP on that machine (see timedatectl)'],
   'time-ahead': ['warn', 'the last transaction has a future timestamp: new transactions get the same one until it passes'],
   'space-low': ['error', 'low disk space: this node refuses transactions until space is freed'],
+  unfit: ['warn', 'this node cannot do its job for the partition; leadership and readers move to a fitter node, if there is one'],
+  fit: ['info', 'this node can do its job for the partition again'],
   'space-back': ['info', 'disk space has recovered'],
 };
 

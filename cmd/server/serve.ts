@@ -435,6 +435,7 @@ async function startNode(
     timing: config.raft,
     transport: peers.transport,
     isConnected: (other) => peers.transport.isConnected(other),
+    laneProgress: (other) => peers.transport.laneProgress(other),
     chainDigest,
     seed: randomBytes(4).readUInt32LE(),
     invariants: 'cheap',

@@ -10,9 +10,6 @@ import { isQuorum } from './quorum.ts';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate, resetElectionTimer } from './role-changes.ts';
 import type { LeaderState, StepContext } from './state.ts';
 
-/** The number of election timeouts for which a leader tolerates its own disk lagging behind the commit index. */
-const SLOW_DISK_TIMEOUTS = 2;
-
 /**
  * Elections are staggered when the connection to the leader is lost. The first node campaigns after
  * `FIRST_CAMPAIGN_TICKS`, by which time all nodes have noticed the loss and will grant votes. Each further node waits
@@ -166,19 +163,6 @@ export function mayCheckEarly(context: StepContext, leading: LeaderState): boole
 function isQuorumActive({ config, state }: StepContext, { followers }: LeaderState): boolean {
   const active = new Set<NodeId>([config.id, ...followers.flatMap(({ id, recentlyActive }) => (recentlyActive ? [id] : []))]);
   return isQuorum(state.configurations.current, (voter) => active.has(voter));
-}
-
-/**
- * A leader responds to clients only for entries on its own disk. If that disk stalls while the followers commit, one of
- * them would serve clients better, so the leader steps down. If the followers are no faster, it remains the leader.
- */
-export function checkOwnDisk(context: StepContext, leading: LeaderState): void {
-  const { config, state } = context;
-  const { persistedIndex, persistedSequence } = state.durability;
-  const isBehind = state.commitIndex > persistedIndex && leading.slowDisk.sequence === persistedSequence;
-  leading.slowDisk = { sequence: persistedSequence, ticks: isBehind ? leading.slowDisk.ticks + 1 : 0 };
-  if (leading.slowDisk.ticks < SLOW_DISK_TIMEOUTS * config.electionTicks) return;
-  becomeFollower(context, { term: state.term, leader: undefined, reason: 'slow-disk' });
 }
 
 function maybeCampaign(context: StepContext): void {

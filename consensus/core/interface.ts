@@ -147,6 +147,8 @@ type InputEvent =
   | { readonly kind: 'hold-back'; readonly isHeldBack: boolean }
   /** The node would be a poor leader: it delays its campaign, so that it is elected only if no other node is. */
   | { readonly kind: 'delay-campaign'; readonly isCampaignDelayed: boolean }
+  /** A leader becomes a follower in the same term, because it can neither do its job nor transfer its leadership. */
+  | { readonly kind: 'step-down' }
   /**
    * All other voters have responded in two consecutive rounds, and none of them was the leader. `furthest` is the
    * highest position (by term, then index) that any of their logs held durably and intact in the second round,
@@ -211,7 +213,7 @@ export type CoreEvent =
   | {
       readonly kind: 'stepped-down';
       readonly term: number;
-      readonly reason: 'higher-term' | 'no-quorum' | 'held-back' | 'removed' | 'slow-disk';
+      readonly reason: 'higher-term' | 'no-quorum' | 'held-back' | 'removed' | 'unfit';
     }
   /** An append, a truncation or a snapshot changed the active configuration. Emitted at most once per step. */
   | { readonly kind: 'configuration-changed'; readonly index: number; readonly configuration: Configuration }

@@ -438,7 +438,7 @@ function checkMessages(ready: Ready, after: State): void {
  * `timeout-now` goes only to a follower that has the whole log, and only when no client waits for a proposal that this
  * leader could still answer.
  */
-function checkTimeoutNow(message: TimeoutNow, { role, term, log, appliedIndex, durability }: State): void {
+function checkTimeoutNow(message: TimeoutNow, { role, term, log, appliedIndex, durability, isCampaignDelayed }: State): void {
   assert(
     role.kind === 'leader' && message.term === term && role.transfer?.to === message.to,
     'timeout-now is sent only to the target of a leadership transfer',
@@ -446,8 +446,8 @@ function checkTimeoutNow(message: TimeoutNow, { role, term, log, appliedIndex, d
   const match = role.followers.find(({ id }) => id === message.to)?.matchIndex;
   assert(match === log.lastIndex, 'the target of a leadership transfer has the whole log');
   assert(
-    appliedIndex === log.lastIndex || durability.persistedIndex < log.lastIndex,
-    'a leader applies its durable log before it transfers leadership',
+    appliedIndex === log.lastIndex || durability.persistedIndex < log.lastIndex || isCampaignDelayed,
+    'a fit leader applies its durable log before it transfers leadership',
   );
 }
 

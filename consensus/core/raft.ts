@@ -9,7 +9,6 @@ import { lowerClaim, maybeLeaveRecoveredTerm, maybeSettleClaim } from './claim.t
 import { isHardStateDurable, issueWrite, notePersisted } from './durability.ts';
 import { Effects } from './effects.ts';
 import {
-  checkOwnDisk,
   checkQuorum,
   handleLeaderLost,
   handlePreVoteReply,
@@ -246,6 +245,9 @@ function handleInput(context: StepContext, input: Input): void {
     case 'delay-campaign':
       state.isCampaignDelayed = input.isCampaignDelayed;
       break;
+    case 'step-down':
+      if (state.role.kind === 'leader') becomeFollower(context, { term: state.term, leader: undefined, reason: 'unfit' });
+      break;
     case 'claim-lowered':
       lowerClaim(context, input.furthest);
       break;
@@ -303,8 +305,6 @@ function handleTick(context: StepContext, beginsPeriod: boolean): void {
     checkQuorum(context, state.role);
     if (state.role.kind !== 'leader') return;
   }
-  checkOwnDisk(context, state.role);
-  if (state.role.kind !== 'leader') return;
   tickTransfer(context, state.role);
   if (state.heartbeatElapsedTicks < config.heartbeatTicks) return;
   state.heartbeatElapsedTicks = 0;

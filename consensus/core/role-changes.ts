@@ -23,7 +23,7 @@ export function becomeFollower(
   to: {
     readonly term: number;
     readonly leader: NodeId | undefined;
-    readonly reason: 'higher-term' | 'no-quorum' | 'held-back' | 'removed' | 'slow-disk';
+    readonly reason: 'higher-term' | 'no-quorum' | 'held-back' | 'removed' | 'unfit';
   },
 ): void {
   const { state, effects } = context;
@@ -86,7 +86,6 @@ export function becomeLeader(context: StepContext): void {
     kind: 'leader',
     noOpIndex,
     followers: followersOf(context, []),
-    slowDisk: { sequence: 0, ticks: 0 },
     acceptedIndex: 0,
     round: 0,
     waitingReads: [],

@@ -24,11 +24,6 @@ export interface LeaderState {
   readonly noOpIndex: number;
   /** The progress of all other participants of the active configuration, including learners, sorted by id. */
   followers: readonly Progress[];
-  /**
-   * `ticks` counts consecutive ticks in which committed entries were not locally durable and no write completed.
-   * `sequence` is the last durable write during that time.
-   */
-  slowDisk: { readonly sequence: number; readonly ticks: number };
   /** Only with `acknowledge: received`: a majority has received the log up to this entry of the current term, or 0. */
   acceptedIndex: number;
   /** The latest ReadIndex round that was started; 0 before the first. */

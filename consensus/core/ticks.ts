@@ -33,6 +33,6 @@ export function ticksToDue(context: Pick<StepContext, 'config' | 'state'>): numb
   const { role } = state;
   if (role.kind !== 'leader')
     return mayCampaign(context) ? Math.max(1, electionTimeoutTicks(context) - state.electionElapsedTicks) : Infinity;
-  const needsEveryTick = role.transfer !== null || state.commitIndex > state.durability.persistedIndex || isRemovedLeader(context);
+  const needsEveryTick = role.transfer !== null || isRemovedLeader(context);
   return needsEveryTick ? 1 : config.heartbeatTicks;
 }

@@ -65,17 +65,18 @@ export function allowTimeoutNowResend(leading: LeaderState): void {
 }
 
 /**
- * Sends `timeout-now` once the successor has the whole log and no client response depends on this leader. If only the
- * local disk is behind, the leader waits at most half an election timeout: the next leader has all entries, and can
- * respond instead.
+ * Sends `timeout-now` once the successor has the whole log and no client response depends on this leader. If the leader
+ * is unfit or its disk is behind, it waits for itself at most half an election timeout: the next leader has all
+ * entries, and can respond instead.
  */
 export function maybeSendTimeoutNow({ config, state, effects }: StepContext, leading: LeaderState): void {
   const { transfer } = leading;
   if (transfer === null || transfer.isTimeoutNowSent) return;
   const { lastIndex } = state.log;
   if (progressOf(leading, transfer.to).matchIndex < lastIndex) return;
-  const isDiskSlow = state.durability.persistedIndex < lastIndex && transfer.elapsedTicks * 2 >= config.electionTicks;
-  if (state.appliedIndex < lastIndex && !isDiskSlow) return;
+  const isSlow = state.isCampaignDelayed || state.durability.persistedIndex < lastIndex;
+  const hasWaited = isSlow && transfer.elapsedTicks * 2 >= config.electionTicks;
+  if (state.appliedIndex < lastIndex && !hasWaited) return;
   effects.messages.push({ kind: 'timeout-now', from: config.id, to: transfer.to, term: state.term });
   leading.transfer = { ...transfer, isTimeoutNowSent: true };
 }

@@ -39,7 +39,7 @@ export class AppliedReads {
     if (first.kind !== 'lookup-needed') return first;
     for (;;) {
       const { appliedOffset } = ledger;
-      const [record] = (await this.#ignoreIfHalted(keyIndex.getMany(partition, [key.id]))) ?? [];
+      const [record] = (await this.#ignoreIfHalted(this.#context.fitness.trackKeyRead(keyIndex.getMany(partition, [key.id])))) ?? [];
       if (this.#replica.isHalted) return SHUTTING_DOWN;
       if (this.#replica.restorer.isActive) return OVERLOADED;
       const answer = ledger.lookup(key, { record, appliedOffset });

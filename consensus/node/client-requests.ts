@@ -82,6 +82,8 @@ export class ClientRequests implements PartitionService {
 
   status(): PartitionStatus {
     const { partition } = this;
+    const { fitness } = this.#context;
+    const { unfit } = fitness;
     const { index: membershipIndex, membership } = this.#partition.memberships.newest();
     const replica = this.#partition.running?.replica;
     if (replica === undefined) {
@@ -99,6 +101,7 @@ export class ClientRequests implements PartitionService {
         membershipIndex,
         isMembershipCommitted: membershipIndex === 0,
         followers: [],
+        ...(unfit && { unfit }),
       };
     }
     const { role, term, leader, lastIndex, commitIndex } = replica.status();
@@ -115,7 +118,13 @@ export class ClientRequests implements PartitionService {
       membership,
       membershipIndex,
       isMembershipCommitted: membershipIndex <= commitIndex,
-      followers: replica.membership.followers().map(({ id, matchIndex, isActive }) => ({ id, matchIndex, isActive })),
+      followers: replica.membership.followers().map(({ id, matchIndex, isActive }) => ({
+        id,
+        matchIndex,
+        isActive,
+        ...(fitness.isLinkStalled(id) && { isLinkStalled: true as const }),
+      })),
+      ...(unfit && { unfit }),
     };
   }
 

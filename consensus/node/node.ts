@@ -14,12 +14,13 @@ import type { SnapshotStores } from '../ports/snapshot-store.ts';
 import type { StorageOptions } from '../ports/storage-options.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { isJoint } from '../vocabulary/configuration.ts';
+import type { LaneProgress } from '../vocabulary/fitness.ts';
 import { TICK_MS } from '../vocabulary/limits.ts';
 import type { PeerMessage } from '../vocabulary/messages.ts';
+import { fitnessTimeoutMs } from '../vocabulary/raft-timing.ts';
 import type { DamagedCopy, EntryBody, Genesis, NodeId, Refusal, SnapshotInfo } from '../vocabulary/types.ts';
 import { CoalescingScheduler } from './background/coalescing-scheduler.ts';
 import type { NodeContext, PartitionHost, Target } from './background/context.ts';
-import { Fitness } from './background/fitness.ts';
 import { FreeSpace } from './background/free-space.ts';
 import { FullDisks } from './background/full-disks.ts';
 import { MemoryBudget } from './background/memory-budget.ts';
@@ -28,6 +29,8 @@ import { ReadThrottle } from './background/read-throttle.ts';
 import { Ticker } from './background/ticker.ts';
 import { ClockWatch, type LedPartition } from './clock/clock-watch.ts';
 import { Clocks } from './clock/clocks.ts';
+import { LinkWatch } from './fitness/link-watch.ts';
+import type { NodeConditions } from './fitness/replica-fitness.ts';
 import { type BalancedPartition, LeaderBalance } from './leadership/leader-balance.ts';
 import { isBehind, KnownMembers } from './membership/known-members.ts';
 import { MembersChanger, type ProbedIdentity } from './membership/members-changer.ts';
@@ -53,6 +56,8 @@ export interface NodeOptions extends NodeContext {
   readonly onLogsOpen?: ((node: Node) => void) | undefined;
   /** Whether a peer is known to accept messages from this node. */
   readonly isConnected: (node: NodeId) => boolean;
+  /** Absent if the transport has no lanes. */
+  readonly laneProgress?: ((node: NodeId) => LaneProgress) | undefined;
   readonly storage: StorageOptions;
   /** The archive of a partition, if the node has one. Called once for each partition, before `onLogsOpen`. */
   readonly archiveOf?: ((partition: number) => PartitionArchive) | undefined;
@@ -73,7 +78,7 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
   readonly #clockWatch: ClockWatch;
   readonly #outageWatch: OutageWatch;
   readonly #fullDisks: FullDisks;
-  readonly #fitness: Fitness;
+  readonly #conditions: NodeConditions;
   readonly #acknowledged: AcknowledgedLogs;
   readonly #acknowledgementStore: AcknowledgementStore;
   readonly #knownMembers: KnownMembers;
@@ -112,7 +117,6 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
       timers,
     });
     this.#changer = new MembersChanger({
-      id,
       first: () => this.#partitions[0]?.replica,
       known: () => this.#knownMembers.view().members,
       introduce,
@@ -139,8 +143,22 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
     const replicas = () => this.#partitions.flatMap(({ replica }) => replica ?? []);
     this.#outageWatch = new OutageWatch({ id, timers, observe, replicas, isConnected: options.isConnected, timing: options.timing });
     this.#fullDisks = new FullDisks(id, space);
-    this.#fitness = new Fitness({ isFull: (node) => this.#fullDisks.has(node), isClockSkewed: (node) => this.#clockWatch.isSkewed(node) });
-    this.#balance = new LeaderBalance({ id, partitions: () => this.#partitions.map(balanced), fitness: this.#fitness, timers });
+    this.#conditions = this.#watchFitness(options);
+    this.#balance = new LeaderBalance({ id, partitions: () => this.#partitions.map(balanced), timers });
+  }
+
+  /** Checks the links and all partitions whenever the ticker fires. Ticks exclude the pauses of this process. */
+  #watchFitness({ isConnected, laneProgress, timing }: NodeOptions): NodeConditions {
+    const links = new LinkWatch({ peers: () => this.#others(), isConnected, laneProgress, timeoutMs: fitnessTimeoutMs(timing) });
+    const ticks = this.#ticker.add({
+      tick: () => {
+        const interval = { elapsedMs: (ticks.takeElapsed() + 1) * TICK_MS, lateMs: this.#ticker.lateMs };
+        if (this.#partitions.length < this.genesis.partitions) return;
+        links.check(interval.elapsedMs);
+        for (const partition of this.#partitions) partition.checkFitness(interval);
+      },
+    });
+    return { links, isFull: (node) => this.#fullDisks.has(node), isClockSkewed: (node) => this.#clockWatch.isSkewed(node) };
   }
 
   async #openPartitions(options: NodeOptions): Promise<void> {
@@ -167,7 +185,7 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
         budget,
         readThrottle,
         fullDisks: this.#fullDisks,
-        fitness: this.#fitness,
+        conditions: this.#conditions,
         storageOptions,
         archive: options.archiveOf?.(partition),
         seed: (seed + partition * PARTITION_SEED_STEP) >>> 0,

@@ -4,12 +4,15 @@
 
 import { DamagedEntriesError } from '../ports/errors.ts';
 import type { PeerMessage } from '../vocabulary/messages.ts';
+import { fitnessTimeoutMs } from '../vocabulary/raft-timing.ts';
 import type { NodeId } from '../vocabulary/types.ts';
 import { ClosableTimers, ClosedError } from './background/closable-timers.ts';
 import type { PartitionContext, PartitionOptions } from './background/context.ts';
 import { MissingKeysError, MissingSnapshotError } from './background/events.ts';
 import { StorageLock } from './background/storage-lock.ts';
 import { ClientRequests, type ServedPartition } from './client-requests.ts';
+import { ReplicaFitness } from './fitness/replica-fitness.ts';
+import type { Interval } from './fitness/work-meter.ts';
 import { KnownPeers } from './membership/known-peers.ts';
 import { PartitionMemberships } from './membership/partition-memberships.ts';
 import { Participation, type ParticipationHost } from './participation.ts';
@@ -44,8 +47,20 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
   #closing: Promise<void> | undefined;
 
   constructor(options: PartitionOptions) {
+    const { id, partition, conditions, timers, timing, keyIndex, transport, observe } = options;
+    const fitness = new ReplicaFitness({
+      ...conditions,
+      id,
+      partition,
+      timeoutMs: fitnessTimeoutMs(timing),
+      monotonic: () => timers.monotonic(),
+      isLoading: () => this.replica === undefined || this.replica.restorer.isActive || keyIndex.isLoading?.(partition) === true,
+      observe,
+    });
     const context: PartitionContext = {
       ...options,
+      fitness,
+      transport: { send: (to, message) => transport.send(to, fitness.annotate(message)) },
       lock: new StorageLock(),
       closableTimers: new ClosableTimers(options.timers),
       peers: new KnownPeers(options, () => this.memberships.newestWithTerm()),
@@ -69,12 +84,9 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
     options.storage.onFailure((error) => {
       if (!context.closableTimers.isClosed) options.fatal(error);
     });
-    options.space.onLow(() => {
-      this.compactor.runInBackground();
-      this.replica?.handleSpace();
-    });
+    options.space.onLow(() => this.compactor.runInBackground());
     options.archive?.progress?.onArchived(() => this.compactor.handleArchived());
-    options.space.onChanged(() => this.replica?.handleSpace());
+    options.space.onChanged(() => this.replica?.handover.check());
   }
 
   /**
@@ -92,11 +104,19 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
   /** Handles a message from an authenticated peer. It is dropped while the partition is not participating. */
   receive(from: NodeId, message: PeerMessage): void {
     const running = this.#running;
+    this.#context.fitness.reports.record(from, message);
     // The sender may have the data that is missing locally.
     if (running === undefined || this.#context.storage.damage.length > 0) this.#context.peers.markSeen(from);
     if (running === undefined) return;
     const { replica, hasFullLog } = running;
     if (hasFullLog || !this.usable.blocksTruncation(replica, from, message)) replica.receive(from, message);
+  }
+
+  /** Updates the verdict on this replica, and acts on it. */
+  checkFitness(interval: Interval): void {
+    const hasChanged = this.#context.fitness.check(interval, this.replica?.status());
+    this.replica?.handover.check();
+    if (hasChanged) this.clientRequests.applied();
   }
 
   /** Called when the connection to `node` is lost. */

@@ -1,6 +1,7 @@
 // The replica of a participating partition: runs the core and the ledger on top of the ports. It processes each Ready
 // in order: entries go to the cache and the write queue, messages are sent, replies are held until their writes are
 // durable, and committed entries go to the ledger. It contains no Raft or transaction rules.
+
 import type { CoreEvent, Ready, Status } from '../core/interface.ts';
 import { Ledger } from '../ledger/ledger.ts';
 import { configurationOf, type Membership } from '../ports/membership.ts';
@@ -15,6 +16,7 @@ import { Admission } from './clients/admission.ts';
 import { ClientReplies } from './clients/client-replies.ts';
 import { LinearizableReads } from './clients/linearizable-reads.ts';
 import { ReplicaCore } from './core/replica-core.ts';
+import { Handover } from './leadership/handover.ts';
 import { LeadershipTransferer } from './leadership/leadership-transfer.ts';
 import { SpaceGuard } from './leadership/space-guard.ts';
 import { EntryCache } from './log/entry-cache.ts';
@@ -47,6 +49,7 @@ export class Replica implements RunningReplica {
   readonly state: StateApplier;
   readonly restorer: SnapshotRestorer;
   readonly leadershipTransfer: LeadershipTransferer;
+  readonly handover: Handover;
   readonly membership: ReplicaMembership;
   readonly points: SnapshotPoints;
   readonly completer: SnapshotCompleter;
@@ -61,14 +64,11 @@ export class Replica implements RunningReplica {
   readonly #taker: SnapshotTaker;
   readonly #replies = new ClientReplies();
   readonly #reads = new LinearizableReads(PENDING_READS_MAX);
-  readonly #spaceGuard: SpaceGuard;
   readonly #fallback: SnapshotFallback;
   readonly #receivedAppends: ReceivedAppends;
   /** The index of the no-op entry that this node appended when it became leader. */
   #noOpIndex = 0;
   #installedMembership: Membership;
-  /** The disk-full status that was last reported to the core. */
-  #reportedDiskFull = false;
 
   constructor(partitionContext: PartitionContext, start: StartingPoint, host: ReplicaHost) {
     const core = new ReplicaCore(partitionContext, start, (ready, contents) => this.#processReady(ready, contents));
@@ -82,7 +82,7 @@ export class Replica implements RunningReplica {
     this.#installedMembership = context.initialMembership;
     this.#cache = new EntryCache(context.budget.entryCaches);
     if (start.last !== undefined) this.#cache.put(start.last);
-    const reader = new EntryReader(this.#cache, storage, () => void host.repaired());
+    const reader = new EntryReader(this.#cache, storage, () => void host.repaired(), context.fitness.meters.logRead);
     const ledger = ledgerOf(context, start);
     const log = new MembershipLog(start.membership, start.laterMemberships);
     const membership = new ReplicaMembership(context, core, log, () => this.#handleMembershipChanged());
@@ -107,7 +107,7 @@ export class Replica implements RunningReplica {
     const completer = new SnapshotCompleter(context, host, this.#fallback);
     this.completer = completer;
     this.restorer = new SnapshotRestorer(context, { core, ledger, reader, state, applier, taker, completer, onRestored });
-    this.#spaceGuard = new SpaceGuard(context, core, this.leadershipTransfer);
+    this.handover = new Handover(context, core);
     this.historyReader = new HistoryReader(context, reader, () => core.bases.readers);
     this.history = new AccountHistory(context, { core, ledger, reader: this.historyReader, isRestoring: () => this.restorer.isActive });
     this.admission = new Admission(context, {
@@ -116,7 +116,7 @@ export class Replica implements RunningReplica {
       reader,
       history: this.history,
       replies: this.#replies,
-      spaceGuard: this.#spaceGuard,
+      spaceGuard: new SpaceGuard(context, core, this.handover),
       read: (done) => this.read(done),
     });
     this.#known = new KnownCommitted(partition, start.committed, core.raft);
@@ -166,7 +166,7 @@ export class Replica implements RunningReplica {
   receive(from: NodeId, peerMessage: PeerMessage): void {
     this.#core.guard(() => {
       if ('entries' in peerMessage) this.#receivedAppends.receive(from, peerMessage);
-      else {
+      else if (peerMessage.message.kind !== 'timeout-now' || !this.handover.declinesTransferFrom(from)) {
         this.outbox.recordResponse(peerMessage);
         this.#core.step({ kind: 'receive', message: this.#known.checked(peerMessage) });
       }
@@ -207,20 +207,13 @@ export class Replica implements RunningReplica {
   }
 
   canTransferTo(node: NodeId): boolean {
+    const { fitness } = this.#context;
+    if (fitness.ofFollower(node).rank > 0 || fitness.reports.wasSlow(node)) return false;
     return this.#core.leadership === 'ready' && !this.#fallback.isFollowerWaiting && this.#core.raft.canTransferTo(node);
   }
 
   leaderHint(): { readonly leader?: NodeId } {
     return this.#core.leaderHint();
-  }
-
-  handleSpace(): void {
-    const isCampaignDelayed = this.#context.space.isFull;
-    if (isCampaignDelayed !== this.#reportedDiskFull) {
-      this.#reportedDiskFull = isCampaignDelayed;
-      this.input({ kind: 'delay-campaign', isCampaignDelayed });
-    }
-    this.#spaceGuard.check();
   }
 
   /**
@@ -294,7 +287,7 @@ export class Replica implements RunningReplica {
     this.#reads.applied(this.appliedIndex);
     if (this.#core.leadership === 'starting' && this.appliedIndex >= this.#noOpIndex) {
       this.#core.leadership = 'ready';
-      this.#spaceGuard.check();
+      this.handover.check();
       this.admission.schedule();
       this.#host.handleMembershipChanged();
     }

@@ -1,5 +1,7 @@
 // The reasons why a replica cannot do its job, and what follows from each (docs/internals/consensus.md#fitness).
 
+import type { NodeId } from './types.ts';
+
 interface Consequences {
   /** A replica with a lower rank is fitter. A fit replica has rank 0. */
   readonly rank: number;
@@ -41,4 +43,25 @@ export interface Unfit {
 export interface LaneProgress {
   readonly control: number;
   readonly bulk: number;
+}
+
+/** How long the storage of a replica takes, in whole milliseconds. */
+export interface StorageTimes {
+  /** The longest time for which any storage work has recently made no progress. */
+  readonly waitMs: number;
+  /** The usual time of a write, or 0 if it is unknown. */
+  readonly logWriteMs: number;
+  readonly stateWriteMs: number;
+}
+
+/** The peers that a node reaches on only one lane, and those that it does not reach at all. */
+export interface BrokenLinks {
+  readonly stalledPeers: readonly NodeId[];
+  readonly downPeers: readonly NodeId[];
+}
+
+/** The condition of a replica, which it piggybacks on its Raft messages. */
+export interface FitnessReport extends StorageTimes, BrokenLinks {
+  readonly reason: UnfitReason | undefined;
+  readonly appliedIndex: number;
 }

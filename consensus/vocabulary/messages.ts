@@ -1,6 +1,7 @@
 // The Raft messages of one partition: the RPCs of Raft Figure 2, plus pre-vote (thesis §9.6), leadership transfer
 // (thesis §3.10) and heartbeats that carry ReadIndex rounds (thesis §6.4). The core produces and consumes these
 // messages, and never sees the payload of an entry.
+import type { FitnessReport } from './fitness.ts';
 import type { EntryBody, NodeId } from './types.ts';
 
 interface Addressed {
@@ -149,5 +150,6 @@ export type PeerMessage =
       readonly clock?: ClockSample;
       readonly isFull?: true;
       readonly canWait?: true;
+      readonly fitness?: FitnessReport;
     }
   | { readonly partition: number; readonly message: Append; readonly entries: readonly EntryBody[]; readonly digestBefore: Uint8Array };

@@ -21,6 +21,11 @@ export function outlastElectionMs(waitMs: number, { electionTicks }: RaftTiming 
   return Math.max(waitMs, SLOW_ELECTION_TIMEOUTS * electionTicks * TICK_MS);
 }
 
+/** The election timeout on which the limits of fitness are based. Disks and pings are no faster with a short one. */
+export function fitnessTimeoutMs({ electionTicks }: RaftTiming = DEFAULT_RAFT_TIMING): number {
+  return Math.max(electionTicks, ELECTION_TICKS) * TICK_MS;
+}
+
 /** The whole factor by which the election timeout exceeds the default. Round trips are assumed to grow with it. */
 export function roundTripFactor({ electionTicks }: RaftTiming): number {
   return Math.max(1, Math.floor(electionTicks / ELECTION_TICKS));

@@ -145,6 +145,7 @@ export namespace ledgerline {
 				hello: ledgerline.peer.v1.Hello;
 				messages: ledgerline.peer.v1.Message[];
 				logEnds: ledgerline.peer.v1.LogEnds;
+				padding: Uint8Array;
 				static encode(message: ledgerline.peer.v1.Frame.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.Frame & ledgerline.peer.v1.Frame.$Shape;
 			}
@@ -153,12 +154,14 @@ export namespace ledgerline {
 					hello?: ledgerline.peer.v1.Hello.$Properties;
 					messages?: ledgerline.peer.v1.Message.$Properties[];
 					logEnds?: ledgerline.peer.v1.LogEnds.$Properties;
+					padding?: Uint8Array;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = {
 				  hello?: ledgerline.peer.v1.Hello.$Shape;
 				  messages?: ledgerline.peer.v1.Message.$Shape[];
 				  logEnds?: ledgerline.peer.v1.LogEnds.$Shape;
+				  padding?: Uint8Array;
 				  $unknowns?: Uint8Array[];
 				};
 			}
@@ -200,6 +203,7 @@ export namespace ledgerline {
 				clock: ledgerline.peer.v1.Clock;
 				isFull: boolean;
 				canWait: boolean;
+				fitness: ledgerline.peer.v1.Fitness;
 				kind?: ("preVoteRequest"|"preVoteReply"|"voteRequest"|"voteReply"|"append"|"appendAccepted"|"appendRejected"|"heartbeat"|"heartbeatReply"|"appendReceived"|"installSnapshot"|"timeoutNow");
 				static encode(message: ledgerline.peer.v1.Message.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.Message & ledgerline.peer.v1.Message.$Shape;
@@ -225,6 +229,7 @@ export namespace ledgerline {
 					clock?: ledgerline.peer.v1.Clock.$Properties;
 					isFull?: boolean;
 					canWait?: boolean;
+					fitness?: ledgerline.peer.v1.Fitness.$Properties;
 					kind?: ("preVoteRequest"|"preVoteReply"|"voteRequest"|"voteReply"|"append"|"appendAccepted"|"appendRejected"|"heartbeat"|"heartbeatReply"|"appendReceived"|"installSnapshot"|"timeoutNow");
 					$unknowns?: Uint8Array[];
 				}
@@ -248,10 +253,37 @@ export namespace ledgerline {
 				  clock?: ledgerline.peer.v1.Clock.$Shape;
 				  isFull?: boolean;
 				  canWait?: boolean;
+				  fitness?: ledgerline.peer.v1.Fitness.$Shape;
 				  $unknowns?: Uint8Array[];
 				} & (
 				  ({ kind?: undefined; preVoteRequest?: null; preVoteReply?: null; voteRequest?: null; voteReply?: null; append?: null; appendAccepted?: null; appendRejected?: null; heartbeat?: null; heartbeatReply?: null; appendReceived?: null; installSnapshot?: null; timeoutNow?: null }|{ kind?: "preVoteRequest"; preVoteRequest: ledgerline.peer.v1.VoteRequest.$Shape; preVoteReply?: null; voteRequest?: null; voteReply?: null; append?: null; appendAccepted?: null; appendRejected?: null; heartbeat?: null; heartbeatReply?: null; appendReceived?: null; installSnapshot?: null; timeoutNow?: null }|{ kind?: "preVoteReply"; preVoteRequest?: null; preVoteReply: ledgerline.peer.v1.VoteReply.$Shape; voteRequest?: null; voteReply?: null; append?: null; appendAccepted?: null; appendRejected?: null; heartbeat?: null; heartbeatReply?: null; appendReceived?: null; installSnapshot?: null; timeoutNow?: null }|{ kind?: "voteRequest"; preVoteRequest?: null; preVoteReply?: null; voteRequest: ledgerline.peer.v1.VoteRequest.$Shape; voteReply?: null; append?: null; appendAccepted?: null; appendRejected?: null; heartbeat?: null; heartbeatReply?: null; appendReceived?: null; installSnapshot?: null; timeoutNow?: null }|{ kind?: "voteReply"; preVoteRequest?: null; preVoteReply?: null; voteRequest?: null; voteReply: ledgerline.peer.v1.VoteReply.$Shape; append?: null; appendAccepted?: null; appendRejected?: null; heartbeat?: null; heartbeatReply?: null; appendReceived?: null; installSnapshot?: null; timeoutNow?: null }|{ kind?: "append"; preVoteRequest?: null; preVoteReply?: null; voteRequest?: null; voteReply?: null; append: ledgerline.peer.v1.Append.$Shape; appendAccepted?: null; appendRejected?: null; heartbeat?: null; heartbeatReply?: null; appendReceived?: null; installSnapshot?: null; timeoutNow?: null }|{ kind?: "appendAccepted"; preVoteRequest?: null; preVoteReply?: null; voteRequest?: null; voteReply?: null; append?: null; appendAccepted: ledgerline.peer.v1.AppendAccepted.$Shape; appendRejected?: null; heartbeat?: null; heartbeatReply?: null; appendReceived?: null; installSnapshot?: null; timeoutNow?: null }|{ kind?: "appendRejected"; preVoteRequest?: null; preVoteReply?: null; voteRequest?: null; voteReply?: null; append?: null; appendAccepted?: null; appendRejected: ledgerline.peer.v1.AppendRejected.$Shape; heartbeat?: null; heartbeatReply?: null; appendReceived?: null; installSnapshot?: null; timeoutNow?: null }|{ kind?: "heartbeat"; preVoteRequest?: null; preVoteReply?: null; voteRequest?: null; voteReply?: null; append?: null; appendAccepted?: null; appendRejected?: null; heartbeat: ledgerline.peer.v1.Heartbeat.$Shape; heartbeatReply?: null; appendReceived?: null; installSnapshot?: null; timeoutNow?: null }|{ kind?: "heartbeatReply"; preVoteRequest?: null; preVoteReply?: null; voteRequest?: null; voteReply?: null; append?: null; appendAccepted?: null; appendRejected?: null; heartbeat?: null; heartbeatReply: ledgerline.peer.v1.HeartbeatReply.$Shape; appendReceived?: null; installSnapshot?: null; timeoutNow?: null }|{ kind?: "appendReceived"; preVoteRequest?: null; preVoteReply?: null; voteRequest?: null; voteReply?: null; append?: null; appendAccepted?: null; appendRejected?: null; heartbeat?: null; heartbeatReply?: null; appendReceived: ledgerline.peer.v1.AppendReceived.$Shape; installSnapshot?: null; timeoutNow?: null }|{ kind?: "installSnapshot"; preVoteRequest?: null; preVoteReply?: null; voteRequest?: null; voteReply?: null; append?: null; appendAccepted?: null; appendRejected?: null; heartbeat?: null; heartbeatReply?: null; appendReceived?: null; installSnapshot: ledgerline.peer.v1.InstallSnapshot.$Shape; timeoutNow?: null }|{ kind?: "timeoutNow"; preVoteRequest?: null; preVoteReply?: null; voteRequest?: null; voteReply?: null; append?: null; appendAccepted?: null; appendRejected?: null; heartbeat?: null; heartbeatReply?: null; appendReceived?: null; installSnapshot?: null; timeoutNow: ledgerline.peer.v1.TimeoutNow.$Shape })
 				);
+			}
+			class Fitness {
+				constructor(properties?: ledgerline.peer.v1.Fitness.$Properties);
+				$unknowns?: Uint8Array[];
+				reason: string;
+				appliedIndex: number;
+				waitMs: number;
+				logWriteMs: number;
+				stateWriteMs: number;
+				stalledPeers: string[];
+				downPeers: string[];
+				static encode(message: ledgerline.peer.v1.Fitness.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.Fitness & ledgerline.peer.v1.Fitness.$Shape;
+			}
+			namespace Fitness {
+				interface $Properties {
+					reason?: string;
+					appliedIndex?: number;
+					waitMs?: number;
+					logWriteMs?: number;
+					stateWriteMs?: number;
+					stalledPeers?: string[];
+					downPeers?: string[];
+					$unknowns?: Uint8Array[];
+				}
+				type $Shape = ledgerline.peer.v1.Fitness.$Properties;
 			}
 			class Clock {
 				constructor(properties?: ledgerline.peer.v1.Clock.$Properties);

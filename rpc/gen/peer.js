@@ -652,6 +652,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				Frame.prototype.hello = null;
 				Frame.prototype.messages = $util.emptyArray;
 				Frame.prototype.logEnds = null;
+				Frame.prototype.padding = $util.newBuffer([]);
 				Frame.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -666,6 +667,8 @@ export const ledgerline = $root.ledgerline = (() => {
 							$root.ledgerline.peer.v1.Message.encode(message.messages[i], writer.uint32(18).fork(), _depth + 1).ldelim();
 					if (message.logEnds != null && $Object.hasOwnProperty.call(message, "logEnds"))
 						$root.ledgerline.peer.v1.LogEnds.encode(message.logEnds, writer.uint32(26).fork(), _depth + 1).ldelim();
+					if (message.padding != null && $Object.hasOwnProperty.call(message, "padding") && message.padding.length)
+						writer.uint32(34).bytes(message.padding);
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -716,6 +719,15 @@ export const ledgerline = $root.ledgerline = (() => {
 								if (wireType !== 2)
 									break;
 								message.logEnds = $root.ledgerline.peer.v1.LogEnds.decode(reader, reader.size(), $undefined, _depth + 1, message.logEnds);
+								continue;
+							}
+						case 4: {
+								if (wireType !== 2)
+									break;
+								if ((value = reader.bytes()).length)
+									message.padding = value;
+								else
+									delete message.padding;
 								continue;
 							}
 						}
@@ -856,6 +868,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				Message.prototype.clock = null;
 				Message.prototype.isFull = false;
 				Message.prototype.canWait = false;
+				Message.prototype.fitness = null;
 				// OneOf field names bound to virtual getters and setters
 				let $oneOfFields;
 				$Object.defineProperty(Message.prototype, "kind", {
@@ -903,6 +916,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						writer.uint32(128).bool(message.isFull);
 					if (message.canWait != null && $Object.hasOwnProperty.call(message, "canWait") && message.canWait !== false)
 						writer.uint32(136).bool(message.canWait);
+					if (message.fitness != null && $Object.hasOwnProperty.call(message, "fitness"))
+						$root.ledgerline.peer.v1.Fitness.encode(message.fitness, writer.uint32(146).fork(), _depth + 1).ldelim();
 					if (message.installSnapshot != null && $Object.hasOwnProperty.call(message, "installSnapshot"))
 						$root.ledgerline.peer.v1.InstallSnapshot.encode(message.installSnapshot, writer.uint32(162).fork(), _depth + 1).ldelim();
 					if (message.timeoutNow != null && $Object.hasOwnProperty.call(message, "timeoutNow"))
@@ -1083,6 +1098,12 @@ export const ledgerline = $root.ledgerline = (() => {
 									delete message.canWait;
 								continue;
 							}
+						case 18: {
+								if (wireType !== 2)
+									break;
+								message.fitness = $root.ledgerline.peer.v1.Fitness.decode(reader, reader.size(), $undefined, _depth + 1, message.fitness);
+								continue;
+							}
 						}
 						reader.skipType(wireType, _depth, tag);
 						if (!reader.discardUnknown) {
@@ -1100,6 +1121,156 @@ export const ledgerline = $root.ledgerline = (() => {
 					return message;
 				};
 				return Message;
+			})();
+			v1.Fitness = (function() {
+				const Fitness = function (properties) {
+					this.stalledPeers = [];
+					this.downPeers = [];
+					if (properties)
+						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+							if (properties[keys[i]] != null && keys[i] !== "__proto__")
+								this[keys[i]] = properties[keys[i]];
+				};
+				Fitness.prototype.reason = "";
+				Fitness.prototype.appliedIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				Fitness.prototype.waitMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				Fitness.prototype.logWriteMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				Fitness.prototype.stateWriteMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				Fitness.prototype.stalledPeers = $util.emptyArray;
+				Fitness.prototype.downPeers = $util.emptyArray;
+				Fitness.encode = function (message, writer, _depth) {
+					if (!writer)
+						writer = $Writer.create();
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $util.recursionLimit)
+						throw $Error("max depth exceeded");
+					if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+						writer.uint32(10).string(message.reason);
+					if (message.appliedIndex != null && $Object.hasOwnProperty.call(message, "appliedIndex") && (typeof message.appliedIndex === "object" ? message.appliedIndex.low || message.appliedIndex.high : message.appliedIndex !== 0))
+						writer.uint32(16).uint64(message.appliedIndex);
+					if (message.waitMs != null && $Object.hasOwnProperty.call(message, "waitMs") && (typeof message.waitMs === "object" ? message.waitMs.low || message.waitMs.high : message.waitMs !== 0))
+						writer.uint32(24).uint64(message.waitMs);
+					if (message.logWriteMs != null && $Object.hasOwnProperty.call(message, "logWriteMs") && (typeof message.logWriteMs === "object" ? message.logWriteMs.low || message.logWriteMs.high : message.logWriteMs !== 0))
+						writer.uint32(32).uint64(message.logWriteMs);
+					if (message.stateWriteMs != null && $Object.hasOwnProperty.call(message, "stateWriteMs") && (typeof message.stateWriteMs === "object" ? message.stateWriteMs.low || message.stateWriteMs.high : message.stateWriteMs !== 0))
+						writer.uint32(40).uint64(message.stateWriteMs);
+					if (message.stalledPeers != null && message.stalledPeers.length)
+						for (let i = 0; i < message.stalledPeers.length; ++i)
+							writer.uint32(50).string(message.stalledPeers[i]);
+					if (message.downPeers != null && message.downPeers.length)
+						for (let i = 0; i < message.downPeers.length; ++i)
+							writer.uint32(58).string(message.downPeers[i]);
+					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+						for (let i = 0; i < message.$unknowns.length; ++i)
+							writer.raw(message.$unknowns[i]);
+					return writer;
+				};
+				Fitness.decode = function (reader, length, _end, _depth, _target) {
+					if (!(reader instanceof $Reader))
+						reader = $Reader.create(reader);
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $Reader.recursionLimit)
+						throw $Error("max depth exceeded");
+					let end, message, value;
+					if (length === $undefined)
+						end = reader.len;
+					else {
+						end = reader.pos + length;
+						if (end > reader.len)
+							throw $RangeError("index out of range");
+						length = reader.len;
+						reader.len = end;
+					}
+					message = _target || new $root.ledgerline.peer.v1.Fitness();
+					while (reader.pos < end) {
+						let start = reader.pos;
+						let tag = reader.tag();
+						if (tag === _end) {
+							_end = $undefined;
+							break;
+						}
+						let wireType = tag & 7;
+						switch (tag >>>= 3) {
+						case 1: {
+								if (wireType !== 2)
+									break;
+								if ((value = reader.stringVerify()).length)
+									message.reason = value;
+								else
+									delete message.reason;
+								continue;
+							}
+						case 2: {
+								if (wireType !== 0)
+									break;
+								if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+									message.appliedIndex = value;
+								else
+									delete message.appliedIndex;
+								continue;
+							}
+						case 3: {
+								if (wireType !== 0)
+									break;
+								if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+									message.waitMs = value;
+								else
+									delete message.waitMs;
+								continue;
+							}
+						case 4: {
+								if (wireType !== 0)
+									break;
+								if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+									message.logWriteMs = value;
+								else
+									delete message.logWriteMs;
+								continue;
+							}
+						case 5: {
+								if (wireType !== 0)
+									break;
+								if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+									message.stateWriteMs = value;
+								else
+									delete message.stateWriteMs;
+								continue;
+							}
+						case 6: {
+								if (wireType !== 2)
+									break;
+								if (!(message.stalledPeers && message.stalledPeers.length))
+									message.stalledPeers = [];
+								message.stalledPeers.push(reader.stringVerify());
+								continue;
+							}
+						case 7: {
+								if (wireType !== 2)
+									break;
+								if (!(message.downPeers && message.downPeers.length))
+									message.downPeers = [];
+								message.downPeers.push(reader.stringVerify());
+								continue;
+							}
+						}
+						reader.skipType(wireType, _depth, tag);
+						if (!reader.discardUnknown) {
+							$util.makeProp(message, "$unknowns", false);
+							(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+						}
+					}
+					if (length !== $undefined) {
+						if (reader.pos !== end)
+							throw $RangeError("index out of range");
+						reader.len = length;
+					}
+					if (_end !== $undefined)
+						throw $Error("missing end group");
+					return message;
+				};
+				return Fitness;
 			})();
 			v1.Clock = (function() {
 				const Clock = function (properties) {

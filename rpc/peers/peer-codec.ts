@@ -6,6 +6,7 @@ import { ledgerline } from '#gen/peer.js';
 import { asBuffer, checkUint, ENTRY_TYPES, varintBytes, writeVarint } from '#protocol';
 import { MembershipError, readMembership } from '../../consensus/ports/membership.ts';
 import { isBatch } from '../../consensus/vocabulary/batch.ts';
+import { type FitnessReport, UNFIT_REASONS, type UnfitReason } from '../../consensus/vocabulary/fitness.ts';
 import {
   ENTRY_OVERHEAD_BYTES,
   ENTRY_PAYLOAD_BYTES_MAX,
@@ -29,6 +30,10 @@ const TAG_MESSAGE_FROM = (2 << 3) | 2;
 const TAG_MESSAGE_TO = (3 << 3) | 2;
 const TAG_MESSAGE_APPEND = (9 << 3) | 2;
 const TAG_MESSAGE_ACCEPTED = (10 << 3) | 2;
+const TAG_MESSAGE_FITNESS = (18 << 3) | 2;
+const TAG_FITNESS_REASON = (1 << 3) | 2;
+const TAG_FITNESS_STALLED_PEER = (6 << 3) | 2;
+const TAG_FITNESS_DOWN_PEER = (7 << 3) | 2;
 const TAG_APPEND_DIGEST = (4 << 3) | 2;
 const TAG_APPEND_ENTRY = (5 << 3) | 2;
 const TAG_ENTRY_PAYLOAD = (6 << 3) | 2;
@@ -58,11 +63,11 @@ function pushUint(parts: Parts, field: number, value: number, name: string): voi
   if (checkUint(value, name) !== 0) pushTagged(parts, field << 3, value);
 }
 
-/** Node ids are ASCII, so each character is its own varint. */
-function pushNodeId(parts: Parts, tag: number, id: NodeId): void {
-  pushTagged(parts, tag, id.length);
-  for (let at = 0; at < id.length; at++) parts.pieces.push(id.charCodeAt(at));
-  parts.bytes += id.length;
+/** Each ASCII character is its own varint. */
+function pushAscii(parts: Parts, tag: number, text: string): void {
+  pushTagged(parts, tag, text.length);
+  for (let at = 0; at < text.length; at++) parts.pieces.push(text.charCodeAt(at));
+  parts.bytes += text.length;
 }
 
 /** Starts a nested message, and returns the position of its length. That holds the start until `endNested`. */
@@ -116,6 +121,11 @@ export function encodeChunks(messages: readonly PeerMessage[]): Buffer[] {
   return pieces;
 }
 
+/** A frame without messages, of a little more than `bytes` bytes. */
+export function encodePadding(bytes: number): Buffer {
+  return asBuffer(wire.Frame.encode({ padding: new Uint8Array(bytes) }).finish());
+}
+
 function isLarge(piece: number | Uint8Array): piece is Uint8Array {
   return typeof piece !== 'number' && piece.length > COPIED_BYTES_MAX;
 }
@@ -125,18 +135,19 @@ function pushMessage(parts: Parts, peerMessage: PeerMessage): void {
   const lengthAt = beginNested(parts, TAG_FRAME_MESSAGE);
   const { from, to, term } = peerMessage.message;
   pushUint(parts, 1, peerMessage.partition, 'partition');
-  pushNodeId(parts, TAG_MESSAGE_FROM, from);
-  pushNodeId(parts, TAG_MESSAGE_TO, to);
+  pushAscii(parts, TAG_MESSAGE_FROM, from);
+  pushAscii(parts, TAG_MESSAGE_TO, to);
   pushUint(parts, 4, term, 'term');
   if ('entries' in peerMessage) {
     pushAppend(parts, peerMessage);
   } else {
-    const { message, clock, isFull, canWait } = peerMessage;
+    const { message, clock, isFull, canWait, fitness } = peerMessage;
     if (message.kind === 'append-accepted') pushAccepted(parts, message.matchIndex);
     else pushBytes(parts, wire.Message.encode(wireKindOf(message)).finish());
     if (clock !== undefined) pushBytes(parts, wire.Message.encode({ clock: checkedClock(clock) }).finish());
     if (isFull === true) pushUint(parts, 16, 1, 'isFull');
     if (canWait === true) pushUint(parts, 17, 1, 'canWait');
+    if (fitness !== undefined) pushFitness(parts, fitness);
   }
   endNested(parts, lengthAt);
 }
@@ -144,6 +155,18 @@ function pushMessage(parts: Parts, peerMessage: PeerMessage): void {
 function pushAccepted(parts: Parts, matchIndex: number): void {
   const lengthAt = beginNested(parts, TAG_MESSAGE_ACCEPTED);
   pushUint(parts, 1, matchIndex, 'matchIndex');
+  endNested(parts, lengthAt);
+}
+
+function pushFitness(parts: Parts, report: FitnessReport): void {
+  const lengthAt = beginNested(parts, TAG_MESSAGE_FITNESS);
+  if (report.reason !== undefined) pushAscii(parts, TAG_FITNESS_REASON, report.reason);
+  pushUint(parts, 2, report.appliedIndex, 'appliedIndex');
+  pushUint(parts, 3, report.waitMs, 'waitMs');
+  pushUint(parts, 4, report.logWriteMs, 'logWriteMs');
+  pushUint(parts, 5, report.stateWriteMs, 'stateWriteMs');
+  for (const node of report.stalledPeers) pushAscii(parts, TAG_FITNESS_STALLED_PEER, node);
+  for (const node of report.downPeers) pushAscii(parts, TAG_FITNESS_DOWN_PEER, node);
   endNested(parts, lengthAt);
 }
 
@@ -258,7 +281,20 @@ function readMessage(message: WireMessage): PeerMessage {
   if (message.clock) small.clock = readClock(message.clock);
   if (message.isFull) small.isFull = true;
   if (message.canWait) small.canWait = true;
+  if (message.fitness) small.fitness = readFitness(message.fitness);
   return small;
+}
+
+function readFitness(report: ledgerline.peer.v1.Fitness.$Properties): FitnessReport {
+  return {
+    reason: Object.hasOwn(UNFIT_REASONS, report.reason ?? '') ? (report.reason as UnfitReason) : undefined,
+    appliedIndex: readInteger(report.appliedIndex, 0, 'applied_index'),
+    waitMs: readInteger(report.waitMs, 0, 'wait_ms'),
+    logWriteMs: readInteger(report.logWriteMs, 0, 'log_write_ms'),
+    stateWriteMs: readInteger(report.stateWriteMs, 0, 'state_write_ms'),
+    stalledPeers: (report.stalledPeers ?? []).map((node) => readNodeId(node, 'a stalled peer')),
+    downPeers: (report.downPeers ?? []).map((node) => readNodeId(node, 'a down peer')),
+  };
 }
 
 function readClock({ time, asks, answers, majority }: ledgerline.peer.v1.Clock.$Properties): ClockSample {

@@ -1,6 +1,7 @@
 // One outgoing stream to one peer, on its own connection. The lane dials, sends the hello, writes frames as fast as the
 // peer reads them, replaces a stalled stream, and reconnects with backoff. Its queue is limited in bytes. Nothing is
 // queued while the peer is unreachable: Raft resends what is still needed.
+
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import {
   ENTRY_OVERHEAD_BYTES,
@@ -19,6 +20,7 @@ import type { LaneName, LogRpc, PeerRefusal } from '../events.ts';
 import { GrpcConnection } from './grpc-connection.ts';
 import { GrpcStream } from './grpc-stream.ts';
 import type { OutgoingStream } from './outgoing-stream.ts';
+import { encodePadding } from './peer-codec.ts';
 import { decodeStreamEnd, dedupKeyOf, encodeStreamStart, type StreamStart } from './peer-service.ts';
 import type { PeerTarget } from './peer-socket.ts';
 import { PipeStream } from './pipe-stream.ts';
@@ -51,6 +53,10 @@ const SMALL_MESSAGE_BYTES = 256;
 /** A refusal counts as this many failed attempts. An operator must fix it, so the backoff jumps to its maximum. */
 const REFUSED_ATTEMPTS = 5;
 const REPLACEMENT_TIMEOUT_MS = 4 * PEER_HELLO_TIMEOUT_MS;
+/** The padding of each ping on the bulk lane exceeds the MTU of Ethernet. */
+const PING_PADDING_BYTES = 2 * 1024;
+/** The padding that starts a bulk stream exceeds a jumbo frame, so that reconnecting does not hide a wrong MTU. */
+const FIRST_PADDING_BYTES = 10 * 1024;
 
 type StreamKind = typeof PipeStream | typeof GrpcStream;
 
@@ -92,6 +98,8 @@ export class PeerLane {
     dead: () => this.#handleLoss(this.#stallReason),
   });
   #retryTimer: NodeJS.Timeout | undefined;
+  /** The value of `progress` when the current stream opened or the last one closed, and that of the stream then. */
+  #baseline = { lane: 0, stream: 0 };
   #attempts = 0;
   #isClosed = false;
   #isFlushing = false;
@@ -109,6 +117,12 @@ export class PeerLane {
   /** Whether the peer has accepted the current stream. */
   get isOpen(): boolean {
     return this.#connection?.isOpen ?? false;
+  }
+
+  /** Changes whenever the peer confirms bytes. A handshake does not count, because its packets may all be small. */
+  get progress(): number {
+    const { lane, stream } = this.#baseline;
+    return this.#connection?.isOpen === true ? lane + this.#connection.stream.progress - stream : lane;
   }
 
   /**
@@ -278,10 +292,26 @@ export class PeerLane {
    */
   #handleOpen(connection: Connection): void {
     clearTimeout(connection.timer);
+    const { stream } = connection;
     connection.isOpen = true;
-    this.#watch.start(connection.stream);
+    this.#baseline.stream = stream.progress;
+    this.#pad(stream, FIRST_PADDING_BYTES);
+    this.#watch.start({
+      get progress() {
+        return stream.progress;
+      },
+      ping: () => {
+        this.#pad(stream, PING_PADDING_BYTES);
+        stream.ping();
+      },
+    });
     if (this.#attempts === 0) this.#handleStable();
     else connection.timer = setTimeout(() => this.#handleStable(), PEER_STABLE_MS);
+  }
+
+  /** See `Frame.padding` in peer.proto. */
+  #pad(stream: OutgoingStream, bytes: number): void {
+    if (this.#options.lane === 'bulk' && !stream.isBlocked) stream.write([encodePadding(bytes)]);
   }
 
   #handleStable(): void {
@@ -340,6 +370,7 @@ export class PeerLane {
 
   #disconnect(): void {
     this.#watch.stop();
+    this.#baseline.lane = this.progress;
     this.#dropReplacement();
     const connection = this.#connection;
     this.#connection = undefined;

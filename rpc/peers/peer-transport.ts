@@ -1,7 +1,9 @@
 // Implements `PeerTransport` with two lanes to every other node. The receiving side is in peer-server.ts.
+
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import type { LogEnds } from '../../consensus/ports/log-ends.ts';
 import type { PeerTransport } from '../../consensus/ports/peer-requests.ts';
+import type { LaneProgress } from '../../consensus/vocabulary/fitness.ts';
 import type { PeerMessage } from '../../consensus/vocabulary/messages.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import type { LogRpc } from '../events.ts';
@@ -75,6 +77,11 @@ export class GrpcPeerTransport implements PeerTransport {
   /** Whether this peer has accepted the control stream. */
   isConnected(node: NodeId): boolean {
     return this.#lanes.get(node)?.control.isOpen ?? false;
+  }
+
+  laneProgress(node: NodeId): LaneProgress {
+    const lanes = this.#lanes.get(node);
+    return { control: lanes?.control.progress ?? 0, bulk: lanes?.bulk.progress ?? 0 };
   }
 
   /** The state of the streams to each peer, for status and metrics. */

@@ -50,10 +50,10 @@ export class FrameDecoder {
   }
 }
 
-/** Whether the message is a heartbeat or heartbeat reply without piggybacked data, and so has only primitive fields. */
+/** Whether the message is a heartbeat or heartbeat reply with no piggybacked data except a fitness report. */
 function isRepeatable(message: PeerMessage): boolean {
   const { kind } = message.message;
-  return (kind === 'heartbeat' || kind === 'heartbeat-reply') && Object.keys(message).length === 2;
+  return (kind === 'heartbeat' || kind === 'heartbeat-reply') && Object.keys(message).length === ('fitness' in message ? 3 : 2);
 }
 
 /** Checks the length and the last byte first, which is cheaper and rules out most unequal frames. */
@@ -69,6 +69,8 @@ function areEqual(known: readonly PeerMessage[], others: readonly PeerMessage[])
 
 function isEqual(known: PeerMessage, other: PeerMessage | undefined): boolean {
   if (other === undefined || known.partition !== other.partition) return false;
+  // A replica reuses its report until the content changes.
+  if (Reflect.get(known, 'fitness') !== Reflect.get(other, 'fitness')) return false;
   const [one, another]: [object, object] = [known.message, other.message];
   for (const name in one) if (Reflect.get(one, name) !== Reflect.get(another, name)) return false;
   for (const name in another) if (!(name in one)) return false;

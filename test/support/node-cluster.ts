@@ -14,6 +14,8 @@ import type { PeerRequestHandler, PeerRequests } from '../../consensus/ports/pee
 import type { PartitionService, StateAnswer } from '../../consensus/ports/service.ts';
 import type { StateStore } from '../../consensus/ports/state-store.ts';
 import { DEFAULT_STORAGE_OPTIONS, type StorageOptions } from '../../consensus/ports/storage-options.ts';
+import type { LaneProgress } from '../../consensus/vocabulary/fitness.ts';
+import { PEER_PING_MS } from '../../consensus/vocabulary/limits.ts';
 import type { PeerMessage } from '../../consensus/vocabulary/messages.ts';
 import type { RaftTiming } from '../../consensus/vocabulary/raft-timing.ts';
 import type { Delta, Genesis, NodeId, Refusal, Submission, SubmitResult } from '../../consensus/vocabulary/types.ts';
@@ -70,6 +72,10 @@ export class TestCluster {
   readonly unformed = new Map<string, ProbedIdentity>();
   /** Selects messages to drop. */
   drops: (message: PeerMessage) => boolean = () => false;
+  /** Selects lanes that deliver neither messages nor pings. */
+  stalls: (from: NodeId, to: NodeId, lane: keyof LaneProgress) => boolean = () => false;
+  /** Nodes that neither send nor read fitness reports, like those of earlier releases. */
+  readonly withoutReports = new Set<NodeId>();
   /** Called for every message that is sent. */
   onSend: (from: NodeId, message: PeerMessage) => void = () => undefined;
   /** The cluster format of a node. */
@@ -161,6 +167,7 @@ export class TestCluster {
       transport: { send: (to, message) => this.#send(host, to, message) },
       isConnected: (node) =>
         this.hosts.some(({ id, node: running }) => id === node && running !== undefined && this.#isReachable(host.id, id)),
+      laneProgress: this.#laneProgressOf(host),
       peerRequests: this.#requestsOf(host),
       chainDigest: testDigest,
       deltasOf: (transaction) => (transaction[0] === TRANSACTION_TAG ? deltasOf(transaction) : deltasFrom(transaction)),
@@ -321,9 +328,21 @@ export class TestCluster {
     return !this.isolated.has(from) && !this.isolated.has(to);
   }
 
+  #laneProgressOf(from: Host): (to: NodeId) => LaneProgress {
+    const confirmed = new Map<string, number>();
+    const progressOf = (to: NodeId, lane: keyof LaneProgress): number => {
+      const isUp = this.hosts.some(({ id, node }) => id === to && node !== undefined) && this.#isReachable(from.id, to);
+      if (isUp && !this.stalls(from.id, to, lane)) confirmed.set(to + lane, Math.floor(this.time.monotonic() / PEER_PING_MS));
+      return confirmed.get(to + lane) ?? 0;
+    };
+    return (to) => ({ control: progressOf(to, 'control'), bulk: progressOf(to, 'bulk') });
+  }
+
   #send(from: Host, to: NodeId, message: PeerMessage): void {
     if (from.node === undefined && from.failure === undefined) return;
     this.onSend(from.id, message);
+    if (this.stalls(from.id, to, 'entries' in message ? 'bulk' : 'control')) return;
+    if (this.withoutReports.has(from.id) || this.withoutReports.has(to)) Reflect.deleteProperty(message, 'fitness');
     this.time.after(this.delayMs, () => {
       const host = this.hosts.find(({ id }) => id === to);
       const isDelivered =

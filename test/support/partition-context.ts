@@ -5,13 +5,14 @@ import assert from 'node:assert/strict';
 import { ClosableTimers } from '../../consensus/node/background/closable-timers.ts';
 import { CoalescingScheduler } from '../../consensus/node/background/coalescing-scheduler.ts';
 import type { PartitionContext, PartitionHost, PeerDirectory } from '../../consensus/node/background/context.ts';
-import { Fitness } from '../../consensus/node/background/fitness.ts';
 import type { FreeSpace } from '../../consensus/node/background/free-space.ts';
 import { FullDisks } from '../../consensus/node/background/full-disks.ts';
 import { MemoryBudget } from '../../consensus/node/background/memory-budget.ts';
 import { ReadThrottle } from '../../consensus/node/background/read-throttle.ts';
 import { StorageLock } from '../../consensus/node/background/storage-lock.ts';
+import { ReplicaFitness, type ReplicaFitnessOptions } from '../../consensus/node/fitness/replica-fitness.ts';
 import { NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
+import { fitnessTimeoutMs } from '../../consensus/vocabulary/raft-timing.ts';
 import type { Genesis, NodeId } from '../../consensus/vocabulary/types.ts';
 import { chainDigest } from '../../log/format/chain-digest.ts';
 import { VirtualTime } from './virtual-time.ts';
@@ -33,7 +34,7 @@ export function partitionContext(named: Partial<PartitionContext>, node: Partial
     chainDigest,
     space: { isFull: false, wrote: () => undefined, poll: () => undefined } as Partial<FreeSpace> as FreeSpace,
     fullDisks: new FullDisks(named.id ?? ('n1' as NodeId), named.space ?? { isFull: false }),
-    fitness: new Fitness({ isFull: () => false, isClockSkewed: () => false }),
+    fitness: fitnessOf({ isFull: (id) => context.fullDisks?.has(id) === true }),
     budget: new MemoryBudget(1),
     readThrottle: new ReadThrottle(timers, () => 0),
     lock: new StorageLock(),
@@ -47,6 +48,22 @@ export function partitionContext(named: Partial<PartitionContext>, node: Partial
     ...named,
   };
   return context as PartitionContext;
+}
+
+/** The fitness of partition 1 on n1. By default, nothing is wrong with the node. */
+export function fitnessOf(options: Partial<ReplicaFitnessOptions> = {}): ReplicaFitness {
+  return new ReplicaFitness({
+    id: 'n1' as NodeId,
+    partition: 1,
+    timeoutMs: fitnessTimeoutMs(),
+    monotonic: () => 0,
+    links: { stalledPeers: [], downPeers: [] },
+    isFull: () => false,
+    isClockSkewed: () => false,
+    isLoading: () => false,
+    observe: () => undefined,
+    ...options,
+  });
 }
 
 /** A fixed set of known peers. */

@@ -110,7 +110,7 @@ export class AccountHistory {
       // Check the memtable first, because it drops a record only after the index has it.
       const recent = ids.map((id) => this.#parts.ledger.recentRecord(id));
       if (!recent.includes(undefined)) return recent;
-      const indexed = await keyIndex.getMany(partition, ids);
+      const indexed = await this.#context.fitness.trackKeyRead(keyIndex.getMany(partition, ids));
       return recent.map((record, at) => record ?? indexed[at]);
     });
   }
@@ -123,7 +123,7 @@ export class AccountHistory {
       const slice = narrowed(read, recent.rows);
       // An index without runs does no I/O, so the slices of a long read would otherwise follow each other at once.
       if (slice !== read) await closableTimers.yieldToEventLoop();
-      const { parts, ...bounds } = await keyIndex.range(partition, slice);
+      const { parts, ...bounds } = await this.#context.fitness.trackKeyRead(keyIndex.range(partition, slice));
       // A flush may have added the recent rows to the index meanwhile.
       const indexed = parts.map((rows) => orderedRowsIn(rows, bounds, recent.indexedThrough));
       return { ...bounds, parts: [...indexed, orderedRowsIn(recent.rows, bounds)] };

@@ -25,7 +25,7 @@ export interface AccountLookupRequest {
 
 export async function runAccountLookups(context: PartitionContext, history: AccountHistory, request: AccountLookupRequest): Promise<void> {
   const { wanted, appliedOffset, into } = request;
-  const records = await context.keyIndex.getMany(context.partition, [...wanted.ids.values()]);
+  const records = await context.fitness.trackKeyRead(context.keyIndex.getMany(context.partition, [...wanted.ids.values()]));
   for (const [at, text] of [...wanted.ids.keys()].entries()) into.records.set(text, { record: records[at], appliedOffset });
   let cached = 0;
   for (const postings of into.postings.values()) if (typeof postings !== 'string') cached += postings.length;

@@ -17,10 +17,10 @@ import type { StorageOptions } from '../../ports/storage-options.ts';
 import type { Timers } from '../../ports/timers.ts';
 import type { RaftTiming } from '../../vocabulary/raft-timing.ts';
 import type { DamagedRange, Genesis, LogBase, NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
+import type { NodeConditions, ReplicaFitness } from '../fitness/replica-fitness.ts';
 import type { ClosableTimers } from './closable-timers.ts';
 import type { CoalescingScheduler } from './coalescing-scheduler.ts';
 import type { NodeEvent } from './events.ts';
-import type { Fitness } from './fitness.ts';
 import type { FreeSpace } from './free-space.ts';
 import type { FullDisks } from './full-disks.ts';
 import type { MemoryBudget } from './memory-budget.ts';
@@ -82,7 +82,7 @@ export interface PartitionOptions extends NodeContext {
   readonly budget: MemoryBudget;
   readonly readThrottle: ReadThrottle;
   readonly fullDisks: FullDisks;
-  readonly fitness: Fitness;
+  readonly conditions: NodeConditions;
   /**
    * Called for every step of the core, before its output is processed (consensus/core/TRACE.md). If it is absent, no
    * trace is computed. Must not throw.
@@ -92,6 +92,7 @@ export interface PartitionOptions extends NodeContext {
 }
 
 export interface PartitionContext extends PartitionOptions {
+  readonly fitness: ReplicaFitness;
   /** Serializes changes to the log. */
   readonly lock: StorageLock;
   /** Timers for background tasks. They close when the partition closes or stops participating. */
@@ -158,8 +159,6 @@ export interface RunningReplica {
   readonly queuedBytes: number;
   status(): Status;
   leaderHint(): { readonly leader?: NodeId };
-  /** Called after a free-space check, and when the disk becomes full or stops being full. */
-  handleSpace(): void;
   /** Calls back once everything that any node acknowledged before the call is applied locally. */
   read(done: (result: ReadResult) => void): void;
   /** Steps the core and processes its output immediately. */

@@ -1,9 +1,11 @@
 // The events that the driver emits to observers (logs, metrics, the simulator), and its fatal errors. Each state change
 // is emitted once, by the component that owns the state.
+
 import type { CoreEvent } from '../../core/interface.ts';
 import type { ArchiveFailureCode } from '../../ports/archive.ts';
 import type { ClockDifference, LostEntries, TimeAhead } from '../../ports/service.ts';
 import type { DamagedRange, LogPosition, NodeId } from '../../vocabulary/types.ts';
+import type { FitnessEvent } from '../fitness/fitness-events.ts';
 
 /** Partitions that have committed nothing for a while, for the same reason. Repeated while the outage lasts. */
 export interface Outage {
@@ -21,6 +23,7 @@ export interface Outage {
 
 export type NodeEvent =
   | { readonly kind: 'core'; readonly partition: number; readonly event: CoreEvent }
+  | FitnessEvent
   /** An invalid append from a peer was dropped. */
   | { readonly kind: 'append-dropped'; readonly partition: number; readonly from: NodeId; readonly reason: string }
   /** The disk is lagging. Incoming appends are dropped until the write queue shrinks. */

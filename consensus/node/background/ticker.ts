@@ -31,6 +31,8 @@ export interface TickSubscription {
 const ROUNDING_MS = 5;
 
 export class Ticker {
+  /** How late the timer last fired. */
+  lateMs = 0;
   readonly #timers: Pick<Timers, 'after' | 'endOfIteration' | 'monotonic'>;
   readonly #offsetMs: number;
   readonly #timing: RaftTiming;
@@ -41,6 +43,7 @@ export class Ticker {
   #tickAt = 0;
   /** The tick at which the timer fires next. */
   #nextTick = 0;
+  #dueAt = 0;
   #cancel: Cancel = () => undefined;
   /** The timer has fired for `#nextTick`, but not all subscribers may have been notified yet. */
   #isFiring = false;
@@ -102,7 +105,8 @@ export class Ticker {
     if (this.#isClosed) return;
     this.#nextTick = nextTick;
     const at = this.#tickAt + (nextTick - this.#tick) * TICK_MS;
-    const ms = (this.#isHeartbeat(nextTick) ? alignToHeartbeat(at, this.#timing) : at + this.#offsetMs) - this.#timers.monotonic();
+    this.#dueAt = this.#isHeartbeat(nextTick) ? alignToHeartbeat(at, this.#timing) : at + this.#offsetMs;
+    const ms = this.#dueAt - this.#timers.monotonic();
     this.#cancel = this.#timers.after(Math.max(0, Math.ceil(ms)), () => {
       this.#isFiring = true;
       // Process received messages first, because they may reset a timeout that is about to expire.
@@ -113,6 +117,7 @@ export class Ticker {
   #fire(): void {
     if (this.#isClosed) return;
     const { electionTicks, heartbeatTicks } = this.#timing;
+    this.lateMs = Math.max(0, this.#timers.monotonic() - this.#dueAt);
     const beginsPeriod = this.#nextTick % electionTicks === 0;
     for (const subscriber of this.#delivered.keys()) {
       if (!this.#needsTick(subscriber)) continue;

@@ -1,13 +1,11 @@
 // Balances partition leaders across nodes. A node that leads at least two more partitions than another transfers one to
 // it, if the target can take over immediately. A restarted node thus regains its share automatically, and a manually
-// chosen leader stays as long as the counts are balanced. A node that is unfit to lead (full disk or skewed clock)
-// transfers all its partitions and receives none.
+// chosen leader stays as long as the counts are balanced.
 
 import type { TransferResult } from '../../ports/service.ts';
 import type { Cancel, Timers } from '../../ports/timers.ts';
 import { LEADER_BALANCE_MS } from '../../vocabulary/limits.ts';
 import type { NodeId, Refusal } from '../../vocabulary/types.ts';
-import type { Fitness } from '../background/fitness.ts';
 
 /** The backoff after a failed transfer, in balancing rounds. It amounts to a few minutes. */
 const BACKOFF_ROUNDS = 30;
@@ -17,7 +15,7 @@ export interface BalancedPartition {
   /** The voters of the current configuration. Empty during a joint configuration. */
   readonly voters: () => readonly NodeId[];
   readonly leader: () => NodeId | undefined;
-  /** Whether this node is the leader, and `node` has caught up enough to take over immediately. */
+  /** Whether this node is the leader, and `node` is fit and has caught up enough to take over immediately. */
   readonly canTransferTo: (node: NodeId) => boolean;
   readonly transferTo: (node: NodeId) => Promise<TransferResult | Refusal>;
 }
@@ -25,7 +23,6 @@ export interface BalancedPartition {
 export class LeaderBalance {
   readonly #id: NodeId;
   readonly #partitions: () => readonly BalancedPartition[];
-  readonly #fitness: Pick<Fitness, 'unfitReason'>;
   readonly #cancel: Cancel;
   /**
    * The remaining backoff rounds for each partition and target whose transfer failed. A target with a corrupt log, for
@@ -36,12 +33,10 @@ export class LeaderBalance {
   constructor(options: {
     readonly id: NodeId;
     readonly partitions: () => readonly BalancedPartition[];
-    readonly fitness: Pick<Fitness, 'unfitReason'>;
     readonly timers: Timers;
   }) {
     this.#id = options.id;
     this.#partitions = options.partitions;
-    this.#fitness = options.fitness;
     this.#cancel = options.timers.every(LEADER_BALANCE_MS, () => this.#rebalance());
   }
 
@@ -65,10 +60,7 @@ export class LeaderBalance {
       counts.set(led, (counts.get(led) ?? 0) + 1);
     }
     const own = counts.get(this.#id) ?? 0;
-    const isUnfit = !this.#isFit(this.#id);
-    const targets = [...counts]
-      .filter(([node, count]) => node !== this.#id && this.#isFit(node) && (isUnfit || own - count >= 2))
-      .sort(([, left], [, right]) => left - right);
+    const targets = [...counts].filter(([, count]) => own - count >= 2).sort(([, left], [, right]) => left - right);
     for (const [to] of targets) {
       const at = partitions.findIndex(
         (partition, position) =>
@@ -82,10 +74,6 @@ export class LeaderBalance {
       });
       return;
     }
-  }
-
-  #isFit(node: NodeId): boolean {
-    return this.#fitness.unfitReason(node) === undefined;
   }
 
   /**

@@ -2,15 +2,16 @@
 // what may be proposed during a transfer.
 import type { CoreEvent } from '../../core/interface.ts';
 import type { TransferResult } from '../../ports/service.ts';
+import { consequencesOf, UNFIT_REASONS } from '../../vocabulary/fitness.ts';
 import type { NodeId, Refusal } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
-import type { Fitness } from '../background/fitness.ts';
 import type { ReplicaCore } from '../core/replica-core.ts';
+import type { ReplicaFitness } from '../fitness/replica-fitness.ts';
 
 export class LeadershipTransferer {
   readonly #id: NodeId;
   readonly #core: ReplicaCore;
-  readonly #fitness: Fitness;
+  readonly #fitness: ReplicaFitness;
   /** The target of the latest attempt. */
   #to: NodeId | undefined;
   #waiting: ((result: TransferResult | Refusal) => void)[] = [];
@@ -34,8 +35,9 @@ export class LeadershipTransferer {
     const to = wanted ?? this.successors()[0];
     // No follower is reachable.
     if (to === undefined) return { kind: 'refused', code: 'OVERLOADED', outcome: 'none' };
-    // A node with a full disk would immediately transfer leadership again.
-    if (wanted !== undefined && this.#fitness.unfitReason(wanted) === 'full-disk') return { kind: 'not-taken', to: wanted };
+    // Such a node would stop the ledger until it has transferred leadership again.
+    const isUnable = consequencesOf(this.#fitness.reasonOf(to)).rank >= UNFIT_REASONS.loading.rank;
+    if (isUnable && (wanted !== undefined || consequencesOf(this.#fitness.reason).canServe)) return { kind: 'not-taken', to };
     const ended = new Promise<TransferResult | Refusal>((resolve) => this.#waiting.push(resolve));
     this.#core.input({ kind: 'transfer', to });
     return ended;

@@ -7,25 +7,17 @@ import { electorsOf } from '../../vocabulary/configuration.ts';
 import type { NodeId, Refusal } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { ReplicaCore } from '../core/replica-core.ts';
-import type { LeadershipTransferer } from './leadership-transfer.ts';
+import type { Handover } from './handover.ts';
 
 export class SpaceGuard {
   readonly #context: PartitionContext;
   readonly #core: ReplicaCore;
-  readonly #leadershipTransfer: LeadershipTransferer;
-  /** The transfer targets tried since the last disk check. Each is tried only once, because submissions are waiting. */
-  readonly #tried = new Set<NodeId>();
+  readonly #handover: Handover;
 
-  constructor(context: PartitionContext, core: ReplicaCore, leadershipTransfer: LeadershipTransferer) {
+  constructor(context: PartitionContext, core: ReplicaCore, handover: Handover) {
     this.#context = context;
     this.#core = core;
-    this.#leadershipTransfer = leadershipTransfer;
-  }
-
-  /** Called after a free-space check, when the disk becomes full, and when this node becomes the leader. */
-  check(): void {
-    if (this.#core.leadership !== 'transferring') this.#tried.clear();
-    if (this.#context.fullDisks.has(this.#context.id) && this.#hasQuorum) this.#maybeTransfer();
+    this.#handover = handover;
   }
 
   /**
@@ -34,34 +26,13 @@ export class SpaceGuard {
   refusal(): Refusal | undefined {
     const { fullDisks, id } = this.#context;
     if (fullDisks.isEmpty) return undefined;
-    if (this.#hasQuorum && (!fullDisks.has(id) || this.#maybeTransfer())) return undefined;
+    const hasQuorum = isQuorum(this.#core.raft.status().configuration, (voter) => !fullDisks.has(voter));
+    if (hasQuorum && (!fullDisks.has(id) || this.#handover.check())) return undefined;
     return { kind: 'refused', code: 'NO_SPACE', outcome: 'none', detail: this.#describe() };
-  }
-
-  /**
-   * Whether a quorum has free space. A leader with a full disk counts only responsive voters, because its successor
-   * will need them.
-   */
-  get #hasQuorum(): boolean {
-    const { fullDisks, id } = this.#context;
-    const { raft } = this.#core;
-    const isCounted = fullDisks.has(id) ? (voter: NodeId) => this.#isActive(voter) : () => true;
-    return isQuorum(raft.status().configuration, (voter) => !fullDisks.has(voter) && isCounted(voter));
   }
 
   #isActive(voter: NodeId): boolean {
     return this.#core.raft.followers().some(({ id, isActive }) => id === voter && isActive);
-  }
-
-  /** Starts a leadership transfer if possible. Returns whether one is in progress. */
-  #maybeTransfer(): boolean {
-    const { leadership } = this.#core;
-    if (leadership === 'transferring' || leadership === 'none') return leadership === 'transferring';
-    const to = this.#leadershipTransfer.successors().find((node) => !this.#context.fullDisks.has(node) && !this.#tried.has(node));
-    if (to === undefined) return false;
-    this.#tried.add(to);
-    this.#core.input({ kind: 'transfer', to });
-    return true;
   }
 
   #describe(): string {

@@ -4,18 +4,21 @@
 import { DamagedEntriesError } from '../../ports/errors.ts';
 import type { EntryRange, PartitionStorage } from '../../ports/partition-storage.ts';
 import type { Entry, EntryRef } from '../../vocabulary/types.ts';
+import type { WorkMeter } from '../fitness/work-meter.ts';
 import type { EntryCache } from './entry-cache.ts';
 
 export class EntryReader {
   readonly #cache: EntryCache;
   readonly #storage: PartitionStorage;
   readonly #onDamage: (error: DamagedEntriesError) => void;
+  readonly #meter: WorkMeter;
   /** The number of queued log resets that are not durable yet. */
   #pendingResets = 0;
   #resets = 0;
   #lastPosition: EntryRef | undefined;
 
-  constructor(cache: EntryCache, storage: PartitionStorage, onDamage: (error: DamagedEntriesError) => void) {
+  constructor(cache: EntryCache, storage: PartitionStorage, onDamage: (error: DamagedEntriesError) => void, meter: WorkMeter) {
+    this.#meter = meter;
     this.#cache = cache;
     this.#storage = storage;
     this.#onDamage = onDamage;
@@ -105,7 +108,7 @@ export class EntryReader {
   async #readUnlessRemoved<T>(isCompacted: () => boolean, read: () => Promise<T>): Promise<T | undefined> {
     const resets = this.#resets;
     try {
-      const value = await read();
+      const value = await this.#meter.track(read());
       return resets === this.#resets ? value : undefined;
     } catch (error) {
       if (resets !== this.#resets || isCompacted()) return undefined;

@@ -113,12 +113,18 @@ export class LogWriter {
   }
 
   async #writeAll(): Promise<void> {
+    const meter = this.#context.fitness.meters.logWrite;
+    let beganAt: number | undefined;
     try {
       // Writes that are queued while waiting for the lock still join this batch.
       while (this.#queue.length > 0 && !this.#closed && this.#isDue()) {
         const isLastAttempt = this.#closing;
-        if (await this.#context.lock.run(() => this.#writeNextBatch())) continue;
-        if (isLastAttempt) this.#closed = true;
+        // An attempt on a full disk is no progress, so the measurement continues.
+        beganAt ??= meter.begin();
+        if (await this.#context.lock.run(() => this.#writeNextBatch())) {
+          meter.end(beganAt);
+          beganAt = undefined;
+        } else if (isLastAttempt) this.#closed = true;
         // Wait without holding the lock, so that a compaction can free space.
         else await this.#context.closableTimers.wait(SPACE_CHECK_MS);
       }
@@ -127,6 +133,7 @@ export class LogWriter {
       // After a failed write, nothing may be acknowledged.
       this.#context.fatal(error);
     } finally {
+      if (beganAt !== undefined) meter.end(beganAt);
       this.#writing = undefined;
       this.#schedule();
     }

@@ -33,7 +33,7 @@ export type MembersPlan =
 
 /**
  * Plans a change against the current `intended` set. `known` lists all known members. `isActive` is true for the
- * leader, and for nodes that responded to it within the last election timeout.
+ * nodes that count for a quorum.
  */
 export function planMembers(options: {
   readonly change: MembersChange;
@@ -151,7 +151,6 @@ export interface FirstReplica extends Pick<RunningReplica, 'read' | 'leaderHint'
 }
 
 export interface MembersChangerOptions {
-  readonly id: NodeId;
   /** Returns `undefined` while partition 1 is not participating. */
   readonly first: () => FirstReplica | undefined;
   /** All known members, from all partitions. */
@@ -208,7 +207,7 @@ export class MembersChanger {
     | MembersRefusal
     | Refusal
     | (Extract<MembersPlan, { readonly kind: 'change' }> & { readonly current: Membership; readonly membership: ReplicaMembership }) {
-    const { id, first, known } = this.#options;
+    const { first, known } = this.#options;
     const membership = first()?.membership;
     if (membership === undefined) return { kind: 'refused', code: 'NOT_LEADER', outcome: 'none' };
     const blocker = membership.changeBlocker();
@@ -218,8 +217,7 @@ export class MembersChanger {
     // so a new intended set must wait until after that step.
     if (isJoint(current)) return this.#blockedRefusal('in-progress');
     const intended = defined(current.intended, 'the intended set of partition 1');
-    const followers = membership.followers();
-    const isActive = (node: NodeId) => node === id || followers.some((one) => one.id === node && one.isActive);
+    const isActive = (node: NodeId) => membership.countsForQuorum(node);
     const plan = planMembers({ change, intended, known: known(), isActive });
     if (plan.kind === 'unchanged') return { kind: 'members-changed', changed: false, intended };
     if (plan.kind === 'members-refused') return plan;

@@ -26,7 +26,7 @@ export function reconcileStep(options: {
   readonly current: Membership;
   readonly target: Target;
   readonly isCaughtUp: (learner: NodeId) => boolean;
-  /** True for the leader, and for nodes that responded to it recently. */
+  /** See `ReplicaMembership.countsForQuorum`. */
   readonly isActive: (node: NodeId) => boolean;
   /** The possible transfer targets, best first. */
   readonly successors: readonly NodeId[];
@@ -122,7 +122,7 @@ export class MembershipReconciler {
     if (this.#isClosed || this.#isTransferring) return;
     this.#checksToSkip = 0;
     const membership = this.#membership;
-    const { id } = this.#context;
+    const { id, fitness } = this.#context;
     const blocker = membership.changeBlocker();
     if (blocker === 'not-leader') {
       this.#transfersFailed = false;
@@ -142,8 +142,9 @@ export class MembershipReconciler {
       return;
     }
     const followers = membership.followers();
-    const isCaughtUp = (learner: NodeId) => followers.some((one) => one.id === learner && one.isCaughtUp && one.isActive);
-    const isActive = (node: NodeId) => node === id || followers.some((one) => one.id === node && one.isActive);
+    const isCaughtUp = (learner: NodeId) =>
+      followers.some((one) => one.id === learner && one.isCaughtUp && one.isActive) && fitness.ofFollower(learner).canServe;
+    const isActive = (node: NodeId) => membership.countsForQuorum(node);
     const step = reconcileStep({
       id,
       current,

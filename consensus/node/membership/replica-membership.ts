@@ -6,7 +6,7 @@ import type { ChangeBlocker, ConfigurationChange, CoreEvent, FollowerProgress } 
 import type { MembershipAt } from '../../ports/members-view.ts';
 import { configurationOf, encodeMembership, type Membership } from '../../ports/membership.ts';
 import { assert, defined } from '../../vocabulary/assert.ts';
-import type { Entry, EntryBody, Refusal } from '../../vocabulary/types.ts';
+import type { Entry, EntryBody, NodeId, Refusal } from '../../vocabulary/types.ts';
 import type { MembershipStatus, PartitionContext } from '../background/context.ts';
 import type { ReplicaCore } from '../core/replica-core.ts';
 import { type MembershipLog, membershipsAmong } from './membership-log.ts';
@@ -20,6 +20,8 @@ export type MembershipProposed =
 export class ReplicaMembership implements MembershipStatus {
   readonly log: MembershipLog;
   readonly #cluster: string;
+  readonly #id: NodeId;
+  readonly #fitness: PartitionContext['fitness'];
   readonly #core: ReplicaCore;
   readonly #onChanged: () => void;
   #waiting: { readonly index: number; readonly resolve: (result: MembershipProposed) => void }[] = [];
@@ -28,8 +30,10 @@ export class ReplicaMembership implements MembershipStatus {
   #first: MembershipAt;
 
   /** `onChanged` is called when the current membership changes or is applied. */
-  constructor({ genesis }: PartitionContext, core: ReplicaCore, log: MembershipLog, onChanged: () => void) {
+  constructor({ genesis, id, fitness }: PartitionContext, core: ReplicaCore, log: MembershipLog, onChanged: () => void) {
     this.#cluster = genesis.clusterId;
+    this.#id = id;
+    this.#fitness = fitness;
     this.#core = core;
     this.#onChanged = onChanged;
     this.log = log;
@@ -52,6 +56,14 @@ export class ReplicaMembership implements MembershipStatus {
   /** The replication progress of all other participants, if this node is the leader. */
   followers(): readonly FollowerProgress[] {
     return this.#core.raft.followers();
+  }
+
+  /** Whether a new configuration can rely on this node: it is this leader, or it responds and its log can grow. */
+  countsForQuorum(node: NodeId): boolean {
+    if (node === this.#id) return true;
+    if (!this.followers().some(({ id, isActive }) => id === node && isActive)) return false;
+    // A full disk still takes membership entries, so that full nodes can be replaced one by one.
+    return this.#fitness.ofFollower(node).canAcknowledge || this.#fitness.reasonOf(node) === 'full-disk';
   }
 
   /** For each follower of this leader, the highest committed index that it has acknowledged as durable. */

@@ -11,6 +11,9 @@ import { FastestQuorum } from './fastest-quorum.ts';
 /** For this long after a client has read from a follower, the follower does not allow its appends to be delayed. */
 const RECENT_READ_MS = 10_000;
 
+/** A leader keeps probing a follower whose disk hangs. Further replies are dropped, like any lost message. */
+const HELD_STEPS_MAX = 4096;
+
 /** Replaces the core's snapshot offer with one that can be fetched. Returns `undefined` if there is none yet. */
 type OfferFor = (offer: InstallSnapshot) => InstallSnapshot | undefined;
 
@@ -91,7 +94,7 @@ export class Outbox {
   hold(messages: readonly Message[], sequence: number): void {
     if (messages.length === 0) return;
     if (sequence <= this.#durableSequence) for (const message of messages) this.send(message);
-    else this.#held.push({ sequence, messages });
+    else if (this.#held.length < HELD_STEPS_MAX) this.#held.push({ sequence, messages });
   }
 
   durable(sequence: number): void {

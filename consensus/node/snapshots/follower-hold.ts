@@ -6,9 +6,9 @@ import { SNAPSHOT_GRACE_MS } from '../../vocabulary/limits.ts';
 import type { NodeId } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 
-/** Whether the follower is responding, and has space for entries or a snapshot. */
-export function canCatchUp({ fullDisks }: PartitionContext, { id, isActive }: FollowerProgress): boolean {
-  return isActive && !fullDisks.has(id);
+/** Whether the follower is responding, and can receive and store entries or a snapshot. */
+export function canCatchUp({ fitness }: PartitionContext, { id, isActive }: FollowerProgress): boolean {
+  return isActive && fitness.ofFollower(id).canAcknowledge;
 }
 
 export class FollowerHold {

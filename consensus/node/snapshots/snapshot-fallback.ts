@@ -36,12 +36,12 @@ export class SnapshotFallback {
 
   /** Called when a completion has failed, and there is no complete snapshot to offer. */
   handleNoSnapshot(): void {
-    const { timers, fullDisks } = this.#context;
+    const { timers, fitness } = this.#context;
     if (!this.isFollowerWaiting || this.#core.leadership !== 'ready' || timers.monotonic() < this.#nextAttemptAt) return;
     // The free space of the other nodes is unknown, so they are tried in turn.
     const candidates = this.#transferer
       .successors()
-      .filter((node) => !fullDisks.has(node))
+      .filter((node) => fitness.ofFollower(node).canServe)
       .sort();
     const to = candidates[this.#attempts % candidates.length];
     if (to === undefined) return;

@@ -255,7 +255,7 @@ export class StateApplier {
   }
 
   async #writeOnce(): Promise<void> {
-    const { stateStore, partition, genesis } = this.#context;
+    const { stateStore, partition, genesis, fitness } = this.#context;
     const { changes, progress, digest, bytes, view } = await this.#collect();
     if (this.#isPaused) {
       view?.reject(new ClosedError('the state is being replaced'));
@@ -263,7 +263,7 @@ export class StateApplier {
     }
     if (progress.index > this.progress.index) {
       const binding = { ...progress, cluster: genesis.clusterId, digest: defined(digest, 'the digest of a queued entry') };
-      await stateStore.apply(partition, changes, progress, binding);
+      await fitness.meters.stateWrite.track(stateStore.apply(partition, changes, progress, binding));
     }
     this.#pendingBytes = Math.max(0, this.#pendingBytes - bytes);
     this.#cache.markWritten(progress.index);

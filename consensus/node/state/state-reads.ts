@@ -60,7 +60,9 @@ export class StateReads {
       if (typeof offset !== 'number') return offset;
       if (query.kind === 'get-many') return await this.#readKeys(query.keys, { offset, deadline, schedule });
       if (!(await this.#replica.state.reached(offset, deadline))) return OVERLOADED;
-      return await this.#withView(offset, (view) => schedule(STATE_READ_BYTES_MAX + STATE_VALUE_BYTES_MAX, () => readRange(query, view)));
+      return await this.#withView(offset, (view) =>
+        schedule(STATE_READ_BYTES_MAX + STATE_VALUE_BYTES_MAX, () => this.#measured(readRange(query, view))),
+      );
     } catch (error) {
       // The store was reopened during the read.
       if (error instanceof NoSpaceError) return OVERLOADED;
@@ -83,7 +85,7 @@ export class StateReads {
       schedule(bytesMax, async () => {
         // If a write completed during this read, the store is newer than the values from memory.
         const isAhead = view.progress.index > position.index;
-        const stored = await readValues(isAhead ? keys : missing, view);
+        const stored = await this.#measured(readValues(isAhead ? keys : missing, view));
         if (stored === undefined) return VALUES_TOO_LARGE;
         if (isAhead) return { kind: 'values', offset: view.progress.offset, values: stored };
         for (const [at, key] of missing.entries()) fill({ key, value: stored[at] }, view.progress);
@@ -93,7 +95,7 @@ export class StateReads {
   }
 
   async #withView(offset: number, read: (view: StateView) => Promise<StateAnswer | Refusal>): Promise<StateAnswer | Refusal> {
-    const view = await this.#context.stateStore.view(this.#context.partition);
+    const view = await this.#measured(this.#context.stateStore.view(this.#context.partition));
     try {
       // A snapshot restore may have started while the view was being opened.
       if (this.#replica.state.isPaused || view.progress.offset < offset) return OVERLOADED;
@@ -101,6 +103,10 @@ export class StateReads {
     } finally {
       await view.close();
     }
+  }
+
+  #measured<T>(read: Promise<T>): Promise<T> {
+    return this.#context.fitness.meters.stateRead.track(read);
   }
 
   #offsetOf(at: ReadAt, deadline: Deadline): Promise<number | Refusal> {

@@ -1,7 +1,6 @@
 // Leaders are balanced across the nodes, one transfer at a time, and stay put once they are balanced.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Fitness } from '../../../../../consensus/node/background/fitness.ts';
 import { LeaderBalance } from '../../../../../consensus/node/leadership/leader-balance.ts';
 import type { NodeId } from '../../../../../consensus/vocabulary/types.ts';
 import { VirtualTime } from '../../../../support/virtual-time.ts';
@@ -18,9 +17,6 @@ async function handOvers(
     /** Wins the elections of unwilling targets, and then returns the leadership. */
     readonly winner?: NodeId;
     readonly voters?: readonly NodeId[][];
-    /** Nodes whose clocks are far from the others. */
-    readonly far?: readonly string[];
-    readonly full?: readonly string[];
   } = {},
 ): Promise<string[]> {
   const time = new VirtualTime();
@@ -37,11 +33,7 @@ async function handOvers(
       return leader === undefined ? ({ kind: 'not-taken', to: node } as const) : ({ kind: 'transferred', leader, changed: true } as const);
     },
   }));
-  const fitness = new Fitness({
-    isFull: (node) => (options.full ?? []).includes(node),
-    isClockSkewed: (node) => (options.far ?? []).includes(node),
-  });
-  const balance = new LeaderBalance({ id: 'n1' as NodeId, partitions: () => partitions, fitness, timers: time });
+  const balance = new LeaderBalance({ id: 'n1' as NodeId, partitions: () => partitions, timers: time });
   await time.pass(3 * POLL_MS + 1);
   balance.close();
   await time.pass(3 * POLL_MS);
@@ -85,30 +77,4 @@ test('only voters take over, and not in a partition that is changing its voters 
 
 test('the leader of a single partition is not moved', async () => {
   assert.deepEqual(await handOvers(['n1']), []);
-});
-
-test('a node with a skewed clock transfers all its partitions, one per check', async () => {
-  assert.deepEqual(await handOvers(['n1'], { far: ['n1'] }), ['1 to n2']);
-  assert.deepEqual(await handOvers(['n1', 'n2', 'n1'], { far: ['n1'] }), ['1 to n3', '3 to n2']);
-  assert.deepEqual(await handOvers(['n1'], { far: ['n1'], unable: ['n2', 'n3'] }), [], 'it leads on if nobody else can');
-});
-
-test('leadership is not transferred to a node with a skewed clock', async () => {
-  assert.deepEqual(await handOvers(['n1', 'n1', 'n1'], { far: ['n2'] }), ['1 to n3']);
-  assert.deepEqual(await handOvers(['n1'], { far: ['n1', 'n2'] }), ['1 to n3']);
-});
-
-test('a full disk is treated like a skewed clock', async () => {
-  assert.deepEqual(await handOvers(['n1', 'n1', 'n1'], { full: ['n2'] }), ['1 to n3']);
-  assert.deepEqual(await handOvers(['n1'], { full: ['n1'], far: ['n2'] }), ['1 to n3']);
-});
-
-test('eligible successors are ordered with healthy nodes first and full disks last', () => {
-  const [n1, n2, n3] = VOTERS as [NodeId, NodeId, NodeId];
-  const fitness = new Fitness({ isFull: (node) => node === n1, isClockSkewed: (node) => node !== n3 });
-  assert.deepEqual(fitness.bestFirst([n1, n2, n3]), [n3, n2, n1]);
-  assert.deepEqual(
-    [n1, n2, n3].map((node) => fitness.unfitReason(node)),
-    ['full-disk', 'wrong-clock', undefined],
-  );
 });

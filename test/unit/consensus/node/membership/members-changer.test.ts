@@ -113,7 +113,6 @@ function changerOf(proposed: MembershipProposed, read: Replica['read'] = (done) 
     read,
   };
   const changer = new MembersChanger({
-    id: 'n1' as NodeId,
     first: () => first as FirstReplica,
     known: () => current.members,
     introduce: async () => introduced,

@@ -1,7 +1,9 @@
 // The appends to one follower: what is sent, where appends are split, and what is never sent.
+
 import { deepStrictEqual, ok, strictEqual } from 'node:assert/strict';
 import { test } from 'node:test';
 import { CachePool } from '../../../../../consensus/node/background/cache-pool.ts';
+import { WorkMeter } from '../../../../../consensus/node/fitness/work-meter.ts';
 import { EntryCache } from '../../../../../consensus/node/log/entry-cache.ts';
 import { EntryReader } from '../../../../../consensus/node/log/entry-reader.ts';
 import type { LogBases } from '../../../../../consensus/node/log/log-bases.ts';
@@ -52,7 +54,7 @@ class Sending {
     };
     this.sender = new AppendSender(partitionContext({ transport: { send }, timers: this.time }), {
       to: N2,
-      reader: new EntryReader(new EntryCache(new CachePool(1000)), log, () => undefined),
+      reader: new EntryReader(new EntryCache(new CachePool(1000)), log, () => undefined, new WorkMeter(() => 0)),
       bases: bases as LogBases,
     });
   }

@@ -1,0 +1,83 @@
+// The latest fitness report of each peer that has recently sent a message for one partition.
+
+import type { FitnessReport, StorageTimes } from '../../vocabulary/fitness.ts';
+import type { Message, PeerMessage } from '../../vocabulary/messages.ts';
+import type { NodeId } from '../../vocabulary/types.ts';
+
+/** A report expires after this many election timeouts. An idle follower replies once in each. */
+const EXPIRY_TIMEOUTS = 4;
+/** How long a slow disk is remembered. A throttled disk can look fast on a follower, which writes less often. */
+const SLOW_MEMORY_MS = 300_000;
+
+/** Acknowledgements are on the path of every commit, so they carry a report only when it has changed. */
+export function isAcknowledgement({ kind }: Message): boolean {
+  return kind === 'append-accepted' || kind === 'append-received';
+}
+
+export class PeerReports {
+  readonly #expiryMs: number;
+  /** A peer of an earlier release has no report. */
+  readonly #peers = new Map<NodeId, { report: FitnessReport | undefined; ageMs: number }>();
+  /** For each peer that has reported a slow disk, the time since it last did. */
+  readonly #sinceSlowMs = new Map<NodeId, number>();
+
+  constructor(timeoutMs: number) {
+    this.#expiryMs = EXPIRY_TIMEOUTS * timeoutMs;
+  }
+
+  get senders(): NodeId[] {
+    return [...this.#peers.keys()];
+  }
+
+  /** The highest index that a peer has applied. */
+  get appliedIndex(): number {
+    let index = 0;
+    for (const { report } of this.#peers.values()) index = Math.max(index, report?.appliedIndex ?? 0);
+    return index;
+  }
+
+  isRecent(node: NodeId): boolean {
+    return this.#peers.has(node);
+  }
+
+  wasSlow(node: NodeId): boolean {
+    return this.#sinceSlowMs.has(node);
+  }
+
+  of(node: NodeId): FitnessReport | undefined {
+    return this.#peers.get(node)?.report;
+  }
+
+  /** The lower median of each time. While a majority is healthy, it is no worse than that of a healthy peer. */
+  typicalTimes(): StorageTimes {
+    const reports = [...this.#peers.values()].flatMap(({ report }) => report ?? []);
+    return {
+      waitMs: lowerMedian(reports.map(({ waitMs }) => waitMs)),
+      logWriteMs: lowerMedian(reports.map(({ logWriteMs }) => logWriteMs).filter((ms) => ms > 0)),
+      stateWriteMs: lowerMedian(reports.map(({ stateWriteMs }) => stateWriteMs).filter((ms) => ms > 0)),
+    };
+  }
+
+  record(from: NodeId, message: PeerMessage): void {
+    if ('entries' in message) return;
+    if (message.fitness?.reason === 'slow-disk') this.#sinceSlowMs.set(from, 0);
+    const known = this.#peers.get(from);
+    if (known !== undefined && message.fitness === undefined && isAcknowledgement(message.message)) known.ageMs = 0;
+    else this.#peers.set(from, { report: message.fitness, ageMs: 0 });
+  }
+
+  expire(elapsedMs: number): void {
+    for (const [node, peer] of this.#peers) {
+      peer.ageMs += elapsedMs;
+      if (peer.ageMs > this.#expiryMs) this.#peers.delete(node);
+    }
+    for (const [node, ms] of this.#sinceSlowMs) {
+      if (ms < SLOW_MEMORY_MS) this.#sinceSlowMs.set(node, ms + elapsedMs);
+      else this.#sinceSlowMs.delete(node);
+    }
+  }
+}
+
+function lowerMedian(values: number[]): number {
+  return values.sort((left, right) => left - right)[Math.floor((values.length - 1) / 2)] ?? 0;
+}

@@ -1,0 +1,189 @@
+// The verdict on whether one replica can do its job, and its comparison with the replicas on other nodes
+// (docs/internals/consensus.md#fitness). The other files of this folder measure, and leadership/handover.ts acts.
+
+import type { Status } from '../../core/interface.ts';
+import { isQuorum } from '../../core/quorum.ts';
+import type { Configuration } from '../../vocabulary/configuration.ts';
+import { type BrokenLinks, consequencesOf, type FitnessReport, type Unfit, type UnfitReason } from '../../vocabulary/fitness.ts';
+import type { PeerMessage } from '../../vocabulary/messages.ts';
+import type { NodeId } from '../../vocabulary/types.ts';
+import { type FitnessEvent, FitnessEvents } from './fitness-events.ts';
+import { LagWatch } from './lag-watch.ts';
+import { isAcknowledgement, PeerReports } from './peer-reports.ts';
+import { StorageWatch } from './storage-watch.ts';
+import type { Interval } from './work-meter.ts';
+
+/** What the node knows for all of its partitions. The functions take this node or a peer. */
+export interface NodeConditions {
+  readonly links: BrokenLinks;
+  readonly isFull: (node: NodeId) => boolean;
+  readonly isClockSkewed: (node: NodeId) => boolean;
+}
+
+export interface ReplicaFitnessOptions extends NodeConditions {
+  readonly id: NodeId;
+  readonly partition: number;
+  /** See `fitnessTimeoutMs`. */
+  readonly timeoutMs: number;
+  readonly monotonic: () => number;
+  readonly isLoading: () => boolean;
+  readonly observe: (event: FitnessEvent) => void;
+}
+
+type CoreStatus = Pick<Status, 'role' | 'appliedIndex' | 'configuration'>;
+
+export class ReplicaFitness {
+  readonly meters: StorageWatch['meters'];
+  readonly reports: PeerReports;
+  /** The sum of the intervals between checks: a clock that stops while the process is paused. */
+  nowMs = 0;
+  /** Whether `stalled-network` applies, even if another reason precedes it. */
+  isCutOff = false;
+  readonly #options: ReplicaFitnessOptions;
+  readonly #storage: StorageWatch;
+  readonly #lag: LagWatch;
+  readonly #events: FitnessEvents;
+  /** Replaced only when its content changes, so that the transport can reuse the frames of an idle partition. */
+  #report: FitnessReport;
+  #lastAcknowledged: FitnessReport | undefined;
+  #lastChecked: Unfit | undefined;
+
+  constructor(options: ReplicaFitnessOptions) {
+    const { partition, timeoutMs, monotonic, observe } = options;
+    this.#options = options;
+    this.#storage = new StorageWatch(monotonic, timeoutMs);
+    this.#lag = new LagWatch(timeoutMs);
+    this.#events = new FitnessEvents(partition, observe);
+    this.meters = this.#storage.meters;
+    this.reports = new PeerReports(timeoutMs);
+    this.#report = this.#newReport(undefined, 0);
+  }
+
+  /** Why this replica is unfit, or `undefined` if it is fit. */
+  get reason(): UnfitReason | undefined {
+    const { id, isFull, isLoading, isClockSkewed } = this.#options;
+    if (isFull(id)) return 'full-disk';
+    if (this.#storage.stalled !== undefined) return 'stalled-disk';
+    if (this.isCutOff) return 'stalled-network';
+    if (isLoading()) return 'loading';
+    if (this.#lag.isLagging) return 'lagging';
+    if (this.#storage.isSlow) return 'slow-disk';
+    return isClockSkewed(id) ? 'wrong-clock' : undefined;
+  }
+
+  get unfit(): Unfit | undefined {
+    const { reason } = this;
+    if (reason === undefined) return undefined;
+    return { reason, forMs: this.#events.unfitMs, hasFitterPeer: this.reports.senders.some((node) => this.isFitter(node)) };
+  }
+
+  /** Updates the verdict, and returns whether it changed. A partition that is not participating has no `status`. */
+  check(interval: Interval, status: CoreStatus | undefined): boolean {
+    const { elapsedMs } = interval;
+    const appliedIndex = status?.appliedIndex ?? 0;
+    this.nowMs += elapsedMs;
+    this.reports.expire(elapsedMs);
+    const peers = this.reports.typicalTimes();
+    this.#storage.check(interval, peers);
+    this.#lag.check({ elapsedMs, appliedIndex, peerIndex: this.reports.appliedIndex, peerWaitMs: peers.waitMs });
+    this.isCutOff = status !== undefined && this.#isNetworkStalled(status);
+
+    const before = this.#lastChecked;
+    const { unfit } = this;
+    this.#lastChecked = unfit;
+    this.#events.record(unfit?.reason, this.#storage.stalled, elapsedMs);
+    const report = this.#newReport(unfit?.reason, appliedIndex);
+    if (!isSameReport(report, this.#report)) this.#report = report;
+    return unfit?.reason !== before?.reason || unfit?.hasFitterPeer !== before?.hasFitterPeer;
+  }
+
+  /** Measures a read of the key index, unless it waits for filters that are still loading. */
+  trackKeyRead<T>(read: Promise<T>): Promise<T> {
+    return this.#options.isLoading() ? read : this.meters.keyRead.track(read);
+  }
+
+  /** Adds the report to an outgoing message. */
+  annotate(message: PeerMessage): PeerMessage {
+    if ('entries' in message) return message;
+    // A snapshot is acknowledged before it is loaded, so the reason cannot wait for the next check.
+    const { reason } = this;
+    if (reason !== this.#report.reason) this.#report = { ...this.#report, reason };
+    if (isAcknowledgement(message.message)) {
+      if (reason === undefined && this.#lastAcknowledged === this.#report) return message;
+      this.#lastAcknowledged = this.#report;
+    }
+    return { ...message, fitness: this.#report };
+  }
+
+  // ---- Comparisons with peers ----
+
+  /** The reason of this node or a peer. A peer of which nothing is known counts as fit. */
+  reasonOf(node: NodeId): UnfitReason | undefined {
+    const { id, isFull, isClockSkewed } = this.#options;
+    if (node === id) return this.reason;
+    if (isFull(node)) return 'full-disk';
+    return this.reports.of(node)?.reason ?? (isClockSkewed(node) ? 'wrong-clock' : undefined);
+  }
+
+  /** What this leader can expect of a follower. A stalled link counts against the follower, whichever end is faulty. */
+  ofFollower(node: NodeId): ReturnType<typeof consequencesOf> {
+    return consequencesOf(this.isLinkStalled(node) ? 'stalled-network' : this.reasonOf(node));
+  }
+
+  /** A stable sort of followers by their rank. */
+  bestFirst(nodes: readonly NodeId[]): NodeId[] {
+    return nodes.toSorted((left, right) => this.ofFollower(left).rank - this.ofFollower(right).rank);
+  }
+
+  /** A peer whose storage is nearly as bad is not fitter, although it may not have reached its limit yet. */
+  isFitter(node: NodeId): boolean {
+    const { reason } = this;
+    if (consequencesOf(this.reasonOf(node)).rank >= consequencesOf(reason).rank) return false;
+    const report = this.reports.of(node);
+    if (reason === 'stalled-disk') return report === undefined || this.#storage.waitsLongerThan(report);
+    if (reason === 'slow-disk') return report !== undefined && this.#storage.writesSlowerThan(report);
+    return true;
+  }
+
+  /** Whether this peer could commit as the leader. It may reach voters that this node does not. */
+  couldCommit(node: NodeId, configuration: Configuration): boolean {
+    const report = this.reports.of(node);
+    const isReached = (voter: NodeId) =>
+      report === undefined ? voter === this.#options.id || this.reports.isRecent(voter) : isLinkUp(report, voter);
+    return isQuorum(configuration, (voter) => isReached(voter) && consequencesOf(this.reasonOf(voter)).canAcknowledge);
+  }
+
+  /** Whether the link to this peer is stalled in either direction. */
+  isLinkStalled(node: NodeId): boolean {
+    const { id, links } = this.#options;
+    return links.stalledPeers.includes(node) || this.reports.of(node)?.stalledPeers.includes(id) === true;
+  }
+
+  /** Dead peers alone do not make a replica unfit: it must campaign without delay when they return. */
+  #isNetworkStalled({ role, configuration }: CoreStatus): boolean {
+    const { id, links } = this.#options;
+    const isLinked = (node: NodeId) => isLinkUp(links, node) && !this.isLinkStalled(node);
+    if (!isQuorum(configuration, isLinked) && configuration.voters.some((node) => this.isLinkStalled(node))) return true;
+    if (role !== 'leader') return false;
+    // Followers that cannot write still answer heartbeats, and so hide from check-quorum that the others are cut off.
+    const canWrite = (node: NodeId) => this.reasonOf(node) !== 'full-disk' && this.reasonOf(node) !== 'stalled-disk';
+    const isUseful = (node: NodeId) => node === id || (this.reports.isRecent(node) && isLinked(node) && canWrite(node));
+    return (
+      !isQuorum(configuration, isUseful) && this.reports.senders.some((node) => canWrite(node) && this.couldCommit(node, configuration))
+    );
+  }
+
+  #newReport(reason: UnfitReason | undefined, appliedIndex: number): FitnessReport {
+    const { stalledPeers, downPeers } = this.#options.links;
+    return { reason, appliedIndex, stalledPeers, downPeers, ...this.#storage.times };
+  }
+}
+
+function isLinkUp({ stalledPeers, downPeers }: BrokenLinks, node: NodeId): boolean {
+  return !stalledPeers.includes(node) && !downPeers.includes(node);
+}
+
+function isSameReport(left: FitnessReport, right: FitnessReport): boolean {
+  for (const name in left) if (Reflect.get(left, name) !== Reflect.get(right, name)) return false;
+  return true;
+}

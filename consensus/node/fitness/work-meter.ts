@@ -1,0 +1,103 @@
+// Measures one kind of storage work: how long it has gone without progress, and how long an operation usually takes.
+// storage-watch.ts decides what is too long.
+
+/** Operations are averaged over a window, so that a burst of them counts no more than a single one. */
+const WINDOW_MS = 1_000;
+/** The usual time is the median of this many windows. Windows without an operation are skipped. */
+const WINDOWS = 9;
+/** After this long without an operation, the disk may have changed, so its times are discarded. */
+const IDLE_MS = 120_000;
+/** An operation takes up to this many iterations of the event loop, however fast the disk is. */
+const OPERATION_ITERATIONS = 4;
+
+/** The time between two checks. */
+export interface Interval {
+  /** Excludes the time for which the process was paused. */
+  readonly elapsedMs: number;
+  /** How late the timer of the check fired, which estimates the length of an event-loop iteration. */
+  readonly lateMs: number;
+}
+
+/** The mean time of the operations in one window, with and without the delays of the event loop. */
+interface Sample {
+  readonly grossMs: number;
+  readonly netMs: number;
+}
+
+export class WorkMeter {
+  /** How long operations have been in progress without any of them ending, as of the last check. */
+  waitMs = 0;
+  /** The usual time of an operation, and its time in the latest window, both without the delays of the event loop. */
+  usualMs = 0;
+  latestMs = 0;
+  /** The higher of those two times, with the delays and rounded up. It is 0 only if nothing was measured. */
+  reportedMs = 0;
+  readonly #monotonic: () => number;
+  #pending = 0;
+  /** An operation was in progress at the last check, and none has ended since. */
+  #isWaiting = false;
+  #window = emptyWindow();
+  #samples: readonly Sample[] = [];
+  #idleMs = 0;
+
+  constructor(monotonic: () => number) {
+    this.#monotonic = monotonic;
+  }
+
+  /** Starts an operation. Returns the value to pass to `end`. */
+  begin(): number {
+    this.#pending++;
+    return this.#monotonic();
+  }
+
+  end(beganAt: number): void {
+    this.#pending--;
+    this.#isWaiting = false;
+    this.#window.operations++;
+    this.#window.totalMs += this.#monotonic() - beganAt;
+  }
+
+  /** Measures an operation until it settles, and returns the same promise. */
+  track<T>(operation: Promise<T>): Promise<T> {
+    const beganAt = this.begin();
+    const end = (): void => this.end(beganAt);
+    operation.then(end, end);
+    return operation;
+  }
+
+  check({ elapsedMs, lateMs }: Interval): void {
+    this.waitMs = this.#isWaiting ? this.waitMs + elapsedMs : 0;
+    this.#isWaiting = this.#pending > 0;
+    const window = this.#window;
+    window.elapsedMs += elapsedMs;
+    window.lateMs = Math.max(window.lateMs, lateMs);
+    if (window.elapsedMs >= WINDOW_MS) this.#closeWindow();
+  }
+
+  #closeWindow(): void {
+    const { operations, totalMs, elapsedMs, lateMs } = this.#window;
+    this.#window = emptyWindow();
+    this.#idleMs = operations > 0 ? 0 : this.#idleMs + elapsedMs;
+    if (operations > 0) {
+      const grossMs = Math.max(1, totalMs / operations);
+      this.#setSamples([{ grossMs, netMs: Math.max(0, grossMs - OPERATION_ITERATIONS * lateMs) }, ...this.#samples.slice(0, WINDOWS - 1)]);
+    } else if (this.#idleMs >= IDLE_MS && this.#samples.length > 0) this.#setSamples([]);
+  }
+
+  /** The latest sample comes first. */
+  #setSamples(samples: readonly Sample[]): void {
+    this.#samples = samples;
+    this.usualMs = medianOf(samples.map(({ netMs }) => netMs));
+    this.latestMs = samples[0]?.netMs ?? 0;
+    this.reportedMs = Math.ceil(Math.max(samples[0]?.grossMs ?? 0, medianOf(samples.map(({ grossMs }) => grossMs))));
+  }
+}
+
+function emptyWindow() {
+  return { operations: 0, totalMs: 0, elapsedMs: 0, lateMs: 0 };
+}
+
+/** Missing windows count as 0, so that a few slow operations after a start decide nothing. */
+function medianOf(times: number[]): number {
+  return times.sort((left, right) => right - left)[(WINDOWS - 1) / 2] ?? 0;
+}
