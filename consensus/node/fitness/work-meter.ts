@@ -70,17 +70,19 @@ export class WorkMeter {
     this.#isWaiting = this.#pending > 0;
     const window = this.#window;
     window.elapsedMs += elapsedMs;
-    window.lateMs = Math.max(window.lateMs, lateMs);
+    window.lateMs += lateMs;
+    window.checks++;
     if (window.elapsedMs >= WINDOW_MS) this.#closeWindow();
   }
 
   #closeWindow(): void {
-    const { operations, totalMs, elapsedMs, lateMs } = this.#window;
+    const { operations, totalMs, elapsedMs, lateMs, checks } = this.#window;
     this.#window = emptyWindow();
     this.#idleMs = operations > 0 ? 0 : this.#idleMs + elapsedMs;
     if (operations > 0) {
       const grossMs = Math.max(1, totalMs / operations);
-      this.#setSamples([{ grossMs, netMs: Math.max(0, grossMs - OPERATION_ITERATIONS * lateMs) }, ...this.#samples.slice(0, WINDOWS - 1)]);
+      const netMs = Math.max(0, grossMs - (OPERATION_ITERATIONS * lateMs) / checks);
+      this.#setSamples([{ grossMs, netMs }, ...this.#samples.slice(0, WINDOWS - 1)]);
     } else if (this.#idleMs >= IDLE_MS && this.#samples.length > 0) this.#setSamples([]);
   }
 
@@ -94,7 +96,7 @@ export class WorkMeter {
 }
 
 function emptyWindow() {
-  return { operations: 0, totalMs: 0, elapsedMs: 0, lateMs: 0 };
+  return { operations: 0, totalMs: 0, elapsedMs: 0, lateMs: 0, checks: 0 };
 }
 
 /** Missing windows count as 0, so that a few slow operations after a start decide nothing. */

@@ -1,10 +1,12 @@
 // The peer codec: messages round-trip, decoding does not copy payloads, and garbage is rejected with `ProtocolError`.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { ledgerline } from '#gen/peer.js';
 import { encodeMembership, type Membership } from '../../../../consensus/ports/membership.ts';
 import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
+import { UNFIT_REASONS } from '../../../../consensus/vocabulary/fitness.ts';
 import { ENTRY_OVERHEAD_BYTES, PARTITIONS_MAX } from '../../../../consensus/vocabulary/limits.ts';
 import type { PeerMessage } from '../../../../consensus/vocabulary/messages.ts';
 import type { EntryBody, NodeId } from '../../../../consensus/vocabulary/types.ts';
@@ -128,13 +130,26 @@ const append = fc
     return appendOf(bodies, { term: entryTerm, previousIndex: previous?.[0] ?? 0, previousTerm: previous?.[1] ?? 0 });
   });
 
+const fitness = fc.record(
+  {
+    reason: fc.constantFrom(undefined, ...Object.keys(UNFIT_REASONS)),
+    appliedIndex: fc.maxSafeNat(),
+    waitMs: fc.nat(),
+    logWriteMs: fc.nat(),
+    stateWriteMs: fc.nat(),
+    stalledPeers: fc.subarray([FROM, TO]),
+    downPeers: fc.subarray([FROM, TO]),
+  },
+  { noNullPrototype: true },
+);
+
 const peerMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
   fc
     .tuple(
       fc.integer({ min: 1, max: PARTITIONS_MAX }),
       smallMessage,
       fc.option(fc.record({ time: uint, asks: uint, answers: uint, majority: uint })),
-      fc.record({ isFull: fc.constant(true), canWait: fc.constant(true) }, { requiredKeys: [] }),
+      fc.record({ isFull: fc.constant(true), canWait: fc.constant(true), fitness }, { requiredKeys: [] }),
     )
     .map(([partition, message, clock, flags]) => {
       const small = { partition, message: { from: FROM, to: TO, ...message }, ...flags };
@@ -150,6 +165,13 @@ test('every valid message round-trips, several per frame', () => {
     }),
     { numRuns: runsOf(500) },
   );
+});
+
+test('an unknown reason in a fitness report counts as fit, so that a later release can add one', () => {
+  const message = { partition: 1, from: FROM, to: TO, term: 1, heartbeatReply: {}, fitness: { reason: 'constructor', appliedIndex: 7 } };
+  const [decoded] = decodeFrame(wire.Frame.encode({ messages: [message] }).finish());
+  assert.ok(decoded !== undefined && 'fitness' in decoded);
+  assert.deepEqual([decoded.fitness?.reason, decoded.fitness?.appliedIndex], [undefined, 7]);
 });
 
 test('the generated decoder reads the hand-encoded part of a frame', () => {

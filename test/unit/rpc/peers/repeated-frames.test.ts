@@ -1,10 +1,12 @@
 // A repeated frame reuses the earlier bytes and decoded messages. A frame that differs is encoded and decoded again.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClockSample, PeerMessage } from '../../../../consensus/vocabulary/messages.ts';
 import type { NodeId } from '../../../../consensus/vocabulary/types.ts';
 import { decodeFrame, encodeFrame } from '../../../../rpc/peers/peer-codec.ts';
 import { FrameDecoder, FrameEncoder } from '../../../../rpc/peers/repeated-frames.ts';
+import { fitnessOf } from '../../../support/partition-context.ts';
 
 const FROM = 'n1' as NodeId;
 const TO = 'n2' as NodeId;
@@ -36,6 +38,20 @@ test('a repeated frame of heartbeats is encoded once', () => {
   const first = encoder.encode([heartbeat()]);
   assert.deepEqual(first, [encodeFrame([heartbeat()])]);
   assert.equal(encoder.encode([heartbeat()])[0], first[0]);
+});
+
+test('a frame with a fitness report is reused until the report changes', () => {
+  let isLoading = false;
+  const fitness = fitnessOf({ isLoading: () => isLoading });
+  const encoder = new FrameEncoder();
+  const nextFrame = () => {
+    fitness.check({ elapsedMs: 100, lateMs: 0 }, undefined);
+    return encoder.encode([fitness.annotate(heartbeat())])[0];
+  };
+  const first = nextFrame();
+  assert.equal(nextFrame(), first);
+  isLoading = true;
+  assert.notDeepEqual(nextFrame(), first);
 });
 
 for (const [what, messages] of DIFFERENT) {

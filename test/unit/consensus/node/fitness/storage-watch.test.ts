@@ -1,0 +1,63 @@
+// Storage is stalled or slow only in comparison with the peers, and never because the event loop is busy.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { StorageWatch, type StorageWork } from '../../../../../consensus/node/fitness/storage-watch.ts';
+
+const CHECK_MS = 100;
+
+function watched({ waitMs = 0, lateMs = 0, timeoutMs = 300 } = {}) {
+  let now = 0;
+  const watch = new StorageWatch(() => now, timeoutMs);
+  const pass = (ms: number): void => {
+    for (const end = now + ms; now < end; now += CHECK_MS)
+      watch.check({ elapsedMs: CHECK_MS, lateMs }, { waitMs, logWriteMs: 1, stateWriteMs: 1 });
+  };
+  /** Runs one operation, and returns whether it was stalled just before its end. */
+  const stalls = (work: StorageWork, ms: number): boolean => {
+    const beganAt = watch.meters[work].begin();
+    pass(ms);
+    const { stalled } = watch;
+    watch.meters[work].end(beganAt);
+    return stalled === work;
+  };
+  return { watch, pass, stalls };
+}
+
+const LIMITS = [
+  ['logWrite', {}, 900],
+  ['logWrite', { timeoutMs: 1_000 }, 3_000],
+  ['logWrite', { waitMs: 500 }, 2_100],
+  ['logWrite', { waitMs: 60_000 }, 4_900],
+  ['apply', {}, 2_400],
+  ['logRead', {}, 2_400],
+  ['keyFlush', {}, 30_000],
+] as const;
+
+for (const [work, settings, ms] of LIMITS) {
+  test(`${work} stalls after ${ms} ms with ${JSON.stringify(settings)}`, () => {
+    assert.deepEqual([watched(settings).stalls(work, ms), watched(settings).stalls(work, ms + CHECK_MS)], [false, true]);
+  });
+}
+
+test('a long queue is no stall while its operations complete', () => {
+  const { watch, stalls } = watched();
+  watch.meters.logRead.begin();
+  for (let count = 0; count < 20; count++) assert.equal(stalls('logRead', 500), false);
+});
+
+test('reads that are always slow stall only once, until they are forgotten', () => {
+  const { pass, stalls } = watched();
+  assert.deepEqual([stalls('keyRead', 3_000), stalls('keyRead', 3_000)], [true, false]);
+  pass(61_000);
+  assert.equal(stalls('keyRead', 3_000), true);
+});
+
+for (const work of ['logWrite', 'stateWrite'] as const) {
+  test(`${work} is slow only if the event loop does not explain its time, and only until the times expire`, () => {
+    const [idle, busy] = [watched(), watched({ lateMs: 50 })];
+    for (let count = 0; count < 60; count++) for (const { stalls } of [idle, busy]) stalls(work, 100);
+    assert.deepEqual([idle.watch.isSlow, busy.watch.isSlow], [true, false]);
+    idle.pass(122_000);
+    assert.equal(idle.watch.isSlow, false);
+  });
+}
