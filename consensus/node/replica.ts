@@ -207,8 +207,7 @@ export class Replica implements RunningReplica {
   }
 
   canTransferTo(node: NodeId): boolean {
-    const { fitness } = this.#context;
-    if (fitness.ofFollower(node).rank > 0 || fitness.reports.wasSlow(node)) return false;
+    if (!this.#context.fitness.isStableTarget(node, this.status().configuration)) return false;
     return this.#core.leadership === 'ready' && !this.#fallback.isFollowerWaiting && this.#core.raft.canTransferTo(node);
   }
 

@@ -14,6 +14,11 @@ export class LagWatch {
     this.#limitMs = LAG_TIMEOUTS * timeoutMs;
   }
 
+  /** The index that a lagging replica has yet to apply. */
+  get goalIndex(): number {
+    return this.#goal?.index ?? 0;
+  }
+
   /** A lagging replica recovers when no peer is ahead of it, or when it reaches a new goal in time. */
   check(now: { readonly elapsedMs: number; readonly appliedIndex: number; readonly peerIndex: number; readonly peerWaitMs: number }): void {
     const { elapsedMs, appliedIndex, peerIndex, peerWaitMs } = now;

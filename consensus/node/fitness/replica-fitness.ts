@@ -135,12 +135,13 @@ export class ReplicaFitness {
     return nodes.toSorted((left, right) => this.ofFollower(left).rank - this.ofFollower(right).rank);
   }
 
-  /** A peer whose storage is nearly as bad is not fitter, although it may not have reached its limit yet. */
+  /** A peer that does nearly as badly is not fitter, although it may not have reached its limit yet. */
   isFitter(node: NodeId): boolean {
     const { reason } = this;
     if (consequencesOf(this.reasonOf(node)).rank >= consequencesOf(reason).rank) return false;
     const report = this.reports.of(node);
     if (reason === 'stalled-disk') return report === undefined || this.#storage.waitsLongerThan(report);
+    if (reason === 'lagging') return report === undefined || report.appliedIndex >= this.#lag.goalIndex;
     if (reason === 'slow-disk') return report !== undefined && this.#storage.writesSlowerThan(report);
     return true;
   }
@@ -151,6 +152,11 @@ export class ReplicaFitness {
     const isReached = (voter: NodeId) =>
       report === undefined ? voter === this.#options.id || this.reports.isRecent(voter) : isLinkUp(report, voter);
     return isQuorum(configuration, (voter) => isReached(voter) && consequencesOf(this.reasonOf(voter)).canAcknowledge);
+  }
+
+  /** Whether this follower would keep a leadership that the balancer gave it. */
+  isStableTarget(node: NodeId, configuration: Configuration): boolean {
+    return this.ofFollower(node).rank === 0 && !this.reports.wasSlow(node) && this.couldCommit(node, configuration);
   }
 
   /** Whether the link to this peer is stalled in either direction. */
@@ -169,7 +175,7 @@ export class ReplicaFitness {
     const canWrite = (node: NodeId) => this.reasonOf(node) !== 'full-disk' && this.reasonOf(node) !== 'stalled-disk';
     const isUseful = (node: NodeId) => node === id || (this.reports.isRecent(node) && isLinked(node) && canWrite(node));
     return (
-      !isQuorum(configuration, isUseful) && this.reports.senders.some((node) => canWrite(node) && this.couldCommit(node, configuration))
+      !isQuorum(configuration, isUseful) && this.reports.senders.some((node) => isUseful(node) && this.couldCommit(node, configuration))
     );
   }
 

@@ -31,8 +31,10 @@ const SLOWER_MS = 15;
 const CERTAIN_STALL_TIMEOUTS = 16;
 /** How long a finished wait is still reported, because the same write can end later on a peer. */
 const RECENT_WAIT_MS = 2_000;
-/** How long a finished read raises the limit for later ones. */
+/** How long a finished read raises the limit for later ones to twice its time. */
 const RECENT_READ_MS = 60_000;
+/** A read that took this many election timeouts has hung, and says nothing about the speed of the disk. */
+const HUNG_READ_TIMEOUTS = 30;
 
 export class StorageWatch {
   readonly meters: Readonly<Record<StorageWork, WorkMeter>>;
@@ -65,14 +67,14 @@ export class StorageWatch {
       if (meter.waitMs < waitMs && READS.includes(work)) finishedReadMs = Math.max(finishedReadMs, waitMs);
     }
     this.#recentWait.add(longestMs, interval);
-    this.#recentRead.add(finishedReadMs, interval);
+    this.#recentRead.add(finishedReadMs < HUNG_READ_TIMEOUTS * this.#timeoutMs ? finishedReadMs : 0, interval);
     this.stalled = ALL_WORK.find((work) => this.#isStalled(work, peers));
     this.isSlow = this.writesSlowerThan(peers);
   }
 
   /** Whether the stalled work has waited much longer than anything on this peer. */
   waitsLongerThan(peer: StorageTimes): boolean {
-    return this.stalled !== undefined && this.meters[this.stalled].waitMs > SLOWER_FACTOR * peer.waitMs;
+    return this.stalled !== undefined && this.meters[this.stalled].waitMs > SLOWER_FACTOR * comparableMs(this.stalled, peer);
   }
 
   writesSlowerThan({ logWriteMs, stateWriteMs }: StorageTimes): boolean {
@@ -82,8 +84,8 @@ export class StorageWatch {
   #isStalled(work: StorageWork, peers: StorageTimes): boolean {
     const { waitMs } = this.meters[work];
     if (waitMs < STALL_TIMEOUTS[work] * this.#timeoutMs) return false;
-    if (READS.includes(work) && waitMs < SLOWER_FACTOR * this.#recentRead.value) return false;
-    return waitMs > Math.min(SLOWER_FACTOR * peers.waitMs, CERTAIN_STALL_TIMEOUTS * this.#timeoutMs);
+    if (READS.includes(work) && waitMs < 2 * this.#recentRead.value) return false;
+    return waitMs > Math.min(SLOWER_FACTOR * comparableMs(work, peers), CERTAIN_STALL_TIMEOUTS * this.#timeoutMs);
   }
 
   /**
@@ -95,6 +97,12 @@ export class StorageWatch {
     const limitMs = SLOWER_FACTOR * peerMs + SLOWER_MS;
     return this.isSlow ? usualMs > limitMs / 2 : Math.min(usualMs, latestMs) > limitMs;
   }
+}
+
+/** A peer that is one slow write ahead has nothing to wait for, so the time of its writes counts too. */
+function comparableMs(work: StorageWork, { waitMs, logWriteMs, stateWriteMs }: StorageTimes): number {
+  if (work === 'logWrite') return Math.max(waitMs, logWriteMs);
+  return work === 'stateWrite' ? Math.max(waitMs, stateWriteMs) : waitMs;
 }
 
 /** The highest value that was added, until it is older than `lifetimeMs`. */

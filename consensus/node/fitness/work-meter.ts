@@ -24,8 +24,15 @@ interface Sample {
   readonly netMs: number;
 }
 
+export interface Operation {
+  readonly beganAt: number;
+}
+
 export class WorkMeter {
-  /** How long operations have been in progress without any of them ending, as of the last check. */
+  /**
+   * How long the same operation has been the oldest one, as of the last check. A queue that moves is thus not waiting,
+   * and reads from a cache do not hide one that hangs.
+   */
   waitMs = 0;
   /** The usual time of an operation, and its time in the latest window, both without the delays of the event loop. */
   usualMs = 0;
@@ -33,9 +40,10 @@ export class WorkMeter {
   /** The higher of those two times, with the delays and rounded up. It is 0 only if nothing was measured. */
   reportedMs = 0;
   readonly #monotonic: () => number;
-  #pending = 0;
-  /** An operation was in progress at the last check, and none has ended since. */
-  #isWaiting = false;
+  /** Oldest first. */
+  readonly #pending = new Set<Operation>();
+  /** The oldest operation at the last check. */
+  #oldest: Operation | undefined;
   #window = emptyWindow();
   #samples: readonly Sample[] = [];
   #idleMs = 0;
@@ -44,30 +52,30 @@ export class WorkMeter {
     this.#monotonic = monotonic;
   }
 
-  /** Starts an operation. Returns the value to pass to `end`. */
-  begin(): number {
-    this.#pending++;
-    return this.#monotonic();
-  }
-
-  end(beganAt: number): void {
-    this.#pending--;
-    this.#isWaiting = false;
-    this.#window.operations++;
-    this.#window.totalMs += this.#monotonic() - beganAt;
-  }
-
-  /** Measures an operation until it settles, and returns the same promise. */
-  track<T>(operation: Promise<T>): Promise<T> {
-    const beganAt = this.begin();
-    const end = (): void => this.end(beganAt);
-    operation.then(end, end);
+  begin(): Operation {
+    const operation = { beganAt: this.#monotonic() };
+    this.#pending.add(operation);
     return operation;
   }
 
+  end(operation: Operation): void {
+    this.#pending.delete(operation);
+    this.#window.operations++;
+    this.#window.totalMs += this.#monotonic() - operation.beganAt;
+  }
+
+  /** Measures an operation until it settles, and returns the same promise. */
+  track<T>(promise: Promise<T>): Promise<T> {
+    const operation = this.begin();
+    const end = (): void => this.end(operation);
+    promise.then(end, end);
+    return promise;
+  }
+
   check({ elapsedMs, lateMs }: Interval): void {
-    this.waitMs = this.#isWaiting ? this.waitMs + elapsedMs : 0;
-    this.#isWaiting = this.#pending > 0;
+    const [oldest] = this.#pending;
+    this.waitMs = oldest !== undefined && oldest === this.#oldest ? this.waitMs + elapsedMs : 0;
+    this.#oldest = oldest;
     const window = this.#window;
     window.elapsedMs += elapsedMs;
     window.lateMs += lateMs;

@@ -32,7 +32,7 @@ export class Handover {
   /** The value that the core last received. */
   #isCampaignDelayed = false;
   /** Exists while this leader has fitter voters. The times are those of `ReplicaFitness.nowMs`. */
-  #attempt: { readonly since: number; readonly tried: Set<NodeId>; triedAt: number } | undefined;
+  #attempt: { readonly since: number; readonly patienceMs: number; readonly tried: Set<NodeId>; triedAt: number } | undefined;
 
   constructor(context: PartitionContext, core: ReplicaCore) {
     this.#context = context;
@@ -72,7 +72,10 @@ export class Handover {
   #planFor(reason: UnfitReason): Plan {
     const { fitness, timing } = this.#context;
     const fitter = this.#fitterFollowers();
-    const targets = fitter.filter((node) => this.#couldLead(node));
+    const { commitIndex, persistedIndex } = this.#core.raft.status();
+    // Followers that commit without this disk are a working quorum, whatever else is wrong with them.
+    const isOvertaken = reason === 'stalled-disk' && commitIndex > persistedIndex;
+    const targets = fitter.filter((node) => isOvertaken || this.#couldLead(node));
     if (consequencesOf(reason).canServe) return { ...UNHURRIED, targets };
     // Nothing commits either way, but a node with free space is ready when a quorum returns.
     if (reason === 'full-disk' && targets.length === 0) return { ...UNHURRIED, targets: fitter };
@@ -110,7 +113,7 @@ export class Handover {
   #maybeLeave({ targets, patienceMs, retryMs, mayStepDown }: Plan): boolean {
     const { fitness } = this.#context;
     const { nowMs } = fitness;
-    this.#attempt ??= { since: nowMs, tried: new Set(), triedAt: nowMs };
+    if (this.#attempt?.patienceMs !== patienceMs) this.#attempt = { since: nowMs, patienceMs, tried: new Set(), triedAt: nowMs };
     const { since, tried, triedAt } = this.#attempt;
     if (nowMs - since < patienceMs) return false;
     if (!mayStepDown && nowMs - triedAt >= retryMs) tried.clear();

@@ -15,6 +15,7 @@ import {
 } from '../../vocabulary/limits.ts';
 import type { Entry, HardState, LogBase } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
+import type { Operation } from '../fitness/work-meter.ts';
 
 export interface QueuedWrite {
   readonly sequence: number;
@@ -114,16 +115,16 @@ export class LogWriter {
 
   async #writeAll(): Promise<void> {
     const meter = this.#context.fitness.meters.logWrite;
-    let beganAt: number | undefined;
+    let operation: Operation | undefined;
     try {
       // Writes that are queued while waiting for the lock still join this batch.
       while (this.#queue.length > 0 && !this.#closed && this.#isDue()) {
         const isLastAttempt = this.#closing;
         // An attempt on a full disk is no progress, so the measurement continues.
-        beganAt ??= meter.begin();
+        operation ??= meter.begin();
         if (await this.#context.lock.run(() => this.#writeNextBatch())) {
-          meter.end(beganAt);
-          beganAt = undefined;
+          meter.end(operation);
+          operation = undefined;
         } else if (isLastAttempt) this.#closed = true;
         // Wait without holding the lock, so that a compaction can free space.
         else await this.#context.closableTimers.wait(SPACE_CHECK_MS);
@@ -133,7 +134,7 @@ export class LogWriter {
       // After a failed write, nothing may be acknowledged.
       this.#context.fatal(error);
     } finally {
-      if (beganAt !== undefined) meter.end(beganAt);
+      if (operation !== undefined) meter.end(operation);
       this.#writing = undefined;
       this.#schedule();
     }

@@ -62,6 +62,7 @@ export class ReplicaMembership implements MembershipStatus {
   countsForQuorum(node: NodeId): boolean {
     if (node === this.#id) return true;
     if (!this.followers().some(({ id, isActive }) => id === node && isActive)) return false;
+    if (this.#fitness.isLinkStalled(node)) return false;
     // A full disk still takes membership entries, so that full nodes can be replaced one by one.
     return this.#fitness.ofFollower(node).canAcknowledge || this.#fitness.reasonOf(node) === 'full-disk';
   }

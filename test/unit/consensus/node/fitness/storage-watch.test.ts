@@ -5,19 +5,19 @@ import { StorageWatch, type StorageWork } from '../../../../../consensus/node/fi
 
 const CHECK_MS = 100;
 
-function watched({ waitMs = 0, lateMs = 0, timeoutMs = 300 } = {}) {
+function watched({ waitMs = 0, logWriteMs = 1, lateMs = 0, timeoutMs = 300 } = {}) {
   let now = 0;
   const watch = new StorageWatch(() => now, timeoutMs);
   const pass = (ms: number): void => {
     for (const end = now + ms; now < end; now += CHECK_MS)
-      watch.check({ elapsedMs: CHECK_MS, lateMs }, { waitMs, logWriteMs: 1, stateWriteMs: 1 });
+      watch.check({ elapsedMs: CHECK_MS, lateMs }, { waitMs, logWriteMs, stateWriteMs: 1 });
   };
   /** Runs one operation, and returns whether it was stalled just before its end. */
   const stalls = (work: StorageWork, ms: number): boolean => {
-    const beganAt = watch.meters[work].begin();
+    const operation = watch.meters[work].begin();
     pass(ms);
     const { stalled } = watch;
-    watch.meters[work].end(beganAt);
+    watch.meters[work].end(operation);
     return stalled === work;
   };
   return { watch, pass, stalls };
@@ -28,6 +28,7 @@ const LIMITS = [
   ['logWrite', { timeoutMs: 1_000 }, 3_000],
   ['logWrite', { waitMs: 500 }, 2_100],
   ['logWrite', { waitMs: 60_000 }, 4_900],
+  ['logWrite', { logWriteMs: 500 }, 2_100],
   ['apply', {}, 2_400],
   ['logRead', {}, 2_400],
   ['keyFlush', {}, 30_000],
@@ -39,10 +40,25 @@ for (const [work, settings, ms] of LIMITS) {
   });
 }
 
-test('a long queue is no stall while its operations complete', () => {
+test('a long queue is no stall while it moves', () => {
+  const { watch, pass } = watched();
+  for (const operation of Array.from({ length: 20 }, () => watch.meters.logRead.begin())) {
+    pass(500);
+    assert.equal(watch.stalled, undefined);
+    watch.meters.logRead.end(operation);
+  }
+});
+
+test('one hung read is a stall although later reads complete', () => {
   const { watch, stalls } = watched();
-  watch.meters.logRead.begin();
-  for (let count = 0; count < 20; count++) assert.equal(stalls('logRead', 500), false);
+  watch.meters.keyRead.begin();
+  for (let count = 0; count < 25; count++) stalls('keyRead', 100);
+  assert.equal(watch.stalled, 'keyRead');
+});
+
+test('a read that hung does not delay the detection of the next one', () => {
+  const { stalls } = watched();
+  assert.deepEqual([stalls('keyRead', 15_000), stalls('keyRead', 2_500)], [true, true]);
 });
 
 test('reads that are always slow stall only once, until they are forgotten', () => {

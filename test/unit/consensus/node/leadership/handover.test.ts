@@ -122,6 +122,14 @@ test('a leader is replaced if only a follower with a hung disk completes the quo
   await checkReplaced(nodes);
 });
 
+test('a leader with a hung log is replaced while its followers commit, although one of them is unfit', async () => {
+  const nodes = await SickNodes.started(3);
+  nodes.delay(nodes.followers[0].ports.stateStore, 'apply');
+  await nodes.write(3_000);
+  hangLog(nodes, nodes.leader);
+  await checkReplaced(nodes);
+});
+
 test('a leader with a full disk and stalled bulk lanes steps down, although its log is the longest', async () => {
   const nodes = await SickNodes.started(3);
   stallLane('bulk', 'from')(nodes, nodes.leader);
