@@ -82,6 +82,7 @@ export const LONG = [
   'processes/archive/site-loss.test.ts',
   'processes/e2e/upgrade.test.ts',
   'simulation/accounts.test.ts',
+  'simulation/availability.test.ts',
   'chaos/archive.test.ts',
   'chaos/merchants.test.ts',
   'processes/e2e/upgrade-last-release.test.ts',

@@ -60,6 +60,7 @@ export function planActions(options: {
   readonly beyond: boolean;
 }): PlannedAction[] {
   const { plan, random, ms, beyond } = options;
+  if (plan.availability !== undefined) return [];
   const kinds = SUDDEN_FAULTS.filter((fault) => plan.faults.has(fault));
   const faults = kinds.length === 0 ? [] : spread(ms, plan.faultEveryMs, random.fork('faults'), (draw) => draw.pick(kinds));
   const exceeding = beyond ? spread(ms, BEYOND_MS, random.fork('beyond'), () => 'beyond' as const) : [];

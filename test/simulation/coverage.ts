@@ -5,6 +5,7 @@ import type { Message } from '../../consensus/vocabulary/messages.ts';
 import type { Role } from '../../consensus/vocabulary/types.ts';
 import { REASONS } from '../support/account-books.ts';
 import { CARD_CASES, CARD_OPERATIONS, UPGRADE_CASES } from '../support/card-cases.ts';
+import { DIRECTIONS, DISTURBANCES, LINK_LOSSES, NODE_FAULTS, REPLACEMENTS, STORAGE_PARTS } from './availability-plan.ts';
 import { LASTING_FAULTS, SUDDEN_FAULTS } from './plan.ts';
 import { DAMAGE_KINDS } from './store-damage.ts';
 
@@ -347,6 +348,24 @@ export const MUST_HAPPEN_TO_PACKS: readonly string[] = [
   'reader: skips pack',
   'reader: skips balances',
   'archiver: chunk-refilled',
+];
+
+/** Events that must occur at least once in 400 seeds with permanent faults. */
+export const MUST_HAPPEN_TO_SICK_NODES: readonly string[] = [
+  ...[
+    ...NODE_FAULTS,
+    ...Object.keys(STORAGE_PARTS).map((part) => `hung ${part}`),
+    'slow disk',
+    ...LINK_LOSSES.flatMap((what) => DIRECTIONS.map((direction) => `lost ${what}, ${direction}`)),
+    'one partition of several',
+  ].map((fault) => `sick node: ${fault}`),
+  ...STORAGE_PARTS.disk.map((work) => `node: hangs in ${work}`),
+  ...['full-disk', 'loading-keys', 'slow-links', 'slow disk', 'slow log writes', 'slow state writes'].map((fault) => `all nodes: ${fault}`),
+  ...['full-disk', 'stalled-disk', 'stalled-network', 'loading', 'lagging', 'slow-disk', 'no leader'].map((why) => `reader leaves: ${why}`),
+  ...DISTURBANCES.map((disturbance) => `healthy leader: ${disturbance}`),
+  ...REPLACEMENTS.map((replacement) => `replacement: ${replacement}`),
+  'members: replace done',
+  'submit: accepted',
 ];
 
 /** The required events that did not occur. */

@@ -6,6 +6,7 @@ import type { Random } from '../../cmd/shared/random.ts';
 import type { PeerTransport } from '../../consensus/ports/peer-requests.ts';
 import type { PeerMessage } from '../../consensus/vocabulary/messages.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
+import type { Lanes } from './lanes.ts';
 import type { Scheduler } from './scheduler.ts';
 
 /** The behaviour of the links. The nemesis changes it during a run. */
@@ -25,13 +26,16 @@ export type Carry = (message: PeerMessage) => PeerMessage;
 
 export class SimNetwork {
   readonly conditions: NetworkConditions;
+  /** Only in a history with permanent faults. */
+  readonly lanes: Lanes | undefined;
   readonly #scheduler: Scheduler;
   readonly #random: Random;
   readonly #carry: Carry;
   readonly #cut = new Set<string>();
   readonly #receivers = new Map<NodeId, (message: PeerMessage) => void>();
 
-  constructor(options: { scheduler: Scheduler; random: Random; conditions: NetworkConditions; carry?: Carry }) {
+  constructor(options: { scheduler: Scheduler; random: Random; conditions: NetworkConditions; carry?: Carry; lanes?: Lanes | undefined }) {
+    this.lanes = options.lanes;
     this.#scheduler = options.scheduler;
     this.#random = options.random;
     this.conditions = options.conditions;
@@ -94,10 +98,12 @@ export class SimNetwork {
   }
 
   #carryTo(from: NodeId, to: NodeId, message: PeerMessage): void {
-    this.#scheduler.after(this.#delay(), () => {
+    const arrive = () => {
       if (this.#cut.size > 0 && this.#cut.has(`${from}>${to}`)) return;
       this.#receivers.get(to)?.(message);
-    });
+    };
+    if (this.lanes === undefined) this.#scheduler.after(this.#delay(), arrive);
+    else this.lanes.carry(message, this.#delay(), arrive);
   }
 
   #delay(): number {

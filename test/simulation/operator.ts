@@ -165,6 +165,11 @@ export class Operator {
     if (change !== undefined) void this.#complete(change, impossible ? 'impossible' : 'possible');
   }
 
+  /** Starts to replace this member with a spare node. No other change may be in progress. */
+  replace(id: NodeId, random: Random): void {
+    void this.#complete(this.#replacement(id, random), 'possible');
+  }
+
   /** Completes the change in progress. Then replaces or removes every member whose disk was lost. */
   finish(): void {
     this.#isFinishing = true;

@@ -49,7 +49,10 @@ export function simPeerRequests(options: {
               return;
             }
             question(there.handler).then(
-              (value) => answer({ value: copy(value) }),
+              (value) => {
+                const isLost = value instanceof Uint8Array && network.lanes?.losesResponse(to, id, value.length) === true;
+                if (!isLost) answer({ value: copy(value) });
+              },
               (error: unknown) => answer({ failure: String(error) }),
             );
           });

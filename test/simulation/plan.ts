@@ -6,6 +6,7 @@ import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { ClusterLimits } from '../../consensus/vocabulary/types.ts';
 import { SCOPED_CALLERS } from '../support/grant-requests.ts';
+import { type AvailabilityPlan, faultsOf, planAvailability } from './availability-plan.ts';
 import { DAMAGE_KINDS, type DamageKind } from './store-damage.ts';
 
 /** Faults that last for the whole fault phase. */
@@ -102,6 +103,8 @@ export interface Plan {
   readonly hasTransferGroups?: true;
   /** If absent, the nodes have no archive. */
   readonly archive?: ArchivePlan;
+  /** Permanent faults, which replace those of the nemesis. */
+  readonly availability?: AvailabilityPlan;
 }
 
 export interface ArchivePlan {
@@ -147,10 +150,13 @@ export const FIRST_CARDS_SEED = 5_000_000;
 export const FIRST_SCOPED_TAILS_SEED = 6_000_000;
 /** Seeds from this one on have an archive with packs. Half of them have accounts, and so stored balances. */
 export const FIRST_PACKS_SEED = 7_000_000;
+/** Seeds from this one on have permanent faults, and check availability. */
+export const FIRST_AVAILABILITY_SEED = 8_000_000;
 
 /** The plan of a seed. Each range of seeds draws its additions from a generator of its own. */
 export function planOf(seed: number, random: Random): Plan {
   const usual = makePlan(random.fork('plan'));
+  if (seed >= FIRST_AVAILABILITY_SEED) return withPermanentFaults(usual, random.fork('availability'));
   if (seed >= FIRST_PACKS_SEED) return withPacks(usual, random.fork('packs'));
   if (seed >= FIRST_SCOPED_TAILS_SEED) return withScopedTails(usual, random.fork('scoped tails'));
   if (seed >= FIRST_CARDS_SEED) return withCards(usual, random.fork('cards'));
@@ -162,6 +168,32 @@ export function planOf(seed: number, random: Random): Plan {
   const plan = hasAccounts ? withAccounts(indexed, random.fork('accounts')) : indexed;
   if (archive !== undefined) return withArchive(plan, archive);
   return hasKeyRuns ? { ...plan, hasTransferGroups: true } : plan;
+}
+
+/** Healthy nodes are fast. There is little traffic, because a history can last more than a minute. */
+function withPermanentFaults(usual: Plan, random: Random): Plan {
+  const shape = { nodes: random.pick([3, 3, 5]), partitions: random.chance(0.2) ? 2 : 1 };
+  const availability = planAvailability(shape, random);
+  const compacts = faultsOf(availability).some(({ kind }) => kind === 'loading-snapshot');
+  const storage: StorageOptions = { ...usual.storage, scrubBytesPerSecond: 0 };
+  return {
+    ...usual,
+    ...shape,
+    availability,
+    acknowledge: random.chance(0.25) ? 'received' : undefined,
+    storage: compacts ? { ...storage, retention: { keep: 'snapshot' }, snapshotIntervalBytes: 8 * KiB } : storage,
+    ...(compacts && { firstSegmentBytes: 16 * KiB, segmentBytes: 16 * KiB }),
+    clientsPerPartition: 1,
+    thinkMs: 700,
+    dataBytesMax: 40,
+    faults: new Set(),
+    hasQuorumPhase: false,
+    delayMs: random.pick([0.2, 1]),
+    syncMs: random.pick([0.2, 1, 3]),
+    keyReadMs: 0.3,
+    keyWriteMs: 2,
+    membership: 'replacement' in availability ? { everyMs: 0, spares: 1, losesDisks: false } : undefined,
+  };
 }
 
 /** The clients are fast, so that their requests race with each other and with expiries. */

@@ -5,6 +5,7 @@ import { sized } from '../support/property-runs.ts';
 import { describeResult } from './describe.ts';
 import {
   FIRST_ARCHIVE_SEED,
+  FIRST_AVAILABILITY_SEED,
   FIRST_CARDS_SEED,
   FIRST_GRANTS_SEED,
   FIRST_KEY_RUNS_SEED,
@@ -24,6 +25,7 @@ const FIRST_SEEDS = {
   'card payments across an upgrade': FIRST_CARDS_SEED + 3,
   'scoped tails': FIRST_SCOPED_TAILS_SEED,
   'packs and stored balances': FIRST_PACKS_SEED,
+  'permanent faults': FIRST_AVAILABILITY_SEED,
 };
 
 const workers = new SeedWorkers();

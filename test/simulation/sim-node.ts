@@ -23,6 +23,7 @@ import { type Asked, simPeerRequests } from './peer-requests.ts';
 import { SimProcess } from './process.ts';
 import type { SimNodeOptions } from './sim-node-options.ts';
 import { SimStateStore, stateImage } from './state-store.ts';
+import { StorageFaults } from './storage-faults.ts';
 import { SimTimers } from './timers.ts';
 
 const DATA = '/data';
@@ -58,6 +59,10 @@ export class SimNode {
   #shuttingDown: SimProcess | undefined;
   /** Free bytes on the disk. */
   freeBytes = Number.MAX_SAFE_INTEGER;
+  /** Only in a history with permanent faults. */
+  readonly storageFaults: StorageFaults | undefined;
+  /** Whether its process has been the leader of a partition. */
+  hasLed = false;
   /** The node's reports of corruption that it cannot repair. Used only in runs beyond the fault model. */
   readonly complaints: string[] = [];
   /** The partitions whose key index it has rebuilt from the archive. */
@@ -72,6 +77,7 @@ export class SimNode {
     this.#disk = this.#newDisk();
     this.#keys = keyIndexImage(random.fork('key-index'), { readMs: plan.keyReadMs, writeMs: plan.keyWriteMs });
     this.#state = stateImage(random.fork('state'), { readMs: plan.keyReadMs, writeMs: plan.keyWriteMs });
+    this.storageFaults = plan.availability && new StorageFaults(random.fork('storage faults'), (work) => this.#trace('hangs in', work));
     this.reportedLogEnds = new ReportedLogEnds(this.#judging());
     this.belonging = new Belonging({
       ...options,
@@ -284,6 +290,10 @@ export class SimNode {
     this.disk.cutPower(loss);
   }
 
+  setClockError(offsetMs: number): void {
+    this.#options.clock.offsetMs = offsetMs;
+  }
+
   pause(): void {
     this.#trace('pauses');
     this.#process?.pause();
@@ -302,6 +312,8 @@ export class SimNode {
     const runs = { disk: this.disk.mount(process), path: this.#keyRunsPath, timers: new SimTimers(process, clock), seed: this.crashes };
     const onFailure = (error: Error) => this.#fail('node-failed', error);
     const keyIndex = plan.hasKeyRuns ? await openKeyRuns({ ...runs, onFailure }) : new SimKeyIndex(this.#keys, process);
+    const stateStore = new SimStateStore(this.#state, process);
+    const { lanes } = network;
     const peerRequests = simPeerRequests({
       id,
       process,
@@ -330,8 +342,8 @@ export class SimNode {
       openPartition: files.openPartition,
       openSnapshots: files.openSnapshots,
       archiveOf: archive?.archiveOf,
-      keyIndex,
-      stateStore: new SimStateStore(this.#state, process),
+      keyIndex: this.storageFaults?.wrapKeys(keyIndex, process) ?? keyIndex,
+      stateStore: this.storageFaults?.wrapState(stateStore, process) ?? stateStore,
       peerRequests,
       deltasOf,
       freeBytes: () => Promise.resolve(this.freeBytes),
@@ -339,6 +351,7 @@ export class SimNode {
       timers: new SimTimers(process, clock),
       transport: { send: (to, message) => this.#send(process, to, message) },
       isConnected: (node) => this.#options.other(node)?.isUp === true,
+      ...(lanes && { laneProgress: (node: NodeId) => lanes.progress(id, node) }),
       chainDigest,
       seed: random.next(),
       invariants: this.#options.invariants,
@@ -368,6 +381,7 @@ export class SimNode {
         'term' in event.event ? event.event.term : event.event.kind === 'claim-settled' ? event.event.claim.term : event.event.index,
       );
       if (event.event.kind === 'became-leader') {
+        this.hasLed = true;
         const storage = this.#node?.partition(event.partition)?.storageStatus();
         const status = this.#node?.partition(event.partition)?.status();
         // A damaged range that a snapshot covers may no longer exist on any node.
@@ -391,7 +405,8 @@ export class SimNode {
     if (event.kind === 'waiting-for-snapshot' && !this.#options.beyond && !isDamaged && !this.lacksKeys)
       this.#options.report('start-failed', `${id}: ${event.why}`);
     if (event.kind === 'diverged') this.#options.report('state', `${id} finds that ${event.node} differs at ${event.index}: ${event.what}`);
-    trace.add(scheduler.now, id, event.kind, 'partition' in event ? event.partition : 0);
+    const details = event.kind === 'unfit' ? [event.reason] : [];
+    trace.add(scheduler.now, id, event.kind, 'partition' in event ? event.partition : 0, ...details);
   }
 
   #countArchiveEvent(event: NodeEvent): void {
@@ -424,7 +439,8 @@ export class SimNode {
     const { incarnation } = this;
     const { id, plan } = this.#options;
     const { firstSegmentBytes, segmentBytes } = plan;
-    const disk = this.disk.mount(process);
+    const mounted = this.disk.mount(process);
+    const disk = this.storageFaults?.wrapDisk(mounted, process) ?? mounted;
     return openDataDirectory({ disk, path: DATA, nodeId: id, newIncarnation: () => incarnation, firstSegmentBytes, segmentBytes });
   }
 
@@ -479,6 +495,7 @@ export class SimNode {
       this.#options.coverage.hit('members: a node ends in a joint configuration');
     }
     this.#hasLostKeys = this.lacksKeys;
+    this.hasLed = false;
     this.#requested.clear();
     this.#files = undefined;
     this.#archive = undefined;

@@ -1,6 +1,6 @@
 // Runs the history of one seed. Faults are injected for 20 simulated seconds. Then, for most seeds, only one quorum is
 // healthy. Finally everything is healed, and the cluster must recover within 10 more seconds. A script can override
-// what the seed determines.
+// what the seed determines. A history with permanent faults has its own fault phase, in availability.ts.
 
 import { Random } from '../../cmd/shared/random.ts';
 import type { TraceRecord } from '../../consensus/core/trace.ts';
@@ -9,6 +9,7 @@ import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import { awaitExpiries } from './account-expiries.ts';
 import { type Action, type PlannedAction, planActions } from './actions.ts';
 import { checkArchive } from './archive-recovery.ts';
+import { AvailabilityPhase } from './availability.ts';
 import { agrees, compareAll, hasConverged } from './comparison.ts';
 import { halvesOf } from './configurations.ts';
 import { REPORT_ADVANCED } from './coverage.ts';
@@ -164,13 +165,13 @@ class Simulation {
 
   async run(): Promise<SimulationResult> {
     const world = this.#world;
-    const { plan, beyond, seed, faultsMs } = this.#course;
+    const { plan, beyond, seed } = this.#course;
     const cpuBefore = process.cpuUsage();
     await world.form();
     world.startClients();
     const startedAt = world.scheduler.now;
     this.#nemesis.start();
-    await world.advance(faultsMs);
+    await this.#runFaultPhase();
     const faultsEndedAt = world.scheduler.now;
     if (plan.hasQuorumPhase && !beyond && world.violation === undefined) await this.#checkProgressWithQuorum();
     this.#nemesis.heal();
@@ -204,6 +205,13 @@ class Simulation {
       acknowledged: world.partitions.reduce((sum, { oracle }) => sum + oracle.acknowledged, 0),
       counts: world.coverage.counts(),
     };
+  }
+
+  #runFaultPhase(): Promise<void> {
+    const { plan, seed, faultsMs } = this.#course;
+    if (plan.availability === undefined) return this.#world.advance(faultsMs);
+    const random = new Random(seed).fork('permanent faults');
+    return new AvailabilityPhase({ world: this.#world, plan: plan.availability, random, operator: this.#operator }).run();
   }
 
   /**
@@ -274,7 +282,7 @@ class Simulation {
     const leading = this.#members().filter((node) => partitions.some(({ number }) => node.leads(number)));
     const full = random.pick(random.chance(0.7) ? leading : this.#members());
     const isSpared = this.#operator?.isMinority(new Set([full.id])) ?? world.cluster.nodes.length > 2;
-    if (!random.chance(FULL_DISK_SHARE) || !isSpared) return;
+    if (!random.chance(FULL_DISK_SHARE) || !isSpared || world.plan.availability !== undefined) return;
     const clients = partitions.flatMap((partition) => partition.clients);
     const isDone = () => clients.every((client) => client.isDone) && !partitions.some(({ number }) => full.leads(number));
     full.freeBytes = 0;

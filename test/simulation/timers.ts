@@ -9,8 +9,8 @@ export const EPOCH_MS = 1_700_000_000_000;
 const UPTIME_MS = 1_000_000;
 
 export interface ClockOptions {
-  /** The initial error of the wall clock. */
-  readonly offsetMs: number;
+  /** The error of the wall clock before its first jump. */
+  offsetMs: number;
   /** Clock steps in ascending order: the time, and the error from then on. */
   readonly jumps?: readonly { readonly at: number; readonly offsetMs: number }[];
   /** Wall milliseconds per simulated millisecond; 1 is exact. */

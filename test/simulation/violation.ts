@@ -53,6 +53,12 @@ export type ViolationKind =
   | 'start-failed'
   /** A node with a full disk remains leader, or clients are blocked, although a majority has free space. */
   | 'full-disk'
+  /** A caller waited too long, or stayed on a slow node, although a majority was healthy. */
+  | 'availability'
+  /** Leaders or readers moved although all nodes had the same fault, or leadership kept moving. */
+  | 'flapping'
+  /** A node that cannot serve was promoted, or was elected although a ready node could be. */
+  | 'unfit-chosen'
   /** The cluster or a client made no progress after all faults were healed. */
   | 'liveness';
 

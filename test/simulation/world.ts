@@ -22,6 +22,7 @@ import { ClusterUpgrade } from './cluster-upgrade.ts';
 import { CommittedLog } from './committed-log.ts';
 import { CommittedMemberships } from './configurations.ts';
 import { Coverage } from './coverage.ts';
+import { Lanes } from './lanes.ts';
 import { type Carry, type NetworkConditions, SimNetwork } from './network.ts';
 import { Oracle } from './oracle.ts';
 import type { Plan } from './plan.ts';
@@ -46,6 +47,7 @@ export interface SimPartition {
   readonly number: number;
   readonly checker: PartitionChecker;
   readonly oracle: Oracle;
+  readonly workload: Workload;
   readonly clients: readonly Client[];
   readonly links: readonly ClientLink[];
 }
@@ -119,7 +121,8 @@ export class World {
         plan: plan.archive,
         coverage,
       });
-    const network = new SimNetwork({ scheduler, random: random.fork('network'), conditions: this.network, carry: carrier() });
+    const lanes = plan.availability && this.#makeLanes(random.fork('lanes'));
+    const network = new SimNetwork({ scheduler, random: random.fork('network'), conditions: this.network, carry: carrier(), lanes });
     this.cluster = new Cluster({
       plan,
       clusterFormat: () => upgrade.format,
@@ -229,14 +232,23 @@ export class World {
       ...this.cluster.nodes.map((node) => {
         const service = node.door(number)?.service;
         if (service === undefined) return `${node.id} down`;
-        const { role, term, lastIndex, appliedIndex } = service.status();
+        const { role, term, lastIndex, appliedIndex, unfit } = service.status();
         const { firstIndex, damage, claim, snapshotIndex } = service.storageStatus();
         const damaged = damage.map(({ from, to }) => `${from}..${to}`).join(' ');
         const claimed = claim === undefined ? '' : ` claims ${claim.index}^${claim.term}`;
-        return `${node.id} ${role} ${term} log ${firstIndex}..${lastIndex} applied ${appliedIndex} snapshot ${snapshotIndex} damage [${damaged}]${claimed}`;
+        return `${node.id} ${role} ${term} log ${firstIndex}..${lastIndex} applied ${appliedIndex} snapshot ${snapshotIndex} damage [${damaged}]${claimed}${unfit === undefined ? '' : ` ${unfit.reason}`}`;
       }),
     ]);
     return texts.join('; ');
+  }
+
+  #makeLanes(random: Random): Lanes {
+    return new Lanes({
+      scheduler: this.scheduler,
+      random,
+      isRunning: (id) => this.cluster.node(id)?.service?.process.paused === false,
+      reportUnreachable: (from, to) => this.cluster.node(from)?.losesConnection(to),
+    });
   }
 
   #makePartition(number: number, checker: PartitionChecker, random: Random): SimPartition {
@@ -261,6 +273,7 @@ export class World {
       });
       links.push(link);
       const { thinkMs } = plan;
+      const readMs = plan.availability === undefined ? READ_MS : thinkMs;
       const caller = plan.hasGrants ? SCOPED_CALLERS[position] : undefined;
       const accountReader = () => {
         const options = { checker, random: forked.fork('accounts'), report, coverage, hasCards: plan.hasCards === true };
@@ -284,11 +297,11 @@ export class World {
         oracle,
         report,
         thinkMs,
-        readMs: caller === undefined ? READ_MS : SCOPED_READ_MS,
+        readMs: caller === undefined ? readMs : SCOPED_READ_MS,
         hasArchive: plan.archive !== undefined,
       });
     });
-    return { number, checker, oracle, clients, links };
+    return { number, checker, oracle, workload, clients, links };
   }
 }
 
