@@ -16,7 +16,6 @@ import (
 	"net/url"
 	"os"
 	"strings"
-	"sync/atomic"
 	"time"
 )
 
@@ -57,13 +56,13 @@ type Client struct {
 
 // backend is the state that the clients of all partitions share.
 type backend struct {
-	config    Config
-	urls      []string
-	http      http.Client
-	silence   time.Duration
-	preferred atomic.Int32 // The index of the gateway that a call tries first.
-	lifetime  context.Context
-	stop      context.CancelFunc
+	config   Config
+	urls     []string
+	http     http.Client
+	silence  time.Duration
+	gateways gatewayChoice
+	lifetime context.Context
+	stop     context.CancelFunc
 }
 
 // New returns a client for partition 1. It does not connect until the first call.
@@ -74,6 +73,7 @@ func New(config Config) (*Client, error) {
 	config.Deadline = cmp.Or(config.Deadline, defaultDeadline)
 	config.AttemptTimeout = cmp.Or(config.AttemptTimeout, defaultAttemptTimeout)
 	b := &backend{config: config, silence: maxSilence}
+	b.gateways.delays = make([]time.Duration, len(config.URLs))
 	for _, address := range config.URLs {
 		b.urls = append(b.urls, strings.TrimRight(address, "/"))
 	}

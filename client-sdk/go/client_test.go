@@ -106,7 +106,8 @@ func TestTheCallAfterACancellationUsesTheNextGateway(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var attempts atomic.Int32
 	client := serve(t, func(http.ResponseWriter, *http.Request) { attempts.Add(1); cancel() })
-	client.urls = append(client.urls, serve(t, sendReceipt).urls...)
+	client, _ = New(Config{URLs: append(client.urls, serve(t, sendReceipt).urls...)})
+	defer client.Close()
 	client.Transfer(ctx, "k", payment)
 	if _, err := client.Transfer(context.Background(), "k", payment); err != nil || attempts.Load() != 1 {
 		t.Errorf("got %v after %d attempts on the first gateway, want a receipt after 1", err, attempts.Load())

@@ -34,31 +34,28 @@ type call struct {
 // retrier holds the retry state of one call or tail.
 type retrier struct {
 	*backend
-	gateway      int32
+	gateway      int
+	sentAt       time.Time // Set while an attempt waits for its gateway.
+	hasMoved     bool
 	backoff      time.Duration
 	retryAfter   time.Duration
 	unauthorized int
 	last         *Error
 }
 
-func (b *backend) newRetrier() *retrier { return &retrier{backend: b, gateway: b.preferred.Load()} }
+func (b *backend) newRetrier() *retrier { return &retrier{backend: b, gateway: b.gateways.first()} }
 
 // run repeats attempt until it succeeds, its failure is final, or ctx ends.
 func (r *retrier) run(ctx context.Context, attempt func() *Error) *Error {
 	for ctx.Err() == nil {
 		r.retryAfter = 0
 		failure := attempt()
+		r.record(ctx, failure)
 		if failure == nil || !failure.Retryable {
 			return failure
 		}
 		if r.last == nil || ctx.Err() == nil {
 			r.last = failure
-		}
-		// This also applies once ctx has ended, so that the next call avoids an unresponsive gateway.
-		if failure.status != http.StatusTooManyRequests {
-			next := (r.gateway + 1) % int32(len(r.urls))
-			r.preferred.CompareAndSwap(r.gateway, next)
-			r.gateway = next
 		}
 		if failure.status == http.StatusUnauthorized {
 			if r.unauthorized++; r.unauthorized > len(r.urls) {
@@ -73,6 +70,22 @@ func (r *retrier) run(ctx context.Context, attempt func() *Error) *Error {
 		}
 	}
 	return r.interrupted(ctx.Err())
+}
+
+// record reports the result of an attempt to the choice of gateways, and selects the gateway for a retry.
+func (r *retrier) record(ctx context.Context, failure *Error) {
+	// The failure of an open stream counts as the longest wait, because sentAt is zero.
+	wait, isWaiting := time.Since(r.sentAt), !r.sentAt.IsZero()
+	r.sentAt = time.Time{}
+	switch {
+	case failure == nil || !failure.Retryable || failure.status == http.StatusTooManyRequests:
+		r.gateways.recordResponse(r.gateway, wait)
+	case ctx.Err() == nil:
+		r.gateway = r.gateways.recordFailure(r.gateway, wait, !r.hasMoved)
+		r.hasMoved = true
+	case isWaiting: // An open stream does not count, because the log may be idle.
+		r.gateways.recordAbandoned(r.gateway, wait)
+	}
 }
 
 func (r *retrier) interrupted(cause error) *Error {
@@ -116,6 +129,7 @@ func (r *retrier) send(ctx context.Context, call call) (*http.Response, *Error) 
 	if call.lastEventID != "" {
 		request.Header.Set("Last-Event-ID", call.lastEventID)
 	}
+	r.sentAt = time.Now()
 	response, err := r.http.Do(request)
 	if err != nil {
 		return nil, transient(err)

@@ -98,6 +98,7 @@ func (t *Tail) stream(ctx context.Context, r *retrier, yield func(*Transaction, 
 	if !strings.HasPrefix(response.Header.Get("Content-Type"), "text/event-stream") {
 		return foreign(http.StatusOK)
 	}
+	r.record(ctx, nil)
 	lines := bufio.NewScanner(timedReader{response.Body, timer, r.silence})
 	lines.Buffer(nil, maxResponseBytes)
 	for {
@@ -124,7 +125,7 @@ func (t *Tail) stream(ctx context.Context, r *retrier, yield func(*Transaction, 
 		if event.id != "" {
 			t.call.lastEventID = event.id
 			t.place.Store(event.id)
-			r.backoff, r.unauthorized, r.last = 0, 0, nil
+			r.backoff, r.unauthorized, r.last, r.hasMoved = 0, 0, nil, false
 		}
 		// A transaction without an id is sent again after a reconnection.
 		if transaction != nil && transaction.Offset > t.offset {

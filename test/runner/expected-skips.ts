@@ -4,8 +4,6 @@ import type { ExpectedSkip } from './summary.ts';
 export const EXPECTED_SKIPS: readonly ExpectedSkip[] = [
   { source: 'processes/e2e/package.test.ts', reason: 'long form: make package-test' },
   { source: 'processes/e2e/upgrade.test.ts', reason: 'long form: make upgrade-test' },
-  // A synchronous call cannot be cancelled.
-  { source: 'processes/clients/python/conformance.test.ts', reason: 'does not apply to this client' },
   // The journal is third-party data, which is not in the repository.
   { source: 'processes/e2e/real-input.test.ts', reason: 'needs the sample journal' },
   { source: 'processes/mirror/reports.test.ts', reason: 'needs the sample journal' },

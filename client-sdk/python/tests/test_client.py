@@ -237,6 +237,11 @@ class ClientTest(unittest.TestCase):
                 self.assertRaises(Unsettled, ledger.release, key="slow", hold="h")
         self.assertLess(time.monotonic() - start, 25)
 
+    def test_the_attempt_timeout_is_positive_and_finite(self) -> None:
+        for seconds in (0, -1, float("inf"), float("nan")):
+            with self.assertRaisesRegex(ValueError, "attempt_timeout"):
+                Ledgerline(self.server.url, attempt_timeout=seconds)
+
     def test_a_token_file_has_one_word(self) -> None:
         with tempfile.TemporaryDirectory() as directory:
             path = Path(directory, "token")

@@ -46,7 +46,8 @@ export function reportsOf({ method, key, args, partition = 1 }: Step, result: Re
 export function checkAttempts(step: Step, attempts: readonly Attempt[]): void {
   assert.ok(attempts.length >= (step.faults?.length ?? 0), 'the client stopped before the last fault');
   assert.ok(attempts.length <= (step.attemptsMax ?? Infinity), 'the client made too many attempts');
-  for (const { url, body } of attempts) {
+  for (const { url, body, gateway } of attempts) {
+    assert.equal(gateway, step.gateway ?? gateway, 'the client chose the wrong gateway');
     assert.notEqual(url, LOGIN_PATH, 'the client followed a redirect');
     assert.match(url, /^\/v1\/[a-z/-]+(\?|$)/, 'an id is in the path');
     assert.doesNotMatch(body, /": ?null/, 'an unset field was sent');

@@ -31,8 +31,6 @@ export interface Language {
   readonly skip: string | false;
   /** Bugs are tested with the first client. */
   readonly clients: readonly [string, ...string[]];
-  /** The client whose calls cannot be cancelled, if any. */
-  readonly uncancellable?: string;
   readonly bugs: readonly ClientBug[];
   lint(source: string): Promise<void>;
   unitTests(source: string): Promise<void>;

@@ -54,6 +54,15 @@ export async function copySource(scope: CleanupScope, { name }: Language): Promi
   return source;
 }
 
+/** Installs the client of a released commit in an empty project. */
+export async function installReleased(scope: CleanupScope, language: Language, commit: string): Promise<Project> {
+  const source = await temporaryDirectory(scope);
+  const archive = join(await temporaryDirectory(scope), 'client.tar');
+  await run(['git', 'archive', '-o', archive, `${commit}:client-sdk/${language.name}`]);
+  await run(['tar', '-xf', archive, '-C', source]);
+  return language.install(source, await temporaryDirectory(scope));
+}
+
 /** Packages the client, with the bug if there is one, and installs it in an empty project. */
 export async function install(scope: CleanupScope, language: Language, bug?: ClientBug): Promise<Project> {
   const source = await copySource(scope, language);

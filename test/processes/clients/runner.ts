@@ -37,7 +37,13 @@ export async function runScenario(scope: CleanupScope, site: Site, driver: Drive
   await writeFile(tokenFile, 'expired\n');
   const proxy = await startProxy(scope, site, tokenFile);
   const values = new Map<string, unknown>(
-    Object.entries({ ...site.values, '<proxies>': proxy.urls, '<proxy>': proxy.urls[0], '<token file>': tokenFile }),
+    Object.entries({
+      ...site.values,
+      '<proxies>': proxy.urls,
+      '<proxy>': proxy.urls[0],
+      '<other proxy>': proxy.urls[1],
+      '<token file>': tokenFile,
+    }),
   );
   const fill = <Value>(value: Value) => substituted(value, client, values) as Value;
   const partitions = new Set([1, ...scenario.steps.map(({ partition = 1 }) => partition)]);

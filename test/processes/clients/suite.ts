@@ -4,19 +4,23 @@ import { after, describe, test } from 'node:test';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, Cleanups, temporaryDirectory } from '../../support/processes.ts';
+import { checkCutOffGateways } from './cut-off.ts';
 import { startDriver } from './driver.ts';
 import type { Language } from './language.ts';
 import { measureMemory, measureRate, startBenchmarkLedger } from './measure.ts';
-import { copySource, install } from './run.ts';
+import { copySource, install, installReleased } from './run.ts';
 import { runScenario, Violation } from './runner.ts';
+import { FAILOVER_SCENARIOS } from './scenarios/failover.ts';
 import { OUTCOME_SCENARIOS } from './scenarios/outcomes.ts';
 import { READ_SCENARIOS } from './scenarios/reads.ts';
 import { WRITE_SCENARIOS } from './scenarios/writes.ts';
 import { startSite } from './site.ts';
 
-const SCENARIOS = [...OUTCOME_SCENARIOS, ...READ_SCENARIOS, ...WRITE_SCENARIOS];
+const SCENARIOS = [...OUTCOME_SCENARIOS, ...READ_SCENARIOS, ...WRITE_SCENARIOS, ...FAILOVER_SCENARIOS];
 /** Most scenarios spend their time waiting for a backoff. */
 const CONCURRENCY = 6;
+/** The first release that has these clients. */
+const FIRST_CLIENTS = 'e106efe';
 
 /** A resource that is created on first use, and lasts until the end of the enclosing suite or file. */
 function shared<Value>(create: (scope: CleanupScope) => Promise<Value>): () => Promise<Value> {
@@ -32,7 +36,8 @@ function shared<Value>(create: (scope: CleanupScope) => Promise<Value>): () => P
 export function testConformance(language: Language): void {
   const { SCENARIO = '', CLIENT } = process.env;
   const scenarios = SCENARIOS.filter(({ name }) => new RegExp(SCENARIO).test(name));
-  assert.notEqual(scenarios.length, 0, `no scenario matches ${SCENARIO}`);
+  const includesCutOff = new RegExp(SCENARIO).test('cut-off-gateways');
+  assert.ok(scenarios.length > 0 || includesCutOff, `no scenario matches ${SCENARIO}`);
   describe(`conformance in ${language.name}`, { skip: language.skip }, () => {
     const site = shared(startSite);
     const project = shared((scope) => install(scope, language));
@@ -40,15 +45,20 @@ export function testConformance(language: Language): void {
       describe(client, { concurrency: CONCURRENCY, skip: (CLIENT ?? client) !== client }, () => {
         const driver = shared(async (scope) => startDriver(scope, await (await project()).driver(client)));
         for (const scenario of scenarios) {
-          const cancels = scenario.steps.some(({ cancelAfterMs }) => cancelAfterMs !== undefined);
-          const skip = cancels && client === language.uncancellable && 'does not apply to this client';
-          test(scenario.name, { skip }, async (context) => {
+          test(scenario.name, async (context) => {
             const started = await driver();
             await runScenario(context, await site(), started, scenario);
           });
         }
       });
     }
+    if (!includesCutOff) return;
+    test('cut-off-gateways, with this client and its first release', { skip: needs('the release history') }, async (context) => {
+      const drivers = [];
+      for (const installed of [await project(), await installReleased(context, language, FIRST_CLIENTS)])
+        for (const client of language.clients) drivers.push(startDriver(context, await installed.driver(client)));
+      await checkCutOffGateways(context, drivers);
+    });
   });
 }
 

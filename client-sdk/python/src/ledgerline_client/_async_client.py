@@ -39,6 +39,7 @@ class AsyncLedgerline:
         cert_file: A PEM file with a client certificate.
         key_file: A PEM file with its private key.
         deadline: The time limit in seconds of a call, a batch or a page, including retries.
+        attempt_timeout: The time limit in seconds of one attempt. Default: 15, or the deadline for a report.
         http_client: Your own HTTP client, which `close` leaves open. Use it in only one process and event loop.
     """
 
@@ -52,6 +53,7 @@ class AsyncLedgerline:
         cert_file: FilePath | None = None,
         key_file: FilePath | None = None,
         deadline: float = 30,
+        attempt_timeout: float | None = None,
         http_client: httpx.AsyncClient | None = None,
     ) -> None:
         if not isinstance(http_client, httpx.AsyncClient | None):
@@ -64,6 +66,7 @@ class AsyncLedgerline:
             cert_file=cert_file,
             key_file=key_file,
             deadline=deadline,
+            attempt_timeout=attempt_timeout,
             owns_http=http_client is None,
         )
         self._transport = AsyncTransport(self._config, http_client)

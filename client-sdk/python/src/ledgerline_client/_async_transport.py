@@ -50,7 +50,7 @@ class AsyncTransport:
             except Exception as cause:
                 delay = attempts.backoff(cause)
             except anyio.get_cancelled_exc_class():
-                attempts.switch_gateway()
+                attempts.abandon()
                 raise
             await anyio.sleep(delay)
 
@@ -66,7 +66,6 @@ class AsyncTransport:
     async def follow(self, events: Events) -> AsyncGenerator[Transaction, None]:
         while events.is_open:
             seconds = events.begin()
-            response: httpx.Response | None = None
             try:
                 async with AsyncExitStack() as stack:
                     with anyio.fail_after(seconds):
@@ -74,6 +73,7 @@ class AsyncTransport:
                         stack.push_async_callback(response.aclose)
                         if not is_event_stream(response):
                             events.attempts.result(response, await _read(response))
+                    events.attempts.record_response()
                     async for chunk in response.aiter_bytes():
                         for transaction in events.parse(chunk):
                             yield transaction
@@ -81,8 +81,7 @@ class AsyncTransport:
             except Exception as cause:
                 delay = events.backoff(cause)
             except anyio.get_cancelled_exc_class():
-                if response is None:
-                    events.attempts.switch_gateway()
+                events.attempts.abandon()
                 raise
             await anyio.sleep(delay)
 

@@ -38,6 +38,7 @@ class Ledgerline:
         cert_file: A PEM file with a client certificate.
         key_file: A PEM file with its private key.
         deadline: The time limit in seconds of a call, a batch or a page, including retries.
+        attempt_timeout: The time limit in seconds of one attempt. Default: 15, or the deadline for a report.
         http_client: Your own HTTP client, which `close` leaves open. Use it in only one process and event loop.
     """
 
@@ -51,6 +52,7 @@ class Ledgerline:
         cert_file: FilePath | None = None,
         key_file: FilePath | None = None,
         deadline: float = 30,
+        attempt_timeout: float | None = None,
         http_client: httpx.Client | None = None,
     ) -> None:
         if not isinstance(http_client, httpx.Client | None):
@@ -63,6 +65,7 @@ class Ledgerline:
             cert_file=cert_file,
             key_file=key_file,
             deadline=deadline,
+            attempt_timeout=attempt_timeout,
             owns_http=http_client is None,
         )
         self._transport = Transport(self._config, http_client)

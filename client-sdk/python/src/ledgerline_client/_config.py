@@ -10,14 +10,16 @@ from typing import Any
 
 import httpx
 
+from ._gateway_choice import GatewayChoice
+
 FilePath = str | os.PathLike[str]
 
 # An open tail occupies a connection, so a limit on the total would let tails block payments.
 _POOL_LIMITS = httpx.Limits(max_connections=None, max_keepalive_connections=100)
+_ATTEMPT_SECONDS = 15.0  # Longer than the gateway's own default timeout.
 
 
 class Config:
-    attempt_seconds = 15.0  # Longer than the gateway's own default timeout.
     silence_seconds = 45.0  # Three heartbeats of an event stream.
 
     def __init__(
@@ -30,6 +32,7 @@ class Config:
         cert_file: FilePath | None,
         key_file: FilePath | None,
         deadline: float,
+        attempt_timeout: float | None,
         owns_http: bool,
     ) -> None:
         self.urls = [_gateway_url(url) for url in (urls.split(",") if isinstance(urls, str) else urls)]
@@ -37,6 +40,8 @@ class Config:
             raise ValueError("urls is empty: pass the URL of at least one gateway")
         if not 0 < deadline < math.inf:
             raise ValueError(f"deadline is a positive number of seconds, not {deadline!r}")
+        if attempt_timeout is not None and not 0 < attempt_timeout < math.inf:
+            raise ValueError(f"attempt_timeout is a positive number of seconds, not {attempt_timeout!r}")
         if token is not None and token_file is not None:
             raise ValueError("pass either token or token_file")
         if key_file and not cert_file:
@@ -44,10 +49,11 @@ class Config:
         if not owns_http and (ca_file or cert_file):
             raise ValueError("with http_client, configure TLS on that client, and omit ca_file and cert_file")
         self.deadline = deadline
+        self.attempt_seconds = attempt_timeout or _ATTEMPT_SECONDS
+        self.report_seconds = attempt_timeout or deadline
         self.owns_http = owns_http
         self.is_closed = False
-        self.gateway_index = 0
-        """Where the next call starts."""
+        self.gateways = GatewayChoice(len(self.urls))
         self.authorization: str | None = None
         self.load_token = token if callable(token) else None
         self.has_token_file = token_file is not None

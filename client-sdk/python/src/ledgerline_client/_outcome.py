@@ -5,6 +5,7 @@ A proxy can repeat a request unseen, so even the rejection of a first attempt do
 
 import json
 import logging
+import math
 import random
 import time
 from collections.abc import Callable
@@ -27,6 +28,7 @@ MALFORMED = (AttributeError, LookupError, TypeError, ValueError)
 
 _BACKOFF_SECONDS_MIN = 0.05
 _BACKOFF_SECONDS_MAX = 2.0
+_TIMER_SLACK_SECONDS = 0.01  # A timeout can fire slightly early.
 _RESPONSE_BYTES_MAX = 256 * 2**20  # Far more than any page or receipt. It stops an endless body.
 _logger = logging.getLogger("ledgerline_client")
 
@@ -45,7 +47,7 @@ class Call(Generic[T]):
     may_be_absent: bool = False
     may_be_file: bool = False
     is_report: bool = False
-    """A report can read the whole log, so one attempt may take until the deadline."""
+    """A report can read the whole log, so by default one attempt may take until the deadline."""
 
 
 class Failure(Exception):
@@ -92,12 +94,15 @@ class Attempts(Generic[T]):
         self.retry_after = 0.0
         self._config = config
         self._ends_at = time.monotonic() + deadline
-        self._gateway_index = config.gateway_index
+        self._gateway_index = config.gateways.preferred
+        self._sent_at: float | None = None
+        """Set while an attempt waits for its gateway."""
         self.reset()
 
     def reset(self) -> None:
         self._backoff = _BACKOFF_SECONDS_MIN
         self._unauthenticated_count = 0
+        self._has_moved = False
 
     @property
     def needs_token(self) -> bool:
@@ -114,7 +119,7 @@ class Attempts(Generic[T]):
         if self.failure and (remaining <= 0 or not self.failure.retryable):
             raise self.failure.error(self.call, self.call.key)
         self.retry_after = 0.0
-        return remaining if self.call.is_report else min(remaining, self._config.attempt_seconds)
+        return min(remaining, self._config.report_seconds if self.call.is_report else self._config.attempt_seconds)
 
     def request(self, http: httpx.Client | httpx.AsyncClient, timeout: httpx.Timeout) -> httpx.Request:
         call, headers = self.call, {}
@@ -127,9 +132,15 @@ class Attempts(Generic[T]):
         url = httpx.URL(self._config.urls[self._gateway_index] + call.target)
         # The default parameters of the user's HTTP client would otherwise replace the query.
         params = url.params if http.params else None
+        self._sent_at = time.monotonic()
         return http.build_request(call.method, url, params=params, content=call.body, headers=headers, timeout=timeout)
 
     def result(self, response: httpx.Response, body: bytearray) -> T:
+        value = self._decode(response, body)
+        self.record_response()
+        return value
+
+    def _decode(self, response: httpx.Response, body: bytearray) -> T:
         call, status, document = self.call, response.status_code, None
         if status == 200 and call.may_be_file and "attachment" in response.headers.get("content-disposition", ""):
             return cast(T, bytes(body))
@@ -166,18 +177,35 @@ class Attempts(Generic[T]):
         if failure.status == 401:
             self._unauthenticated_count += 1
             failure.retryable &= self._unauthenticated_count <= len(urls)
+        if not failure.retryable or failure.status == 429:
+            self.record_response()
         if not failure.retryable:
             return 0.0
         _logger.info("an attempt on %s failed: %s: %s", urls[self._gateway_index], failure.code, failure.detail)
-        if failure.status != 429:
-            self.switch_gateway()
+        if failure.status == 0 and remaining < _TIMER_SLACK_SECONDS:
+            self.abandon()
+        elif failure.status != 429:
+            self._gateway_index = self._config.gateways.record_failure(
+                self._gateway_index, self._end_wait(), is_first=not self._has_moved
+            )
+            self._has_moved = True
         delay = max(self.retry_after, self._backoff * random.uniform(0.5, 1))
         self._backoff = min(2 * self._backoff, _BACKOFF_SECONDS_MAX)
         return min(delay, remaining)
 
-    def switch_gateway(self) -> None:
-        """Cancellation needs this too, or a caller with a short timeout would never leave an unresponsive gateway."""
-        self._config.gateway_index = self._gateway_index = (self._gateway_index + 1) % len(self._config.urls)
+    def record_response(self) -> None:
+        self._config.gateways.record_response(self._gateway_index, self._end_wait())
+
+    def abandon(self) -> None:
+        """Records that the caller stopped waiting. An open stream does not count, because the log may be idle."""
+        if self._sent_at is not None:
+            self._config.gateways.record_abandoned(self._gateway_index, self._end_wait())
+            self._gateway_index = self._config.gateways.preferred
+
+    def _end_wait(self) -> float:
+        """Returns how long the attempt has waited. The failure of an open stream counts as the longest wait."""
+        sent_at, self._sent_at = self._sent_at, None
+        return math.inf if sent_at is None else time.monotonic() - sent_at
 
 
 def append_bounded(buffer: bytearray, chunk: bytes | bytearray) -> None:

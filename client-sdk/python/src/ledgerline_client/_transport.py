@@ -55,6 +55,9 @@ class Transport:
                     return attempts.result(response, _read(response))
             except self._errors as cause:
                 delay = attempts.backoff(cause)
+            except BaseException:
+                attempts.abandon()
+                raise
             time.sleep(delay)
 
     def iterate(self, pages: Pages[T]) -> Iterator[T]:
@@ -77,11 +80,15 @@ class Transport:
                         stack.callback(response.close)
                         if not is_event_stream(response):
                             events.attempts.result(response, _read(response))
+                    events.attempts.record_response()
                     for chunk in response.iter_bytes():
                         yield from events.parse(chunk)
                 raise EOFError("the event stream ended")
             except _ATTEMPT_ERRORS as cause:
                 delay = events.backoff(cause)
+            except BaseException:
+                events.attempts.abandon()
+                raise
             time.sleep(delay)
 
     def _send(self, attempts: Attempts[object], timeout: httpx.Timeout) -> httpx.Response:

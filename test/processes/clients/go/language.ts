@@ -19,6 +19,13 @@ export const language: Language = {
   skip: needs('Go', 'staticcheck'),
   clients: ['go'],
   bugs: [
+    {
+      name: 'every-cancellation-moves',
+      file: 'gateway_choice.go',
+      correct: 'returnFactor = 2.5',
+      planted: 'returnFactor = 0',
+      scenario: 'failover-not-back-after-cancellation',
+    },
     { name: 'receipt-key-unchecked', file: 'writes.go', correct: 'r.Key.Name == key && ', planted: '', scenario: 'receipt-of-other-key' },
     {
       name: 'refusal-reported-as-decline',

@@ -75,6 +75,13 @@ export const language: Language = {
   clients: ['java'],
   bugs: [
     {
+      name: 'failed-gateway-never-used-again',
+      file: `${SOURCES}/ledgerline/GatewayChoice.java`,
+      correct: 'wastedNanos +=',
+      planted: 'wastedNanos =',
+      scenario: 'failover-back-after-repeated-timeouts',
+    },
+    {
       name: 'any-receipt-accepted',
       file: `${SOURCES}/ledgerline/Ledgerline.java`,
       correct: 'Key.of(key).equals(receipt.key())',

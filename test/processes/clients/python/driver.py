@@ -5,10 +5,13 @@ import dataclasses
 import inspect
 import json
 import pickle
+import queue
 import re
+import signal
 import sys
+import threading
 from collections.abc import AsyncIterator, Iterator
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from datetime import datetime
 from pathlib import Path
 
@@ -18,6 +21,11 @@ from ledgerline_client import AsyncLedgerline, GeneratedKey, Ledgerline, Ledgerl
 
 IS_ASYNC = sys.argv[1] == "python-async"
 clients = {}
+interruptible_calls = queue.SimpleQueue()
+
+
+class TimeLimit(Exception):
+    pass
 
 
 def snake_case(name):
@@ -73,6 +81,7 @@ def outcome(result):
             TypeError: "Error",
             ValueError: "Error",
             asyncio.CancelledError: "Cancelled",
+            TimeLimit: "Cancelled",
         }
         return {"error": {"kind": kinds.get(type(result), "Crash"), "message": repr(result)}}
     return {"value": dump(result)}
@@ -89,9 +98,8 @@ def connect(args):
         cert_file=args.get("certificate"),
         key_file=args.get("private_key"),
         http_client=http(follow_redirects=True, trust_env=False) if args.get("own_http_client") else None,
+        **({"attempt_timeout": args["attempt_timeout_ms"] / 1000} if "attempt_timeout_ms" in args else {}),
     )
-    if "attempt_timeout_ms" in args:
-        ledger._config.attempt_seconds = args["attempt_timeout_ms"] / 1000
     if "silence_ms" in args:
         ledger._config.silence_seconds = args["silence_ms"] / 1000
     return ledger
@@ -118,13 +126,22 @@ async def perform(request):
     if method == "connect":
         clients[request["client"]] = connect(args)
         return None
-    if "cancelAfterMs" in request:
+    if "cancelAfterMs" in request and IS_ASYNC:
         asyncio.get_running_loop().call_later(request["cancelAfterMs"] / 1000, asyncio.current_task().cancel)
     ledger = clients[request["client"]]
     if "partition" in request:
         ledger = ledger.partition(request["partition"])
     if "key" in request:
         args["key"] = request["key"]
+    if "cancelAfterMs" in request and not IS_ASYNC:
+        call = (
+            (lambda account, **_: list(ledger.tail(accounts=[account])))
+            if method == "tail"
+            else getattr(ledger, method)
+        )
+        future = Future()
+        interruptible_calls.put((call, args, request["cancelAfterMs"] / 1000, future))
+        return await asyncio.wrap_future(future)
     if method == "tail":
         return await follow(ledger, **args)
     result = await invoke(getattr(ledger, method), **args)
@@ -148,6 +165,23 @@ async def main():
     tasks = []
     while line := await asyncio.to_thread(sys.stdin.buffer.readline):
         tasks.append(asyncio.create_task(respond(json.loads(line))))
+    interruptible_calls.put(None)
 
 
-asyncio.run(main())
+def interrupt(*_):
+    raise TimeLimit
+
+
+def serve_interruptible_calls():
+    signal.signal(signal.SIGALRM, interrupt)
+    for call, args, seconds, future in iter(interruptible_calls.get, None):
+        try:
+            signal.setitimer(signal.ITIMER_REAL, seconds)
+            future.set_result(call(**args))
+        except Exception as error:
+            future.set_exception(error)
+        signal.setitimer(signal.ITIMER_REAL, 0)
+
+
+threading.Thread(target=asyncio.run, args=[main()]).start()
+serve_interruptible_calls()

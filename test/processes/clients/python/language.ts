@@ -11,8 +11,14 @@ export const language: Language = {
   name: 'python',
   skip: needs('Python tools'),
   clients: ['python', 'python-async'],
-  uncancellable: 'python',
   bugs: [
+    {
+      name: 'interruption-ignored',
+      file: 'src/ledgerline_client/_transport.py',
+      correct: ' attempts.abandon()',
+      planted: ' pass',
+      scenario: 'failover-from-frozen-gateway',
+    },
     {
       name: 'receipt-key-unchecked',
       file: 'src/ledgerline_client/_routes.py',

@@ -38,6 +38,8 @@ export interface Step {
   readonly faults?: readonly Fault[];
   /** The fault of all later attempts. By default they pass, so a wrong retry changes the result. */
   readonly otherwise?: Fault;
+  /** The gateway that must get all attempts. */
+  readonly gateway?: number;
   readonly attemptsMax?: number;
   readonly withinMs?: number;
   /** The expected fields of the result. A regular expression matches a field's text. */

@@ -77,6 +77,7 @@ public final class Tail implements Iterable<Transaction>, AutoCloseable {
       if (body != null) body.close();
       if (e instanceof Failure failure && FINAL_CODES.contains(failure.code)) throw failure;
       if (!isClosed() || e instanceof InterruptedException) attempts.awaitRetry(e);
+      else attempts.abandon();
     }
   }
 
@@ -87,6 +88,7 @@ public final class Tail implements Iterable<Transaction>, AutoCloseable {
     body = response.body();
     if (isClosed()) body.close();
     Json.expect(response.headers().firstValue("Content-Type").orElse("").startsWith(EVENTS_TYPE), "an event stream");
+    attempts.recordResponse();
     events = new EventStream(body, transport.silence);
   }
 

@@ -27,6 +27,8 @@ final class Transport {
   private static final System.Logger LOG = System.getLogger("ledgerline");
   private static final long BACKOFF_MS_MIN = 50;
   private static final long BACKOFF_MS_MAX = 2_000;
+  /** A timeout can fire slightly early. */
+  private static final long TIMER_SLACK_NANOS = 10_000_000;
   /** Keeps sums of nanoseconds from overflowing. */
   static final Duration FOREVER = Duration.ofDays(36_500);
 
@@ -44,12 +46,13 @@ final class Transport {
   private final Duration deadline;
   private final Duration attemptTimeout;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private volatile int preferredGateway;
+  private final GatewayChoice gateways;
 
   Transport(LedgerlineBuilder settings, HttpClient http) {
     this.http = http;
     ownsHttp = settings.httpClient == null;
     urls = settings.urls;
+    gateways = new GatewayChoice(urls.size());
     token = settings.token;
     deadline = settings.deadline;
     attemptTimeout = settings.attemptTimeout;
@@ -60,7 +63,9 @@ final class Transport {
     var attempts = new Attempts(deadline, closed);
     while (true) {
       try (ResponseBody body = attempts.send(request).body()) {
-        return decoder.decode(body.readAll(attempts.attemptEndNanos));
+        T result = decoder.decode(body.readAll(attempts.attemptEndNanos));
+        attempts.recordResponse();
+        return result;
       } catch (Failure | IOException | InterruptedException e) {
         attempts.awaitRetry(e);
       }
@@ -112,7 +117,10 @@ final class Transport {
     private final CountDownLatch cancelled;
     private final Set<Integer> refusedReloadedToken = new HashSet<>();
     private boolean hasReloadedToken;
-    private int gateway = preferredGateway;
+    private int gateway = gateways.preferred();
+    private boolean hasMoved;
+    /** Set while an attempt waits for its gateway. */
+    private Long sentAtNanos;
     private long backoffMs = BACKOFF_MS_MIN;
     private long retryAfterMs;
     private long attemptEndNanos;
@@ -142,6 +150,7 @@ final class Transport {
       long timeoutNanos = Math.max(1, Math.min(attemptTimeout.toNanos(), endNanos - System.nanoTime()));
       attemptEndNanos = System.nanoTime() + timeoutNanos;
       builder.version(HttpClient.Version.HTTP_1_1).timeout(Duration.ofNanos(timeoutNanos));
+      sentAtNanos = System.nanoTime();
       HttpResponse<ResponseBody> response;
       try {
         response = exchange(builder.build());
@@ -158,7 +167,10 @@ final class Transport {
 
     /** Returns when the next attempt is due, or throws if there must be none. */
     void awaitRetry(Exception cause) throws Failure {
-      if (cause instanceof InterruptedException) throw interrupted();
+      if (cause instanceof InterruptedException) {
+        abandon();
+        throw interrupted();
+      }
       // Jackson quotes the body, in which a proxy may have echoed the token.
       if (cause instanceof JsonProcessingException) cause = new IOException("the response is not the expected JSON");
       String url = urls.get(gateway);
@@ -170,12 +182,17 @@ final class Transport {
         if (refusedReloadedToken.size() == urls.size()) throw last;
         hasReloadedToken = true;
       } else if (!last.isRetryable()) {
+        recordResponse();
         throw last;
       }
       LOG.log(System.Logger.Level.DEBUG, "an attempt on {0} failed with {1}: {2}", url, last.code, last.getMessage());
-      if (last.status != 429) {
-        gateway = (gateway + 1) % urls.size();
-        preferredGateway = gateway;
+      if (last.status == 429) {
+        recordResponse();
+      } else if (cause instanceof IOException && endNanos - System.nanoTime() < TIMER_SLACK_NANOS) {
+        abandon();
+      } else {
+        gateway = gateways.recordFailure(gateway, endWait(), !hasMoved);
+        hasMoved = true;
       }
       long waitMs = Math.max(retryAfterMs, ThreadLocalRandom.current().nextLong(backoffMs / 2, backoffMs));
       backoffMs = Math.min(2 * backoffMs, BACKOFF_MS_MAX);
@@ -190,8 +207,27 @@ final class Transport {
     /** Forgets earlier failures, once a stream works again. */
     void reset() {
       backoffMs = BACKOFF_MS_MIN;
+      hasMoved = false;
       hasReloadedToken = false;
       refusedReloadedToken.clear();
+    }
+
+    void recordResponse() {
+      gateways.recordResponse(gateway, endWait());
+    }
+
+    /** Records that the caller stopped waiting. An open stream does not count, because the log may be idle. */
+    void abandon() {
+      if (sentAtNanos == null) return;
+      gateways.recordAbandoned(gateway, endWait());
+      gateway = gateways.preferred();
+    }
+
+    /** Returns how long the attempt has waited. The failure of an open stream counts as the longest wait. */
+    private long endWait() {
+      long waitNanos = sentAtNanos == null ? Long.MAX_VALUE : System.nanoTime() - sentAtNanos;
+      sentAtNanos = null;
+      return waitNanos;
     }
 
     private Failure interrupted() {

@@ -1,0 +1,66 @@
+package ledgerline;
+
+/** Chooses the gateway on which calls start, by the rule under "Failover" in docs/http-api.md. */
+final class GatewayChoice {
+  /** Bounds what one attempt counts, and so the delay of a return to a gateway that has recovered. */
+  private static final long WAIT_NANOS_MAX = 2_000_000_000L;
+  /** With equal timeouts, the third in a row returns to a gateway that has timed out. */
+  private static final double RETURN_FACTOR = 2.5;
+
+  /** For each gateway, the longest unsuccessful attempt that no faster response has followed. */
+  private final long[] delayNanos;
+  /** How long abandoned attempts have waited for the preferred gateway. Concurrent waits count once. */
+  private long wastedNanos;
+  private long countedUntilNanos = System.nanoTime();
+  private int preferred;
+
+  GatewayChoice(int count) {
+    delayNanos = new long[count];
+  }
+
+  synchronized int preferred() {
+    return preferred;
+  }
+
+  synchronized void recordResponse(int gateway, long waitNanos) {
+    delayNanos[gateway] = Math.min(delayNanos[gateway], waitNanos);
+    if (gateway == preferred) wastedNanos = Math.min(wastedNanos, waitNanos);
+  }
+
+  /** Returns the gateway for the retry. After its first failure, a call tries all of them in turn. */
+  synchronized int recordFailure(int gateway, long waitNanos, boolean isFirst) {
+    recordDelay(gateway, waitNanos);
+    int next = isFirst ? bestOther(gateway) : (gateway + 1) % delayNanos.length;
+    if (gateway == preferred) prefer(next);
+    return next;
+  }
+
+  /** The caller stopped waiting, which does not prove that the gateway is at fault. */
+  synchronized void recordAbandoned(int gateway, long waitNanos) {
+    recordDelay(gateway, waitNanos);
+    if (gateway != preferred) return;
+    long now = System.nanoTime();
+    wastedNanos += Math.min(Math.min(waitNanos, now - countedUntilNanos), WAIT_NANOS_MAX);
+    countedUntilNanos = now;
+    int other = bestOther(gateway);
+    if (wastedNanos >= RETURN_FACTOR * delayNanos[other]) prefer(other);
+  }
+
+  private void prefer(int gateway) {
+    preferred = gateway;
+    wastedNanos = 0;
+  }
+
+  private void recordDelay(int gateway, long waitNanos) {
+    delayNanos[gateway] = Math.min(Math.max(delayNanos[gateway], waitNanos), WAIT_NANOS_MAX);
+  }
+
+  private int bestOther(int gateway) {
+    int best = (gateway + 1) % delayNanos.length;
+    for (int step = 2; step < delayNanos.length; step++) {
+      int other = (gateway + step) % delayNanos.length;
+      if (delayNanos[other] < delayNanos[best]) best = other;
+    }
+    return best;
+  }
+}
