@@ -125,8 +125,8 @@ async function attempt<T extends Tagged>(cluster: Cluster, options: Attempt<T>):
       scope.lastFailure = cause;
       throw scope.failure('FORBIDDEN', cause.message);
     }
-    // The node may be hung. Probes detect that and find the new leader, even if every call has a short deadline.
-    if (scope.hasExpired) cluster.probe();
+    // The node may be hung. Probes detect that and find the new leader, even if every caller stops waiting first.
+    if (scope.isOver) cluster.probe();
     scope.check();
     scope.lastFailure = cause;
     scope.lastBusy = call.writes ? undefined : overloadOf(cause);
