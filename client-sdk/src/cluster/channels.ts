@@ -1,8 +1,8 @@
 // The pool of HTTP/2 connections to one node. grpc-js waits indefinitely for a new connection, and queues calls when a
 // connection has as many streams as the node allows. The pool therefore replaces a connection that takes too long to
 // open or has gone silent, and limits the number of calls on each connection.
-import { ChannelCredentials, type ChannelOptions, Client, connectivityState, status } from '@grpc/grpc-js';
-import { withRotation } from './address-rotation.ts';
+import { ChannelCredentials, type ChannelOptions, type Client, connectivityState, status } from '@grpc/grpc-js';
+import { type DialedClient, dial, isConnected, withRotation } from './dial.ts';
 
 /** The maximum number of calls and streams on one connection. Nodes allow 256, and proxies often 100. */
 export const CALLS_MAX = 100;
@@ -22,8 +22,7 @@ const SILENCE_MS = 750;
 const RESETS_BURST = 800;
 const RESETS_PER_SECOND = 30;
 
-interface Channel {
-  readonly client: Client;
+interface Channel extends DialedClient {
   calls: number;
   /** When the last message arrived. */
   lastMessageAt: number;
@@ -112,7 +111,7 @@ export class Channels {
 
   close(): void {
     this.#isClosed = true;
-    for (const { client } of this.#channels) client.close();
+    for (const channel of this.#channels) channel.close();
     this.#channels.clear();
   }
 
@@ -129,9 +128,10 @@ export class Channels {
     // All connections were abandoned. Another DNS record may lead to a node that serves.
     if (leastLoaded === undefined && this.#hasDialed) this.#rotation++;
     this.#hasDialed = true;
-    const client = new Client(this.#address, this.#credentials, this.options);
+    const { client, close } = dial(this.#address, this.#credentials, this.options);
     const channel: Channel = {
       client,
+      close,
       calls: 0,
       lastMessageAt: 0,
       resets: 0,
@@ -163,10 +163,6 @@ export class Channels {
 
   /** Closes a drained connection. A healthy one stays open while idle, for the next burst of calls. */
   #maybeClose(channel: Channel): void {
-    if (channel.isDraining && channel.calls === 0 && this.#channels.delete(channel)) channel.client.close();
+    if (channel.isDraining && channel.calls === 0 && this.#channels.delete(channel)) channel.close();
   }
-}
-
-function isConnected({ client }: Channel): boolean {
-  return client.getChannel().getConnectivityState(false) === connectivityState.READY;
 }

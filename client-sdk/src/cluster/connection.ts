@@ -270,7 +270,7 @@ export class NodeConnection {
     stream.once('status', ({ code }: StatusObject) => {
       if (code === status.OK && isReusable && !this.#isClosed && this.#idleDownloadChannel === undefined)
         this.#idleDownloadChannel = channel;
-      else channel.client.close();
+      else channel.close();
     });
     holdOneMessage(stream);
     return { stream, bytesReceived: () => channel.bytesReceived };
@@ -282,7 +282,7 @@ export class NodeConnection {
 
   close(): void {
     this.#isClosed = true;
-    this.#idleDownloadChannel?.client.close();
+    this.#idleDownloadChannel?.close();
     this.#calls.close();
     this.#streams.close();
   }

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls, type SecureContext, type TLSSocket } from 'node:tls';
 import { CallCredentials, ChannelCredentials, type ChannelOptions } from '@grpc/grpc-js';
+import { SIGNAL_OPTION } from './dial.ts';
 import { connectTlsForHttp2 } from './socket-relay.ts';
 
 type Dial = ChannelCredentials['_createSecureConnector'];
@@ -60,7 +61,7 @@ export class DialCredentials extends ChannelCredentials {
           if (error instanceof Error && NO_ISSUER.includes(codeOf(error)))
             throw new Error(`${error.message}: tls.ca lacks the CA of the node, or the node omits an intermediate CA`, { cause: error });
           if (!this.#options.isPlainAccepted || port === undefined || codeOf(error) !== NOT_TLS) throw error;
-          const plain = connect({ host, port });
+          const plain = connect({ host, port, signal: channelOptions[SIGNAL_OPTION] });
           await once(plain, 'connect');
           return { socket: plain, secure: false };
         }

@@ -1,12 +1,14 @@
 // A connection for one download at a time: a snapshot, or a range of entries. grpc-js reports only whole messages, so
 // the connection counts the bytes of its socket to show progress within a message.
 import type { Socket } from 'node:net';
-import { ChannelCredentials, type ChannelOptions, Client } from '@grpc/grpc-js';
+import { ChannelCredentials, type ChannelOptions, type Client } from '@grpc/grpc-js';
+import { dial } from './dial.ts';
 
 type Dial = ChannelCredentials['_createSecureConnector'];
 
 export class DownloadChannel {
   readonly client: Client;
+  readonly close: () => void;
   #socket: Socket | undefined;
   #earlierBytes = 0;
 
@@ -16,7 +18,9 @@ export class DownloadChannel {
       this.#earlierBytes = this.bytesReceived;
       this.#socket = socket;
     });
-    this.client = new Client(address, observed, options);
+    const { client, close } = dial(address, observed, options);
+    this.client = client;
+    this.close = close;
   }
 
   get bytesReceived(): number {
