@@ -2,13 +2,14 @@
 // response. Each throws `CallFailure` or `WireError` if it cannot respond.
 import * as client from '@ledgerline/client/internal';
 import type { AccountAnswer, AccountQuery, AccountScan } from '../../consensus/ports/account-reads.ts';
-import type { NodeService, PartitionService, ReadScheduler } from '../../consensus/ports/service.ts';
+import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
 import type { Refusal } from '../../consensus/vocabulary/types.ts';
 import { envelopeHold, envelopeKey, envelopeReference, voidEnvelope } from '../protocol/envelope.ts';
 import { ADMIN } from '../roles.ts';
 import type { CallRights } from './call-rights.ts';
-import { logReadBytes, negotiateProtocol, partitionOf } from './client-session.ts';
+import { logReadBytes, negotiateProtocol, partitionOf, type SchedulerOf } from './client-session.ts';
 import type { ReadSource } from './read-handler.ts';
+import { checkNotRedirected } from './redirects.ts';
 
 export async function lookUp(node: NodeService, request: Buffer, rights: CallRights): Promise<Buffer> {
   const { hello, partition, key } = client.decodeLookupRequest(request);
@@ -43,17 +44,19 @@ function checkKey(
   return service.readAccounts(query, { timeoutMs: client.STATE_WAIT_MS_MAX, schedule: (read) => read(), scope });
 }
 
-export async function readAccounts(node: NodeService, request: Buffer, schedule: ReadScheduler, rights: CallRights): Promise<Buffer> {
+export async function readAccounts(node: NodeService, request: Buffer, schedulerOf: SchedulerOf, rights: CallRights): Promise<Buffer> {
   const { hello, partition, timeoutMs, query } = client.decodeReadAccountsRequest(request);
   const serverHello = negotiateProtocol(node, hello);
   const { scope } = rights;
   const refusal = query.kind === 'grants' ? rights.refusal('listing the grants', ADMIN) : undefined;
   if (refusal !== undefined) return client.encodeReadAccountsResponse({ hello: serverHello, answer: rights.audited(refusal) });
-  const answer = await partitionOf(node, partition).readAccounts(withDigests(query), {
+  const service = partitionOf(node, partition);
+  const answer = await service.readAccounts(withDigests(query), {
     timeoutMs: Math.min(timeoutMs, client.STATE_WAIT_MS_MAX),
-    schedule: (read) => schedule(logReadBytes(node), read),
+    schedule: (read) => schedulerOf(partition)(logReadBytes(node), read),
     scope,
   });
+  checkNotRedirected(service, answer);
   return client.encodeReadAccountsResponse({ hello: serverHello, answer: rights.audited(visibleAnswer(answer, rights)) });
 }
 
@@ -74,18 +77,21 @@ function withDigests(query: ReturnType<typeof client.decodeReadAccountsRequest>[
 export function openAccountScan(node: NodeService, request: Buffer, rights: CallRights): ReadSource {
   const { hello, partition, timeoutMs, query } = client.decodeScanAccountsRequest(request);
   const serverHello = negotiateProtocol(node, hello);
-  const opening = partitionOf(node, partition).scanAccounts(query, Math.min(timeoutMs, client.STATE_WAIT_MS_MAX), rights.scope);
+  const service = partitionOf(node, partition);
+  const opening = service.scanAccounts(query, Math.min(timeoutMs, client.STATE_WAIT_MS_MAX), rights.scope);
   let hasEnded = false;
   const close = (scan: AccountScan | Refusal): void => {
     if (scan.kind === 'scan') scan.close();
   };
   return {
+    partition: service,
     greeting: client.encodeScanAccountsMessage({ hello: serverHello, content: undefined }),
     opening,
     async next() {
       if (hasEnded) return undefined;
       const scan = await opening;
       const content = scan.kind === 'scan' ? await scan.next() : rights.audited(scan);
+      checkNotRedirected(service, content);
       hasEnded = content.kind === 'refused' || content.isLast;
       return client.encodeScanAccountsMessage({ hello: undefined, content });
     },

@@ -30,12 +30,12 @@ export interface CompactedAt {
 /** Thrown by call handlers. `statusOf` converts it to a gRPC status. */
 export class CallFailure extends Error {
   override readonly name = 'CallFailure';
-  /** `FORMING` has no trailer: the client treats the node as unavailable, and retries. */
-  readonly code: StatusCode | 'FORMING' | 'INTERNAL';
+  /** `UNAVAILABLE` has no trailer: the client abandons the connection, and retries. */
+  readonly code: StatusCode | 'UNAVAILABLE' | 'INTERNAL';
   /** Only with COMPACTED. */
   readonly compacted: CompactedAt | undefined;
 
-  constructor(code: StatusCode | 'FORMING' | 'INTERNAL', message: string, compacted?: CompactedAt) {
+  constructor(code: StatusCode | 'UNAVAILABLE' | 'INTERNAL', message: string, compacted?: CompactedAt) {
     super(message);
     this.code = code;
     this.compacted = compacted;
@@ -58,7 +58,7 @@ const STATUSES: Record<CallFailure['code'], Status> = {
   COMPACTED: Status.OUT_OF_RANGE,
   SHUTTING_DOWN: Status.UNAVAILABLE,
   OVERLOADED: Status.RESOURCE_EXHAUSTED,
-  FORMING: Status.UNAVAILABLE,
+  UNAVAILABLE: Status.UNAVAILABLE,
   INTERNAL: Status.INTERNAL,
 };
 
@@ -77,7 +77,7 @@ export function failureOf(cause: unknown): CallFailure {
 /** Converts a failure to the status that grpc-js expects as the error of a callback or stream. */
 export function statusOf(failure: CallFailure): StatusObject & Error {
   const metadata = new Metadata();
-  if (failure.code !== 'FORMING' && failure.code !== 'INTERNAL') setTrailer(metadata, CODE_TRAILER, failure.code);
+  if (failure.code !== 'UNAVAILABLE' && failure.code !== 'INTERNAL') setTrailer(metadata, CODE_TRAILER, failure.code);
   // The interceptors send every other denial.
   if (failure.code === 'FORBIDDEN') setTrailer(metadata, DENIAL_TRAILER, String(DENIALS.indexOf('scope')));
   const { offset, index, snapshot } = failure.compacted ?? {};

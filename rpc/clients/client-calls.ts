@@ -4,13 +4,7 @@
 import type { Snapshot } from '@ledgerline/client';
 import * as client from '@ledgerline/client/internal';
 import { type ClusterFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT, type UpgradeService } from '../../consensus/ports/cluster-format.ts';
-import {
-  type MembersChange,
-  type NodeService,
-  type PartitionService,
-  type ReadScheduler,
-  VALUES_TOO_LARGE,
-} from '../../consensus/ports/service.ts';
+import { type MembersChange, type NodeService, type PartitionService, VALUES_TOO_LARGE } from '../../consensus/ports/service.ts';
 import { consequencesOf } from '../../consensus/vocabulary/fitness.ts';
 import { STATE_READ_KEYS_MAX, STATE_READ_PAIRS_MAX, STATE_READ_VALUES_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { isAddress, isNodeId } from '../../consensus/vocabulary/node-id.ts';
@@ -18,7 +12,8 @@ import type { NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import type { ClientCertificate } from '../tls/client-certificates.ts';
 import { CallFailure } from './call-failure.ts';
 import type { CallRights } from './call-rights.ts';
-import { logReadBytes, negotiateProtocol, partitionOf } from './client-session.ts';
+import { logReadBytes, negotiateProtocol, partitionOf, type SchedulerOf } from './client-session.ts';
+import { checkNotRedirected } from './redirects.ts';
 
 export async function readCommittedOffset(node: NodeService, request: Buffer): Promise<Buffer> {
   const { hello, partition } = client.decodeCommittedOffsetRequest(request);
@@ -27,10 +22,11 @@ export async function readCommittedOffset(node: NodeService, request: Buffer): P
   return client.encodeCommittedOffsetResponse({ hello: serverHello, answer });
 }
 
-export async function digestAt(node: NodeService, request: Buffer, schedule: ReadScheduler, { scope }: CallRights): Promise<Buffer> {
+export async function digestAt(node: NodeService, request: Buffer, schedulerOf: SchedulerOf, { scope }: CallRights): Promise<Buffer> {
   const { hello, partition, index } = client.decodeDigestAtRequest(request);
   const serverHello = negotiateProtocol(node, hello);
   const service = partitionOf(node, partition);
+  const schedule = schedulerOf(partition);
   const digest = scope === undefined ? await schedule(logReadBytes(node), (release) => service.digestAt(index, release)) : undefined;
   return client.encodeDigestAtResponse({ hello: serverHello, digest });
 }
@@ -96,11 +92,13 @@ function storageOf(partition: PartitionService): client.StorageDescription {
   return { ...storage, damage: ranges, damagedRanges: damage.length };
 }
 
-export async function readState(node: NodeService, request: Buffer, schedule: ReadScheduler, format: ClusterFormat): Promise<Buffer> {
+export async function readState(node: NodeService, request: Buffer, schedulerOf: SchedulerOf, format: ClusterFormat): Promise<Buffer> {
   const { hello, partition, at, query, timeoutMs } = client.decodeReadStateRequest(request, STATE_READ_KEYS_MAX);
   const serverHello = negotiateProtocol(node, hello);
   checkQuery(query);
-  const answer = await partitionOf(node, partition).readState(query, at, Math.min(timeoutMs, client.STATE_WAIT_MS_MAX), schedule);
+  const service = partitionOf(node, partition);
+  const answer = await service.readState(query, at, Math.min(timeoutMs, client.STATE_WAIT_MS_MAX), schedulerOf(partition));
+  checkNotRedirected(service, answer);
   if (!isSendable(answer)) return client.encodeReadStateResponse({ hello: serverHello, answer: VALUES_TOO_LARGE });
   // Before format 2, a node of an earlier release could become leader and refuse a retry of a pipelined transaction.
   const supportsPipelining = answer.kind === 'values' && format >= 2;

@@ -5,7 +5,7 @@ import type { Server, ServerCredentials, ServerDuplexStream, ServerUnaryCall, Se
 import * as client from '@ledgerline/client/internal';
 import { HEARTBEAT_MS } from '#protocol';
 import { NEWEST_CLUSTER_FORMAT, type UpgradeService } from '../../consensus/ports/cluster-format.ts';
-import type { NodeService, PartitionService, ReadScheduler } from '../../consensus/ports/service.ts';
+import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
 import { CLIENT_FIRST_WINDOW_BYTES, SERVER_CLOSE_MS, STATE_READ_VALUES_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { Activity } from '../activity/activity.ts';
 import type { ClientAction, ClientMeter, LogRpc, SubmitTracer } from '../events.ts';
@@ -15,6 +15,7 @@ import { type ClientLimits, DEFAULT_CLIENT_LIMITS } from '../limits/client-usage
 import { ConnectedClients } from '../limits/connected-clients.ts';
 import { HeldMemory } from '../limits/held-memory.ts';
 import { ReadBudget } from '../limits/read-budget.ts';
+import { StalledReads } from '../limits/stalled-reads.ts';
 import { safeText } from '../safe-status.ts';
 import { createServer, listen, shutDown } from '../server-options.ts';
 import { lookUp, openAccountScan, readAccounts, resolve } from './account-calls.ts';
@@ -24,11 +25,12 @@ import { CallFailure, failureOf, statusOf } from './call-failure.ts';
 import { CallRights } from './call-rights.ts';
 import { callerOf, type IdentifiedCall } from './caller.ts';
 import * as calls from './client-calls.ts';
-import { negotiateProtocol, type StreamOptions } from './client-session.ts';
+import { negotiateProtocol, type SchedulerOf, type StreamOptions } from './client-session.ts';
 import { LeaderLookups } from './leader-lookups.ts';
 import { authorizeProxiedCalls } from './proxied-calls.ts';
 import { type OpenReadSource, ReadHandler } from './read-handler.ts';
 import { openEntries, openSnapshot } from './read-sources.ts';
+import { TailRedirects } from './redirects.ts';
 import { addReflection, type LoadReflector } from './reflection.ts';
 import { ScopedTails } from './scoped-tails.ts';
 import { type SubmitChannel, SubmitHandler } from './submit-handler.ts';
@@ -89,11 +91,13 @@ export class ClientServer {
   readonly #streams = new Map<Stream, { readonly name: string; readonly remote: string }>();
   readonly #tailScheduler = new TailScheduler();
   readonly #scopedTails = new ScopedTails();
+  readonly #redirects = new TailRedirects();
   readonly #feeds = new Map<PartitionService, TailFeed>();
   readonly #submitScheduler = new SubmitScheduler();
   readonly #reads = new ReadBudget();
   /** A separate budget for multi-step `multiGet` reads, so that they do not delay tails and short reads. */
   readonly #longReads = new ReadBudget();
+  readonly #stalledReads = new StalledReads();
   readonly #leaderLookups = new LeaderLookups();
   readonly #health = new HealthService();
   readonly #heartbeats = new Heartbeats();
@@ -114,7 +118,7 @@ export class ClientServer {
     this.#timer = setTimeout(() => this.#sendHeartbeats(), IDLE_HEARTBEAT_MS);
   }
 
-  /** Starts listening. Until `serve`, every call is refused with `FORMING`. Throws `ListenError`. */
+  /** Starts listening. Until `serve`, every call is refused with `UNAVAILABLE`. Throws `ListenError`. */
   static async listen(options: ClientServerOptions): Promise<ClientServer> {
     const { limits = DEFAULT_CLIENT_LIMITS, log } = options;
     const clients = new ConnectedClients(limits, log);
@@ -188,13 +192,14 @@ export class ClientServer {
   #requireNode(): NodeService {
     if (this.#isClosing) throw new CallFailure('SHUTTING_DOWN', 'the node is shutting down: use another node');
     // Released clients recognize this state by the message, so its wording must not change.
-    if (this.#node === undefined) throw new CallFailure('FORMING', `the node is forming: waiting for ${this.#options.waitingFor()}`);
+    if (this.#node === undefined) throw new CallFailure('UNAVAILABLE', `the node is forming: waiting for ${this.#options.waitingFor()}`);
     return this.#node;
   }
 
   #sendHeartbeats(): void {
     const nextMs = this.#heartbeats.send(this.#streams.keys());
     this.#held.enforce();
+    if (this.#node !== undefined) this.#stalledReads.update(this.#node);
     this.#updateHealth();
     this.#isTimerIdle = this.#streams.size === 0;
     this.#timer = setTimeout(() => this.#sendHeartbeats(), this.#isTimerIdle ? IDLE_HEARTBEAT_MS : nextMs);
@@ -217,8 +222,8 @@ export class ClientServer {
       describe: this.#unary('describe', (node, request, call) => this.#describe(node, request, call)),
       activity: this.#unary('activity', (node, request) => this.#reportActivity(node, request)),
       digestAt: this.#unaryRead('digestAt', calls.digestAt),
-      readState: this.#unaryRead('readState', (node, request, schedule) =>
-        calls.readState(node, request, schedule, this.#upgrade.format()),
+      readState: this.#unaryRead('readState', (node, request, schedulerOf) =>
+        calls.readState(node, request, schedulerOf, this.#upgrade.format()),
       ),
       readAccounts: this.#unaryRead('readAccounts', readAccounts),
       scanAccounts: this.#readStream(openAccountScan, 'scanAccounts'),
@@ -273,7 +278,8 @@ export class ClientServer {
   #tail(call: ServerWritableStream<Buffer, Buffer>): void {
     const feed = (partition: PartitionService): TailFeed => this.#feedOf(partition);
     const rights = this.#rightsOf(call, 'tail');
-    this.#openStream((options) => new TailHandler(call, { ...options, feed, rights, scopedTails: this.#scopedTails }), call, 'tail');
+    const parts = { feed, rights, scopedTails: this.#scopedTails, redirects: this.#redirects, remote: call.getPeer() };
+    this.#openStream((options) => new TailHandler(call, { ...options, ...parts }), call, 'tail');
   }
 
   #readStream(openSource: (...parts: [...Parameters<OpenReadSource>, CallRights]) => ReturnType<OpenReadSource>, name: string) {
@@ -290,7 +296,7 @@ export class ClientServer {
     stream = create({
       node: () => this.#requireNode(),
       client: usage,
-      schedule: (bytes, read) => this.#reads.run(usage.reads, bytes, read),
+      schedulerOf: (partition) => this.#stalledReads.schedulerOf(partition, this.#reads, usage.reads),
       failed: (failure) => this.#logFailure(failure, call.getPeer(), name),
       ended: () => {
         hasEnded = true;
@@ -307,17 +313,16 @@ export class ClientServer {
   }
 
   /** A unary call that reads within a budget. Skips the read if the call was cancelled while it waited for memory. */
-  #unaryRead(name: string, serve: (node: NodeService, request: Buffer, schedule: ReadScheduler, rights: CallRights) => Promise<Buffer>) {
+  #unaryRead(name: string, serve: (node: NodeService, request: Buffer, schedulerOf: SchedulerOf, rights: CallRights) => Promise<Buffer>) {
     return this.#unary(name, async (node, request, call) => {
       const { calls: rates } = this.#clients.at(call.getPeer());
       let budget = this.#reads;
-      const schedule: ReadScheduler = (bytes, read) => {
+      const schedulerOf: SchedulerOf = (partition) => (bytes, read) => {
         if (bytes > STATE_READ_VALUES_BYTES_MAX) budget = this.#longReads;
-        return budget.run(rates, bytes, (release) =>
-          call.cancelled ? Promise.reject(new CallFailure('OVERLOADED', 'cancelled')) : read(release),
-        );
+        const schedule = this.#stalledReads.schedulerOf(partition, budget, rates);
+        return schedule(bytes, (release) => (call.cancelled ? Promise.reject(new CallFailure('OVERLOADED', 'cancelled')) : read(release)));
       };
-      const reply = await serve(node, request, schedule, this.#rightsOf(call, name));
+      const reply = await serve(node, request, schedulerOf, this.#rightsOf(call, name));
       // grpc-js emits `cancelled` whenever a call ends, even after a reply.
       if (reply.length >= LARGE_REPLY_BYTES && !call.cancelled) call.once('cancelled', budget.holdReply(rates, reply.length));
       return reply;

@@ -45,11 +45,14 @@ export function partitionOf(node: NodeService, partition: number): PartitionServ
   return service;
 }
 
+/** Returns the scheduler for the reads of one call in a partition. */
+export type SchedulerOf = (partition: number) => ReadScheduler;
+
 /** The options common to all stream handlers. */
 export interface StreamOptions {
   readonly node: () => NodeService;
   readonly client: ClientUsage;
-  readonly schedule: ReadScheduler;
+  readonly schedulerOf: SchedulerOf;
   /** The stream was closed because the client sent something invalid, or because of a failure on this node. */
   readonly failed: (failure: CallFailure) => void;
   /** Called once, however the stream ended. */

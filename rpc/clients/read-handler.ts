@@ -1,13 +1,21 @@
 // Serves a finite response stream: the bytes of a snapshot, a range of entries, or a scan of accounts. A slow reader
 // applies backpressure. read-sources.ts and account-calls.ts produce the messages.
 import type { ServerWritableStream } from '@grpc/grpc-js';
-import type { NodeService, ReleaseBudget } from '../../consensus/ports/service.ts';
+import type { NodeService, PartitionService, ReleaseBudget } from '../../consensus/ports/service.ts';
 import type { CallFailure } from './call-failure.ts';
 import { logReadBytes, type StreamOptions } from './client-session.ts';
+import { isOutOfDate, redirectFailure } from './redirects.ts';
 import { ResponseStream } from './response-stream.ts';
+
+/**
+ * A replica that is out of date ends a stream whose next message takes this long. A client that names the node starts
+ * that read again, so the limit exceeds any read that can still succeed, including one from the archive.
+ */
+const HUNG_READ_MS = 4_000;
 
 /** The source of the messages of one stream. */
 export interface ReadSource {
+  readonly partition: PartitionService;
   /** The first message, which carries the server's hello. */
   readonly greeting: Buffer;
   /** Awaited before the first `next`, outside the read budget. */
@@ -31,6 +39,8 @@ export class ReadHandler {
   readonly #options: ReadCallOptions;
   readonly #stream: ResponseStream;
   #source: ReadSource | undefined;
+  /** When the pending read started, on the monotonic clock. */
+  #readingSince: number | undefined;
 
   constructor(call: ServerWritableStream<Buffer, Buffer>, options: ReadCallOptions) {
     this.#options = options;
@@ -52,6 +62,7 @@ export class ReadHandler {
   /** See `HeartbeatStream.heartbeat`. */
   heartbeat(isDue: boolean): boolean {
     const wrote = this.#stream.wroteSinceHeartbeat;
+    this.#redirectIfHung();
     if (this.#source !== undefined && (isDue || !wrote) && !this.#stream.isFull && !this.#stream.hasEnded)
       this.#stream.write(this.#source.heartbeat());
     this.#stream.wroteSinceHeartbeat = false;
@@ -63,10 +74,24 @@ export class ReadHandler {
     this.#stream.fail(failure);
   }
 
+  #redirectIfHung(): void {
+    if (this.#readingSince === undefined || performance.now() - this.#readingSince < HUNG_READ_MS) return;
+    const status = this.#source?.partition.status();
+    if (status !== undefined && isOutOfDate(status)) this.fail(redirectFailure(status));
+  }
+
   async #send(): Promise<void> {
-    const { node, schedule } = this.#options;
-    if (this.#source?.opening !== undefined) await this.#source.opening;
-    while (this.#stream.isWritable) await schedule(logReadBytes(node()), (release) => this.#sendNext(release));
+    if (this.#source === undefined) return;
+    const { node, schedulerOf } = this.#options;
+    const { partition, opening } = this.#source;
+    const schedule = schedulerOf(partition.partition);
+    this.#readingSince = performance.now();
+    if (opening !== undefined) await opening;
+    while (this.#stream.isWritable) {
+      this.#readingSince = performance.now();
+      await schedule(logReadBytes(node()), (release) => this.#sendNext(release));
+    }
+    this.#readingSince = undefined;
   }
 
   async #sendNext(release?: ReleaseBudget): Promise<void> {

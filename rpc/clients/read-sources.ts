@@ -24,6 +24,7 @@ export function openSnapshot(node: NodeService, request: Buffer): ReadSource {
     if (index === 0 || index > partition.storageStatus().snapshotIndex) throw unknown();
     const empty = (hello?: typeof serverHello) => client.encodeSnapshotChunk({ hello, snapshot: undefined, position, data: NOTHING });
     return {
+      partition,
       greeting: empty(serverHello),
       async next() {
         // Reading a thin snapshot starts its completion. The read rejects if there is none, or it cannot be completed.
@@ -38,6 +39,7 @@ export function openSnapshot(node: NodeService, request: Buffer): ReadSource {
   let at = position;
   const message = (data: Uint8Array) => client.encodeSnapshotChunk({ hello: undefined, snapshot: undefined, position: at, data });
   return {
+    partition,
     greeting: client.encodeSnapshotChunk({ hello: serverHello, snapshot: snapshotDescription(snapshot), position, data: NOTHING }),
     async next() {
       if (at >= snapshot.bytes) return undefined;
@@ -64,6 +66,7 @@ export function openEntries(node: NodeService, request: Buffer): ReadSource {
   const message = (fields: Pick<client.EntriesMessage, 'hello' | 'entries'>) =>
     client.encodeEntriesMessage({ ...fields, appliedIndex: partition.status().appliedIndex });
   return {
+    partition,
     greeting: message({ hello: serverHello, entries: [] }),
     async next(release) {
       if (next > to) return undefined;

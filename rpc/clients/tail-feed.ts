@@ -2,6 +2,7 @@
 // reads within one event-loop iteration, because all caught-up readers request the same entries.
 import type { AppliedRange, PartitionService, PartitionStatus, ReleaseBudget } from '../../consensus/ports/service.ts';
 import type { Entry } from '../../consensus/vocabulary/types.ts';
+import { isOutOfDate } from './redirects.ts';
 import type { TailScheduler } from './tail-scheduler.ts';
 
 interface SharedRead {
@@ -48,9 +49,12 @@ export class TailFeed {
     };
   }
 
+  /** The status for tail messages. It has no leader while the replica is out of date, so that readers move. */
   status(): PartitionStatus {
     this.#scheduleClear();
-    this.#status ??= this.#partition.status();
+    if (this.#status !== undefined) return this.#status;
+    const status = this.#partition.status();
+    this.#status = isOutOfDate(status) ? { ...status, leader: undefined } : status;
     return this.#status;
   }
 

@@ -12,13 +12,14 @@ import {
   textOfBytes,
   type WireReadRights,
 } from '#protocol';
-import type { PartitionService, ReleaseBudget } from '../../consensus/ports/service.ts';
+import type { PartitionService, PartitionStatus, ReleaseBudget } from '../../consensus/ports/service.ts';
 import { TAIL_READ_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { Entry, Refusal } from '../../consensus/vocabulary/types.ts';
 import { decodeTailRequest, encodeTailMessage } from '../protocol/tail-codec.ts';
 import { CallFailure, newestSnapshot } from './call-failure.ts';
 import type { CallRights } from './call-rights.ts';
 import { logReadBytes, negotiateProtocol, partitionOf, type StreamOptions } from './client-session.ts';
+import { redirectFailure, type TailRedirects } from './redirects.ts';
 import { ResponseStream } from './response-stream.ts';
 import { ScopedSelection } from './scoped-selection.ts';
 import type { ScopedTails } from './scoped-tails.ts';
@@ -26,10 +27,16 @@ import { tailBatchOf } from './shared-messages.ts';
 import type { TailFeed } from './tail-feed.ts';
 import { scannedEntryOf, TailSelection, withAssets, withoutData } from './tail-selection.ts';
 
+/** A tail that advances by no offset for this long, without backpressure, is waiting for its replica. */
+const WAITING_MS = 1_000;
+
 export interface TailCallOptions extends StreamOptions {
   readonly feed: (partition: PartitionService) => TailFeed;
   readonly rights: CallRights;
   readonly scopedTails: ScopedTails;
+  readonly redirects: TailRedirects;
+  /** The address of the client's connection. */
+  readonly remote: string;
 }
 
 export class TailHandler {
@@ -53,6 +60,10 @@ export class TailHandler {
   #cancelApplied: () => void = () => undefined;
   #releaseSlot: () => void = () => undefined;
   #hasMore = false;
+  #isForOneOffset = false;
+  readonly #openedAt = performance.now();
+  /** The next offset at the last heartbeat, and since when the tail has been ready for it. */
+  #awaited = { offset: 0, since: this.#openedAt };
 
   constructor(call: ServerWritableStream<Buffer, Buffer>, options: TailCallOptions) {
     this.#options = options;
@@ -79,6 +90,7 @@ export class TailHandler {
   heartbeat(isDue: boolean): boolean {
     const wrote = this.#stream.wroteSinceHeartbeat;
     this.#checkGrant();
+    this.#watchProgress();
     const unreported = this.#stream.isFull ? [] : (this.#selection?.takeUnreported() ?? []);
     if (unreported.length > 0 || ((isDue || !wrote) && !this.#stream.isFull)) this.#writeBatches(unreported);
     // This limits progress reports to one per heartbeat interval, however fast the log grows.
@@ -112,6 +124,7 @@ export class TailHandler {
     this.#readBytes = logReadBytes(node);
     this.#nextOffset = request.fromOffset;
     this.#toOffset = request.toOffset;
+    this.#isForOneOffset = request.toOffset === request.fromOffset;
     this.#omitData = request.omitData === true;
     this.#addsAssets = request.assets === true;
     this.#hello = hello;
@@ -156,6 +169,32 @@ export class TailHandler {
     if (refusal !== undefined) this.#refuse(refusal);
   }
 
+  /** Covers a tail that is inside a hung read, which no wake-up reaches. */
+  #watchProgress(): void {
+    if (this.#nextOffset !== this.#awaited.offset || !this.#stream.isWritable)
+      this.#awaited = { offset: this.#nextOffset, since: performance.now() };
+    else if (this.#feed !== undefined && this.#isWaiting()) this.#redirectIfDue(this.#feed.status());
+  }
+
+  #isWaiting(): boolean {
+    return this.#nextOffset === this.#awaited.offset && performance.now() - this.#awaited.since >= WAITING_MS;
+  }
+
+  /** Call it only when the replica has nothing to send, so that every tail first gets what the replica has. */
+  #redirectIfDue(status: PartitionStatus): void {
+    if (status.unfit === undefined && status.leader !== undefined) return;
+    const { redirects, remote } = this.#options;
+    const awaitsOneOffset = this.#isForOneOffset && this.#nextOffset > status.appliedOffset;
+    if (!redirects.maybeRedirect({ remote, openedAt: this.#openedAt, awaitsOneOffset }, status, performance.now())) return;
+    this.#sendSelected(this.#selection?.takeUnreported() ?? []);
+    this.fail(redirectFailure(status));
+  }
+
+  /** Whether a stalled disk withholds committed entries. The reader is then not live, even if no replica is fitter. */
+  #isBlockedByDisk({ unfit, commitIndex, appliedIndex, appliedOffset }: PartitionStatus): boolean {
+    return unfit?.reason === 'stalled-disk' && (appliedIndex < commitIndex || this.#nextOffset <= appliedOffset) && this.#isWaiting();
+  }
+
   /**
    * Reads and sends until the stream is blocked or the reader has caught up. Only one loop runs at a time. Call it
    * again whenever either condition may have changed.
@@ -175,9 +214,11 @@ export class TailHandler {
       if (this.#nextOffset > Math.min(feed.status().appliedOffset, this.#wakeOffset)) {
         // While the log grows quickly, leave the progress report to the next heartbeat.
         if (!this.#stream.wroteSinceHeartbeat) this.#sendSelected(this.#selection?.takeUnreported() ?? []);
+        this.#redirectIfDue(feed.status());
         return;
       }
-      if (!(await this.#options.schedule(this.#readBytes, (release) => this.#maybeSendNext(partition, feed, release)))) return;
+      const schedule = this.#options.schedulerOf(partition.partition);
+      if (!(await schedule(this.#readBytes, (release) => this.#maybeSendNext(partition, feed, release)))) return;
       this.#hasMore = true;
       if (this.#toOffset !== undefined && this.#nextOffset > this.#toOffset && !this.#stream.hasEnded) {
         this.#sendSelected(this.#selection?.takeUnreported() ?? []);
@@ -231,7 +272,9 @@ export class TailHandler {
   /** Without batches, the message is a heartbeat. */
   #writeBatches(batches: readonly TailBatch[], rights?: WireReadRights): void {
     if (this.#feed === undefined || this.#stream.hasEnded) return;
-    const { partition, appliedOffset, leader } = this.#feed.status();
+    const status = this.#feed.status();
+    const { partition, appliedOffset } = status;
+    const leader = batches.length === 0 && this.#isBlockedByDisk(status) ? undefined : status.leader;
     const hello = this.#hello;
     this.#hello = undefined;
     this.#stream.write(

@@ -14,8 +14,13 @@ export class ReadBudget {
   readonly #queues = new Map<Rates, WaitingRead[]>();
   /** The bytes of unsent replies, per client. A client without any has no entry. */
   readonly #unsent = new Map<Rates, number>();
+  readonly #bytesMax: number;
   #reserved = 0;
   #timer: NodeJS.Timeout | undefined;
+
+  constructor(bytesMax = CLIENT_READS_BYTES_MAX) {
+    this.#bytesMax = bytesMax;
+  }
 
   /** Runs `read` with `bytes` reserved. It also waits while the client is suspended or has too many unsent replies. */
   async run<T>(client: Rates, bytes: number, read: (release: ReleaseBudget) => Promise<T>): Promise<T> {
@@ -65,7 +70,7 @@ export class ReadBudget {
 
   /** A read that is larger than the budget runs alone. */
   #fits(bytes: number): boolean {
-    return this.#reserved === 0 || this.#reserved + bytes <= CLIENT_READS_BYTES_MAX;
+    return this.#reserved === 0 || this.#reserved + bytes <= this.#bytesMax;
   }
 
   #enqueue(client: Rates, read: WaitingRead): void {
