@@ -27,7 +27,7 @@ export interface NewestSnapshot {
 export interface LocalLogs {
   /** The first index from which the local logs of the reachable nodes hold every entry. */
   readonly firstIndex: number;
-  /** The nodes that have space to complete a snapshot, in order of preference. */
+  /** The nodes that are able to complete a snapshot, in order of preference. */
   readonly newest: readonly NewestSnapshot[];
 }
 
@@ -108,7 +108,10 @@ class SnapshotSearch {
       // Under load, every completion may take so long that the logs are compacted past it. Requiring a local log would
       // then never end, so a requested snapshot is tried anyway: the archive has the entries after it.
       const indexMin = Math.min(firstIndex - 1, this.#requestedIndex ?? Number.POSITIVE_INFINITY);
-      const copy = copies.find(({ node, info }) => info.index >= indexMin && this.#canDownloadFrom(node));
+      const suitable = copies.filter(({ node, info }) => info.index >= indexMin && this.#canDownloadFrom(node));
+      // A download from a node with a hung disk fails only at its deadline.
+      const isHealthy = ({ node }: SnapshotCopy) => !this.#downloadFailures.has(node) && newest.some((able) => able.node === node);
+      const copy = suitable.find(isHealthy) ?? suitable[0];
       if (copy === undefined) await this.#request(newest.filter(({ index }) => index >= Math.max(1, firstIndex - 1)));
       else {
         try {

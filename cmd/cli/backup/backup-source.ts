@@ -90,15 +90,17 @@ function nodesOf<Node>(status: Statuses<Node>, partition: number): readonly Node
 }
 
 /** Prefers followers for a completion, because it competes with the leader's commits for CPU time and disk writes. */
-export function localLogsOf(nodes: readonly Pick<NodeStatus, 'id' | 'role' | 'last' | 'storage'>[]): LocalLogs {
+export function localLogsOf(nodes: readonly Pick<NodeStatus, 'id' | 'role' | 'last' | 'storage' | 'unfit'>[]): LocalLogs {
   // An empty log, such as that of a joining node, starts at index 1 without holding that entry.
   const logs = nodes.flatMap(({ storage, ...node }) => (storage === undefined || node.last === 0 ? [] : [{ ...node, storage }]));
   logs.sort((left, right) => right.last - left.last);
   let firstIndex = logs[0]?.storage.firstIndex ?? 1;
   // The log of a node that was down may end before the other logs start.
   for (const { last, storage } of logs) if (last + 1 >= firstIndex) firstIndex = Math.min(firstIndex, storage.firstIndex);
-  const newest = logs
-    .filter(({ storage }) => !storage.isFull)
+  const withSpace = logs.filter(({ storage }) => !storage.isFull);
+  // A node with a hung disk would accept the request, and never complete the snapshot.
+  const serving = withSpace.filter(({ unfit }) => unfit?.canServe !== false);
+  const newest = (serving.length > 0 ? serving : withSpace)
     .sort((left, right) => Number(left.role === 'leader') - Number(right.role === 'leader'))
     .map(({ id, storage }) => ({ node: id, index: storage.snapshotIndex }));
   return { firstIndex, newest };

@@ -30,6 +30,12 @@ test('followers are asked before the leader, and full or unreachable nodes are n
   ]);
 });
 
+test('a node with a stalled disk is asked only if there is no other', () => {
+  const stalled = { ...node('n2', 'follower', 200, {}), unfit: { reason: 'stalled-disk', forMs: 1, canServe: false } };
+  assert.equal(localLogsOf([node('n1', 'leader', 200, {}), stalled]).newest[0]?.node, 'n1');
+  assert.equal(localLogsOf([stalled]).newest[0]?.node, 'n2');
+});
+
 test('a backup links to the archive that is furthest ahead, and notes if it does not reach the backup', () => {
   const base = { ...emptyBase(), index: 5, nextOffset: 11 };
   const linkOf = (...archives: Partial<ArchiveStatus>[]) => {
