@@ -18,6 +18,7 @@ import type { Bug } from './bug.ts';
 import { CARD_BUGS } from './card-bugs.ts';
 import { CLUSTER_BUGS } from './cluster-bugs.ts';
 import { COMPACTION_BUGS } from './compaction-bugs.ts';
+import { FAILOVER_BUGS } from './failover-bugs.ts';
 import { GATEWAY_BUGS } from './gateway-bugs.ts';
 import { GRANT_BUGS } from './grant-bugs.ts';
 import { GROUP_BUGS } from './group-bugs.ts';
@@ -44,6 +45,7 @@ export const BANK: readonly PlantedBug[] = [
   KEY_INDEX_BUGS,
   CLUSTER_BUGS,
   SDK_BUGS,
+  FAILOVER_BUGS,
   GATEWAY_BUGS,
   ARCHIVER_BUGS,
   SITE_LOSS_BUGS,

@@ -8,7 +8,7 @@ import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
-import { NodeChoice } from '../cluster/node-choice.ts';
+import { fittestNodes, NodeChoice } from '../cluster/node-choice.ts';
 
 /** The response that is assumed for a node whose release does not support the read. */
 export const EARLIER_RELEASE: WireRefusal = { kind: 'refused', code: 'NOT_FINALIZED', outcome: 'none' };
@@ -43,7 +43,7 @@ export class AccountNodes {
   constructor(cluster: Cluster, read: Read) {
     this.#cluster = cluster;
     this.#read = read;
-    this.#anyNode = new NodeChoice(cluster, undefined);
+    this.#anyNode = new NodeChoice(cluster, read.partition, undefined);
     this.#first = read.preferred ?? cluster.leader(read.partition);
   }
 
@@ -74,11 +74,11 @@ export class AccountNodes {
     this.#others = undefined;
   }
 
-  /** Always the same follower, because a node keeps the sums of its latest report for the next one. */
+  /** Always the same fit follower, because a node keeps the sums of its latest report for the next one. */
   async #follower(): Promise<NodeConnection | undefined> {
     const cluster = this.#cluster;
     const leader = await cluster.findLeader(this.#read.partition);
-    const find = () => cluster.nodes().find((node) => !node.isFailing && node !== leader);
+    const find = () => fittestNodes(cluster, this.#read.partition).find((node) => node !== leader);
     // A new client has reached only the first node that responded.
     if (find() === undefined && cluster.nodes().length < cluster.members.length) await cluster.describeAll();
     return find();

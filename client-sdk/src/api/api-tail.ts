@@ -125,5 +125,5 @@ export type TailWait =
    * Check that this is the right cluster.
    */
   | { readonly what: 'log'; readonly committed: number; readonly from: number }
-  /** The node has had no leader for two seconds, so it may be missing committed transactions. */
+  /** For two seconds, the node has had no leader or could not follow it, so it may lack committed transactions. */
   | { readonly what: 'leader' };

@@ -3,7 +3,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import type { ClientOptions } from '@grpc/grpc-js';
-import type { DescribeResponse, WantedLeader } from '../../protocol/codec-describe.ts';
+import type { DescribeResponse, PartitionDescription, WantedLeader } from '../../protocol/codec-describe.ts';
 import { decodeDescribeResponse, encodeDescribeRequest } from '../../protocol/codec-describe.ts';
 import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, PROTOCOL_SCOPED, type ServerHello } from '../../protocol/hello.ts';
 import type { ClusterLimits } from '../../protocol/types/common.ts';
@@ -18,6 +18,8 @@ import { commonNameOf, dialCredentials, organizationsOf, type TlsIdentity } from
 
 /** A node that does not respond to Describe within this time is considered paused or down. */
 export const ATTEMPT_MS = 1_000;
+/** How often the other nodes are polled for a new leader while a response is overdue. */
+export const LEADER_POLL_MS = 500;
 /** How long one round of leader discovery waits for the slowest node. */
 const ROUND_MS = 250;
 /**
@@ -70,6 +72,8 @@ export class Cluster {
   #isClosed = false;
   #refreshing: Timer | undefined;
   #refreshes = 0;
+  /** When `hasNewLeader` last polled each connection. */
+  readonly #polledAt = new WeakMap<NodeConnection, number>();
   #caller: { readonly certificate: unknown; readonly name: string; readonly isScoped: boolean } | undefined;
 
   /** Takes ownership of `tls`, and closes it in `close`. */
@@ -277,6 +281,11 @@ export class Cluster {
     return this.#routes.all().filter(({ foreignSince, targetNode }) => foreignSince === undefined || targetNode !== undefined);
   }
 
+  /** What the node on this connection last reported about its replica of the partition. */
+  replicaAt(connection: NodeConnection, partition: number): PartitionDescription | undefined {
+    return this.#described.get(connection)?.find((description) => description.partition === partition);
+  }
+
   /** One connection for each member that has responded before. Failing connections come last. */
   nodes(): NodeConnection[] {
     const connections = this.#routes.identified();
@@ -345,6 +354,22 @@ export class Cluster {
     if (leader !== undefined || this.#isClosed) return leader;
     const probes = this.endpoints().map((connection) => this.#probe(connection, partition));
     return firstDefined(probes.map((probe) => probe.then(() => this.leader(partition))));
+  }
+
+  /**
+   * Whether another node has replaced the leader on `connection`. Call it repeatedly while a response is overdue,
+   * because a deposed leader may be unable to redirect. It polls the other nodes in the background.
+   */
+  hasNewLeader(partition: number, connection: NodeConnection): boolean {
+    if (this.#isClosed) return false;
+    const now = performance.now();
+    for (const other of this.endpoints()) {
+      if (other === connection || now - (this.#polledAt.get(other) ?? Number.NEGATIVE_INFINITY) < LEADER_POLL_MS) continue;
+      this.#polledAt.set(other, now);
+      void this.#probe(other);
+    }
+    const leader = this.leader(partition);
+    return leader?.node !== undefined && leader !== connection && leader.node !== connection.node;
   }
 
   /** Sends Describe to all endpoints. Those that fail yield `undefined`. Concurrent callers share the responses. */
@@ -437,7 +462,7 @@ export class Cluster {
   #leaderOutOfReach(partition: number): Diagnosis | undefined {
     for (const connection of this.endpoints()) {
       if (connection.isFailing) continue;
-      const leader = this.#described.get(connection)?.find((description) => description.partition === partition)?.leader;
+      const leader = this.replicaAt(connection, partition)?.leader;
       const toLeader = leader === undefined ? undefined : this.connectionTo(leader);
       if (leader !== undefined && toLeader !== undefined && !this.#routes.isReached(leader)) return leaderOutOfReach(leader, toLeader);
     }

@@ -6,9 +6,10 @@ import type { ServerHello } from '../../protocol/hello.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { aborted } from './backoff.ts';
 import { type CallScope, READ_RETRY } from './call-scope.ts';
-import { ATTEMPT_MS, type Cluster } from './cluster.ts';
+import { ATTEMPT_MS, type Cluster, LEADER_POLL_MS } from './cluster.ts';
 import { isDenied, isForbidden, isUnimplemented, type NodeConnection, TransportError, type UnaryMethod } from './connection.ts';
 import { overloadOf } from './diagnosis.ts';
+import { Timer } from './timer.ts';
 
 /** Each attempt has a longer timeout, up to this multiple of `ATTEMPT_MS`. Frequent retries do not help a slow disk. */
 const TIMEOUT_FACTOR_MAX = 4;
@@ -25,6 +26,9 @@ const FINAL_STRETCH_MS = 250;
  * scoped, so they are retried: that node is misconfigured, or the certificate has expired and may soon be replaced.
  */
 const PRIVILEGED: readonly UnaryMethod[] = ['resolve', 'changeMembers', 'takeSnapshot', 'transferLeadership', 'finalizeUpgrade'];
+
+/** Calls that have the same result on any leader, so that a pending attempt can be abandoned for a new leader. */
+const REPEATABLE: readonly UnaryMethod[] = ['lookup', 'resolve', 'committedOffset', 'digestAt', 'readState'];
 
 export interface LeaderCall<T> {
   readonly method: UnaryMethod;
@@ -105,7 +109,7 @@ async function attempt<T extends Tagged>(cluster: Cluster, options: Attempt<T>):
   const isLast = call.isLong || scope.remainingMs < attemptTimeoutMs + FINAL_STRETCH_MS;
   const timeoutMs = isLast ? scope.remainingMs + ATTEMPT_MS : attemptTimeoutMs;
   try {
-    const { hello, answer } = call.decode(await connection.unary(call.method, call.request(), { timeoutMs, signal: scope.signal }));
+    const { hello, answer } = call.decode(await send(cluster, options, timeoutMs));
     const { node } = cluster.learnHello(connection, hello);
     if (call.node !== undefined && node !== call.node)
       throw new TransportError(connection.address, `node ${node} responds at this address, not ${call.node}`);
@@ -136,6 +140,21 @@ async function attempt<T extends Tagged>(cluster: Cluster, options: Attempt<T>):
     if (isInvalid) throw scope.failure('INVALID', cause.message);
     return undefined;
   }
+}
+
+/** A retry has a long timeout, so it also ends when its node is replaced as the leader. Rejects with TransportError. */
+function send<T>(cluster: Cluster, { scope, connection, call, timeoutFactor }: Attempt<T>, timeoutMs: number): Promise<Buffer> {
+  const { partition, signal } = scope;
+  const { method, node } = call;
+  const request = call.request();
+  const followsLeader = timeoutFactor > 1 && node === undefined && REPEATABLE.includes(method) && connection === cluster.leader(partition);
+  if (!followsLeader) return connection.unary(method, request, { timeoutMs, signal });
+  const replaced = new AbortController();
+  const poll = (): void => {
+    if (cluster.hasNewLeader(partition, connection)) replaced.abort();
+  };
+  const timer = new Timer(poll, LEADER_POLL_MS / 2, { repeats: true });
+  return connection.unary(method, request, { timeoutMs, signal: AbortSignal.any([signal, replaced.signal]) }).finally(() => timer.stop());
 }
 
 function busyOf({ code, detail }: WireRefusal, node: string, call: Pick<LeaderCall<unknown>, 'busy' | 'busyHint'>): CallScope['lastBusy'] {

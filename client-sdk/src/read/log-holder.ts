@@ -2,6 +2,7 @@
 // everything.
 import type { Cluster } from '../cluster/cluster.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
+import { isCurrent } from '../cluster/node-choice.ts';
 
 type Wanted =
   | { readonly offset: number; readonly refusedBy: ReadonlySet<string | undefined> }
@@ -31,11 +32,13 @@ export async function findHolder(cluster: Cluster, partition: number, wanted: Wa
 async function queryNodes(cluster: Cluster, partition: number, wanted: Wanted): Promise<LogHolder> {
   const logStarts = new Map<string, number>();
   const firstOffsets = new Map<string, number>();
+  const current = new Set<string>();
   for (const description of await cluster.describeAll()) {
     const found = description?.partitions.find((candidate) => candidate.partition === partition);
     if (description?.hello === undefined || found === undefined) continue;
     logStarts.set(description.hello.node, 'offset' in wanted ? found.firstOffset : found.storage.firstIndex);
     firstOffsets.set(description.hello.node, found.firstOffset);
+    if (isCurrent(found)) current.add(description.hello.node);
   }
   const from = 'offset' in wanted ? wanted.offset : wanted.index;
   let holders = [...logStarts].filter(([, first]) => first <= from).map(([node]) => node);
@@ -43,6 +46,7 @@ async function queryNodes(cluster: Cluster, partition: number, wanted: Wanted): 
   const isInHole = 'offset' in wanted && holders.some((node) => wanted.refusedBy.has(node));
   if (isInHole) holders = holders.filter((node) => !wanted.refusedBy.has(node));
   if (holders.length === 0 && 'index' in wanted) holders.push(...longestHistories(firstOffsets, wanted.refusedBy.node));
+  if (holders.some((node) => current.has(node))) holders = holders.filter((node) => current.has(node));
   const holder = holders[Math.floor(Math.random() * holders.length)];
   return {
     holder: holder === undefined ? undefined : cluster.connectionTo(holder),

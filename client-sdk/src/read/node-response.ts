@@ -13,7 +13,7 @@ interface NodeRequest<Response> extends Pick<Parameters<typeof callNode>[2], 'me
 
 /** Retries until the scope ends. Rejects with LedgerlineError. */
 export async function nodeResponse<Response>(cluster: Cluster, scope: CallScope, call: NodeRequest<Response>): Promise<Response> {
-  const choice = new NodeChoice(cluster, call.node);
+  const choice = new NodeChoice(cluster, scope.partition, call.node);
   const decode = (bytes: Buffer) => {
     const response = call.decode(bytes);
     return { hello: response.hello, answer: { kind: 'response' as const, response } };

@@ -60,7 +60,7 @@ export async function* readAll<T>(
   reading: ResumableRead<T>,
   options: ResumableReadOptions,
 ): AsyncGenerator<T, void> {
-  const choice = reading.choice ?? new NodeChoice(context.cluster, options.node);
+  const choice = reading.choice ?? new NodeChoice(context.cluster, options.partition, options.node);
   let scope = new CallScope(context, options, options);
   let holder: NodeConnection | undefined;
   let windowBytes: number | undefined;

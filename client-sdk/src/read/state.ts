@@ -101,7 +101,7 @@ export async function readState(
   // A retry must not wait for a deposed leader to reach the offset. A linearizable read makes it redirect.
   const currentAt = (): WireReadAt => (from === 'leader' && scope.attempts > 1 ? { kind: 'linearizable' } : at);
   const request = () => encodeReadStateRequest({ hello: cluster.hello(), partition, at: currentAt(), query, timeoutMs: waitMs() });
-  const choice = new NodeChoice(cluster, node);
+  const choice = new NodeChoice(cluster, partition, node);
   const choose = () => (from === 'leader' ? cluster.findLeader(partition) : choice.next());
   const isCallersOffset = at.kind === 'at-least' && from !== 'leader';
   const busy = isCallersOffset ? `has not applied offset ${at.offset} yet` : 'has not applied all committed transactions yet';

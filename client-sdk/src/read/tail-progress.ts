@@ -81,6 +81,8 @@ export class TailProgress {
   /** The log is committed up to `applied`. */
   onApplied(applied: number): void {
     if (this.#waitsFor === 'log' && applied >= this.#options.next() - 1) this.catchUp(applied);
+    // The node may have had no leader when the committed offset was confirmed.
+    else if (this.kind !== 'live') this.maybeLive();
   }
 
   /**

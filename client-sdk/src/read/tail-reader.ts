@@ -98,12 +98,12 @@ export class TailReader implements TailStreamEvents, Abortable {
     this.#next = from;
     this.#mark = mark;
     this.#isMarkFound = mark === undefined;
-    this.#choice = new NodeChoice(context.cluster, tail.node);
+    this.#choice = new NodeChoice(context.cluster, options.partition, tail.node);
     this.#progress = new TailProgress({
       committedOffset,
       next: () => this.#next,
       hasReachedStart: () => mark !== undefined || this.#next > from,
-      isUpToDate: () => this.#waiter !== undefined && this.#stream?.isMarkVerified === true,
+      isUpToDate: () => this.#waiter !== undefined && this.#stream?.isMarkVerified === true && this.#stream.hasLeader,
       onConfirmed: () => {
         this.#failures = 0;
       },
@@ -284,19 +284,19 @@ export class TailReader implements TailStreamEvents, Abortable {
     }
   }
 
-  /** Reconnects to the leader if another node reports one. Without a leader, the tail stays on this node. */
+  /** Reconnects to a node with a current replica. If there is none, the tail stays on this node. */
   onLeaderless(stream: TailStream): void {
     if (stream !== this.#stream) return;
     this.#progress.onLeaderless();
     if (this.#options.tail.node !== undefined || this.#isOver) return;
-    const { context, partition } = this.#options;
-    Promise.all(context.cluster.probe()).then(() => {
-      if (this.#isOver || this.#stream !== stream) return;
-      const leader = context.cluster.leader(partition);
-      if (leader === undefined || leader === stream.connection) return;
-      this.#closeStream(stream);
-      this.#reconnect(new TransportError(stream.connection.address, 'the node is cut off from its leader'));
-    });
+    this.#moveFrom(stream).catch((failure: unknown) => this.onEnd(stream, failure));
+  }
+
+  async #moveFrom(stream: TailStream): Promise<void> {
+    const current = await this.#choice.findCurrent(stream.connection);
+    if (current === undefined || this.#isOver || this.#stream !== stream) return;
+    this.#closeStream(stream);
+    this.#retry(new TransportError(stream.connection.address, 'the node is cut off from its leader, or has stopped applying'), current);
   }
 
   onLeader(stream: TailStream): void {

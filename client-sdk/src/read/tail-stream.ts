@@ -16,7 +16,7 @@ import { type ReadRights, readRightsOf } from './read-rights.ts';
 
 /** After this long without a message (four missed heartbeats), the node is considered paused or unreachable. */
 export const SILENCE_MS = 1_000;
-/** A node that has no leader for this long may be partitioned from its cluster. */
+/** A node that names no leader for this long may be partitioned from its cluster, or have stopped applying. */
 const LEADERLESS_MS = 2_000;
 /** A closed stream with more offsets left is cancelled: under a filter, the node could scan long and send little. */
 const DRAIN_OFFSETS_MAX = 10_000;
@@ -84,6 +84,8 @@ export class TailStream {
   isMarkVerified: boolean;
   /** The stream timed out after it had opened. */
   timedOut = false;
+  /** The last message named a leader. A node that has stopped applying names none. */
+  hasLeader = true;
   #rights: ReadRights | undefined;
   #isFirstBatch = true;
   #isOpen = false;
@@ -92,7 +94,6 @@ export class TailStream {
   #silentTicks = 0;
   #leaderlessTicks = 0;
   #reportedLeaderless = false;
-  #hasLeader = true;
 
   constructor(options: TailStreamOptions) {
     const { connection, cluster, partition, mark, filter, omitData, assets } = options;
@@ -178,11 +179,11 @@ export class TailStream {
     cluster.learnApplied(partition, message.appliedOffset);
     this.#learnRights(message.rights);
     if (this.#isOver) return;
-    this.#hasLeader = message.leader !== undefined;
+    this.hasLeader = message.leader !== undefined;
     if (!this.#isOpen) {
       this.#isOpen = true;
       events.onOpen(this);
-    } else if (this.#hasLeader && this.#reportedLeaderless) {
+    } else if (this.hasLeader && this.#reportedLeaderless) {
       this.#reportedLeaderless = false;
       events.onLeader(this);
     }
@@ -239,7 +240,7 @@ export class TailStream {
   #onTick(): void {
     if (this.#isPaused) return;
     this.#silentTicks++;
-    this.#leaderlessTicks = this.#hasLeader ? 0 : this.#leaderlessTicks + 1;
+    this.#leaderlessTicks = this.hasLeader ? 0 : this.#leaderlessTicks + 1;
     const { silenceMs } = this.#options;
     if (this.#silentTicks > silenceMs / TICK_MS) {
       this.timedOut = this.#isOpen;

@@ -320,7 +320,8 @@ function noteState(client: ClientContext, state: TailState): void {
     client.render.note(`-- ${where}: waiting for the log to reach it. Is this the right cluster? --`);
   }
   if (!client.isTerminal) return;
-  if (waitsFor?.what === 'leader') client.render.note('-- the node has no known leader: no transactions arrive until one is elected --');
+  if (waitsFor?.what === 'leader')
+    client.render.note('-- the node has no known leader, or cannot follow it: new transactions may be delayed --');
   if (state.kind === 'live') client.render.note(`-- live at offset ${state.offset} --`);
   if (state.kind === 'reconnecting') client.render.note(`-- reconnecting, attempt ${state.attempt} --`);
 }
