@@ -1,5 +1,5 @@
-// Clients of this build and of the last release leave a node that sends heartbeats, but cannot do its job. The nodes are
-// real, with storage in memory.
+// Clients of this build and of the last release leave a node that sends heartbeats, but cannot do its job.
+// The nodes are real, with storage in memory.
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -24,6 +24,7 @@ const each = <T>(make: (at: number) => T): T[] => Array.from({ length: READERS }
 
 /** Three nodes with two partitions, whose virtual time passes at most as fast as real time. */
 async function worldOf(t: TestContext, Client = Ledgerline) {
+  useSteadyTime(t);
   const cluster = await TestCluster.started(3, {}, { limits: DEFAULT_CLUSTER_LIMITS, partitions: 2 });
   const [leader, follower] = [await cluster.leading(), await cluster.follower()];
   const clients: Ledgerline[] = [];
@@ -95,7 +96,7 @@ const FAULTS: Record<string, (world: World) => unknown> = {
   },
 };
 
-/** The leader sends heartbeats, and responds to no submit. Resolves with a payment that it has received `times` times. */
+/** Makes the leader ignore submits. Resolves with a payment that it has received `times` times. */
 async function strandPayment({ cluster, leader, connect }: World, times: number) {
   let received = 0;
   cluster.partition(leader).openSubmitStream = () => ({ submit: () => void received++, close() {} });
@@ -130,7 +131,7 @@ for (const release of [undefined, LAST_RELEASE] as const) {
     });
 
     for (const [name, inject] of Object.entries(FAULTS)) {
-      test(`continues every kind of read beside a follower with ${name}`, { timeout: 120_000 }, async (t) => {
+      test(`continues every kind of read beside a follower with ${name}`, { timeout: 300_000 }, async (t) => {
         const world = await open(t);
         const { cluster, ledger, first, connect, pay, follow } = world;
         const shop = await connect(cluster.hosts, { onBehalfOf: { name: 'shop', role: 'scoped' } });
@@ -210,7 +211,6 @@ for (const release of [undefined, LAST_RELEASE] as const) {
 }
 
 test('a retried read abandons a leader that was replaced', async (t) => {
-  useSteadyTime(t);
   const { cluster, leader, follower, ledger, first } = await worldOf(t);
   let received = 0;
   cluster.partition(leader).readState = () => {
