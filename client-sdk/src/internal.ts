@@ -28,6 +28,7 @@ export { measureLag } from './derive/lag.ts';
 export { leaseRecordKey, SDK_SPACE, withLease } from './derive/lease.ts';
 export { StateReporter } from './derive/state-reporter.ts';
 export { ConditionVariable } from './derive/view/condition-variable.ts';
+export { ROLLBACK_SUFFIX, VIEWS_VARIABLE } from './derive/view/forced-rollback.ts';
 export { boundToCluster, ON_SEARCH_END, parseCursor, positionInCluster, STATEMENT_OFFSET } from './input/cursor.ts';
 export { ABSENT_PART_HINT, Guards, ON_WARNING, type WarningListener } from './input/guards.ts';
 export { REPORTS_WILDCARDS } from './input/literal-wildcards.ts';

@@ -5,11 +5,11 @@ import { usageError } from '../shared/exit.ts';
 import { shellLine } from '../shared/shell.ts';
 import { FAULTS } from './faults/catalog.ts';
 import type { Fault } from './faults/fault.ts';
-import { planSchedule } from './faults/schedule.ts';
+import { planSchedule, SHORT_RUN_MS } from './faults/schedule.ts';
 import type { Run, Step } from './record/run-record.ts';
 import type { Controls } from './targets/target.ts';
 
-export interface ChaosSettings extends Omit<Run, 'format' | 'version' | 'schedule' | 'command'> {
+export interface ChaosSettings extends Omit<Run, 'format' | 'version' | 'schedule' | 'command' | 'hasReaders' | 'omittedFaults'> {
   /** The names of the faults. Default: all that the target supports without root. */
   readonly faults?: readonly string[] | undefined;
   /** The schedule of an earlier run, which replaces `faults`, and the command that planned it. */
@@ -19,6 +19,9 @@ export interface ChaosSettings extends Omit<Run, 'format' | 'version' | 'schedul
 
 type Need = Fault['needs'][number];
 
+/** What a run can test besides the nodes. */
+const COMPONENTS = ['service', 'gateway', 'archive'] as const;
+
 /** What the user must provide for each entry in a fault's `needs`. */
 export const REQUIREMENTS: Readonly<Record<Need, string>> = {
   processes: 'stop and start commands',
@@ -26,6 +29,7 @@ export const REQUIREMENTS: Readonly<Record<Need, string>> = {
   isolation: 'isolate and rejoin commands',
   network: 'a local cluster',
   clocks: 'a local cluster',
+  impairments: 'a local cluster',
   disks: 'a local cluster',
   volumes: 'a local cluster and root, on Linux',
   service: '--service',
@@ -37,19 +41,32 @@ export function planRun(settings: ChaosSettings, controls: Controls): Run {
   const { seed, durationMs, rate, workloads, nodes, partitions, isTls, maxUnavailableMs, prefix, external, application } = settings;
   const offered = (Object.keys(controls) as (keyof Controls)[]).filter((name) => controls[name] !== undefined);
   const faults = selectFaults(settings, offered);
-  const schedule = settings.schedule ?? planSchedule({ faults, seed, durationMs, isEachRequired: settings.faults !== undefined });
+  const isEachRequired = settings.faults !== undefined || durationMs >= SHORT_RUN_MS;
+  const schedule = settings.schedule ?? planSchedule({ faults, seed, durationMs, isEachRequired });
   const shape = { seed, durationMs, rate, workloads, nodes, partitions, isTls, maxUnavailableMs, prefix, external, application };
   const { hasGateway, hasArchive, uniqueTags } = settings;
   const extras = { ...(hasGateway && { hasGateway }), ...(hasArchive && { hasArchive }), ...(uniqueTags && { uniqueTags }) };
-  return { format: 1, version: VERSION, ...shape, ...extras, schedule: [...schedule], command: settings.command ?? commandOf(settings) };
+  const coverage = { hasReaders: true, schedule: [...schedule], omittedFaults: omittedFaults({ ...settings, schedule }) };
+  return { format: 1, version: VERSION, ...shape, ...extras, ...coverage, command: settings.command ?? commandOf(settings) };
+}
+
+/** The faults that the schedule lacks, except those of a component that the run does not have. */
+function omittedFaults(settings: ChaosSettings): string[] {
+  const absent: Need[] = COMPONENTS.filter((component) => !componentsOf(settings).includes(component));
+  const scheduled = namedFaults(settings) ?? [];
+  return FAULTS.filter(({ name, needs }) => !scheduled.includes(name) && !needs.some((need) => absent.includes(need))).map(
+    ({ name }) => name,
+  );
+}
+
+function componentsOf({ application, hasGateway, hasArchive }: ChaosSettings): Need[] {
+  const isPresent = { service: application?.service !== undefined, gateway: hasGateway, archive: hasArchive };
+  return COMPONENTS.filter((component) => isPresent[component]);
 }
 
 /** Throws a usage error if a named fault does not exist, or cannot run with these controls. */
 export function selectFaults(settings: ChaosSettings, controls: readonly Need[]): Fault[] {
-  const offered = [...controls];
-  if (settings.application?.service !== undefined) offered.push('service');
-  if (settings.hasGateway === true) offered.push('gateway');
-  if (settings.hasArchive === true) offered.push('archive');
+  const offered = [...controls, ...componentsOf(settings)];
   const missingOf = ({ needs }: Fault): Need | undefined => needs.find((need) => !offered.includes(need));
   const names = namedFaults(settings);
   if (names === undefined) return FAULTS.filter((fault) => isDefault(fault) && missingOf(fault) === undefined);

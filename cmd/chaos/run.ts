@@ -191,6 +191,8 @@ class ChaosRun {
       monitor,
       ledger,
       ...instances,
+      viewsDirectory: this.#files.views,
+      maxUnavailableMs: run.maxUnavailableMs,
       record: this.#recordEvent,
       signal,
       subscribe: (listener) => {

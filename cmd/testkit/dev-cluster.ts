@@ -15,7 +15,7 @@ import { assert, defined } from '../../consensus/vocabulary/assert.ts';
 import type { ClusterLimits } from '../../consensus/vocabulary/types.ts';
 import { CommandError, usageError } from '../shared/exit.ts';
 import { shellLine } from '../shared/shell.ts';
-import { AGENT_VARIABLE, type AgentSettings } from './agent-protocol.ts';
+import { AGENT_VARIABLE, type AgentSettings, IMPAIRED_MESSAGE, type Impairment } from './agent-protocol.ts';
 import { ensureNodeCertificate, IN_NODE_ENVIRONMENT, nodeEnvironment, tlsFilesOf } from './dev-tls.ts';
 
 const HOST = '127.0.0.1';
@@ -113,6 +113,8 @@ export class DevCluster {
   readonly #pids = new Map<string, number>();
   readonly #proxied = new Map<string, DevAddresses>();
   readonly #skewsMs = new Map<string, number>();
+  readonly #impairments = new Map<string, Impairment | undefined>();
+  readonly #impaired = new Set<string>();
   #slowStore: AgentSettings['slowStore'];
 
   private constructor(options: DevClusterOptions, layout: Layout) {
@@ -229,6 +231,18 @@ export class DevCluster {
     for (const id of this.ids()) this.#updateAgent(id);
   }
 
+  /** Sets or removes the impairment of a node, which also applies after a restart. It needs `proxy`. */
+  setImpairment(id: string, impairment: Impairment | undefined): void {
+    this.#impairments.set(id, impairment);
+    this.#impaired.delete(id);
+    this.#updateAgent(id);
+  }
+
+  /** Whether the node's impairment has affected an operation. */
+  isImpaired(id: string): boolean {
+    return this.#impaired.has(id);
+  }
+
   #updateAgent(id: string): void {
     // The send fails only if the process has exited. The restarted process reads the settings from the environment.
     this.#running.get(id)?.process.send(this.#agentSettings(id), () => undefined);
@@ -288,7 +302,12 @@ export class DevCluster {
   }
 
   #agentSettings(id: string): AgentSettings {
-    return { skewMs: this.#skewsMs.get(id) ?? 0, source: this.#proxied.has(id) ? id : undefined, slowStore: this.#slowStore };
+    return {
+      skewMs: this.#skewsMs.get(id) ?? 0,
+      source: this.#proxied.has(id) ? id : undefined,
+      slowStore: this.#slowStore,
+      impairment: this.#impairments.get(id),
+    };
   }
 
   async #writeConfigurations(): Promise<void> {
@@ -327,6 +346,9 @@ export class DevCluster {
       stdio: ['ignore', log, log, 'ipc'],
     });
     closeSync(log);
+    child.on('message', (message) => {
+      if (message === IMPAIRED_MESSAGE) this.#impaired.add(id);
+    });
     this.#pids.set(id, defined(child.pid, `pid of ${id}`));
     const running: NodeProcess = { process: child, exited: this.#watch(id, child), expected: false };
     this.#running.set(id, running);

@@ -1,12 +1,13 @@
 // The agent that `node --import` loads into a node under test, before the node's own code. It skews the wall clock,
-// slows the archive's store, and identifies the node on its outgoing connections, because a proxy on loopback cannot
-// tell from the address or through TLS which node dialed. This is an entry point of the bundle, and production nodes
-// never load it.
+// slows the archive's store, and applies impairments. It also identifies a node or a gateway on its outgoing
+// connections, because a proxy on loopback cannot tell from the address or through TLS which process dialed. This is an
+// entry point of the bundle, and production nodes never load it.
 import { promises } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../../consensus/vocabulary/assert.ts';
+import { Impairments } from './agent-impairments.ts';
 import { AGENT_VARIABLE, type AgentSettings, preambleOf } from './agent-protocol.ts';
 
 /** Monotonic time and timers are unaffected, as when the system clock is stepped. */
@@ -42,8 +43,12 @@ let settings = JSON.parse(defined(process.env[AGENT_VARIABLE], AGENT_VARIABLE)) 
 skewWallClock(() => settings.skewMs);
 delayStore(() => settings.slowStore);
 if (settings.source !== undefined) identifyConnections(settings.source);
+const impairments = new Impairments();
+impairments.install();
+impairments.set(settings.impairment);
 process.on('message', (update: AgentSettings) => {
   settings = update;
+  impairments.set(update.impairment);
 });
 // The listener must not keep the process alive.
 process.channel?.unref();

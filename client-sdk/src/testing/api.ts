@@ -208,10 +208,12 @@ export interface ChaosContext {
 export interface ChaosResult {
   /** INCONCLUSIVE means that no violation was found, but the run had an error or did not test enough. */
   readonly verdict: 'PASS' | 'FAIL' | 'INCONCLUSIVE';
-  /** The verdict in one or two sentences. */
+  /** The verdict in a few sentences. */
   readonly summary: string;
   /** The built-in checks, `service` and `gateway` for crashes of those processes, and `invariant` for your `check`. */
   readonly checks: readonly ChaosCheck[];
+  /** The names of the faults that the run did not inject, and of the checks that had nothing to examine. */
+  readonly omitted?: Readonly<Record<'faults' | 'checks', readonly string[]>>;
   /** The numbers of calls and faults, and of writes by outcome. */
   readonly counts: Readonly<Record<'calls' | 'acknowledged' | 'declined' | 'refused' | 'unknown' | 'unresolved' | 'faults', number>>;
   /** The longest time without an acknowledged write, excluding faults that removed the quorum. */

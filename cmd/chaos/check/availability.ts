@@ -44,7 +44,7 @@ export function writeGaps(calls: readonly Call[], events: readonly RunEvent[], m
 }
 
 /** The periods are disjoint and in chronological order. */
-function periodsWithoutQuorum(events: readonly RunEvent[]): { start: number; end: number }[] {
+export function periodsWithoutQuorum(events: readonly RunEvent[]): { start: number; end: number }[] {
   const faults = events.filter((event) => event.kind === 'fault').filter(({ removesQuorum }) => removesQuorum);
   const periods: { start: number; end: number }[] = [];
   for (const { start, end } of faults.sort((left, right) => left.start - right.start)) {

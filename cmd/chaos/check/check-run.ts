@@ -10,6 +10,7 @@ import { addTo, type Evidence, History } from './evidence.ts';
 import { ANOMALIES, type Anomaly, counted, Findings, type LogPosition, secondsText } from './findings.ts';
 import { offsetOf } from './log-lines.ts';
 import { checkPartitions } from './partitions.ts';
+import { checkProgress } from './progress.ts';
 import { checkEvents, liveChecks } from './run-events.ts';
 import { abandonedWarning, checkServiceOutcomes } from './service-outcomes.ts';
 
@@ -35,6 +36,7 @@ export function checkEvidence(evidence: Evidence): RunResult {
   const history = new History(evidence);
   checkEvents(evidence, history, findings);
   const longestUnavailableMs = Math.round(checkAvailability(evidence, history, findings));
+  checkProgress(evidence, history, findings);
   const unresolved = checkPartitions(evidence, history, findings);
   const service = checkServiceOutcomes(evidence.events, findings);
   const checks = [...findings.results(loadTransactions(findings.positions(), evidence)), ...liveChecks(evidence.events, history)];
@@ -42,7 +44,19 @@ export function checkEvidence(evidence: Evidence): RunResult {
   const has = (status: CheckResult['status']): boolean => checks.some((check) => check.status === status);
   const verdict: Verdict = has('failed') ? 'FAIL' : has('inconclusive') ? 'INCONCLUSIVE' : 'PASS';
   const result = { checks, counts, longestUnavailableMs, ...httpStatusesOf(evidence), ...service };
-  return { verdict, summary: summaryOf({ verdict, ...result }) + abandonedWarning(evidence.events), ...result };
+  const omitted = omissionsOf(evidence, checks);
+  const omissions = Object.entries(omitted).map(([kind, names]) => (names.length === 0 ? '' : ` Omitted ${kind}: ${names.join(', ')}.`));
+  const summary = summaryOf({ verdict, ...result }) + omissions.join('') + abandonedWarning(evidence.events);
+  return { verdict, summary, ...result, omitted };
+}
+
+function omissionsOf({ run, events }: Evidence, checks: readonly CheckResult[]): NonNullable<RunResult['omitted']> {
+  const faults = new Set([...(run.omittedFaults ?? []), ...run.schedule.flatMap((step) => step.faults.map(({ name }) => name))]);
+  for (const event of events) if (event.kind === 'fault') faults.delete(event.name);
+  const ofService = run.application?.service === undefined ? [] : ['unique-tags', 'service-outcomes', 'invariant'];
+  const names = new Set([...checks.map(({ name }) => name), 'progress', ...ofService]);
+  for (const { name, status } of checks) if (status !== 'skipped') names.delete(name);
+  return { faults: [...faults], checks: [...names] };
 }
 
 function countsOf({ events }: Evidence, { calls }: History, unresolved: number): RunResult['counts'] {
@@ -92,7 +106,7 @@ function summaryOf({ verdict, checks, counts, longestUnavailableMs, service }: O
     const pause = `The longest interruption of writes was ${secondsText(longestUnavailableMs)}`;
     const isUntested = service !== undefined && !checks.some(({ name }) => name === 'service-outcomes');
     const caveat = isUntested ? ' The run saw no write of the service, and forced no unknown outcome on it.' : '';
-    return `Every guarantee held across ${scope}: nothing was lost or applied twice. ${pause}.${caveat}`;
+    return `Every tested guarantee held across ${scope}: nothing was lost or applied twice. ${pause}.${caveat}`;
   }
   if (verdict === 'INCONCLUSIVE') {
     const open = checks.filter(({ status }) => status === 'inconclusive');

@@ -5,7 +5,10 @@ import type { Run } from '../record/run-record.ts';
 
 /** Everything that the checker examines. A test can supply it from memory. */
 export interface Evidence extends Omit<RunData, 'run'> {
-  readonly run: Pick<Run, 'prefix' | 'workloads' | 'maxUnavailableMs' | 'schedule' | 'uniqueTags' | 'application'>;
+  readonly run: Pick<
+    Run,
+    'prefix' | 'workloads' | 'maxUnavailableMs' | 'schedule' | 'uniqueTags' | 'application' | 'hasReaders' | 'omittedFaults'
+  >;
   /** The lines of a node's log. It is called several times for the same log, and may throw during iteration. */
   log(node: string, partition: number): Iterable<string>;
 }

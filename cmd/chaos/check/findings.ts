@@ -15,6 +15,7 @@ const CHECKS = {
   tails: ['Readers received every transaction once and in order', 'received transaction'],
   replicas: ['All nodes have the same log', 'log record'],
   availability: ['The cluster kept accepting writes', 'acknowledged write'],
+  progress: ['Readers kept up, and no sick node held clients back', 'read'],
   faults: ['Every fault took effect', 'fault'],
   'service-outcomes': ['The service had to handle unknown outcomes', 'service write'],
   outcomes: ['The run resolved every unknown outcome of its history', 'unknown outcome'],
@@ -24,7 +25,7 @@ const CHECKS = {
 export type CheckName = keyof typeof CHECKS;
 
 /** A result lists these only if the run has something for them to check. */
-const OPTIONAL_CHECKS: readonly string[] = ['unique-tags', 'service-outcomes'] satisfies CheckName[];
+const OPTIONAL_CHECKS: readonly string[] = ['unique-tags', 'progress', 'service-outcomes'] satisfies CheckName[];
 
 /** For each anomaly class: the check that it fails, and its meaning for a reader who is not an engineer. */
 export const ANOMALIES = {
@@ -68,6 +69,9 @@ export const ANOMALIES = {
   'divergent-log': ['replicas', 'the nodes have different logs'],
   'divergent-digest': ['replicas', 'the nodes report different histories'],
   unavailable: ['availability', 'the cluster accepted no writes for longer than allowed'],
+  'stalled-reader': ['progress', 'a reader fell behind for longer than allowed'],
+  'unavailable-reads': ['progress', "a client's reads failed for longer than allowed"],
+  'slow-leader': ['progress', 'payments kept waiting for one slow disk'],
 } as const satisfies Record<string, readonly [CheckName, string]>;
 
 export type Anomaly = keyof typeof ANOMALIES;

@@ -17,6 +17,8 @@ export interface Fault {
   readonly holdMs: readonly [number, number];
   /** The typical time that it needs besides `holdMs`, including the recovery of the cluster. */
   readonly overheadMs: number;
+  /** It lasts until the clients have failed over, so no other fault may accompany it. */
+  readonly awaitsFailover?: true;
   /**
    * Injects the fault, keeps it in effect for `holdMs`, and heals it. It may last a bounded time longer if its effect
    * is not yet proven. If it throws or is aborted, the run heals the target. Returns `undefined` if the fault does not
@@ -33,6 +35,9 @@ export interface FaultContext {
   readonly services: Service | undefined;
   readonly traffic?: Traffic | undefined;
   readonly gateways?: Service | undefined;
+  readonly viewsDirectory?: string | undefined;
+  /** The limit of `--max-unavailable`. */
+  readonly maxUnavailableMs?: number | undefined;
   readonly random: Random;
   readonly holdMs: number;
   readonly signal: AbortSignal;

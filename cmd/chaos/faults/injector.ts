@@ -11,7 +11,10 @@ import { type Fault, type FaultContext, type FaultOutcome, RecoveryError } from 
 const LATENESS_MS_MAX = 5_000;
 
 export interface InjectorOptions
-  extends Pick<FaultContext, 'target' | 'monitor' | 'ledger' | 'services' | 'traffic' | 'gateways' | 'signal'> {
+  extends Pick<
+    FaultContext,
+    'target' | 'monitor' | 'ledger' | 'services' | 'traffic' | 'gateways' | 'viewsDirectory' | 'maxUnavailableMs' | 'signal'
+  > {
   readonly record: RecordEvent;
   /** Subscribes to the finished calls of the built-in workloads. Returns a function that unsubscribes. */
   readonly subscribe: (listener: (call: Call) => void) => () => void;

@@ -26,7 +26,7 @@ function endpoints({ target }: FaultContext): string[] {
   return [...target.nodes(), CLIENTS];
 }
 
-function traffic(rule: LinkRule): string {
+export function traffic(rule: LinkRule): string {
   const { bytes, connections } = rule.affected();
   return `${bytesAmount(bytes)} on ${counted(connections, 'connection')}`;
 }

@@ -7,14 +7,14 @@ import type { Fault } from './fault.ts';
 /** The load runs without faults for this long, which gives the report a baseline. */
 const WARM_UP_MS = 1_500;
 /** A run up to `SHORT_RUN_MS` uses the low end of every range. One of `LONG_RUN_MS` or more uses the whole range. */
-const SHORT_RUN_MS = 60_000;
+export const SHORT_RUN_MS = 60_000;
 const LONG_RUN_MS = 600_000;
 /** The time without faults between two steps. */
 const GAP_MS = [200, 2_000] as const;
 /** The probability that a step gets a further fault, in a short and in a long run. */
 const COMBINATION_CHANCE = [0.3, 0.7] as const;
 
-export type PlannedFault = Pick<Fault, 'name' | 'holdMs' | 'overheadMs'>;
+export type PlannedFault = Pick<Fault, 'name' | 'holdMs' | 'overheadMs' | 'awaitsFailover'>;
 
 export interface ScheduleOptions {
   readonly faults: readonly PlannedFault[];
@@ -52,16 +52,21 @@ export function planSchedule({ faults, seed, durationMs, isEachRequired }: Sched
   const random = new Random(seed).fork('schedule');
   const intensity = Math.min(1, Math.max(0, (durationMs - SHORT_RUN_MS) / (LONG_RUN_MS - SHORT_RUN_MS)));
   const sorted = [...faults].sort((left, right) => (left.name < right.name ? -1 : 1));
+  // These take the longest, so they end each round. A short run then omits them instead of several others.
+  const alone = sorted.filter(({ awaitsFailover }) => awaitsFailover);
+  const aloneMs = alone.reduce((sum, { holdMs, overheadMs }) => sum + holdMs[0] + overheadMs, 0);
   const steps: Step[] = [];
   let atMs = WARM_UP_MS;
   for (let isFirst = true; ; isFirst = false) {
     const draw = ([from, to]: readonly [number, number]) => Math.round(from + random.fraction() * (isFirst ? 0 : intensity) * (to - from));
-    const occurrences = random.shuffle(sorted).map(({ name, holdMs: range, overheadMs }): Occurrence => {
+    const occurrenceOf = ({ name, holdMs: range, overheadMs }: PlannedFault): Occurrence => {
       const holdMs = draw(range);
       return { name, seed: random.next(), holdMs, lengthMs: holdMs + overheadMs + draw(GAP_MS) };
-    });
+    };
+    const occurrences = random.shuffle(sorted.filter((fault) => !alone.includes(fault))).map(occurrenceOf);
     const chance = COMBINATION_CHANCE[0] + intensity * (COMBINATION_CHANCE[1] - COMBINATION_CHANCE[0]);
-    const round = combine(occurrences, { random, chance, budgetMs: isFirst ? durationMs - atMs : Number.POSITIVE_INFINITY });
+    const round = combine(occurrences, { random, chance, budgetMs: isFirst ? durationMs - atMs - aloneMs : Number.POSITIVE_INFINITY });
+    round.push(...random.shuffle(alone).map((fault) => [occurrenceOf(fault)]));
     const countBefore = steps.length;
     for (const group of round) {
       const isRequested = isEachRequired || group.some(({ name }) => isFaultOf('service', name) || isFaultOf('archive', name));

@@ -4,6 +4,13 @@ import { z } from 'zod';
 /** The type of the transactions of the `log` workload. It identifies those whose generated key has no prefix. */
 export const LOG_WORKLOAD_TYPE = 'chaos.log.v1';
 
+/** A built-in reader writes one line of the history per interval. */
+export const BATCH_MS = 500;
+/** The name of the built-in reader that follows the log through the gateways. */
+export const STREAM_READER = 'event-stream';
+/** The name of a built-in reader that is pinned to a node ends with this and the node's id. */
+export const PINNED_MARK = '@';
+
 /** An integer in the smallest unit of an asset, as a string because it may exceed 2^53. */
 const amount = z.string().regex(/^\d+$/, 'must be a string of digits');
 const signedAmount = z.string().regex(/^-?\d+$/, 'must be a string of digits with an optional minus sign');

@@ -23,6 +23,8 @@ export function runFiles(directory: string) {
     cluster: join(directory, 'cluster'),
     /** The output of the user's commands, and of the gateways. */
     output: join(directory, 'output'),
+    /** A control file for each view of the user's service, through which a fault requests a rollback. */
+    views: join(directory, 'views'),
     result: join(directory, 'result.json'),
     report: join(directory, 'report.html'),
   };

@@ -27,6 +27,8 @@ export const runSchema = z.object({
   hasGateway: z.boolean().optional(),
   /** The nodes retain little log, and archive the rest. */
   hasArchive: z.boolean().optional(),
+  /** Readers follow the log, and must keep up. Absent in the runs of earlier releases. */
+  hasReaders: z.boolean().optional(),
   uniqueTags: z.array(z.string()).optional(),
   maxUnavailableMs: z.number(),
   /** All accounts and keys of the run start with this. It is empty on a cluster that the run created. */
@@ -46,6 +48,8 @@ export const runSchema = z.object({
     })
     .optional(),
   schedule: z.array(stepSchema),
+  /** The faults of the run's components that are not in the schedule. */
+  omittedFaults: z.array(z.string()).optional(),
   /** The shell command that repeats the run. */
   command: z.string(),
 });

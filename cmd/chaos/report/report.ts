@@ -10,7 +10,7 @@ import { type Run, SERVICE_COUNTS } from '../record/run-record.ts';
 import { type Analysis, analyze, type FaultRecovery, GAP_MS_MIN } from './analysis.ts';
 
 const VERDICTS = {
-  PASS: { style: 'passed', heading: 'Passed: every guarantee held' },
+  PASS: { style: 'passed', heading: 'Passed: every tested guarantee held' },
   FAIL: { style: 'failed', heading: 'Failed: a check found a violation' },
   INCONCLUSIVE: { style: 'inconclusive', heading: 'Inconclusive: this run proves nothing either way' },
 } as const;

@@ -5,19 +5,18 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { shellLine } from '../../shared/shell.ts';
+import { AGENT_VARIABLE, type AgentSettings } from '../../testkit/agent-protocol.ts';
 import { MAIN } from '../../testkit/dev-cluster.ts';
 import { tlsFilesOf } from '../../testkit/dev-tls.ts';
 import { now } from '../record/calls.ts';
 import type { RunFiles } from '../record/run-files.ts';
 import type { RecordEvent, Run } from '../record/run-record.ts';
-import type { Target } from '../targets/target.ts';
+import { GATEWAYS, type Target } from '../targets/target.ts';
 import type { GatewayAddress } from '../workloads/gateway-client.ts';
 import { CERTIFICATE_DAYS, LIMITS } from './limits.ts';
 import { Service } from './service.ts';
 import { ShellProcess } from './shell-process.ts';
 
-/** With two, a retry can reach another gateway than the first attempt did. */
-const GATEWAY_COUNT = 2;
 /** Shorter than the deadline of the workload's writes, so that an outage of the cluster causes 5xx responses. */
 const TIMEOUT = '2s';
 /** The time to exit after SIGTERM. A gateway may drain for `TIMEOUT` plus five seconds, on a loaded machine. */
@@ -50,9 +49,10 @@ export class Gateways {
     this.#options = options;
     this.#program = options.program ?? MAIN;
     const { files, record } = options;
+    const command = [process.execPath, '--import', import.meta.resolve('#bin/node-agent.js'), this.#program, 'gateway'];
     this.instances = new Service({
       kind: 'gateway',
-      count: GATEWAY_COUNT,
+      count: GATEWAYS.length,
       hasLoad: true,
       limits: { ...LIMITS, firstListenMs: LIMITS.restartMs, serviceStopMs: STOP_MS },
       record,
@@ -60,9 +60,9 @@ export class Gateways {
       spawn: (name, _start, { PORT }) =>
         new ShellProcess({
           // `exec` makes the exit status that of the gateway, and not that of a shell that SIGTERM has ended.
-          command: `exec ${shellLine([process.execPath, this.#program, 'gateway', '--listen', `127.0.0.1:${PORT}`, ...this.#flags()])}`,
+          command: `exec ${shellLine([...command, '--listen', `127.0.0.1:${PORT}`, ...this.#flags()])}`,
           directory: files.directory,
-          environment: this.#environment,
+          environment: { ...this.#environment, [AGENT_VARIABLE]: JSON.stringify({ skewMs: 0, source: name } satisfies AgentSettings) },
           outputFile: join(files.output, `${name}.log`),
         }),
     });

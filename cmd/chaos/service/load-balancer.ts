@@ -21,11 +21,15 @@ export interface Backend {
 interface Connection {
   readonly backend: string;
   isAwaitingResponse: boolean;
+  /** The number of reads that the latest response has taken so far. */
+  responseReads: number;
 }
 
 export class LoadBalancer {
   /** The numbers of accepted connections and forwarded requests. */
   readonly counts = { connections: 0, requests: 0 };
+  /** This backend keeps its connections but gets no new ones, as after a failed health check. */
+  unhealthy: string | undefined;
   readonly #backends: readonly Backend[];
   readonly #server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => void this.#accept(client));
   readonly #sockets = new Set<Socket>();
@@ -42,6 +46,11 @@ export class LoadBalancer {
 
   inFlight(backend: string): number {
     return [...this.#connections].filter((one) => one.backend === backend && one.isAwaitingResponse).length;
+  }
+
+  /** The backend with the longest response, which is a stream if there is any. */
+  streamingBackend(): string | undefined {
+    return [...this.#connections].sort((left, right) => right.responseReads - left.responseReads)[0]?.backend;
   }
 
   /** See `Service.intercept`. */
@@ -72,7 +81,7 @@ export class LoadBalancer {
     this.#track(client);
     const first = this.counts.connections++ % this.#backends.length;
     for (const { name, port } of [...this.#backends.slice(first), ...this.#backends.slice(0, first)]) {
-      const upstream = await connectToPort(port);
+      const upstream = name === this.unhealthy ? undefined : await connectToPort(port);
       if (upstream === undefined) continue;
       if (client.destroyed) upstream.destroy();
       else this.#forward(client, this.#track(upstream), name);
@@ -82,10 +91,11 @@ export class LoadBalancer {
   }
 
   #forward(client: Socket, upstream: Socket, backend: string): void {
-    const connection: Connection = { backend, isAwaitingResponse: false };
+    const connection: Connection = { backend, isAwaitingResponse: false, responseReads: 0 };
     this.#connections.add(connection);
     // This listener precedes the pipe's, so it can close the connection before the response is forwarded.
     upstream.on('data', () => {
+      connection.responseReads = connection.isAwaitingResponse ? 1 : connection.responseReads + 1;
       if (connection.isAwaitingResponse && this.#maybeIntercept('response', backend)) client.destroy();
       else connection.isAwaitingResponse = false;
     });

@@ -56,6 +56,11 @@ export class Service {
     return { CHAOS_SERVICE_URL: urlOf(balancerPort), CHAOS_INSTANCE_URLS: ports.map(urlOf).join(',') };
   }
 
+  /** Absent before `launch`. */
+  get balancer(): Pick<LoadBalancer, 'unhealthy' | 'streamingBackend'> | undefined {
+    return this.#balancer;
+  }
+
   /** Such as `service-1` and `gateway-2`. */
   names(): readonly string[] {
     return Array.from({ length: this.#options.count }, (_, at) => `${this.#options.kind}-${at + 1}`);

@@ -3,6 +3,7 @@
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { VIEWS_VARIABLE } from '@ledgerline/client/internal';
 import { timeAmount } from '../../shared/units.ts';
 import { nodeEnvironment } from '../../testkit/dev-tls.ts';
 import { now } from '../record/calls.ts';
@@ -60,7 +61,8 @@ export class UserApplication {
       limits: this.#limits,
       record: options.record,
       onFailure: (message) => this.#recordError(message),
-      spawn: (name, start, variables) => this.#spawn(service, { name, start, variables }),
+      spawn: (name, start, variables) =>
+        this.#spawn(service, { name, start, variables: { ...variables, [VIEWS_VARIABLE]: resolve(options.files.views) } }),
     });
   }
 
@@ -68,7 +70,7 @@ export class UserApplication {
   async start(cluster?: LocalCluster): Promise<void> {
     const { settings, files, signal } = this.#options;
     if (settings === undefined) return;
-    for (const directory of [files.histories, files.output]) mkdirSync(directory, { recursive: true });
+    for (const directory of [files.histories, files.output, files.views]) mkdirSync(directory, { recursive: true });
     if (signal?.aborted === true) return;
     signal?.addEventListener('abort', () => void this.close(), { once: true });
     await this.endpoints.open(this.instances?.names() ?? [], cluster);

@@ -27,6 +27,7 @@ export interface LocalTargetOptions {
   readonly isTls: boolean;
   /** The nodes retain little log, and archive the rest. */
   readonly hasArchive?: boolean | undefined;
+  readonly hasGateway?: boolean | undefined;
   /** Gives each node a file system of its own. */
   readonly withVolumes: boolean;
   readonly record: RecordEvent;
@@ -36,7 +37,16 @@ export interface LocalTargetOptions {
 
 /** The controls that a local target can offer on this machine, to this user. */
 export function localControls(): ControlName[] {
-  return ['processes', 'pauses', 'isolation', 'network', 'clocks', 'disks', ...(canMountVolumes() ? (['volumes'] as const) : [])];
+  return [
+    'processes',
+    'pauses',
+    'isolation',
+    'network',
+    'clocks',
+    'impairments',
+    'disks',
+    ...(canMountVolumes() ? (['volumes'] as const) : []),
+  ];
 }
 
 /** Starts the proxy and the nodes. Does not wait for a leader. */
@@ -79,6 +89,10 @@ class LocalTarget implements Target {
     isolation: { isolate: async (node) => this.#isolate(node), rejoin: async (node) => this.#rejoin(node) },
     network: this.#proxy,
     clocks: { setSkew: async (node, skewMs) => this.#cluster.setClockSkew(node, skewMs) },
+    impairments: {
+      set: (node, impairment) => this.#cluster.setImpairment(node, impairment),
+      hasEffect: (node) => this.#cluster.isImpaired(node),
+    },
     disks: {
       dataDirectory: (node) => this.#cluster.dataDirectory(node),
       logFile: (node) => this.#cluster.logFile(node),
@@ -96,7 +110,8 @@ class LocalTarget implements Target {
   }
 
   async start(): Promise<void> {
-    const { directory, nodes, partitions, isTls, program, hasArchive } = this.#options;
+    const { directory, nodes, partitions, isTls, program, hasArchive, hasGateway } = this.#options;
+    if (hasGateway === true) this.#proxy.identifyGateways();
     if (hasArchive === true) {
       this.#archive = new LocalArchive({ ...this.#options, setSlowStore: (slow) => this.#prepared?.setSlowStore(slow) });
       this.controls.archive = this.#archive;
@@ -154,6 +169,7 @@ class LocalTarget implements Target {
     await this.#volumes?.freeAll();
     for (const node of this.nodes()) {
       this.#cluster.setClockSkew(node, 0);
+      this.#cluster.setImpairment(node, undefined);
       this.#cluster.resume(node);
       this.#startNode(node);
     }

@@ -25,7 +25,7 @@ export class Flow {
   readonly #source: Socket;
   readonly #sink: Socket;
   #rules: readonly FlowRule[] = [];
-  readonly #queue: { payload: Payload; readonly dueAt: number }[] = [];
+  readonly #queue: { payload: Payload; readonly dueAt: number; readonly lostBy: FlowRule | undefined }[] = [];
   #queuedBytes = 0;
   /** The time until which the link is busy with earlier packets or the handshake. */
   #busyUntil = 0;
@@ -46,7 +46,8 @@ export class Flow {
 
   /** Whether a rule currently prevents all delivery. */
   get isHeld(): boolean {
-    return this.#rules.some(({ effect }) => effect.kind === 'block' || effect.kind === 'half-open');
+    const lostBy = this.#queue[0]?.lostBy;
+    return this.#rules.some((rule) => rule === lostBy || rule.effect.kind === 'block' || rule.effect.kind === 'half-open');
   }
 
   /** The current one-way latency, without jitter. */
@@ -73,12 +74,13 @@ export class Flow {
   #enqueue(payload: Payload): void {
     const bytes = typeof payload === 'string' ? 0 : payload.length;
     let dueAt = performance.now() + this.latencyMs;
+    const lostBy = this.#rules.find(({ effect }) => effect.kind === 'mtu' && bytes > effect.bytes);
     for (const rule of this.#rules) {
-      rule.count(this, bytes);
+      if (rule.effect.kind !== 'mtu' || rule === lostBy) rule.count(this, bytes);
       if (rule.effect.kind === 'delay') dueAt += Math.random() * rule.effect.jitterMs;
     }
     if (this.#rules.some(({ effect }) => effect.kind === 'discard')) return;
-    this.#queue.push({ payload, dueAt });
+    this.#queue.push({ payload, dueAt, lostBy });
     this.#queuedBytes += bytes;
     this.#deliver();
   }

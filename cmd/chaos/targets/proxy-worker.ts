@@ -2,9 +2,9 @@
 import { type MessagePort, workerData } from 'node:worker_threads';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { FaultProxy, type Route } from './proxy.ts';
+import { FaultProxy, type IdentifySource, type Route } from './proxy.ts';
 import { identifyByPreamble } from './proxy-preamble.ts';
-import { CLIENTS, type Link, type LinkEffect, type LinkRule } from './target.ts';
+import { CLIENTS, GATEWAYS, type Link, type LinkEffect, type LinkRule } from './target.ts';
 
 export interface ProxyChannel {
   readonly port: MessagePort;
@@ -18,11 +18,15 @@ function methodsOf(proxy: FaultProxy) {
   const nodes = new Set<string>();
   const rules = new Map<number, LinkRule>();
   const clientPorts = new Map<string, { readonly client: number; readonly route: Route }>();
+  let identifyClient: IdentifySource = (_, accept) => accept(CLIENTS);
   return {
+    identifyGateways() {
+      identifyClient = identifyByPreamble(() => GATEWAYS, CLIENTS);
+    },
     async listen(to: string, ports: Readonly<Record<'client' | 'peer', number>>, replaced?: string) {
       nodes.add(to);
       const inherited = replaced === undefined ? undefined : clientPorts.get(replaced);
-      const own: Route = { to, port: ports.client, identify: (_, accept) => accept(CLIENTS) };
+      const own: Route = { to, port: ports.client, identify: identifyClient };
       // The proxy reads the route again for each connection.
       const route = Object.assign(inherited?.route ?? {}, own);
       const client = inherited?.client ?? (await proxy.listen(route));

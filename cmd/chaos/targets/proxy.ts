@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, Socket } from 'node:net';
 import { Flow, type FlowRule, resetSocket } from './proxy-flow.ts';
-import type { Link, LinkEffect, LinkRule, Network } from './target.ts';
+import { CLIENTS, GATEWAYS, type Link, type LinkEffect, type LinkRule, type Network } from './target.ts';
 
 export const PROXY_HOST = '127.0.0.1';
 /** The connection limit per port. It exceeds a node's own per-client limit, and bounds the memory of the queues. */
@@ -132,5 +132,6 @@ export class FaultProxy implements Network {
 }
 
 function includes(links: readonly Link[], link: Link): boolean {
-  return links.some(({ from, to }) => from === link.from && to === link.to);
+  const namesOf = (endpoint: string): string[] => (GATEWAYS.includes(endpoint) ? [endpoint, CLIENTS] : [endpoint]);
+  return links.some(({ from, to }) => namesOf(link.from).includes(from) && namesOf(link.to).includes(to));
 }

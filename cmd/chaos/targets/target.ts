@@ -1,6 +1,7 @@
 // The interface of the cluster under test, for faults and workloads. A target offers only the controls that it
 // supports, which determines the faults that can run on it.
 import type { ConnectOptions } from '@ledgerline/client';
+import type { Impairment } from '../../testkit/agent-protocol.ts';
 import type { RecordEvent } from '../record/run-record.ts';
 
 export interface Target {
@@ -35,6 +36,12 @@ export interface Controls {
   readonly isolation?: { isolate(node: string): Promise<void>; rejoin(node: string): Promise<void> };
   readonly network?: Network;
   readonly clocks?: { setSkew(node: string, skewMs: number): Promise<void> };
+  readonly impairments?: {
+    /** A node has at most one impairment. `undefined` removes it. */
+    set(node: string, impairment: Impairment | undefined): void;
+    /** Whether it has affected an operation of the node. */
+    hasEffect(node: string): boolean;
+  };
   readonly disks?: {
     dataDirectory(node: string): string;
     /** The file to which the node's process logs. */
@@ -68,8 +75,10 @@ export interface ArchiveControl {
 
 export type ControlName = keyof Controls;
 
-/** The endpoint that stands for all clients. Every other endpoint is a node id. */
+/** The endpoint that stands for all clients, including the gateways. The endpoint of a node is its id. */
 export const CLIENTS = '*clients';
+/** The endpoints of the gateways. With two, a retry can reach another gateway than the first attempt did. */
+export const GATEWAYS: readonly string[] = ['gateway-1', 'gateway-2'];
 
 /** One direction of the traffic between two endpoints, whichever of them opened the connection. */
 export interface Link {
@@ -90,6 +99,8 @@ export function linksBetween(left: readonly string[], right: readonly string[]):
 export type LinkEffect =
   /** Nothing is delivered until the rule is removed, as when packets are dropped and TCP retransmits them. */
   | { readonly kind: 'block' }
+  /** A connection is blocked from its first packet above this size, because TCP delivers in order. */
+  | { readonly kind: 'mtu'; readonly bytes: number }
   | { readonly kind: 'delay'; readonly ms: number; readonly jitterMs: number }
   | { readonly kind: 'throttle'; readonly bytesPerSecond: number }
   /** Connections that are open now deliver nothing until the rule is removed, which resets them. New ones work. */

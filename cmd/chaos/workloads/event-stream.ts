@@ -3,15 +3,14 @@
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
-import type { Call } from '../record/calls.ts';
+import { BATCH_MS, type Call, STREAM_READER } from '../record/calls.ts';
 import { parseJson } from '../record/read-run.ts';
 import { BACKOFF_MS, type GatewayClient, invalidResult, problemResult, unansweredResult } from './gateway-client.ts';
-import { BATCH_MS, type Received } from './log.ts';
+import type { Received } from './readers.ts';
 import type { WorkloadContext } from './workload.ts';
 
 /** After the load has stopped, the reader has this long to receive the last acknowledged write. */
 const CATCH_UP_MS = 60_000;
-const READER = 'event-stream';
 
 const transactionSchema = z.object({ offset: z.int().positive(), key: z.unknown() });
 
@@ -29,8 +28,8 @@ export async function followEvents(gateway: GatewayClient, context: WorkloadCont
   const { recorder, signal } = context;
   const reader = new EventReader(gateway);
   const closing = new AbortController();
-  const client = { name: READER };
-  const line = { op: 'tail', reader: READER, from: 1, received: [] as Received } as const;
+  const client = { name: STREAM_READER };
+  const line = { op: 'tail', reader: STREAM_READER, from: 1, received: [] as Received } as const;
   const reading = (async () => {
     while (!closing.signal.aborted) {
       await recorder.call(client, line, () => reader.connect(closing.signal));

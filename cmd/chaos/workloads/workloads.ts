@@ -12,6 +12,7 @@ import { Driver } from './driver.ts';
 import type { GatewayAddress } from './gateway-client.ts';
 import { startListAppend } from './list-append.ts';
 import { startLog } from './log.ts';
+import { startReaders } from './readers.ts';
 import { type Client, Recorder } from './recorder.ts';
 import type { Workload, WorkloadContext } from './workload.ts';
 
@@ -83,10 +84,11 @@ export async function startWorkloads(options: WorkloadOptions): Promise<Workload
     const clients: Client[] = [];
     while (clients.length < (options.clients ?? DEFAULT_CLIENTS)) clients.push(await connect(`client-${clients.length + 1}`));
     const shared = { runPrefix: prefix, gateway, clients, reader, recorder, accounts: options.accounts ?? DEFAULT_ACCOUNTS };
-    for (const name of names) {
+    const selected = names.map((name) => [name, defined(WORKLOADS.get(name), `the workload ${name}`)] as const);
+    for (const [name, start] of [...selected, ['readers', startReaders] as const]) {
       const random = new Random(options.seed).fork(name);
       const context = { ...shared, prefix: `${prefix}${name}/`, random, signal: stopping.signal, nodes: () => target.nodes() };
-      workloads.push({ workload: await defined(WORKLOADS.get(name), `the workload ${name}`)(context), random });
+      workloads.push({ workload: await start(context), random });
     }
   } catch (error) {
     await close();

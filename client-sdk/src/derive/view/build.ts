@@ -18,6 +18,7 @@ import type { CallerCheck } from '../caller-check.ts';
 import { type CallerRecords, callerKey, changeCaller, listCallers } from '../caller-records.ts';
 import { conditionsOf, shouldDeliver } from '../follow-options.ts';
 import { writerAfter } from './coverage.ts';
+import { maybeTakeRollback } from './forced-rollback.ts';
 import { type AppliedPosition, bytesOf, LogFeed, type LogItem } from './log-feed.ts';
 import {
   addDeadLetter,
@@ -80,7 +81,7 @@ export interface BuildOptions<Db> {
 /** Runs one of the view's callbacks, through the store's `WriteScope` if it provides one. */
 type Call<Db> = (run: (db: Db) => unknown, options?: { readonly isSetup: boolean }) => Promise<unknown>;
 
-/** Another instance has written to the build, or the database was restored. */
+/** Another instance has written to the build, or the database was restored. A chaos run also simulates this. */
 class CheckpointChanged extends Error {}
 class BuildLost extends Error {}
 
@@ -267,8 +268,10 @@ export class Build<Db> {
       try {
         await this.#write(async (call) => {
           const end = performance.now() + BATCH_MS;
+          let hasCalledApply = false;
           for (applied = 0; applied < batch.length && (applied === 0 || performance.now() < end); applied++)
-            await this.#apply(batch[applied]?.transaction, call);
+            if (await this.#maybeApply(batch[applied]?.transaction, call)) hasCalledApply = true;
+          if (hasCalledApply && maybeTakeRollback(this.#options.plan.label)) throw new CheckpointChanged();
           return progressAfter(batch.slice(0, applied));
         });
         this.#batchMax = Math.min(BATCH_MAX, this.#batchMax * 2);
@@ -301,9 +304,11 @@ export class Build<Db> {
     return items.slice(from, to);
   }
 
-  async #apply(transaction: CommittedTransaction | undefined, call: Call<Db>): Promise<void> {
+  async #maybeApply(transaction: CommittedTransaction | undefined, call: Call<Db>): Promise<boolean> {
     const { types, apply } = this.#options.plan;
-    if (transaction !== undefined && shouldDeliver({ types }, transaction)) await call((db) => apply(withTags(transaction), db));
+    if (transaction === undefined || !shouldDeliver({ types }, transaction)) return false;
+    await call((db) => apply(withTags(transaction), db));
+    return true;
   }
 
   /** Handles a transaction that fails even in a batch of its own: stops the view, or stores a dead letter. */
