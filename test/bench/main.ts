@@ -9,6 +9,7 @@ import { parseArgs } from 'node:util';
 import type { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
 import { cost } from './cost.ts';
+import { faults } from './faults.ts';
 import { Findings } from './findings.ts';
 import { idle } from './idle.ts';
 import { connect, everyNodeCaughtUp, type Load, load, median, steady, throughput, whole } from './measure.ts';
@@ -131,6 +132,7 @@ const PARTS: Readonly<Record<string, readonly ((directory: string, findings: Fin
     (directory, findings) => partitions(directory, { nodes: 3, partitions: 16 }, findings),
     (directory, findings) => partitions(directory, { nodes: 5, partitions: 64 }, findings),
   ],
+  faults: [faults],
   profile: [profile],
 };
 

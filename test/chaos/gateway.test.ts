@@ -7,7 +7,7 @@ import { runChaos } from '@ledgerline/client/testing';
 import { readRun } from '../../cmd/chaos/record/read-run.ts';
 import { temporaryDirectory } from '../support/processes.ts';
 
-const FAULTS = ['kill-all-gateways', 'kill-gateway', 'kill-leader', 'lost-acks', 'pause-gateway', 'restart-gateway'];
+const FAULTS = ['cut-off-gateway', 'kill-all-gateways', 'kill-gateway', 'kill-leader', 'lost-acks', 'pause-gateway', 'restart-gateway'];
 
 test('the bank workload and the event stream pass every check through gateways that are killed too', async (context) => {
   const out = await temporaryDirectory(context);
@@ -15,7 +15,7 @@ test('the bank workload and the event stream pass every check through gateways t
   const settings = { seed: 1, durationMs: 15_000, rate: 40, maxUnavailableMs: 120_000 };
   const result = await runChaos({ ...settings, gateway: true, tls: true, faults: FAULTS, out });
   assert.equal(result.verdict, 'PASS', result.summary);
-  for (const name of ['durability', 'exactly-once', 'serializability', 'tails', 'faults', 'gateway'])
+  for (const name of ['durability', 'exactly-once', 'serializability', 'tails', 'progress', 'faults', 'gateway'])
     assert.equal(result.checks.find((check) => check.name === name)?.status, 'passed', name);
   assert.match(result.command, / --gateway --tls$/);
   for (const status of ['0', '200']) assert.ok((result.httpStatuses?.[status] ?? 0) > 0, `no request with the status ${status}`);

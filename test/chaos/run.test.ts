@@ -60,7 +60,7 @@ test('a 30-second run passes every check, and shows a live status line', async (
   const { code, err, result } = passed;
   assert.deepEqual([result.verdict, code], ['PASS', 0], result.summary);
   const statusOf = (name: string) => result.checks.find((check) => check.name === name)?.status;
-  for (const name of ['durability', 'serializability', 'conservation', 'tails', 'replicas', 'faults'])
+  for (const name of ['durability', 'serializability', 'conservation', 'tails', 'progress', 'replicas', 'faults'])
     assert.equal(statusOf(name), 'passed', name);
   assert.ok(result.counts.faults >= 5, `${result.counts.faults} faults`);
   assert.match(err, /\d\d:\d\d\/00:30 {2}\[[Lfcl.]+\] {2}[\d,]+ acknowledged/);

@@ -73,6 +73,7 @@ export const LONG = [
   // The files `run` and `staging` are the most sensitive to load, so each starts beside a light one.
   'chaos/run.test.ts',
   'chaos/python-service.test.ts',
+  'chaos/sick-nodes.test.ts',
   'chaos/service.test.ts',
   'chaos/gateway.test.ts',
   'chaos/payment-service.test.ts',

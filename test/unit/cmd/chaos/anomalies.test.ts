@@ -419,6 +419,18 @@ const DOCTORS: Record<Exclude<Anomaly, 'duplicate-payment'>, Record<string, Doct
   'divergent-digest': {
     'on one node': () => ({ ...witness([]), afterwards: ({ replicas }) => Object.assign(replicas[2] ?? {}, { digest: 'd2' }) }),
   },
+  'stalled-reader': {
+    'a tail': (run) => witness(run.stallReader(21)),
+    'an event stream': (run) => witness(run.stallReader(41, { reader: 'event-stream' })),
+  },
+  'unavailable-reads': {
+    'beside a hung disk': (run) =>
+      witness(run.sickLeader('hung-disk', 7, () => run.call({ op: 'read-balances' }, 'refused')).toSpliced(1, 5)),
+  },
+  'slow-leader': {
+    'after a minute': (run) =>
+      witness(run.sickLeader('slow-disk', 61, (write) => Object.assign(write, { start: write.start - 300 })).slice(-1)),
+  },
   unavailable: {
     'between two writes': (run) => {
       const before = run.submit();

@@ -263,3 +263,21 @@ test('a reset affects both ends of the open connections on its links, and counts
   await settle();
   assert.equal(proxy.reset(BACKWARD), 0);
 });
+
+test('a packet above the MTU holds the rest of its connection in that direction, until the rule is removed', async (t) => {
+  const { proxy, open, settle } = await behindProxy(t);
+  const [[client, node], [other, otherNode]] = [await open(), await open()];
+  const rule = proxy.apply(FORWARD, { kind: 'mtu', bytes: 4 });
+  client.socket.write('fits');
+  await until(() => node.text === 'fits');
+  client.socket.write('large');
+  await until(() => rule.affected().bytes > 0);
+  client.socket.write('!');
+  other.socket.write('ok');
+  node.socket.write('a large reply');
+  await until(() => otherNode.text === 'ok' && client.text === 'a large reply');
+  await settle();
+  assert.deepEqual([node.text, rule.affected()], ['fits', { bytes: 5, connections: 1 }]);
+  rule.remove();
+  await until(() => node.text === 'fitslarge!');
+});

@@ -29,7 +29,7 @@ const settings = fc.record({
 const faultNamed = (name: string) => FAULTS.find((fault) => fault.name === name) ?? assert.fail(name);
 const namesIn = (schedule: readonly Step[]) => new Set(schedule.flatMap(({ faults }) => faults.map(({ name }) => name)));
 const endOf = ({ atMs, faults }: Step) => atMs + Math.max(...faults.map(({ name, holdMs }) => holdMs + faultNamed(name).overheadMs));
-const planDefault = (seed: number, durationMs: number) => planSchedule({ faults: DEFAULTS, seed, durationMs, isEachRequired: false });
+const planDefault = (seed: number, durationMs: number) => planSchedule({ faults: DEFAULTS, seed, durationMs, isEachRequired: true });
 
 test('a schedule depends on its seed, but not on the order in which the faults are listed', () => {
   checkProperty(
@@ -61,6 +61,7 @@ test('a step has at most one fault that takes nodes out of service, one service 
     fc.property(settings, (options) => {
       for (const { faults } of planSchedule(options)) {
         const names = faults.map(({ name }) => name);
+        assert.ok(names.length === 1 || !names.some((name) => faultNamed(name).awaitsFailover), names.join());
         assert.equal(new Set(names).size, names.length);
         assert.ok(names.filter((name) => !MILD.includes(name)).length <= 1, names.join());
         assert.ok(names.filter((name) => OF_SERVICE.includes(name)).length <= 1, names.join());
@@ -97,6 +98,7 @@ test('a default run of 60 s has every default fault, some alone and some combine
       assert.ok(schedule.some(({ faults }) => faults.length === 1));
       assert.ok(schedule.some(({ faults }) => faults.length > 1));
       assert.ok(endOf(schedule.at(-1) ?? assert.fail('no step')) > 55_000);
+      assert.ok(endOf(schedule.at(-1) ?? assert.fail('no step')) < 70_000);
     }),
     { numRuns: runsOf(500) },
   );

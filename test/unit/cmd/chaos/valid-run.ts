@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Evidence } from '../../../../cmd/chaos/check/evidence.ts';
 import type { Leg, Transaction } from '../../../../cmd/chaos/check/log-lines.ts';
-import type { Call, WriteCall } from '../../../../cmd/chaos/record/calls.ts';
+import { BATCH_MS, type Call, type WriteCall } from '../../../../cmd/chaos/record/calls.ts';
 import { runFiles } from '../../../../cmd/chaos/record/run-files.ts';
 import type { FaultEvent, Replica, Run, RunEvent } from '../../../../cmd/chaos/record/run-record.ts';
 import { Random } from '../../../../cmd/shared/random.ts';
@@ -29,6 +29,7 @@ export class ValidRun {
   readonly accounts = new Map<string, Account>();
   readonly lists = new Map<string, number[]>();
   time = START;
+  hasReaders = false;
   readonly #random: Random;
   readonly #holds = new Map<string, Leg & { state: 'open' | 'captured' | 'released' }>();
   readonly #transfers = new Map<string, { legs: Leg[]; isReversed: boolean }>();
@@ -187,6 +188,30 @@ export class ValidRun {
     return this.call({ op: 'tail', reader: `reader-${this.#count}`, from: received[0]?.offset ?? 1, received });
   }
 
+  /** A new reader records batches that lack a new write, while further writes succeed. Returns the proof of that. */
+  stallReader(batches: number, { reader = 'stalled', batchMs = BATCH_MS } = {}): Call[] {
+    this.hasReaders = true;
+    const missing = this.submit();
+    const lines = Array.from({ length: batches }, () => {
+      const line = this.call({ op: 'tail', reader, from: missing.offset ?? 0, received: [] });
+      this.time += batchMs;
+      this.submit();
+      return Object.assign(line, { end: this.time });
+    });
+    return [missing, ...lines.slice(-1)];
+  }
+
+  /** Records a fault of the leader n1 with a write and a call of `each` in every second. */
+  sickLeader(name: string, seconds: number, each: (write: Call, second: number) => Call): Call[] {
+    this.stallReader(1);
+    this.events.push({ kind: 'node', time: this.time, node: 'n1', role: 'leader', term: 1 });
+    const { start } = this.fault({ name, victims: ['n1'], end: this.time + 1000 * seconds });
+    return Array.from({ length: seconds }, (_, second) => {
+      this.time = start + 1000 * second + 900;
+      return each(this.submit(), second);
+    });
+  }
+
   resolveAsVoid(key: string): CallOf<'resolve'> {
     this.commit(key, { type: 'ledgerline.void' });
     return this.call({ op: 'resolve', key, result: 'void' });
@@ -276,7 +301,16 @@ export class ValidRun {
     });
     const lines = this.log.map((transaction) => JSON.stringify(transaction));
     const logs = new Map(NODES.map((node) => [node, [...lines]]));
-    const settings = { seed: 1, durationMs: 1000, rate: 100, nodes: 3, partitions: 1, isTls: false, command: '' };
+    const settings = {
+      seed: 1,
+      durationMs: 1000,
+      rate: 100,
+      nodes: 3,
+      partitions: 1,
+      isTls: false,
+      hasReaders: this.hasReaders,
+      command: '',
+    };
     return {
       run: { format: 1, version: '0', ...settings, workloads: ['bank'], maxUnavailableMs: 5000, prefix: this.prefix, schedule: [] },
       events: [

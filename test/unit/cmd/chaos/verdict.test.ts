@@ -50,7 +50,10 @@ describe('a valid run', () => {
     run.fault({});
     const { counts, summary } = checkEvidence(run.finish());
     assert.deepEqual(counts, { calls: 10, acknowledged: 4, declined: 1, refused: 1, unknown: 1, unresolved: 0, faults: 1 });
-    assert.match(summary, /^Every guarantee held across 4 acknowledged writes and 1 injected fault: .* was 0\.049 s\.$/);
+    assert.match(
+      summary,
+      /^Every tested guarantee held across 4 acknowledged writes and 1 injected fault: .* was 0\.049 s\. Omitted checks: tails, progress\.$/,
+    );
   });
 
   it('is not unavailable while overlapping faults remove the quorum', () => {

@@ -1,0 +1,13 @@
+// Guarantee P10 on real processes: while one node stays sick, released and current clients keep paying and reading.
+// `make bench ONLY=faults` measures the pauses of the same scenarios.
+import { test } from 'node:test';
+import { needs } from '../support/prerequisites.ts';
+import { temporaryDirectory } from '../support/processes.ts';
+import { runScenario, SCENARIOS } from '../support/sick-node-scenarios.ts';
+
+for (const scenario of SCENARIOS) {
+  const skip = needs('the release history') || (scenario.withVolumes === true && needs('ext4 on a loop device'));
+  test(`writers and readers continue, and each payment is in the log once (${scenario.name})`, { skip }, async (context) => {
+    await runScenario(scenario, await temporaryDirectory(context));
+  });
+}
