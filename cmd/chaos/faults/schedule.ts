@@ -54,7 +54,6 @@ export function planSchedule({ faults, seed, durationMs, isEachRequired }: Sched
   const sorted = [...faults].sort((left, right) => (left.name < right.name ? -1 : 1));
   // These take the longest, so they end each round. A short run then omits them instead of several others.
   const alone = sorted.filter(({ awaitsFailover }) => awaitsFailover);
-  const aloneMs = alone.reduce((sum, { holdMs, overheadMs }) => sum + holdMs[0] + overheadMs, 0);
   const steps: Step[] = [];
   let atMs = WARM_UP_MS;
   for (let isFirst = true; ; isFirst = false) {
@@ -65,7 +64,7 @@ export function planSchedule({ faults, seed, durationMs, isEachRequired }: Sched
     };
     const occurrences = random.shuffle(sorted.filter((fault) => !alone.includes(fault))).map(occurrenceOf);
     const chance = COMBINATION_CHANCE[0] + intensity * (COMBINATION_CHANCE[1] - COMBINATION_CHANCE[0]);
-    const round = combine(occurrences, { random, chance, budgetMs: isFirst ? durationMs - atMs - aloneMs : Number.POSITIVE_INFINITY });
+    const round = combine(occurrences, { random, chance, budgetMs: isFirst ? durationMs - atMs : Number.POSITIVE_INFINITY });
     round.push(...random.shuffle(alone).map((fault) => [occurrenceOf(fault)]));
     const countBefore = steps.length;
     for (const group of round) {

@@ -98,7 +98,7 @@ test('a default run of 60 s has every default fault, some alone and some combine
       assert.ok(schedule.some(({ faults }) => faults.length === 1));
       assert.ok(schedule.some(({ faults }) => faults.length > 1));
       assert.ok(endOf(schedule.at(-1) ?? assert.fail('no step')) > 55_000);
-      assert.ok(endOf(schedule.at(-1) ?? assert.fail('no step')) < 70_000);
+      assert.ok(endOf(schedule.at(-1) ?? assert.fail('no step')) < 72_000);
     }),
     { numRuns: runsOf(500) },
   );
