@@ -45,4 +45,11 @@ export const CLUSTER_BUGS = {
       if (skip < message.terms.length && message.previousIndex + skip < log.lastIndex) return;`,
     chaos: { anomalies: ['recovery'], flags: { seed: '1044' } },
   },
+  'always-fit': {
+    story: 'A replica always reports that it is fit, so a sick node keeps its leadership and its readers.',
+    file: 'consensus/node/fitness/replica-fitness.js',
+    find: 'get reason() {',
+    replace: 'get reason() { return undefined;',
+    chaos: { anomalies: ['unavailable', 'stalled-reader'], flags: { faults: 'hung-disk,large-packet-loss', 'max-unavailable': '5s' } },
+  },
 } as const satisfies Readonly<Record<string, Bug>>;
