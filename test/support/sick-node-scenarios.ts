@@ -21,7 +21,7 @@ import { ACTIVITIES, type Activity, awaitProgress, PayingClient } from './sick-n
 const TIMEOUT_MS = 90_000;
 /** Progress counts only after the fault has lasted this long, by when the nodes have reacted to it. */
 const HOLD_MS = 4_000;
-/** Longer than a leader needs to detect its slow disk and hand over. */
+/** Longer than a leader needs to detect its slow disk and transfer its leadership. */
 const STABLE_TERM_MS = 20_000;
 
 interface Setting extends Required<Controls> {
@@ -108,7 +108,7 @@ async function loadKeys(setting: Setting): Promise<void> {
   await untilPeerLeads(setting);
 }
 
-/** A loaded machine causes an occasional election, whereas nodes that handed over would never keep a term. */
+/** A loaded machine causes an occasional election, whereas flapping leaders would never keep a term. */
 async function slowAllDisks(setting: Setting): Promise<void> {
   await Promise.all([setting.victim, ...setting.peers].map((node) => slowDisk(setting, node)));
   let latest = { term: 0, since: 0 };
