@@ -90,6 +90,8 @@ export interface DataDirectoryOptions {
   /** Overrides the size of new segments. */
   readonly segmentBytes?: number | undefined;
   readonly firstSegmentBytes?: number;
+  /** Overrides `SEGMENT_FILES_OPEN_MAX`. */
+  readonly segmentFilesMax?: number;
 }
 
 export interface DataDirectory {
@@ -189,7 +191,8 @@ async function openOrCreate(options: DataDirectoryOptions): Promise<DataDirector
     segmentBytes: options.segmentBytes ?? DEFAULT_SEGMENT_SIZES.segmentBytes,
     firstSegmentBytes: options.firstSegmentBytes ?? DEFAULT_SEGMENT_SIZES.firstSegmentBytes,
   };
-  return new OpenDataDirectory({ disk, path, ...metadata, restoredFrom: origin.restoredFrom?.digest, sizes });
+  const { segmentFilesMax = SEGMENT_FILES_OPEN_MAX } = options;
+  return new OpenDataDirectory({ disk, path, ...metadata, restoredFrom: origin.restoredFrom?.digest, sizes, segmentFilesMax });
 }
 
 /** Checks the directory's markers against the purpose it is opened for, and writes the marker in a new directory. */
@@ -222,6 +225,7 @@ class OpenDataDirectory implements DataDirectory {
   readonly #disk: Disk;
   readonly #path: string;
   readonly #sizes: SegmentSizes;
+  readonly #segmentFilesMax: number;
   readonly #readAheads = new ReadAheads();
   readonly #open = new Map<number, SegmentLog>();
   #genesisText: string | undefined;
@@ -233,6 +237,7 @@ class OpenDataDirectory implements DataDirectory {
       disk: Disk;
       path: string;
       sizes: SegmentSizes;
+      segmentFilesMax: number;
     },
   ) {
     this.#disk = opened.disk;
@@ -245,6 +250,7 @@ class OpenDataDirectory implements DataDirectory {
     this.#joined = opened.joined;
     this.#format = opened.format;
     this.#sizes = opened.sizes;
+    this.#segmentFilesMax = opened.segmentFilesMax;
   }
 
   get format(): ClusterFormat {
@@ -308,7 +314,7 @@ class OpenDataDirectory implements DataDirectory {
     const owner = { incarnation: this.identity.incarnation, partition };
     const location: PartitionLocation = { disk: this.#disk, directory: `${this.#path}/${name}`, owner, sizes: this.#sizes };
     try {
-      const openFilesMax = (): number => SEGMENT_FILES_OPEN_MAX / this.#open.size;
+      const openFilesMax = (): number => this.#segmentFilesMax / this.#open.size;
       const log = new SegmentLog(location, await this.#recoverOrCreate(location, name), this.#readAheads, openFilesMax);
       this.#open.set(partition, log);
       return log;

@@ -1,9 +1,11 @@
 // Creates, starts and stops the gRPC servers of a node, with their limits, keepalive and HTTP/2 receive windows.
+
 import { EventEmitter } from 'node:events';
 import type { Http2Server, Http2Session } from 'node:http2';
 import type { Socket } from 'node:net';
 import { logVerbosity, Server, ServerCredentials, type ServerInterceptor, type ServerOptions, setLogVerbosity } from '@grpc/grpc-js';
 import { CONNECTION_MEMORY_MIB, CONNECTION_STREAMS_MAX, HTTP2_WINDOW_BYTES, METADATA_BYTES_MAX } from '../consensus/vocabulary/limits.ts';
+import { type PortLimit, watchCalls } from './connection-limit.ts';
 import { safeStatuses } from './safe-status.ts';
 import { keepAlive } from './server-keepalive.ts';
 
@@ -23,13 +25,14 @@ export interface ServerParts {
   /** HTTP/2 window of each stream and connection. */
   readonly windowBytes?: number;
   readonly interceptors?: readonly ServerInterceptor[];
+  readonly portLimit?: PortLimit | undefined;
   /** Called for every HTTP/2 server that grpc-js creates for this server. */
   readonly watch?: (http2Server: Http2Server, credentials: ServerCredentials) => void;
 }
 
 /** A server that accepts messages of up to `messageBytesMax` bytes. */
 export function createServer(messageBytesMax: number, parts: ServerParts = {}): Server {
-  const { interceptors = [], windowBytes = HTTP2_WINDOW_BYTES, watch } = parts;
+  const { interceptors = [], windowBytes = HTTP2_WINDOW_BYTES, portLimit, watch } = parts;
   const options: ServerOptions = {
     'grpc.max_receive_message_length': messageBytesMax,
     'grpc.max_send_message_length': messageBytesMax,
@@ -50,9 +53,11 @@ export function createServer(messageBytesMax: number, parts: ServerParts = {}): 
   const prepare = (http2Server: Http2Server, credentials: ServerCredentials): void => {
     if (credentials instanceof PortCredentials) credentials.attachTo(http2Server, server);
     http2Server.on('session', (session) => widenSession(session, windowBytes)).on('session', keepAlive);
+    if (portLimit !== undefined) http2Server.on('session', (session) => watchCalls(session, portLimit.callsOf(session.socket)));
     watch?.(http2Server, credentials);
-    // Added last, so that it also gets the connections that are diverted to another protocol (first-bytes.ts).
+    // Added last, so that they also get the connections that are diverted to another protocol (first-bytes.ts).
     http2Server.on('connection', remember);
+    portLimit?.watch(http2Server);
   };
   eachHttp2Server(server, prepare);
   const force = server.forceShutdown.bind(server);

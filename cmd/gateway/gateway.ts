@@ -25,7 +25,7 @@ import { addMetrics } from './gateway-metrics.ts';
 import { addGuards } from './guards.ts';
 import { HttpsPort } from './https-port.ts';
 import { IssuerStore } from './issuer-store.ts';
-import { OpenConnections } from './open-connections.ts';
+import { limitConnections, OpenConnections } from './open-connections.ts';
 import { Readiness } from './readiness.ts';
 import { checkProtected, type GatewaySettings, hasAuthentication } from './settings.ts';
 import { ambiguityHandler, clientGuards } from './strict-mode.ts';
@@ -204,7 +204,7 @@ function createApp(parts: Parts): FastifyInstance {
   });
   addProbes(app, state);
   addConsoleFiles(app, { acceptsTokens: tokens !== undefined, signOutUrl: settings.signOutUrl });
-  app.server.maxConnections = limits.connectionsMax;
+  limitConnections(app.server, limits.connectionsMax, log);
   connections.attachTo(app.server);
   https?.attachTo(app.server as Server);
   return app;

@@ -1,10 +1,27 @@
-// Tracks the connections of the HTTP server and their responses, so that a shutdown waits for the requests in flight
-// but not for idle connections, such as those that a browser opens in advance.
+// Limits the connections of the HTTP server, and tracks their responses, so that a shutdown waits for the requests in
+// flight but not for idle connections, such as those that a browser opens in advance.
+
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Logger } from 'pino';
+import { PortLimit } from '../../rpc/connection-limit.ts';
+import { descriptorBudget } from '../shared/descriptor-budget.ts';
+import { RepeatSuppressor } from '../shared/repeat-suppressor.ts';
 
 const POLL_MS = 20;
+
+/** The limit is lower than `connectionsMax` if the process may not open enough files. */
+export function limitConnections(server: Server, connectionsMax: number, log: Logger): void {
+  const event = 'connection-limit';
+  const limit = Math.min(connectionsMax, descriptorBudget().incoming);
+  const setting = limit < connectionsMax ? 'the open-file limit' : '--max-connections';
+  const repeats = new RepeatSuppressor({ [event]: [] }, () => performance.now());
+  new PortLimit(limit, () => {
+    const fields = repeats.take(event, { event, limit });
+    if (fields !== undefined) log.warn(fields, `too many connections: closing idle ones first; see ${setting}`);
+  }).watchHttp(server);
+}
 
 export class OpenConnections {
   /** The TCP sockets, including those in a TLS handshake. */

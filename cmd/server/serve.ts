@@ -14,6 +14,7 @@ import type { NodeKeyIndex } from '../../log/keys/node-key-index.ts';
 import { STATE_DIRECTORY } from '../../log/level/directories.ts';
 import { openLevelStateStore } from '../../log/level/level-state-store.ts';
 import { ClientServer } from '../../rpc/clients/client-server.ts';
+import { PortLimit } from '../../rpc/connection-limit.ts';
 import type { RpcEvent } from '../../rpc/events.ts';
 import { escapedText } from '../../rpc/formats/printable.ts';
 import { FormingDriver, FormingError } from '../../rpc/peers/forming-driver.ts';
@@ -21,6 +22,7 @@ import { PeerServer } from '../../rpc/peers/peer-server.ts';
 import { VERSION } from '../../rpc/version.ts';
 import { AUDIT_CLOSE_MS, AuditLog } from '../shared/audit/audit-log.ts';
 import { closeWithTimeout } from '../shared/close-with-timeout.ts';
+import { descriptorBudget } from '../shared/descriptor-budget.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../shared/exit.ts';
 import { tuneGc } from '../shared/gc-tuning.ts';
 import { outputPathOf } from '../shared/output-paths.ts';
@@ -291,10 +293,11 @@ async function openStorage(config: ServerConfig, { log, opened, metrics, exitNow
   const keyIndex = await openKeyIndex(config, { log, onFailure: exitNow });
   opened.push(() => keyIndex.close());
   const disk = metrics?.timed(nodeDisk()) ?? nodeDisk();
+  const segmentFilesMax = descriptorBudget().segmentFiles;
   // Opening the key index locks the whole directory, so it comes first. The other stores are opened concurrently.
   const opening = [
     openLevelStateStore(`${path}/${STATE_DIRECTORY}`),
-    openDataDirectory({ disk, path, nodeId: config.node.id, newIncarnation, segmentBytes: config.segmentBytes }),
+    openDataDirectory({ disk, path, nodeId: config.node.id, newIncarnation, segmentBytes: config.segmentBytes, segmentFilesMax }),
   ] as const;
   for (const one of opening) opened.push(closerOf(one));
   const [stateStore, directory] = await Promise.all(opening);
@@ -312,6 +315,8 @@ async function listen(
   context: ServeContext & { readonly tls: NodeTls; readonly format: NodeFormat },
 ): Promise<Servers> {
   const { log, opened, metrics, tracing, tls } = context;
+  const budget = descriptorBudget();
+  const limitOf = (port: 'client' | 'peer') => new PortLimit(budget[port], () => log('connection-limit', { port, limit: budget[port] }));
   const common = {
     log: (event: RpcEvent) => {
       logEvent(log, event);
@@ -323,6 +328,7 @@ async function listen(
   const peer = await PeerServer.listen({
     ...common,
     credentials: tls.peerPort,
+    portLimit: limitOf('peer'),
     address: config.listen.peer,
     introduce: (introduction) => formingDriver.answer(introduction),
     format: context.format,
@@ -332,13 +338,14 @@ async function listen(
   const client = await ClientServer.listen({
     ...common,
     credentials: tls.clientPort,
+    portLimit: limitOf('client'),
     isProtected: tls.isProtected,
     clientCertificates: tls.clientCertificates,
     address,
     meter: metrics?.meter,
     tracer: tracing,
     onBulkRead: context.audit.onBulkRead,
-    limits: config.limits,
+    limits: { ...config.limits, connections: Math.min(config.limits.connections, budget.oneClient) },
     limitsRole: config.accounts.limitsRole,
     loadReflector: () => import('../../rpc/reflection/reflector.ts'),
   });

@@ -1,6 +1,7 @@
 // The client port, which implements client.proto on `NodeService`. This file handles stream heartbeats, health checks,
 // and calls that arrive before bootstrap. The streams are in submit-handler.ts, tail-handler.ts and read-handler.ts,
 // and the unary calls in client-calls.ts.
+
 import type { Server, ServerCredentials, ServerDuplexStream, ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
 import * as client from '@ledgerline/client/internal';
 import { HEARTBEAT_MS } from '#protocol';
@@ -8,6 +9,7 @@ import { NEWEST_CLUSTER_FORMAT, type UpgradeService } from '../../consensus/port
 import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
 import { CLIENT_FIRST_WINDOW_BYTES, SERVER_CLOSE_MS, STATE_READ_VALUES_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { Activity } from '../activity/activity.ts';
+import type { PortLimit } from '../connection-limit.ts';
 import type { ClientAction, ClientMeter, LogRpc, SubmitTracer } from '../events.ts';
 import { HealthService } from '../health/health.ts';
 import { limitCalls } from '../limits/call-limits.ts';
@@ -47,6 +49,7 @@ export interface ClientServerOptions extends calls.TlsStatus {
   /** The host:port to listen on. Port 0 selects a free port. */
   readonly address: string;
   readonly credentials: ServerCredentials;
+  readonly portLimit?: PortLimit;
   readonly log: LogRpc;
   /** Describes what bootstrap is waiting for. Included in the error for calls that arrive too early. */
   readonly waitingFor: () => string;
@@ -126,6 +129,7 @@ export class ClientServer {
     const activity = new Activity();
     const server = createServer(client.MESSAGE_BYTES_MAX, {
       windowBytes: CLIENT_FIRST_WINDOW_BYTES,
+      portLimit: options.portLimit,
       interceptors: [
         authorizeProxiedCalls(log),
         auditCalls(log, options.onBulkRead),

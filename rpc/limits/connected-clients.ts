@@ -1,8 +1,10 @@
-// Maps the connections of a port to their clients, and closes new connections of a client that has too many.
+// Maps the connections of a port to their clients, and limits the connections of each client.
+
 import type { Http2Server, ServerHttp2Session } from 'node:http2';
 import type { TLSSocket } from 'node:tls';
 import { commonNameOf } from '@ledgerline/client/internal';
 import { CLIENTS_REMEMBERED_MAX } from '../../consensus/vocabulary/limits.ts';
+import { ConnectionLimit, watchCalls } from '../connection-limit.ts';
 import type { LogRpc } from '../events.ts';
 import { type ClientLimits, ClientUsage } from './client-usage.ts';
 
@@ -12,6 +14,7 @@ export class ConnectedClients {
   readonly #byName = new Map<string, ClientUsage>();
   /** Keyed by remote address and port. */
   readonly #byRemote = new Map<string, ClientUsage>();
+  readonly #connectionLimits = new WeakMap<ClientUsage, ConnectionLimit>();
 
   constructor(limits: ClientLimits, log: LogRpc) {
     this.limits = limits;
@@ -33,12 +36,17 @@ export class ConnectedClients {
     const { socket } = session;
     const remote = `${socket?.remoteAddress}:${socket?.remotePort}`;
     const client = this.#getOrCreate(nameOf(socket as TLSSocket));
+    const limit = this.#connectionLimits.get(client) ?? new ConnectionLimit(this.limits.connections);
+    this.#connectionLimits.set(client, limit);
     if (client.connections >= this.limits.connections) {
-      const detail = `'${client.name}' has ${client.connections} connections, which is the maximum: see limits.connections`;
+      const detail = `'${client.name}' has ${this.limits.connections} connections, which is the maximum: see limits.connections`;
       this.#log({ kind: 'client-refused', remote, call: 'connect', code: 'OVERLOADED', detail });
+    }
+    if (!limit.maybeAdmit(session)) {
       session.close();
       return;
     }
+    watchCalls(session, () => limit.beginCall(session));
     client.connections++;
     this.#byRemote.set(remote, client);
     session.once('close', () => {

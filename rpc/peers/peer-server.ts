@@ -15,6 +15,7 @@ import {
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { PeerMessage } from '../../consensus/vocabulary/messages.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
+import type { PortLimit } from '../connection-limit.ts';
 import type { LaneName, LogRpc, PeerRefusal } from '../events.ts';
 import { safeText } from '../safe-status.ts';
 import { createServer, listen, PortCredentials, shutDown } from '../server-options.ts';
@@ -42,6 +43,7 @@ export interface PeerServerOptions {
   /** The host:port to listen on. Port 0 selects a free port. */
   readonly address: string;
   readonly credentials: ServerCredentials;
+  readonly portLimit?: PortLimit;
   readonly log: LogRpc;
   /** Replies to an introduction, before and after bootstrap. */
   readonly introduce: (introduction: Introduction) => IntroduceReply;
@@ -89,9 +91,14 @@ export class PeerServer {
   /** Starts listening. Until `serve`, it only replies to introductions. Throws `ListenError`. */
   static async listen(options: PeerServerOptions): Promise<PeerServer> {
     const server = createServer(PEER_FRAME_BYTES_MAX, {
+      portLimit: options.portLimit,
       watch: (http2Server, credentials) => {
         const isNode = (socket: Socket): boolean => !(credentials instanceof PortCredentials) || credentials.isNode(socket);
-        acceptPipes(http2Server, isNode, (lane, transport) => peerServer.#open(lane, transport));
+        acceptPipes(http2Server, isNode, (lane, transport, socket) => {
+          // A pipe counts as one call that lasts as long as its connection.
+          options.portLimit?.callsOf(socket)();
+          peerServer.#open(lane, transport);
+        });
       },
     });
     const peerServer = new PeerServer(server, options);

@@ -120,13 +120,13 @@ class PipeTransport implements FrameTransport {
 export function acceptPipes(
   http2Server: Http2Server,
   isNode: (socket: Socket) => boolean,
-  opened: (lane: LaneName, transport: FrameTransport) => void,
+  opened: (lane: LaneName, transport: FrameTransport, socket: Socket) => void,
 ): void {
   divertConnections(http2Server, {
     event: http2Server instanceof TlsServer ? 'secureConnection' : 'connection',
     matches: (firstByte) => firstByte === FIRST_BYTE,
     accept: (socket, bytes) => {
-      if (isNode(socket)) new PipeTransport(socket.setNoDelay(true), opened).read(bytes);
+      if (isNode(socket)) new PipeTransport(socket.setNoDelay(true), (lane, transport) => opened(lane, transport, socket)).read(bytes);
       else socket.destroy();
     },
   });

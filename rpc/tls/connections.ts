@@ -1,9 +1,11 @@
 // Tracks the open TLS connections of a node, incoming and outgoing, and the identity at the other end. A connection is
 // closed when a certificate of its path expires, is revoked or is no longer trusted. access.ts authorizes the calls.
+
 import type { X509Certificate } from 'node:crypto';
 import { constants, type Http2Session } from 'node:http2';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
 import { commonNameOf, organizationsOf } from '@ledgerline/client/internal';
+import { type Endpoints, endpointsKey } from '../connection-limit.ts';
 import type { LogRpc } from '../events.ts';
 import { organizationOf, type Role, roleAmong } from '../roles.ts';
 import { certificateFault } from './certificate-fault.ts';
@@ -22,9 +24,6 @@ export interface Party {
   readonly name: string;
   readonly path: readonly CertificateId[];
 }
-
-/** The two ends of a connection, which identify it while it is open. */
-type Endpoints = { readonly [End in 'localAddress' | 'localPort' | 'remoteAddress' | 'remotePort']?: TLSSocket[End] | undefined };
 
 /** An incoming gRPC connection. */
 export interface Connection {
@@ -87,7 +86,7 @@ export class Connections {
   /** Registers an incoming gRPC connection. */
   accept(session: Http2Session): void {
     const socket = session.socket as TLSSocket;
-    const endpoints = keyOf(socket);
+    const endpoints = endpointsKey(socket);
     const close = (): void => session.destroy(undefined, constants.NGHTTP2_CANCEL);
     const connection = { session, caller: this.#register(socket, session, close), parties: new Set<Party>() };
     this.#accepted.set(endpoints, connection);
@@ -104,7 +103,7 @@ export class Connections {
 
   /** Returns `undefined` if the connection is closed. */
   at(endpoints: Endpoints): Connection | undefined {
-    return this.#accepted.get(keyOf(endpoints));
+    return this.#accepted.get(endpointsKey(endpoints));
   }
 
   isPartyRevoked({ path }: Party): boolean {
@@ -193,8 +192,4 @@ export class Connections {
     this.#reportedNames.add(name);
     this.#log({ kind: 'scoped-role-ignored', name, role });
   }
-}
-
-function keyOf({ localAddress, localPort, remoteAddress, remotePort }: Endpoints): string {
-  return `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;
 }

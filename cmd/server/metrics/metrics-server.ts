@@ -1,10 +1,11 @@
 // The read-only HTTP port of a node or a feed: /metrics for Prometheus, and the probes of orchestrators.
+
 import { createServer, type IncomingMessage } from 'node:http';
 import { endpointOf } from '../../../consensus/vocabulary/node-id.ts';
+import { PortLimit } from '../../../rpc/connection-limit.ts';
 import { type ListenFailure, listenErrorOf } from '../../../rpc/server-options.ts';
+import { descriptorBudget } from '../../shared/descriptor-budget.ts';
 
-/** Enough for a few Prometheus servers and probes. Further connections are closed immediately. */
-const CONNECTIONS_MAX = 64;
 /** The timeout for receiving a request. */
 const REQUEST_MS = 10_000;
 
@@ -38,7 +39,7 @@ export async function listenForScrapes(address: string, metrics: ScrapeTarget): 
       response.writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(text) }).end(text);
     });
   });
-  server.maxConnections = CONNECTIONS_MAX;
+  new PortLimit(descriptorBudget().metrics).watchHttp(server);
   await new Promise<void>((resolve, reject) => {
     // The listener stays attached, so that later errors, which concern single connections, are ignored.
     server.on('error', (cause: ListenFailure) => reject(listenErrorOf(address, cause)));
