@@ -19,7 +19,7 @@ export {
   TlsIdentity,
   wrongNode,
 } from './cluster/tls.ts';
-export { isIssuedBy, loadTls } from './cluster/tls-files.ts';
+export { isIssuedBy, loadTls, READ_FILE } from './cluster/tls-files.ts';
 export { parseTarget, parseUrl } from './cluster/url.ts';
 export { callerRefusalOf } from './derive/caller-check.ts';
 export { CONSUMER_KIND, type ConsumerKind, type ConsumerPlan, consumerPlanOf } from './derive/consume/consumer-plan.ts';

@@ -1,10 +1,11 @@
 // Assembles a gateway: the HTTP API of rpc/http, its credentials, its clients of the cluster, the probes, the
 // metrics and the console. Owns the listening port and the order of shutdown.
+
 import { setMaxListeners } from 'node:events';
 import type { Server } from 'node:https';
 import { type AddressInfo, isIPv6 } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
-import { parseTarget, TlsIdentity } from '@ledgerline/client/internal';
+import { parseTarget, READ_FILE, TlsIdentity } from '@ledgerline/client/internal';
 import type { FastifyInstance } from 'fastify';
 import type { Logger } from 'pino';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
@@ -16,6 +17,7 @@ import { VERSION } from '../../rpc/version.ts';
 import { AUDIT_CLOSE_MS, type AuditLog } from '../shared/audit/audit-log.ts';
 import { closeWithTimeout } from '../shared/close-with-timeout.ts';
 import { CommandError } from '../shared/exit.ts';
+import { TlsFileReader } from '../shared/tls-file-reader.ts';
 import { anonymousCaller, authenticate, findIgnoredToken } from './authentication.ts';
 import { ClientPool } from './client-pool.ts';
 import { addConsoleFiles } from './console-files.ts';
@@ -76,11 +78,14 @@ export async function startGateway(settings: GatewaySettings, log: Logger, exten
   checkProtected(settings);
   // Clients connect later, but a wrong setting must fail now.
   parseTarget(settings.cluster.url, {});
-  const identity = settings.cluster.tls && (await TlsIdentity.open(settings.cluster.tls));
+  const tlsReader = new TlsFileReader();
+  // The client of each new caller reads the files, and must connect even if their volume hangs.
+  const tls = settings.cluster.tls && { ...settings.cluster.tls, [READ_FILE]: tlsReader.readOrReuse };
+  const identity = tls && (await TlsIdentity.open(tls));
   const closing = new AbortController();
   // Every open stream listens.
   setMaxListeners(0, closing.signal);
-  const pool = new ClientPool(settings.cluster, settings.limits, clientGuards(settings, log));
+  const pool = new ClientPool({ ...settings.cluster, tls }, settings.limits, clientGuards(settings, log));
   // With authentication, every call is made on behalf of a caller, which the nodes refuse for a scoped certificate.
   const probeName = hasAuthentication(settings) ? 'readiness check' : undefined;
   const readiness = new Readiness(() => pool.connect({ name: probeName, role: 'reader' }), log);
@@ -95,6 +100,7 @@ export async function startGateway(settings: GatewaySettings, log: Logger, exten
     issuers?.close();
     https?.close();
     await Promise.all([readiness.close(), pool.close()]);
+    tlsReader.close();
     // The interrupted writes may have committed. Their handlers must record them before the audit log closes.
     await setImmediate();
     await closeWithTimeout(() => audit.close(), AUDIT_CLOSE_MS);
@@ -102,7 +108,7 @@ export async function startGateway(settings: GatewaySettings, log: Logger, exten
   try {
     if (settings.tokensFile !== undefined) tokens = await TokenStore.open(settings.tokensFile, log);
     if (settings.issuersFile !== undefined) issuers = await IssuerStore.open(settings.issuersFile, settings, log);
-    if (settings.https !== undefined) https = await HttpsPort.open(settings.https, log);
+    if (settings.https !== undefined) https = await HttpsPort.open(settings.https, log, tlsReader);
     const connections = new OpenConnections();
     const app = createApp({
       settings,

@@ -1,11 +1,12 @@
 // The TLS of the gateway's port: its certificate, and the client certificates of its connections. The files are
 // reloaded, and a connection is closed when its certificate expires, is revoked or is no longer trusted.
+
 import { constants, X509Certificate } from 'node:crypto';
 import type { Server, ServerOptions } from 'node:https';
 import { isIP, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
-import { certificatesIn, TlsIdentity } from '@ledgerline/client/internal';
+import { certificatesIn, READ_FILE, TlsIdentity } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { SCOPED_ROLE_IGNORED } from '../../rpc/events.ts';
@@ -14,6 +15,7 @@ import { type Caller, Connections } from '../../rpc/tls/connections.ts';
 import { REVOKED_FILE } from '../shared/certs-directory.ts';
 import { CommandError, EXIT } from '../shared/exit.ts';
 import { crlSigners, RevokedList } from '../shared/revoked-list.ts';
+import type { TlsFileReader } from '../shared/tls-file-reader.ts';
 import type { HttpsFiles } from './settings.ts';
 
 /** How often the files are reloaded and the open connections are checked. */
@@ -60,9 +62,9 @@ export class HttpsPort {
   }
 
   /** Throws a `CommandError` if a file is unusable. */
-  static async open({ certificate, key, clientCa, revoked }: HttpsFiles, log: Logger): Promise<HttpsPort> {
+  static async open({ certificate, key, clientCa, revoked }: HttpsFiles, log: Logger, { read }: TlsFileReader): Promise<HttpsPort> {
     // `TlsIdentity` requires a CA. Without a client CA, no client certificate is requested, so it is never used.
-    const files = { ca: clientCa ?? certificate, certificate, key };
+    const files = { ca: clientCa ?? certificate, certificate, key, [READ_FILE]: read };
     const withFlags = (reason: string): string =>
       reason
         .replace(/put it in a file, and set tls\.passphraseFile.*/, 'decrypt it with `openssl pkey`')
@@ -80,7 +82,7 @@ export class HttpsPort {
       if (fault !== undefined) throw new Error(fault);
       if (clientCa === undefined) return new HttpsPort(identity, undefined, log);
       const file = revoked ?? join(dirname(clientCa), REVOKED_FILE);
-      const options = { ca: crlSigners(identity.options), isOptional: revoked === undefined, changed: renewed(file), failed };
+      const options = { ca: crlSigners(identity.options), isOptional: revoked === undefined, changed: renewed(file), failed, read };
       return new HttpsPort(identity, await RevokedList.open(file, options), log);
     } catch (cause) {
       identity?.close();

@@ -1,12 +1,16 @@
 // Reloads the sources of credentials. A file is polled by its path, which also detects a swapped symbolic link, as in a
 // Kubernetes secret.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { closeWithTimeout } from '../shared/close-with-timeout.ts';
 
 const RELOAD_MS = 500;
 /** The pause between two reloads. It bounds the work that requests with unknown tokens can cause. */
 const RELOAD_PAUSE_MS = 20;
+/** After this time, a reload is reported as stalled, and requests stop waiting for it. */
+const STALL_MS = 5_000;
 
 /**
  * Returns a function that resolves after a run of `load` that starts after the call. Concurrent calls share that run.
@@ -41,9 +45,9 @@ export class ReloadedFile {
   /** The loaded content, or `undefined` after a failure. */
   #text: string | undefined;
   #failure = '';
+  #isStalled = false;
 
-  /** Resolves after a reload that starts after this call. Never rejects. */
-  readonly refresh = serialized(
+  readonly #reload = serialized(
     () => this.#load().catch((cause: unknown) => this.#fail(messageOf(cause))),
     () => sleep(RELOAD_PAUSE_MS),
   );
@@ -55,7 +59,12 @@ export class ReloadedFile {
   /** Throws if the file is missing or invalid. */
   async open(): Promise<void> {
     await this.#load();
-    this.#timer = setInterval(this.refresh, RELOAD_MS).unref();
+    this.#timer = setInterval(this.#reload, RELOAD_MS).unref();
+  }
+
+  /** Resolves after a reload that starts after this call, unless the file's volume hangs. Never rejects. */
+  async refresh(): Promise<void> {
+    if (!this.#isStalled) await closeWithTimeout(this.#reload, STALL_MS);
   }
 
   /** The file could not be used at the last reload, so its owner must accept none of its credentials. */
@@ -69,7 +78,14 @@ export class ReloadedFile {
 
   async #load(): Promise<void> {
     const { file, kind, log, read, apply } = this.#options;
-    const text = await read(file);
+    const timer = setTimeout(() => {
+      this.#isStalled = true;
+      log.error({ event: 'reload-stalled', file }, `the file system does not respond; the previous ${kind} stay in effect`);
+    }, STALL_MS).unref();
+    const text = await read(file).finally(() => {
+      clearTimeout(timer);
+      this.#isStalled = false;
+    });
     if (text === this.#text) return;
     const count = await apply(text);
     this.#text = text;

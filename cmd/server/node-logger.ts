@@ -1,11 +1,12 @@
 // The logger of a node: one structured line per state change, with the node, the partition and the event's fields.
 // Levels and messages are in log-lines.ts.
-import { closeSync, openSync } from 'node:fs';
+
 import { pino } from 'pino';
 import type { NodeEvent, Outage } from '../../consensus/node/background/events.ts';
 import type { FormingEvent } from '../../consensus/ports/forming-protocol.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { RpcEvent } from '../../rpc/events.ts';
+import { closeWithTimeout } from '../shared/close-with-timeout.ts';
 import { CommandError } from '../shared/exit.ts';
 import { lineWriter } from '../shared/line-writer.ts';
 import { redacted } from '../shared/redact.ts';
@@ -22,11 +23,13 @@ export interface NodeLog {
    * Applies the settings and reopens the file, even if its path is unchanged, because it may have been rotated. Throws
    * `CommandError` and keeps the current settings if the file cannot be opened.
    */
-  reconfigure(settings: ServerConfig['log']): void;
+  reconfigure(settings: ServerConfig['log']): Promise<void>;
+  /** Blocks briefly until the lines are written. Returns false if the file hangs. */
+  flush(): boolean;
 }
 
 /** Throws `CommandError` if the log file cannot be opened. */
-export function openLog(config: ServerConfig): NodeLog {
+export async function openLog(config: ServerConfig): Promise<NodeLog> {
   const base = { node: config.node.id, pid: process.pid };
   const options = {
     level: config.log.level,
@@ -34,15 +37,15 @@ export function openLog(config: ServerConfig): NodeLog {
     timestamp: pino.stdTimeFunctions.isoTime,
     formatters: { level: (label: string) => ({ level: label }) },
   };
-  const { file } = config.log;
-  const writer = lineWriter(file === undefined ? STANDARD_OUTPUT : openLogFile(file), base);
+  const writer = lineWriter(undefined, base);
   const logger = pino(options, { write: (line) => writer.write(redacted(line)) });
   const repeats = new RepeatSuppressor(REPEATED_BY, () => performance.now());
-  const reconfigure = ({ level, file: next }: ServerConfig['log']): void => {
-    const before = writer.moveTo(next === undefined ? STANDARD_OUTPUT : openLogFile(next));
-    if (before !== STANDARD_OUTPUT) closeSync(before);
+  const reconfigure = async ({ level, file }: ServerConfig['log']): Promise<void> => {
+    if (file === undefined) writer.moveTo(STANDARD_OUTPUT);
+    else await writer.open(file).catch((cause: unknown) => Promise.reject(logFileError(cause)));
     logger.level = level;
   };
+  await closeWithTimeout(() => reconfigure(config.log), OPEN_MS);
   const log: Log = (event, fields, message) => {
     const [level, defaultMessage] = LOG_LINES[event];
     const admitted = repeats.take(event, fields);
@@ -54,21 +57,20 @@ export function openLog(config: ServerConfig): NodeLog {
       return logger.level;
     },
     reconfigure,
+    flush: writer.flush,
   };
 }
 
 const STANDARD_OUTPUT = 1;
+/** If opening the file takes longer, the node starts and buffers its lines. */
+const OPEN_MS = 5_000;
 
-function openLogFile(path: string): number {
-  try {
-    return openSync(path, 'a');
-  } catch (cause) {
-    throw new CommandError(`the log cannot be written: ${messageOf(cause)}`, {
-      code: 'LOG_FILE',
-      hint: 'set log.file to a file in an existing, writable directory, or omit it for standard output',
-      cause,
-    });
-  }
+function logFileError(cause: unknown): CommandError {
+  return new CommandError(`the log cannot be written: ${messageOf(cause)}`, {
+    code: 'LOG_FILE',
+    hint: 'set log.file to a file in an existing, writable directory, or omit it for standard output',
+    cause,
+  });
 }
 
 /** Logs an event of the driver. */

@@ -61,7 +61,7 @@ export async function inspectOwnTls(
 export function openRevoked(
   tls: TlsSection,
   options: SecureContextOptions,
-  events: Pick<RevokedOptions, 'changed' | 'failed'>,
+  events: Pick<RevokedOptions, 'changed' | 'failed' | 'read'>,
 ): Promise<RevokedList> {
   const file = tls.revoked ?? join(dirname(tls.ca), REVOKED_FILE);
   return RevokedList.open(file, { ca: crlSigners(options), isOptional: tls.revoked === undefined, ...events }).catch((cause: unknown) => {

@@ -13,9 +13,11 @@ export function listenToSignals(
   { config, env, reopen }: { readonly config: ServerConfig; readonly env: NodeJS.ProcessEnv; readonly reopen: () => void },
 ): () => void {
   const { log } = nodeLog;
+  // Reloads run one at a time, so that a hung volume occupies at most one thread.
+  let reloaded = Promise.resolve(config.log);
   const onHangup = (): void => {
     reopen();
-    void reload(nodeLog, config, env);
+    reloaded = reloaded.then((current) => reload(nodeLog, { ...config, log: current }, env));
   };
   const onUser = (signal: NodeJS.Signals): void => log('signal-ignored', { signal });
   // Other commands exit when their terminal closes, but a node is a service and keeps running.
@@ -28,14 +30,17 @@ export function listenToSignals(
   };
 }
 
-async function reload(nodeLog: NodeLog, config: ServerConfig, env: NodeJS.ProcessEnv): Promise<void> {
+/** Returns the settings that are now in effect. Never rejects. */
+async function reload(nodeLog: NodeLog, config: ServerConfig, env: NodeJS.ProcessEnv): Promise<ServerConfig['log']> {
   try {
-    const settings = (await loadConfig(config.file, env)).log;
+    const settings = (await loadConfig(config.file, env, config)).log;
     const before = nodeLog.level;
-    nodeLog.reconfigure(settings);
+    await nodeLog.reconfigure(settings);
     const { level: now, file } = settings;
     nodeLog.log('log-settings-read', { signal: 'SIGHUP', now, before, file });
+    return settings;
   } catch (error) {
     nodeLog.log('log-settings-refused', { signal: 'SIGHUP', error: describeError(error).message });
+    return config.log;
   }
 }

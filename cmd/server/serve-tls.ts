@@ -1,10 +1,11 @@
 // Sets up a node's TLS: the credentials for its two ports and for dialing peers, and the periodic checks of
 // certificates and CRLs. Logs a warning if other machines can reach a port without a certificate.
+
 import { X509Certificate } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
 import type { TlsOptions } from '@ledgerline/client';
-import { certificatesIn, type TlsEvents, TlsIdentity } from '@ledgerline/client/internal';
+import { certificatesIn, READ_FILE, type TlsEvents, TlsIdentity } from '@ledgerline/client/internal';
 import { CLIENT_ROLES } from '../../rpc/clients/client-roles.ts';
 import type { LogRpc } from '../../rpc/events.ts';
 import { accessBy } from '../../rpc/tls/access.ts';
@@ -14,6 +15,7 @@ import { peerCredentials } from '../../rpc/tls/node-name.ts';
 import { ownFault } from '../../rpc/tls/own-handshake.ts';
 import { tlsServerCredentials } from '../../rpc/tls/server-credentials.ts';
 import { crlSigners } from '../shared/revoked-list.ts';
+import { TlsFileReader } from '../shared/tls-file-reader.ts';
 import { certificateChecker, certificateExpiry, dailyWarnings, isDueForRenewal } from './certificate-watch.ts';
 import type { Log } from './log-lines.ts';
 import type { TlsMetricSource } from './metrics/tls-metrics.ts';
@@ -78,9 +80,15 @@ export async function openTls(
   // The files may be in the middle of being replaced.
   const { options } = await checkOwnTls(tls, node).catch(() => delay(RETRY_MS).then(() => checkOwnTls(tls, node)));
   const failed = (reason: string): void => log('certificates-refused', { reason });
-  const revoked = await openRevoked(tls, options, { changed: () => log('certificates-renewed', { revoked: revoked.file }), failed });
+  const reader = new TlsFileReader();
+  const revoked = await openRevoked(tls, options, {
+    read: reader.read,
+    changed: () => log('certificates-renewed', { revoked: revoked.file }),
+    failed,
+  });
   const isRevoked: IsRevoked = (certificate, issuer) => revoked.has(certificate, issuer);
-  const identity = await TlsIdentity.open(tls, {
+  const files = { ...tls, [READ_FILE]: reader.read };
+  const identity = await TlsIdentity.open(files, {
     ...events,
     renewed: () => log('certificates-renewed', { certificate: tls.certificate, ...ownCertificate(identity) }),
     // Invalid new files are accepted if the current ones are invalid too, since that makes nothing worse.
@@ -120,6 +128,7 @@ export async function openTls(
     close: () => {
       clearInterval(timer);
       identity.close();
+      reader.close();
     },
   };
 }

@@ -6,6 +6,7 @@ import { deltasOf } from '#protocol';
 import { UpgradeFinalizer } from '../../consensus/node/membership/upgrade-finalizer.ts';
 import { Node, type NodeOptions } from '../../consensus/node/node.ts';
 import type { StateStore } from '../../consensus/ports/state-store.ts';
+import { ELECTION_TICKS, MEMBERS_MAX, TICK_MS } from '../../consensus/vocabulary/limits.ts';
 import type { Genesis } from '../../consensus/vocabulary/types.ts';
 import { type DataDirectory, openDataDirectory } from '../../log/data-directory.ts';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
@@ -24,9 +25,11 @@ import { AUDIT_CLOSE_MS, AuditLog } from '../shared/audit/audit-log.ts';
 import { closeWithTimeout } from '../shared/close-with-timeout.ts';
 import { descriptorBudget } from '../shared/descriptor-budget.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../shared/exit.ts';
+import { watchExit } from '../shared/exit-watchdog.ts';
 import { tuneGc } from '../shared/gc-tuning.ts';
 import { outputPathOf } from '../shared/output-paths.ts';
 import { parentGone } from '../shared/parent-gone.ts';
+import { shareLookups } from '../shared/shared-lookups.ts';
 import { createsDirectory, SET_MUST_EXIST } from './archive/archive-config.ts';
 import type { NodeArchive, NodeArchiveOptions } from './archive/node-archive.ts';
 import { tuneCompiler } from './compiler-tuning.ts';
@@ -50,6 +53,7 @@ import { Peers } from './serve-peers.ts';
 import { listenToSignals } from './serve-signals.ts';
 import { connectTls, type NodeTls, openTls } from './serve-tls.ts';
 import { loadConfig, resolvePodNodeId, type ServerConfig } from './server-config.ts';
+import { StopDeadline } from './stop-deadline.ts';
 import { TraceFile } from './trace-file.ts';
 import type { NodeTracing } from './tracing/node-tracing.ts';
 import { tracingSettings } from './tracing/tracing-settings.ts';
@@ -81,10 +85,12 @@ export async function runNode(
 ): Promise<ExitCode> {
   tuneGc(memoryLimitOf('self'));
   tuneCompiler();
+  shareLookups();
+  const startWatchdog = watchExit();
   const loaded = await loadConfig(args.config, context.env);
   const wasReassigned = loaded.pod !== undefined && (await wipeIfReassigned(loaded.node.data));
   const config = await resolvePodNodeId(loaded);
-  const nodeLog = openLog(config);
+  const nodeLog = await openLog(config);
   const audit = new AuditLog({ path: config.audit.file, node: config.node.id, log: nodeLog.log });
   const log: Log = (event, fields, message) => {
     audit.handleEvent(event, fields);
@@ -92,27 +98,38 @@ export async function runNode(
   };
   if (wasReassigned) log('place-taken', { place: loaded.node.id });
   const signal = args.exitWithParent ? AbortSignal.any([context.signal, parentGone()]) : context.signal;
-  const exitNow = exitNowWith(log, args);
+  // Standard error may be the same hung file as the log, and a write to it would block.
+  const flushLog = (): void => {
+    if (!nodeLog.flush()) startWatchdog();
+  };
+  const exitNow = exitNowWith({ log, flushLog }, args);
+  let auditClosed: Promise<void> | undefined;
+  const closeAudit = (): Promise<void> => (auditClosed ??= closeWithTimeout(() => audit.close(), AUDIT_CLOSE_MS));
+  let failure: unknown;
+  const deadline = new StopDeadline(signal, () => {
+    log('stop-timed-out');
+    void closeAudit().then(() => (failure === undefined ? process.exit(EXIT.ok) : exitNow(failure)));
+  });
   process.on('uncaughtException', exitNow);
   process.on('unhandledRejection', exitNow);
-  const opened: Closer[] = [
-    listenToSignals(nodeLog, { config, env: context.env, reopen: () => audit.reopen() }),
-    () => closeWithTimeout(() => audit.close(), AUDIT_CLOSE_MS),
-  ];
+  const opened: Closer[] = [listenToSignals(nodeLog, { config, env: context.env, reopen: () => audit.reopen() }), closeAudit];
   try {
     const trace = openTrace(args.trace === undefined ? undefined : outputPathOf(args.trace, config.node.data), log, opened);
     const metrics = await openMetrics(config);
     const tracing = await openTracing(config, { log, opened, env: context.env });
-    await serve(config, { log, signal, env: context.env, opened, exitNow, trace, audit, metrics, tracing });
+    await serve(config, { log, signal, env: context.env, opened, exitNow, deadline, trace, audit, metrics, tracing });
     return EXIT.ok;
   } catch (error) {
+    failure = error;
     const mapped = serveError(error);
     const { code, message } = describeError(mapped);
     log('failed', { code, error: mapped instanceof CommandError ? undefined : stackOf(error) }, message);
     throw mapped;
   } finally {
+    deadline.restart();
     for (const close of opened.reverse()) await close();
     log('stopped');
+    flushLog();
   }
 }
 
@@ -125,6 +142,7 @@ interface ServeContext {
   readonly env: NodeJS.ProcessEnv;
   readonly opened: Closer[];
   readonly exitNow: (error: unknown) => never;
+  readonly deadline: StopDeadline;
   readonly trace: NodeOptions['trace'];
   readonly audit: AuditLog;
   readonly metrics: NodeMetrics | undefined;
@@ -232,12 +250,16 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   log('stopping');
   metrics?.stopping();
   if (pod !== undefined) {
+    // Leaving the cluster has its own, longer timeout.
+    context.deadline.cancel();
     const access = accessTo(pod, config);
     if (signal.aborted) await leaveIfScaledDown({ id: config.node.id, pod, ...access, env: context.env, removed: removed.signal, log });
     // Confirm the removal first: peers may have reported it prematurely, and deleting the data is irreversible.
     else if (await confirmRemoved(config.node.id, { since: directory.joined?.index ?? 0, ...access }))
       await reassignDirectory(pod, config, log);
   }
+  // Each attempt to transfer leadership can take an election timeout.
+  context.deadline.restart(MEMBERS_MAX * TICK_MS * (config.raft?.electionTicks ?? ELECTION_TICKS));
   // Transfer leadership while clients are still connected, so that they receive their pending responses and find the
   // new leader without a timeout.
   await node.transferAllLeadership();
@@ -467,12 +489,16 @@ async function startNode(
  * After a failed fsync or a violated invariant, the node must not write or send anything more, so the process exits
  * immediately without cleanup.
  */
-function exitNowWith(log: Log, { supervised }: ServeArguments): (error: unknown) => never {
+function exitNowWith(
+  { log, flushLog }: { readonly log: Log; readonly flushLog: () => void },
+  { supervised }: ServeArguments,
+): (error: unknown) => never {
   return (error) => {
     const mapped = serveError(error);
     const { code, message, hint, exit } = describeError(supervised === true ? supervisedError(mapped) : mapped);
     const next = hint === '' ? undefined : hint;
     log('failed', { code, next, error: stackOf(error) }, message);
+    flushLog();
     process.stderr.write(escapedText(`ledgerline: ${code}: ${message}${next === undefined ? '' : `\n  ${next}`}\n`));
     process.exit(exit === EXIT.ok ? EXIT.failed : exit);
   };

@@ -102,8 +102,11 @@ export interface ServerConfig {
   readonly accounts: { readonly limitsRole: LimitsRole };
 }
 
-/** Reads, merges and validates a configuration. Throws a `CommandError` with the file, key and expected value. */
-export async function loadConfig(file: string, env: NodeJS.ProcessEnv): Promise<ServerConfig> {
+/**
+ * Reads, merges and validates a configuration. Throws a `CommandError` with the file, key and expected value. A reload
+ * passes the `running` configuration.
+ */
+export async function loadConfig(file: string, env: NodeJS.ProcessEnv, running?: ServerConfig): Promise<ServerConfig> {
   const path = pathOf(file);
   let bytes: Buffer;
   let text: string;
@@ -113,8 +116,8 @@ export async function loadConfig(file: string, env: NodeJS.ProcessEnv): Promise<
   } catch (cause) {
     throw configError(`${path}: cannot be read: ${messageOf(cause)}`, cause);
   }
-  const config = parseConfig(text, { file: path, env });
-  if (isUtf8(bytes) || bytes.includes(0)) return config;
+  const config = parseConfig(text, { file: path, env, running });
+  if (running !== undefined || isUtf8(bytes) || bytes.includes(0)) return config;
   // Versions before 0.1.0 read every file as UTF-8, and may have created a data directory with a garbled name, which
   // contains acknowledged transactions.
   const garbled = parseConfig(bytes.toString('utf8'), { file: path, env }).node.data;
@@ -122,7 +125,10 @@ export async function loadConfig(file: string, env: NodeJS.ProcessEnv): Promise<
 }
 
 /** Like `loadConfig`, for text that the caller has already read. */
-export function parseConfig(text: string, options: { readonly file: string; readonly env: NodeJS.ProcessEnv }): ServerConfig {
+export function parseConfig(
+  text: string,
+  options: { readonly file: string; readonly env: NodeJS.ProcessEnv; readonly running?: ServerConfig | undefined },
+): ServerConfig {
   try {
     return configOf(parseDocument(text, options.file), options);
   } catch (error) {
@@ -142,7 +148,7 @@ function dropEmptySections(document: Record<string, unknown>): void {
   if (typeof cluster === 'object' && cluster !== null && 'limits' in cluster && cluster.limits === null) delete cluster.limits;
 }
 
-function configOf(document: Record<string, unknown>, { file, env }: Parameters<typeof parseConfig>[1]): ServerConfig {
+function configOf(document: Record<string, unknown>, { file, env, running }: Parameters<typeof parseConfig>[1]): ServerConfig {
   dropEmptySections(document);
   const origins = applyVariables(document, env);
   const result = schema.safeParse(document);
@@ -202,16 +208,20 @@ function configOf(document: Record<string, unknown>, { file, env }: Parameters<t
     tracing,
     accounts: { limitsRole: accounts.limitsRole },
   };
-  checkOutputPaths(config, origins);
+  // The check blocks the event loop if a volume hangs, so a reload checks only the path that it changes.
+  if (running === undefined) checkOutputPaths(config, origins);
+  else if (config.log.file !== running.log.file) checkOutputPaths({ file, node: config.node, log: config.log }, origins);
   return config;
 }
 
+type OutputPaths = Pick<ServerConfig, 'file' | 'node' | 'log'> & Partial<ServerConfig>;
+
 /** Throws if the node would create a file that prevents it, or another node, from starting. */
-function checkOutputPaths({ file, node, log, audit, archive }: ServerConfig, origins: ReadonlyMap<string, string>): void {
+function checkOutputPaths({ file, node, log, audit, archive }: OutputPaths, origins: ReadonlyMap<string, string>): void {
   const url = archive && parseArchiveUrl(archive.settings.url);
   const outputs = [
     { key: 'log.file', kind: 'file', path: log.file },
-    { key: 'audit.file', kind: 'file', path: audit.file },
+    { key: 'audit.file', kind: 'file', path: audit?.file },
     { key: 'archive.url', kind: 'directory', path: url?.kind === 'file' ? url.path : undefined },
   ];
   for (const { key, kind, path } of outputs) {

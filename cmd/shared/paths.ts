@@ -35,7 +35,12 @@ export function checkLocal(text: string): void {
  */
 export function pathOf(text: string, base = '.'): string {
   const literal = resolve(base, text);
-  if (text === '' || !existsSync(literal)) checkLocal(text);
+  try {
+    checkLocal(text);
+  } catch (error) {
+    // An ordinary path is not looked up, because its volume may hang.
+    if (text === '' || !existsSync(literal)) throw error;
+  }
   const home = /^(?:~|\$HOME|\$\{HOME\})(?=[/\\]|$)/.exec(text)?.[0];
   const shell = SHELL_PREFIX.exec(text)?.[0];
   if ((home === undefined && shell === undefined) || existsSync(literal)) return literal;

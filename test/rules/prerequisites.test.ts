@@ -9,7 +9,7 @@ const EXEMPT = /^(bench\/|processes\/kubernetes\/(?!.*\.test\.ts)|unit\/runner\/
 /** Every machine has these. */
 const BASIC_PROGRAMS = ['sh', '/bin/sh', 'git', 'npm', 'npx', 'make', 'cp', 'df', 'mkfifo', 'ps', 'tar'];
 /** Only helpers start these. The tests that call the helpers are checked through `USES`. */
-const HELPER_PROGRAMS = ['openssl', 'promtool', 'setpriv', 'ldd', 'umount', 'python3', 'helm'];
+const HELPER_PROGRAMS = ['openssl', 'promtool', 'setpriv', 'ldd', 'umount', 'python3', 'helm', 'gcc'];
 const SPAWN = /(?<![.#\w])(?:spawn|spawnSync|execFile|execFileSync|execute|promisify\(execFile\))\(\s*'([\w./-]+)'/g;
 
 /** The programs that a test may start itself, with their prerequisites. */
@@ -28,6 +28,7 @@ const PROGRAMS: Readonly<Record<string, Prerequisite>> = {
 /** The helpers that a test may call, with a part of the name of their prerequisites. */
 const USES: readonly (readonly [RegExp, string])[] = [
   [/\bPki\.make\(/, 'OpenSSL'],
+  [/\bfaultyVolume\(/, 'GCC'],
   [/\bopenBrowser\(/, 'Chromium'],
   [/\bTestPostgres\.start\(/, 'PostgreSQL'],
   [/\bstartPgBouncer\(/, 'PgBouncer'],

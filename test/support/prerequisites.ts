@@ -48,6 +48,7 @@ const PROBES = {
   'xfs on a loop device': () => canMount('xfs'),
   strace: () => succeeds('strace', '-qq', '-o', '/dev/null', '-e', 'inject=fdatasync:error=EIO', 'true'),
 
+  'GCC with glibc': () => /linux-gnu|redhat-linux/.test(outputOf('gcc', '-dumpmachine')),
   OpenSSL: () => areOnPath('openssl'),
   curl: () => /^curl (7\.(7[1-9]|[89]\d)|[89]\.)/.test(outputOf('curl', '--version')),
   jq: () => areOnPath('jq'),

@@ -33,17 +33,24 @@ const OTHER_CONTENT: readonly (readonly [RegExp, string])[] = [
   [/CRL/, 'it is a certificate revocation list'],
 ];
 
+type ReadFile = (path: string) => Promise<Buffer>;
+
+/** An internal key of the `tls` option, with which a node or gateway reads the files outside the thread pool. */
+export const READ_FILE = Symbol('read file');
+
+export type TlsFiles = TlsOptions & { readonly [READ_FILE]?: ReadFile | undefined };
+
 /** Reads and checks the files. Throws INVALID. */
-export async function loadTls(options: TlsOptions): Promise<SecureContextOptions> {
+export async function loadTls(options: TlsFiles): Promise<SecureContextOptions> {
   if (typeof options !== 'object' || options === null) throw invalid(`tls: expected { ca, certificate, key }, found ${shown(options)}`);
   if (options.plain !== undefined && options.plain !== 'accepted')
     throw invalid(`tls.plain: expected 'accepted', found ${shown(options.plain)}`);
-  const [caSource, chainSource, keySource, passphrase] = await Promise.all([
-    readSource('ca', options.ca),
-    readSource('certificate', options.certificate),
-    readSource('key', options.key),
-    readPassphrase(options.passphraseFile),
-  ]);
+  const { ca: caFile, certificate: chainFile, key: keyFile, passphraseFile, [READ_FILE]: read = readFile } = options;
+  // One at a time, so that a hung volume occupies only one thread of the pool.
+  const caSource = await readSource('ca', caFile, read);
+  const chainSource = await readSource('certificate', chainFile, read);
+  const keySource = await readSource('key', keyFile, read);
+  const passphrase = await readPassphrase(passphraseFile, read);
   const authorities = certificatesOf(caSource);
   const certificates = certificatesOf(chainSource).map(({ certificate }) => certificate);
   const key = privateKeyOf(keySource, passphrase);
@@ -93,7 +100,7 @@ function withTrustSettings(certificate: X509Certificate): string {
   return encodePem({ label: 'TRUSTED CERTIFICATE', headers: [], der: Buffer.concat([certificate.raw, sequence(sequence(purposes))]) });
 }
 
-async function readSource(name: 'ca' | 'certificate' | 'key', value: unknown): Promise<Source> {
+async function readSource(name: 'ca' | 'certificate' | 'key', value: unknown, read: ReadFile): Promise<Source> {
   if (typeof value !== 'string' || value === '') {
     const found = value instanceof Uint8Array ? ', found a Buffer: pass its path, or read the file as utf8' : '';
     throw invalid(`tls.${name}: expected the path of a PEM file, or its text${found}`);
@@ -102,18 +109,18 @@ async function readSource(name: 'ca' | 'certificate' | 'key', value: unknown): P
   // A key without its BEGIN line looks like a path, and must not appear in a message.
   const label = /[A-Za-z0-9+/]{64}/.test(value) ? 'the text' : value;
   try {
-    return { where: `tls.${name}: ${label}`, bytes: await readFile(value) };
+    return { where: `tls.${name}: ${label}`, bytes: await read(value) };
   } catch (cause) {
     throw invalid(`tls.${name}: ${label} cannot be read: ${messageOf(cause).replaceAll(value, label)}`);
   }
 }
 
 /** The first line of the file, as `openssl -passin file:` reads it. */
-async function readPassphrase(file: unknown): Promise<string | undefined> {
+async function readPassphrase(file: unknown, read: ReadFile): Promise<string | undefined> {
   if (file === undefined) return undefined;
   if (typeof file !== 'string' || file === '') throw invalid('tls.passphraseFile: expected the path of a file');
   try {
-    return (await readFile(file, 'utf8')).split(/\r?\n/)[0];
+    return (await read(file)).toString().split(/\r?\n/)[0];
   } catch (cause) {
     // The value may be the passphrase itself, so the message leaves it out.
     const code = cause instanceof Error && 'code' in cause ? cause.code : 'unknown error';

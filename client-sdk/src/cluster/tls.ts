@@ -2,10 +2,9 @@
 // role and CN the name. tls-files.ts parses the files, and dial-credentials.ts performs the handshake.
 import { createSecureContext, type PeerCertificate, type SecureContext, type SecureContextOptions, type TLSSocket } from 'node:tls';
 import type { ChannelCredentials } from '@grpc/grpc-js';
-import type { TlsOptions } from '../api/api-connect.ts';
 import { messageOf } from '../api/stopped-error.ts';
 import { DialCredentials } from './dial-credentials.ts';
-import { loadTls } from './tls-files.ts';
+import { loadTls, READ_FILE, type TlsFiles } from './tls-files.ts';
 
 /** The O in the subject of every node certificate. */
 export const NODE_ORGANIZATION = 'ledgerline-node';
@@ -34,7 +33,7 @@ export class TlsIdentity {
   readonly secureContext: SecureContext;
   /** As in `TlsOptions.plain`. */
   readonly isPlainAccepted: boolean;
-  readonly #files: TlsOptions;
+  readonly #files: TlsFiles;
   readonly #events: TlsEvents;
   readonly #listeners = new Set<(options: SecureContextOptions) => void>();
   readonly #timer: NodeJS.Timeout;
@@ -44,8 +43,8 @@ export class TlsIdentity {
   #reported = '';
   #isReloading = false;
 
-  private constructor(files: TlsOptions, options: SecureContextOptions, events: TlsEvents) {
-    this.#files = { ca: files.ca, certificate: files.certificate, key: files.key, passphraseFile: files.passphraseFile };
+  private constructor(files: TlsFiles, options: SecureContextOptions, events: TlsEvents) {
+    this.#files = files;
     this.isPlainAccepted = files.plain === 'accepted';
     this.#options = options;
     this.#events = events;
@@ -54,10 +53,10 @@ export class TlsIdentity {
   }
 
   /** Throws INVALID, as `loadTls` does. */
-  static async open(files: TlsOptions, events: TlsEvents = {}): Promise<TlsIdentity> {
+  static async open(files: TlsFiles, events: TlsEvents = {}): Promise<TlsIdentity> {
     // Copied before the first `await`, because the caller may reuse the object. `loadTls` rejects a missing one.
-    const { ca, certificate, key, passphraseFile, plain } = files ?? {};
-    return new TlsIdentity({ ca, certificate, key, passphraseFile, plain }, await loadTls(files), events);
+    const { ca, certificate, key, passphraseFile, plain, [READ_FILE]: read } = files ?? {};
+    return new TlsIdentity({ ca, certificate, key, passphraseFile, plain, [READ_FILE]: read }, await loadTls(files), events);
   }
 
   get options(): SecureContextOptions {

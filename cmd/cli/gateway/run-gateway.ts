@@ -1,9 +1,12 @@
 // `ledgerline gateway`: runs a gateway until it is interrupted. Its URL goes to stdout, and its log to stderr.
+
 import { once } from 'node:events';
 import { startGateway } from '../../gateway/gateway.ts';
 import { openGatewayLog } from '../../gateway/gateway-log.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { watchExit } from '../../shared/exit-watchdog.ts';
 import { tuneGc } from '../../shared/gc-tuning.ts';
+import { shareLookups } from '../../shared/shared-lookups.ts';
 import { clientSettings } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
@@ -19,6 +22,8 @@ export async function runGateway(
   const settings = gatewaySettings(flags, env, { url, tls, deadlineMs: timeoutMs }, strictLevel);
   const gateway = await startGateway({ ...settings, timeZone: timeZone?.name }, openGatewayLog(process.stderr.fd));
   tuneGc();
+  shareLookups();
+  watchExit();
   // Log rotation sends SIGHUP, which would otherwise interrupt the command.
   if (settings.auditFile !== undefined) process.removeAllListeners('SIGHUP').on('SIGHUP', gateway.reopenAudit);
   try {

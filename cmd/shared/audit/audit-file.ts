@@ -1,9 +1,10 @@
 // Appends records to the audit log file without blocking callers. While the disk is full or slow, records wait in a
 // bounded queue; on overflow they are dropped and counted. The file is only appended to, so it can be marked
 // append-only.
-import { type FileHandle, open } from 'node:fs/promises';
+
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { hasCode } from '../../../log/format/errors.ts';
+import { FileThread } from '../file-thread.ts';
 import { type AuditPosition, type AuditRecord, CHAIN_START, lineAfter } from './audit-line.ts';
 import { interruptionOf, readEnd } from './last-line.ts';
 
@@ -45,7 +46,8 @@ export class AuditFile {
   readonly #queue: AuditRecord[] = [];
   /** The records in `#queue` that are bulk lines. */
   readonly #bulk = new Set<AuditRecord>();
-  #file: FileHandle | undefined;
+  readonly #thread = new FileThread();
+  #file: number | undefined;
   /** The last complete line, or `undefined` until the file has been read. */
   #end: AuditPosition | undefined;
   /** The batch being written. `#written` counts its bytes that are already in the file. */
@@ -59,6 +61,7 @@ export class AuditFile {
   #needsReopen = false;
   #hasFailed = false;
   #isClosing = false;
+  #isClosed = false;
   #isWriting = false;
   #writing: Promise<void> | undefined;
   #retry: NodeJS.Timeout | undefined;
@@ -106,8 +109,16 @@ export class AuditFile {
       await this.#writing;
     }
     clearTimeout(this.#retry);
-    await this.#file?.close().catch(() => undefined);
-    this.#file = undefined;
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    await this.#writing;
+    await this.#closeFile(this.#file);
+    this.#thread.close();
+  }
+
+  /** Never rejects. The descriptor is released even if the call fails, so it must not be closed again. */
+  async #closeFile(file: number | undefined): Promise<void> {
+    if (file !== undefined) await this.#thread.call('close', file).catch(() => undefined);
   }
 
   #timestamped(record: AuditRecord): AuditRecord {
@@ -120,7 +131,7 @@ export class AuditFile {
   }
 
   #write(): void {
-    if (this.#isWriting) return;
+    if (this.#isWriting || this.#isClosed) return;
     this.#isWriting = true;
     clearTimeout(this.#retry);
     this.#writing = this.#writeAll();
@@ -136,7 +147,7 @@ export class AuditFile {
         const before = this.#end;
         while (await this.#writeNext(file)) slow.refresh();
         if (this.#end === undefined || this.#end === before) continue;
-        await sync(file);
+        await sync(this.#thread, file);
         this.#options.wrote(this.#end);
       } while (this.#queue.length > 0 || this.#needsReopen);
       if (this.#hasFailed) this.#options.recovered();
@@ -155,32 +166,31 @@ export class AuditFile {
   }
 
   /** Returns the file to write to. A partly written batch is always completed in the same file. */
-  async #opened(): Promise<FileHandle> {
+  async #opened(): Promise<number> {
     if (this.#file !== undefined && (!this.#needsReopen || this.#written > 0)) return this.#file;
     this.#needsReopen = false;
-    let file: FileHandle | undefined;
+    let file: number | undefined;
     try {
-      file = await open(this.#options.path, 'a+', 0o600);
+      file = await this.#thread.call('open', this.#options.path, 'a+', 0o600);
       await this.#resumeIn(file);
     } catch (error) {
       this.#needsReopen = true;
-      await file?.close();
+      await this.#closeFile(file);
       throw error;
     }
-    await this.#file?.close();
+    await this.#closeFile(this.#file);
     this.#file = file;
     return file;
   }
 
-  async #resumeIn(file: FileHandle): Promise<void> {
-    const stat = await file.stat();
-    const size = stat.isFile() ? stat.size : 0;
+  async #resumeIn(file: number): Promise<void> {
+    const size = await this.#thread.call('size', file);
     if (this.#end !== undefined) {
       // Write a line to a new file immediately, so that the next startup can find the end of the chain there.
       if (size === 0 && this.#end.number > 0) this.#queue.unshift(this.#timestamped({ event: 'continued' }));
       return;
     }
-    const end = await readEnd(file, size);
+    const end = await readEnd(this.#thread, { fd: file, size });
     const interruption = interruptionOf(end);
     if (interruption !== undefined) this.#queue.unshift(this.#timestamped(interruption));
     this.#lacksNewline = size > 0 && !end.endsWithNewline;
@@ -188,13 +198,13 @@ export class AuditFile {
   }
 
   /** Returns false if there is nothing to write to this file. */
-  async #writeNext(file: FileHandle): Promise<boolean> {
+  async #writeNext(file: number): Promise<boolean> {
     if (this.#written === 0) {
       if (this.#queue.length === 0 || this.#needsReopen) return false;
       this.#next = this.#nextBatch();
     }
     const { number, digest, count, bytes } = this.#next;
-    while (this.#written < bytes.length) this.#written += (await file.write(bytes, this.#written)).bytesWritten;
+    while (this.#written < bytes.length) this.#written += await this.#thread.call('write', file, bytes.subarray(this.#written));
     this.#written = 0;
     this.#lacksNewline = false;
     this.#end = { number, digest };
@@ -217,9 +227,9 @@ export class AuditFile {
 }
 
 /** Ignores EINVAL, because pipes and some devices do not support fsync. */
-async function sync(file: FileHandle): Promise<void> {
+async function sync(thread: FileThread, file: number): Promise<void> {
   try {
-    await file.datasync();
+    await thread.call('datasync', file);
   } catch (error) {
     if (!hasCode(error, 'EINVAL')) throw error;
   }

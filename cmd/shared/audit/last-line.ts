@@ -1,6 +1,6 @@
 // Finds the last complete line of an audit log, so that the node can continue the chain at startup. After a crash, a
 // torn line may follow it. The torn line stays in the file, and the next line records its digest.
-import type { FileHandle } from 'node:fs/promises';
+import type { FileThread } from '../file-thread.ts';
 import { type AuditPosition, type AuditRecord, CHAIN_START, digestOf, readLine } from './audit-line.ts';
 
 /** The initial and the maximum size of the tail that is searched for the last line. */
@@ -17,12 +17,11 @@ export interface LogEnd {
   readonly endsWithNewline: boolean;
 }
 
-export async function readEnd(file: FileHandle, size: number): Promise<LogEnd> {
+export async function readEnd(thread: FileThread, { fd, size }: { readonly fd: number; readonly size: number }): Promise<LogEnd> {
   if (size === 0) return { last: CHAIN_START, rest: Buffer.alloc(0), endsWithNewline: true };
   for (let wanted = READ_BYTES; ; wanted *= 4) {
     const length = Math.min(wanted, size);
-    const { bytesRead, buffer } = await file.read(Buffer.alloc(length), 0, length, size - length);
-    const bytes = buffer.subarray(0, bytesRead);
+    const bytes = Buffer.from(await thread.call('read', fd, { position: size - length, length }));
     const found = endOf(bytes);
     if (found !== undefined) return found;
     if (length === size || length >= READ_BYTES_MAX) {

@@ -1,7 +1,8 @@
 // The node's logger: a failed write never terminates the node.
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { closeSync, constants, openSync, readSync } from 'node:fs';
+import { closeSync, constants, openSync, readFileSync, readSync } from 'node:fs';
 import { mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,13 +11,16 @@ import { openLog } from '../../../../cmd/server/node-logger.ts';
 import type { ServerConfig } from '../../../../cmd/server/server-config.ts';
 import { lineWriter } from '../../../../cmd/shared/line-writer.ts';
 import { needs } from '../../../support/prerequisites.ts';
+import { until } from '../../../support/until.ts';
 
 test('a log line has no control or direction characters, and keeps its value', async (context) => {
   const folder = await mkdtemp(join(tmpdir(), 'ledgerline-lines-'));
   context.after(() => rm(folder, { recursive: true, force: true }));
   const path = join(folder, 'node.log');
   const fd = openSync(path, 'w');
-  lineWriter(fd).write(`${JSON.stringify({ msg: 'a\u009b\u202eb' })}\n`);
+  const to = lineWriter(fd);
+  to.write(`${JSON.stringify({ msg: 'a\u009b\u202eb' })}\n`);
+  await until(to.flush);
   closeSync(fd);
   assert.equal(await readFile(path, 'utf8'), '{"msg":"a\\u009b\\u202eb"}\n');
 });
@@ -26,28 +30,38 @@ test('a rotated log is reopened, optionally with another level or destination', 
   context.after(() => rm(folder, { recursive: true, force: true }));
   const file = join(folder, 'node.log');
   const messagesIn = async (name: string) => (await readFile(join(folder, name), 'utf8')).match(/(?<="msg":")[a-z]+/g)?.join();
-  const { log, reconfigure } = openLog({ node: { id: 'n1' }, log: { level: 'info', file } } as ServerConfig);
+  const { log, reconfigure, flush } = await openLog({ node: { id: 'n1' }, log: { level: 'info', file } } as ServerConfig);
   log('serving', {}, 'one');
   await rename(file, join(folder, 'old'));
   log('serving', {}, 'two');
-  reconfigure({ level: 'warn', file });
+  await until(flush);
+  await reconfigure({ level: 'warn', file });
   log('serving', {}, 'three');
   log('removed', {}, 'four');
-  assert.throws(() => reconfigure({ level: 'info', file: join(folder, 'none', 'node.log') }), { code: 'LOG_FILE' });
+  await assert.rejects(reconfigure({ level: 'info', file: join(folder, 'none', 'node.log') }), { code: 'LOG_FILE' });
   log('removed', {}, 'five');
+  await until(flush);
   assert.deepEqual([await messagesIn('old'), await messagesIn('node.log')], ['one,two', 'four,five']);
-  reconfigure({ level: 'silent' });
+  await reconfigure({ level: 'silent' });
 });
 
 const FULL = '/dev/full';
 
-test('lines are in the file when the call returns', async (context) => {
+test('lines are in the file when the call returns, if the file keeps up', async (context) => {
   const folder = await mkdtemp(join(tmpdir(), 'ledgerline-lines-'));
   context.after(() => rm(folder, { recursive: true, force: true }));
   const fd = openSync(join(folder, 'log'), 'w');
   context.after(() => closeSync(fd));
-  lineWriter(fd).write('one\n');
-  assert.equal(await readFile(join(folder, 'log'), 'utf8'), 'one\n');
+  const to = lineWriter(fd);
+  let count = 0;
+  // The wait is short, so a loaded machine misses it for some lines.
+  await until(() => {
+    for (let inTime = 0; inTime < 5; inTime++) {
+      to.write('one\n');
+      if (readFileSync(join(folder, 'log'), 'utf8') !== 'one\n'.repeat(++count)) return false;
+    }
+    return true;
+  });
 });
 
 // Regression test: the data and the log shared a full disk. The node should have become read-only, but crashed when it
@@ -56,7 +70,11 @@ test('logging to a full disk does not throw', { skip: needs('/dev/full') }, (con
   const fd = openSync(FULL, 'w');
   const to = lineWriter(fd);
   // The writer retries later. By then the descriptor could belong to a file of another test.
-  context.after(() => closeSync(to.moveTo(openSync(devNull, 'w'))));
+  context.after(async () => {
+    to.moveTo(openSync(devNull, 'w'));
+    await until(to.flush);
+    closeSync(fd);
+  });
   for (let count = 0; count < 3; count++) to.write('too little space is free\n');
 });
 
