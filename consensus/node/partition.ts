@@ -50,6 +50,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
     const { id, partition, conditions, timers, timing, keyIndex, transport, observe } = options;
     const fitness = new ReplicaFitness({
       ...conditions,
+      archive: options.archive,
       id,
       partition,
       timeoutMs: fitnessTimeoutMs(timing),

@@ -155,6 +155,8 @@ export interface PartitionArchive {
   readonly history: ArchivedHistory;
   /** `undefined` if this node only reads the archive from which its cluster was restored. */
   readonly progress: ArchiveProgress | undefined;
+  /** Reads one small object of the node's own archive, bypassing all caches. Rejects if that fails. */
+  probe?(): Promise<void>;
   /** The status of such a node, which has one only while the audit of that archive fails. */
   sourceStatus?(): ArchiveStatus | undefined;
 }

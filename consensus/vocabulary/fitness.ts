@@ -12,6 +12,7 @@ interface Consequences {
 }
 
 export const UNFIT_REASONS = {
+  'unreachable-archive': { rank: 1, canServe: true, canAcknowledge: true },
   'wrong-clock': { rank: 1, canServe: true, canAcknowledge: true },
   'slow-disk': { rank: 2, canServe: true, canAcknowledge: true },
   lagging: { rank: 3, canServe: false, canAcknowledge: true },

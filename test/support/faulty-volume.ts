@@ -1,6 +1,6 @@
 // Makes the files below a path hang, crawl or fill up for real processes, through faulty-volume.c.
 import { execFileSync } from 'node:child_process';
-import { rm, symlink } from 'node:fs/promises';
+import { rename, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type CleanupScope, temporaryDirectory } from './processes.ts';
 
@@ -17,10 +17,12 @@ export async function faultyVolume(scope: CleanupScope): Promise<FaultyVolume> {
   const directory = await temporaryDirectory(scope);
   const env = { LD_PRELOAD: join(directory, 'faults.so'), FAULTY_VOLUME: join(directory, 'fault') };
   execFileSync('gcc', ['-shared', '-fPIC', '-o', env.LD_PRELOAD, 'test/support/faulty-volume.c', '-ldl']);
-  const heal = () => rm(env.FAULTY_VOLUME, { force: true });
   return {
     env,
-    heal,
-    inject: (fault, pathPrefix, pid = 0) => heal().then(() => symlink(`${fault} ${pid} ${pathPrefix}`, env.FAULTY_VOLUME)),
+    heal: () => rm(env.FAULTY_VOLUME, { force: true }),
+    inject: async (fault, pathPrefix, pid = 0) => {
+      await symlink(`${fault} ${pid} ${pathPrefix}`, join(directory, 'next'));
+      await rename(join(directory, 'next'), env.FAULTY_VOLUME);
+    },
   };
 }

@@ -99,7 +99,14 @@ export class NodeArchive {
       openEarlier: (earlier) => this.#connections.openEarlier(earlier),
       onSkipped: (kind, { message }) => this.#options.log(`archive-${kind}-skipped`, { partition, why: message }),
     });
-    if (own !== undefined) return { history, progress: this.#createArchiver(partition, own, history) };
+    if (own !== undefined) {
+      const probe = async () => {
+        const archive = await this.#connections.openOwn(own);
+        if (archive === undefined) throw new Error(`${own.settings.url} holds no archive`);
+        await archive.checkIdentity();
+      };
+      return { history, probe, progress: this.#createArchiver(partition, own, history) };
+    }
     const audit = this.#createSourceAudit(partition, history);
     return { history, progress: undefined, sourceStatus: () => audit?.status() };
   };

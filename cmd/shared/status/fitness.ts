@@ -20,6 +20,10 @@ const REASONS = new Map(
     lagging: { text: 'is lagging behind its peers', remedy: 'unless it is catching up, check its log, CPU and bandwidth' },
     'slow-disk': { text: 'has a much slower disk than its peers', remedy: 'check its volume for throttling and other workloads' },
     'wrong-clock': { text: 'has a wrong clock', remedy: 'set up NTP' },
+    'unreachable-archive': {
+      text: 'cannot read the archive',
+      remedy: 'check the store, and the mount, network and credentials of the node',
+    },
   } satisfies Record<UnfitReason, unknown>),
 );
 
@@ -74,6 +78,7 @@ function ownProblem({ id, unfit, storage }: NodeStatus, { clocks }: ClusterStatu
   if (!isLasting(unfit)) return [];
   // These two have messages with the free space and the skew, which also work for earlier releases.
   if (storage?.isFull || (unfit.reason === 'wrong-clock' && clocks?.differences.some(({ node }) => node === id))) return [];
+  if (unfit.reason === 'unreachable-archive' && storage?.archive?.failure !== undefined) return [];
   return [{ ...unfit, message: `${id} ${unfitText(unfit)}`, remedy: REASONS.get(unfit.reason)?.remedy ?? 'read its log' }];
 }
 

@@ -3,10 +3,12 @@
 
 import type { Status } from '../../core/interface.ts';
 import { isQuorum } from '../../core/quorum.ts';
+import type { PartitionArchive } from '../../ports/archive.ts';
 import type { Configuration } from '../../vocabulary/configuration.ts';
 import { type BrokenLinks, consequencesOf, type FitnessReport, type Unfit, type UnfitReason } from '../../vocabulary/fitness.ts';
 import type { PeerMessage } from '../../vocabulary/messages.ts';
 import type { NodeId } from '../../vocabulary/types.ts';
+import { ArchiveWatch } from './archive-watch.ts';
 import { type FitnessEvent, FitnessEvents } from './fitness-events.ts';
 import { LagWatch } from './lag-watch.ts';
 import { isAcknowledgement, PeerReports } from './peer-reports.ts';
@@ -26,6 +28,7 @@ export interface ReplicaFitnessOptions extends NodeConditions {
   /** See `fitnessTimeoutMs`. */
   readonly timeoutMs: number;
   readonly monotonic: () => number;
+  readonly archive?: PartitionArchive | undefined;
   readonly isLoading: () => boolean;
   readonly observe: (event: FitnessEvent) => void;
 }
@@ -34,6 +37,7 @@ type CoreStatus = Pick<Status, 'role' | 'appliedIndex' | 'configuration'>;
 
 export class ReplicaFitness {
   readonly meters: StorageWatch['meters'];
+  readonly archive: ArchiveWatch;
   readonly reports: PeerReports;
   /** The sum of the intervals between checks: a clock that stops while the process is paused. */
   nowMs = 0;
@@ -55,6 +59,7 @@ export class ReplicaFitness {
     this.#lag = new LagWatch(timeoutMs);
     this.#events = new FitnessEvents(partition, observe);
     this.meters = this.#storage.meters;
+    this.archive = new ArchiveWatch(options.archive);
     this.reports = new PeerReports(timeoutMs);
     this.#report = this.#newReport(undefined, 0);
   }
@@ -68,7 +73,8 @@ export class ReplicaFitness {
     if (isLoading()) return 'loading';
     if (this.#lag.isLagging) return 'lagging';
     if (this.#storage.isSlow) return 'slow-disk';
-    return isClockSkewed(id) ? 'wrong-clock' : undefined;
+    if (isClockSkewed(id)) return 'wrong-clock';
+    return this.archive.isUnreachable ? 'unreachable-archive' : undefined;
   }
 
   get unfit(): Unfit | undefined {
@@ -86,6 +92,8 @@ export class ReplicaFitness {
     const peers = this.reports.typicalTimes();
     this.#storage.check(interval, peers);
     this.#lag.check({ elapsedMs, appliedIndex, peerIndex: this.reports.appliedIndex, peerWaitMs: peers.waitMs });
+    const lacksArchive = (node: NodeId) => this.reasonOf(node) === 'unreachable-archive';
+    this.archive.check(elapsedMs, () => status?.role !== 'leader' && this.reports.senders.some(lacksArchive));
     this.isCutOff = status !== undefined && this.#isNetworkStalled(status);
 
     const before = this.#lastChecked;
@@ -138,11 +146,15 @@ export class ReplicaFitness {
   /** A peer that does nearly as badly is not fitter, although it may not have reached its limit yet. */
   isFitter(node: NodeId): boolean {
     const { reason } = this;
+    // An outage of the archive must not keep a leader whose clock is wrong.
+    if (reason === 'wrong-clock' && this.reasonOf(node) === 'unreachable-archive') return true;
     if (consequencesOf(this.reasonOf(node)).rank >= consequencesOf(reason).rank) return false;
     const report = this.reports.of(node);
     if (reason === 'stalled-disk') return report === undefined || this.#storage.waitsLongerThan(report);
     if (reason === 'lagging') return report === undefined || report.appliedIndex >= this.#lag.goalIndex;
     if (reason === 'slow-disk') return report !== undefined && this.#storage.writesSlowerThan(report);
+    // An earlier release does not report whether it reaches the archive.
+    if (reason === 'unreachable-archive') return report !== undefined;
     return true;
   }
 

@@ -125,7 +125,7 @@ export class HistoryReader {
     const history = this.#context.archive?.history;
     if (history === undefined || isGone()) return undefined;
     try {
-      return await this.#fetches.run(key, () => request(history), wait);
+      return await this.#fetches.run(key, () => this.#context.fitness.archive.trackRead(request(history)), wait);
     } catch (error) {
       if (isGone()) return undefined;
       throw error;

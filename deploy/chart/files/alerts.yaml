@@ -157,10 +157,10 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: entries on the disk of {{ $labels.node }} were corrupt"
           description: "Repair is automatic, but the disk may be failing: docs/operating/runbook.md."
-      # A full disk and a wrong clock have their own alerts. A node of a large ledger loads for minutes at every start.
+      # Disk space, clocks and the archive have their own alerts. A large ledger loads for minutes at every start.
       - alert: LedgerlineNodeUnfit
         expr: >-
-          group by (job, node) (ledgerline_unfit_seconds{reason!~"full-disk|wrong-clock|loading"} >= 10
+          group by (job, node) (ledgerline_unfit_seconds{reason!~"full-disk|wrong-clock|unreachable-archive|loading"} >= 10
           or ledgerline_unfit_seconds{reason="loading"} >= 600)
         for: 1m
         labels: { severity: warning }
