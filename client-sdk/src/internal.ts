@@ -27,6 +27,7 @@ export { ConsumerRecords, isOffsetOnly, offsetOf } from './derive/consume/consum
 export { measureLag } from './derive/lag.ts';
 export { leaseRecordKey, SDK_SPACE, withLease } from './derive/lease.ts';
 export { StateReporter } from './derive/state-reporter.ts';
+export { StoreTimeouts } from './derive/store-timeouts.ts';
 export { ConditionVariable } from './derive/view/condition-variable.ts';
 export { ROLLBACK_SUFFIX, VIEWS_VARIABLE } from './derive/view/forced-rollback.ts';
 export { boundToCluster, ON_SEARCH_END, parseCursor, positionInCluster, STATEMENT_OFFSET } from './input/cursor.ts';
@@ -40,7 +41,7 @@ export { compareRights, isSameRights, type ReadRights, rightsOf } from './read/r
 export { type HistoryEnd, parseTrustedDigest, readReceipt, trustedEnd } from './read/receipt-file.ts';
 export { checkUnscoped } from './read/scoped-transaction.ts';
 export { TailOverload } from './read/tail-overload.ts';
-export { isTransientError, stateOf } from './stores/postgres-errors.ts';
+export { isResponseTimeout, isTransientError, stateOf } from './stores/postgres-errors.ts';
 export { adoptAsSpace, RECORDS_TABLE, recordsTableOf } from './stores/postgres-records-table.ts';
 export { ONLY_SPACE } from './stores/space-name.ts';
 export { isTransientError as isTransientSqliteError } from './stores/sqlite-library.ts';

@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto';
 import type { Records, Store } from '../api/api-store.ts';
 import { messageOf } from '../api/stopped-error.ts';
 import { aborted, sleep } from '../cluster/backoff.ts';
+import type { StoreTimeouts } from './store-timeouts.ts';
 
 /** The namespace that holds the SDK's own records. */
 export const SDK_SPACE = 'ledgerline';
@@ -36,6 +37,8 @@ export interface LeaseOptions {
   readonly onWait?: (() => unknown) | undefined;
   /** Returns why this instance cannot reach the cluster, if it cannot. Never rejects. */
   readonly findOutage?: (() => Promise<Error | undefined>) | undefined;
+  /** The timeouts of the work, after which this instance yields the lease. */
+  readonly timeouts?: StoreTimeouts | undefined;
   /** Called when the store fails or does not respond, and while this instance has yielded the lease. */
   readonly onRetry?: ((cause: unknown) => void) | undefined;
 }
@@ -53,6 +56,12 @@ export async function withLease(options: LeaseOptions, work: (signal: AbortSigna
     const held = new AbortController();
     const holding = lease.hold(held);
     const watching = watchCluster(options, held);
+    let timeout: unknown;
+    if (options.timeouts !== undefined)
+      options.timeouts.onExceeded = (cause) => {
+        timeout = cause;
+        held.abort(cause);
+      };
     try {
       await work(AbortSignal.any([signal, held.signal]));
       if (!held.signal.aborted) return;
@@ -63,8 +72,15 @@ export async function withLease(options: LeaseOptions, work: (signal: AbortSigna
       await holding;
       await lease.release();
     }
+    if (timeout !== undefined && !signal.aborted) await waitForStandby(options, timeout, signal);
     await untilReachable(options, await watching, signal);
   }
+}
+
+/** Leaves the lease free for two polls of the other instances. */
+async function waitForStandby({ takeoverMs, onRetry }: LeaseOptions, cause: unknown, signal: AbortSignal): Promise<void> {
+  onRetry?.(cause);
+  await sleep((2 * takeoverMs) / RENEWALS_PER_LEASE, signal);
 }
 
 /** Runs until `held` is aborted. After a lasting outage it aborts `held` itself, and returns the cause. */
@@ -176,6 +192,9 @@ class Lease {
     try {
       const { store, takeoverMs } = this.#options;
       const change = async (_: unknown, records: Records): Promise<string | undefined> => {
+        // `get` locks the record, so a standby with a slow connection would delay the holder's renewals.
+        const polled = this.#isHeld ? undefined : (await records.list(this.#key)).get(this.#key);
+        if (polled !== undefined && !canAcquire(polled)) return polled;
         const text = await records.get(this.#key);
         if (canAcquire(text)) await records.set(this.#key, `${this.#id} ${++this.#renewals}`);
         return text;

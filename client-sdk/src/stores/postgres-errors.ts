@@ -74,6 +74,11 @@ export function isServerError(error: unknown): error is Error {
   return error instanceof Error && 'severity' in error;
 }
 
+/** Whether the store or the driver gave up waiting for a response. */
+export function isResponseTimeout(error: unknown): boolean {
+  return error instanceof Error && /^(?:Query read timeout|PostgreSQL did not respond)/.test(error.message);
+}
+
 export function isTransientError(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   if (isStalePlan(error)) return true;

@@ -1,5 +1,6 @@
 // The `db` that the service's functions receive: a proxy for a `pg` client. It checks each statement before sending it,
 // tracks the statements in flight, and classifies their failures.
+import { EventEmitter, once } from 'node:events';
 import { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
@@ -21,6 +22,8 @@ export interface HandleRules {
   refuse(error: IsolationError): Error;
   /** Whether the store or the service made the transaction read-only, so that a retry would fail too. */
   isReadOnly(): boolean;
+  /** Whether a silent cursor or stream counts as lost. A read may pause one indefinitely, but a write may not. */
+  readonly watchesSubmittables?: boolean;
 }
 
 type Callback = (error: unknown, result?: unknown) => void;
@@ -45,6 +48,7 @@ export class Handle {
   /** A client-side driver error. The server has not aborted the transaction, but it must not commit. */
   #driverFailure: Error | undefined;
   #isDraining = false;
+  #idle: Promise<void> | undefined;
 
   constructor(session: Session, rules: HandleRules) {
     this.#session = session;
@@ -102,6 +106,7 @@ export class Handle {
       this.#rules.admit(text);
       // The server executes a COPY FROM until its stream ends, so a lost backend is detected as for any statement.
       if (config instanceof Writable) this.#session.watch(() => finished(config)).catch(() => {});
+      else if (this.#rules.watchesSubmittables) this.#watchUntilIdle();
       return this.#send(args);
     }
     const callback = [...args, config.callback].find((arg) => typeof arg === 'function') as Callback | undefined;
@@ -118,6 +123,16 @@ export class Handle {
     if (callback === undefined) return result;
     result.then((value) => callback(null, value), callback);
     return undefined;
+  }
+
+  /** Submittables have no common event for their end, but a `pg` client emits `drain` when it has no query left. */
+  #watchUntilIdle(): void {
+    const { connection } = this.#session;
+    if (this.#idle !== undefined || !(connection instanceof EventEmitter && 'readyForQuery' in connection)) return;
+    const done = (): void => {
+      this.#idle = undefined;
+    };
+    this.#idle = this.#session.watch(() => once(connection, 'drain')).then(done, done);
   }
 
   async #run(text: string, args: unknown[]): Promise<unknown> {

@@ -68,6 +68,7 @@ export class PostgresWrite implements WriteScope {
       beforeRefusal: () => this.#guard.untilReported(),
       refuse: (error) => this.#guard.fail(error),
       isReadOnly: () => this.#hasSet,
+      watchesSubmittables: true,
     });
   }
 

@@ -1,7 +1,7 @@
 // One instance of a mirror. While it holds the lease, it writes batches until something fails, and then starts again
 // from the checkpoints in the database. Only the limit of a batch survives such a restart.
 import { type CallOptions, type FollowState, type FollowStatus, type Ledgerline, LedgerlineError, type Store } from '@ledgerline/client';
-import { measureLag, StateReporter, sleep, stateOf, withLease } from '@ledgerline/client/internal';
+import { isResponseTimeout, measureLag, StateReporter, StoreTimeouts, sleep, stateOf, withLease } from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { CommandError } from '../../shared/exit.ts';
 import type { Feed } from '../run-feed.ts';
@@ -17,8 +17,8 @@ const TAKEOVER_MS = 5_000;
 const RETRY_MS = 500;
 /** The SQLSTATEs of `statement_timeout` and `transaction_timeout`. */
 const TIMEOUTS = ['57014', '25P04'];
-/** The timeouts of the driver and the store. On a slow link, the store can mistake a large batch for silence. */
-const CLIENT_TIMEOUT = /^(?:Query read timeout|PostgreSQL did not respond)/;
+/** A batch normally takes well under a second. After this long, the mirror no longer reports that it is working. */
+const STALL_MS = 10_000;
 /** A timeout halves the batch. Each write then raises its limit by this factor. */
 const BATCH_GROWTH = 1.02;
 /** The deadline of a check whether the cluster is reachable. */
@@ -41,6 +41,7 @@ export class Mirror implements Feed {
   readonly #options: MirrorOptions & { readonly takeoverMs: number };
   readonly #reporter: StateReporter;
   readonly #closing = new AbortController();
+  readonly #timeouts = new StoreTimeouts();
   #transactionsMax = Number.POSITIVE_INFINITY;
 
   constructor({ takeoverMs = TAKEOVER_MS, ...options }: MirrorOptions) {
@@ -49,7 +50,7 @@ export class Mirror implements Feed {
     this.#reporter = new StateReporter(`the mirror ${schema}`, onState);
     const onRetry = (cause: unknown): void => void this.#reporter.report({ kind: 'retrying', cause });
     // The lease is in the mirror's own schema, because the login may have no privilege outside it.
-    const lease = { store, space: schema, name: LEASE_NAME, takeoverMs, onWait: () => this.#onWait(), onRetry };
+    const lease = { store, space: schema, name: LEASE_NAME, takeoverMs, onWait: () => this.#onWait(), onRetry, timeouts: this.#timeouts };
     this.ended = withLease({ ...lease, findOutage: () => this.#findOutage() }, (signal) => this.#run(signal), this.#closing.signal);
   }
 
@@ -104,6 +105,7 @@ export class Mirror implements Feed {
         if (signal.aborted) return;
         if (!this.#isTransient(cause)) throw cause;
         this.#reporter.report({ kind: 'retrying', cause });
+        this.#timeouts.note(cause);
         await sleep(RETRY_MS, signal);
       }
     }
@@ -112,10 +114,10 @@ export class Mirror implements Feed {
   async #follow(signal: AbortSignal): Promise<void> {
     const { ledger, store, schema, timeoutMs, takeoverMs } = this.#options;
     const { cluster, partitions } = ledger;
-    const stored = await store.write(schema, (db) => readMirror(db, schema));
+    const stored = await this.#watch(store.write(schema, (db) => readMirror(db, schema)));
     // No partition is written before all are checked, so that the tables never mix two histories.
     const logEnds = await checkHistory(stored, { ledger, timeoutMs, signal, isFollowing: true });
-    await store.write(schema, (db, records) => prepareTables(db, records, { schema, cluster, partitions }), { takeoverMs });
+    await this.#watch(store.write(schema, (db, records) => prepareTables(db, records, { schema, cluster, partitions }), { takeoverMs }));
     // After a failure, the mirror counts as retrying until it has written again.
     if (this.#reporter.last?.kind !== 'retrying') this.#reporter.report({ kind: 'catching-up' });
     using reader = new BatchReader({
@@ -127,10 +129,17 @@ export class Mirror implements Feed {
     });
     while (!signal.aborted) {
       const { batch, state } = await reader.take();
-      if (!batch.isEmpty) await this.#write(batch);
+      if (!batch.isEmpty) await this.#watch(this.#write(batch));
       if (!batch.isEmpty || this.#reporter.last?.kind !== 'retrying' || state.kind === 'retrying') this.#reporter.report(state);
       this.#closeAtTargets(batch.checkpoints);
     }
+  }
+
+  /** Reports a write that takes too long. It is not cancelled, because a retry would wait for its locks. */
+  #watch<T>(write: Promise<T>): Promise<T> {
+    const message = `PostgreSQL has not finished a write within ${STALL_MS} ms: check its disk, and the triggers of the tables`;
+    const timer = setTimeout(() => this.#reporter.report({ kind: 'retrying', cause: new Error(message) }), STALL_MS);
+    return write.finally(() => clearTimeout(timer));
   }
 
   async #write(batch: Batch): Promise<void> {
@@ -141,7 +150,8 @@ export class Mirror implements Feed {
       this.#transactionsMax *= BATCH_GROWTH;
     } catch (cause) {
       const { count } = batch.transactions;
-      if (count > 1 && (TIMEOUTS.includes(stateOf(cause)) || CLIENT_TIMEOUT.test(messageOf(cause)))) this.#transactionsMax = count / 2;
+      // On a slow link, the store can mistake a large batch for silence.
+      if (count > 1 && (TIMEOUTS.includes(stateOf(cause)) || isResponseTimeout(cause))) this.#transactionsMax = count / 2;
       if (this.#isTransient(cause)) throw cause;
       const { detail, hint } = cause as { readonly detail?: string; readonly hint?: string };
       const reason = [messageOf(cause), detail && `DETAIL: ${detail}`, hint && `HINT: ${hint}`].filter(Boolean).join('; ');

@@ -1,59 +1,24 @@
 // Views and consumers survive a failover, a silent connection, a paused instance and a change of login.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { connect, createServer, type Socket } from 'node:net';
-import { join } from 'node:path';
 import { finished } from 'node:stream/promises';
-import { after, before, describe, type TestContext, test } from 'node:test';
+import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FollowState, Store, View, ViewOptions } from '@ledgerline/client';
 import { postgresStore } from '@ledgerline/client/postgres';
 import type { Client, PoolClient } from 'pg';
 import copyStreams from 'pg-copy-streams';
 import { TestPostgres } from '../../support/postgres.ts';
+import { Relay } from '../../support/postgres-relay.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { Cleanups, temporaryDirectory, until } from '../../support/processes.ts';
+import { Cleanups, until } from '../../support/processes.ts';
 import { eachWithCluster, type SdkWorld } from '../../support/sdk-world.ts';
 import { LONG_DEADLINE } from '../../support/view-checks.ts';
 
-const SOCKET = '.s.PGSQL.5432';
 const ignore = (): void => undefined;
 const cleanups = new Cleanups();
 let postgres: TestPostgres;
 let world: SdkWorld;
-
-/** Forwards a Unix socket to a server, as a load balancer would. */
-class Relay {
-  host = '';
-  target = postgres;
-  /** New connections are accepted and then ignored. */
-  isSilent = false;
-  ignored = 0;
-  readonly #sockets = new Set<Socket>();
-
-  static async start(context: TestContext): Promise<Relay> {
-    const relay = new Relay();
-    relay.host = await temporaryDirectory(context);
-    const server = createServer((near) => {
-      relay.#sockets.add(near.on('error', ignore));
-      if (relay.isSilent) return void relay.ignored++;
-      const far = connect(join(relay.target.address.host, SOCKET)).on('error', () => near.destroy());
-      relay.#sockets.add(far);
-      near.pipe(far).pipe(near);
-    });
-    await once(server.listen(join(relay.host, SOCKET)), 'listening');
-    context.after(() => {
-      server.close();
-      for (const socket of relay.#sockets) socket.destroy();
-    });
-    return relay;
-  }
-
-  /** Stops forwarding on the open connections without closing them. */
-  silence(): void {
-    for (const socket of this.#sockets) socket.unpipe().pause();
-  }
-}
 
 function open(name: string, store: Store<PoolClient>, options: Partial<ViewOptions<PoolClient>> = {}): View<PoolClient> {
   return world.ledger.view({
@@ -84,7 +49,7 @@ describe('PostgreSQL outages', { skip: needs('PostgreSQL') }, () => {
 
 function failureTests(): void {
   test('a view and a consumer continue after they meet a standby that is then promoted', async (context) => {
-    const relay = await Relay.start(context);
+    const relay = await Relay.start(context, postgres);
     relay.target = await TestPostgres.start(cleanups);
     const store = postgresStore({ pool: postgres.pool({ host: relay.host }) });
     const causes = new Set<unknown>();
@@ -106,7 +71,7 @@ function failureTests(): void {
   });
 
   test('a connection to a standby is discarded, so the next write reaches the primary', async (context) => {
-    const relay = await Relay.start(context);
+    const relay = await Relay.start(context, postgres);
     relay.target = await postgres.standby();
     const store = postgresStore({ pool: postgres.pool({ host: relay.host, max: 1 }) });
     const write = () => store.write('switchover', async () => 'written');
@@ -148,7 +113,7 @@ function timeoutTests(): void {
   const timeoutMs = 500;
 
   test("a connection that goes silent fails the store's and the service's statements, and is replaced", async (context) => {
-    const relay = await Relay.start(context);
+    const relay = await Relay.start(context, postgres);
     const store = postgresStore({ pool: postgres.pool({ host: relay.host, max: 1 }), timeoutMs });
     const retried = (space: string) => until('a write succeeds', () => store.write(space, async () => true).catch(() => false));
     await retried('silent');
@@ -164,7 +129,7 @@ function timeoutTests(): void {
   });
 
   test('a handshake that never ends does not occupy the pool', async (context) => {
-    const relay = await Relay.start(context);
+    const relay = await Relay.start(context, postgres);
     const store = postgresStore({ pool: postgres.pool({ host: relay.host, max: 1 }), timeoutMs });
     relay.isSilent = true;
     await assert.rejects(store.spaces(''), (error) => store.isTransient(error));
@@ -173,7 +138,7 @@ function timeoutTests(): void {
   });
 
   test('neither does the handshake of a call that had to wait for the pool', async (context) => {
-    const relay = await Relay.start(context);
+    const relay = await Relay.start(context, postgres);
     const pool = postgres.pool({ host: relay.host, max: 1 });
     const stores = [postgresStore({ pool, timeoutMs }), postgresStore({ pool, timeoutMs })] as const;
     relay.isSilent = true;
@@ -184,7 +149,7 @@ function timeoutTests(): void {
   });
 
   test("the service's own handshake has no time limit while the store waits behind it", async (context) => {
-    const relay = await Relay.start(context);
+    const relay = await Relay.start(context, postgres);
     const pool = postgres.pool({ host: relay.host, max: 1 });
     const Client: unknown = Reflect.get(pool, 'Client');
     const store = postgresStore({ pool, timeoutMs: 100 });
@@ -250,7 +215,7 @@ function timeoutTests(): void {
   });
 
   test('a COPY whose response is lost fails as transient', async (context) => {
-    const relay = await Relay.start(context);
+    const relay = await Relay.start(context, postgres);
     const store = postgresStore({ pool: postgres.pool({ host: relay.host }), timeoutMs });
     let isSilenced = false;
     const copy = async (db: PoolClient): Promise<void> => {
@@ -265,7 +230,7 @@ function timeoutTests(): void {
 
   for (const what of ['its connection', 'the whole server']) {
     test(`a COPY fails as transient if ${what} goes silent after it has begun`, async (context) => {
-      const relay = await Relay.start(context);
+      const relay = await Relay.start(context, postgres);
       const [admin, space] = [postgres.pool(), what.replaceAll(' ', '_')];
       const store = postgresStore({ pool: postgres.pool({ host: relay.host }), timeoutMs });
       let isSilenced = false;

@@ -25,6 +25,7 @@ import { measureLag } from '../lag.ts';
 import { SDK_SPACE, withLease } from '../lease.ts';
 import { StallWatch } from '../stall-watch.ts';
 import { StateReporter } from '../state-reporter.ts';
+import { StoreTimeouts } from '../store-timeouts.ts';
 import { includesFilter } from '../view/stored-filter.ts';
 import { CheckpointMoved } from './checkpoint-writer.ts';
 import { type ConsumerPlan, consumerPlanOf } from './consumer-plan.ts';
@@ -64,6 +65,7 @@ export class LogConsumer implements Consumer {
   /** The latest state of each partition. */
   readonly #states = new Map<number, FollowState>();
   readonly #reporter: StateReporter;
+  readonly #timeouts = new StoreTimeouts();
   #hasListener: boolean;
 
   /**
@@ -243,7 +245,7 @@ export class LogConsumer implements Consumer {
     };
     const probe = async () => (cluster === undefined || this.#reporter.last?.kind === 'live' ? undefined : findOutage(cluster, partitions));
     const onRetry = (cause: unknown): void => void this.#reporter.report({ kind: 'retrying', cause });
-    const lease = { store, name: this.#records.leaseName, takeoverMs, onWait, onRetry, findOutage: probe };
+    const lease = { store, name: this.#records.leaseName, takeoverMs, onWait, onRetry, findOutage: probe, timeouts: this.#timeouts };
     try {
       await withLease(lease, (signal) => this.#consumeAll(signal), this.#signal);
     } catch (error) {
@@ -347,6 +349,7 @@ export class LogConsumer implements Consumer {
     this.#states.set(partition, state);
     const states = [state, ...this.#states.values()];
     this.#reporter.report(states.find(({ kind }) => kind === 'retrying') ?? states.find(({ kind }) => kind === 'catching-up') ?? state);
+    if (state.kind === 'retrying') this.#timeouts.note(state.cause);
   }
 
   #onStop(error: Error): void {

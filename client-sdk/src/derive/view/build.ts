@@ -9,6 +9,7 @@ import { foreignSpaceError, isForeignSpace } from '../../api/foreign-space.ts';
 import { IsolationError } from '../../api/isolation-error.ts';
 import { StoppedError } from '../../api/stopped-error.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
+import { Timer } from '../../cluster/timer.ts';
 import { historyMismatch, parseCursor } from '../../input/cursor.ts';
 import type { Guards } from '../../input/guards.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
@@ -49,6 +50,8 @@ const BATCH_MAX = 1_000;
 const BATCH_BYTES_MAX = 1024 * 1024;
 /** A batch is committed after this long, because readers and `close` wait for it. */
 const BATCH_MS = 200;
+/** A view is no longer live if the transactions that it has taken need this long, or `slowMs` if that is longer. */
+const BEHIND_MS_MIN = 10_000;
 /** More dead letters than this mean that `apply` itself is broken. */
 const DEAD_LETTERS_MAX = 1_000;
 
@@ -137,7 +140,8 @@ export class Build<Db> {
       for (;;) {
         const items = await feed.take();
         if (items.length === 0) await this.#checkUnchanged();
-        await this.#applyAll(items, signal);
+        const slow = new Timer(() => feed.noteBehind(), Math.max(plan.slowMs, BEHIND_MS_MIN)).unref();
+        await this.#applyAll(items, signal).finally(() => slow.stop());
       }
     } catch (error) {
       if (isCompacted(error) && feed.failedPartition !== undefined) this.#options.compactedPartitions.add(feed.failedPartition);

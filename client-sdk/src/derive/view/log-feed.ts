@@ -84,6 +84,12 @@ export class LogFeed {
     return taken;
   }
 
+  /** The caller is slow to apply its items. The feed is not live until it has caught up again. */
+  noteBehind(): void {
+    this.#isLive = false;
+    this.#reportState();
+  }
+
   get failedPartition(): number | undefined {
     return this.#failure?.partition;
   }

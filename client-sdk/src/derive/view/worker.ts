@@ -17,6 +17,7 @@ import { type CallerCheck, callerRefusalOf } from '../caller-check.ts';
 import { findOutage } from '../cluster-probe.ts';
 import { withLease } from '../lease.ts';
 import type { StateReporter } from '../state-reporter.ts';
+import { StoreTimeouts } from '../store-timeouts.ts';
 import { Build } from './build.ts';
 import { BuildIsolation } from './build-isolation.ts';
 import { type Builds, isFirstBuild, withSkippedBuild } from './builds.ts';
@@ -44,6 +45,7 @@ export class ViewWorker<Db> {
   readonly #options: WorkerOptions<Db>;
   readonly #compactedPartitions = new Set<number>();
   readonly #reporter: StateReporter;
+  readonly #timeouts = new StoreTimeouts();
   readonly #isolation: BuildIsolation<Db>;
   #closing = new AbortController().signal;
   #failure: unknown;
@@ -85,7 +87,7 @@ export class ViewWorker<Db> {
     this.#closing = signal;
     while (!signal.aborted) {
       try {
-        await withLease({ ...lease, findOutage: probe }, (held) => this.#work(held, signal), signal);
+        await withLease({ ...lease, findOutage: probe, timeouts: this.#timeouts }, (held) => this.#work(held, signal), signal);
       } catch (thrown) {
         const isRecorded = thrown instanceof Stopped && thrown.isRecorded;
         const error = thrown instanceof Stopped ? thrown.error : (thrown as Error);
@@ -210,6 +212,7 @@ export class ViewWorker<Db> {
     const { plan, ledger, builds, progress, callers, context } = this.#options;
     const onState = (state: FollowState): void => {
       if (how.reportsState) this.#report(state);
+      if (state.kind === 'retrying') this.#timeouts.note(state.cause);
     };
     const { isServing } = how;
     const isTransferred = isServing && this.#isTransferred(record);
