@@ -49,9 +49,11 @@ export interface LeaseOptions {
  * when `work` completes on its own, or `signal` is aborted. Rejects if `work` does, or if the store fails permanently.
  */
 export async function withLease(options: LeaseOptions, work: (signal: AbortSignal) => Promise<void>, signal: AbortSignal): Promise<void> {
+  let previous: Lease | undefined;
   while (!signal.aborted) {
     const lease = new Lease(options);
-    await lease.acquire(signal);
+    await lease.acquire(signal, previous);
+    previous = lease;
     if (signal.aborted) return lease.release();
     const held = new AbortController();
     const holding = lease.hold(held);
@@ -131,17 +133,19 @@ class Lease {
     this.#renewMs = options.takeoverMs / RENEWALS_PER_LEASE;
   }
 
-  /** Resolves when this instance has acquired the lease, or the signal is aborted. */
-  async acquire(signal: AbortSignal): Promise<void> {
+  /** Resolves when this instance has acquired the lease, or the signal is aborted. `previous` is its last lease. */
+  async acquire(signal: AbortSignal, previous: Lease | undefined): Promise<void> {
     let seen: { readonly text: string | undefined; readonly at: number } | undefined;
     while (!signal.aborted) {
       const polledAt = performance.now();
       const isExpired = (record: string): boolean => record === seen?.text && polledAt - seen.at > this.#options.takeoverMs;
-      const text = await this.#tryAcquire((record) => record === undefined || this.#isOwn(record) || isExpired(record));
+      const text = await this.#tryAcquire((record) => record === undefined || this.isOwn(record) || isExpired(record));
       if (this.#isHeld) return;
-      if (text !== seen?.text || seen === undefined) seen = { text, at: performance.now() };
-      if (this.#outage === undefined) await this.#options.onWait?.();
-      else this.#options.onRetry?.(this.#outage.cause);
+      // A full store still serves reads. An expired lease stays expired after a failure, so that each poll reports it.
+      if (this.#outage === undefined && text !== seen?.text) seen = { text, at: performance.now() };
+      if (this.#outage !== undefined) this.#options.onRetry?.(this.#outage.cause);
+      else if (previous?.isOwn(text)) this.#options.onRetry?.(new Error('the store did not release the lease'));
+      else await this.#options.onWait?.();
       await sleep(this.#renewMs, signal);
     }
   }
@@ -160,7 +164,7 @@ class Lease {
       for (;;) {
         await sleep(this.#renewMs, held.signal);
         if (held.signal.aborted) return;
-        await this.#tryAcquire((record) => this.#isOwn(record));
+        await this.#tryAcquire((record) => this.isOwn(record));
         if (!this.#isHeld) held.abort();
       }
     } catch (error) {
@@ -177,12 +181,12 @@ class Lease {
     if (!this.#isHeld) return;
     await this.#options.store
       .write(this.#space, async (_, records) => {
-        if (this.#isOwn(await records.get(this.#key))) await records.set(this.#key, undefined);
+        if (this.isOwn(await records.get(this.#key))) await records.set(this.#key, undefined);
       })
       .catch(() => undefined);
   }
 
-  #isOwn(text: string | undefined): boolean {
+  isOwn(text: string | undefined): boolean {
     return text?.startsWith(this.#id) === true;
   }
 

@@ -130,7 +130,9 @@ export class Mirror implements Feed {
     while (!signal.aborted) {
       const { batch, state } = await reader.take();
       if (!batch.isEmpty) await this.#watch(this.#write(batch));
-      if (!batch.isEmpty || this.#reporter.last?.kind !== 'retrying' || state.kind === 'retrying') this.#reporter.report(state);
+      // A write that has outlasted the lease does not end a failure.
+      const hasRecovered = !batch.isEmpty && !signal.aborted;
+      if (hasRecovered || this.#reporter.last?.kind !== 'retrying' || state.kind === 'retrying') this.#reporter.report(state);
       this.#closeAtTargets(batch.checkpoints);
     }
   }

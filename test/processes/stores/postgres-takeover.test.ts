@@ -22,6 +22,7 @@ const TIMEOUT_MS = 2_000;
 const WAIT_MS = 3 * READY_MS;
 const LARGE = 'x'.repeat(8_000);
 const INSERT = 'INSERT INTO transactions VALUES ($1, $2)';
+const UNBLOCK = 'DELETE FROM public.blocked';
 const cleanups = new Cleanups();
 let postgres: TestPostgres;
 
@@ -74,6 +75,14 @@ async function setUp(context: TestContext, kind: Kind) {
   return { scope, db, relay, holder, start, submit };
 }
 
+/** The server keeps executing each insert of a transaction until `UNBLOCK`. */
+async function blockInserts(db: MirrorDatabase, schema: string, timing: 'IMMEDIATE' | 'DEFERRED'): Promise<void> {
+  await db.rows(`CREATE TABLE public.blocked AS SELECT 1;
+    CREATE FUNCTION block() RETURNS trigger LANGUAGE plpgsql AS
+      'BEGIN WHILE EXISTS (SELECT FROM public.blocked) LOOP PERFORM pg_sleep(0.1); END LOOP; RETURN NULL; END';
+    CREATE CONSTRAINT TRIGGER block AFTER INSERT ON ${schema}.transactions INITIALLY ${timing} FOR EACH ROW EXECUTE FUNCTION block()`);
+}
+
 const FAULTS = {
   'all of its connections hang': { hangsOn: () => true },
   'its connections are slow': { delayMs: TIMEOUT_MS * 0.8 },
@@ -124,17 +133,26 @@ describe('a database that hangs', { skip: needs('PostgreSQL'), concurrency: 6 },
     assert.equal(polled.signal.reason, 'waiting');
   });
 
+  test('a mirror does not report live for a write that ends after its lease', async (context) => {
+    await using testing = await memoryLedger();
+    const db = await MirrorDatabase.create(postgres);
+    const { mirror, states } = db.start(context, testing.ledger);
+    await until('the mirror is live', () => states.at(-1)?.kind === 'live');
+    await blockInserts(db, 'ledger', 'IMMEDIATE');
+    await testing.ledger.submit({ type: 'note', data: '' });
+    const isStalled = (state?: FollowState) => state?.kind === 'retrying' && /has not finished/.test(String(state.cause));
+    await until('the write stalls', () => isStalled(states.at(-1))).finally(() => Promise.all([mirror.close(), db.rows(UNBLOCK)]));
+    assert.equal(states.at(-1)?.kind, 'retrying');
+  });
+
   for (const [kind, timing, state] of [
     ['mirror', 'IMMEDIATE', 'retrying'],
     ['view', 'DEFERRED', 'catching-up'],
   ] as const) {
     test(`a ${kind} is not live while the server does not finish a write`, async (context) => {
       const { scope, db, holder, submit } = await setUp(context, kind);
-      await db.rows(`CREATE TABLE public.blocked AS SELECT 1;
-        CREATE FUNCTION block() RETURNS trigger LANGUAGE plpgsql AS
-          'BEGIN WHILE EXISTS (SELECT FROM public.blocked) LOOP PERFORM pg_sleep(0.1); END LOOP; RETURN NULL; END';
-        CREATE CONSTRAINT TRIGGER block AFTER INSERT ON books_1.transactions INITIALLY ${timing} FOR EACH ROW EXECUTE FUNCTION block()`);
-      const unblock = async () => void (await db.rows('DELETE FROM public.blocked'));
+      await blockInserts(db, 'books_1', timing);
+      const unblock = async () => void (await db.rows(UNBLOCK));
       scope.after(unblock);
       const offset = await submit();
       await holder.reports(state);

@@ -1,5 +1,6 @@
 // Leases: one instance works at a time, and another takes over when the holder stops, dies or is disconnected.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { test } from 'node:test';
 import type { Records, Store } from '#client-sdk/dist/src/api/api-store.js';
 import { withLease } from '#client-sdk/dist/src/derive/lease.js';
@@ -132,4 +133,38 @@ test('a store that keeps failing is reported as retrying, and causes one warning
     warn.mock.calls.map((call) => call.arguments[0]),
     ['a cannot use its store and keeps retrying: the link is down'],
   );
+});
+
+test('the only instance of a full store does not appear to be a standby behind its own lease', async () => {
+  const memory = memoryStore();
+  let isFull = false;
+  let refusals = 0;
+  const closing = new AbortController();
+  const limited = (records: Records): Records => ({
+    get: (key) => records.get(key),
+    list: (prefix) => records.list(prefix),
+    async set(key, value) {
+      if (!isFull) return records.set(key, value);
+      if (++refusals === 10) closing.abort();
+      throw new Error('the disk is full');
+    },
+  });
+  const store: Store<unknown> = {
+    write: (space, run) => memory.write(space, (db, records) => run(db, limited(records))),
+    read: (space, run) => memory.read(space, run),
+    spaces: (prefix) => memory.spaces(prefix),
+    drop: (space) => memory.drop(space),
+    isTransient: () => true,
+  };
+  const states = new Set<string>();
+  const work = async (signal: AbortSignal): Promise<void> => {
+    isFull = true;
+    await once(signal, 'abort');
+  };
+  await withLease(
+    { store, name: 'full', takeoverMs: 100, onWait: () => states.add('waiting'), onRetry: () => states.add('retrying') },
+    work,
+    closing.signal,
+  );
+  assert.deepEqual([...states], ['retrying']);
 });
