@@ -138,9 +138,10 @@ export class ReplicaFitness {
     return consequencesOf(this.isLinkStalled(node) ? 'stalled-network' : this.reasonOf(node));
   }
 
-  /** A stable sort of followers by their rank. */
+  /** A stable sort of followers by their rank. If this node is cut off, its stalled links only break ties. */
   bestFirst(nodes: readonly NodeId[]): NodeId[] {
-    return nodes.toSorted((left, right) => this.ofFollower(left).rank - this.ofFollower(right).rank);
+    const ownRank = (node: NodeId) => (this.isCutOff ? consequencesOf(this.reasonOf(node)).rank : 0);
+    return nodes.toSorted((left, right) => ownRank(left) - ownRank(right) || this.ofFollower(left).rank - this.ofFollower(right).rank);
   }
 
   /** A peer that does nearly as badly is not fitter, although it may not have reached its limit yet. */

@@ -91,3 +91,11 @@ test('followers are ordered with fit ones first, and full disks last', () => {
   const fitness = fitnessOf({ isFull: (node) => node === n2, isClockSkewed: (node) => node !== n4 });
   assert.deepEqual(fitness.bestFirst([n2, n3, n4]), [n4, n3, n2]);
 });
+
+test('a leader that is cut off does not hold its stalled links against its followers', () => {
+  const [n2, n3] = ['n2', 'n3'] as [NodeId, NodeId];
+  const fitness = fitnessOf({ isClockSkewed: (node) => node === n2, links: { stalledPeers: [n3], downPeers: [] } });
+  assert.deepEqual(fitness.bestFirst([n3, n2]), [n2, n3]);
+  fitness.isCutOff = true;
+  assert.deepEqual(fitness.bestFirst([n2, n3]), [n3, n2]);
+});
