@@ -10,8 +10,6 @@ import { describeError } from '../shared/exit.ts';
 const POLL_MS = 1_000;
 /** The deadline of a poll. It outlasts the 5 s of a failover from a stalled leader, and lets streams end within 15 s. */
 const LOST_MS = 7_000;
-/** When a poll has waited this long for the leader, it also queries the followers. */
-const FOLLOWERS_AFTER_MS = 3_000;
 /** Polling stops when no request or stream has used the partition for this many polls. */
 const IDLE_POLLS_MAX = 60;
 /** Other codes come from a cluster that responds, but is slow or refuses the poll. */
@@ -61,9 +59,10 @@ export class ContactMonitor {
 
   async #poll(partition: number): Promise<{ readonly contact: Contact; readonly reason?: string }> {
     let hasCurrentFollower = false;
-    const timer = setTimeout(async () => {
+    // The followers are queried meanwhile, because that takes several seconds beside unresponsive nodes.
+    const timer = setInterval(async () => {
       hasCurrentFollower = await this.#hasCurrentFollower(partition);
-    }, FOLLOWERS_AFTER_MS).unref();
+    }, POLL_MS).unref();
     try {
       await (await this.#client()).committedOffset({ partition, deadlineMs: LOST_MS });
       return { contact: 'leader' };
@@ -72,7 +71,7 @@ export class ContactMonitor {
       if (!LOST_CODES.includes(code)) return { contact: 'leader' };
       return { contact: hasCurrentFollower ? 'follower' : 'none', reason: message };
     } finally {
-      clearTimeout(timer);
+      clearInterval(timer);
     }
   }
 
