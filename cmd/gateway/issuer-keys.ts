@@ -5,6 +5,7 @@ import { createLocalJWKSet, type JWK, type JWTVerifyGetKey } from 'jose';
 import type { Logger } from 'pino';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { Problem } from '../../rpc/http/problem.ts';
+import { withTimeout } from '../../rpc/http/with-timeout.ts';
 import { fetchKeys, type KeySource } from './key-fetch.ts';
 import { serialized } from './reloading.ts';
 
@@ -22,6 +23,8 @@ export type KeyTiming = Readonly<typeof KEY_TIMING>;
 
 /** Requests that wait for a fetch have no caller yet, so the limits of callers do not bound them. */
 export const WAITING_MAX = 1_024;
+/** An aborted fetch that has not ended after this time is waiting for a file, whose read cannot be cancelled. */
+const ABORT_MS = 1_000;
 /** The members of a JSON Web Key that decide which signatures it verifies. */
 const KEY_MEMBERS = ['kid', 'kty', 'alg', 'use', 'key_ops', 'crv', 'n', 'e', 'x', 'y'];
 
@@ -49,6 +52,8 @@ export class IssuerKeys {
   #waiting = 0;
   #timer: NodeJS.Timeout | undefined;
   #fetching: AbortController | undefined;
+  /** Later fetches reuse one that hangs, or each would occupy another thread of the pool. */
+  #pending: Promise<readonly JWK[]> | undefined;
   #isClosed = false;
 
   constructor(options: IssuerKeysOptions) {
@@ -94,7 +99,11 @@ export class IssuerKeys {
     this.#fetching = new AbortController();
     this.#schedule(() => this.#fetching?.abort(), timing.timeoutMs);
     try {
-      const hasChanged = this.#replace(await fetchKeys(issuer, source, this.#fetching.signal));
+      this.#pending ??= fetchKeys(issuer, source, this.#fetching.signal).finally(() => {
+        this.#pending = undefined;
+      });
+      const hung = () => new Error('the file system does not respond');
+      const hasChanged = this.#replace(await withTimeout(this.#pending, timing.timeoutMs + ABORT_MS, hung));
       if (this.#keys.size === 0) throw new Error('the key set is empty');
       if (hasChanged || this.isFailing)
         log.info({ event: 'issuer-keys-loaded', issuer, count: this.#keys.size }, "loaded an issuer's keys");

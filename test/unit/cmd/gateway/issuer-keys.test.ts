@@ -1,7 +1,8 @@
 // The sources of keys and their limits, the cache of verified tokens, and the token shapes of common providers.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFile, writeFile } from 'node:fs/promises';
+import { open, readFile, rename, writeFile } from 'node:fs/promises';
 import http, { type RequestListener } from 'node:http';
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -13,7 +14,8 @@ import { IssuerKeys, KEY_TIMING, WAITING_MAX } from '../../../../cmd/gateway/iss
 import { CACHE_BYTES_MAX, IssuerStore } from '../../../../cmd/gateway/issuer-store.ts';
 import { fetchKeys, type KeySource } from '../../../../cmd/gateway/key-fetch.ts';
 import { ensureCertificates } from '../../../../cmd/shared/authority.ts';
-import { temporaryDirectory } from '../../../support/processes.ts';
+import { needs } from '../../../support/prerequisites.ts';
+import { temporaryDirectory, until } from '../../../support/processes.ts';
 
 const log = pino({ level: 'silent' });
 const KEYS = '{"keys":[{"kid":"a"}]}';
@@ -175,4 +177,23 @@ test('requests with unknown keys share one fetch, after a pause, and only a limi
   const results = await Promise.allSettled(Array.from({ length: WAITING_MAX + 1 }, () => keys.update()));
   assert.deepEqual([times.length, results.findIndex(({ status }) => status === 'rejected')], [2, WAITING_MAX]);
   assert(Number(times[1]) - Number(times[0]) > 250);
+});
+
+test('a hung key, CA or token file fails the fetch, which succeeds once the file responds', { skip: needs('Linux') }, async (t) => {
+  const url = await listen(t, (_, response) => response.end(KEYS));
+  for (const name of ['file', 'caFile', 'tokenFile']) {
+    // A named pipe blocks its reader until its writer closes.
+    const path = join(await temporaryDirectory(t), name);
+    execFileSync('mkfifo', [path]);
+    const timing = { ...KEY_TIMING, timeoutMs: 500, pauseMs: 1, retryMs: 10 };
+    const keys = new IssuerKeys({ issuer: url, source: { url, [name]: path }, timing, log });
+    t.after(() => keys.close());
+    const writer = await open(path, 'w');
+    t.after(() => writer.close());
+    await assert.rejects(keys.update(), { code: 'UNAVAILABLE' });
+    await writeFile(`${path}.new`, KEYS);
+    await rename(`${path}.new`, path);
+    await writer.close();
+    await until('the key is loaded', () => keys.candidates('a').length === 1);
+  }
 });
