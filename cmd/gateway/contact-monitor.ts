@@ -8,7 +8,7 @@ import type { Contact } from '../../rpc/http/api-context.ts';
 import { describeError } from '../shared/exit.ts';
 
 const POLL_MS = 1_000;
-/** The deadline of a poll. It outlasts the 5 s of a failover from a stalled leader, and lets streams end within 15 s. */
+/** The deadline of a poll. It outlasts a failover, which can take 5 s, and lets streams end within 15 s. */
 const LOST_MS = 7_000;
 /** Polling stops when no request or stream has used the partition for this many polls. */
 const IDLE_POLLS_MAX = 60;

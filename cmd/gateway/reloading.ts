@@ -82,15 +82,18 @@ export class ReloadedFile {
       this.#isStalled = true;
       log.error({ event: 'reload-stalled', file }, `the file system does not respond; the previous ${kind} stay in effect`);
     }, STALL_MS).unref();
-    const text = await read(file).finally(() => {
+    try {
+      const text = await read(file);
+      if (text === this.#text) return;
+      // This can hang too, because the issuers file refers to other files.
+      const count = await apply(text);
+      this.#text = text;
+      this.#failure = '';
+      log.info({ event: `${kind}-loaded`, file, count }, `loaded the ${kind}`);
+    } finally {
       clearTimeout(timer);
       this.#isStalled = false;
-    });
-    if (text === this.#text) return;
-    const count = await apply(text);
-    this.#text = text;
-    this.#failure = '';
-    log.info({ event: `${kind}-loaded`, file, count }, `loaded the ${kind}`);
+    }
   }
 
   #fail(reason: string): void {

@@ -1,5 +1,5 @@
 // A response that is written incrementally, with backpressure: an event stream or an export. It is interrupted when
-// the caller disconnects, stops reading or loses its credentials, and when the gateway loses the partition or shuts down.
+// the caller disconnects, stops reading or loses its credentials, when the partition is lost, and at shutdown.
 import type { ServerResponse } from 'node:http';
 import type { FastifyReply } from 'fastify';
 import type { ApiContext, HttpCaller } from './api-context.ts';

@@ -1,4 +1,4 @@
-// A gateway that loses its cluster ends its streams and fails requests early. One that still gets current data does not.
+// A gateway that loses its cluster ends its streams and fails requests early. One with current data does not.
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
