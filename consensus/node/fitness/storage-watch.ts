@@ -101,7 +101,8 @@ export class StorageWatch {
 
 /** A peer that is one slow write ahead has nothing to wait for, so the time of its writes counts too. */
 function comparableMs(work: StorageWork, { waitMs, logWriteMs, stateWriteMs }: StorageTimes): number {
-  if (work === 'logWrite') return Math.max(waitMs, logWriteMs);
+  // A write that starts a segment takes up to five fsyncs, and the peer may not have reached it yet.
+  if (work === 'logWrite') return Math.max(waitMs, 2 * logWriteMs);
   return work === 'stateWrite' ? Math.max(waitMs, stateWriteMs) : waitMs;
 }
 

@@ -28,7 +28,7 @@ const LIMITS = [
   ['logWrite', { timeoutMs: 1_000 }, 3_000],
   ['logWrite', { waitMs: 500 }, 2_100],
   ['logWrite', { waitMs: 60_000 }, 4_900],
-  ['logWrite', { logWriteMs: 500 }, 2_100],
+  ['logWrite', { logWriteMs: 250 }, 2_100],
   ['apply', {}, 2_400],
   ['logRead', {}, 2_400],
   ['keyFlush', {}, 30_000],
