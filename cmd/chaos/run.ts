@@ -205,11 +205,11 @@ class ChaosRun {
     if (!this.#hasFailed) await sleep(Math.max(0, end - performance.now()), undefined, { signal }).catch(() => {});
   }
 
-  /** Resolves when a write is acknowledged, on abort, or after `limitMs`. The checker reports a longer gap. */
+  /** Resolves when a new write is acknowledged, on abort, or after `limitMs`. The checker reports a longer gap. */
   async #nextAcknowledgement(limitMs: number): Promise<void> {
     const acknowledged = new AbortController();
     const listener = (call: Call): void => {
-      if (isWrite(call) && call.outcome === 'ok') acknowledged.abort();
+      if (isWrite(call) && call.outcome === 'ok' && call.duplicate !== true) acknowledged.abort();
     };
     this.#listeners.add(listener);
     await sleep(limitMs, undefined, { signal: AbortSignal.any([this.#signal, acknowledged.signal]) }).catch(() => undefined);

@@ -1,5 +1,5 @@
 // Measures the periods in which no write of the built-in workloads was acknowledged, and checks them against a limit.
-import { type Call, isWrite } from '../record/calls.ts';
+import { type Call, isWrite, type WriteCall } from '../record/calls.ts';
 import type { RunEvent } from '../record/run-record.ts';
 import type { Evidence, History } from './evidence.ts';
 import { type Findings, secondsText } from './findings.ts';
@@ -16,15 +16,17 @@ export interface Gap {
 }
 
 /** The gaps of at least `minimumMs` between acknowledged writes in `history.ndjson`, in chronological order. */
-export function writeGaps(calls: readonly Call[], events: readonly RunEvent[], minimumMs = 0): Gap[] {
+export function writeGaps(calls: readonly Call[], events: readonly RunEvent[], minimumMs = 0, { countsRepeats = false } = {}): Gap[] {
   const load = events.filter((event) => event.kind === 'load');
   const started = load.find(({ state }) => state === 'started')?.time;
   if (started === undefined) return [];
   const stopped = load.findLast(({ state }) => state === 'stopped')?.time;
   const endOf = (call: Call): number => call.end ?? call.start;
-  const acknowledged = calls
-    .filter((call) => isWrite(call) && call.outcome === 'ok' && endOf(call) >= started && endOf(call) <= (stopped ?? Infinity))
+  const receipts = calls
+    .filter(isWrite)
+    .filter((call) => call.outcome === 'ok' && endOf(call) >= started && endOf(call) <= (stopped ?? Infinity))
     .sort((left, right) => endOf(left) - endOf(right));
+  const acknowledged = countsRepeats ? receipts : withoutRepeats(receipts);
   const excused = periodsWithoutQuorum(events);
   const gaps: Gap[] = [];
   let next = 0;
@@ -43,6 +45,16 @@ export function writeGaps(calls: readonly Call[], events: readonly RunEvent[], m
   return gaps;
 }
 
+/** A leader that cannot commit still answers the retry of an old write, so such a receipt proves no availability. */
+function withoutRepeats(receipts: readonly WriteCall[]): WriteCall[] {
+  let highest = 0;
+  return receipts.filter(({ duplicate, offset = 0 }) => {
+    const isRepeat = duplicate === true && offset <= highest;
+    highest = Math.max(highest, offset);
+    return !isRepeat;
+  });
+}
+
 /** The periods are disjoint and in chronological order. */
 export function periodsWithoutQuorum(events: readonly RunEvent[]): { start: number; end: number }[] {
   const faults = events.filter((event) => event.kind === 'fault').filter(({ removesQuorum }) => removesQuorum);
@@ -57,7 +69,8 @@ export function periodsWithoutQuorum(events: readonly RunEvent[]): { start: numb
 
 /** Returns the longest unavailability in milliseconds. */
 export function checkAvailability({ calls, events, run }: Evidence, history: History, findings: Findings): number {
-  const gaps = writeGaps(calls, events);
+  // The runs of earlier releases keep their verdicts.
+  const gaps = writeGaps(calls, events, 0, { countsRepeats: run.hasReaders !== true });
   const longestMs = gaps.reduce((longest, gap) => Math.max(longest, gap.unavailableMs), 0);
   const bound = secondsText(run.maxUnavailableMs);
   // Without any acknowledged write, the cause is more likely the setup than the cluster.

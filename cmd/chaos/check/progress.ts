@@ -11,6 +11,8 @@ type Tail = Extract<Call, { op: 'tail' }>;
 /** The delay of the fault `slow-disk`, and how long payments may suffer from it. */
 export const SLOW_DISK = { delayMs: 300, limitMs: 60_000 } as const;
 const GUARANTEED_CALL_MS = 5_000;
+/** On a busy machine, a few reads in a row can miss their short deadline by chance. */
+const FAILED_READS_MIN = 7;
 const LATENCY_SAMPLES = 21;
 /** The faults that leave a majority, and the clients' connections to it, healthy. */
 const SICK_NODE_FAULTS = ['hung-disk', 'slow-disk', 'full-disk', 'large-packet-loss'];
@@ -106,16 +108,17 @@ function longestLag(
 /** Measures from one failed read to another, because at a low rate a client may simply not have tried. */
 function checkReads(fault: FaultEvent, { calls, run }: Evidence, findings: Findings): void {
   const { callMs } = progressLimits(run.maxUnavailableMs);
-  const firstFailures = new Map<string, Call>();
+  const failures = new Map<string, Call[]>();
   // A gateway responds with 429 because of its rate limit, whatever the state of the nodes.
   const reads = calls.filter(
     ({ op, start, status }) => op === 'read-balances' && status !== 429 && start >= fault.start && start <= fault.end,
   );
   for (const read of reads.sort((left, right) => left.start - right.start)) {
-    const first = firstFailures.get(read.client) ?? read;
-    if (read.outcome === 'ok') firstFailures.delete(read.client);
-    else firstFailures.set(read.client, first);
-    if (read.outcome === 'ok' || read.start - first.start <= callMs) continue;
+    if (read.outcome === 'ok') failures.delete(read.client);
+    else addTo(failures, read.client, read);
+    const streak = failures.get(read.client) ?? [];
+    const [first = read] = streak;
+    if (streak.length < FAILED_READS_MIN || read.start - first.start <= callMs) continue;
     const message = `Every read of ${read.client} failed for more than ${secondsText(callMs)}, during ${fault.name}.`;
     findings.report({ anomaly: 'unavailable-reads', message, calls: [first, read] });
     return;

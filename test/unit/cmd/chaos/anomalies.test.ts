@@ -437,6 +437,14 @@ const DOCTORS: Record<Exclude<Anomaly, 'duplicate-payment'>, Record<string, Doct
       run.time += 5000;
       return witness([before, run.submit()]);
     },
+    'although retries of an earlier write are answered': (run) => {
+      run.hasReaders = true;
+      const before = run.submit();
+      run.time += 2500;
+      run.call({ op: 'submit', key: before.key, offset: before.offset, duplicate: true });
+      run.time += 2500;
+      return witness([before, run.submit()]);
+    },
     'until the end of the load': (run) => {
       const before = run.submit();
       run.time += 5000;

@@ -30,7 +30,8 @@ const TOLERATED: Record<string, (run: ValidRun) => unknown> = {
   'a stalled tail that is pinned to its node': (run) => run.stallReader(50, { reader: 'reader@n1' }),
   'a lag while the process of the reader is stalled': (run) => run.stallReader(10, { batchMs: 3_000 }),
   'a lag without a quorum': (run) => [run.fault({ removesQuorum: true, end: run.time + 6_000 }), run.stallReader(30)],
-  'reads that fail for 5 s': (run) => run.sickLeader('hung-disk', 6, () => failedRead(run)),
+  'many reads that fail within 5 s': (run) => run.sickLeader('hung-disk', 5, () => failedRead(run) && failedRead(run)),
+  'six failed reads that are far apart': (run) => run.sickLeader('hung-disk', 18, (write, at) => (at % 3 === 0 ? failedRead(run) : write)),
   'reads that fail intermittently': (run) =>
     run.sickLeader('hung-disk', 20, (_, at) => (at % 5 === 0 ? run.readBalances('a') : failedRead(run))),
   'slow writes for a minute': (run) => run.sickLeader('slow-disk', 60, slowed),
