@@ -22,10 +22,11 @@ type StoragePart = keyof typeof STORAGE_PARTS;
 export const LINK_LOSSES = ['large packets', 'bulk lane', 'control lane'] as const;
 export const DIRECTIONS = ['outgoing', 'incoming', 'both'] as const;
 export const NODE_FAULTS = ['full-disk', 'loading-keys', 'loading-snapshot', 'wrong-clock', 'dead', 'frozen'] as const;
-/** What happens once to a healthy leader, so that the cluster must choose a successor beside its sick nodes. */
+/** What happens to a healthy leader, so that the cluster must choose a successor beside its sick nodes. */
 export const DISTURBANCES = ['transfer', 'restart', 'crash'] as const;
 export const REPLACEMENTS = ['sick by healthy', 'healthy by healthy', 'healthy by sick'] as const;
 
+export type Disturbance = (typeof DISTURBANCES)[number];
 export type LinkLoss = (typeof LINK_LOSSES)[number];
 
 /** A storage fault without a `partition` affects all of them. `peers` is the number of affected links. */
@@ -46,7 +47,7 @@ export interface SickNodePlan {
 export interface MinorityPlan {
   readonly kind: 'minority';
   readonly sick: readonly SickNodePlan[];
-  readonly disturbance?: (typeof DISTURBANCES)[number];
+  readonly disturbances: readonly Disturbance[];
   readonly replacement?: (typeof REPLACEMENTS)[number];
 }
 
@@ -68,10 +69,12 @@ export function planAvailability(shape: Shape, random: Random): AvailabilityPlan
     })),
   }));
   const isLoading = sick.some(({ faults }) => faults.some(({ kind }) => kind.startsWith('loading')));
+  const first = random.chance(isLoading ? 0.8 : 0.3) ? [random.pick(DISTURBANCES)] : [];
   return {
     kind: 'minority',
     sick,
-    ...(random.chance(isLoading ? 0.8 : 0.3) && { disturbance: random.pick(DISTURBANCES) }),
+    // A node loads after a restart, as a follower, so it needs several chances to be elected.
+    disturbances: isLoading ? [...first, 'crash', 'restart'] : first,
     ...(random.chance(0.25) && { replacement: random.pick(REPLACEMENTS) }),
   };
 }

@@ -10,7 +10,15 @@
 import type { Random } from '../../cmd/shared/random.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import { SPACE_CHECK_MS } from '../../consensus/vocabulary/limits.ts';
-import { type AvailabilityPlan, faultsOf, faultText, type MinorityPlan, type PermanentFault, STORAGE_PARTS } from './availability-plan.ts';
+import {
+  type AvailabilityPlan,
+  type Disturbance,
+  faultsOf,
+  faultText,
+  type MinorityPlan,
+  type PermanentFault,
+  STORAGE_PARTS,
+} from './availability-plan.ts';
 import type { Operator } from './operator.ts';
 import { PermanentFaults } from './permanent-faults.ts';
 import { leaderOf, type Operation, Probes } from './probes.ts';
@@ -117,7 +125,7 @@ export class AvailabilityPhase {
     await this.#watch(fault.kind === 'slow' ? UNIFORM_MS : WATCHED_MS);
   }
 
-  async #runMinority({ sick, disturbance, replacement }: MinorityPlan): Promise<void> {
+  async #runMinority({ sick, disturbances, replacement }: MinorityPlan): Promise<void> {
     const { world, random } = this.#options;
     this.#fixLeaders();
     // Shrinking may have made the cluster smaller.
@@ -132,8 +140,9 @@ export class AvailabilityPhase {
         this.#beginEvent();
       }
     }
-    if (disturbance !== undefined) {
+    for (const disturbance of disturbances) {
       await this.#watch(random.between(1, 1.4) * WAIT_MS_MAX.write);
+      if (world.violation !== undefined) return;
       this.#disturb(disturbance);
     }
     if (replacement !== undefined) {
@@ -150,7 +159,7 @@ export class AvailabilityPhase {
     return this.#options.random.pick(preferred.length > 0 ? preferred : healthy);
   }
 
-  #disturb(disturbance: NonNullable<MinorityPlan['disturbance']>): void {
+  #disturb(disturbance: Disturbance): void {
     const { coverage, partitions, trace, scheduler } = this.#world;
     const node = this.#pickHealthy({ isLeader: true });
     coverage.hit(`healthy leader: ${disturbance}`);
@@ -259,6 +268,8 @@ export class AvailabilityPhase {
     if (added === undefined || !this.#isHealthy(added)) return undefined;
     // The cluster may refuse to remove a healthy voter while others are sick.
     if (operator?.isDone === true && !operator.stays(added.id)) return undefined;
+    // A leader that has lost only some links keeps leading, and may not reach the new member.
+    if (this.#leaders().some((leader) => this.#faults.of(leader).some((fault) => 'peers' in fault))) return undefined;
     const memberships = world.partitions.map(({ checker }) => checker.committed.memberships.newest);
     return memberships.every(({ voters, outgoing }) => voters.includes(added.id) && outgoing.length === 0)
       ? undefined
