@@ -4,6 +4,7 @@
 import {
   FIRST_ACCOUNTS_SEED,
   FIRST_ARCHIVE_SEED,
+  FIRST_AVAILABILITY_SEED,
   FIRST_CARDS_SEED,
   FIRST_GRANTS_SEED,
   FIRST_KEY_RUNS_SEED,
@@ -19,6 +20,7 @@ import { CARD_BUGS } from './card-bugs.ts';
 import { CLUSTER_BUGS } from './cluster-bugs.ts';
 import { COMPACTION_BUGS } from './compaction-bugs.ts';
 import { FAILOVER_BUGS } from './failover-bugs.ts';
+import { FITNESS_BUGS } from './fitness-bugs.ts';
 import { GATEWAY_BUGS } from './gateway-bugs.ts';
 import { GRANT_BUGS } from './grant-bugs.ts';
 import { GROUP_BUGS } from './group-bugs.ts';
@@ -57,10 +59,12 @@ export const BANK: readonly PlantedBug[] = [
   GROUP_BUGS,
   SCOPED_TAIL_BUGS,
   PACK_BUGS,
+  FITNESS_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** The seed from which the simulator searches for this bug. */
 export function firstSeedOf({ name }: PlantedBug): number {
+  if (name in FITNESS_BUGS) return FIRST_AVAILABILITY_SEED;
   if (name in PACK_BUGS) return FIRST_PACKS_SEED;
   if (name in CARD_BUGS) return FIRST_CARDS_SEED;
   if (name in SCOPED_TAIL_BUGS) return FIRST_SCOPED_TAILS_SEED;
