@@ -481,7 +481,8 @@ async function startNode(
   opened.push(() => closeWithTimeout(() => started.close(), NODE_CLOSE_MS));
   peers.serve(servers.peer, started);
   archive?.start(started);
-  opened.push(() => archive?.close());
+  // The last upload must not use up the time for flushing the log.
+  opened.push(() => archive?.close().then(() => context.deadline.restart()));
   return started;
 }
 

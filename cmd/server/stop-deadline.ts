@@ -1,6 +1,6 @@
 // Bounds the shutdown of a node whose disk hangs. Abandoning a shutdown is as safe as a crash.
 
-/** Enough for the last upload to the archive and for flushing the stores. */
+/** Enough for the last upload to the archive, or for flushing the stores. */
 const STOP_MS = 6_000;
 
 export class StopDeadline {

@@ -140,10 +140,10 @@ export class ArchiveConnections {
     return known ?? { settings: await locateLink(url, fallbacks), keyFile: source?.keyFile };
   }
 
-  /** Aborts the requests in progress. */
-  async close(): Promise<void> {
+  /** Aborts the requests in progress. It does not wait for a store that is still opening, which may hang. */
+  close(): void {
     this.#isClosed = true;
-    for (const result of await Promise.allSettled(this.#stores.values())) if (result.status === 'fulfilled') result.value.close();
+    for (const opening of this.#stores.values()) opening.then((store) => store.close()).catch(() => undefined);
   }
 
   /** The links of a new archive. A restore from it is complete only once it has everything that is applied now. */

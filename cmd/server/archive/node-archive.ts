@@ -126,7 +126,7 @@ export class NodeArchive {
     const archivers = [...this.#archivers.values()];
     await Promise.all(archivers.map((archiver) => archiver.flush(FLUSH_MS)));
     await Promise.all(archivers.map((archiver) => archiver.close()));
-    await this.#connections.close();
+    this.#connections.close();
   }
 
   #createSourceAudit(partition: number, history: ArchiveHistory): SourceAudit | undefined {

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFile, cp, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { appendFile, cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
@@ -104,6 +104,25 @@ test('a node whose disk hangs exits on SIGTERM, as the leader and during its sta
   await volume.heal();
   cluster.startNode('n1');
   await ready(cluster, { everyNode: true });
+});
+
+test('a node flushes and closes its storage on SIGTERM although opening its archive hangs', options, async (t) => {
+  const volume = await faultyVolume(t);
+  const mount = join(await temporaryDirectory(t), 'archive');
+  await mkdir(mount);
+  const cluster = await startCluster(t, { nodes: 1, env: volume.env, archive: { url: `file://${mount}` } });
+  await terminate(cluster, 'n1');
+  // The node keeps trying to open an archive that is not a directory.
+  await rm(mount, { recursive: true });
+  await writeFile(mount, '');
+  await writeFile(cluster.logFile('n1'), '');
+  cluster.startNode('n1');
+  const ledger = await connect(t, cluster);
+  await volume.inject('hung', dirname(mount));
+  const endsAt = performance.now() + 4_000;
+  await until('an attempt has started', async () => (await submit(ledger)).offset > 0 && performance.now() > endsAt);
+  await terminate(cluster, 'n1');
+  assert.match(await cluster.lastLines('n1', 100), /"event":"stopped"/);
 });
 
 test('a node starts, commits and exits although nobody reads its log, and its collector hangs in DNS', options, async (t) => {
