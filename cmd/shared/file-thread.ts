@@ -23,7 +23,7 @@ const calls = {
   close: fs.closeSync,
   write: fs.writeSync,
   datasync: fs.fdatasyncSync,
-  readFile: fs.readFileSync,
+  readFile: (path) => new Uint8Array(fs.readFileSync(path)),
   size(fd) {
     const stat = fs.fstatSync(fd);
     return stat.isFile() ? stat.size : 0;
@@ -87,7 +87,8 @@ export class FileThread {
   start<Name extends keyof Calls>(name: Name, args: Parameters<Calls[Name]>, done: (reply: Reply<ReturnType<Calls[Name]>>) => void): void {
     this.#pending.push(done);
     this.#port.ref();
-    this.#port.postMessage({ name, args });
+    // A message includes the whole memory behind a view, which for a small Buffer is a pool of up to 64 KiB.
+    this.#port.postMessage({ name, args: args.map((arg) => (arg instanceof Uint8Array ? new Uint8Array(arg) : arg)) });
   }
 
   /** Blocks the event loop until no call is pending, or for `timeoutMs`. Returns the time waited, in whole steps. */
