@@ -64,7 +64,7 @@ export class HttpsPort {
   /** Throws a `CommandError` if a file is unusable. */
   static async open({ certificate, key, clientCa, revoked }: HttpsFiles, log: Logger, { read }: TlsFileReader): Promise<HttpsPort> {
     // `TlsIdentity` requires a CA. Without a client CA, no client certificate is requested, so it is never used.
-    const files = { ca: clientCa ?? certificate, certificate, key, [READ_FILE]: read };
+    const files = { ca: clientCa ?? certificate, certificate, key, [READ_FILE]: (path: string) => read(path, failed) };
     const withFlags = (reason: string): string =>
       reason
         .replace(/put it in a file, and set tls\.passphraseFile.*/, 'decrypt it with `openssl pkey`')

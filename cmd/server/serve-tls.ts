@@ -87,7 +87,7 @@ export async function openTls(
     failed,
   });
   const isRevoked: IsRevoked = (certificate, issuer) => revoked.has(certificate, issuer);
-  const files = { ...tls, [READ_FILE]: reader.read };
+  const files = { ...tls, [READ_FILE]: (path: string) => reader.read(path, failed) };
   const identity = await TlsIdentity.open(files, {
     ...events,
     renewed: () => log('certificates-renewed', { certificate: tls.certificate, ...ownCertificate(identity) }),

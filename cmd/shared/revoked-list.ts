@@ -13,7 +13,7 @@ export interface RevokedOptions {
   readonly ca: string;
   /** The file was not configured explicitly: it may be absent, and errors in it do not prevent startup. */
   readonly isOptional?: boolean;
-  readonly read?: (path: string) => Promise<Buffer>;
+  readonly read?: (path: string, onStall: (reason: string) => void) => Promise<Buffer>;
   /** Called after new content has been loaded. */
   readonly changed: () => void;
   /** Called when the file or a CRL in it cannot be used, and again whenever the reason changes. */
@@ -110,7 +110,7 @@ export class RevokedList {
   /** Returns what is wrong with the file, or `''`. Never rejects. */
   async #load(ca: string): Promise<string> {
     try {
-      const bytes = await (this.#options.read?.(this.file) ?? readFile(this.file));
+      const bytes = await (this.#options.read?.(this.file, (reason) => this.#report(reason)) ?? readFile(this.file));
       const isSame = this.#bytes?.equals(bytes) === true;
       if (!isSame || ca !== this.#ca) {
         this.#authorities = certificatesIn(ca);

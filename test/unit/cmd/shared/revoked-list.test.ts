@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { ensureCertificates, issue, revoke } from '../../../../cmd/shared/authority.ts';
 import { RevokedList } from '../../../../cmd/shared/revoked-list.ts';
+import { TlsFileReader } from '../../../../cmd/shared/tls-file-reader.ts';
 
 async function authorityAt(t: TestContext): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'ledgerline-ca-'));
@@ -85,4 +86,22 @@ test('the list is revalidated when the CAs change', async (t) => {
   await writeFile(file, (await read(old, 'crl.pem')) + (await read(next, 'crl.pem')));
   await list.reload(nextCa);
   assert.equal(failures.length, 1, 'that of the old authority may stay beside the new one');
+});
+
+test('a revocation takes effect even if reading it takes long enough to be reported', async (t) => {
+  const directory = await authorityAt(t);
+  const ca = await readFile(join(directory, 'ca.crt'), 'utf8');
+  const file = join(directory, 'crl.pem');
+  const reader = new TlsFileReader();
+  t.after(() => reader.close());
+  const failures: string[] = [];
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const list = await RevokedList.open(file, { ca, read: reader.read, changed: () => undefined, failed: (reason) => failures.push(reason) });
+  const bob = await issued(directory, 'bob');
+  await revoke(directory, ['bob']);
+  const reloaded = list.reload(ca);
+  t.mock.timers.tick(5_000);
+  await reloaded;
+  assert.match(failures.join(), /does not respond/);
+  assert.deepEqual({ isRevoked: list.has(bob), hasFault: list.hasFault }, { isRevoked: true, hasFault: false });
 });
