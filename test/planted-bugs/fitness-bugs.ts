@@ -73,8 +73,8 @@ export const FITNESS_BUGS = {
   'wrong-clock-is-fit': {
     story: 'A leader with a wrong clock keeps leading.',
     file: FITNESS,
-    find: 'return isClockSkewed(id) ?',
-    replace: 'return false ?',
+    find: 'isClockSkewed(id)',
+    replace: 'false',
     simulator: ['availability'],
   },
   'slowness-ignores-peers': {

@@ -36,7 +36,7 @@ const SETTLING_MS = 60_000;
 const HEALTHY_LATENCY_MS = 45;
 /** How long a history continues after its last event. It exceeds the longest bound and the pause of a probe. */
 const WATCHED_MS = 12_000;
-/** Long enough for a leader to measure its disk, and to wait before it hands over. */
+/** Long enough for a leader to measure its disk, and to wait before it transfers leadership. */
 const UNIFORM_MS = 25_000;
 const WARM_UP_MS = 1_500;
 const POLL_MS = 100;

@@ -43,6 +43,8 @@ for (const [kind, first] of Object.entries(FIRST_SEEDS)) {
 const REGRESSION_SEEDS = {
   'a node survives receiving a snapshot while it starts to complete the thin one of the same entry': 900_294,
   'a node that stops while it reads its log for a report refuses the call': 6_911_008,
+  'a leader whose links are stalled prefers a ready successor to one that is loading': 8_000_528,
+  'a leader keeps leading while it starts a new segment, if all disks are equally slow': 8_000_600,
 };
 
 for (const [behaviour, first] of sized({ quick: [], full: Object.entries(REGRESSION_SEEDS) })) {
