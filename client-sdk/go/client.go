@@ -73,6 +73,7 @@ func New(config Config) (*Client, error) {
 	config.Deadline = cmp.Or(config.Deadline, defaultDeadline)
 	config.AttemptTimeout = cmp.Or(config.AttemptTimeout, defaultAttemptTimeout)
 	b := &backend{config: config, silence: maxSilence}
+	b.gateways.lastFailures = make([]int64, len(config.URLs))
 	b.gateways.delays = make([]time.Duration, len(config.URLs))
 	for _, address := range config.URLs {
 		b.urls = append(b.urls, strings.TrimRight(address, "/"))

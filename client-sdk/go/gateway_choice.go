@@ -3,6 +3,7 @@
 package ledgerline
 
 import (
+	"slices"
 	"sync"
 	"time"
 )
@@ -19,6 +20,10 @@ type gatewayChoice struct {
 	preferred int
 	// For each gateway, the longest unsuccessful attempt that no faster response has followed.
 	delays []time.Duration
+	// For each gateway, the sequence number of its last unsuccessful attempt.
+	lastFailures []int64
+	// The last abandoned attempt moved the calls. If the new gateway fails, the old one may still be the best.
+	isTrial bool
 	// How long abandoned attempts have waited for the preferred gateway. Concurrent waits count once.
 	wasted       time.Duration
 	countedUntil time.Time
@@ -45,8 +50,10 @@ func (c *gatewayChoice) recordFailure(gateway int, wait time.Duration, isFirst b
 	defer c.mutex.Unlock()
 	c.recordDelay(gateway, wait)
 	next := (gateway + 1) % len(c.delays)
-	if isFirst {
-		next = c.bestOther(gateway)
+	if isFirst && c.isTrial {
+		next = lowestOther(c.delays, gateway)
+	} else if isFirst {
+		next = lowestOther(c.lastFailures, gateway)
 	}
 	if gateway == c.preferred {
 		c.preferred, c.wasted = next, 0
@@ -64,19 +71,22 @@ func (c *gatewayChoice) recordAbandoned(gateway int, wait time.Duration) {
 	}
 	c.wasted += min(wait, time.Since(c.countedUntil), maxWait)
 	c.countedUntil = time.Now()
-	if other := c.bestOther(gateway); c.wasted.Seconds() >= returnFactor*c.delays[other].Seconds() {
+	other := lowestOther(c.lastFailures, gateway)
+	c.isTrial = c.wasted.Seconds() >= returnFactor*c.delays[other].Seconds()
+	if c.isTrial {
 		c.preferred, c.wasted = other, 0
 	}
 }
 
 func (c *gatewayChoice) recordDelay(gateway int, wait time.Duration) {
 	c.delays[gateway] = min(max(c.delays[gateway], wait), maxWait)
+	c.lastFailures[gateway] = slices.Max(c.lastFailures) + 1
 }
 
-func (c *gatewayChoice) bestOther(gateway int) int {
-	best := (gateway + 1) % len(c.delays)
-	for step := 2; step < len(c.delays); step++ {
-		if other := (gateway + step) % len(c.delays); c.delays[other] < c.delays[best] {
+func lowestOther[T ~int64](values []T, gateway int) int {
+	best := (gateway + 1) % len(values)
+	for step := 2; step < len(values); step++ {
+		if other := (gateway + step) % len(values); values[other] < values[best] {
 			best = other
 		}
 	}

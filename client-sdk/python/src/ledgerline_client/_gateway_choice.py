@@ -4,6 +4,7 @@ It takes no lock, which a signal handler or a fork could leave held. A race betw
 """
 
 import time
+from collections.abc import Sequence
 
 _WAIT_SECONDS_MAX = 2.0  # Bounds what one attempt counts, and so the delay of a return to a gateway that has recovered.
 _RETURN_FACTOR = 2.5  # With equal timeouts, the third in a row returns to a gateway that has timed out.
@@ -14,6 +15,10 @@ class GatewayChoice:
         self.preferred = 0
         self._delays = [0.0] * count
         """For each gateway, the longest unsuccessful attempt that no faster response has followed."""
+        self._last_failures = [0] * count
+        """For each gateway, the sequence number of its last unsuccessful attempt."""
+        self._is_trial = False
+        """The last abandoned attempt moved the calls. If the new gateway fails, the old one may still be the best."""
         self._wasted = 0.0
         """How long abandoned attempts have waited for the preferred gateway. Concurrent waits count once."""
         self._counted_until = 0.0
@@ -26,7 +31,8 @@ class GatewayChoice:
     def record_failure(self, gateway: int, seconds: float, *, is_first: bool) -> int:
         """Returns the gateway for the retry. After its first failure, a call tries all of them in turn."""
         self._record_delay(gateway, seconds)
-        following = self._best_other(gateway) if is_first else (gateway + 1) % len(self._delays)
+        best = _lowest_other(self._delays if self._is_trial else self._last_failures, gateway)
+        following = best if is_first else (gateway + 1) % len(self._delays)
         if gateway == self.preferred:
             self.preferred, self._wasted = following, 0.0
         return following
@@ -36,15 +42,18 @@ class GatewayChoice:
         self._record_delay(gateway, seconds)
         if gateway != self.preferred:
             return
-        now, other = time.monotonic(), self._best_other(gateway)
+        now, other = time.monotonic(), _lowest_other(self._last_failures, gateway)
         self._wasted += min(seconds, now - self._counted_until, _WAIT_SECONDS_MAX)
         self._counted_until = now
-        if self._wasted >= _RETURN_FACTOR * self._delays[other]:
+        self._is_trial = self._wasted >= _RETURN_FACTOR * self._delays[other]
+        if self._is_trial:
             self.preferred, self._wasted = other, 0.0
 
     def _record_delay(self, gateway: int, seconds: float) -> None:
         self._delays[gateway] = min(max(self._delays[gateway], seconds), _WAIT_SECONDS_MAX)
+        self._last_failures[gateway] = max(self._last_failures) + 1
 
-    def _best_other(self, gateway: int) -> int:
-        others = [*range(gateway + 1, len(self._delays)), *range(gateway)]
-        return min(others, key=self._delays.__getitem__, default=gateway)
+
+def _lowest_other(values: Sequence[float], gateway: int) -> int:
+    others = [*range(gateway + 1, len(values)), *range(gateway)]
+    return min(others, key=lambda other: values[other], default=gateway)

@@ -44,6 +44,13 @@ export const FAILOVER_SCENARIOS: readonly Scenario[] = [
     urls: ['<proxy>', '<other proxy>', '<closed port>'],
   }),
   scenario('back-after-repeated-timeouts', [cancels(0), ...[1, 2, 3].map(() => cancels(1, { cancelAfterMs: 1.5 * TIMEOUT_MS })), pays(0)]),
+  scenario(
+    'back-past-closed-port',
+    [cancels(0), cancels(1, { cancelAfterMs: 200 }), ...[1, 2, 3].map(() => cancels(1, { cancelAfterMs: 1.5 * TIMEOUT_MS })), pays(0)],
+    {
+      urls: ['<proxy>', '<other proxy>', '<closed port>'],
+    },
+  ),
   {
     name: 'failover-of-report-after-attempt-timeout',
     settings: { attemptTimeoutMs: TIMEOUT_MS },

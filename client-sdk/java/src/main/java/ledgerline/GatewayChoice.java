@@ -9,6 +9,11 @@ final class GatewayChoice {
 
   /** For each gateway, the longest unsuccessful attempt that no faster response has followed. */
   private final long[] delayNanos;
+  /** For each gateway, the sequence number of its last unsuccessful attempt. */
+  private final long[] lastFailures;
+  private long failureCount;
+  /** The last abandoned attempt moved the calls. If the new gateway fails, the old one may still be the best. */
+  private boolean isTrial;
   /** How long abandoned attempts have waited for the preferred gateway. Concurrent waits count once. */
   private long wastedNanos;
   private long countedUntilNanos = System.nanoTime();
@@ -16,6 +21,7 @@ final class GatewayChoice {
 
   GatewayChoice(int count) {
     delayNanos = new long[count];
+    lastFailures = new long[count];
   }
 
   synchronized int preferred() {
@@ -30,7 +36,7 @@ final class GatewayChoice {
   /** Returns the gateway for the retry. After its first failure, a call tries all of them in turn. */
   synchronized int recordFailure(int gateway, long waitNanos, boolean isFirst) {
     recordDelay(gateway, waitNanos);
-    int next = isFirst ? bestOther(gateway) : (gateway + 1) % delayNanos.length;
+    int next = isFirst ? lowestOther(isTrial ? delayNanos : lastFailures, gateway) : (gateway + 1) % delayNanos.length;
     if (gateway == preferred) prefer(next);
     return next;
   }
@@ -42,8 +48,9 @@ final class GatewayChoice {
     long now = System.nanoTime();
     wastedNanos += Math.min(Math.min(waitNanos, now - countedUntilNanos), WAIT_NANOS_MAX);
     countedUntilNanos = now;
-    int other = bestOther(gateway);
-    if (wastedNanos >= RETURN_FACTOR * delayNanos[other]) prefer(other);
+    int other = lowestOther(lastFailures, gateway);
+    isTrial = wastedNanos >= RETURN_FACTOR * delayNanos[other];
+    if (isTrial) prefer(other);
   }
 
   private void prefer(int gateway) {
@@ -53,13 +60,14 @@ final class GatewayChoice {
 
   private void recordDelay(int gateway, long waitNanos) {
     delayNanos[gateway] = Math.min(Math.max(delayNanos[gateway], waitNanos), WAIT_NANOS_MAX);
+    lastFailures[gateway] = ++failureCount;
   }
 
-  private int bestOther(int gateway) {
-    int best = (gateway + 1) % delayNanos.length;
-    for (int step = 2; step < delayNanos.length; step++) {
-      int other = (gateway + step) % delayNanos.length;
-      if (delayNanos[other] < delayNanos[best]) best = other;
+  private static int lowestOther(long[] values, int gateway) {
+    int best = (gateway + 1) % values.length;
+    for (int step = 2; step < values.length; step++) {
+      int other = (gateway + step) % values.length;
+      if (values[other] < values[best]) best = other;
     }
     return best;
   }
