@@ -61,7 +61,7 @@ export class DialCredentials extends ChannelCredentials {
           if (error instanceof Error && NO_ISSUER.includes(codeOf(error)))
             throw new Error(`${error.message}: tls.ca lacks the CA of the node, or the node omits an intermediate CA`, { cause: error });
           if (!this.#options.isPlainAccepted || port === undefined || codeOf(error) !== NOT_TLS) throw error;
-          const plain = connect({ host, port, signal: channelOptions[SIGNAL_OPTION] });
+          const plain = connect({ host, port, signal: channelOptions[SIGNAL_OPTION]?.create() });
           await once(plain, 'connect');
           return { socket: plain, secure: false };
         }

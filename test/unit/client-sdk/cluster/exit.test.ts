@@ -33,11 +33,28 @@ const PROGRAM = `
   process.kill(pid, 'SIGSTOP');
   const request = Buffer.alloc(8 * 2 ** 20);
   await Promise.all(connections.map((connection) => assert.rejects(connection.unary('describe', request, { timeoutMs: 1_000 }))));
+  gc();
   for (const connection of connections) connection.close();
   identity?.close();`;
 
+/** Exits once its first socket has been garbage collected. */
+const REDIALING_PROGRAM = `
+  import { subscribe } from 'node:diagnostics_channel';
+  import { once } from 'node:events';
+  import { createServer } from 'node:net';
+  import { setTimeout as sleep } from 'node:timers/promises';
+  import { NodeConnection } from '@ledgerline/client/internal';
+  const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1').unref();
+  await once(server, 'listening');
+  const sockets = [];
+  subscribe('net.client.socket', ({ socket }) => sockets.push(new WeakRef(socket)));
+  const connection = new NodeConnection('127.0.0.1:' + server.address().port);
+  await connection.unary('describe', Buffer.alloc(0), { timeoutMs: 60_000 }).catch(() => undefined);
+  while (sockets[0].deref() !== undefined) await sleep(500).then(() => gc());
+  connection.close();`;
+
 function start(t: TestContext, source: string, input: object) {
-  const child = spawn(process.execPath, ['--input-type=module', '-e', source, JSON.stringify(input)], {
+  const child = spawn(process.execPath, ['--expose-gc', '--input-type=module', '-e', source, JSON.stringify(input)], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   t.after(() => child.kill('SIGKILL'));
@@ -53,3 +70,7 @@ for (const transport of ['TLS', 'plaintext']) {
     assert.deepEqual(await once(program, 'exit'), [0, null]);
   });
 }
+
+test('an open connection does not retain the sockets of its failed attempts', { timeout: 60_000 }, async (t) => {
+  assert.deepEqual(await once(start(t, REDIALING_PROGRAM, {}), 'exit'), [0, null]);
+});
