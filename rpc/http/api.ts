@@ -21,7 +21,7 @@ import { admissionOf, InFlight } from './in-flight.ts';
 import { parseBody } from './json-body.ts';
 import { LOG_ROUTES } from './log-routes.ts';
 import { LOOKUP_ROUTES } from './lookup-routes.ts';
-import { LOST_DEADLINE_MS, partitionLost, partitionOfRequest } from './lost-partition.ts';
+import { LOST_DEADLINE_MS, lacksContact, partitionLost, partitionOfRequest } from './lost-partition.ts';
 import { openApiDocument } from './openapi.ts';
 import { resumedQuery } from './page-cursor.ts';
 import { Problem } from './problem.ts';
@@ -179,8 +179,7 @@ function addRoute(app: FastifyInstance, route: Route, { context, streams, inFlig
       body: route.body && checked(route.body, request.body, 'body'),
     };
     const partition = partitionOfRequest(request, parts);
-    // The routes about the cluster must wait for unresponsive nodes in order to report them.
-    const isCutOff = route.tag !== 'Cluster' && context.contactWith(partition) !== 'leader';
+    const isCutOff = lacksContact(route, parts.query, () => context.contactWith(partition));
     return {
       params: parts.params,
       query: parts.query,

@@ -166,12 +166,15 @@ async function sendUntilPause(
   const onWorking = (): void => {
     clearTimeout(reconnecting);
     reconnecting = undefined;
+    overload.onProgress();
   };
   const onState = (state: TailState): void => {
     const stallMs = Math.max(deadlineMs, stream.reconnectMs);
-    if (state.kind === 'live' || (state.kind === 'catching-up' && state.waitsFor?.what === 'log')) onWorking();
-    if (state.kind === 'connecting' || state.kind === 'reconnecting')
+    const isLeaderless = state.kind === 'catching-up' && state.waitsFor?.what === 'leader';
+    if (state.kind === 'connecting' || state.kind === 'reconnecting' || isLeaderless)
       reconnecting ??= setTimeout(() => stream.interrupt(timeoutError(overload, stallMs)), stallMs);
+    // A tail does not become live beyond the end of the log, or while the gateway reaches only followers.
+    else if (state.kind === 'live' || (state.kind === 'catching-up' && state.behind === 0)) onWorking();
     overload.onState(state);
     watchRejections();
     if (state.kind === 'live') release();
@@ -182,9 +185,8 @@ async function sendUntilPause(
       const page = stream.hasBegun ? (await pages.next()).value : await nextPage(tail, pages, { deadlineMs, overload });
       if (page === undefined && overload.error !== undefined) throw overload.error;
       if (page === undefined) return undefined;
-      overload.onProgress();
-      watchRejections();
       onWorking();
+      watchRejections();
       if (!stream.hasBegun) await beginEvents(stream);
       const last = await sendPage(stream, page);
       if (last !== undefined) return last.place === undefined ? { partition, from: last.offset + 1 } : { partition, after: last.place };

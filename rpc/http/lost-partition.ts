@@ -1,11 +1,24 @@
 // How the API serves a request whose partition the gateway cannot reach. It fails early, so that its caller has time
 // for another gateway. It is still attempted, because some reads need no leader, and the leader may be back.
 import type { FastifyRequest } from 'fastify';
+import type { Contact } from './api-context.ts';
 import { partitionOfPlace } from './log-range.ts';
 import { Problem } from './problem.ts';
+import type { Route } from './route.ts';
 
 /** The deadline of each call to the cluster, and of connecting to it. */
 export const LOST_DEADLINE_MS = 1_000;
+/** Followers serve the GET routes with these tags. */
+const ACCOUNT_TAGS: readonly Route['tag'][] = ['Accounts', 'Payments', 'Grants'];
+
+/** Whether the request needs a node that the gateway cannot reach. */
+export function lacksContact({ method, tag }: Route, query: unknown, contact: () => Contact): boolean {
+  // The routes about the cluster must wait for unresponsive nodes in order to report them.
+  if (tag === 'Cluster') return false;
+  // The leader may have to verify the history of a cursor.
+  const needsLeader = method !== 'GET' || !ACCOUNT_TAGS.includes(tag) || Object(query).cursor !== undefined;
+  return needsLeader ? contact() !== 'leader' : contact() === 'none';
+}
 
 /** The partition of a request with these validated parts. A place determines it too. */
 export function partitionOfRequest({ headers }: FastifyRequest, parts: Readonly<Record<'params' | 'query' | 'body', unknown>>): number {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { after, type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
 import type { ApiContext } from '../../../../rpc/http/api-context.ts';
@@ -244,3 +245,31 @@ test('a stream ends if its tail keeps reconnecting, although the gateway reaches
   link.cut('refused');
   assert.match(await text(response), /event: problem\ndata: .*no node sent the log/);
 });
+
+test('a gateway that reaches only a follower shortens only the requests that need the leader', async (t) => {
+  const api = await serve(t, { contactWith: () => 'follower', ledgerFor: () => sleep(1_500, ledger) });
+  const [accounts, log] = await Promise.all([api.get('/v1/accounts'), api.get('/v1/log')]);
+  assert.deepEqual([accounts.status, log.status], [200, 503]);
+});
+
+for (const [where, from] of [
+  ['beyond the end of the log', 3],
+  ['without access to the leader', 1],
+] as const)
+  test(`an idle stream survives a redirect ${where}`, async (t) => {
+    const cluster = await FakeCluster.start(1);
+    const [node, client] = [cluster.node('n1'), await Ledgerline.connect(cluster.url)];
+    t.after(() => client.close().finally(() => cluster.stop()));
+    await client.submit({ type: 't', data: 'x' });
+    const api = await serve(t, { ledgerFor: () => client, deadlineMs: 3_000 }, { reconnectMs: 0 });
+    const response = await api.open('GET', `/v1/log/events?from=${from}`);
+    if (from === 1) node.committedScript = () => ({ kind: 'refused', code: 'OVERLOADED', outcome: 'none' });
+    const { tails } = node;
+    node.tailStatus = { code: 'OVERLOADED' };
+    node.breakStreams();
+    await until('the tail is redirected', () => node.tails > tails);
+    node.tailStatus = undefined;
+    await sleep(3_500);
+    for (const type of ['second', 'third']) await client.submit({ type, data: 'x' });
+    await blocksUntil(response, '"type":"third"');
+  });
