@@ -90,8 +90,9 @@ export function openAccountScan(node: NodeService, request: Buffer, rights: Call
     async next() {
       if (hasEnded) return undefined;
       const scan = await opening;
+      // A later refusal must reach the client, which counts those to limit its retries.
+      checkNotRedirected(service, scan);
       const content = scan.kind === 'scan' ? await scan.next() : rights.audited(scan);
-      checkNotRedirected(service, content);
       hasEnded = content.kind === 'refused' || content.isLast;
       return client.encodeScanAccountsMessage({ hello: undefined, content });
     },

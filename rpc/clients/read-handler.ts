@@ -8,8 +8,8 @@ import { isOutOfDate, redirectFailure } from './redirects.ts';
 import { ResponseStream } from './response-stream.ts';
 
 /**
- * A replica that is out of date ends a stream whose next message takes this long. A client that names the node starts
- * that read again, so the limit exceeds any read that can still succeed, including one from the archive.
+ * A replica with a stalled disk ends a stream whose next message takes this long. A client that names the node starts
+ * that read again, so other unfit replicas set no limit: a slow read from the archive could then never finish.
  */
 const HUNG_READ_MS = 4_000;
 
@@ -77,7 +77,7 @@ export class ReadHandler {
   #redirectIfHung(): void {
     if (this.#readingSince === undefined || performance.now() - this.#readingSince < HUNG_READ_MS) return;
     const status = this.#source?.partition.status();
-    if (status !== undefined && isOutOfDate(status)) this.fail(redirectFailure(status));
+    if (status?.unfit?.reason === 'stalled-disk' && isOutOfDate(status)) this.fail(redirectFailure(status));
   }
 
   async #send(): Promise<void> {

@@ -32,7 +32,7 @@ export function checkNotRedirected(partition: PartitionService, answer: { readon
   if (shouldReadersLeave(status)) throw redirectFailure(status);
 }
 
-/** A tail that has received everything that its replica can send now. */
+/** A tail that is ready for more than its replica has sent. */
 export interface WaitingTail {
   /** The address of the client's connection. */
   readonly remote: string;

@@ -29,6 +29,8 @@ import { scannedEntryOf, TailSelection, withAssets, withoutData } from './tail-s
 
 /** A tail that advances by no offset for this long, without backpressure, is waiting for its replica. */
 const WAITING_MS = 1_000;
+/** When a replica has been unfit for this long, it also redirects tails that advance. They might never catch up. */
+const LASTING_UNFIT_MS = 3_000;
 
 export interface TailCallOptions extends StreamOptions {
   readonly feed: (partition: PartitionService) => TailFeed;
@@ -169,18 +171,19 @@ export class TailHandler {
     if (refusal !== undefined) this.#refuse(refusal);
   }
 
-  /** Covers a tail that is inside a hung read, which no wake-up reaches. */
+  /** Covers the tails that do not reach the end of the applied log, because their reads hang or are slow. */
   #watchProgress(): void {
     if (this.#nextOffset !== this.#awaited.offset || !this.#stream.isWritable)
       this.#awaited = { offset: this.#nextOffset, since: performance.now() };
-    else if (this.#feed !== undefined && this.#isWaiting()) this.#redirectIfDue(this.#feed.status());
+    if (this.#feed === undefined || !this.#stream.isWritable) return;
+    const status = this.#feed.status();
+    if (this.#isWaiting() || (status.unfit?.forMs ?? 0) >= LASTING_UNFIT_MS) this.#redirectIfDue(status);
   }
 
   #isWaiting(): boolean {
     return this.#nextOffset === this.#awaited.offset && performance.now() - this.#awaited.since >= WAITING_MS;
   }
 
-  /** Call it only when the replica has nothing to send, so that every tail first gets what the replica has. */
   #redirectIfDue(status: PartitionStatus): void {
     if (status.unfit === undefined && status.leader !== undefined) return;
     const { redirects, remote } = this.#options;

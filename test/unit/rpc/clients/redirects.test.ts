@@ -1,10 +1,12 @@
 // Which readers an unfit replica sends to another node, and how often. failover.test.ts shows that clients follow.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { decodeEntriesMessage, encodeReadEntriesRequest } from '@ledgerline/client/internal';
 import type { PartitionStatus } from '../../../../consensus/ports/service.ts';
 import { UNFIT_REASONS, type UnfitReason } from '../../../../consensus/vocabulary/fitness.ts';
 import { isOutOfDate, shouldReadersLeave, TailRedirects } from '../../../../rpc/clients/redirects.ts';
-import { bigEntry, openTail, worldOf } from '../../../support/client-world.ts';
+import { bigEntry, HELLO, openReading, openTail, worldOf } from '../../../support/client-world.ts';
 import { FakePartition } from '../../../support/fake-node.ts';
 import { until } from '../../../support/until.ts';
 
@@ -58,4 +60,25 @@ test('hung reads of one partition name no leader, and do not block another parti
   assert.equal(await other.ended, undefined);
   assert.equal(other.messages.flatMap(({ batches }) => batches).length, 1);
   await until(() => hung.every(({ messages }) => messages.at(-1)?.leader === undefined));
+});
+
+test('a tail that is catching up leaves a disk that stays slow', { timeout: 30_000 }, async (t) => {
+  const world = await worldOf(t);
+  world.partition.appliedOffset = 1_000_000;
+  world.partition.unfit = { reason: 'slow-disk', forMs: 3_000, hasFitterPeer: true };
+  world.partition.readApplied = ({ fromOffset }) => sleep(100, [bigEntry(fromOffset)]);
+  assert.match((await openTail(world, { omitData: true }).ended)?.details ?? '', /slow-disk/);
+});
+
+test('a slow read of entries is redirected only once the disk has stalled', { timeout: 30_000 }, async (t) => {
+  const world = await worldOf(t);
+  world.partition.entries.push(bigEntry(1));
+  world.partition.unfit = unfit('lagging').unfit;
+  world.partition.readEntries = () => new Promise(() => undefined);
+  const request = encodeReadEntriesRequest({ hello: HELLO, partition: 1, fromIndex: 1, toIndex: undefined });
+  const read = openReading(world, 'readEntries', { request, decode: decodeEntriesMessage });
+  await read.next(1);
+  await sleep(5_000);
+  world.partition.unfit = unfit('stalled-disk').unfit;
+  assert.match((await read.ended)?.details ?? '', /stalled-disk/);
 });
