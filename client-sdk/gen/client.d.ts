@@ -1627,6 +1627,7 @@ export namespace ledgerline {
 				membership: ledgerline.client.v1.Membership;
 				followers: ledgerline.client.v1.Follower[];
 				unfit: ledgerline.client.v1.UnfitStatus;
+				brokenLinks: string[];
 				static encode(message: ledgerline.client.v1.PartitionDescription.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.PartitionDescription & ledgerline.client.v1.PartitionDescription.$Shape;
 			}
@@ -1645,6 +1646,7 @@ export namespace ledgerline {
 					membership?: ledgerline.client.v1.Membership.$Properties;
 					followers?: ledgerline.client.v1.Follower.$Properties[];
 					unfit?: ledgerline.client.v1.UnfitStatus.$Properties;
+					brokenLinks?: string[];
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.client.v1.PartitionDescription.$Properties;

@@ -7611,6 +7611,7 @@ export const ledgerline = $root.ledgerline = (() => {
 			v1.PartitionDescription = (function() {
 				const PartitionDescription = function (properties) {
 					this.followers = [];
+					this.brokenLinks = [];
 					if (properties)
 						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
 							if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -7629,6 +7630,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				PartitionDescription.prototype.membership = null;
 				PartitionDescription.prototype.followers = $util.emptyArray;
 				PartitionDescription.prototype.unfit = null;
+				PartitionDescription.prototype.brokenLinks = $util.emptyArray;
 				PartitionDescription.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -7663,6 +7665,9 @@ export const ledgerline = $root.ledgerline = (() => {
 							$root.ledgerline.client.v1.Follower.encode(message.followers[i], writer.uint32(98).fork(), _depth + 1).ldelim();
 					if (message.unfit != null && $Object.hasOwnProperty.call(message, "unfit"))
 						$root.ledgerline.client.v1.UnfitStatus.encode(message.unfit, writer.uint32(106).fork(), _depth + 1).ldelim();
+					if (message.brokenLinks != null && message.brokenLinks.length)
+						for (let i = 0; i < message.brokenLinks.length; ++i)
+							writer.uint32(114).string(message.brokenLinks[i]);
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -7800,6 +7805,14 @@ export const ledgerline = $root.ledgerline = (() => {
 								if (wireType !== 2)
 									break;
 								message.unfit = $root.ledgerline.client.v1.UnfitStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.unfit);
+								continue;
+							}
+						case 14: {
+								if (wireType !== 2)
+									break;
+								if (!(message.brokenLinks && message.brokenLinks.length))
+									message.brokenLinks = [];
+								message.brokenLinks.push(reader.stringVerify());
 								continue;
 							}
 						}

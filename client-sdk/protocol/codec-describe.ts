@@ -62,6 +62,7 @@ const partition = message({
   membership: optional(membership),
   followers: repeated(message({ id: string, matchIndex: uint64, isActive: bool, isLinkStalled: omitted(nonDefault(bool)) })),
   unfit: omitted(optional(unfit)),
+  brokenLinks: omitted(nonDefault(repeated(string))),
 });
 export interface PartitionDescription extends ValueOf<typeof partition> {
   readonly membership: WireMembership;

@@ -106,6 +106,7 @@ export class ClientRequests implements PartitionService {
     }
     const { role, term, leader, lastIndex, commitIndex } = replica.status();
     const { appliedIndex, ledger } = replica;
+    const { stalledPeers, downPeers } = this.#context.conditions.links;
     return {
       partition,
       role,
@@ -124,6 +125,7 @@ export class ClientRequests implements PartitionService {
         isActive,
         ...(fitness.isLinkStalled(id) && { isLinkStalled: true as const }),
       })),
+      ...(stalledPeers.length + downPeers.length > 0 && { brokenLinks: [...stalledPeers, ...downPeers] }),
       ...(unfit && { unfit }),
     };
   }

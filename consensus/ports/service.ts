@@ -236,6 +236,8 @@ export interface PartitionStatus {
   readonly appliedOffset: number;
   /** Absent while this replica is fit. */
   readonly unfit?: Unfit;
+  /** The peers to which the link of this node is stalled or down. Absent if there are none. */
+  readonly brokenLinks?: readonly NodeId[];
 }
 
 /** The part of the applied log that a reader requests. */

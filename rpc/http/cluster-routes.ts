@@ -75,6 +75,10 @@ const NodeStatus = z
     refusal: optionalText.describe('Why the node rejects the gateway, or is not trusted by it.'),
     isCutOff: z.boolean().optional().describe('True if the node has no contact with the leader.'),
     isLinkStalled: z.boolean().optional().describe('True if the network loses some of the traffic between the node and the leader.'),
+    brokenLinks: z
+      .array(z.string())
+      .optional()
+      .describe('For a voting follower, the ids of the other running ones to which its link is stalled or down.'),
     unfit: UnfitStatus.optional(),
   })
   .meta({ id: 'NodeStatus', description: 'One partition on one node.' });

@@ -30,6 +30,15 @@ export function isResponding({ isActive, isLinkStalled }: WireFollower): boolean
   return isActive || isLinkStalled === true;
 }
 
+/** For a voting follower, the other responding ones to which its link is stalled or down in either direction. */
+export function brokenLinksOf(view: PartitionView, id: string): string[] {
+  const leader = leaderOf(view).id;
+  const { voters = [], outgoing = [] } = view.get(leader)?.membership ?? {};
+  const followers = [...new Set([...voters, ...outgoing])].filter((node) => node !== leader && view.has(node));
+  if (!followers.includes(id)) return [];
+  return followers.filter((peer) => view.get(id)?.brokenLinks?.includes(peer) || view.get(peer)?.brokenLinks?.includes(id));
+}
+
 /** The followers whose link to the leader is stalled. */
 export function stalledLinks(view: PartitionView): string[] {
   return (view.get(leaderOf(view).id)?.followers ?? []).filter(({ isLinkStalled }) => isLinkStalled).map(({ id }) => id);

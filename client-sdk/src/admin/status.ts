@@ -10,7 +10,17 @@ import type { ClusterStatus, NodeStatus } from '../api/api.ts';
 import { sleep } from '../cluster/backoff.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import { ATTEMPT_MS, type Cluster } from '../cluster/cluster.ts';
-import { cutOffNodes, isOutOfSpace, isStalled, leaderOf, type PartitionView, stalledLinks, viewOf } from './partition-health.ts';
+import { isCurrent } from '../cluster/node-choice.ts';
+import {
+  brokenLinksOf,
+  cutOffNodes,
+  isOutOfSpace,
+  isStalled,
+  leaderOf,
+  type PartitionView,
+  stalledLinks,
+  viewOf,
+} from './partition-health.ts';
 import { pendingUpgradeOf } from './upgrade.ts';
 
 /** How long to keep polling a node that appears cut off. After an election, followers need time to reconnect. */
@@ -79,6 +89,8 @@ async function confirmFaults(first: Descriptions, partitions: readonly number[],
 
 /** A stalled link has no duration, unless the follower is also unfit. Only polling shows whether the stall lasts. */
 function hasUnconfirmedLink(view: PartitionView): boolean {
+  const current = [...view.keys()].filter((id) => isCurrent(view.get(id)));
+  if (current.some((id) => brokenLinksOf(view, id).some((peer) => current.includes(peer)))) return true;
   return stalledLinks(view).some((id) => view.get(id)?.unfit === undefined);
 }
 
@@ -134,6 +146,7 @@ async function partitionStatus(
       ...node,
       ...(cutOff.includes(node.id) ? { isCutOff: true } : {}),
       ...(links.includes(node.id) ? { isLinkStalled: true } : {}),
+      ...(brokenLinksOf(view, node.id).length > 0 ? { brokenLinks: brokenLinksOf(view, node.id) } : {}),
     }),
   );
   const joint = isJoint ? { outgoing: membership.outgoing, voters: membership.voters } : undefined;
@@ -153,8 +166,10 @@ interface Leadership {
  */
 async function leadership(partition: number, view: PartitionView, options: StatusOptions): Promise<Leadership> {
   const { id, term } = leaderOf(view);
-  const [follower] = id === '' ? [...view].flatMap(([node, { leader }]) => (leader === undefined || view.has(leader) ? [] : [node])) : [];
-  const proof = follower === undefined ? undefined : leadershipAt(follower, partition, options);
+  const followers = id === '' ? [...view].flatMap(([node, { leader }]) => (leader === undefined || view.has(leader) ? [] : [node])) : [];
+  // A follower may be unfit without having detected it yet, so the first proof from any of them counts.
+  const proofs = followers.map(async (follower) => (await leadershipAt(follower, partition, options)) ?? Promise.reject());
+  const proof = Promise.any(proofs).catch(() => undefined);
   const committed = await options.committedOffset(partition);
   return (await proof) ?? { leader: id, term, committed };
 }

@@ -281,6 +281,8 @@ export interface NodeStatus {
   readonly isCutOff?: true;
   /** Set if the network loses some of the traffic between the node and the leader, such as all large packets. */
   readonly isLinkStalled?: true;
+  /** For a voting follower, the ids of the other running ones to which its link is stalled or down. */
+  readonly brokenLinks?: readonly string[];
   /** Absent if the node is fit or unreachable, or runs a release that does not report its fitness. */
   readonly unfit?: UnfitStatus;
 }

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterMembers, ClusterStatus, NodeStatus, PartitionMembers } from '@ledgerline/client';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { canBecomeLeader } from '../../shared/status/concerns.ts';
-import { blockedText, canServe, unfitText } from '../../shared/status/fitness.ts';
+import { blockedText, brokenLinkTexts, canServe, unfitText } from '../../shared/status/fitness.ts';
 import { type Context, withClient } from '../common/context.ts';
 import type { CanStopArguments } from './client-commands.ts';
 
@@ -116,11 +116,21 @@ function blockerOf(options: {
     return [{ partition: number, missing: [], reason: 'it has no leader now' }];
   if (!isSickLeader && blocked !== undefined)
     return [{ partition: number, missing: [], reason: `it commits nothing: ${blockedText(partition)}` }];
-  const canLead = nodes.some((one) => one.id !== node && membership.voters.includes(one.id) && isReliable(one.id) && canBecomeLeader(one));
-  if (canLead) return [];
+  const remaining = nodes.filter(({ id }) => id !== node && isReliable(id));
+  const candidates = remaining.filter((one) => membership.voters.includes(one.id) && canBecomeLeader(one));
+  if (candidates.some((candidate) => reachesQuorum(candidate, remaining, membership))) return [];
+  if (candidates.length > 0) {
+    const reason = `without ${node} no leader would reach a majority: ${brokenLinkTexts(remaining).join(', ')}`;
+    return [{ partition: number, missing: [], reason }];
+  }
   return [
     { partition: number, missing: [], reason: `no node but ${node} can lead: ledgerline status shows what is wrong with the others` },
   ];
+}
+
+function reachesQuorum({ brokenLinks = [] }: NodeStatus, nodes: readonly NodeStatus[], { voters, outgoing }: PartitionMembers): boolean {
+  const reached = nodes.filter(({ id }) => !brokenLinks.includes(id));
+  return [voters, outgoing].every((set) => set.length === 0 || reached.filter(({ id }) => set.includes(id)).length > set.length / 2);
 }
 
 function missingText({ id, lag, isFull }: MissingVoter, nodes: readonly NodeStatus[]): string {

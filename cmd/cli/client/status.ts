@@ -55,7 +55,7 @@ export function exceededThresholds(status: ClusterStatus, maxima: { readonly lag
 /**
  * `{cluster, acknowledge, partitions: [{partition, leader, term, committed, digestIndex, joint, nodes}], attention}`.
  * Unknown or absent values are `null`. `archive`, `clocks`, `blocked`, `isCutOff`, `isLinkStalled`, `unfit`,
- * `isUpgradePending` and `clusterFormat` are present only when they apply.
+ * `brokenLinks`, `isUpgradePending` and `clusterFormat` are present only when they apply.
  */
 export function statusJson(status: ClusterStatus): unknown {
   return {
@@ -92,10 +92,15 @@ function nodeArchiveJson(archive: ArchiveStatus | undefined): object {
 }
 
 function nodeJson(node: NodeStatus, nodes: readonly NodeStatus[]): unknown {
-  const { id, version, isProtected, role, last, applied, digest, storage, isCutOff, isLinkStalled, unfit } = node;
+  const { id, version, isProtected, role, last, applied, digest, storage, isCutOff, isLinkStalled, brokenLinks, unfit } = node;
   const lag = lagOf(node, nodes);
   const disk = storage === undefined ? null : { ...storage, claim: storage.claim ?? null, ...nodeArchiveJson(storage.archive) };
-  const faults = { ...(isCutOff && { isCutOff }), ...(isLinkStalled && { isLinkStalled }), ...(unfit && { unfit }) };
+  const faults = {
+    ...(isCutOff && { isCutOff }),
+    ...(isLinkStalled && { isLinkStalled }),
+    ...(brokenLinks && { brokenLinks }),
+    ...(unfit && { unfit }),
+  };
   return { id, version: version ?? null, isProtected: isProtected ?? null, role, last, applied, lag, digest, storage: disk, ...faults };
 }
 

@@ -57,7 +57,14 @@ export function isAvailable(node: NodeStatus): boolean {
 export function fitnessProblems(status: ClusterStatus): FitnessProblem[] {
   const found = new Map<string, NodeProblem & { readonly partitions: readonly number[] }>();
   for (const partition of status.partitions) {
-    for (const problem of partition.nodes.flatMap((node) => [...ownProblem(node, status), ...linkProblem(node, partition)])) {
+    const ofNodes = partition.nodes.flatMap((node) => [...ownProblem(node, status), ...linkProblem(node, partition)]);
+    const ofLinks = brokenLinkTexts(partition.nodes.filter(isAvailable)).map((message) => ({
+      message,
+      remedy: NETWORK_REMEDY,
+      canServe: true,
+      forMs: 0,
+    }));
+    for (const problem of [...ofNodes, ...ofLinks]) {
       const { partitions = [], forMs = 0 } = found.get(problem.message) ?? {};
       found.set(problem.message, { ...problem, forMs: Math.max(forMs, problem.forMs), partitions: [...partitions, partition.partition] });
     }
@@ -92,6 +99,13 @@ function linkProblem(node: NodeStatus, partition: PartitionStatus): NodeProblem[
 function stalledLinkText({ id, isLinkStalled }: NodeStatus, { leader, nodes }: PartitionStatus): string | undefined {
   const isExplained = nodes.some((end) => [id, leader].includes(end.id) && end.unfit?.reason === 'stalled-network');
   return isLinkStalled && !isExplained ? `${id} has a stalled link to the leader ${leader}` : undefined;
+}
+
+/** Describes each broken link among these nodes once. */
+export function brokenLinkTexts(nodes: readonly NodeStatus[]): string[] {
+  return nodes.flatMap(({ id, brokenLinks = [] }) =>
+    nodes.filter((peer) => id < peer.id && brokenLinks.includes(peer.id)).map((peer) => `${id} has a broken link to ${peer.id}`),
+  );
 }
 
 /** Why a partition with a leader commits nothing. It names a disk or the network only if a node reports that fault. */

@@ -82,6 +82,14 @@ describe('status', () => {
     const { leader, committed, nodes } = await partition(far);
     assert.deepEqual([leader, committed, nodes[0]?.role], ['n1', 1, 'unreachable']);
   });
+
+  for (const sick of ['n2', 'n3'])
+    test(`the other follower proves the quorum if ${sick} cannot`, async () => {
+      cluster.node(sick).stored.stateScript = () => ({ kind: 'refused', code: 'OVERLOADED', outcome: 'none' });
+      const addresses = ['n2', 'n3'].map((id) => cluster.node(id).address);
+      await using far = await Ledgerline.connect(`ledgerline://${addresses.join()}?onlyGivenAddresses=true`);
+      assert.equal((await partition(far)).committed, 0);
+    });
 });
 
 test('a node that is waiting to form a cluster is reported as such, also beside one that is down', async (t) => {

@@ -237,3 +237,32 @@ test('a consumer that reaches only a node that has stopped applying yields its l
   await until(() => healthy.includes(last));
   assert.equal(confined.at(-1), first);
 });
+
+test('status reports a broken link at both followers', async (t) => {
+  const { cluster, leader, ledger } = await worldOf(t);
+  const [one = assert.fail(), other = assert.fail()] = cluster.hosts.filter((host) => host !== leader);
+  cluster.stalls = (from, to, lane) => from === one.id && to === other.id && lane === 'bulk';
+  await until(() => cluster.partition(one).status().brokenLinks !== undefined);
+  const { nodes } = (await ledger.status()).partitions[0] ?? assert.fail();
+  assert.deepEqual(
+    [leader, one, other].map((host) => nodes.find(({ id }) => id === host.id)?.brokenLinks),
+    [undefined, [other.id], [one.id]],
+  );
+});
+
+test('a scan that its only node keeps aborting fails, even if that node is slow', { timeout: 60_000 }, async (t) => {
+  const { cluster, follower, connect, declareUnfit } = await worldOf(t);
+  declareUnfit(follower, 'slow-disk');
+  const partition = cluster.partition(follower);
+  const open = partition.scanAccounts.bind(partition);
+  partition.scanAccounts = async (...request) => {
+    const scan = await open(...request);
+    if (scan.kind !== 'scan') return scan;
+    const parts = [{ ...(await scan.next()), accounts: [], isLast: false }];
+    return {
+      ...scan,
+      next: async () => parts.shift() ?? ({ kind: 'refused', code: 'OVERLOADED', outcome: 'none', detail: 'too many scans' } as const),
+    };
+  };
+  await assert.rejects(collect((await connect([follower])).accounts().list()), { code: 'OVERLOADED', message: /too many scans/ });
+});

@@ -16,7 +16,7 @@ interface Given {
   readonly storage?: Readonly<Record<string, Partial<StorageStatus>>>;
   /** The nodes that the leader cannot reach. */
   readonly cutOff?: readonly string[];
-  readonly faults?: Readonly<Record<string, Pick<NodeStatus, 'unfit' | 'isLinkStalled'>>>;
+  readonly faults?: Readonly<Record<string, Pick<NodeStatus, 'unfit' | 'isLinkStalled' | 'brokenLinks'>>>;
   readonly outage?: { readonly blocked: 'not-acknowledged' } | { readonly committed: undefined };
 }
 
@@ -139,4 +139,14 @@ test('during an outage, the leader can be stopped only if it is the node that ca
     assert.deepEqual(reasons('n1', { applied: CAUGHT_UP, outage, faults }), []);
     assert.equal(reasons('n1', { applied: CAUGHT_UP, outage }).length, 1);
   }
+});
+
+test('the leader must keep running if a broken link leaves no follower with a majority', () => {
+  const given = { applied: CAUGHT_UP, faults: { n2: { brokenLinks: ['n3'] }, n3: { brokenLinks: ['n2'] } } };
+  for (const n1 of [{}, { unfit: { reason: 'stalled-disk', forMs: 0, canServe: false } }])
+    assert.deepEqual(reasons('n1', { ...given, faults: { ...given.faults, n1 } }), [
+      'without n1 no leader would reach a majority: n2 has a broken link to n3',
+    ]);
+  assert.deepEqual(reasons('n2', given), []);
+  assert.deepEqual(reasons('n1', { ...given, applied: { ...CAUGHT_UP, n4: 100, n5: undefined } }), []);
 });

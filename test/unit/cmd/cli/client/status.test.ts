@@ -86,6 +86,13 @@ test('a stalled link is attributed to the node that reports a stalled network, a
   assert.deepEqual(warningsOf({ ...status, partitions }), ['partition 1 commits nothing: n1 has stalled links to its peers']);
 });
 
+test('a broken link between followers is reported once, unless one of them cannot serve', () => {
+  const warningsWith = (n3: NodeStatus) =>
+    warningsOf(statusOf([nodeOf('n1'), { ...nodeOf('n2'), brokenLinks: ['n3'] }, { ...n3, brokenLinks: ['n2'] }]));
+  assert.deepEqual(warningsWith(nodeOf('n3')), ['n2 has a broken link to n3']);
+  assert.deepEqual(warningsWith(unfitNode('n3', 'stalled-network', 500)), []);
+});
+
 test("a follower needs attention if its log ends before the leader's begins", () => {
   const leader = { ...nodeOf('n1', { firstIndex: 101 }), last: 200 };
   const warningsAt = (last: number) => warningsOf(statusOf([leader, { ...nodeOf('n2'), last }]));
