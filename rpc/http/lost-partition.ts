@@ -4,15 +4,14 @@ import type { FastifyRequest } from 'fastify';
 import type { Contact } from './api-context.ts';
 import { partitionOfPlace } from './log-range.ts';
 import { Problem } from './problem.ts';
-import type { Route } from './route.ts';
 
 /** The deadline of each call to the cluster, and of connecting to it. */
 export const LOST_DEADLINE_MS = 1_000;
 /** Followers serve the GET routes with these tags. */
-const ACCOUNT_TAGS: readonly Route['tag'][] = ['Accounts', 'Payments', 'Grants'];
+const ACCOUNT_TAGS = ['Accounts', 'Payments', 'Grants'];
 
 /** Whether the request needs a node that the gateway cannot reach. */
-export function lacksContact({ method, tag }: Route, query: unknown, contact: () => Contact): boolean {
+export function lacksContact({ method, tag }: Readonly<Record<'method' | 'tag', string>>, query: unknown, contact: () => Contact): boolean {
   // The routes about the cluster must wait for unresponsive nodes in order to report them.
   if (tag === 'Cluster') return false;
   // The leader may have to verify the history of a cursor.
