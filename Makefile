@@ -268,7 +268,7 @@ chaos-service: build
 ### Benchmarks (docs/performance.md)
 
 ## Throughput, latency, failover, event-loop stalls and CPU use. JSON=FILE saves the results
-## ONLY is a list of speed, received, tls, turns, idle, cost, partitions, faults, profile
+## ONLY is a list of speed, received, tls, turns, idle, cost, partitions, faults, saturation, profile
 bench: build
 	@$(NODE) build/test/bench/main.js $(if $(JSON),--json '$(JSON)') $(subst $(comma), ,$(ONLY))
 

@@ -1,6 +1,7 @@
 // `make bench`: runs real nodes and the load on this machine, with durable acknowledgements. It prints medians and
 // ratios, and asserts nothing, because machines differ. The arguments select the parts to run; the default is all.
 // `--json FILE` also writes the figures to a file. docs/performance.md explains them.
+
 import { mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,6 +18,7 @@ import { partitions } from './partitions.ts';
 import { timed } from './processor-time.ts';
 import { profile } from './profile.ts';
 import { received } from './received.ts';
+import { saturation } from './saturation.ts';
 import { tls } from './tls.ts';
 import { turns } from './turns.ts';
 
@@ -133,6 +135,7 @@ const PARTS: Readonly<Record<string, readonly ((directory: string, findings: Fin
     (directory, findings) => partitions(directory, { nodes: 5, partitions: 64 }, findings),
   ],
   faults: [faults],
+  saturation: [saturation],
   profile: [profile],
 };
 
