@@ -379,7 +379,7 @@ export const RAFT_BUGS = {
     also: [
       {
         file: 'consensus/core/transfer.js',
-        find: 'if (state.appliedIndex < lastIndex && !isDiskSlow)',
+        find: 'if (state.appliedIndex < lastIndex && !hasWaited)',
         replace: 'if (state.appliedIndex < 0)',
       },
     ],

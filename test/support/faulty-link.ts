@@ -33,6 +33,11 @@ export class FaultyLink {
     this.#replace({ kind: 'delay', ms, jitterMs: 0 });
   }
 
+  /** Each connection delivers nothing more after its first larger packet. */
+  set mtuBytes(bytes: number) {
+    this.#replace({ kind: 'mtu', bytes });
+  }
+
   /** Open connections deliver nothing more in this direction, not even a FIN. New connections work. */
   stall(direction: keyof typeof LINKS): void {
     this.#proxy.apply([LINKS[direction]], { kind: 'half-open' });

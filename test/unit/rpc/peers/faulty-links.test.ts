@@ -1,10 +1,13 @@
 // Streams between nodes over links that stall or are slow: both transports, with and without TLS. The cases run
 // concurrently, because they mostly wait.
+
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TlsIdentity } from '@ledgerline/client/internal';
+import { LinkWatch } from '../../../../consensus/node/fitness/link-watch.ts';
 import { PEER_DEAD_PINGS, PEER_PING_MS, PEER_STALLED_PINGS } from '../../../../consensus/vocabulary/limits.ts';
+import { fitnessTimeoutMs } from '../../../../consensus/vocabulary/raft-timing.ts';
 import { StallWatch } from '../../../../rpc/peers/stall-watch.ts';
 import { accessBy } from '../../../../rpc/tls/access.ts';
 import { peerCredentials } from '../../../../rpc/tls/node-name.ts';
@@ -62,6 +65,25 @@ for (const direction of ['forward', 'backward'] as const) {
     }),
   );
 }
+
+test('an idle bulk lane makes no progress if large packets are lost, even by reconnecting', { concurrency: true }, (t) =>
+  forEachSetup(t, async (t, setup) => {
+    const { link, sender } = await connected(t, setup);
+    const progress = () => sender.transport.laneProgress(N2);
+    const watch = new LinkWatch({ peers: () => [N2], isConnected: () => true, laneProgress: progress, timeoutMs: fitnessTimeoutMs() });
+    const timer = setInterval(() => watch.check(100), 100);
+    t.after(() => clearInterval(timer));
+    await until(() => progress().bulk > 0);
+    link.mtuBytes = 1_400;
+    await until(() => watch.stalledPeers.length > 0);
+    for (let pings = 0; pings < 2 * PEER_STALLED_PINGS; pings++) {
+      await sleep(PEER_PING_MS);
+      assert.deepEqual(watch.stalledPeers, [N2]);
+    }
+    link.mtuBytes = Infinity;
+    await until(() => watch.stalledPeers.length + watch.downPeers.length === 0);
+  }),
+);
 
 test('a peer that pauses for longer than the stall limit keeps its streams', { concurrency: true }, (t) =>
   forEachSetup(t, async (t, setup) => {
