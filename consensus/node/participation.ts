@@ -77,7 +77,7 @@ export class Participation implements ReplicaHost {
     const { clientRequests, repairer, compactor, usable } = this.#partition;
     background(() => this.confirmation.wait(closableTimers, timing).then(() => clientRequests.applied()));
     node.handleMembershipChanged(partition);
-    this.replica.handover.check();
+    this.replica.resignation.check();
     if (storage.damage.length > 0) {
       this.replica.input({ kind: 'hold-back', isHeldBack: true });
       void repairer.repair();

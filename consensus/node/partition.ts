@@ -87,7 +87,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
     });
     options.space.onLow(() => this.compactor.runInBackground());
     options.archive?.progress?.onArchived(() => this.compactor.handleArchived());
-    options.space.onChanged(() => this.replica?.handover.check());
+    options.space.onChanged(() => this.replica?.resignation.check());
   }
 
   /**
@@ -116,7 +116,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
   /** Updates the verdict on this replica, and acts on it. */
   checkFitness(interval: Interval): void {
     const hasChanged = this.#context.fitness.check(interval, this.replica?.status());
-    this.replica?.handover.check();
+    this.replica?.resignation.check();
     if (hasChanged) this.clientRequests.applied();
   }
 

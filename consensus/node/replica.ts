@@ -16,8 +16,8 @@ import { Admission } from './clients/admission.ts';
 import { ClientReplies } from './clients/client-replies.ts';
 import { LinearizableReads } from './clients/linearizable-reads.ts';
 import { ReplicaCore } from './core/replica-core.ts';
-import { Handover } from './leadership/handover.ts';
 import { LeadershipTransferer } from './leadership/leadership-transfer.ts';
+import { Resignation } from './leadership/resignation.ts';
 import { SpaceGuard } from './leadership/space-guard.ts';
 import { EntryCache } from './log/entry-cache.ts';
 import { composeEntries, type EntryContents } from './log/entry-composer.ts';
@@ -49,7 +49,7 @@ export class Replica implements RunningReplica {
   readonly state: StateApplier;
   readonly restorer: SnapshotRestorer;
   readonly leadershipTransfer: LeadershipTransferer;
-  readonly handover: Handover;
+  readonly resignation: Resignation;
   readonly membership: ReplicaMembership;
   readonly points: SnapshotPoints;
   readonly completer: SnapshotCompleter;
@@ -107,7 +107,7 @@ export class Replica implements RunningReplica {
     const completer = new SnapshotCompleter(context, host, this.#fallback);
     this.completer = completer;
     this.restorer = new SnapshotRestorer(context, { core, ledger, reader, state, applier, taker, completer, onRestored });
-    this.handover = new Handover(context, core);
+    this.resignation = new Resignation(context, core);
     this.historyReader = new HistoryReader(context, reader, () => core.bases.readers);
     this.history = new AccountHistory(context, { core, ledger, reader: this.historyReader, isRestoring: () => this.restorer.isActive });
     this.admission = new Admission(context, {
@@ -116,7 +116,7 @@ export class Replica implements RunningReplica {
       reader,
       history: this.history,
       replies: this.#replies,
-      spaceGuard: new SpaceGuard(context, core, this.handover),
+      spaceGuard: new SpaceGuard(context, core, this.resignation),
       read: (done) => this.read(done),
     });
     this.#known = new KnownCommitted(partition, start.committed, core.raft);
@@ -166,7 +166,7 @@ export class Replica implements RunningReplica {
   receive(from: NodeId, peerMessage: PeerMessage): void {
     this.#core.guard(() => {
       if ('entries' in peerMessage) this.#receivedAppends.receive(from, peerMessage);
-      else if (peerMessage.message.kind !== 'timeout-now' || !this.handover.declinesTransferFrom(from)) {
+      else if (peerMessage.message.kind !== 'timeout-now' || !this.resignation.declinesTransferFrom(from)) {
         this.outbox.recordResponse(peerMessage);
         this.#core.step({ kind: 'receive', message: this.#known.checked(peerMessage) });
       }
@@ -286,7 +286,7 @@ export class Replica implements RunningReplica {
     this.#reads.applied(this.appliedIndex);
     if (this.#core.leadership === 'starting' && this.appliedIndex >= this.#noOpIndex) {
       this.#core.leadership = 'ready';
-      this.handover.check();
+      this.resignation.check();
       this.admission.schedule();
       this.#host.handleMembershipChanged();
     }

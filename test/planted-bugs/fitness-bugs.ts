@@ -4,7 +4,7 @@ import type { Bug } from './bug.ts';
 
 const FITNESS = 'consensus/node/fitness/replica-fitness.js';
 const STORAGE = 'consensus/node/fitness/storage-watch.js';
-const HANDOVER = 'consensus/node/leadership/handover.js';
+const RESIGNATION = 'consensus/node/leadership/resignation.js';
 
 export const FITNESS_BUGS = {
   'full-disk-is-fit': {
@@ -100,28 +100,28 @@ export const FITNESS_BUGS = {
   },
   'unfit-campaigns-on-time': {
     story: 'An unfit replica campaigns as early as a fit one.',
-    file: HANDOVER,
+    file: RESIGNATION,
     find: 'isCampaignDelayed === this.#isCampaignDelayed',
     replace: 'true',
     simulator: ['unfit-chosen'],
   },
   'unfit-never-campaigns': {
     story: 'An unfit replica never campaigns, even if no fit one can win.',
-    file: HANDOVER,
+    file: RESIGNATION,
     find: "{ kind: 'delay-campaign', isCampaignDelayed }",
     replace: "{ kind: 'hold-back', isHeldBack: isCampaignDelayed }",
     simulator: ['availability'],
   },
   'unfit-leader-does-not-transfer': {
     story: 'An unfit leader that can still replicate never transfers its leadership.',
-    file: HANDOVER,
+    file: RESIGNATION,
     find: "this.#core.input({ kind: 'transfer', to });",
     replace: '',
     simulator: ['availability'],
   },
   'unfit-leader-does-not-step-down': {
     story: 'A leader whose transfers cannot succeed keeps leading.',
-    file: HANDOVER,
+    file: RESIGNATION,
     find: "this.#core.input({ kind: 'step-down' });",
     replace: '',
     simulator: ['availability'],

@@ -139,7 +139,7 @@ export const NODE_BUGS = {
   },
   'full-leader-stays': {
     story: 'A leader with a full disk rejects transactions, although other nodes could accept them.',
-    file: 'consensus/node/leadership/space-guard.js',
+    file: 'consensus/node/leadership/resignation.js',
     find: 'if (to === undefined)',
     replace: 'if (to !== null)',
     simulator: ['full-disk'],
@@ -362,9 +362,8 @@ export const NODE_BUGS = {
   'state-ahead-of-its-progress': {
     story: 'The state is ahead of its recorded progress, so a read reports an offset at which that state never existed.',
     file: 'consensus/node/state/state-applier.js',
-    find: 'await stateStore.apply(partition, changes, progress, binding);',
-    replace:
-      'await stateStore.apply(partition, changes, { ...progress, offset: Math.max(this.progress.offset, progress.offset - 1) }, binding);',
+    find: 'stateStore.apply(partition, changes, progress, binding)',
+    replace: 'stateStore.apply(partition, changes, { ...progress, offset: Math.max(this.progress.offset, progress.offset - 1) }, binding)',
     simulator: ['state', 'linearizability'],
   },
   'delete-puts-nothing': {

@@ -107,6 +107,7 @@ const SLOW = [
   'unit/consensus/node/snapshots/snapshot-fallback.test.ts',
   'unit/consensus/node/snapshots/thin-compaction.test.ts',
   'unit/rpc/clients/failover.test.ts',
+  'unit/consensus/node/leadership/resignation.test.ts',
   'unit/rpc/clients/released-tails.test.ts',
   'unit/consensus/node/snapshots/thin-faults.test.ts',
   'unit/consensus/node/snapshots/thin-recovery.test.ts',

@@ -1,5 +1,5 @@
 // The verdict on whether one replica can do its job, and its comparison with the replicas on other nodes
-// (docs/internals/consensus.md#fitness). The other files of this folder measure, and leadership/handover.ts acts.
+// (docs/internals/consensus.md#fitness). The other files of this folder measure, and leadership/resignation.ts acts.
 
 import type { Status } from '../../core/interface.ts';
 import { isQuorum } from '../../core/quorum.ts';

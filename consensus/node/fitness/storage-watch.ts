@@ -33,7 +33,7 @@ const CERTAIN_STALL_TIMEOUTS = 16;
 const RECENT_WAIT_MS = 2_000;
 /** How long a finished read raises the limit for later ones to twice its time. */
 const RECENT_READ_MS = 60_000;
-/** A read that took this many election timeouts has hung, and says nothing about the speed of the disk. */
+/** A read that took this many election timeouts has hung, and is no measure of the speed of the disk. */
 const HUNG_READ_TIMEOUTS = 30;
 
 export class StorageWatch {

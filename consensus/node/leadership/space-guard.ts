@@ -7,17 +7,17 @@ import { electorsOf } from '../../vocabulary/configuration.ts';
 import type { NodeId, Refusal } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { ReplicaCore } from '../core/replica-core.ts';
-import type { Handover } from './handover.ts';
+import type { Resignation } from './resignation.ts';
 
 export class SpaceGuard {
   readonly #context: PartitionContext;
   readonly #core: ReplicaCore;
-  readonly #handover: Handover;
+  readonly #resignation: Resignation;
 
-  constructor(context: PartitionContext, core: ReplicaCore, handover: Handover) {
+  constructor(context: PartitionContext, core: ReplicaCore, resignation: Resignation) {
     this.#context = context;
     this.#core = core;
-    this.#handover = handover;
+    this.#resignation = resignation;
   }
 
   /**
@@ -27,7 +27,7 @@ export class SpaceGuard {
     const { fullDisks, id } = this.#context;
     if (fullDisks.isEmpty) return undefined;
     const hasQuorum = isQuorum(this.#core.raft.status().configuration, (voter) => !fullDisks.has(voter));
-    if (hasQuorum && (!fullDisks.has(id) || this.#handover.check())) return undefined;
+    if (hasQuorum && (!fullDisks.has(id) || this.#resignation.check())) return undefined;
     return { kind: 'refused', code: 'NO_SPACE', outcome: 'none', detail: this.#describe() };
   }
 

@@ -26,7 +26,7 @@ const URGENT_RETRY_MS = 500;
 /** In election timeouts. If all links stall at once, the followers notice up to one ping later than the leader. */
 const NETWORK_PATIENCE_TIMEOUTS = 2.5;
 
-export class Handover {
+export class Resignation {
   readonly #context: PartitionContext;
   readonly #core: ReplicaCore;
   /** The value that the core last received. */
@@ -56,7 +56,7 @@ export class Handover {
 
   /**
    * Whether to ignore a `timeout-now` from this leader. An earlier release cannot tell that this replica is unfit, and
-   * would return the leadership after every handover. After a failed transfer, it chooses another target.
+   * would return the leadership after every resignation. After a failed transfer, it chooses another target.
    */
   declinesTransferFrom(leader: NodeId): boolean {
     const { fitness } = this.#context;

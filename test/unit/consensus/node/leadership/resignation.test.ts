@@ -59,7 +59,7 @@ for (const [name, [inject, reason]] of Object.entries(URGENT)) {
 }
 
 for (const [name, inject] of Object.entries({ 'a slow disk': slowLog(40), 'a skewed clock': skewClock })) {
-  test(`a leader with ${name} hands over without a pause, and skips a follower with the same problem`, async () => {
+  test(`a leader with ${name} resigns without a pause, and skips a follower with the same problem`, async () => {
     const nodes = await SickNodes.started(5);
     const sick = [nodes.leader, nodes.followers[0]];
     for (const host of sick) inject(nodes, host);
@@ -151,7 +151,7 @@ test('a leader that cannot deliver a configuration steps down for a quorum of th
   await checkReplaced(nodes);
 });
 
-test('an unfit node wins the election if no other can, and then hands over', async () => {
+test('an unfit node wins the election if no other can, and then resigns', async () => {
   const nodes = await SickNodes.started(3);
   const [loading, behind] = nodes.followers;
   loadKeys(nodes, loading);
