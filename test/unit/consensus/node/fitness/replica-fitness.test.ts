@@ -54,6 +54,23 @@ test('a follower is slow beyond the limit but not below it, and recovers with it
   assert.equal(nodes.reasonOf(slow), undefined);
 });
 
+test('a linearizable read on a follower does not wait for a former leader that never responds', async () => {
+  const { cluster, leader, followers } = await SickNodes.started(3);
+  cluster.peerStubs.set(leader.id, { committedOffset: () => new Promise(() => undefined) });
+  const read = cluster.partition(followers[0]).readState({ kind: 'get-many', keys: [] }, { kind: 'linearizable' }, 800);
+  await cluster.resolved(cluster.partition(leader).transferLeadership(followers[1].id));
+  assert.equal((await cluster.resolved(read)).kind, 'values');
+});
+
+test('a linearizable read is refused at its deadline if the link to the leader is stalled', async () => {
+  const { cluster, leader, followers } = await SickNodes.started(3);
+  cluster.peerStubs.set(leader.id, { committedOffset: () => new Promise(() => undefined) });
+  cluster.stalls = (from, _, lane) => from === followers[0].id && lane === 'bulk';
+  await cluster.time.pass(2_000);
+  const read = cluster.partition(followers[0]).readState({ kind: 'get-many', keys: [] }, { kind: 'linearizable' }, 800);
+  assert.equal((await cluster.resolved(read)).kind, 'refused');
+});
+
 test('a node stays fit when its peers are dead', async () => {
   const nodes = await SickNodes.started(3);
   for (const host of nodes.followers) await nodes.cluster.stop(host);
