@@ -138,7 +138,8 @@ clean:
 ### Long forms (simulation and model checking)
 
 ## Simulate random histories: SEEDS=5000 SEED=1. Also runs a fifth as many each with accounts,
-## groups of transfers, archives, packs, grants, cards and sick nodes, and a tenth with rolled-back disks
+## groups of transfers, archives, packs, grants, cards and sick nodes, and a tenth as many with
+## rolled-back disks
 sim: build
 	@$(NODE) build/test/simulation/main.js --seeds $(SEEDS) --first $(SEED)
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 1000000))

@@ -84,6 +84,7 @@ export class Interpreter {
     compact: ([id, index]) => this.compact(this.host(id), integer(index)),
     fetch: ([id]) => this.fetch(this.host(id)),
     installed: ([id, place]) => this.act(this.host(id), (host) => host.sayInstalled(parseCursor(place))),
+    resign: ([id]) => this.act(this.host(id), (host) => host.step({ kind: 'step-down' })),
     hold: ([id]) => this.act(this.host(id), (host) => host.step({ kind: 'hold-back', isHeldBack: true })),
     release: ([id]) => this.act(this.host(id), (host) => host.step({ kind: 'hold-back', isHeldBack: false })),
     lower: ([id, place]) => this.act(this.host(id), (host) => host.step({ kind: 'claim-lowered', furthest: parseCursor(place) })),

@@ -1,4 +1,5 @@
 // Slices of ordered records that are still in the memtable, which is not sorted.
+
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
@@ -10,6 +11,7 @@ import { recordsIn } from '../../../../../consensus/node/accounts/ordered-reads.
 import type { PartitionContext } from '../../../../../consensus/node/background/context.ts';
 import type { IdBounds } from '../../../../../consensus/vocabulary/key-rows.ts';
 import { memoryKeyIndex } from '../../../../../log/memory/memory-key-index.ts';
+import { fitnessOf } from '../../../../support/partition-context.ts';
 
 test('a large memtable is read in bounded slices, which return each record once and in order', async () => {
   const count = 20_000;
@@ -19,7 +21,7 @@ test('a large memtable is read in bounded slices, which return each record once 
   const ledger = { recentOrderedRows: (bounds: IdBounds) => memtable.orderedRows(bounds) };
   const yieldToEventLoop = mock.fn(() => setImmediate());
   const history = new AccountHistory(
-    { keyIndex: memoryKeyIndex(), partition: 1, closableTimers: { yieldToEventLoop } } as unknown as PartitionContext,
+    { keyIndex: memoryKeyIndex(), partition: 1, fitness: fitnessOf(), closableTimers: { yieldToEventLoop } } as unknown as PartitionContext,
     { core: { isHalted: false }, ledger, isRestoring: () => false } as AccountHistoryParts,
   );
   const sorted = records.map(({ id }) => byteString(id)).sort();
@@ -47,7 +49,7 @@ test('a record that is flushed during a read is returned once', async () => {
     return recent;
   };
   const history = new AccountHistory(
-    { keyIndex, partition: 1 } as PartitionContext,
+    { keyIndex, partition: 1, fitness: fitnessOf() } as PartitionContext,
     { core: { isHalted: false }, ledger: { recentOrderedRows }, isRestoring: () => false } as AccountHistoryParts,
   );
   const range = { from: orderedId(datePrefix(1, EARLIEST), 0), to: orderedId(datePrefix(1, LATEST), 0), isDescending: false };
