@@ -36,7 +36,7 @@ export interface Unfit {
   readonly reason: UnfitReason;
   /** How long the replica has been unfit without interruption, for any reason. */
   readonly forMs: number;
-  /** Another replica is known to be fitter. False if all are equally unfit, or if no peer responds. */
+  /** A responding replica is fitter, or has long had entries that this one lacks. */
   readonly hasFitterPeer: boolean;
 }
 

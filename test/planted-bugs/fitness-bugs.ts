@@ -143,15 +143,15 @@ export const FITNESS_BUGS = {
   'readers-never-leave': {
     story: 'An unfit replica never reports a fitter peer, so its readers stay.',
     file: FITNESS,
-    find: 'hasFitterPeer: this',
-    replace: 'hasFitterPeer: false && this',
+    find: 'hasFitterPeer: isPeerAhead ||',
+    replace: 'hasFitterPeer: false &&',
     simulator: ['availability'],
   },
   'readers-always-leave': {
     story: 'An unfit replica always reports a fitter peer, so readers move among equally unfit ones.',
     file: FITNESS,
-    find: 'hasFitterPeer: this',
-    replace: 'hasFitterPeer: true || this',
+    find: 'hasFitterPeer: isPeerAhead ||',
+    replace: 'hasFitterPeer: true ||',
     simulator: ['flapping'],
   },
 } as const satisfies Readonly<Record<string, Bug>>;

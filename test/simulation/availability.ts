@@ -99,10 +99,11 @@ export class AvailabilityPhase {
     // Large entries also make the leader compact its log soon, so that a stopped node needs a snapshot.
     const isLarge = faultsOf(plan).some(({ kind }) => kind === 'slow-links' || kind === 'loading-snapshot');
     const common = { world, dataBytes: isLarge ? LARGE_DATA_BYTES : 0, slowdownMs: this.#slowdownMs };
-    const onReaderMoved = (from: string, why: string) => {
+    const onReaderMoved = (from: string, why: string, { lacksEntries }: { readonly lacksEntries: boolean }) => {
       world.trace.add(world.scheduler.now, 'a reader leaves', from, why);
       world.coverage.hit(`reader leaves: ${why}`);
-      if (!this.#mayReadersMove) this.#report('flapping', `a reader leaves ${from} (${why})`);
+      // The disk that fills up first may miss the last entries for ever.
+      if (!this.#mayReadersMove && !lacksEntries) this.#report('flapping', `a reader leaves ${from} (${why})`);
     };
     this.#probes = world.partitions.map(
       (partition) => new Probes({ ...common, partition, onReaderMoved, random: random.fork(`probes ${partition.number}`) }),

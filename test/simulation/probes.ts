@@ -51,7 +51,7 @@ export interface ProbesOptions {
   readonly dataBytes: number;
   /** The time that slow storage or links may add to an operation. */
   readonly slowdownMs: number;
-  readonly onReaderMoved: (from: NodeId, why: string) => void;
+  readonly onReaderMoved: (from: NodeId, why: string, replica: { readonly lacksEntries: boolean }) => void;
 }
 
 export class Probes {
@@ -103,7 +103,9 @@ export class Probes {
     if (status?.leader !== undefined) probe.ledAt = scheduler.now;
     const isUnfit = status?.unfit?.hasFitterPeer === true && consequencesOf(status.unfit.reason).rank >= 2;
     if (!isUnfit && node.node !== undefined && scheduler.now - probe.ledAt < LEADERLESS_MS) return node;
-    this.#options.onReaderMoved(node.id, isUnfit ? String(status.unfit?.reason) : 'no leader');
+    const isAhead = (other: SimNode) => (other.door(this.partition)?.service.status().appliedIndex ?? 0) > (status?.lastIndex ?? 0);
+    const lacksEntries = status?.unfit?.reason === 'full-disk' && cluster.nodes.some(isAhead);
+    this.#options.onReaderMoved(node.id, isUnfit ? String(status.unfit?.reason) : 'no leader', { lacksEntries });
     probe.ledAt = scheduler.now;
     return cluster.nodes[(cluster.nodes.indexOf(node) + 1) % cluster.nodes.length];
   }

@@ -45,6 +45,7 @@ const REGRESSION_SEEDS = {
   'a node that stops while it reads its log for a report refuses the call': 6_911_008,
   'a leader whose links are stalled prefers a ready successor to one that is loading': 8_000_528,
   'a leader keeps leading while it starts a new segment, if all disks are equally slow': 8_000_600,
+  'readers leave the node that lacks an entry, if all disks are full': 8_001_175,
 };
 
 for (const [behaviour, first] of sized({ quick: [], full: Object.entries(REGRESSION_SEEDS) })) {

@@ -80,7 +80,9 @@ export class ReplicaFitness {
   get unfit(): Unfit | undefined {
     const { reason } = this;
     if (reason === undefined) return undefined;
-    return { reason, forMs: this.#events.unfitMs, hasFitterPeer: this.reports.senders.some((node) => this.isFitter(node)) };
+    // If all disks are full, the first to fill up may lack entries that the others can still deliver.
+    const isPeerAhead = this.#lag.isLagging && this.reports.appliedIndex >= this.#lag.goalIndex;
+    return { reason, forMs: this.#events.unfitMs, hasFitterPeer: isPeerAhead || this.reports.senders.some((node) => this.isFitter(node)) };
   }
 
   /** Updates the verdict, and returns whether it changed. A partition that is not participating has no `status`. */
