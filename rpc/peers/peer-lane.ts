@@ -98,8 +98,9 @@ export class PeerLane {
     dead: () => this.#handleLoss(this.#stallReason),
   });
   #retryTimer: NodeJS.Timeout | undefined;
-  /** The value of `progress` when the current stream opened or the last one closed, and that of the stream then. */
-  #baseline = { lane: 0, stream: 0 };
+  #progress = 0;
+  /** The progress of the current stream when it opened, or when it was last polled. */
+  #streamProgress = 0;
   #attempts = 0;
   #isClosed = false;
   #isFlushing = false;
@@ -119,10 +120,15 @@ export class PeerLane {
     return this.#connection?.isOpen ?? false;
   }
 
-  /** Changes whenever the peer confirms bytes. A handshake does not count, because its packets may all be small. */
-  get progress(): number {
-    const { lane, stream } = this.#baseline;
-    return this.#connection?.isOpen === true ? lane + this.#connection.stream.progress - stream : lane;
+  /**
+   * Returns a number that changes when the peer has confirmed bytes. The handshake and the end of a stream do not
+   * count, because a link that loses large packets delivers both.
+   */
+  pollProgress(): number {
+    const streamProgress = this.#connection?.isOpen === true ? this.#connection.stream.progress : this.#streamProgress;
+    if (streamProgress !== this.#streamProgress) this.#progress++;
+    this.#streamProgress = streamProgress;
+    return this.#progress;
   }
 
   /**
@@ -294,7 +300,7 @@ export class PeerLane {
     clearTimeout(connection.timer);
     const { stream } = connection;
     connection.isOpen = true;
-    this.#baseline.stream = stream.progress;
+    this.#streamProgress = stream.progress;
     this.#pad(stream, FIRST_PADDING_BYTES);
     this.#watch.start({
       get progress() {
@@ -370,7 +376,6 @@ export class PeerLane {
 
   #disconnect(): void {
     this.#watch.stop();
-    this.#baseline.lane = this.progress;
     this.#dropReplacement();
     const connection = this.#connection;
     this.#connection = undefined;

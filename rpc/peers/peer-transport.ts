@@ -81,7 +81,7 @@ export class GrpcPeerTransport implements PeerTransport {
 
   laneProgress(node: NodeId): LaneProgress {
     const lanes = this.#lanes.get(node);
-    return { control: lanes?.control.progress ?? 0, bulk: lanes?.bulk.progress ?? 0 };
+    return { control: lanes?.control.pollProgress() ?? 0, bulk: lanes?.bulk.pollProgress() ?? 0 };
   }
 
   /** The state of the streams to each peer, for status and metrics. */
