@@ -122,6 +122,8 @@ export class AvailabilityPhase {
     // Each node polls its free space, so the first one to notice has fitter peers until they have reported the same.
     if (fault.kind === 'full-disk') await this.#watch(3 * SPACE_CHECK_MS);
     this.#fixLeaders();
+    // If the leader wrote an entry just before the onset, a follower's write of it is the only slow one so far.
+    if (fault.kind === 'slow') await this.#watch(fault.delayMs + POLL_MS);
     this.#mayReadersMove = false;
     await this.#watch(fault.kind === 'slow' ? UNIFORM_MS : WATCHED_MS);
   }
