@@ -62,6 +62,6 @@ export function noNodeResponds(connections: readonly NodeConnection[], ms: numbe
 export function leaderOutOfReach(leader: string, connection: NodeConnection): Diagnosis {
   const message = `${leader} leads, but cannot be reached from here at ${connection.address}`;
   const hint =
-    'add an address of that node to the connect URL that this machine can reach; a load balancer must spread the connections of one client over all nodes';
+    'add an address of that node to the connect URL that this machine can reach; a load balancer must spread the connections of one client over all nodes; if the address is right, check the firewalls and the MTU';
   return refusalAt(connection, message) ?? { code: 'UNREACHABLE', message, hint };
 }

@@ -30,7 +30,10 @@ function unreachableFinding({ id, refusal }: NodeStatus, leaders: readonly strin
   if (refusal !== undefined)
     return fail(`${id} cannot be queried: ${refusal}`, isStarting(refusal) ? 'read its log' : 'docs/operating/tls.md');
   if (!leaders.includes(id)) return fail(`${id} does not respond`, `start it, and check why it exited: ${RUNBOOK}`);
-  return fail(`${id} leads, but cannot be reached from here`, 'check its client address: deploy/README.md');
+  return fail(
+    `${id} leads, but cannot be reached from here`,
+    `check its client address, firewalls and MTU: ${RUNBOOK}#an-unreachable-leader`,
+  );
 }
 
 function isStarting(refusal: string): boolean {
