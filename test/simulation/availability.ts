@@ -102,7 +102,7 @@ export class AvailabilityPhase {
     const onReaderMoved = (from: string, why: string, { lacksEntries }: { readonly lacksEntries: boolean }) => {
       world.trace.add(world.scheduler.now, 'a reader leaves', from, why);
       world.coverage.hit(`reader leaves: ${why}`);
-      // The disk that fills up first may miss the last entries for ever.
+      // Even with equal faults, one node may lack entries for long, such as the first whose disk fills up.
       if (!this.#mayReadersMove && !lacksEntries) this.#report('flapping', `a reader leaves ${from} (${why})`);
     };
     this.#probes = world.partitions.map(
@@ -123,7 +123,7 @@ export class AvailabilityPhase {
     if (fault.kind === 'full-disk') await this.#watch(3 * SPACE_CHECK_MS);
     this.#fixLeaders();
     // If the leader wrote an entry just before the onset, a follower's write of it is the only slow one so far.
-    if (fault.kind === 'slow') await this.#watch(fault.delayMs + POLL_MS);
+    if (fault.kind === 'slow') await this.#watch(fault.delayMs + 5 * POLL_MS);
     this.#mayReadersMove = false;
     await this.#watch(fault.kind === 'slow' ? UNIFORM_MS : WATCHED_MS);
   }

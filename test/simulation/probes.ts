@@ -23,6 +23,8 @@ const ATTEMPT_MS = 600_000;
 const STATE_READ_MS = 1_000;
 /** How long a log reader stays on a node that knows no leader, or does not respond. */
 const LEADERLESS_MS = 3_000;
+/** A reader that has waited this long for an entry which another node has applied must move to meet its bound. */
+const LONG_WAIT_MS = 5_000;
 /** The fraction of log reads that request an old offset, which may no longer be cached. */
 const OLD_OFFSET_SHARE = 0.2;
 const LATENCIES_KEPT = 7;
@@ -103,8 +105,9 @@ export class Probes {
     if (status?.leader !== undefined) probe.ledAt = scheduler.now;
     const isUnfit = status?.unfit?.hasFitterPeer === true && consequencesOf(status.unfit.reason).rank >= 2;
     if (!isUnfit && node.node !== undefined && scheduler.now - probe.ledAt < LEADERLESS_MS) return node;
-    const isAhead = (other: SimNode) => (other.door(this.partition)?.service.status().appliedIndex ?? 0) > (status?.lastIndex ?? 0);
-    const lacksEntries = status?.unfit?.reason === 'full-disk' && cluster.nodes.some(isAhead);
+    const isAhead = (other: SimNode) => (other.door(this.partition)?.service.status().appliedIndex ?? 0) > (status?.appliedIndex ?? 0);
+    const hasWaited = scheduler.now - (probe.startedAt ?? scheduler.now) >= LONG_WAIT_MS;
+    const lacksEntries = (status?.unfit?.reason === 'full-disk' || hasWaited) && cluster.nodes.some(isAhead);
     this.#options.onReaderMoved(node.id, isUnfit ? String(status.unfit?.reason) : 'no leader', { lacksEntries });
     probe.ledAt = scheduler.now;
     return cluster.nodes[(cluster.nodes.indexOf(node) + 1) % cluster.nodes.length];

@@ -46,6 +46,9 @@ const REGRESSION_SEEDS = {
   'a leader whose links are stalled prefers a ready successor to one that is loading': 8_000_528,
   'a leader keeps leading while it starts a new segment, if all disks are equally slow': 8_000_600,
   'readers leave the node that lacks an entry, if all disks are full': 8_001_175,
+  'readers leave a slow follower that receives no heartbeats': 8_002_364,
+  'readers leave a follower only if it is far behind, if all disks are equally slow': 8_002_386,
+  'a leader resigns if its slow key index keeps blocking the applier': 8_002_640,
 };
 
 for (const [behaviour, first] of sized({ quick: [], full: Object.entries(REGRESSION_SEEDS) })) {

@@ -7,8 +7,8 @@ const LAG_TIMEOUTS = 10;
 export class LagWatch {
   isLagging = false;
   readonly #limitMs: number;
-  /** An index that a peer has applied, and the time that this replica has left to apply it. */
-  #goal: { readonly index: number; remainingMs: number } | undefined;
+  /** An index that a peer has applied, the time since then, and the time that this replica may take to apply it. */
+  #goal: { readonly index: number; ageMs: number; limitMs: number } | undefined;
 
   constructor(timeoutMs: number) {
     this.#limitMs = LAG_TIMEOUTS * timeoutMs;
@@ -24,13 +24,14 @@ export class LagWatch {
     const { elapsedMs, appliedIndex, peerIndex, peerWaitMs } = now;
     const goal = this.#goal;
     if (goal !== undefined && appliedIndex < goal.index) {
-      goal.remainingMs -= elapsedMs;
-      if (goal.remainingMs <= 0) this.isLagging = true;
+      goal.ageMs += elapsedMs;
+      // If all disks are slow, the same entry can become durable a whole write later than on the peer.
+      goal.limitMs = Math.max(goal.limitMs, this.#limitMs + Math.min(peerWaitMs, this.#limitMs));
+      if (goal.ageMs >= goal.limitMs) this.isLagging = true;
       return;
     }
     const isBehind = appliedIndex < peerIndex;
-    if (!isBehind || (goal?.remainingMs ?? 0) > 0) this.isLagging = false;
-    // If all disks are slow, the same entry can become durable a whole write later than on the peer.
-    this.#goal = isBehind ? { index: peerIndex, remainingMs: this.#limitMs + Math.min(peerWaitMs, this.#limitMs) } : undefined;
+    if (!isBehind || (goal !== undefined && goal.ageMs < goal.limitMs)) this.isLagging = false;
+    this.#goal = isBehind ? { index: peerIndex, ageMs: 0, limitMs: this.#limitMs } : undefined;
   }
 }

@@ -6,6 +6,8 @@ import type { NodeId } from '../../vocabulary/types.ts';
 
 /** A report expires after this many election timeouts. An idle follower replies once in each. */
 const EXPIRY_TIMEOUTS = 4;
+/** After this many election timeouts, a leader whose control lanes have all stalled has been replaced. */
+const MISSING_HEARTBEATS_TIMEOUTS = 12;
 /** How long a slow disk is remembered. A throttled disk can look fast on a follower, which writes less often. */
 const SLOW_MEMORY_MS = 300_000;
 
@@ -15,14 +17,18 @@ export function isAcknowledgement({ kind }: Message): boolean {
 }
 
 export class PeerReports {
-  readonly #expiryMs: number;
+  /** Appends have kept arriving without any heartbeat. The replica then has a leader, but cannot compare itself. */
+  lacksHeartbeats = false;
+  /** The time since the first append that no heartbeat has followed. */
+  #appendsOnlyMs: number | undefined;
+  readonly #timeoutMs: number;
   /** A peer of an earlier release has no report. */
   readonly #peers = new Map<NodeId, { report: FitnessReport | undefined; ageMs: number }>();
   /** For each peer that has reported a slow disk, the time since it last did. */
   readonly #sinceSlowMs = new Map<NodeId, number>();
 
   constructor(timeoutMs: number) {
-    this.#expiryMs = EXPIRY_TIMEOUTS * timeoutMs;
+    this.#timeoutMs = timeoutMs;
   }
 
   get senders(): NodeId[] {
@@ -59,7 +65,15 @@ export class PeerReports {
   }
 
   record(from: NodeId, message: PeerMessage): void {
-    if ('entries' in message) return;
+    if ('entries' in message) {
+      this.#appendsOnlyMs ??= 0;
+      this.lacksHeartbeats = this.#appendsOnlyMs >= MISSING_HEARTBEATS_TIMEOUTS * this.#timeoutMs && !this.#peers.has(from);
+      return;
+    }
+    if (message.message.kind === 'heartbeat' || message.message.kind === 'heartbeat-reply') {
+      this.#appendsOnlyMs = undefined;
+      this.lacksHeartbeats = false;
+    }
     if (message.fitness?.reason === 'slow-disk') this.#sinceSlowMs.set(from, 0);
     const known = this.#peers.get(from);
     if (known !== undefined && message.fitness === undefined && isAcknowledgement(message.message)) known.ageMs = 0;
@@ -67,9 +81,10 @@ export class PeerReports {
   }
 
   expire(elapsedMs: number): void {
+    if (this.#appendsOnlyMs !== undefined) this.#appendsOnlyMs += elapsedMs;
     for (const [node, peer] of this.#peers) {
       peer.ageMs += elapsedMs;
-      if (peer.ageMs > this.#expiryMs) this.#peers.delete(node);
+      if (peer.ageMs > EXPIRY_TIMEOUTS * this.#timeoutMs) this.#peers.delete(node);
     }
     for (const [node, ms] of this.#sinceSlowMs) {
       if (ms < SLOW_MEMORY_MS) this.#sinceSlowMs.set(node, ms + elapsedMs);

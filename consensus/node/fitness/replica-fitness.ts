@@ -77,8 +77,13 @@ export class ReplicaFitness {
     return this.archive.isUnreachable ? 'unreachable-archive' : undefined;
   }
 
+  /**
+   * The verdict for readers and operators. Missing heartbeats count only here, because the fault may be the leader's,
+   * which needs fit followers in order to resign.
+   */
   get unfit(): Unfit | undefined {
     const { reason } = this;
+    if (this.reports.lacksHeartbeats) return { reason: 'stalled-network', forMs: this.#events.unfitMs, hasFitterPeer: true };
     if (reason === undefined) return undefined;
     // If all disks are full, the first to fill up may lack entries that the others can still deliver.
     const isPeerAhead = this.#lag.isLagging && this.reports.appliedIndex >= this.#lag.goalIndex;
@@ -102,7 +107,7 @@ export class ReplicaFitness {
     const { unfit } = this;
     this.#lastChecked = unfit;
     this.#events.record(unfit?.reason, this.#storage.stalled, elapsedMs);
-    const report = this.#newReport(unfit?.reason, appliedIndex);
+    const report = this.#newReport(this.reason, appliedIndex);
     if (!isSameReport(report, this.#report)) this.#report = report;
     return unfit?.reason !== before?.reason || unfit?.hasFitterPeer !== before?.hasFitterPeer;
   }

@@ -27,6 +27,8 @@ const READS: readonly StorageWork[] = ['logRead', 'keyRead', 'stateRead'];
 const SLOWER_FACTOR = 4;
 /** A smaller difference between two disks is not worth a change of leader. */
 const SLOWER_MS = 15;
+/** The same for waits of the applier, which are measured only as precisely as the checks. */
+const BLOCKED_APPLIER_MS = 300;
 /** A wait of this many election timeouts is a stall even if the peers wait too. */
 const CERTAIN_STALL_TIMEOUTS = 16;
 /** How long a finished wait is still reported, because the same write can end later on a peer. */
@@ -77,7 +79,10 @@ export class StorageWatch {
     return this.stalled !== undefined && this.meters[this.stalled].waitMs > SLOWER_FACTOR * comparableMs(this.stalled, peer);
   }
 
-  writesSlowerThan({ logWriteMs, stateWriteMs }: StorageTimes): boolean {
+  writesSlowerThan({ waitMs, logWriteMs, stateWriteMs }: StorageTimes): boolean {
+    // Slow flushes of keys matter only while they keep blocking the applier.
+    const blockedMs = Math.min(this.meters.apply.usualMs, this.#recentWait.value);
+    if (logWriteMs > 0 && blockedMs > SLOWER_FACTOR * waitMs + BLOCKED_APPLIER_MS) return true;
     return this.#isSlower(this.meters.logWrite, logWriteMs) || this.#isSlower(this.meters.stateWrite, stateWriteMs);
   }
 
