@@ -10,6 +10,7 @@ export class TlsFileReader {
   readonly #stalled = new Set<FileThread>();
   /** The last content of each file. */
   readonly #contents = new Map<string, Buffer>();
+  readonly #refreshing = new Set<string>();
 
   /** A slow read calls `onStall` and continues. With a timeout, a revocation on a slow volume would never apply. */
   readonly read = async (path: string, onStall: (reason: string) => void): Promise<Buffer> => {
@@ -32,8 +33,14 @@ export class TlsFileReader {
   readonly readOrReuse = (path: string): Promise<Buffer> =>
     new Promise((resolve, reject) => {
       const last = this.#contents.get(path);
-      if (last !== undefined && this.#stalled.has(this.#threadOf(path))) resolve(last);
-      else this.read(path, () => last && resolve(last)).then(resolve, reject);
+      const isReused = last !== undefined && this.#stalled.has(this.#threadOf(path));
+      if (isReused) resolve(last);
+      // The file is read even then, so that a later call finds a renewal on a volume that is only slow.
+      if (isReused && this.#refreshing.has(path)) return;
+      this.#refreshing.add(path);
+      void this.read(path, () => last && resolve(last))
+        .then(resolve, reject)
+        .then(() => this.#refreshing.delete(path));
     });
 
   close(): void {
