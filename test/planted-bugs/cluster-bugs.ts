@@ -19,7 +19,7 @@ export const CLUSTER_BUGS = {
   'follower-reads-locally': {
     story: 'A follower serves a linearizable read from its own state, without asking the leader for the committed offset.',
     file: 'consensus/node/state/read-index.js',
-    find: 'await peerRequests.committedOffset(asked, partition).catch(() => undefined);',
+    find: 'await askLeader(parts, asked);',
     replace: 'replica.ledger.appliedOffset;',
     chaos: { anomalies: ['stale-read'], flags: { workload: 'list-append' } },
   },

@@ -17,8 +17,8 @@ export function isAcknowledgement({ kind }: Message): boolean {
 }
 
 export class PeerReports {
-  /** Appends have kept arriving without any heartbeat. The replica then has a leader, but cannot compare itself. */
-  lacksHeartbeats = false;
+  /** How much longer `lacksHeartbeats` holds without another append. */
+  #lacksHeartbeatsMs = 0;
   /** The time since the first append that no heartbeat has followed. */
   #appendsOnlyMs: number | undefined;
   readonly #timeoutMs: number;
@@ -29,6 +29,11 @@ export class PeerReports {
 
   constructor(timeoutMs: number) {
     this.#timeoutMs = timeoutMs;
+  }
+
+  /** Appends keep arriving without any heartbeat. The replica then has a leader, but cannot compare itself. */
+  get lacksHeartbeats(): boolean {
+    return this.#lacksHeartbeatsMs > 0;
   }
 
   get senders(): NodeId[] {
@@ -67,12 +72,13 @@ export class PeerReports {
   record(from: NodeId, message: PeerMessage): void {
     if ('entries' in message) {
       this.#appendsOnlyMs ??= 0;
-      this.lacksHeartbeats = this.#appendsOnlyMs >= MISSING_HEARTBEATS_TIMEOUTS * this.#timeoutMs && !this.#peers.has(from);
+      const limitMs = MISSING_HEARTBEATS_TIMEOUTS * this.#timeoutMs;
+      if (this.#appendsOnlyMs >= limitMs && !this.#peers.has(from)) this.#lacksHeartbeatsMs = limitMs;
       return;
     }
     if (message.message.kind === 'heartbeat' || message.message.kind === 'heartbeat-reply') {
       this.#appendsOnlyMs = undefined;
-      this.lacksHeartbeats = false;
+      this.#lacksHeartbeatsMs = 0;
     }
     if (message.fitness?.reason === 'slow-disk') this.#sinceSlowMs.set(from, 0);
     const known = this.#peers.get(from);
@@ -81,6 +87,7 @@ export class PeerReports {
   }
 
   expire(elapsedMs: number): void {
+    this.#lacksHeartbeatsMs = Math.max(0, this.#lacksHeartbeatsMs - elapsedMs);
     if (this.#appendsOnlyMs !== undefined) this.#appendsOnlyMs += elapsedMs;
     for (const [node, peer] of this.#peers) {
       peer.ageMs += elapsedMs;

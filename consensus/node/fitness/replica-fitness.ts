@@ -82,11 +82,11 @@ export class ReplicaFitness {
    * which needs fit followers in order to resign.
    */
   get unfit(): Unfit | undefined {
-    const { reason } = this;
-    if (this.reports.lacksHeartbeats) return { reason: 'stalled-network', forMs: this.#events.unfitMs, hasFitterPeer: true };
+    const { lacksHeartbeats } = this.reports;
+    const reason = lacksHeartbeats && consequencesOf(this.reason).canAcknowledge ? 'stalled-network' : this.reason;
     if (reason === undefined) return undefined;
     // If all disks are full, the first to fill up may lack entries that the others can still deliver.
-    const isPeerAhead = this.#lag.isLagging && this.reports.appliedIndex >= this.#lag.goalIndex;
+    const isPeerAhead = lacksHeartbeats || (this.#lag.isLagging && this.reports.appliedIndex >= this.#lag.goalIndex);
     return { reason, forMs: this.#events.unfitMs, hasFitterPeer: isPeerAhead || this.reports.senders.some((node) => this.isFitter(node)) };
   }
 

@@ -1,14 +1,15 @@
 // Obtains the offset that a linearizable read must wait for on any node, using ReadIndex (thesis §6.4).
 
 import type { PartitionService } from '../../ports/service.ts';
+import { fitnessTimeoutMs } from '../../vocabulary/raft-timing.ts';
 import type { NodeId, Refusal } from '../../vocabulary/types.ts';
 import type { PartitionContext, RunningReplica } from '../background/context.ts';
 import type { Deadline } from '../background/deadline.ts';
 
 /** Milliseconds before the next attempt to reach a leader: a few heartbeats. */
 const LEADER_RETRY_MS = 100;
-/** Requests have their own connection, which may work although a lane is stalled. This allows for one round trip. */
-const STALLED_LINK_WAIT_MS = 400;
+/** Requests have their own connection, which may work although a lane is stalled. They take two round trips. */
+const STALLED_LINK_TIMEOUTS = 1.5;
 
 export interface ReadIndexParts {
   readonly context: PartitionContext;
@@ -46,7 +47,7 @@ export async function linearizableOffset(parts: ReadIndexParts, deadline: Deadli
  * when the leader changes, or when its link is stalled and the response is not prompt.
  */
 function askLeader({ context, replica, service }: ReadIndexParts, leader: NodeId): Promise<number | undefined> {
-  const { partition, peerRequests, timers, fitness } = context;
+  const { partition, peerRequests, timers, fitness, timing } = context;
   return new Promise((resolve) => {
     const finish = (offset?: number): void => {
       unsubscribe();
@@ -56,7 +57,9 @@ function askLeader({ context, replica, service }: ReadIndexParts, leader: NodeId
     const unsubscribe = service.onApplied(() => {
       if (replica.status().leader !== leader) finish();
     });
-    const cancelTimer = fitness.isLinkStalled(leader) ? timers.after(STALLED_LINK_WAIT_MS, () => finish()) : undefined;
+    const cancelTimer = fitness.isLinkStalled(leader)
+      ? timers.after(STALLED_LINK_TIMEOUTS * fitnessTimeoutMs(timing), () => finish())
+      : undefined;
     peerRequests.committedOffset(leader, partition).then(finish, () => finish());
   });
 }

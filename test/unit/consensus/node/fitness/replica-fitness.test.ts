@@ -71,6 +71,17 @@ test('a linearizable read is refused at its deadline if the link to the leader i
   assert.equal((await cluster.resolved(read)).kind, 'refused');
 });
 
+test('a follower without heartbeats sends its readers away only while appends arrive', async () => {
+  const nodes = await SickNodes.started(3);
+  const { cluster, leader, followers } = nodes;
+  cluster.stalls = (_, to, lane) => to === followers[0].id && lane === 'control';
+  await nodes.write(5_000);
+  assert.equal(cluster.partition(followers[0]).status().unfit?.hasFitterPeer, true);
+  for (const host of [leader, followers[1]]) await cluster.stop(host);
+  await cluster.time.pass(4_000);
+  assert.equal(nodes.reasonOf(followers[0]), undefined);
+});
+
 test('a node stays fit when its peers are dead', async () => {
   const nodes = await SickNodes.started(3);
   for (const host of nodes.followers) await nodes.cluster.stop(host);
