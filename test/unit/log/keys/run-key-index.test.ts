@@ -120,6 +120,19 @@ test('sequential ids cause no more false positives than random ones, and an id b
   await index.close();
 });
 
+test('a reopened partition is loading until it can answer lookups, and an empty one never is', async () => {
+  const disk = new MemoryDisk();
+  const keys = KEYS.slice(0, 100);
+  const first = await RunKeyIndex.open(runOptions(disk));
+  await putAll(first, keys, keys.length);
+  await first.close();
+  const index = await RunKeyIndex.open(runOptions(disk));
+  assert.deepEqual([index.isLoading(1), index.isLoading(2)], [true, false]);
+  await assertHolds(index, keys);
+  assert.equal(index.isLoading(1), false);
+  await index.close();
+});
+
 test('the fingerprints of a new run rule out the false positives of its filter, and none of its keys', async () => {
   const index = await RunKeyIndex.open(runOptions(new MemoryDisk()));
   const keys = KEYS.slice(0, 20_000);
