@@ -1,4 +1,5 @@
 // The real-time implementation of the driver's `Timers` port. The driver reads no other clock.
+import { setImmediate } from 'node:timers';
 import { CoalescingScheduler } from '../../consensus/node/background/coalescing-scheduler.ts';
 import type { Cancel, Timers } from '../../consensus/ports/timers.ts';
 
@@ -33,7 +34,8 @@ export class NodeTimers implements Timers {
   /**
    * Runs the callback in the event loop's check phase, after the poll phase has read all pending input. All partitions
    * share one `setImmediate`, so output that microtasks batch, such as frames to a peer, is flushed once for all of
-   * them.
+   * them. It is not the global one, which a test may fake beside an in-memory ledger.
+   * One lost call would stop the node.
    */
   endOfIteration(callback: () => void): void {
     this.#atEndOfIteration.push(callback);
