@@ -62,6 +62,8 @@ export class Probes {
   readonly #options: ProbesOptions;
   readonly #link: ClientLink;
   #writeLatenciesMs: readonly number[] = [];
+  /** The last entry for which a reader has waited long. */
+  #overdueIndex = 0;
   #writes = 0;
   #isStopped = false;
 
@@ -106,7 +108,9 @@ export class Probes {
     const isUnfit = status?.unfit?.hasFitterPeer === true && consequencesOf(status.unfit.reason).rank >= 2;
     if (!isUnfit && node.node !== undefined && scheduler.now - probe.ledAt < LEADERLESS_MS) return node;
     const isAhead = (other: SimNode) => (other.door(this.partition)?.service.status().appliedIndex ?? 0) > (status?.appliedIndex ?? 0);
-    const hasWaited = scheduler.now - (probe.startedAt ?? scheduler.now) >= LONG_WAIT_MS;
+    // A move restarts the read, but not the wait for an entry that the next node lacks too.
+    if (scheduler.now - (probe.startedAt ?? scheduler.now) >= LONG_WAIT_MS) this.#overdueIndex = (status?.appliedIndex ?? 0) + 1;
+    const hasWaited = (status?.appliedIndex ?? 0) < this.#overdueIndex;
     const lacksEntries = (status?.unfit?.reason === 'full-disk' || hasWaited) && cluster.nodes.some(isAhead);
     this.#options.onReaderMoved(node.id, isUnfit ? String(status.unfit?.reason) : 'no leader', { lacksEntries });
     probe.ledAt = scheduler.now;
