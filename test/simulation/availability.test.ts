@@ -18,3 +18,12 @@ test('a sick minority stops no caller, and equally sick nodes keep their leaders
   const shapes = new Set(results.map(({ plan }) => `${plan.availability?.kind} of ${plan.nodes}`));
   assert.deepEqual([...shapes].sort(), ['minority of 3', 'minority of 5', 'uniform of 3', 'uniform of 5']);
 });
+
+test('writes resume in time if the successor of a sick leader turns out to have hung reads', async () => {
+  const results: SimulationResult[] = [];
+  await runSeeds({ first: 8_020_127, count: 1, jobs: 1 }, (result) => results.push(result));
+  assert.deepEqual(
+    results.map(({ violation }) => violation),
+    [undefined],
+  );
+});

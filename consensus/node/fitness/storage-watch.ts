@@ -10,9 +10,10 @@ const STALL_TIMEOUTS = {
   stateWrite: 8,
   /** The applier waits for a flush of keys, because the memtable is full. */
   apply: 8,
-  logRead: 8,
-  keyRead: 8,
-  stateRead: 8,
+  /** A follower's hung reads go unnoticed until it leads, so with five nodes two such waits must fit into 5 s. */
+  logRead: 7,
+  keyRead: 7,
+  stateRead: 7,
   /** A flush takes many writes, and no request waits for it. */
   keyFlush: 100,
 } as const;

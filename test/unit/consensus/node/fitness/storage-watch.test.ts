@@ -30,7 +30,7 @@ const LIMITS = [
   ['logWrite', { waitMs: 60_000 }, 4_900],
   ['logWrite', { logWriteMs: 250 }, 2_100],
   ['apply', {}, 2_400],
-  ['logRead', {}, 2_400],
+  ['logRead', {}, 2_100],
   ['keyFlush', {}, 30_000],
 ] as const;
 
