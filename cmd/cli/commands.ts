@@ -103,6 +103,7 @@ const RUNNING_A_CLUSTER: readonly AddCommand[] = [
     route(deploy.INSTALL, async () => (await import('./deploy/scripts.ts')).runInstall),
     route(deploy.SALVAGE, async () => (await import('./deploy/scripts.ts')).runSalvage),
     route(deploy.RESTORE, async () => (await import('./deploy/scripts.ts')).runRestore),
+    route(deploy.ABANDON_RESTORE, async () => (await import('./deploy/scripts.ts')).runAbandonRestore),
   ]),
   route(server.SERVE, async () => (await import('./serve/run-serve.ts')).runServe),
   route(gateway.GATEWAY, async () => (await import('./gateway/run-gateway.ts')).runGateway, TOKEN_COMMANDS),
@@ -169,6 +170,7 @@ const BACKUP_AND_RECOVERY: readonly AddCommand[] = [
             : (await import('./backup/backup-from-data.ts')).runBackupSaveFromData({ ...args, fromData }, context),
     ),
     route(backup.VERIFY, async () => (await import('./backup/backup-verify.ts')).runBackupVerify),
+    route(backup.ABANDON_RESTORE, async () => (await import('./backup/abandon-restore.ts')).runAbandonRestore),
   ]),
   route(backup.RESTORE, async () => (await import('./backup/restore.ts')).runRestore),
   group('snapshot', 'Take, list and verify snapshots', [

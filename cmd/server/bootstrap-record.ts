@@ -1,14 +1,16 @@
 // The bootstrap record: a file or a ConfigMap outside the data directory, which shows that a ledger has existed even
 // after all of its disks are lost. This module stores it, and record-guard.ts enforces it. See log/FORMAT.md.
-import { readFile, stat } from 'node:fs/promises';
-import { basename, dirname, isAbsolute } from 'node:path';
+import { readFile, realpath, stat } from 'node:fs/promises';
+import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
 import * as z from 'zod';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
 import { removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../../log/disk/small-file.ts';
 import { unless } from '../../log/format/errors.ts';
+import { isSystemFile } from '../../log/format/system-files.ts';
 import { CommandError, usageError } from '../shared/exit.ts';
 import { KubernetesApi, KubernetesError } from '../shared/kubernetes-api.ts';
 import { decodeText } from '../shared/text-encoding.ts';
+import type { Log } from './log-lines.ts';
 
 export const RECORD_LABELS = { 'app.kubernetes.io/part-of': 'ledgerline', 'app.kubernetes.io/component': 'bootstrap-record' };
 const CONFIG_MAP = 'configmap:';
@@ -20,6 +22,8 @@ const recordSchema = z
   .object({
     state: z.enum(['new', 'restoring', 'started']),
     cluster: z.string().exactOptional(),
+    archives: z.string().exactOptional(),
+    owner: z.string().exactOptional(),
     incarnations: z.string().exactOptional(),
     request: z.string().exactOptional(),
     ancestors: z.string().exactOptional(),
@@ -42,6 +46,33 @@ export interface RecordStore {
   read(): Promise<Found>;
   /** Atomically stores the result of `change`, unless that is `undefined`. Calls it again after a conflict. */
   update(change: (record: Found) => Found | Promise<Found>): Promise<void>;
+  /** The name of a record on this machine or in this namespace whose restore has replaced the cluster. */
+  successorOf(cluster: string): Promise<string | undefined>;
+}
+
+/** The elements of a list in a record. */
+export function listOf(value: string | undefined): string[] {
+  return value ? value.split(' ') : [];
+}
+
+/** The URLs in `archives`, latest first. Each has its own line, because an S3 prefix can contain spaces. */
+export function urlsOf(archives: string | undefined): string[] {
+  return archives?.split('\n') ?? [];
+}
+
+export function withLatestArchive(archives: string | undefined, url: string): string {
+  return [...new Set([url, ...urlsOf(archives)])].join('\n');
+}
+
+/** A record in the data directory is lost with the data. Unless nodes ignore its name, it also fails the next start. */
+export async function checkOutsideData(location: string, data: string, log: Log): Promise<void> {
+  if (!isAbsolute(location)) return;
+  const resolved = (path: string) => realpath(path).catch(() => path);
+  const names = relative(await resolved(data), join(await resolved(dirname(location)), basename(location))).split(sep);
+  if (names[0] === '..') return;
+  const problem = `LEDGERLINE_BOOTSTRAP_RECORD is inside the data directory ${data}`;
+  if (names.length === 1 && !names.some(isSystemFile)) throw usageError(problem, 'set it to a file on another volume');
+  log('bootstrap-record-failed', { error: problem });
 }
 
 /** `location` is the value of LEDGERLINE_BOOTSTRAP_RECORD. */
@@ -64,6 +95,10 @@ export function configMapRecord(api: KubernetesApi, objectName: string): RecordS
     kind: 'configmap',
     name,
     read: async () => (await load()).record,
+    async successorOf(cluster) {
+      const found = (await api.list('configmaps', RECORD_LABELS)).find(({ data }) => listOf(data?.ancestors).includes(cluster));
+      return found && `ConfigMap ${found.metadata.name}`;
+    },
     async update(change) {
       for (let conflicts = 0; ; conflicts++) {
         const { metadata = { name: objectName, labels: RECORD_LABELS }, record } = await load();
@@ -90,6 +125,7 @@ function fileRecord(path: string): RecordStore {
     kind: 'file',
     name: path,
     read,
+    successorOf: async (cluster) => (listOf((await read()).ancestors).includes(cluster) ? path : undefined),
     async update(change) {
       const record = await change(await read());
       if (record === undefined) return;

@@ -1,11 +1,14 @@
 // Keeps a node from bootstrapping a second ledger where its bootstrap record shows a first one, and writes that record
-// before the node can serve. A node that already has a genesis never waits for the record.
+// before the node can serve. A node that already has a genesis never waits to write the record.
 import { createHash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { parseGenesis } from '../../consensus/ports/genesis.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { NO_ARCHIVE } from '../../log/archive/notices.ts';
 import type { DataDirectory } from '../../log/data-directory.ts';
-import type { BootstrapRecord, RecordStore } from './bootstrap-record.ts';
+import { type BootstrapRecord, type RecordStore, withLatestArchive } from './bootstrap-record.ts';
 import type { Log } from './log-lines.ts';
+import type { MarkSource } from './replacement-guard.ts';
 
 const CHECK_INTERVAL_MS = 2_000;
 /** The pause before a serving node retries a failed write. Each failure logs a warning. */
@@ -17,16 +20,23 @@ export class RecordGuard {
   readonly #store: RecordStore;
   readonly #directory: Directory;
   readonly #log: Log;
+  readonly #archiveUrl: string | undefined;
+  #isBootstrapping = true;
   #blocker: string | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor(store: RecordStore, directory: Directory, log: Log) {
+  constructor(
+    store: RecordStore,
+    directory: Directory,
+    { log, archiveUrl }: { readonly log: Log; readonly archiveUrl: string | undefined },
+  ) {
     this.#store = store;
     this.#directory = directory;
     this.#log = log;
+    this.#archiveUrl = archiveUrl;
     this.#blocker = `is reading ${store.name}`;
-    void (directory.genesisText === undefined ? this.#poll() : this.#recordExisting(directory.genesisText));
+    if (directory.genesisText === undefined) void this.#poll();
   }
 
   /** See `FormingConfig.blocker`. */
@@ -37,7 +47,8 @@ export class RecordGuard {
    * incarnations: after a crash, exactly those directories may bootstrap again.
    */
   async saveGenesis(text: string): Promise<void> {
-    this.close();
+    this.#isBootstrapping = false;
+    clearTimeout(this.#timer);
     const { clusterId: cluster, members } = genesisOf(text);
     const incarnations = members.map(({ incarnation }) => incarnation).join(' ');
     const isFounder = incarnations.includes(this.#directory.identity.incarnation);
@@ -46,10 +57,22 @@ export class RecordGuard {
       // The blocker may be stale.
       const reason = this.#reasonToWait(record);
       if (reason !== undefined) throw new Error(`cannot bootstrap, because ${this.#store.name} ${reason}`);
-      return { ...record, state: 'started', cluster, incarnations };
+      return { ...this.#started(record, cluster), incarnations };
     });
     await this.#directory.saveGenesis(text);
     await this.#recordStarted(cluster);
+  }
+
+  /** Runs in the background. The cluster may be older than its record, or have changed its archive. */
+  recordServing(cluster: string): void {
+    this.#recordStarted(cluster).catch((error: unknown) => {
+      this.#log('bootstrap-record-failed', { error: messageOf(error) });
+      if (!this.#isClosed) this.#timer = setTimeout(() => this.recordServing(cluster), WRITE_RETRY_MS);
+    });
+  }
+
+  sourceFor(cluster: string): MarkSource {
+    return { name: 'a bootstrap record', read: async () => ({ successor: await this.#store.successorOf(cluster) }) };
   }
 
   /** Idempotent. */
@@ -64,20 +87,21 @@ export class RecordGuard {
       // A machine can join another cluster, but a release has only one.
       if (this.#store.kind === 'configmap' && (record.cluster ?? cluster) !== cluster)
         throw new Error(`${this.#store.name} names another cluster`);
-      const { incarnations, ...rest } = record;
-      const isCurrent = record.state === 'started' && record.cluster === cluster && incarnations === undefined;
-      return isCurrent ? undefined : { ...rest, state: 'started', cluster };
+      const started = this.#started(record, cluster);
+      return isDeepStrictEqual(started, record) ? undefined : started;
     });
   }
 
-  /** The cluster may be older than its record. Never rejects. */
-  async #recordExisting(text: string): Promise<void> {
-    try {
-      await this.#recordStarted(genesisOf(text).clusterId);
-    } catch (error) {
-      this.#log('bootstrap-record-failed', { error: messageOf(error) });
-      if (!this.#isClosed) this.#timer = setTimeout(() => void this.#recordExisting(text), WRITE_RETRY_MS);
-    }
+  #started(record: BootstrapRecord | undefined, cluster: string): BootstrapRecord {
+    const { incarnations: _, archives, ...rest }: BootstrapRecord = record ?? { state: 'new' };
+    const known = record?.cluster === cluster ? archives : undefined;
+    const hasArchived = (this.#archiveUrl ?? known) !== undefined;
+    return {
+      ...rest,
+      state: 'started',
+      cluster,
+      ...(hasArchived && { archives: withLatestArchive(known, this.#archiveUrl ?? NO_ARCHIVE) }),
+    };
   }
 
   /** Never rejects. */
@@ -87,7 +111,7 @@ export class RecordGuard {
       (error) => `cannot be read: ${messageOf(error)}`,
     );
     this.#blocker = reason && `does not bootstrap a new cluster, because ${this.#store.name} ${reason}`;
-    if (!this.#isClosed) this.#timer = setTimeout(() => void this.#poll(), CHECK_INTERVAL_MS);
+    if (this.#isBootstrapping && !this.#isClosed) this.#timer = setTimeout(() => void this.#poll(), CHECK_INTERVAL_MS);
   }
 
   #reasonToWait(record: BootstrapRecord | undefined): string | undefined {

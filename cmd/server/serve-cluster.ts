@@ -9,10 +9,8 @@ import { type ClusterConfiguration, configurationDifference, configurationTextOf
 import type { Genesis, Member } from '../../consensus/vocabulary/types.ts';
 import type { DataDirectory } from '../../log/data-directory.ts';
 import { CommandError, EXIT } from '../shared/exit.ts';
-import type { BootstrapGuard } from './archive/bootstrap-guard.ts';
 import type { Log } from './log-lines.ts';
 import type { PartitionFiles } from './partition-files.ts';
-import type { RecordGuard } from './record-guard.ts';
 import type { FormingCluster, InitialMember, ServerConfig } from './server-config.ts';
 
 type StoredState = Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom'>;
@@ -73,28 +71,6 @@ export function clusterEntryOf(
   }
   if (cluster.kind === 'join') checkNotRestored(config, directory.restoredFrom);
   return entry;
-}
-
-/** Only a new ledger is guarded. A node that joins, was restored or has a genesis continues an existing one. */
-export async function openBootstrapGuard(
-  { archive, cluster }: ServerConfig,
-  { genesisText, restoredFrom }: StoredState,
-  env: NodeJS.ProcessEnv,
-): Promise<BootstrapGuard | undefined> {
-  if (archive === undefined || cluster.kind === 'join' || genesisText !== undefined || restoredFrom !== undefined) return undefined;
-  const { BootstrapGuard } = await import('./archive/bootstrap-guard.ts');
-  return new BootstrapGuard(archive.settings, env, archive);
-}
-
-/** The record is set by a variable, which an earlier release ignores after a rollback. */
-export async function openRecordGuard(
-  directory: DataDirectory,
-  { env, log }: { readonly env: NodeJS.ProcessEnv; readonly log: Log },
-): Promise<RecordGuard | undefined> {
-  if (!env.LEDGERLINE_BOOTSTRAP_RECORD) return undefined;
-  const { openRecord } = await import('./bootstrap-record.ts');
-  const { RecordGuard } = await import('./record-guard.ts');
-  return new RecordGuard(await openRecord(env.LEDGERLINE_BOOTSTRAP_RECORD, env), directory, log);
 }
 
 /** The settings on which all nodes must agree at bootstrap, including the backup that they were restored from. */

@@ -47,8 +47,9 @@ import { PartitionFiles } from './partition-files.ts';
 import { newNodeIdFor, otherPods, type PodIdentity } from './pod-identity.ts';
 import { confirmRemoved, startPodReconciler } from './pod-reconciler.ts';
 import { leaveIfScaledDown } from './pod-scale-down.ts';
-import { checkChangedMembers, clusterEntryOf, openBootstrapGuard, openRecordGuard } from './serve-cluster.ts';
+import { checkChangedMembers, clusterEntryOf } from './serve-cluster.ts';
 import { rolledBack, serveError, supervisedError } from './serve-errors.ts';
+import { NodeGuards } from './serve-guards.ts';
 import { Peers } from './serve-peers.ts';
 import { listenToSignals } from './serve-signals.ts';
 import { connectTls, type NodeTls, openTls } from './serve-tls.ts';
@@ -203,12 +204,10 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   let node: Node | undefined;
   if (config.archive !== undefined && createsDirectory(config.archive))
     log('archive-mount-unchecked', { url: config.archive.settings.url, next: SET_MUST_EXIST });
-  const guard = await openBootstrapGuard(config, directory, context.env);
-  opened.push(() => guard?.close());
-  const record = await openRecordGuard(directory, context);
-  opened.push(() => record?.close());
-  const blocker = () => record?.blocker() ?? guard?.blocker();
-  const entry = clusterEntryOf(config, directory, { newestMembership: () => node?.newestMembership(), blocker });
+  const guards = new NodeGuards(config, directory, context);
+  opened.push(() => guards.close());
+  await guards.start();
+  const entry = clusterEntryOf(config, directory, { newestMembership: () => node?.newestMembership(), blocker: guards.blocker });
   const { machine, peers } = entry;
   if (entry.changedMembers !== undefined) await checkChangedMembers(entry.changedMembers, files, log);
   const formingDriver = new FormingDriver({
@@ -216,13 +215,14 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
     peers,
     credentials: tls.dial,
     saveJoined: (joined) => directory.saveJoined(joined),
-    saveGenesis: (text) => (record ?? directory).saveGenesis(text),
+    saveGenesis: (text) => guards.saveGenesis(text),
     log: (event) => logEvent(log, event),
     format,
   });
   opened.push(() => formingDriver.close());
-  metrics?.forming(() => formingDriver.waitingFor());
-  const servers = await listen(config, formingDriver, { ...context, tls, format });
+  const waitingFor = (): string => formingDriver.waitingFor() || guards.waitingFor;
+  metrics?.forming(waitingFor);
+  const servers = await listen(config, formingDriver, { ...context, tls, format, waitingFor });
   if (!servesMetrics) await serveMetrics(config, context);
   const { pod, cluster } = config;
   if (pod !== undefined && cluster.kind === 'join') {
@@ -230,8 +230,7 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
     opened.push(startPodReconciler({ own, ...accessTo(pod, config), isNew: () => directory.genesisText === undefined, log }));
   }
   const genesis = await form(formingDriver, signal).catch((error) => handleLostData(error, { config, directory, log }));
-  guard?.close();
-  if (genesis === undefined) return;
+  if (genesis === undefined || !(await guards.admit(genesis.clusterId))) return;
   if (genesis.acknowledge === 'received') log('acknowledge-received', { cluster: genesis.clusterId, acknowledge: genesis.acknowledge });
   const removed = new AbortController();
   node = await startNode({ ...storage, genesis, files, config, formingDriver }, servers, { ...context, removed, tls });
@@ -334,7 +333,7 @@ interface Servers {
 async function listen(
   config: ServerConfig,
   formingDriver: FormingDriver,
-  context: ServeContext & { readonly tls: NodeTls; readonly format: NodeFormat },
+  context: ServeContext & { readonly tls: NodeTls; readonly format: NodeFormat; readonly waitingFor: () => string },
 ): Promise<Servers> {
   const { log, opened, metrics, tracing, tls } = context;
   const budget = descriptorBudget();
@@ -345,7 +344,7 @@ async function listen(
       metrics?.handleRpcEvent(event);
     },
     // Once the cluster is bootstrapped, the only thing left to wait for is log recovery.
-    waitingFor: () => formingDriver.waitingFor() || 'its own log to be recovered',
+    waitingFor: () => context.waitingFor() || 'its own log to be recovered',
   };
   const peer = await PeerServer.listen({
     ...common,

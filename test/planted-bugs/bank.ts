@@ -20,6 +20,7 @@ import { CARD_BUGS } from './card-bugs.ts';
 import { CLUSTER_BUGS } from './cluster-bugs.ts';
 import { COMPACTION_BUGS } from './compaction-bugs.ts';
 import { FAILOVER_BUGS } from './failover-bugs.ts';
+import { FENCING_BUGS } from './fencing-bugs.ts';
 import { FITNESS_BUGS } from './fitness-bugs.ts';
 import { GATEWAY_BUGS } from './gateway-bugs.ts';
 import { GRANT_BUGS } from './grant-bugs.ts';
@@ -60,6 +61,7 @@ export const BANK: readonly PlantedBug[] = [
   SCOPED_TAIL_BUGS,
   PACK_BUGS,
   FITNESS_BUGS,
+  FENCING_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** The seed from which the simulator searches for this bug. */

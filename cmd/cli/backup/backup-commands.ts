@@ -64,6 +64,11 @@ export const VERIFY = command(
   },
 ).example('$0 backup verify /backup/ledger', 'prints "sound" if it is valid, or the location of any corruption');
 
+export const ABANDON_RESTORE = command('abandon-restore', 'Let a cluster serve again after the chart or the bundles have replaced it', {
+  config: { ...text('Configuration of a node of the old cluster, as for serve'), demandOption: true },
+  force: toggle('Continue even if the restored cluster may have new transactions'),
+});
+
 export const RESTORE = command(
   'restore <dir>',
   'Create the data directory of a node from a backup or an archive; nodes restored from the same backup form a new cluster',

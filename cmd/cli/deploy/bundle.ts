@@ -11,6 +11,7 @@ export const NODE_UNIT = 'ledgerline.service';
 export const NODE_CONFIG = '/etc/ledgerline/node.yaml';
 export const ARCHIVE_KEY = '/etc/ledgerline/archive.key';
 export const DATA = '/var/lib/ledgerline';
+export const BOOTSTRAP_RECORD = '/var/lib/ledgerline-bootstrap/record.json';
 export const UNITS = '/etc/systemd/system';
 
 export const serviceSchema = z.object({ unit: z.string(), user: z.string(), files: z.array(z.string()) });

@@ -1,7 +1,7 @@
 // Declares the `ledgerline deploy` commands. Operators run `init`, and the scripts of a bundle run the others.
-import { RESTORE as RESTORE_NODE } from '../backup/backup-commands.ts';
+import { ABANDON_RESTORE as ABANDON_ON_NODE, RESTORE as RESTORE_NODE } from '../backup/backup-commands.ts';
 import { command } from '../common/declaration.ts';
-import { OUTPUT, text } from '../common/flags.ts';
+import { OUTPUT, text, texts } from '../common/flags.ts';
 
 const BUNDLE = { type: 'string', demandOption: true, describe: 'The directory of the bundle' } as const;
 
@@ -30,4 +30,10 @@ export const RESTORE = command('restore <bundle> [backup]', 'Run by restore.sh: 
   backup: text('The backup to restore (default: restore.from)'),
   to: RESTORE_NODE.flags.to,
   until: RESTORE_NODE.flags.until,
+  discard: { ...texts('An archive whose later transactions may be lost; repeatable'), nargs: 1 },
+});
+
+export const ABANDON_RESTORE = command('abandon-restore <bundle>', 'Run by abandon-restore.sh: start the replaced cluster again', {
+  bundle: BUNDLE,
+  force: ABANDON_ON_NODE.flags.force,
 });

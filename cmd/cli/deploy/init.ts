@@ -95,7 +95,7 @@ async function writeBundle(out: string, { host, services }: { host: string; serv
   };
   if (existsSync(join(directory, MANIFEST))) await rm(join(directory, 'etc'), { recursive: true, force: true });
   for (const [path, text] of own.flatMap(({ files }) => Object.entries(files))) await replaceFile(join(directory, path), text);
-  for (const name of ['install', 'salvage', 'restore']) {
+  for (const name of ['install', 'salvage', 'restore', 'abandon-restore']) {
     const command = shellLine(['ledgerline', 'deploy', name]);
     // On some distributions, sudo omits /usr/local/bin from PATH.
     const script = `#!/bin/sh\nPATH=$PATH:/usr/local/bin:/usr/sbin\nexec ${command} "$(dirname "$0")" "$@"\n`;

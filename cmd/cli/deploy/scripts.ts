@@ -1,4 +1,4 @@
-// The steps of install.sh, salvage.sh and restore.sh, which run as root on the machine of a bundle.
+// The steps of the scripts of a bundle, which run as root on its machine.
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { chown, mkdir } from 'node:fs/promises';
@@ -10,7 +10,7 @@ import { pathOf } from '../../shared/paths.ts';
 import type { Context } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import { DATA, NODE_CONFIG, NODE_UNIT } from './bundle.ts';
-import type { INSTALL, RESTORE, SALVAGE } from './deploy-commands.ts';
+import type { ABANDON_RESTORE, INSTALL, RESTORE, SALVAGE } from './deploy-commands.ts';
 import { Installation, type Machine, refusal } from './installation.ts';
 import {
   bundledConfig,
@@ -76,6 +76,10 @@ export async function runRestore(args: ArgumentsOf<typeof RESTORE>, context: Con
   const from = sourceOf(installation);
   await installation.checkOwner();
   await checkCanRestore(installation);
+  const { planFencing } = await import('./restore-fencing.ts');
+  const markReplaced = await planFencing(installation, { ...args, from }, context);
+  // Before any data exists, because a restored directory can start without this script.
+  await markReplaced();
   // The restored node records the path of the archive's key, so it must be the installed one.
   await installation.writeFiles();
   await mkdir(installation.path(DATA), { recursive: true, mode: 0o700 });
@@ -87,6 +91,30 @@ export async function runRestore(args: ArgumentsOf<typeof RESTORE>, context: Con
     { ...args, dir: args.backup ?? from, config: installation.path(NODE_CONFIG) },
     { ...context, streams, env: nodeVariables(installation) },
   );
+  return runInstall(args, context, machine);
+}
+
+export async function runAbandonRestore(
+  args: ArgumentsOf<typeof ABANDON_RESTORE>,
+  context: Context,
+  machine = thisMachine(context),
+): Promise<ExitCode> {
+  const installation = await Installation.open(pathOf(args.bundle), machine);
+  const { node, restoreFrom } = installation.manifest;
+  if (node === undefined) throw refusal('this bundle has no node', 'run install.sh instead');
+  if (restoreFrom !== undefined) throw refusal('this bundle still has the restore', 'follow docs/operating/fencing.md#abandon-a-restore');
+  await installation.checkOwner();
+  if (await installation.isActive(NODE_UNIT)) throw refusal('the node is running', 'first run: systemctl stop ledgerline');
+  const [{ withRecord }, command] = await Promise.all([import('./restore-fencing.ts'), import('../backup/abandon-restore.ts')]);
+  const { file } = await bundledConfig(installation);
+  await withRecord(installation, (path) =>
+    command.runAbandonRestore(
+      { config: file, force: args.force },
+      { ...context, env: { ...nodeVariables(installation), LEDGERLINE_BOOTSTRAP_RECORD: path } },
+    ),
+  );
+  // This records that the machine belongs to the old cluster again.
+  await installation.writeFiles();
   return runInstall(args, context, machine);
 }
 

@@ -4,7 +4,7 @@ import { parseArchiveUrl } from '../../../log/archive/stores/archive-url.ts';
 import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
 import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
 import { shellLine } from '../../shared/shell.ts';
-import { ARCHIVE_KEY, DATA, NODE_CONFIG, NODE_UNIT, UNITS } from './bundle.ts';
+import { ARCHIVE_KEY, BOOTSTRAP_RECORD, DATA, NODE_CONFIG, NODE_UNIT, UNITS } from './bundle.ts';
 import type { Site } from './site-file.ts';
 import type { Cluster } from './site-state.ts';
 
@@ -76,7 +76,7 @@ function nodes(inputs: Inputs): Service[] {
       `RequiresMountsFor=${[DATA, ...directories].join(' ')}`,
       '[Service]',
       'StateDirectory=ledgerline-bootstrap',
-      'Environment=LEDGERLINE_BOOTSTRAP_RECORD=/var/lib/ledgerline-bootstrap/record.json',
+      `Environment=LEDGERLINE_BOOTSTRAP_RECORD=${BOOTSTRAP_RECORD}`,
       // With `-`, a missing directory stops only the archiving.
       ...directories.map((quoted) => `ReadWritePaths="-${quoted.slice(1)}`),
     ];

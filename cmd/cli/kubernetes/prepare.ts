@@ -2,25 +2,23 @@
 // restore. It mounts no volume, and can run any number of times. The rules are in docs/operating/kubernetes-restore.md.
 import { isDeepStrictEqual } from 'node:util';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
-import { holdsHistory } from '../../../log/archive/archive.ts';
+import { NO_ARCHIVE } from '../../../log/archive/notices.ts';
 import { parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
-import { type BootstrapRecord, configMapRecord } from '../../server/bootstrap-record.ts';
+import { type BootstrapRecord, configMapRecord, urlsOf, withLatestArchive } from '../../server/bootstrap-record.ts';
 import { parseConfig, type ServerConfig } from '../../server/server-config.ts';
 import { type CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { KubernetesApi } from '../../shared/kubernetes-api.ts';
-import { accessOf, withArchive, withStore } from '../backup/archive-access.ts';
+import { accessOf, withArchive } from '../backup/archive-access.ts';
 import { archivePlan, archiveTargetsOf } from '../backup/archive-plan.ts';
 import type { OutputContext } from '../backup/backup-open.ts';
+import { lastOffsetsOf, planReplacement, type Replacement } from '../backup/replacement.ts';
 import { checkTarget } from '../backup/restore-target.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import type { PREPARE } from './kubernetes-commands.ts';
-import { checkFenced, checkNotReplaced, type OwnRelease } from './restore-fencing.ts';
+import { checkArchiveUnused, checkFenced, checkNotRenamed, checkNotReplaced, type OwnRelease, STORE_RETRY_MS } from './restore-fencing.ts';
 import { abandonHint, hasTarget, parseRequest, podsOf, RECORD_SUFFIX, RESTORE_PAGE, type RestoreRequest } from './restore-request.ts';
 import { checkUpgrade } from './upgrade-checks.ts';
-
-/** Well below Helm's default timeout, so that the hook reports an unreachable store itself. */
-const STORE_RETRY_MS = 20_000;
 
 interface Release extends OwnRelease, OutputContext {
   /** The configuration of the first pod. */
@@ -30,6 +28,14 @@ interface Release extends OwnRelease, OutputContext {
 interface RestoreValue {
   readonly request: RestoreRequest;
   readonly isReconciled: boolean;
+  readonly discard: readonly string[];
+}
+
+interface AdmittedRestore {
+  readonly record: BootstrapRecord;
+  /** The ids of the clusters whose history is in the source archive. */
+  readonly archived: readonly string[];
+  readonly replacement: Replacement;
 }
 
 export async function runPrepare(args: ArgumentsOf<typeof PREPARE>, context: Context): Promise<ExitCode> {
@@ -45,38 +51,79 @@ export async function runPrepare(args: ArgumentsOf<typeof PREPARE>, context: Con
 
 /** `restore` is the chart's value in JSON. */
 export async function prepareRelease(release: Release, restore: string | undefined): Promise<void> {
-  const { api, name, render } = release;
+  const { api, name, context, render } = release;
   const store = configMapRecord(api, name + RECORD_SUFFIX);
-  const value =
-    restore === undefined ? undefined : { request: parseRequest(restore), isReconciled: JSON.parse(restore).reconciled === true };
-  let archived: string[] | undefined;
+  const value = restore === undefined ? undefined : parseValue(restore);
+  // A variable, because an earlier image would refuse a flag.
+  const owner = context.env.LEDGERLINE_HELM_RELEASE;
+  let admitted: AdmittedRestore | undefined;
   await store.update(async (stored) => {
-    const record: BootstrapRecord = stored ?? { state: (await hasExisted(release)) ? 'started' : 'new' };
+    admitted = undefined;
+    let record: BootstrapRecord = stored ?? { state: (await hasExisted(release)) ? 'started' : 'new' };
     if (record.state === 'started') await checkNotReplaced(release, record.cluster);
     if (value === undefined) {
-      if (record.request !== undefined && record.reconciled === undefined)
-        throw usageError(
-          `the restore of ${name} is not reconciled`,
-          'keep the value `restore` until you have upgraded with restore.reconciled=true',
-        );
-      return stored === undefined ? record : undefined;
+      checkReconciled(name, record);
+    } else if (record.state === 'started') {
+      record = afterRestore(name, record, value);
+    } else {
+      admitted = await admitRestore(release, record, value);
+      record = admitted.record;
     }
-    if (record.state === 'started') return afterRestore(name, record, value);
-    await checkRestorable(release, record, value);
-    archived = await checkArchives(release, value.request);
-    const { source, ancestors } = await checkFenced(release, value.request, archived);
-    const omitted = await checkClaims(api, value.request, source);
-    return {
+    if (owner !== undefined) {
+      await checkNotRenamed(release, record, owner);
+      record = { ...record, owner };
+    }
+    return isDeepStrictEqual(record, stored) ? undefined : record;
+  });
+  if (value !== undefined && admitted !== undefined) {
+    // Of two concurrent restores, at least one now finds the record of the other.
+    await checkFenced(release, value.request, admitted.archived);
+    await admitted.replacement.mark();
+  }
+  render.note(`${store.name} has the state ${(await store.read())?.state}`);
+}
+
+function parseValue(json: string): RestoreValue {
+  const { reconciled, discard = [] } = JSON.parse(json);
+  return { request: parseRequest(json), isReconciled: reconciled === true, discard };
+}
+
+function checkReconciled(name: string, { request, reconciled }: BootstrapRecord): void {
+  if (request === undefined || reconciled !== undefined) return;
+  throw usageError(
+    `the restore of ${name} is not reconciled`,
+    'keep the value `restore` until you have upgraded with restore.reconciled=true',
+  );
+}
+
+/** Checks a restore, and writes nothing. */
+async function admitRestore(release: Release, record: BootstrapRecord, value: RestoreValue): Promise<AdmittedRestore> {
+  const { request } = value;
+  await checkRestorable(release, record, value);
+  const ownUrl = await checkArchiveUnused(release);
+  const { archived, url, offsets } = await checkSourceArchive(release, request);
+  const { source, cluster, ancestors, records } = await checkFenced(release, request, archived);
+  const claims = await checkClaims(release.api, request, source);
+  // `checkFenced` has refused any later release of this namespace that the request does not discard.
+  const confirmed = records.filter((other) => other.cluster !== cluster).flatMap(({ archives }) => urlsOf(archives ?? NO_ARCHIVE));
+  const discard = [...value.discard, ...urlsOf(record.archives), ...(hasTarget(request) ? confirmed : [])];
+  const howToDiscard = (urls: readonly string[]) => `set restore.discard to ${JSON.stringify(urls)}`;
+  const replacement = await planReplacement(
+    { cluster, url, offsets, hasTarget: hasTarget(request), records, discard, howToDiscard },
+    release,
+  );
+  return {
+    archived,
+    replacement,
+    record: {
       ...record,
       state: 'restoring',
-      request: JSON.stringify(value.request),
-      ancestors: ancestors.join(' '),
-      omitted: omitted.join(' '),
-    };
-  });
-  // Of two concurrent restores, at least one now finds the record of the other.
-  if (value !== undefined && archived !== undefined) await checkFenced(release, value.request, archived);
-  render.note(`${store.name} has the state ${(await store.read())?.state}`);
+      request: JSON.stringify(request),
+      archives: withLatestArchive(record.archives, ownUrl),
+      ancestors: [...new Set([...ancestors, ...replacement.clusters])].join(' '),
+      omitted: [...claims, ...replacement.omitted].join(' '),
+    },
+  };
 }
 
 /** Detects an installation that was moved to the chart, or whose record was deleted. */
@@ -94,10 +141,10 @@ function isRecorded(record: BootstrapRecord, request: RestoreRequest): boolean {
 }
 
 /** Once a release has started, the only possible change is its reconciliation. */
-function afterRestore(name: string, record: BootstrapRecord, { request, isReconciled }: RestoreValue): BootstrapRecord | undefined {
+function afterRestore(name: string, record: BootstrapRecord, { request, isReconciled }: RestoreValue): BootstrapRecord {
   if (!isRecorded(record, request)) throw notNew(name, record);
-  if (record.reconciled === undefined) return isReconciled ? { ...record, reconciled: 'true' } : undefined;
-  if (isReconciled) return undefined;
+  if (record.reconciled === undefined) return isReconciled ? { ...record, reconciled: 'true' } : record;
+  if (isReconciled) return record;
   throw usageError(
     `${name} is reconciled, and these values would stop its gateways and feeds`,
     'set restore.reconciled, or remove `restore`',
@@ -137,24 +184,17 @@ async function checkClaims(api: KubernetesApi, request: RestoreRequest, source: 
   );
 }
 
-/** Returns the ids of the clusters whose history is in the source archive. */
-async function checkArchives({ config, context, render }: Release, request: RestoreRequest): Promise<string[]> {
-  const { archive } = config;
-  const storeContext = { ...context, render, retryMs: STORE_RETRY_MS };
-  const access = (url: string) => accessOf(parseArchiveUrl(url), {}, archive);
-  // A read-only store would not create the directory of a new `file://` archive.
-  if (archive === undefined || (await withStore(access(archive.settings.url), { ...storeContext, isReadOnly: false }, holdsHistory)))
-    throw usageError(
-      'a restore needs an unused archive.url',
-      'set it to a new prefix, and restore.from to the archive of the last release that served',
-    );
-  if (request.from === undefined) return [];
-  return withArchive(access(request.from), storeContext, async (source) => {
+async function checkSourceArchive({ config, context, render }: Release, request: RestoreRequest) {
+  if (request.from === undefined) return { archived: [], url: undefined, offsets: undefined };
+  const access = accessOf(parseArchiveUrl(request.from), {}, config.archive);
+  return withArchive(access, { ...context, render, retryMs: STORE_RETRY_MS }, async (source) => {
     const { identity, url } = source;
     await checkTarget(config, { ...identity, location: url });
     const targets = archiveTargetsOf(request, identity.partitions);
+    const archived = [identity, ...identity.earlier].map(({ cluster }) => cluster);
     // Surviving volumes can supply what the archive lacks.
-    if (!request.fromClaims?.length) await archivePlan(source, targets, { damaged: new Set(), onNote: (text) => render.note(text) });
-    return [identity, ...identity.earlier].map(({ cluster }) => cluster);
+    if (request.fromClaims?.length) return { archived, url, offsets: undefined };
+    await archivePlan(source, targets, { damaged: new Set(), onNote: (text) => render.note(text) });
+    return { archived, url, offsets: await lastOffsetsOf(source).catch(() => undefined) };
   });
 }

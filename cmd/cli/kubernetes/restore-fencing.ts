@@ -1,11 +1,18 @@
 // Ensures that only the latest release of a ledger can serve. The bootstrap record of a restored release lists the
 // clusters that it replaces as `ancestors`, so the records of a namespace show which release that is.
 import { lookup } from 'node:dns/promises';
+import { holdsHistory } from '../../../log/archive/archive.ts';
+import { parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
 import { unless } from '../../../log/format/errors.ts';
-import { RECORD_LABELS } from '../../server/bootstrap-record.ts';
+import { type BootstrapRecord, listOf, RECORD_LABELS } from '../../server/bootstrap-record.ts';
 import { type CommandError, usageError } from '../../shared/exit.ts';
 import type { KubernetesApi } from '../../shared/kubernetes-api.ts';
+import { accessOf, withStore } from '../backup/archive-access.ts';
+import type { ArchiveContext } from '../backup/replacement.ts';
 import { abandonHint, hasTarget, podsOf, RECORD_SUFFIX, RESTORE_PAGE, type RestoreRequest } from './restore-request.ts';
+
+/** Well below Helm's default timeout, so that the hook reports an unreachable store itself. */
+export const STORE_RETRY_MS = 20_000;
 
 interface Lineage {
   readonly release: string;
@@ -13,6 +20,7 @@ interface Lineage {
   readonly id: string;
   readonly ancestors: readonly string[];
   readonly isRestoring: boolean;
+  readonly record: BootstrapRecord;
 }
 
 export interface OwnRelease {
@@ -26,7 +34,14 @@ async function otherRecords({ api, name }: OwnRelease): Promise<Lineage[]> {
   return (await api.list('configmaps', RECORD_LABELS)).flatMap(({ metadata, data = {} }) => {
     const release = metadata.name.slice(0, -RECORD_SUFFIX.length);
     if (release === name) return [];
-    return { release, id: data.cluster ?? release, ancestors: data.ancestors?.split(' ') ?? [], isRestoring: data.state === 'restoring' };
+    const record = data as BootstrapRecord;
+    return {
+      release,
+      id: record.cluster ?? release,
+      ancestors: listOf(record.ancestors),
+      isRestoring: record.state === 'restoring',
+      record,
+    };
   });
 }
 
@@ -41,8 +56,30 @@ export async function checkNotReplaced(own: OwnRelease, cluster: string | undefi
 }
 
 /**
+ * Throws if this Helm release has a ledger under another name, whose nodes Helm would delete. `owner` has the names of
+ * the release and of the chart, because one release can have several ledgers as subcharts.
+ */
+export async function checkNotRenamed(own: OwnRelease, record: BootstrapRecord, owner: string): Promise<void> {
+  const isOwned = async (name: string, recorded: string | undefined): Promise<boolean> => {
+    if (recorded !== undefined) return recorded === owner;
+    // The first release of the chart recorded no owner.
+    const object = (await own.api.find('statefulsets', name)) ?? (await own.api.find('persistentvolumeclaims', `data-${name}-0`));
+    return object?.metadata.labels?.['app.kubernetes.io/instance'] === owner.split('/')[0];
+  };
+  if (record.state === 'started' && (await isOwned(own.name, record.owner))) return;
+  for (const { release, id, record: other } of await otherRecords(own)) {
+    if (other.state === 'new' || listOf(record.ancestors).includes(id) || !(await isOwned(release, other.owner))) continue;
+    throw usageError(
+      `the ledger of this release is named ${release}, and ${own.name} would be another ledger`,
+      `set fullnameOverride to ${release}. For a second ledger, install another release`,
+    );
+  }
+}
+
+/**
  * Throws unless the source is the ledger's latest cluster, and all of its releases are stopped. `archived` has the
- * clusters of the source archive, newest first. Returns the release of the source, and the ancestors to record.
+ * clusters of the source archive, newest first. Returns the release and the cluster of the source, the ancestors to
+ * record, and the records of the ledger.
  */
 export async function checkFenced(own: OwnRelease, request: RestoreRequest, archived: readonly string[]) {
   const records = await otherRecords(own);
@@ -65,7 +102,21 @@ export async function checkFenced(own: OwnRelease, request: RestoreRequest, arch
     );
   }
   const source = related.find(({ id }) => id === ids[0])?.release ?? named.find((name) => name !== own.name && !name.includes('/'));
-  return { source, ancestors: [...new Set([...ids, ...related.flatMap(({ ancestors }) => ancestors)])] };
+  const cluster = archived[0] ?? related.find(({ release }) => release === source)?.record.cluster;
+  const ancestors = [...new Set([...ids, ...related.flatMap((one) => one.ancestors)])];
+  return { source, cluster, ancestors, records: related.map(({ record }) => record) };
+}
+
+/** Returns the URL of the new archive. If that holds a ledger, this restore may have run before. */
+export async function checkArchiveUnused({ config: { archive }, context, render }: ArchiveContext): Promise<string> {
+  const access = archive && accessOf(parseArchiveUrl(archive.settings.url), {}, archive);
+  // A read-only store would not create the directory of a new `file://` archive.
+  const storeContext = { ...context, render, retryMs: STORE_RETRY_MS, isReadOnly: false };
+  if (access !== undefined && !(await withStore(access, storeContext, holdsHistory))) return access.settings.url;
+  throw usageError(
+    'a restore needs an unused archive.url',
+    'set it to a new prefix, and restore.from to the archive of the last release that served',
+  );
 }
 
 /** Any pod counts, because one that does not respond may be restarting, cut off, or behind a NetworkPolicy. */

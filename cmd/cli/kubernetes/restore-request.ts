@@ -1,6 +1,7 @@
 // The chart's `restore` value, and the names that the commands of a restore derive from a release.
 import * as z from 'zod';
 import { MEMBERS_MAX } from '../../../consensus/vocabulary/limits.ts';
+import { FENCING_PAGE } from '../../server/replacement-guard.ts';
 import { usageError } from '../../shared/exit.ts';
 
 export const RESTORE_PAGE = 'docs/operating/kubernetes-restore.md';
@@ -34,7 +35,7 @@ export function hasTarget({ to, until }: RestoreRequest): boolean {
 }
 
 export function abandonHint(release: string): string {
-  return `abandon it: uninstall ${release}, and delete its own claims and ConfigMap ${release}${RECORD_SUFFIX}`;
+  return `abandon it: uninstall ${release}, delete its own claims and ConfigMap ${release}${RECORD_SUFFIX}, and see ${FENCING_PAGE}`;
 }
 
 /** Every pod that the StatefulSet of a release can have. */

@@ -10,7 +10,7 @@ import { withoutSystemFiles } from '../../../log/format/system-files.ts';
 import { RESTORED_FROM_FILE, readOrigin, writeRestoredFrom } from '../../../log/identity/backup-markers-file.ts';
 import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
 import { NEXT_IDENTITY_FILE } from '../../../log/identity/identity-file.ts';
-import { type BootstrapRecord, configMapRecord, type RecordStore } from '../../server/bootstrap-record.ts';
+import { type BootstrapRecord, configMapRecord, listOf, type RecordStore } from '../../server/bootstrap-record.ts';
 import { loadConfig, type ServerConfig } from '../../server/server-config.ts';
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { KubernetesApi } from '../../shared/kubernetes-api.ts';
@@ -23,7 +23,8 @@ import type { RestorePlan } from '../backup/restore-plan.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import { asCommandError } from '../common/log-errors.ts';
 import { downloadVolume, exportAddress } from './export-volume.ts';
-import { abandonHint, parseRequest, RECORD_SUFFIX, type RestoreRequest } from './restore-request.ts';
+import { checkArchiveUnused } from './restore-fencing.ts';
+import { abandonHint, parseRequest, RECORD_SUFFIX, RESTORE_PAGE, type RestoreRequest } from './restore-request.ts';
 
 /** On the new volume, because the pod's scratch space may be too small. A node ignores hidden names. */
 const STAGING_DIRECTORY = '.restore';
@@ -57,22 +58,31 @@ export async function restoreVolume(volume: Volume): Promise<void> {
     const record = await store.read();
     const { restoredFrom } = await readOrigin(nodeDisk(), data, names);
     if (record?.state === 'started' && restoredFrom?.isComplete === false) await discardAttempt(data);
+    // Without the hook, the node would start an empty ledger in place of the restore.
+    if (record?.state === 'new')
+      throw usageError(`${store.name} records no restore`, `install the restore as a new release, with Helm's hooks: ${RESTORE_PAGE}`);
     if (record?.state !== 'restoring') return render.note(`nothing to restore: ${store.name} is ${record?.state ?? 'missing'}`);
     if (restoredFrom?.isComplete && restoredFrom.digest === record.digest) return render.note(`${data} is restored`);
     if (attempts === ATTEMPTS_MAX) {
       const hint = `make sure that no old node runs. To repeat the restore, first ${abandonHint(defined(config.pod, 'a pod').set)}`;
       throw new CommandError('the source has changed since the first volume was restored', { code: 'OTHER_HISTORY', hint });
     }
+    // The record may be an old copy, as after the recovery of a namespace.
+    await checkArchiveUnused(volume);
     await discardAttempt(data);
     let isLate = false;
     const plan = await fill(volume, record);
-    const warning = record.omitted ? `\nWARNING: these claims were not read, and may hold later transactions: ${record.omitted}` : '';
+    const warning = record.omitted
+      ? `\nWARNING: these claims or archives were not read, and may hold later transactions: ${record.omitted}`
+      : '';
     const report = plan.text + warning;
     render.document(plan.json, () => report);
     await store.update((current) => {
       isLate = current?.state === 'started';
       if (current?.state !== 'restoring' || current.digest !== undefined || current.request !== record.request) return undefined;
-      return { ...current, digest: historyDigest(plan.history), to: plan.to.join(' '), report };
+      // The hook knows only the name of a release that has neither a record nor an archive.
+      const ancestors = [...new Set([...listOf(current.ancestors), plan.history.cluster])].join(' ');
+      return { ...current, ancestors, digest: historyDigest(plan.history), to: plan.to.join(' '), report };
     });
     // The others bootstrapped with this pod's previous volume, so it must rejoin empty.
     if (isLate) await discardAttempt(data);

@@ -15,6 +15,8 @@ rules:
   - { apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ quote $name }}], verbs: [get] }
   # The bootstrap record, which prevents an empty ledger and a second restore.
   - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-bootstrap], verbs: [get, update] }
+  # The record of a restore that has replaced this release. Its name is not known in advance.
+  - { apiGroups: [""], resources: [configmaps], verbs: [list] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

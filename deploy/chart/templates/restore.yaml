@@ -70,7 +70,9 @@ spec:
             {{- if $restore }}
             - {{ print "--restore=" (toJson $restore) | quote }}
             {{- end }}
-          env: {{- include "ledgerline.restore.firstNodeEnv" . | nindent 12 }}
+          env:
+            {{- include "ledgerline.restore.firstNodeEnv" . | nindent 12 }}
+            - { name: LEDGERLINE_HELM_RELEASE, value: "{{ .Release.Name }}/{{ .Chart.Name }}" }
           {{- /* Only a restore reads the archive. */}}
           {{- if include "ledgerline.unreconciled" . }}
           {{- include "ledgerline.archiveEnvFrom" . | nindent 10 }}

@@ -3,7 +3,7 @@
 
 import { randomUUID } from 'node:crypto';
 import type { Stats } from 'node:fs';
-import { type FileHandle, link, lstat, mkdir, open, readdir, rename, stat, unlink } from 'node:fs/promises';
+import { type FileHandle, lchown, link, lstat, mkdir, open, readdir, rename, stat, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { hasCode, unless } from '../../format/errors.ts';
@@ -240,8 +240,20 @@ export class FileStore implements ObjectStore {
     let path = this.#root;
     for (const segment of directory.split('/').filter((one) => one !== '.')) {
       path = join(path, segment);
-      await this.#call(action, () => unless('EEXIST', mkdir(path, 0o700)));
+      const create = () => mkdir(path, 0o700).then(() => this.#inheritOwner(path));
+      await this.#call(action, () => unless('EEXIST', create()));
     }
+  }
+
+  /** The owner of the archive, if this process runs as root and is not that owner. */
+  get #otherOwner(): Stats | undefined {
+    return process.geteuid?.() === 0 && this.#rootSeen?.uid !== 0 ? this.#rootSeen : undefined;
+  }
+
+  /** The nodes must be able to read what root writes. A volume that refuses the change assigns the owners itself. */
+  async #inheritOwner(path: string): Promise<void> {
+    const owner = this.#otherOwner;
+    if (owner !== undefined) await lchown(path, owner.uid, owner.gid).catch(() => undefined);
   }
 
   /** Syncs every directory up to the root, because another process may have created one without syncing it yet. */
@@ -254,6 +266,7 @@ export class FileStore implements ObjectStore {
     const close = (file: FileHandle): Promise<void> => file.close();
     const file = await this.#call(action, () => open(path, 'wx', 0o600), close);
     try {
+      if (this.#otherOwner !== undefined) await this.#call(action, () => this.#inheritOwner(path));
       const pieces =
         content instanceof Uint8Array ? [content] : piecesOf(content, (problem) => new StoreError(`cannot ${action}: ${problem}`));
       let unsyncedBytes = 0;

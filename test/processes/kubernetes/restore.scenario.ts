@@ -90,6 +90,16 @@ test('a ledger survives the loss of its volumes', async (context) => {
     assert.match(await ns.kubectl('logs', 'second-0', '-c', 'restore'), /data-first-1 holds no log.*proven to be committed/s);
   });
 
+  await step('the old release does not serve when it returns without hooks', async () => {
+    await ns.upgrade('first', valuesOf(urls.first), '--install', '--no-hooks');
+    for (const source of ['a bootstrap record', urls.first])
+      await eventually(`first-0 obeys ${source}`, async () =>
+        (await ns.kubectl('logs', 'first-0')).includes(`"cluster-replaced","source":"${source}"`),
+      );
+    assert.doesNotMatch(await ns.kubectl('logs', 'first-0'), /"event":"serving"/);
+    await follow(ns, 'helm uninstall', 'first');
+  });
+
   await step('a restored pod that loses its volume rejoins, and does not restore again', () => rejoins('second-0'));
 
   await step('after the loss of all restored volumes, the pods wait', async () => {

@@ -1,9 +1,15 @@
 // The bootstrap record blocks a second ledger, and is written before the genesis.
 import assert from 'node:assert/strict';
-import { copyFile, writeFile } from 'node:fs/promises';
+import { copyFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type BootstrapRecord, configMapRecord, openRecord, type RecordStore } from '../../../../cmd/server/bootstrap-record.ts';
+import {
+  type BootstrapRecord,
+  checkOutsideData,
+  configMapRecord,
+  openRecord,
+  type RecordStore,
+} from '../../../../cmd/server/bootstrap-record.ts';
 import { RecordGuard } from '../../../../cmd/server/record-guard.ts';
 import { genesisTextOf } from '../../../../consensus/ports/genesis.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../../consensus/vocabulary/limits.ts';
@@ -20,9 +26,9 @@ const cluster = clusterIdOf(GENESIS);
 
 type Directory = Partial<ConstructorParameters<typeof RecordGuard>[1]>;
 
-function guardOf(store: RecordStore, directory: Directory = {}): RecordGuard {
+function guardOf(store: RecordStore, directory: Directory = {}, archiveUrl?: string): RecordGuard {
   const empty = { identity: FOUNDER, genesisText: undefined, restoredFrom: undefined, saveGenesis: async () => undefined };
-  const guard = new RecordGuard(store, { ...empty, ...directory }, () => undefined);
+  const guard = new RecordGuard(store, { ...empty, ...directory }, { log: () => undefined, archiveUrl });
   // The first read or write still completes.
   guard.close();
   return guard;
@@ -73,7 +79,7 @@ test('no genesis is saved against the record, even if the blocker is stale', asy
 
 test('a cluster that is older than its record writes it', async (context) => {
   const store = await configMapOf(context, { state: 'new' });
-  guardOf(store, { genesisText: GENESIS });
+  guardOf(store, { genesisText: GENESIS }).recordServing(cluster);
   await until('the cluster is recorded', async () => (await store.read())?.cluster === cluster);
   assert.match(await blockerOf(store, EMPTIED), /records an earlier ledger/);
 });
@@ -92,4 +98,27 @@ test('a file blocks an empty directory but not a restored one, and blocks both i
   await writeFile(path, '');
   assert.match(await blockerOf(store, { restoredFrom: 'any' }), /not a valid bootstrap record/);
   await assert.rejects(openRecord('relative', {}), { code: 'USAGE' });
+});
+
+test('the record lists the archives of its cluster, latest first', async (context) => {
+  const store = await configMapOf(context, { state: 'started', cluster });
+  for (const [url, archives] of [
+    ['s3://a', 's3://a'],
+    ['s3://b', 's3://b s3://a'],
+    [undefined, 'none s3://b s3://a'],
+    ['s3://a', 's3://a none s3://b'],
+  ]) {
+    guardOf(store, { genesisText: GENESIS }, url).recordServing(cluster);
+    await until(`the record has ${archives}`, async () => (await store.read())?.archives === archives?.replaceAll(' ', '\n'));
+  }
+});
+
+test('a record inside the data directory is refused, or causes a warning if nodes ignore its name', async (context) => {
+  const [data, other] = [await temporaryDirectory(context), await temporaryDirectory(context)];
+  await symlink(data, join(other, 'link'));
+  const events: string[] = [];
+  const check = (location: string) => checkOutsideData(location, data, (event) => void events.push(event));
+  for (const path of [join(data, 'record'), join(other, 'link', 'record')]) await assert.rejects(check(path), /inside the data directory/);
+  for (const location of [`${data}-record`, join(other, 'record'), 'configmap:record', join(data, '.record')]) await check(location);
+  assert.deepEqual(events, ['bootstrap-record-failed']);
 });

@@ -13,6 +13,8 @@ import { restoreVolume } from '../../../../../cmd/cli/kubernetes/restore-volume.
 import { configMapRecord } from '../../../../../cmd/server/bootstrap-record.ts';
 import { loadConfig } from '../../../../../cmd/server/server-config.ts';
 import { freePorts } from '../../../../../cmd/testkit/dev-cluster.ts';
+import { Notices } from '../../../../../log/archive/notices.ts';
+import { openStore } from '../../../../../log/archive/stores/open-store.ts';
 import { Authority } from '../../../../support/certificates.ts';
 import { fakeKubernetes } from '../../../../support/kubernetes-api.ts';
 import { until } from '../../../../support/processes.ts';
@@ -26,7 +28,7 @@ async function namespaceOf(scope: TestContext) {
   scope.after(() => stop.abort());
   const lines: string[] = [];
   const print = (text: string) => void lines.push(text);
-  const context = { env: {}, streams: { out: print, err: print }, signal: stop.signal, isTerminal: false };
+  const context = { env: {} as NodeJS.ProcessEnv, streams: { out: print, err: print }, signal: stop.signal, isTerminal: false };
   const output = { context, render: rendererOf({}, context) };
   const path = (...names: string[]) => join(saved.directory, ...names);
   const record = (name: string) => configMapRecord(api, `${name}-bootstrap`);
@@ -54,6 +56,10 @@ async function namespaceOf(scope: TestContext) {
       return /backup (\w+)\nstate complete/.exec(await readFile(path(pod, 'restored-from'), 'utf8').catch(() => ''))?.[1];
     },
   };
+}
+
+async function noticesAt(url: string): Promise<Notices> {
+  return (await Notices.open(await openStore({ url }, { env: {}, isReadOnly: false }), [undefined])) ?? assert.fail('there is no archive');
 }
 
 test('only a release without a record, a StatefulSet or claims is new, and only it can restore', async (scope) => {
@@ -175,4 +181,80 @@ test('a survivor is exported only to nodes, and restores without an archive', as
   assert.equal((await fill('next-0', { extra: { tls }, addressOf: () => peer }))?.length, 64);
   assert.match((await record('next').read())?.report ?? '', /everything +40 .*were not read.*data-old-1/s);
   assert.ok(!(await readdir(path('next-0'))).includes('.restore'));
+});
+
+test('a source after which the ledger continued is restored only with a confirmation', async (scope) => {
+  for (const evidence of ['notice', 'record', 'no archive', 'stale copy']) {
+    const { prepare, record, saved, path, ...rest } = await namespaceOf(scope);
+    const copy = pathToFileURL(path('copy')).href;
+    const [from, latest] = evidence === 'stale copy' ? [copy, rest.from] : [rest.from, evidence === 'no archive' ? 'none' : copy];
+    const archives = evidence === 'stale copy' ? latest : `${latest}\n${from}`;
+    if (evidence === 'notice') await (await noticesAt(from)).update(() => ({ movedTo: latest }));
+    else await record('old').update((stored) => stored && { ...stored, archives });
+    if (evidence === 'stale copy') {
+      await cp(path('archive'), path('copy'), { recursive: true });
+      commit(saved.cluster, { count: 2, second: 3 });
+      await saved.save();
+    }
+    await assert.rejects(prepare('next', { from }), { hint: new RegExp(`restore.discard to \\["${latest}"]`) }, evidence);
+    await assert.rejects(prepare('next', { from, discard: ['s3://other'] }), /the ledger continued/);
+    assert.deepEqual([await record('next').read(), (await (await noticesAt(from)).read())?.replacedBy], [undefined, undefined]);
+    for (const confirmation of [{ discard: [latest] }, { to: 2 }]) {
+      assert.equal(await prepare('next', { from, ...confirmation }), 'restoring');
+      assert.equal((await record('next').read())?.omitted, latest);
+    }
+  }
+});
+
+test('a complete copy of the archive needs no confirmation, and marks the original too', async (scope) => {
+  const { prepare, record, path, from } = await namespaceOf(scope);
+  await record('old').update((stored) => stored && { ...stored, archives: from });
+  await cp(path('archive'), path('copy'), { recursive: true });
+  await prepare('next', { from: pathToFileURL(path('copy')).href });
+  assert.equal((await (await noticesAt(from)).read())?.replacedBy, pathToFileURL(path('unused')).href);
+});
+
+test('a restore in another namespace is refused, because the first has marked the archive', async (scope) => {
+  const [here, there] = [await namespaceOf(scope), await namespaceOf(scope)];
+  const { from } = here;
+  await here.prepare('next', { from }, { archive: { url: pathToFileURL(here.path('mistyped')).href } });
+  await here.prepare('next', { from });
+  for (const target of [{}, { to: 2 }])
+    await assert.rejects(there.prepare('next', { from, ...target }), /the ledger continued in .*unused$/);
+  assert.equal(await there.prepare('next', { from, discard: [pathToFileURL(here.path('unused')).href] }), 'restoring');
+});
+
+test('a restore marks no unrelated ledger, and only warns if it cannot mark its source', async (scope) => {
+  const { prepare, lines, path, from } = await namespaceOf(scope);
+  const { url } = (await regularArchive(scope, { entries: 1, clusterId: 'e'.repeat(64) })).archive;
+  await (await noticesAt(from)).update(() => ({ replacedBy: url }));
+  await mkdir(path('archive', 'notice-2.json'));
+  assert.equal(await prepare('next', { from, discard: [url] }), 'restoring');
+  assert.equal(await (await noticesAt(url)).read(), undefined);
+  assert.match(lines.join(), /archive is not marked as replaced/);
+});
+
+test('without the hook, a pod neither starts an empty ledger nor restores twice', async (scope) => {
+  const { prepare, fill, path, from } = await namespaceOf(scope);
+  await prepare('next');
+  await assert.rejects(fill('next-0'), /records no restore/);
+  await prepare('next', { from });
+  await writeFile(path('unused', 'archive.json'), '');
+  await assert.rejects(fill('next-0'), /unused archive.url/);
+});
+
+test('a release cannot change the name of its ledger, except by a restore', async (scope) => {
+  const { api, objects, context, prepare, record, from } = await namespaceOf(scope);
+  const as = (owner: string, name: string, restore?: object) => {
+    context.env.LEDGERLINE_HELM_RELEASE = owner;
+    return prepare(name, restore);
+  };
+  await api.save('persistentvolumeclaims', { metadata: { name: 'data-old-0', labels: { 'app.kubernetes.io/instance': 'pay' } } });
+  await assert.rejects(as('pay/ledgerline', 'renamed'), { hint: /set fullnameOverride to old/ });
+  assert.equal(await as('pay/ledgerline', 'old'), 'started');
+  objects.delete('persistentvolumeclaims/data-old-0');
+  await assert.rejects(as('pay/ledgerline', 'renamed'), /would be another ledger/);
+  assert.equal(await record('renamed').read(), undefined);
+  assert.deepEqual([await as('pay/alias', 'second'), await as('other/ledgerline', 'third')], ['new', 'new']);
+  assert.equal(await as('pay/ledgerline', 'renamed', { from }), 'restoring');
 });

@@ -1,0 +1,67 @@
+// Marks the cluster that restore.sh replaces: in the bootstrap record of this machine, and in the old archive.
+import { chown, mkdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { unless } from '../../../log/format/errors.ts';
+import { listOf, openRecord } from '../../server/bootstrap-record.ts';
+import { shellLine } from '../../shared/shell.ts';
+import { accessOf, locationToRead, withArchive } from '../backup/archive-access.ts';
+import { openBackup } from '../backup/backup-open.ts';
+import { type ArchiveContext, lastOffsetsOf, planReplacement } from '../backup/replacement.ts';
+import { type Context, rendererOf } from '../common/context.ts';
+import type { ArgumentsOf } from '../common/declaration.ts';
+import { BOOTSTRAP_RECORD } from './bundle.ts';
+import type { RESTORE } from './deploy-commands.ts';
+import type { Installation } from './installation.ts';
+import { bundledConfig, nodeVariables } from './node-checks.ts';
+
+type Request = ArgumentsOf<typeof RESTORE> & { readonly from: string };
+
+/** Throws if the source is outdated. Returns the function that writes the marks. */
+export async function planFencing(installation: Installation, request: Request, context: Context): Promise<() => Promise<void>> {
+  const { from, backup = from, to = [], until, discard = [] } = request;
+  const config = await bundledConfig(installation);
+  const archives = { config, context: { ...context, env: nodeVariables(installation) }, render: rendererOf({}, context) };
+  const named = from.startsWith('/') ? undefined : locationToRead({ dir: from });
+  const source = await describeSource(backup, archives);
+  const record = await withRecord(installation, async (path) => (await openRecord(path, {})).read());
+  const replacement = await planReplacement(
+    {
+      ...source,
+      url: named?.kind === 'archive' ? named.url.url : source.url,
+      hasTarget: to.length > 0 || until !== undefined,
+      records: record === undefined ? [] : [record],
+      discard,
+      howToDiscard: (urls) => `add ${shellLine(urls.flatMap((url) => ['--discard', url]))}`,
+    },
+    archives,
+  );
+  // The cluster that last ran on this machine is the source, or a restore that this one corrects.
+  const ancestors = [...new Set([...replacement.clusters, ...listOf(record?.cluster), ...listOf(record?.ancestors)])].join(' ');
+  return async () => {
+    await replacement.mark();
+    await withRecord(installation, async (path) => (await openRecord(path, {})).update((stored) => stored && { ...stored, ancestors }));
+  };
+}
+
+/** Calls `body` with the path of the bootstrap record, which then belongs to the node's user. */
+export async function withRecord<T>(installation: Installation, body: (path: string) => Promise<T>): Promise<T> {
+  const path = installation.path(BOOTSTRAP_RECORD);
+  const uid = await installation.ensureUser('ledgerline');
+  await mkdir(dirname(path), { recursive: true });
+  await chown(dirname(path), uid, -1);
+  return body(path).finally(() => unless('ENOENT', chown(path, uid, -1)));
+}
+
+async function describeSource(dir: string, { config, context, render }: ArchiveContext) {
+  const location = locationToRead({ dir });
+  if (location.kind === 'backup') {
+    const { cluster, partitions } = (await openBackup(location.directory)).manifest;
+    return { cluster, url: undefined, offsets: partitions.map(({ last }) => last.nextOffset - 1) };
+  }
+  return withArchive(accessOf(location.url, {}, config.archive), { ...context, render }, async (archive) => ({
+    cluster: archive.identity.cluster,
+    url: archive.url,
+    // The restore itself reports a corrupt chunk, unless its target precedes it.
+    offsets: await lastOffsetsOf(archive).catch(() => undefined),
+  }));
+}

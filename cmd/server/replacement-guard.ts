@@ -1,0 +1,129 @@
+// Keeps a node from serving a cluster that a restore has replaced (docs/operating/fencing.md). Only a mark that was
+// read stops the node, never a failure to read.
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { nodeDisk } from '../../log/disk/node-disk.ts';
+import { removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../../log/disk/small-file.ts';
+import { unless } from '../../log/format/errors.ts';
+import { Serial } from '../../log/keys/serial.ts';
+import { STATE_DIRECTORY } from '../../log/level/directories.ts';
+import { closeWithTimeout } from '../shared/close-with-timeout.ts';
+import { CommandError } from '../shared/exit.ts';
+import type { Log } from './log-lines.ts';
+
+/** `startMs` bounds the wait for the first result of each source. */
+const TIMING = { startMs: 5_000, pollMs: 10_000 };
+/** A serving node stops after this time, even if its disk has not stored the mark. */
+const SAVE_MS = 1_000;
+const WAITING_CHECK_MS = 100;
+/** In the state directory, where earlier releases ignore it. */
+const FILE_NAME = 'replaced';
+export const FENCING_PAGE = 'docs/operating/fencing.md';
+
+/** A place where a restore marks the cluster that it replaces. */
+export interface MarkSource {
+  readonly name: string;
+  /** Without `successor`, the cluster is not replaced. `undefined` proves nothing: the source may have been lost. */
+  read(): Promise<{ readonly successor: string | undefined } | undefined>;
+}
+
+interface Options {
+  readonly sources: readonly MarkSource[];
+  readonly data: string;
+  readonly log: Log;
+  /** Called if a mark appears after `admit` has returned. */
+  readonly stop: (error: CommandError) => void;
+  readonly timing?: typeof TIMING;
+}
+
+export class ReplacementGuard {
+  readonly #options: Required<Options>;
+  /** The names of the sources that have shown a mark, and have not withdrawn it. */
+  #marked = new Set<string>();
+  /** For each source that has not been read yet, the reason. */
+  readonly #unread = new Map<string, string>();
+  readonly #saves = new Serial();
+  readonly #closing = new AbortController();
+  #isAdmitted = false;
+
+  constructor(options: Options) {
+    this.#options = { timing: TIMING, ...options };
+  }
+
+  /** Empty unless the cluster is replaced. */
+  get waitingFor(): string {
+    return this.#marked.size === 0 ? '' : `an operator, because ${this.#problem}: see ${FENCING_PAGE}`;
+  }
+
+  /** Resolves when the node may serve, or `signal` aborts. */
+  async admit(signal: AbortSignal): Promise<void> {
+    const { sources, data, log, timing } = this.#options;
+    const remembered = await unless('ENOENT', readFile(markFileOf(data), 'utf8'));
+    this.#marked = new Set(remembered?.split('\n').filter((line) => line !== ''));
+    for (const source of this.#marked) log('cluster-replaced', { source, next: `see ${FENCING_PAGE}` });
+    const firstReads = Promise.all(sources.map((source) => new Promise<void>((done) => void this.#poll(source, done))));
+    await Promise.race([firstReads, this.#pause(timing.startMs, signal)]);
+    while (this.#marked.size > 0 && !signal.aborted) await sleep(WAITING_CHECK_MS);
+    this.#isAdmitted = !signal.aborted;
+    for (const [source, error] of this.#unread) log('replacement-unchecked', { source, error });
+  }
+
+  close(): void {
+    this.#closing.abort();
+  }
+
+  get #problem(): string {
+    return `a restore has replaced this cluster, according to ${[...this.#marked].join(' and ')}`;
+  }
+
+  /** Never rejects. A source that hangs delays no other. */
+  async #poll(source: MarkSource, onAttempt: () => void): Promise<void> {
+    this.#unread.set(source.name, 'no response');
+    while (!this.#closing.signal.aborted) {
+      try {
+        const result = await source.read();
+        this.#unread.delete(source.name);
+        if (result !== undefined && !this.#closing.signal.aborted) await this.#handleResult(source.name, result.successor);
+      } catch (error) {
+        this.#unread.set(source.name, messageOf(error));
+      }
+      onAttempt();
+      await this.#pause(this.#options.timing.pollMs);
+    }
+  }
+
+  async #handleResult(source: string, successor: string | undefined): Promise<void> {
+    const { log, stop } = this.#options;
+    if (successor === undefined) {
+      if (this.#marked.delete(source)) await this.#save();
+      return;
+    }
+    if (this.#marked.has(source)) return;
+    this.#marked.add(source);
+    log('cluster-replaced', { source, successor, next: `see ${FENCING_PAGE}` });
+    await closeWithTimeout(() => this.#save(), SAVE_MS).finally(() => {
+      if (this.#isAdmitted) stop(new CommandError(this.#problem, { code: 'REPLACED', hint: `see ${FENCING_PAGE}` }));
+    });
+  }
+
+  #save(): Promise<void> {
+    const { data } = this.#options;
+    return this.#saves.run(async () => {
+      await removeIfExists(nodeDisk(), markFileOf(data) + TEMPORARY_SUFFIX);
+      const lines = [...this.#marked].map((source) => `${source}\n`);
+      await writeSmallFile(nodeDisk(), { directory: join(data, STATE_DIRECTORY), name: FILE_NAME }, Buffer.from(lines.join('')));
+    });
+  }
+
+  #pause(ms: number, signal?: AbortSignal): Promise<void> {
+    const closing = this.#closing.signal;
+    return sleep(ms, undefined, { signal: signal === undefined ? closing : AbortSignal.any([signal, closing]) }).catch(() => undefined);
+  }
+}
+
+/** The file in which a node remembers the marks. */
+export function markFileOf(data: string): string {
+  return join(data, STATE_DIRECTORY, FILE_NAME);
+}
