@@ -1,7 +1,7 @@
 // Decides the next step of a rollout from one observation. These pure functions implement docs/internals/rollout.md.
-import type { ClusterMembers, ClusterStatus, NodeStatus } from '@ledgerline/client';
+import type { ClusterMembers, ClusterStatus } from '@ledgerline/client';
 import type { KubernetesObject } from '../../shared/kubernetes-api.ts';
-import { unfitText } from '../../shared/status/fitness.ts';
+import { newProblem, type Problem, problemsOf, whyNotServing } from '../../shared/status/node-problems.ts';
 import { stopBlockers } from '../client/can-stop.ts';
 
 interface ContainerStatus {
@@ -41,15 +41,6 @@ export type Step =
   | { readonly kind: 'waiting' | 'failing' | 'restoring'; readonly reason: string }
   | { readonly kind: 'evict' | 'delete' | 'force'; readonly pod: Pod };
 
-interface Problem {
-  /** Problems with the same summary count as the same. */
-  readonly summary: string;
-  /** What the node reports as the cause. */
-  readonly cause?: string | undefined;
-  /** Set if the problem is a failure, rather than a phase of a normal start. */
-  readonly failure?: string | undefined;
-}
-
 export function nextNodeStep(workload: Workload, cluster: Cluster): Step {
   const { replicas, pods, isOutdated } = workload;
   if (replicas === 0) return { kind: 'done' };
@@ -67,8 +58,7 @@ export function nextNodeStep(workload: Workload, cluster: Cluster): Step {
   const problems = nodes.filter(({ pod }) => !isOutdated(pod)).flatMap(({ pod, problems }) => problems.map((one) => ({ pod, ...one })));
   const candidates = outdated.filter(({ rank }) => rank === outdated[0]?.rank);
   const next = candidates.find(({ pod, blocker }) => blocker === undefined || !isRunning(pod)) ?? candidates[0];
-  const added = problems.filter(({ summary }) => !next?.problems.some((own) => own.summary === summary));
-  const worst = added.find(({ failure }) => failure !== undefined) ?? added[0];
+  const worst = newProblem(problems, next?.problems ?? []);
   if (worst !== undefined) return blockedBy(worst.pod, worst);
   const mayHaveQuorum =
     pods.some(isReady) || (typeof cluster !== 'string' && cluster.status.partitions.some(({ committed }) => committed !== undefined));
@@ -116,31 +106,6 @@ function describeNode(pod: Pod, cluster: Cluster) {
   const rank = Number(isReady(pod)) + Number(problems.length === 0);
   const leaderships = status.partitions.filter(({ leader }) => leader === id).length;
   return { pod, id, problems, rank, leaderships, blocker: stopBlockers({ node: id, ...cluster })[0]?.reason };
-}
-
-/** Slowness is not a reason to stop a rollout. Earlier releases report only a full disk. */
-function whyNotServing({ unfit, storage }: NodeStatus): string | undefined {
-  if (storage?.isFull) return unfitText({ reason: 'full-disk' });
-  return unfit?.canServe === false ? unfitText(unfit) : undefined;
-}
-
-function problemsOf(node: NodeStatus): Problem[] {
-  const { storage, isCutOff, isLinkStalled, refusal } = node;
-  if (storage === undefined) return [{ summary: 'is unreachable', failure: refusal }];
-  const { archive } = storage;
-  // An unrestorable archive is a state of the cluster, which whichever node leads reports.
-  const failure = archive?.failure?.code === 'UNRESTORABLE' ? undefined : archive?.failure;
-  const isOpening = archive !== undefined && archive.offset === undefined && archive.failure === undefined;
-  const unfitness = whyNotServing(node);
-  return [
-    failure !== undefined && { summary: `cannot archive (${failure.code})`, failure: failure.message },
-    isOpening && { summary: 'has not opened its archive' },
-    isCutOff === true && { summary: 'is cut off from the leader' },
-    isLinkStalled === true && { summary: 'has a stalled link to the leader' },
-    unfitness !== undefined && { summary: unfitness },
-    storage.damagedRanges > 0 && { summary: 'has a damaged log' },
-    storage.diverged.length > 0 && { summary: 'has a state that differs from that of other nodes' },
-  ].filter((problem) => problem !== false);
 }
 
 export function containersOf({ status }: Pod): ContainerStatus[] {
