@@ -19,11 +19,13 @@ test('a sick minority stops no caller, and equally sick nodes keep their leaders
   assert.deepEqual([...shapes].sort(), ['minority of 3', 'minority of 5', 'uniform of 3', 'uniform of 5']);
 });
 
-test('writes resume in time if the successor of a sick leader turns out to have hung reads', async () => {
-  const results: SimulationResult[] = [];
-  await runSeeds({ first: 8_020_127, count: 1, jobs: 1 }, (result) => results.push(result));
-  assert.deepEqual(
-    results.map(({ violation }) => violation),
-    [undefined],
-  );
-});
+for (const [situation, seed] of Object.entries({
+  'the successor of a sick leader turns out to have hung reads': 8_020_127,
+  'a leader loses large packets to one follower, and the acknowledgements of the other': 8_030_689,
+})) {
+  test(`writes resume in time if ${situation}`, async () => {
+    const violations: SimulationResult['violation'][] = [];
+    await runSeeds({ first: seed, count: 1, jobs: 1 }, ({ violation }) => violations.push(violation));
+    assert.deepEqual(violations, [undefined]);
+  });
+}

@@ -23,6 +23,7 @@ import type { Operator } from './operator.ts';
 import { PermanentFaults } from './permanent-faults.ts';
 import { leaderOf, type Operation, Probes } from './probes.ts';
 import type { SimNode } from './sim-node.ts';
+import type { StorageWork } from './storage-faults.ts';
 import type { ViolationKind } from './violation.ts';
 import type { World } from './world.ts';
 
@@ -260,11 +261,16 @@ export class AvailabilityPhase {
     for (const { all, partition, writeLatencyMs } of this.#probes) {
       for (const { operation, node, startedAt } of all) {
         const faults = node === undefined ? [] : this.#faults.of(node);
-        const mustLeave = faults.some((fault) => slowsWrites(fault, partition) || (operation === 'write' && fault.kind === 'wrong-clock'));
+        const mustLeave = faults.some(
+          (fault) => slows(fault, partition, ['log-write', 'state-write']) || (operation === 'write' && fault.kind === 'wrong-clock'),
+        );
         if (mustLeave) return `a ${operation} of partition ${partition} still uses ${node?.id}`;
         // An operation that has waited for long must complete or exceed its bound before the faults are healed.
         if (startedAt !== undefined && world.scheduler.now - startedAt > WARM_UP_MS) return `a ${operation} waits for ${node?.id}`;
       }
+      // Followers have no reads to compare with, so slow reads alone do not move a leader.
+      const leader = leaderOf(world, partition);
+      if (leader !== undefined && this.#faults.of(leader).some((fault) => slows(fault, partition, ['key-read']))) continue;
       if (writeLatencyMs > HEALTHY_LATENCY_MS) return `writes of partition ${partition} take ${Math.round(writeLatencyMs)} ms`;
     }
     const added = this.#newMember;
@@ -294,7 +300,7 @@ export class AvailabilityPhase {
   }
 }
 
-function slowsWrites(fault: PermanentFault, partition: number): boolean {
+function slows(fault: PermanentFault, partition: number, kinds: readonly StorageWork[]): boolean {
   if (fault.kind !== 'slow' || (fault.partition ?? partition) !== partition) return false;
-  return STORAGE_PARTS[fault.part].some((work) => work === 'log-write' || work === 'state-write');
+  return STORAGE_PARTS[fault.part].some((work) => kinds.includes(work));
 }

@@ -194,8 +194,9 @@ export class ReplicaFitness {
     // Followers that cannot write still answer heartbeats, and so hide from check-quorum that the others are cut off.
     const canWrite = (node: NodeId) => this.reasonOf(node) !== 'full-disk' && this.reasonOf(node) !== 'stalled-disk';
     const isUseful = (node: NodeId) => node === id || (this.reports.isRecent(node) && isLinked(node) && canWrite(node));
+    // A follower that reaches a quorum counts even if its link to this leader is stalled.
     return (
-      !isQuorum(configuration, isUseful) && this.reports.senders.some((node) => isUseful(node) && this.couldCommit(node, configuration))
+      !isQuorum(configuration, isUseful) && this.reports.senders.some((node) => canWrite(node) && this.couldCommit(node, configuration))
     );
   }
 
