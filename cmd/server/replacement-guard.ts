@@ -18,6 +18,8 @@ const TIMING = { startMs: 5_000, pollMs: 10_000 };
 /** A serving node stops after this time, even if its disk has not stored the mark. */
 const SAVE_MS = 1_000;
 const WAITING_CHECK_MS = 100;
+/** The pause after a failure at startup, when DNS or a mount may be about to become available. */
+const START_RETRY_MS = 250;
 /** In the state directory, where earlier releases ignore it. */
 const FILE_NAME = 'replaced';
 export const FENCING_PAGE = 'docs/operating/fencing.md';
@@ -35,6 +37,8 @@ interface Options {
   readonly log: Log;
   /** Called if a mark appears after `admit` has returned. */
   readonly stop: (error: CommandError) => void;
+  /** The node has just bootstrapped or joined its cluster, so it need not wait for the sources. */
+  readonly isNew?: boolean;
   readonly timing?: typeof TIMING;
 }
 
@@ -46,10 +50,11 @@ export class ReplacementGuard {
   readonly #unread = new Map<string, string>();
   readonly #saves = new Serial();
   readonly #closing = new AbortController();
+  #isStarting = true;
   #isAdmitted = false;
 
   constructor(options: Options) {
-    this.#options = { timing: TIMING, ...options };
+    this.#options = { isNew: false, timing: TIMING, ...options };
   }
 
   /** Empty unless the cluster is replaced. */
@@ -59,15 +64,16 @@ export class ReplacementGuard {
 
   /** Resolves when the node may serve, or `signal` aborts. */
   async admit(signal: AbortSignal): Promise<void> {
-    const { sources, data, log, timing } = this.#options;
+    const { sources, data, log, isNew, timing } = this.#options;
     const remembered = await unless('ENOENT', readFile(markFileOf(data), 'utf8'));
     this.#marked = new Set(remembered?.split('\n').filter((line) => line !== ''));
     for (const source of this.#marked) log('cluster-replaced', { source, next: `see ${FENCING_PAGE}` });
     const firstReads = Promise.all(sources.map((source) => new Promise<void>((done) => void this.#poll(source, done))));
-    await Promise.race([firstReads, this.#pause(timing.startMs, signal)]);
+    if (!isNew) await Promise.race([firstReads, this.#pause(timing.startMs, signal)]);
+    this.#isStarting = false;
     while (this.#marked.size > 0 && !signal.aborted) await sleep(WAITING_CHECK_MS);
     this.#isAdmitted = !signal.aborted;
-    for (const [source, error] of this.#unread) log('replacement-unchecked', { source, error });
+    if (!isNew) for (const [source, error] of this.#unread) log('replacement-unchecked', { source, error });
   }
 
   close(): void {
@@ -79,18 +85,19 @@ export class ReplacementGuard {
   }
 
   /** Never rejects. A source that hangs delays no other. */
-  async #poll(source: MarkSource, onAttempt: () => void): Promise<void> {
+  async #poll(source: MarkSource, onRead: () => void): Promise<void> {
     this.#unread.set(source.name, 'no response');
     while (!this.#closing.signal.aborted) {
       try {
         const result = await source.read();
         this.#unread.delete(source.name);
         if (result !== undefined && !this.#closing.signal.aborted) await this.#handleResult(source.name, result.successor);
+        onRead();
       } catch (error) {
         this.#unread.set(source.name, messageOf(error));
       }
-      onAttempt();
-      await this.#pause(this.#options.timing.pollMs);
+      const { pollMs } = this.#options.timing;
+      await this.#pause(this.#isStarting && this.#unread.has(source.name) ? Math.min(START_RETRY_MS, pollMs) : pollMs);
     }
   }
 

@@ -19,6 +19,7 @@ export class NodeGuards {
   readonly #config: ServerConfig;
   readonly #directory: DataDirectory;
   readonly #context: Context;
+  readonly #isNew: boolean;
   #bootstrap: BootstrapGuard | undefined;
   #record: RecordGuard | undefined;
   #notices: NodeNotices | undefined;
@@ -28,6 +29,7 @@ export class NodeGuards {
     this.#config = config;
     this.#directory = directory;
     this.#context = context;
+    this.#isNew = directory.genesisText === undefined;
   }
 
   /** See `FormingConfig.blocker`. */
@@ -71,7 +73,7 @@ export class NodeGuards {
       this.#notices = new NodeNotices({ cluster, current: archive, recorded, history, env, log });
     }
     const sources = [this.#record?.sourceFor(cluster) ?? [], this.#notices?.sources() ?? []].flat();
-    this.#replacement = new ReplacementGuard({ sources, data: node.data, log, stop: exitNow });
+    this.#replacement = new ReplacementGuard({ sources, data: node.data, log, stop: exitNow, isNew: this.#isNew });
     await this.#replacement.admit(signal);
     if (signal.aborted) return false;
     // A replaced node must record nothing, because its successor may have the same record and settings.

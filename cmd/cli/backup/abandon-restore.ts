@@ -68,7 +68,11 @@ async function noticedSuccessor(url: string, abandonment: Abandonment): Promise<
   const found = await withNotices(url, { ...abandonment, isReadOnly: true }, async (notices) => ({
     ...(await notices.read()),
     cluster: notices.archive.identity.cluster,
-  })).catch((error: unknown) => abandonment.refuse(`cannot read ${url}: ${messageOf(error)}`));
+  })).catch((error: unknown) =>
+    abandonment.refuse(
+      `cannot read ${url}, whose mark stops the nodes when it returns, until you repeat this command: ${messageOf(error)}`,
+    ),
+  );
   if (found === undefined || found.cluster === abandonment.cluster) return found?.replacedBy;
   throw usageError(`${url} and ${abandonment.config.node.data} belong to different clusters`, 'use the old data and the old archive.url');
 }
@@ -84,7 +88,10 @@ async function checkUnused(url: string, abandonment: Abandonment): Promise<boole
     const isAbandoned = replacedBy === (config.archive?.settings.url ?? NO_ARCHIVE);
     const isUsed = !isAbandoned && ((movedTo ?? replacedBy) !== undefined || (await isAhead(archive, restored)));
     return { isUsed, isRestore: archive.identity.cluster !== cluster && descendsFrom(archive, cluster) };
-  }).catch((error: unknown) => refuse(`cannot read ${url}, which may have new transactions: ${messageOf(error)}`));
+  }).then(
+    (result) => result ?? refuse(`${url} holds no archive, so nothing shows whether the restored cluster has new transactions`),
+    (error: unknown) => refuse(`cannot read ${url}, which may have new transactions: ${messageOf(error)}`),
+  );
   if (found?.isUsed) refuse(`the restored ledger in ${url} may have transactions that this cluster lacks`);
   return found?.isRestore === true;
 }

@@ -20,6 +20,10 @@ export interface RestoreSource {
   readonly cluster: string | undefined;
   /** The normalized URL of the archive that the operator named. */
   readonly url: string | undefined;
+  /** The source is a backup, so the restore does not depend on that archive. */
+  readonly isBackup?: boolean;
+  /** Further archives that the backup or the site names. */
+  readonly otherUrls?: readonly (string | undefined)[];
   /** The last offset of each partition. Unknown if surviving volumes are yet to be read. */
   readonly offsets: readonly number[] | undefined;
   readonly hasTarget: boolean;
@@ -42,6 +46,7 @@ export interface Replacement {
 /** An archive of the source's cluster, or of one that was restored from it. */
 interface Related {
   readonly cluster: string;
+  readonly ancestors: readonly string[];
   readonly notice: Notice;
   readonly isAhead: boolean;
 }
@@ -52,7 +57,7 @@ export async function planReplacement(source: RestoreSource, context: ArchiveCon
   const own = context.config.archive?.settings.url ?? NO_ARCHIVE;
   const [latest, ...former] = urlsOf(records.find((record) => cluster !== undefined && record.cluster === cluster)?.archives);
   const restored = successorsIn(records, cluster);
-  const related = await findRelated([url, latest, ...restored], source, context);
+  const related = await findRelated([url, latest, ...restored, ...(source.otherUrls ?? [])], source, context);
 
   const moves = url === undefined ? [] : [related.get(url)?.notice.movedTo, former.includes(url) ? latest : undefined];
   const later = new Set(moves.filter((to): to is string => to !== undefined && to !== url));
@@ -77,6 +82,7 @@ export async function planReplacement(source: RestoreSource, context: ArchiveCon
     clusters: [...new Set([cluster ?? [], ...[...related.values()].map((archive) => archive.cluster)].flat())],
     omitted,
     async mark() {
+      if (related.size === 0) context.render.note('WARNING: no archive is marked, so old nodes elsewhere could still serve');
       for (const at of related.keys()) await tryToMark(at, replace, context);
     },
   };
@@ -95,19 +101,27 @@ function successorsIn(records: readonly BootstrapRecord[], ancestor: string | un
 async function findRelated(start: readonly (string | undefined)[], source: RestoreSource, context: ArchiveContext) {
   const related = new Map<string, Related>();
   const urls = new Set(start);
+  // A restore that corrects another one descends not from that one, but from its source.
+  const isSuccessor = (archive: Archive): boolean =>
+    [...related.values()].some(
+      ({ notice, ancestors }) => notice.replacedBy === archive.url && ancestors.some((id) => descendsFrom(archive, id)),
+    );
   for (const url of urls) {
     if (url === undefined || url === NO_ARCHIVE) continue;
     await withNotices(url, { ...context, isReadOnly: true }, async (notices) => {
       const { archive } = notices;
-      if (!descendsFrom(archive, source.cluster)) return;
+      if (!descendsFrom(archive, source.cluster) && !isSuccessor(archive)) return;
       const notice = (await notices.read()) ?? {};
       urls.add(notice.movedTo).add(notice.replacedBy);
-      const found = { cluster: archive.identity.cluster, notice, isAhead: false };
-      // The notice counts even if the last chunk turns out to be corrupt.
-      related.set(url, found);
-      if (source.offsets !== undefined) found.isAhead = await isAhead(archive, source.offsets);
+      const { cluster, earlier } = archive.identity;
+      // If the last chunk of another archive is unreadable, that archive may have more than the source.
+      const isSource = url === source.url && source.isBackup !== true;
+      const hasMore = !isSource && source.offsets !== undefined && (await isAhead(archive, source.offsets).catch(() => true));
+      related.set(url, { cluster, ancestors: earlier.map((link) => link.cluster), notice, isAhead: hasMore });
     }).catch((error: unknown) => {
-      if (!related.has(url)) warnUnmarked(url, error, context);
+      if (url !== source.url || source.isBackup === true || source.discard.includes(url)) return warnUnmarked(url, error, context);
+      const hint = `try again. To restore regardless, ${source.howToDiscard([...source.discard, url])}`;
+      throw usageError(`cannot check whether ${url} is outdated: ${messageOf(error)}`, hint);
     });
   }
   return related;

@@ -23,6 +23,8 @@ export const manifestSchema = z.object({
   origin: z.string(),
   /** Present until the restore is reconciled. */
   restoreFrom: z.string().optional(),
+  /** During a restore, the archive that the site had before it. */
+  latestArchive: z.string().optional(),
   /** Absent on a machine without a node. `variables` are the credentials of the archive. */
   node: z.object({ url: z.string(), needsData: z.boolean(), variables: z.record(z.string(), z.string()) }).optional(),
   services: z.array(serviceSchema),

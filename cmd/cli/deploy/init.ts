@@ -90,6 +90,7 @@ async function writeBundle(out: string, { host, services }: { host: string; serv
     host,
     origin: cluster.restore === undefined ? '' : `${cluster.restore.from} ${cluster.restore.into ?? ''}`,
     restoreFrom: isRestoring(site) ? site.restore?.from : undefined,
+    latestArchive: cluster.previousArchive,
     node: hasNode ? { url: urlOf(site), needsData: cluster.needsData, variables: credentials } : undefined,
     services: own.map(({ unit, user, files }) => ({ unit, user, files: Object.keys(files) })),
   };

@@ -5,8 +5,11 @@ import { unless } from '../../../log/format/errors.ts';
 import { listOf, openRecord } from '../../server/bootstrap-record.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { accessOf, locationToRead, withArchive } from '../backup/archive-access.ts';
+import { archivePlan, archiveTargetsOf } from '../backup/archive-plan.ts';
+import { cutBackup } from '../backup/backup-cut.ts';
 import { openBackup } from '../backup/backup-open.ts';
 import { type ArchiveContext, lastOffsetsOf, planReplacement } from '../backup/replacement.ts';
+import { checkTarget } from '../backup/restore-target.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import { BOOTSTRAP_RECORD } from './bundle.ts';
@@ -22,12 +25,13 @@ export async function planFencing(installation: Installation, request: Request, 
   const config = await bundledConfig(installation);
   const archives = { config, context: { ...context, env: nodeVariables(installation) }, render: rendererOf({}, context) };
   const named = from.startsWith('/') ? undefined : locationToRead({ dir: from });
-  const source = await describeSource(backup, archives);
+  const source = await describeSource(backup, request, archives);
   const record = await withRecord(installation, async (path) => (await openRecord(path, {})).read());
   const replacement = await planReplacement(
     {
       ...source,
       url: named?.kind === 'archive' ? named.url.url : source.url,
+      otherUrls: [source.link, installation.manifest.latestArchive],
       hasTarget: to.length > 0 || until !== undefined,
       records: record === undefined ? [] : [record],
       discard,
@@ -52,16 +56,28 @@ export async function withRecord<T>(installation: Installation, body: (path: str
   return body(path).finally(() => unless('ENOENT', chown(path, uid, -1)));
 }
 
-async function describeSource(dir: string, { config, context, render }: ArchiveContext) {
+/** Also checks the source against the configuration and the target, because a refused restore must mark nothing. */
+async function describeSource(dir: string, request: Request, { config, context, render }: ArchiveContext) {
   const location = locationToRead({ dir });
+  const target = { ...request, zone: context.timeZone };
   if (location.kind === 'backup') {
-    const { cluster, partitions } = (await openBackup(location.directory)).manifest;
-    return { cluster, url: undefined, offsets: partitions.map(({ last }) => last.nextOffset - 1) };
+    const backup = await openBackup(location.directory);
+    const { cluster, partitions, limits, archive } = backup.manifest;
+    await checkTarget(config, { location: backup.path, partitions: partitions.length, limits });
+    await cutBackup(backup, target);
+    return {
+      cluster,
+      isBackup: true,
+      url: undefined,
+      link: archive?.settings.url,
+      offsets: partitions.map(({ last }) => last.nextOffset - 1),
+    };
   }
-  return withArchive(accessOf(location.url, {}, config.archive), { ...context, render }, async (archive) => ({
-    cluster: archive.identity.cluster,
-    url: archive.url,
-    // The restore itself reports a corrupt chunk, unless its target precedes it.
-    offsets: await lastOffsetsOf(archive).catch(() => undefined),
-  }));
+  return withArchive(accessOf(location.url, {}, config.archive), { ...context, render }, async (archive) => {
+    const { identity, url } = archive;
+    await checkTarget(config, { ...identity, location: url });
+    await archivePlan(archive, archiveTargetsOf(target, identity.partitions), { damaged: new Set(), onNote: () => undefined });
+    // The last chunk may be corrupt if the target precedes it.
+    return { cluster: identity.cluster, isBackup: false, url, link: url, offsets: await lastOffsetsOf(archive).catch(() => undefined) };
+  });
 }

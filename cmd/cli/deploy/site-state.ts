@@ -13,6 +13,8 @@ const clusterSchema = z.object({
   /** The settings that are fixed at bootstrap. */
   fixed: z.record(z.string(), z.union([z.string(), z.number()])),
   archive: z.string().optional(),
+  /** While a restore is pending, the archive of the cluster that it replaces. */
+  previousArchive: z.string().optional(),
   /** The archive may be empty although the ledger is not, so the nodes must not bootstrap without data. */
   needsData: z.boolean(),
 });
@@ -42,7 +44,7 @@ export function planSite(site: Site, state: SiteState, fixed: Cluster['fixed']):
   if (isRestoring(site)) {
     checkNotRestored(site, state.cluster);
     const pending = newCluster(site, fixed);
-    return { cluster: pending, state: { ...state, pending } };
+    return { cluster: { ...pending, previousArchive: state.cluster?.archive }, state: { ...state, pending } };
   }
   const isPending = state.pending !== undefined && state.pending.restore?.into === archive.url;
   const isWithdrawn = state.cluster !== undefined && state.cluster.archive === archive.url;

@@ -53,8 +53,8 @@ describe('archiving', { skip: needs('SeaweedFS') }, () => {
       const { proxy } = site;
       const before = proxy.faults;
       proxy.inject({ kind }, { times: 1, when: ({ method, url: path }) => method === 'PUT' && path.includes('.chunk') });
-      // The node never learns the outcome, because every later request hangs.
-      proxy.inject({ kind: 'hang' }, { when: () => proxy.faults > before });
+      // The node never learns the outcome, because every later request of its archiver hangs.
+      proxy.inject({ kind: 'hang' }, { when: ({ url: path }) => proxy.faults > before && !path.includes('/notice-') });
       await fill(ledger, payments, MiB);
       await until('the upload is interrupted, and another request hangs', () => proxy.faults > before + 1);
       const leader = await leaderOf(cluster);

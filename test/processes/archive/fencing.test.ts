@@ -31,12 +31,16 @@ test('a replaced cluster stops, and serves again only after the restore is aband
   const machine = new TestMachine(path('root'));
   const context = { env: {}, signal: t.signal, isTerminal: false, streams: { out() {}, err() {} } };
   const describeSite = (name: string, more = {}) => init({ hosts: ['n1', 'n2', 'n3'], archive: { url: urlOf(name), keyFile }, ...more });
-  const restoreFrom = async (name: string) => {
+  const restoreFrom = async (name: string, to: string[] = []) => {
     await describeSite('restored', { restore: { from: urlOf(name), fenced: true } });
-    await runRestore({ bundle: path('site/n1') }, context, machine);
+    await runRestore({ bundle: path('site/n1'), to }, context, machine);
   };
   await describeSite('latest');
   await assert.rejects(restoreFrom('former'), /continued in .*\/latest$/);
+  // Nodes of an earlier release leave no notice, but the site knows its latest archive.
+  await rm(path('former/notice-1.json'));
+  await assert.rejects(restoreFrom('former'), /continued in .*\/latest$/);
+  await assert.rejects(restoreFrom('latest', ['9']), { code: 'NOT_IN_BACKUP' });
 
   // A plain restore, with the archive that restore.sh is about to name.
   const next = await startCluster(t, { nodes: 1, onUnexpectedExit: () => undefined });

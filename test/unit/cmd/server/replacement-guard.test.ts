@@ -24,13 +24,13 @@ async function nodeOf(context: TestContext) {
   await mkdir(join(data, 'state'));
   let stopping = new AbortController();
   context.after(() => stopping.abort());
-  return async (states: States) => {
+  return async (states: States, startMs = 20) => {
     stopping.abort();
     stopping = new AbortController();
     const node = { states, outcome: 'waiting' };
     const sources = (['record', 'archive'] as const).map((name) => ({ name, read: () => READS[states[name]]() }));
     const stop = ({ code }: { readonly code: string }): void => void Object.assign(node, { outcome: code });
-    const guard = new ReplacementGuard({ sources, data, log: () => undefined, stop, timing: { startMs: 20, pollMs: 1 } });
+    const guard = new ReplacementGuard({ sources, data, log: () => undefined, stop, timing: { startMs, pollMs: 1 } });
     stopping.signal.addEventListener('abort', () => guard.close());
     void guard.admit(stopping.signal).then(() => Object.assign(node, { outcome: 'serving' }));
     await until('the node has decided', () => node.outcome !== 'waiting' || guard.waitingFor !== '');
@@ -62,6 +62,17 @@ test('one mark keeps a node from serving, even if the other source hangs', async
   await afterManyPolls(node.states);
   assert.equal(node.outcome, 'waiting');
   assert.match(node.guard.waitingFor, /a restore has replaced this cluster, according to archive/);
+});
+
+test('a source that fails at first is read again before the node serves', async (context) => {
+  let reads = 0;
+  const states: States = {
+    record: 'unmarked',
+    get archive() {
+      return ++reads < 3 ? 'failing' : 'marked';
+    },
+  };
+  assert.equal((await (await nodeOf(context))(states, 60_000)).outcome, 'waiting');
 });
 
 test('a serving node stops at a mark, and remembers it until its source withdraws it', async (context) => {

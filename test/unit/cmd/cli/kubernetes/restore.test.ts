@@ -234,6 +234,13 @@ test('a restore marks no unrelated ledger, and only warns if it cannot mark its 
   assert.match(lines.join(), /archive is not marked as replaced/);
 });
 
+test('a source whose notice is unreadable needs a confirmation', async (scope) => {
+  const { prepare, path, from } = await namespaceOf(scope);
+  await writeFile(path('archive', 'notice-1.json'), '');
+  await assert.rejects(prepare('next', { from }), /cannot check whether .* is outdated/);
+  assert.equal(await prepare('next', { from, discard: [from] }), 'restoring');
+});
+
 test('without the hook, a pod neither starts an empty ledger nor restores twice', async (scope) => {
   const { prepare, fill, path, from } = await namespaceOf(scope);
   await prepare('next');
