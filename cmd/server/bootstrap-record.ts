@@ -101,10 +101,12 @@ export function configMapRecord(api: KubernetesApi, objectName: string): RecordS
     },
     async update(change) {
       for (let conflicts = 0; ; conflicts++) {
-        const { metadata = { name: objectName, labels: RECORD_LABELS }, record } = await load();
+        const { metadata = { name: objectName }, record } = await load();
+        // An operator may have created it without labels.
+        const labels = { ...metadata.labels, ...RECORD_LABELS };
         const data = await change(record);
         try {
-          if (data !== undefined) await api.save('configmaps', { metadata, data });
+          if (data !== undefined) await api.save('configmaps', { metadata: { ...metadata, labels }, data });
           return;
         } catch (error) {
           if (!(error instanceof KubernetesError) || error.status !== 409 || conflicts === CONFLICTS_MAX) throw error;

@@ -18,6 +18,7 @@ const GROUPS = {
   secrets: 'api/v1',
   deployments: 'apis/apps/v1',
   statefulsets: 'apis/apps/v1',
+  certificates: 'apis/cert-manager.io/v1',
 } as const;
 
 export type Resource = keyof typeof GROUPS;
@@ -33,7 +34,12 @@ export interface KubernetesObject {
     readonly deletionTimestamp?: string;
     readonly labels?: Strings;
     readonly annotations?: Strings;
-    readonly managedFields?: readonly { readonly time?: string }[];
+    readonly managedFields?: readonly {
+      readonly time?: string;
+      readonly manager?: string;
+      readonly operation?: string;
+      readonly fieldsV1?: Readonly<Record<string, object>>;
+    }[];
   };
   /** The contents of a ConfigMap, or in base64 those of a Secret. */
   readonly data?: Strings;

@@ -14,9 +14,12 @@ replicas: 3
 storage:
   size: 20Gi
   className: ""
-# The memory request and limit of each node, and its CPU request.
+  # For new claims.
+  annotations: {}
+# The memory request and limit of each node, its CPU request, and an optional CPU limit.
 memory: 2Gi
 cpu: 500m
+cpuLimit: ""
 # Merged into node.yaml: docs/reference/configuration.md. For example, `archive: { region: eu-west-1 }`.
 config: {}
 
@@ -57,6 +60,9 @@ gateway:
   # Further flags of `ledgerline gateway`, such as --sign-out-url=/oauth2/sign_out.
   args: []
   service: { type: ClusterIP, annotations: {} }
+  # Routes `hosts` to the gateway. `tls` is as in an Ingress. The controller must connect with HTTPS, which the chart
+  # configures only for ingress-nginx. Callers with certificates need TLS passthrough.
+  ingress: { enabled: false, className: "", annotations: {}, tls: [] }
   resources:
     requests: { cpu: 250m, memory: 256Mi }
 
@@ -106,6 +112,8 @@ tls:
 
 # Restores a ledger into this release: docs/operating/kubernetes-restore.md.
 restore: {}
+# The releases that this one has replaced. Once reconciled, it serves their addresses, and renews their clients' Secrets.
+formerNames: []
 
 rollout:
   # The rollout fails after this time without progress.
@@ -113,6 +121,7 @@ rollout:
 
 # The chart's Jobs and its test.
 jobs:
+  annotations: {}
   # For example, to disable a sidecar that would keep a Job from completing.
   podAnnotations: {}
   resources:
@@ -133,9 +142,21 @@ scratch: {}
 fromManifests: false
 fullnameOverride: ""
 clusterDomain: cluster.local
+# Listens on IPv6 as well as IPv4. Set it if the pods' primary addresses are IPv6.
+ipv6: false
+# For the `condition` of a parent chart.
+enabled: true
+# For the chart's objects and pods, except claims and the bootstrap record.
+commonLabels: {}
+# Further objects of the release, as maps or strings. Helm renders each as a template.
+extraObjects: []
 
 # For the account RELEASE of the nodes and the verification, and RELEASE-prepare, which checks a restore.
 serviceAccount:
+  # With false, all of them use the existing account `name`. The chart still binds its Roles.
+  create: true
+  # The default is RELEASE.
+  name: ""
   annotations: {}
 
 # For all pods. If the platform assigns ids, as OpenShift does, set runAsUser, runAsGroup and fsGroup to null.

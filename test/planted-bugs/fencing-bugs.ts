@@ -57,6 +57,13 @@ export const FENCING_BUGS = {
     replace: '',
     unit: `${RESTORE_TEST}: a restore in another namespace is refused, because the first has marked the archive`,
   },
+  'takeover-of-another-ledger': {
+    story: 'An empty ledger takes over the addresses of another one.',
+    file: 'cmd/cli/kubernetes/prepare.js',
+    find: 'release.formerNames ?? []',
+    replace: '[]',
+    unit: `${RESTORE_TEST}: a release takes over only the names of its own ledger`,
+  },
   'restore-trusts-its-record': {
     story: 'With an old copy of its record, a pod restores again after its release has served.',
     file: 'cmd/cli/kubernetes/restore-volume.js',

@@ -1,12 +1,15 @@
 // `ledgerline kubernetes certificates`: keeps a release's CA, CRL and certificates in Kubernetes objects. It copies
 // them to a temporary CA directory, and saves what has changed. The rules are in docs/internals/rollout.md.
+
 import { X509Certificate } from 'node:crypto';
 import { appendFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { ROLES } from '../../../rpc/roles.ts';
+import { openRecord, type RecordStore } from '../../server/bootstrap-record.ts';
 import { certsError, crlIn, ensureCertificates, ISSUED_FILE, openAuthority, revoke, textIn } from '../../shared/authority.ts';
 import { dueReason, issueIfDue } from '../../shared/authority-renewal.ts';
 import { isCertificateName, REVOKED_FILE } from '../../shared/certs-directory.ts';
@@ -21,6 +24,8 @@ const REQUIRED_FILES = ['ca.crt', 'ca.key', REVOKED_FILE];
 const REVOCATIONS_FILE = 'revocations.txt';
 const CA_FILES = [...REQUIRED_FILES, ISSUED_FILE, REVOCATIONS_FILE];
 const ENCODINGS = { secrets: 'base64', configmaps: 'utf8' } as const;
+/** kubectl starts this Job together with the one that creates the bootstrap record. */
+const RECORD_WAIT_SECONDS = 120;
 
 export const certificatesSpec = z.strictObject({
   caSecret: z.string(),
@@ -32,7 +37,16 @@ export const certificatesSpec = z.strictObject({
   days: z.int().positive(),
   revoke: z.record(z.string(), z.string()),
   certificates: z
-    .array(z.object({ name: z.string().refine(isCertificateName), secret: z.string(), role: z.enum(ROLES), sans: z.array(z.string()) }))
+    .array(
+      z.object({
+        name: z.string().refine(isCertificateName),
+        secret: z.string(),
+        role: z.enum(ROLES),
+        sans: z.array(z.string()),
+        /** Further Secrets with this certificate. */
+        copies: z.array(z.string()).optional(),
+      }),
+    )
     .refine(
       (all) => all.every((one) => all.find(({ name, secret }) => name === one.name || secret === one.secret) === one),
       'nodes, gateways, clients and feeds need distinct names',
@@ -44,6 +58,7 @@ interface Run {
   readonly api: KubernetesApi;
   readonly spec: CertificatesSpec;
   readonly directory: string;
+  readonly record: RecordStore | undefined;
   readonly log: (line: string) => void;
 }
 
@@ -51,13 +66,15 @@ export async function runCertificates(args: { readonly spec: string }, context: 
   const spec = parseSpec(args.spec, certificatesSpec);
   const api = await KubernetesApi.required(context.env);
   const render = rendererOf({}, context);
-  await reconcileCertificates(api, spec, (line) => render.note(line));
+  const location = context.env.LEDGERLINE_BOOTSTRAP_RECORD;
+  const record = location ? await openRecord(location, context.env) : undefined;
+  await reconcileCertificates(api, spec, (line) => render.note(line), record);
   return EXIT.ok;
 }
 
 /** Fails with status 409 if another run writes concurrently. The Job then runs it again. */
-export function reconcileCertificates(api: KubernetesApi, spec: CertificatesSpec, log: Run['log']): Promise<void> {
-  return withTemporaryDirectory(join(tmpdir(), 'ledgerline-ca-'), (directory) => reconcile({ api, spec, directory, log }));
+export function reconcileCertificates(api: KubernetesApi, spec: CertificatesSpec, log: Run['log'], record?: RecordStore): Promise<void> {
+  return withTemporaryDirectory(join(tmpdir(), 'ledgerline-ca-'), (directory) => reconcile({ api, spec, directory, log, record }));
 }
 
 async function reconcile(run: Run): Promise<void> {
@@ -67,12 +84,16 @@ async function reconcile(run: Run): Promise<void> {
   const certificates = [];
   for (const one of spec.certificates)
     certificates.push({ ...one, hosts: one.sans, days: spec.days, stored: await api.find('secrets', one.secret) });
+  const copies = [];
+  for (const one of certificates)
+    for (const secret of one.copies ?? []) copies.push({ ...one, secret, stored: await api.find('secrets', secret) });
   const ca = await api.find('secrets', spec.caSecret);
 
-  if (ca !== undefined) await checkRestoredAuthority(run, ca);
   if (ca !== undefined) await loadAuthority(run, ca);
   else await initializeAuthority(run, certificates.find(({ stored }) => stored !== undefined)?.stored);
-  for (const one of certificates) {
+  if (ca !== undefined) await checkRestoredAuthority(run, ca);
+  // A client's own Secret is unpacked last, so its certificate replaces those of the copies.
+  for (const one of [...copies, ...certificates]) {
     await unpack(run, one.stored, { 'tls.crt': `${one.name}.crt`, 'tls.key': `${one.name}.key` });
     const reason = await dueReason(directory, one);
     if (reason !== 'missing' && reason !== 'unusable') await recordSerial(run, one.name);
@@ -87,7 +108,7 @@ async function reconcile(run: Run): Promise<void> {
   }
 
   await save(run, 'secrets', ca ?? spec.caSecret, sameNames(CA_FILES));
-  for (const { name, secret, stored } of certificates)
+  for (const { name, secret, stored } of [...certificates, ...copies])
     await save(run, 'secrets', stored ?? secret, { 'ca.crt': 'ca.crt', 'tls.crt': `${name}.crt`, 'tls.key': `${name}.key` });
   await save(run, 'configmaps', crl ?? spec.crlConfigMap, sameNames([REVOKED_FILE]));
   log(`all ${certificates.length} certificates are up to date`);
@@ -116,7 +137,7 @@ async function initializeAuthority(run: Run, issued: KubernetesObject | undefine
     log(`copying the CA from ${spec.sourceCaSecret}`);
     return loadAuthority(run, source);
   }
-  const existing = issued ?? (await findClaim(run));
+  const existing = issued ?? (await findUsedClaim(run));
   if (existing !== undefined)
     throw certsError(
       `the Secret ${spec.caSecret} is missing, but ${existing.metadata.name} exists: a new CA would lock out the nodes and clients`,
@@ -130,12 +151,30 @@ async function initializeAuthority(run: Run, issued: KubernetesObject | undefine
 async function checkRestoredAuthority(run: Run, ca: KubernetesObject): Promise<void> {
   const { sourceCaSecret, caSecret } = run.spec;
   const source = sourceCaSecret === undefined ? undefined : await run.api.find('secrets', sourceCaSecret);
-  if (source === undefined || source.data?.['ca.crt'] === ca.data?.['ca.crt'] || (await findClaim(run)) !== undefined) return;
-  throw certsError(`a restore reuses the CA in ${sourceCaSecret}, but ${caSecret} has another one`, 'restore under an unused release name');
+  if (source === undefined || (await findClaim(run)) !== undefined) return;
+  const hint = 'restore under an unused release name';
+  if (source.data?.['ca.crt'] !== ca.data?.['ca.crt'])
+    throw certsError(`a restore reuses the CA in ${sourceCaSecret}, but ${caSecret} has another one`, hint);
+  await unpack(run, source, { [REVOKED_FILE]: 'source.pem' });
+  const [theirs, own] = [await crlIn(join(run.directory, 'source.pem')), await crlIn(join(run.directory, REVOKED_FILE))];
+  if (own !== undefined && theirs?.hasEntryBeyond([own]))
+    throw certsError(`${sourceCaSecret} has revocations that ${caSecret} lacks`, hint);
 }
 
 async function findClaim({ api, spec }: Run): Promise<KubernetesObject | undefined> {
   return (await Promise.all(spec.claims.map((claim) => api.find('persistentvolumeclaims', claim)))).find((claim) => claim !== undefined);
+}
+
+/** The claims of a release that has never bootstrapped hold nothing that depends on a CA. */
+async function findUsedClaim(run: Run): Promise<KubernetesObject | undefined> {
+  const claim = await findClaim(run);
+  if (claim === undefined || run.record === undefined) return claim;
+  for (let seconds = 0; seconds < RECORD_WAIT_SECONDS; seconds++) {
+    const record = await run.record.read();
+    if (record !== undefined) return record.state === 'new' ? undefined : claim;
+    await delay(1_000);
+  }
+  return claim;
 }
 
 /** An imported CA may not list a certificate that is in use, which a revocation would then omit. */

@@ -1,5 +1,6 @@
 // `ledgerline kubernetes prepare`: the hook that creates the bootstrap record of a release, and admits or refuses a
 // restore. It mounts no volume, and can run any number of times. The rules are in docs/operating/kubernetes-restore.md.
+
 import { isDeepStrictEqual } from 'node:util';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { NO_ARCHIVE } from '../../../log/archive/notices.ts';
@@ -15,12 +16,22 @@ import { lastOffsetsOf, planReplacement, type Replacement } from '../backup/repl
 import { checkTarget } from '../backup/restore-target.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
+import { claimsOf, hasExisted, initialState } from './existing-volumes.ts';
 import type { PREPARE } from './kubernetes-commands.ts';
-import { checkArchiveUnused, checkFenced, checkNotRenamed, checkNotReplaced, type OwnRelease, STORE_RETRY_MS } from './restore-fencing.ts';
-import { abandonHint, hasTarget, parseRequest, podsOf, RECORD_SUFFIX, RESTORE_PAGE, type RestoreRequest } from './restore-request.ts';
+import {
+  checkArchiveUnused,
+  checkFenced,
+  checkFormerNames,
+  checkNotRenamed,
+  checkNotReplaced,
+  type OwnRelease,
+  STORE_RETRY_MS,
+} from './restore-fencing.ts';
+import { abandonHint, hasTarget, parseRequest, RECORD_SUFFIX, RESTORE_PAGE, type RestoreRequest } from './restore-request.ts';
+import { parseSpec, type ReleaseSpec, releaseSpec } from './spec.ts';
 import { checkUpgrade } from './upgrade-checks.ts';
 
-interface Release extends OwnRelease, OutputContext {
+interface Release extends OwnRelease, OutputContext, ReleaseSpec {
   /** The configuration of the first pod. */
   readonly config: ServerConfig;
 }
@@ -44,8 +55,9 @@ export async function runPrepare(args: ArgumentsOf<typeof PREPARE>, context: Con
   const { set: name, own } = defined(config.pod, 'the chart sets cluster.places');
   // An absolute name cannot match a wildcard in a search domain.
   const domain = /\.(svc\..+):/.exec(own.peer)?.[1]?.concat('.') ?? 'svc';
-  await checkUpgrade(api, { name, replicas: Number(args.replicas), issuer: args.issuer });
-  await prepareRelease({ api, name, domain, config, context, render: rendererOf({}, context) }, args.restore);
+  const spec = parseSpec(context.env.LEDGERLINE_HELM_SPEC ?? '{}', releaseSpec);
+  await checkUpgrade(api, { ...spec, name, replicas: Number(args.replicas), issuer: args.issuer });
+  await prepareRelease({ ...spec, api, name, domain, config, context, render: rendererOf({}, context) }, args.restore);
   return EXIT.ok;
 }
 
@@ -59,7 +71,7 @@ export async function prepareRelease(release: Release, restore: string | undefin
   let admitted: AdmittedRestore | undefined;
   await store.update(async (stored) => {
     admitted = undefined;
-    let record: BootstrapRecord = stored ?? { state: (await hasExisted(release)) ? 'started' : 'new' };
+    let record: BootstrapRecord = stored ?? { state: await initialState(release) };
     if (record.state === 'started') await checkNotReplaced(release, record.cluster);
     if (value === undefined) {
       checkReconciled(name, record);
@@ -69,6 +81,7 @@ export async function prepareRelease(release: Release, restore: string | undefin
       admitted = await admitRestore(release, record, value);
       record = admitted.record;
     }
+    await checkFormerNames(release, record, release.formerNames ?? []);
     if (owner !== undefined) {
       await checkNotRenamed(release, record, owner);
       record = { ...record, owner };
@@ -104,6 +117,7 @@ async function admitRestore(release: Release, record: BootstrapRecord, value: Re
   const { archived, url, offsets } = await checkSourceArchive(release, request);
   const { source, cluster, ancestors, records } = await checkFenced(release, request, archived);
   const claims = await checkClaims(release.api, request, source);
+  await checkCrlCopied(release, source);
   // `checkFenced` has refused any later release of this namespace that the request does not discard.
   const confirmed = records.filter((other) => other.cluster !== cluster).flatMap(({ archives }) => urlsOf(archives ?? NO_ARCHIVE));
   const discard = [...value.discard, ...urlsOf(record.archives), ...(hasTarget(request) ? confirmed : [])];
@@ -124,16 +138,6 @@ async function admitRestore(release: Release, record: BootstrapRecord, value: Re
       omitted: [...claims, ...replacement.omitted].join(' '),
     },
   };
-}
-
-/** Detects an installation that was moved to the chart, or whose record was deleted. */
-async function hasExisted({ api, name }: Release): Promise<boolean> {
-  return (await api.find('statefulsets', name)) !== undefined || (await claimsOf(api, name)).length > 0;
-}
-
-async function claimsOf(api: KubernetesApi, release: string): Promise<string[]> {
-  const claims = await Promise.all(podsOf(release).map((pod) => api.find('persistentvolumeclaims', `data-${pod}`)));
-  return claims.flatMap((claim) => claim?.metadata.name ?? []);
 }
 
 function isRecorded(record: BootstrapRecord, request: RestoreRequest): boolean {
@@ -176,12 +180,19 @@ async function checkClaims(api: KubernetesApi, request: RestoreRequest, source: 
       throw usageError(`restore.fromClaims: there is no claim ${claim}`, '`kubectl get pvc` lists the claims');
   }
   if (source === undefined || hasTarget(request)) return [];
-  const omitted = (await claimsOf(api, source)).filter((claim) => !fromClaims?.includes(claim));
+  const omitted = (await claimsOf(api, source)).map(({ metadata }) => metadata.name).filter((claim) => !fromClaims?.includes(claim));
   if (fromClaims !== undefined || omitted.length === 0) return omitted;
   throw usageError(
     `${omitted.join(', ')} may hold later transactions than the archive`,
     'list the survivors in restore.fromClaims, or set it to [] if there are none',
   );
+}
+
+/** The built-in CA carries its revocations to the new release. With another CA, the operator publishes them. */
+async function checkCrlCopied({ api, name, hasExternalCa }: Release, source: string | undefined): Promise<void> {
+  if (!hasExternalCa || source === undefined) return;
+  if ((await api.find('configmaps', `${source}-crl`)) === undefined || (await api.find('configmaps', `${name}-crl`)) !== undefined) return;
+  throw usageError(`the restore would lift the revocations in ConfigMap ${source}-crl`, `copy it to ${name}-crl`);
 }
 
 async function checkSourceArchive({ config, context, render }: Release, request: RestoreRequest) {

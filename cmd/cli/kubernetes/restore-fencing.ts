@@ -55,6 +55,17 @@ export async function checkNotReplaced(own: OwnRelease, cluster: string | undefi
   );
 }
 
+/** Throws if the callers of another ledger would reach this one, where their retries would pay again. */
+export async function checkFormerNames(own: OwnRelease, record: BootstrapRecord, names: readonly string[]): Promise<void> {
+  for (const name of names) {
+    const id = (await otherRecords(own)).find(({ release }) => release === name)?.id;
+    if (record.state === 'new' || (id !== undefined && !listOf(record.ancestors).includes(id)))
+      throw usageError(`formerNames: ${own.name} was not restored from ${name}`, `remove that name, or restore it: ${RESTORE_PAGE}`);
+    if (record.state === 'started' && (await own.api.find('statefulsets', name)) !== undefined)
+      throw usageError(`formerNames: ${name} is still installed`, 'uninstall it, so that its Services and Secrets have one owner');
+  }
+}
+
 /**
  * Throws if this Helm release has a ledger under another name, whose nodes Helm would delete. `owner` has the names of
  * the release and of the chart, because one release can have several ledgers as subcharts.

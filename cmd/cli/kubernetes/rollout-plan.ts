@@ -5,6 +5,7 @@ import { newProblem, type Problem, problemsOf, whyNotServing } from '../../share
 import { stopBlockers } from '../client/can-stop.ts';
 
 interface ContainerStatus {
+  readonly name?: string;
   readonly restartCount?: number;
   readonly state?: {
     readonly running?: object;
@@ -125,7 +126,8 @@ function unreadiness(pod: Pod): Problem {
 }
 
 function blockedBy(pod: Pod, { summary, cause, failure }: Problem): Step {
-  if (pod.status?.initContainerStatuses?.some(({ state }) => state?.running))
+  // An injected init container, such as a native sidecar, may never end.
+  if (pod.status?.initContainerStatuses?.some(({ name, state }) => name === 'restore' && state?.running))
     return { kind: 'restoring', reason: `${pod.metadata.name} is running its init container` };
   const reason = `${pod.metadata.name} ${summary}${cause === undefined ? '' : `: it ${cause}`}`;
   return failure === undefined ? waiting(reason) : { kind: 'failing', reason: `${reason}: ${failure}` };
@@ -135,8 +137,13 @@ function blockedBy(pod: Pod, { summary, cause, failure }: Problem): Step {
 const replace = (pod: Pod): Step => ({ kind: isReady(pod) ? 'evict' : 'delete', pod });
 const waiting = (reason: string): Step => ({ kind: 'waiting', reason });
 export const isReady = (pod: Pod) => pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
-const isRunning = (pod: Pod) => pod.status?.containerStatuses?.some(({ state }) => state?.running !== undefined) === true;
 export const isTerminating = (pod: Pod) => pod.metadata.deletionTimestamp !== undefined;
+
+/** Whether the node's own container runs, whatever the state of a sidecar. */
+function isRunning({ status }: Pod): boolean {
+  const containers = status?.containerStatuses ?? [];
+  return (containers.find(({ name }) => name === 'ledgerline') ?? containers[0])?.state?.running !== undefined;
+}
 
 /** Both times are from the API server's clock, in whole seconds, so the same second counts as earlier. */
 export function predates(pod: Pod, { metadata }: KubernetesObject): boolean {

@@ -3,6 +3,20 @@ import * as z from 'zod';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { usageError } from '../../shared/exit.ts';
 
+/** What the first hook checks besides its flags. An earlier chart passes none of it, and a later one may pass more. */
+export const releaseSpec = z
+  .object({
+    /** KIND.GROUP of the cert-manager issuer. */
+    issuerKind: z.string(),
+    hasExternalCa: z.boolean(),
+    formerNames: z.array(z.string()),
+    storage: z.object({ size: z.string(), className: z.string().optional(), annotations: z.record(z.string(), z.string()).optional() }),
+    /** The replicas of each Deployment. */
+    deployments: z.record(z.string(), z.int()),
+  })
+  .partial();
+export type ReleaseSpec = z.infer<typeof releaseSpec>;
+
 export function parseSpec<T>(text: string, schema: z.ZodType<T>): T {
   try {
     return schema.parse(JSON.parse(text));

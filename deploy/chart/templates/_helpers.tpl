@@ -1,4 +1,5 @@
 {{/* Names, labels, and the parts that pods share. A template takes the root context unless its comment has a list. */}}
+{{/* `helm upgrade --reuse-values` omits the defaults that a later chart adds, so every new value can be missing. */}}
 
 {{- define "ledgerline.fullname" -}}
 {{ .Values.fullnameOverride | default .Release.Name }}
@@ -7,6 +8,15 @@
 {{/* The domain of the namespace's Services. */}}
 {{- define "ledgerline.domain" -}}
 {{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* An IPv6 socket also accepts IPv4, but cannot be opened on a machine where IPv6 is disabled. */}}
+{{- define "ledgerline.listenHost" -}}
+{{ if .Values.ipv6 }}[::]{{ else }}0.0.0.0{{ end }}
+{{- end }}
+
+{{- define "ledgerline.serviceAccount" -}}
+{{ .Values.serviceAccount.name | default (include "ledgerline.fullname" .) | quote }}
 {{- end }}
 
 {{/* The number of pods that bootstrap the cluster. It is fixed at bootstrap, so it must not follow `replicas`. */}}
@@ -46,16 +56,17 @@ app.kubernetes.io/part-of: ledgerline
 
 {{/* (list ROOT COMPONENT). Pods have no version label, so that a new chart alone does not restart them. */}}
 {{- define "ledgerline.podLabels" -}}
-{{ merge (include "ledgerline.componentLabels" . | fromYaml) (first .).Values.podLabels | toYaml }}
+{{ merge (include "ledgerline.componentLabels" . | fromYaml) (first .).Values.podLabels ((first .).Values.commonLabels | default dict) | toYaml }}
 {{- end }}
 
 {{/* (list ROOT COMPONENT) */}}
 {{- define "ledgerline.labels" -}}
 {{- $root := first . -}}
-{{ include "ledgerline.componentLabels" . }}
-app.kubernetes.io/version: {{ quote $root.Chart.AppVersion }}
-app.kubernetes.io/managed-by: {{ $root.Release.Service }}
-helm.sh/chart: {{ $root.Chart.Name }}-{{ $root.Chart.Version | replace "+" "_" }}
+{{- $labels := include "ledgerline.componentLabels" . | fromYaml -}}
+{{- $_ := set $labels "app.kubernetes.io/version" $root.Chart.AppVersion -}}
+{{- $_ = set $labels "app.kubernetes.io/managed-by" $root.Release.Service -}}
+{{- $_ = set $labels "helm.sh/chart" (print $root.Chart.Name "-" $root.Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_.") -}}
+{{ merge $labels ($root.Values.commonLabels | default dict) | toYaml }}
 {{- end }}
 
 {{/* (list ROOT COMPONENT). The name, namespace and labels of a component's objects. */}}
@@ -63,6 +74,11 @@ helm.sh/chart: {{ $root.Chart.Name }}-{{ $root.Chart.Version | replace "+" "_" }
 name: {{ get (include "ledgerline.selector" . | fromYaml) "app.kubernetes.io/name" | quote }}
 namespace: {{ quote (first .).Release.Namespace }}
 labels: {{- include "ledgerline.labels" . | nindent 2 }}
+{{- end }}
+
+{{/* (list ROOT ANNOTATIONS). Adds `jobs.annotations` to the chart's own annotations of a Job. */}}
+{{- define "ledgerline.jobAnnotations" -}}
+{{ merge dict (last .) ((first .).Values.jobs.annotations | default dict) | toJson }}
 {{- end }}
 
 {{/* Renders the items of a list, or nothing for an empty one. Takes the list. */}}
@@ -108,6 +124,11 @@ securityContext:
 {{ if and .Values.restore (not .Values.restore.reconciled) }}true{{ end }}
 {{- end }}
 
+{{/* The former names that are in effect, as a JSON list. */}}
+{{- define "ledgerline.formerNames" -}}
+{{ if include "ledgerline.unreconciled" . }}[]{{ else }}{{ .Values.formerNames | default list | toJson }}{{ end }}
+{{- end }}
+
 {{- define "ledgerline.clientEnv" -}}
 - { name: LEDGERLINE_URL, value: {{ include "ledgerline.url" . | quote }} }
 - { name: LEDGERLINE_TLS_CA, value: /etc/ledgerline/certs/ca.crt }
@@ -140,10 +161,21 @@ securityContext:
 {{ .Values.tls.caSecret | default (printf "%s-ca" (include "ledgerline.fullname" .)) }}
 {{- end }}
 
-{{/* (list ROOT HOST). Every name under which the cluster's DNS resolves a host of this namespace. */}}
+{{/* (list ROOT HOST). Every DNS name of a host of this namespace. NAME in HOST is each name of the release. */}}
 {{- define "ledgerline.dnsNames" -}}
-{{- $qualified := printf "%s.%s" (last .) (first .).Release.Namespace -}}
-{{ list (last .) $qualified (print $qualified ".svc") (print $qualified ".svc." (first .).Values.clusterDomain) | toJson }}
+{{- $root := first . -}}
+{{- $names := list -}}
+{{- range prepend ($root.Values.formerNames | default list) (include "ledgerline.fullname" $root) -}}
+{{- $host := replace "NAME" . (last $) -}}
+{{- $qualified := print $host "." $root.Release.Namespace -}}
+{{- $names = concat $names (list $host $qualified (print $qualified ".svc") (print $qualified ".svc." $root.Values.clusterDomain)) -}}
+{{- end -}}
+{{ toJson $names }}
+{{- end }}
+
+{{/* (list ROOT CLIENT). The Secrets that a client had under the former names. */}}
+{{- define "ledgerline.formerSecrets" -}}
+[{{ range include "ledgerline.formerNames" (first .) | fromJsonArray }}{{ . }}-{{ last $ }}-tls, {{ end }}]
 {{- end }}
 
 {{/* The metrics of a gateway need a certificate that can read the ledger, so `auto` does not scrape them. */}}
@@ -151,18 +183,18 @@ securityContext:
 {{ if and .Values.gateway.replicas (eq (toString .Values.monitoring.podMonitor) "true") }}true{{ end }}
 {{- end }}
 
-{{/* Every certificate of the release, as a list of { name, role, secret, sans }. */}}
+{{/* Every certificate of the release, as a list of { name, role, secret, sans, copies }. */}}
 {{- define "ledgerline.certificates" -}}
 {{- $name := include "ledgerline.fullname" . -}}
 {{- range until (max .Values.replicas (include "ledgerline.first" .) | int) }}
 - name: {{ $name }}-{{ . }}
   role: node
   secret: {{ $name }}-{{ . }}-tls
-  sans: {{ include "ledgerline.dnsNames" (list $ (printf "%s-%d.%s" $name . $name)) }}
+  sans: {{ include "ledgerline.dnsNames" (list $ (printf "NAME-%d.NAME" .)) }}
 {{- end }}
-- { name: operator, role: admin, secret: {{ $name }}-operator-tls, sans: [] }
+- { name: operator, role: admin, secret: {{ $name }}-operator-tls, sans: [], copies: {{ include "ledgerline.formerSecrets" (list . "operator") }} }
 {{- if .Values.gateway.replicas }}
-{{- $service := include "ledgerline.dnsNames" (list . (print $name "-gateway")) | fromJsonArray }}
+{{- $service := include "ledgerline.dnsNames" (list . "NAME-gateway") | fromJsonArray }}
 - name: gateway
   role: {{ .Values.gateway.role }}
   secret: {{ $name }}-gateway-tls
@@ -174,7 +206,13 @@ securityContext:
 {{- range list .Values.clients .Values.mirrors .Values.webhooks }}
 {{- range $client, $settings := . }}
 {{- if not $settings.serviceAccount }}
-- { name: {{ quote $client }}, role: {{ $settings.role | default "reader" }}, secret: {{ $name }}-{{ $client }}-tls, sans: [] }
+- name: {{ quote $client }}
+  role: {{ $settings.role | default "reader" }}
+  secret: {{ $name }}-{{ $client }}-tls
+  sans: []
+  {{- if hasKey $.Values.clients $client }}
+  copies: {{ include "ledgerline.formerSecrets" (list $ $client) }}
+  {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -187,7 +225,7 @@ startupProbe: { httpGet: {{ $request }}, periodSeconds: 2, timeoutSeconds: 2, fa
 livenessProbe: { httpGet: {{ $request }}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
 {{- end }}
 
-{{/* (list ROOT COMPONENT SETTINGS). The Deployment of a gateway or a feed. The caller continues the pod's spec. */}}
+{{/* (list ROOT COMPONENT SETTINGS). The Deployment of a gateway, feed or proxy. The caller continues the pod's spec. */}}
 {{- define "ledgerline.deployment" -}}
 {{- $root := first . -}}
 {{- $component := initial . -}}
@@ -204,6 +242,8 @@ spec:
   template:
     metadata:
       labels: {{- include "ledgerline.podLabels" $component | nindent 8 }}
+        {{- /* The labels of pods from several Deployments that are spread together. */}}
+        {{- with $settings.group }}{{ toYaml . | nindent 8 }}{{ end }}
       {{- with $settings.podAnnotations }}
       annotations: {{ toJson . }}
       {{- end }}
@@ -218,5 +258,15 @@ spec:
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
-            matchLabels: {{- include "ledgerline.selector" $component | nindent 14 }}
+            matchLabels: {{ $settings.group | default (include "ledgerline.selector" $component | fromYaml) | toJson }}
+{{- end }}
+
+{{/* The rule of a NetworkPolicy for the client and metrics ports. */}}
+{{- define "ledgerline.clientIngress" -}}
+- ports: [{ port: 7401 }, { port: 7601 }]
+  {{- with .Values.networkPolicy.from }}
+  from:
+    - podSelector: {}
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 {{- end }}

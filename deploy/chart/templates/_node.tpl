@@ -2,11 +2,12 @@
 
 {{- define "ledgerline.defaultConfig" -}}
 {{- $name := include "ledgerline.fullname" . -}}
+{{- $listen := include "ledgerline.listenHost" . -}}
 {{- $host := printf "%s-{n}.%s" $name $name -}}
 {{- if not .Values.fromManifests }}{{ $host = print $host "." (include "ledgerline.domain" .) }}{{ end -}}
 node: { id: {{ $name }}-0, data: /var/lib/ledgerline }
-listen: { client: "0.0.0.0:7401", peer: "0.0.0.0:7501" }
-metrics: { listen: "0.0.0.0:7601" }
+listen: { client: "{{ $listen }}:7401", peer: "{{ $listen }}:7501" }
+metrics: { listen: "{{ $listen }}:7601" }
 cluster:
   places: { first: {{ include "ledgerline.first" . }}, peer: "{{ $host }}:7501", client: "{{ $host }}:7401" }
 {{- if .Values.archive.enabled }}
@@ -85,7 +86,7 @@ envFrom:
 
 {{- define "ledgerline.nodeResources" -}}
 requests: { cpu: {{ quote .Values.cpu }}, memory: {{ .Values.memory }} }
-limits: { memory: {{ .Values.memory }} }
+limits: { memory: {{ .Values.memory }}{{ with .Values.cpuLimit }}, cpu: {{ quote . }}{{ end }} }
 {{- end }}
 
 {{- define "ledgerline.nodeContainer" -}}
@@ -128,10 +129,26 @@ The list does not depend on `replicas`, so scaling restarts no pod.
 {{ include "ledgerline.archiveVolumes" . }}
 {{- end }}
 
-{{- define "ledgerline.claimSpec" -}}
-accessModes: [ReadWriteOnce]
-resources: { requests: { storage: {{ .Values.storage.size }} } }
-{{- with .Values.storage.className }}
-storageClassName: {{ quote . }}
+{{/* It is immutable, so it must not have the chart's labels. */}}
+{{- define "ledgerline.claimTemplate" -}}
+{{- /* Claims inherit the selector's instance label, by which Argo CD can select objects to prune. */ -}}
+{{- $own := ternary dict (dict "argocd.argoproj.io/sync-options" "Prune=false,Delete=false") .Values.fromManifests -}}
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: data
+  {{- with merge $own (.Values.storage.annotations | default dict) }}
+  annotations: {{ toJson . }}
+  {{- end }}
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: { requests: { storage: {{ .Values.storage.size }} } }
+  {{- with .Values.storage.className }}
+  storageClassName: {{ quote . }}
+  {{- end }}
 {{- end }}
+
+{{/* With the defaults of cert-manager. */}}
+{{- define "ledgerline.issuerKind" -}}
+{{ with .Values.tls.issuerRef }}{{ .kind | default "Issuer" }}.{{ .group | default "cert-manager.io" }}{{ end }}
 {{- end }}

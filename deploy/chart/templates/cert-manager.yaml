@@ -1,19 +1,21 @@
 {{- if .Values.tls.issuerRef }}
-{{- range include "ledgerline.certificates" . | fromYamlArray }}
+{{- range $certificate := include "ledgerline.certificates" . | fromYamlArray }}
 {{- $addresses := list }}
 {{- $names := list }}
 {{- range .sans }}
 {{- if regexMatch "^[0-9.]+$|:" . }}{{ $addresses = append $addresses . }}{{ else }}{{ $names = append $names . }}{{ end }}
 {{- end }}
+{{- range $secret := prepend (.copies | default list) .secret }}
+{{- with $certificate }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
-  name: {{ .secret }}
+  name: {{ $secret }}
   namespace: {{ quote $.Release.Namespace }}
   labels: {{- include "ledgerline.labels" (list $ "certificates") | nindent 4 }}
 spec:
-  secretName: {{ .secret }}
+  secretName: {{ $secret }}
   issuerRef: {{ toJson $.Values.tls.issuerRef }}
   commonName: {{ quote .name }}
   subject: { organizations: [ledgerline-{{ .role }}] }
@@ -28,5 +30,7 @@ spec:
   # After a third of the lifetime, as with the built-in CA, which is well before the expiry warnings.
   renewBefore: {{ mul $.Values.tls.days 16 }}h0m0s
   privateKey: { algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always }
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}

@@ -22,12 +22,15 @@ rules:
     resourceNames:
       - {{ quote $spec.caSecret }}
       {{- range $spec.certificates }}
-      - {{ .secret }}
+      {{- range prepend (.copies | default list) .secret }}
+      - {{ . }}
+      {{- end }}
       {{- end }}
   {{- with $spec.sourceCaSecret }}
   - { apiGroups: [""], resources: [secrets], resourceNames: [{{ . }}], verbs: [get] }
   {{- end }}
   - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $spec.crlConfigMap }}], verbs: [get, update] }
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ include "ledgerline.fullname" $root }}-bootstrap], verbs: [get] }
   - { apiGroups: [""], resources: [persistentvolumeclaims], resourceNames: {{ toJson $spec.claims }}, verbs: [get] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -50,7 +53,8 @@ claims:
   - data-{{ $name }}-{{ . }}
   {{- end }}
 # Argo CD can prune objects that have the instance label.
-labels: { app.kubernetes.io/name: {{ $name }}-certificates, app.kubernetes.io/part-of: ledgerline }
+{{- $labels := dict "app.kubernetes.io/name" (print $name "-certificates") "app.kubernetes.io/part-of" "ledgerline" }}
+labels: {{ omit (merge $labels (.Values.commonLabels | default dict)) "app.kubernetes.io/instance" | toJson }}
 days: {{ .Values.tls.days }}
 revoke: {{ .Values.tls.revoke | default dict | toJson }}
 certificates: {{ include "ledgerline.certificates" . | fromYamlArray | toJson }}
@@ -73,6 +77,7 @@ template:
       - name: certificates
         {{- include "ledgerline.container" $root | nindent 8 }}
         args: [kubernetes, certificates, --spec, {{ include "ledgerline.certificates.spec" $root | fromYaml | toJson | quote }}]
+        env: {{- include "ledgerline.restore.env" $root | nindent 10 }}
         resources: {{ toJson $root.Values.jobs.resources }}
         volumeMounts: {{- include "ledgerline.scratchMount" $root | nindent 10 }}
     volumes:
@@ -99,7 +104,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   {{- include "ledgerline.metadata" (list . "certificates") | nindent 2 }}
-  annotations: {{- include "ledgerline.certificates.hook" -10 | nindent 4 }}
+  annotations: {{ include "ledgerline.jobAnnotations" (list . (include "ledgerline.certificates.hook" -10 | fromYaml)) }}
 spec: {{- include "ledgerline.certificates.job" (list . "certificates-hook") | nindent 2 }}
 {{- include "ledgerline.certificates.account" (list . "certificates" dict) }}
 ---
@@ -111,5 +116,8 @@ spec:
   concurrencyPolicy: Forbid
   successfulJobsHistoryLimit: 1
   jobTemplate:
+    metadata:
+      labels: {{- include "ledgerline.labels" (list . "certificates") | nindent 8 }}
+      annotations: {{ include "ledgerline.jobAnnotations" (list . dict) }}
     spec: {{- include "ledgerline.certificates.job" (list . "certificates") | nindent 6 }}
 {{- end }}

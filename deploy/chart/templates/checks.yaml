@@ -3,8 +3,17 @@
 {{- if not (regexMatch "^[a-z]([-a-z0-9]{0,28}[a-z0-9])?$" $name) }}
 {{- fail "the name must start with a letter, and have at most 30 characters of a-z, 0-9 and -: set fullnameOverride" }}
 {{- end }}
+{{- if eq (toString .Values.enabled) "false" }}
+{{- fail (printf "enabled=false has no effect: add `condition: %s.enabled` to the dependency in the parent chart" .Chart.Name) }}
+{{- end }}
+{{- if has $name (.Values.formerNames | default list) }}
+{{- fail (printf "%s is the current name: remove it from formerNames" $name) }}
+{{- end }}
+{{- if and (.Values.gateway.ingress).enabled (not (include "ledgerline.ingressHosts" . | fromYamlArray)) }}
+{{- fail "gateway.ingress needs a host name: add it to gateway.hosts" }}
+{{- end }}
 {{- if not .Values.image.repository }}
-{{- fail "set image.repository to where you pushed the image" }}
+{{- fail "set image.repository to where you pushed the image: deploy/README.md#container-image" }}
 {{- end }}
 {{- if and .Values.archive.enabled (not .Values.archive.url) }}
 {{- fail "set archive.url, or archive.enabled=false to run without an archive" }}

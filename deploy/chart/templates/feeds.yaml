@@ -14,7 +14,7 @@
             - --from={{ $settings.from }}
             - --secret-file=/etc/ledgerline/webhook/secret
             {{- end }}
-            - --listen=0.0.0.0:7602
+            - --listen={{ include "ledgerline.listenHost" $ }}:7602
             {{- include "ledgerline.items" $settings.args | nindent 12 }}
           env:
             {{- include "ledgerline.clientEnv" $ | nindent 12 }}

@@ -7,6 +7,12 @@
 {{- if $issuers }}
 {{- $_ := set $settings "podAnnotations" (set ($settings.podAnnotations | default dict) "ledgerline/issuers" $issuers) }}
 {{- end }}
+{{- /* A running gateway would get the certificate with these names only a minute after the upgrade. */}}
+{{- with .Values.formerNames }}
+{{- $_ := set $settings "podAnnotations" (set ($settings.podAnnotations | default dict) "checksum/names" (toJson . | sha256sum)) }}
+{{- end }}
+{{- $variables := list }}
+{{- range $settings.extraEnv }}{{ $variables = append $variables .name }}{{ end }}
 # It needs no Role, because every service account can read the cluster's public keys.
 apiVersion: v1
 kind: ServiceAccount
@@ -43,7 +49,7 @@ spec:
           args: {{ prepend $settings.args "gateway" | toJson }}
           env:
             {{- include "ledgerline.clientEnv" . | nindent 12 }}
-            - { name: LEDGERLINE_GATEWAY_LISTEN, value: "0.0.0.0:7400" }
+            - { name: LEDGERLINE_GATEWAY_LISTEN, value: "{{ include "ledgerline.listenHost" . }}:7400" }
             - { name: LEDGERLINE_GATEWAY_HTTPS_CERTIFICATE, value: /etc/ledgerline/certs/tls.crt }
             - { name: LEDGERLINE_GATEWAY_HTTPS_KEY, value: /etc/ledgerline/certs/tls.key }
             - { name: LEDGERLINE_GATEWAY_HTTPS_CLIENT_CA, value: /etc/ledgerline/certs/ca.crt }
@@ -52,6 +58,10 @@ spec:
             {{- end }}
             {{- if $issuers }}
             - { name: LEDGERLINE_GATEWAY_ISSUERS, value: /etc/ledgerline/issuers/issuers.yaml }
+            {{- if not (has "LEDGERLINE_GATEWAY_AUDIT_FILE" $variables) }}
+            # A file would be lost with the pod. The gateway's own log uses standard error.
+            - { name: LEDGERLINE_GATEWAY_AUDIT_FILE, value: /dev/stdout }
+            {{- end }}
             {{- end }}
             {{- include "ledgerline.items" $settings.extraEnv | nindent 12 }}
           ports:

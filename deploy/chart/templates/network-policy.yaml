@@ -12,10 +12,5 @@ spec:
       from:
         - podSelector:
             matchLabels: {{- include "ledgerline.selector" $node | nindent 14 }}
-    - ports: [{ port: 7401 }, { port: 7601 }]
-      {{- with .Values.networkPolicy.from }}
-      from:
-        - podSelector: {}
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+    {{- include "ledgerline.clientIngress" . | nindent 4 }}
 {{- end }}

@@ -1,11 +1,16 @@
 {{- $name := include "ledgerline.fullname" . }}
-{{- $metadata := include "ledgerline.metadata" (list . "node") | nindent 2 -}}
+{{- $metadata := include "ledgerline.metadata" (list . "node") | nindent 2 }}
+{{- if dig "create" true .Values.serviceAccount }}
 apiVersion: v1
 kind: ServiceAccount
-metadata: {{- $metadata }}
+metadata:
+  name: {{ include "ledgerline.serviceAccount" . }}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "ledgerline.labels" (list . "node") | nindent 4 }}
   {{- with .Values.serviceAccount.annotations }}
   annotations: {{ toJson . }}
   {{- end }}
+{{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -23,4 +28,4 @@ kind: RoleBinding
 metadata: {{- $metadata }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ quote $name }} }
 subjects:
-  - { kind: ServiceAccount, name: {{ quote $name }}, namespace: {{ quote .Release.Namespace }} }
+  - { kind: ServiceAccount, name: {{ include "ledgerline.serviceAccount" . }}, namespace: {{ quote .Release.Namespace }} }

@@ -35,7 +35,10 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {{- include "ledgerline.metadata" $node | nindent 2 }}
-  annotations: { ledgerline/issuer: {{ (.Values.tls.issuerRef).name | default "" | quote }} }
+  # These are separate, because the hook of an earlier chart compares the first with a name.
+  annotations:
+    ledgerline/issuer: {{ (.Values.tls.issuerRef).name | default "" | quote }}
+    ledgerline/issuer-kind: {{ include "ledgerline.issuerKind" . | quote }}
 spec:
   serviceName: {{ quote $name }}
   replicas: {{ .Values.replicas }}
@@ -51,7 +54,7 @@ spec:
       annotations: {{- merge $checksum .Values.podAnnotations | toYaml | nindent 8 }}
     spec:
       {{- include "ledgerline.podSettings" (list . .Values) | nindent 6 }}
-      serviceAccountName: {{ quote $name }}
+      serviceAccountName: {{ include "ledgerline.serviceAccount" . }}
       # After a scale-down, a node first leaves the cluster, and waits until all partitions have converged.
       terminationGracePeriodSeconds: 120
       affinity:
@@ -88,14 +91,5 @@ spec:
             timeoutSeconds: 2
             failureThreshold: 2
       volumes: {{- include "ledgerline.nodeVolumes" . | nindent 8 }}
-  # This field is immutable, so it must not have the chart's labels.
   volumeClaimTemplates:
-    - apiVersion: v1
-      kind: PersistentVolumeClaim
-      metadata:
-        name: data
-        {{- if not .Values.fromManifests }}
-        # Claims inherit the selector's instance label, by which Argo CD can select objects to prune.
-        annotations: { argocd.argoproj.io/sync-options: "Prune=false,Delete=false" }
-        {{- end }}
-      spec: {{- include "ledgerline.claimSpec" . | nindent 8 }}
+    - {{ include "ledgerline.claimTemplate" . | indent 6 | trim }}

@@ -1,4 +1,25 @@
 {{- /* The hook that creates the bootstrap record of every release, and the pods that export surviving claims. */}}
+
+{{- /* See `releaseSpec` in spec.ts. */}}
+{{- define "ledgerline.prepare.spec" }}
+{{- $name := include "ledgerline.fullname" . }}
+{{- $isOn := empty (include "ledgerline.unreconciled" .) }}
+issuerKind: {{ include "ledgerline.issuerKind" . | quote }}
+hasExternalCa: {{ empty (include "ledgerline.builtInCa" .) }}
+formerNames: {{ .Values.formerNames | default list | toJson }}
+storage: {{ toJson .Values.storage }}
+deployments: {
+  {{- with .Values.gateway.replicas }}
+  {{ $name }}-gateway: {{ ternary . 0 $isOn }},
+  {{- end }}
+  {{- range $kind, $feeds := dict "mirror" .Values.mirrors "webhook" .Values.webhooks }}
+  {{- range $feed, $settings := $feeds }}
+  {{ $name }}-{{ $kind }}-{{ $feed }}: {{ ternary (dig "replicas" 1 $settings) 0 $isOn }},
+  {{- end }}
+  {{- end }}
+  }
+{{- end }}
+
 {{- $name := include "ledgerline.fullname" . }}
 {{- $restore := .Values.restore }}
 {{- if $restore }}
@@ -13,20 +34,28 @@
 {{- $prepare := list . "prepare" }}
 {{- $hook := dict "helm.sh/hook" "pre-install,pre-upgrade,pre-rollback" "argocd.argoproj.io/hook" "PreSync" }}
 {{- $access := merge (dict "helm.sh/hook-weight" "-40" "argocd.argoproj.io/sync-wave" "-40" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded") $hook }}
+{{- /* An existing account has the cloud role with which a restore reads the archive. */}}
+{{- $account := include "ledgerline.serviceAccount" . }}
+{{- if dig "create" true .Values.serviceAccount }}
+{{- $account = print $name "-prepare" }}
 apiVersion: v1
 kind: ServiceAccount
 metadata: {{- include "ledgerline.metadata" $prepare | nindent 2 }}
   annotations: {{ merge dict $access .Values.serviceAccount.annotations | toJson }}
+{{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {{- include "ledgerline.metadata" $prepare | nindent 2 }}
   annotations: {{ toJson $access }}
 rules:
-  - { apiGroups: [""], resources: [configmaps], verbs: [create, list] }
-  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-bootstrap], verbs: [get, update] }
+  - { apiGroups: [""], resources: [configmaps], verbs: [create, get, list] }
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-bootstrap], verbs: [update] }
   - { apiGroups: [""], resources: [persistentvolumeclaims, pods], verbs: [get] }
-  - { apiGroups: [apps], resources: [statefulsets], verbs: [get] }
+  - { apiGroups: [apps], resources: [statefulsets, deployments], verbs: [get] }
+  {{- if .Values.tls.issuerRef }}
+  - { apiGroups: [cert-manager.io], resources: [certificates], resourceNames: [{{ $name }}-0-tls], verbs: [get] }
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -34,26 +63,27 @@ metadata: {{- include "ledgerline.metadata" $prepare | nindent 2 }}
   annotations: {{ toJson $access }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-prepare }
 subjects:
-  - { kind: ServiceAccount, name: {{ $name }}-prepare, namespace: {{ quote .Release.Namespace }} }
+  - { kind: ServiceAccount, name: {{ $account }}, namespace: {{ quote .Release.Namespace }} }
 ---
 apiVersion: batch/v1
 kind: Job
 metadata: {{- include "ledgerline.metadata" $prepare | nindent 2 }}
-  annotations: {{ merge (dict "helm.sh/hook-weight" "-30" "argocd.argoproj.io/sync-wave" "-30" "helm.sh/hook-output-log-policy" "hook-failed") $hook | toJson }}
+  {{- $own := merge (dict "helm.sh/hook-weight" "-30" "argocd.argoproj.io/sync-wave" "-30" "helm.sh/hook-output-log-policy" "hook-failed") $hook }}
+  annotations: {{ include "ledgerline.jobAnnotations" (list . $own) }}
 spec:
   backoffLimit: 2
   ttlSecondsAfterFinished: 86400
   # Exit status 2 is a refusal, which a retry would only repeat.
   podFailurePolicy:
     rules:
-      - { action: FailJob, onExitCodes: { operator: In, values: [2] } }
+      - { action: FailJob, onExitCodes: { containerName: prepare, operator: In, values: [2] } }
   template:
     metadata:
       labels: {{- include "ledgerline.podLabels" $prepare | nindent 8 }}
       annotations: {{ toJson $.Values.jobs.podAnnotations }}
     spec:
       {{- include "ledgerline.podSettings" (list . .Values.jobs) | nindent 6 }}
-      serviceAccountName: {{ $name }}-prepare
+      serviceAccountName: {{ $account }}
       restartPolicy: Never
       containers:
         - name: prepare
@@ -73,6 +103,7 @@ spec:
           env:
             {{- include "ledgerline.restore.firstNodeEnv" . | nindent 12 }}
             - { name: LEDGERLINE_HELM_RELEASE, value: "{{ .Release.Name }}/{{ .Chart.Name }}" }
+            - { name: LEDGERLINE_HELM_SPEC, value: {{ include "ledgerline.prepare.spec" . | fromYaml | toJson | quote }} }
           {{- /* Only a restore reads the archive. */}}
           {{- if include "ledgerline.unreconciled" . }}
           {{- include "ledgerline.archiveEnvFrom" . | nindent 10 }}

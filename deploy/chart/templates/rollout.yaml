@@ -8,6 +8,15 @@
 {{- dict "name" (first .) "secrets" ($secrets | compact | uniq) | toJson }}
 {{- end }}
 
+{{- define "ledgerline.rollout.hook" }}
+helm.sh/hook: post-install,post-upgrade,post-rollback
+helm.sh/hook-delete-policy: before-hook-creation
+helm.sh/hook-output-log-policy: hook-failed
+# A PostSync hook would wait for the broken pods that this Job must replace.
+argocd.argoproj.io/hook: Sync
+argocd.argoproj.io/hook-delete-policy: BeforeHookCreation
+{{- end }}
+
 {{- define "ledgerline.rollout.spec" }}
 {{- $name := include "ledgerline.fullname" . }}
 timeoutSeconds: {{ int .Values.rollout.timeoutSeconds }}
@@ -58,13 +67,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   {{- $metadata | nindent 2 }}
-  annotations:
-    helm.sh/hook: post-install,post-upgrade,post-rollback
-    helm.sh/hook-delete-policy: before-hook-creation
-    helm.sh/hook-output-log-policy: hook-failed
-    # A PostSync hook would wait for the broken pods that this Job must replace.
-    argocd.argoproj.io/hook: Sync
-    argocd.argoproj.io/hook-delete-policy: BeforeHookCreation
+  annotations: {{ include "ledgerline.jobAnnotations" (list . (include "ledgerline.rollout.hook" . | fromYaml)) }}
 spec:
   backoffLimit: 0
   # Helm does not uninstall hooks.

@@ -1,8 +1,10 @@
 {{- $test := list . "test" -}}
 apiVersion: v1
 kind: Pod
-metadata: {{- include "ledgerline.metadata" $test | nindent 2 }}
-  {{- with .Values.podLabels }}{{ toYaml . | nindent 4 }}{{ end }}
+metadata:
+  name: {{ include "ledgerline.fullname" . }}-test
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "ledgerline.podLabels" $test | nindent 4 }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation

@@ -12,6 +12,7 @@ spec:
   jobTemplate:
     metadata:
       labels: {{- include "ledgerline.labels" $verify | nindent 8 }}
+      annotations: {{ include "ledgerline.jobAnnotations" (list . dict) }}
     spec:
       backoffLimit: 1
       template:
@@ -22,7 +23,7 @@ spec:
           {{- include "ledgerline.podSettings" (list . .Values.jobs) | nindent 10 }}
           restartPolicy: Never
           # For the account's IAM role only.
-          serviceAccountName: {{ include "ledgerline.fullname" . | quote }}
+          serviceAccountName: {{ include "ledgerline.serviceAccount" . }}
           automountServiceAccountToken: false
           containers:
             - name: verify

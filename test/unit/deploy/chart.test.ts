@@ -1,4 +1,5 @@
 // Checks what the chart renders, with the product's own parsers. test/processes/kubernetes runs it on a cluster.
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -12,6 +13,7 @@ import { gatewaySettings } from '../../../cmd/cli/gateway/gateway-flags.ts';
 import { certificatesSpec } from '../../../cmd/cli/kubernetes/certificates.ts';
 import { parseRequest } from '../../../cmd/cli/kubernetes/restore-request.ts';
 import { rolloutSpec } from '../../../cmd/cli/kubernetes/rollout.ts';
+import { releaseSpec } from '../../../cmd/cli/kubernetes/spec.ts';
 import { parseIssuers } from '../../../cmd/gateway/issuers-file.ts';
 import { checkProtected } from '../../../cmd/gateway/settings.ts';
 import { schema } from '../../../cmd/server/config-schema.ts';
@@ -109,6 +111,9 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
       [{ image: {} }, /set image.repository/],
       [{ archive: {} }, /set archive.url, or archive.enabled=false/],
       [{ archive: { ...MINIMAL.archive, enabled: false } }, /remove archive.url/],
+      [{ enabled: false }, /condition: ledgerline.enabled/],
+      [{ formerNames: ['ledger'] }, /is the current name/],
+      [{ gateway: { ingress: { enabled: true } } }, /add it to gateway.hosts/],
       [{ replicas: 2 }, /at least 3/],
       [{ fullnameOverride: 'a'.repeat(31) }, /at most 30/],
       [{ fromManifests: true }, /set strictLevel/],
@@ -344,6 +349,67 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
     writeFileSync(join(cwd, 'rules.json'), JSON.stringify(find(releases.full, 'PrometheusRule/ledger').spec));
     writeFileSync(join(cwd, 'tests.json'), JSON.stringify({ rule_files: ['rules.json'], tests }));
     assert.match(execFileSync('promtool', ['test', 'rules', 'tests.json'], { cwd, encoding: 'utf8' }), /SUCCESS/);
+  });
+
+  test('takes the customary values of a chart', () => {
+    const team = { team: 'payments' };
+    const manifests = render({
+      ...FULL,
+      enabled: true,
+      commonLabels: { ...team, 'app.kubernetes.io/name': 'ignored' },
+      jobs: { annotations: team },
+      storage: { annotations: team },
+      cpuLimit: 2,
+      serviceAccount: { create: false, name: 'existing' },
+      gateway: { ...FULL.gateway, ingress: { enabled: true } },
+      extraObjects: [{ kind: 'Secret', metadata: { name: '{{ .Release.Name }}' } }, 'kind: Secret\nmetadata: { name: text }'],
+    });
+    assert.deepEqual(manifests.filter(({ metadata }) => !metadata.labels?.team).map(idOf), ['Secret/ledger', 'Secret/text']);
+    assert.ok(podsOf(manifests).every(({ labels }) => labels.team));
+    assert.doesNotMatch(JSON.stringify(manifests), /"ignored"/);
+    const { template, volumeClaimTemplates } = find(manifests, 'StatefulSet/ledger').spec;
+    const jobs = manifests.filter(({ kind }) => kind.endsWith('Job')).map((job) => job.spec.jobTemplate ?? job);
+    for (const { metadata } of [...jobs, ...volumeClaimTemplates]) assert.equal(metadata.annotations.team, 'payments');
+    assert.equal(template.spec.containers[0].resources.limits.cpu, '2');
+    assert.equal(template.spec.serviceAccountName, 'existing');
+    assert.equal(find(manifests, 'RoleBinding/ledger').subjects[0].name, 'existing');
+    assert.ok(!manifests.map(idOf).includes('ServiceAccount/existing'));
+    assert.deepEqual(
+      find(manifests, 'Ingress/ledger-gateway').spec.rules.map(({ host }: Manifest) => host),
+      ['pay.example.com'],
+    );
+  });
+
+  test('listens on IPv6 everywhere, if asked', () => {
+    const manifests = render({ ...FULL, ipv6: true });
+    assert.doesNotMatch(JSON.stringify(manifests), /0\.0\.0\.0/);
+    assert.equal(configOf(manifests).listen.peer, '[::]:7501');
+  });
+
+  test('audits the subjects of tokens, unless a variable overrides that', () => {
+    const name = 'LEDGERLINE_GATEWAY_AUDIT_FILE';
+    assert.equal(environmentOf(find(releases.jwt, 'Deployment/jwt-gateway'))[name], '/dev/stdout');
+    assert.doesNotMatch(JSON.stringify(render({ ...SIGN_IN, gateway: { extraEnv: [{ name, value: '' }] } })), /stdout/);
+  });
+
+  test('passes the replicas of every gateway and feed to its first hook', () => {
+    const spec = releaseSpec.parse(JSON.parse(environmentOf(find(releases.full, 'Job/ledger-prepare')).LEDGERLINE_HELM_SPEC ?? ''));
+    assert.deepEqual(spec.deployments, { 'ledger-gateway': 2, 'ledger-mirror-books': 1, 'ledger-webhook-orders': 1 });
+  });
+
+  test('takes over former Services and Secrets only once a restore is reconciled', () => {
+    const values = { ...FULL, formerNames: ['old'], tls: { issuerRef: { name: 'company' } } };
+    const takenOver = (reconciled: boolean) =>
+      render({ ...values, restore: { ...RESTORE, reconciled } })
+        .map(idOf)
+        .filter((id) => id.includes('/old'));
+    assert.deepEqual(takenOver(false), []);
+    assert.deepEqual(takenOver(true).sort(), [
+      'Certificate/old-operator-tls',
+      'Certificate/old-shop-tls',
+      'Service/old',
+      'Service/old-gateway',
+    ]);
   });
 
   test('the pods of all Jobs get their annotations', () => {

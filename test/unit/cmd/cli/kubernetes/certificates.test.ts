@@ -1,10 +1,12 @@
 // The chart's certificate Job: what it issues and revokes, and when it refuses to create or adopt a CA.
+
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
 import { pemBlocks } from '@ledgerline/client/internal';
 import { type CertificatesSpec, certificatesSpec, reconcileCertificates } from '../../../../../cmd/cli/kubernetes/certificates.ts';
 import { parseSpec } from '../../../../../cmd/cli/kubernetes/spec.ts';
+import { configMapRecord } from '../../../../../cmd/server/bootstrap-record.ts';
 import { defined } from '../../../../../consensus/vocabulary/assert.ts';
 import { Crl } from '../../../../../rpc/tls/crl.ts';
 import { fakeKubernetes } from '../../../../support/kubernetes-api.ts';
@@ -134,4 +136,39 @@ test('a concurrent renewal does not undo a revocation', async (t) => {
   await assert.rejects(run(), /status 409/);
   assert.deepEqual(await run(), []);
   assert.deepEqual(await revoked(), [first]);
+});
+
+test('a restored release keeps the former Secret of a client up to date, and can revoke its certificate', async (t) => {
+  const { run, secret, serial, revoked } = await installed(t);
+  const first = serial();
+  const restored = {
+    caSecret: 'b-ca',
+    sourceCaSecret: 'ca',
+    crlConfigMap: 'b-crl',
+    certificates: [{ ...SHOP, secret: 'b', copies: ['shop'] }],
+  };
+  await run(restored);
+  const second = serial();
+  assert.deepEqual(await run({ ...restored, revoke: { shop: 'leaked' } }), ['shop (revoked)']);
+  assert.deepEqual(secret('shop').data, secret('b').data);
+  assert.deepEqual(await revoked('b-crl'), [first, second]);
+});
+
+test('the CA that an abandoned restore has left cannot undo a later revocation', async (t) => {
+  const { run, refuses } = await installed(t);
+  const restored = { caSecret: 'b-ca', sourceCaSecret: 'ca', crlConfigMap: 'b-crl', certificates: [] };
+  await run(restored);
+  await run({ revoke: { shop: 'leaked' } });
+  await refuses(/ca has revocations that b-ca lacks/, restored);
+});
+
+test('existing claims get a new CA only before the bootstrap', async (t) => {
+  const { api, objects } = await fakeKubernetes(t);
+  const record = configMapRecord(api, 'a-bootstrap');
+  const runIn = (state: 'new' | 'started') =>
+    record.update(() => ({ state })).then(() => reconcileCertificates(api, SPEC, () => undefined, record));
+  await api.save('persistentvolumeclaims', { metadata: { name: 'data-a-0' } });
+  await assert.rejects(runIn('started'), /data-a-0 exists/);
+  await runIn('new');
+  assert.ok(objects.has('secrets/ca'));
 });

@@ -43,9 +43,9 @@ async function namespaceOf(scope: TestContext) {
   await start('old', CLUSTER);
   return {
     ...{ api, objects, saved, lines, context, path, record, configOf, start, from: saved.archive.url },
-    async prepare(name: string, restore?: object, extra = {}) {
+    async prepare(name: string, restore?: object, extra = {}, spec = {}) {
       await prepareRelease(
-        { api, name, domain: 'svc', config: await configOf('hook-0', extra), ...output },
+        { api, name, domain: 'svc', config: await configOf('hook-0', extra), ...output, ...spec },
         restore && JSON.stringify(restore),
       );
       return (await record(name).read())?.state;
@@ -264,4 +264,26 @@ test('a release cannot change the name of its ledger, except by a restore', asyn
   assert.equal(await record('renamed').read(), undefined);
   assert.deepEqual([await as('pay/alias', 'second'), await as('other/ledgerline', 'third')], ['new', 'new']);
   assert.equal(await as('pay/ledgerline', 'renamed', { from }), 'restoring');
+});
+
+test('a release takes over only the names of its own ledger', async (scope) => {
+  const { api, prepare, start, from } = await namespaceOf(scope);
+  const takeOver = (name: string, restore?: object) => prepare('next', restore, {}, { formerNames: [name] });
+  await start('other', 'another');
+  for (const name of ['old', 'unknown']) await assert.rejects(takeOver(name), /was not restored from/);
+  await assert.rejects(takeOver('other', { from }), /was not restored from other/);
+  assert.equal(await takeOver('old', { from }), 'restoring');
+  await start('next', 'restored');
+  await takeOver('old', { from, reconciled: true });
+  await api.save('statefulsets', { metadata: { name: 'old' } });
+  await assert.rejects(takeOver('old'), /old is still installed/);
+});
+
+test('a restore needs the CRL of an external CA', async (scope) => {
+  const { api, prepare, from } = await namespaceOf(scope);
+  const restore = () => prepare('next', { from }, {}, { hasExternalCa: true });
+  await api.save('configmaps', { metadata: { name: 'old-crl' } });
+  await assert.rejects(restore(), /would lift the revocations/);
+  await api.save('configmaps', { metadata: { name: 'next-crl' } });
+  assert.equal(await restore(), 'restoring');
 });

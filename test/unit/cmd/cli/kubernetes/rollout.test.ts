@@ -192,3 +192,16 @@ test('a pod predates a Secret that was recreated in the same second', () => {
     [true, false],
   );
 });
+
+test('only a restore suspends the timeout, and a sidecar does not hide a crash', () => {
+  const stepWith = (health: Health, status: Pod['status']) => {
+    const pod = podOf('a-0', health);
+    const pods = [{ ...pod, status: { ...pod.status, ...status } }, podOf('a-1', 'crashing')];
+    return nextNodeStep({ replicas: 2, pods, isOutdated: (one) => one !== pods[0] }, clusterOf([health, 'crashing'])).kind;
+  };
+  const running = (name: string) => [{ name, state: { running: {} } }];
+  assert.equal(stepWith('denied', { initContainerStatuses: running('istio-proxy') }), 'failing');
+  assert.equal(stepWith('unready', { initContainerStatuses: running('restore'), containerStatuses: [] }), 'restoring');
+  const crashed = { name: 'ledgerline', state: { terminated: { exitCode: 1 } } };
+  assert.equal(stepWith('crashing', { containerStatuses: [...running('istio-proxy'), crashed] }), 'failing');
+});
