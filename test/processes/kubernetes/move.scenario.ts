@@ -1,14 +1,13 @@
 // Installs 0.4.0 from its own manifests and manual. Then runs the procedures of docs/operating/kubernetes.md under
 // payments: moves the installation to the chart, and grows its volumes.
 import assert from 'node:assert/strict';
-import { symlink, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { commandsIn, readPage, yamlIn } from '../../support/page.ts';
 import { Cleanups } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
 import { buildImage, buildReleasedImage } from './harness/images.ts';
-import { eventually, Namespace, run } from './harness/namespace.ts';
+import { eventually, isHelm3, Namespace, run } from './harness/namespace.ts';
 import { Payments } from './harness/payments.ts';
 
 const MANUAL = 'docs/operating/kubernetes.md';
@@ -22,17 +21,15 @@ let token = '';
 const certs = (file = ''): string => join(ns.directory, 'certs', file);
 const fieldOf = (path: string, ...objects: string[]) => ns.kubectl('get', ...objects, '-o', `jsonpath={.items[*].${path}}`);
 
-function shell(commands: readonly string[]): Promise<string> {
-  const script = [`cd '${ns.directory}'`, `kubectl() { command kubectl --namespace ${ns.name} "$@"; }`, ...commands].join('\n');
-  return run('sh', ['-ec', script], { HELM_NAMESPACE: ns.name, certs: certs() });
-}
+const shell = (commands: readonly string[]) => ns.shell(commands, { certs: certs() });
 
 /** Runs the commands of a section for the release `ledgerline`, with these changes to its values. */
 async function follow(section: string, changes: object, only = /^/): Promise<void> {
   values = { ...values, ...changes };
-  await writeFile(join(ns.directory, 'values.yaml'), JSON.stringify(values));
+  await ns.writeValues(values);
   const commands = commandsIn(readPage(`${MANUAL}#${section}`)).filter((command) => only.test(command));
-  await shell(commands.map((command) => command.replace(/\bledger\b/g, 'ledgerline')));
+  const omitted = (await isHelm3()) ? ' --server-side=false' : '';
+  await shell(commands.map((command) => command.replace(omitted, '').replace(/\bledger\b/g, 'ledgerline')));
 }
 
 /** Pays with the original token and CA. Only strict level 0 accepts the amount. */
@@ -55,9 +52,8 @@ function payThrough(host: string): Promise<string> {
 
 before(async () => {
   ns = await Namespace.create(scope, 'move');
-  await buildReleasedImage();
+  await buildReleasedImage('2f08052');
   values = { ...yamlIn(`${MANUAL}#move-from-the-manifests`), image: await buildImage('move') };
-  await symlink(resolve('deploy'), join(ns.directory, 'deploy'));
   const { directory, main } = await releasedVersion('2f08052');
   const commandsUnder = (anchor: string) => commandsIn(readPage(join(directory, `source/deploy/README.md#${anchor}`)));
   const installation = ['kubernetes', 'gateway-on-kubernetes']

@@ -2,12 +2,12 @@
 // from the previous one.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { after, type TestContext, test } from 'node:test';
+import { after, test } from 'node:test';
 import { commandsIn, readPage } from '../../support/page.ts';
 import { Cleanups } from '../../support/processes.ts';
 import { untilArchived } from '../archive/progress.ts';
 import { buildImage } from './harness/images.ts';
-import { eventually, Namespace, run } from './harness/namespace.ts';
+import { eventually, Namespace, run, stepsOf } from './harness/namespace.ts';
 import { Payments } from './harness/payments.ts';
 import { startS3 } from './harness/services.ts';
 
@@ -23,18 +23,6 @@ const podsOf = (release: string) => [0, 1, 2].map((ordinal) => `${release}-${ord
 function follow(ns: Namespace, beginning: string, release: string): Promise<string> {
   const command = COMMANDS.find((line) => line.startsWith(beginning)) ?? assert.fail(`the page has no ${beginning}`);
   return run('sh', ['-c', `${command.replace(/ledger2?/, release)} --namespace ${ns.name}`]);
-}
-
-/** Returns a function that runs a subtest, and ends the scenario if that fails. */
-function stepsOf(context: TestContext, ns: Namespace) {
-  return async (name: string, body: () => Promise<void>) => {
-    let hasPassed = false;
-    await context.test(name, async () => {
-      await body();
-      hasPassed = true;
-    });
-    if (!hasPassed) assert.fail(await ns.describe());
-  };
 }
 
 test('a ledger survives the loss of its volumes', async (context) => {
@@ -120,8 +108,18 @@ test('a ledger survives the loss of its volumes', async (context) => {
     const fromArchive = { release: 'second', from: urls.second, fromClaims: [], fenced: true };
     await restore('third', fromArchive);
     assert.equal(await ns.kubectl('get', 'pods', '-l', 'app.kubernetes.io/component=gateway', '-o', 'name'), '');
-    await ns.upgrade('third', valuesOf(urls.third, { ...fromArchive, reconciled: true }), '--set=gateway.replicas=1');
+    await ns.upgrade('third', valuesOf(urls.third, { ...fromArchive, reconciled: true }), '--set=gateway.replicas=1,formerNames={first}');
     await ns.kubectl('wait', '--for=jsonpath={.status.readyReplicas}=1', 'deployment/third-gateway', '--timeout=2m');
     await payments.verify();
+  });
+
+  await step('the callers of the first release keep their addresses, certificates and Secrets', async () => {
+    payments.resume(await ns.connect('first', tls));
+    await payments.more();
+    await payments.verify();
+    const flags = ['-sS', '--fail-with-body', '--max-time', '10', '--cacert', tls.ca, '--cert', tls.certificate, '--key', tls.key];
+    const account = await run('curl', [...flags, `https://first-gateway.${ns.name}.svc:7400/v1/accounts/load:shop`]);
+    assert.equal(JSON.parse(account).balance, String(payments.acknowledged.size));
+    assert.deepEqual(await ns.readSecret('first-operator-tls'), await ns.readSecret('third-operator-tls'));
   });
 });

@@ -9,7 +9,7 @@ import type { Ledgerline } from '@ledgerline/client';
 import { commandsIn, readPage, yamlIn } from '../../support/page.ts';
 import { Cleanups } from '../../support/processes.ts';
 import { buildImage } from './harness/images.ts';
-import { eventually, Namespace, run } from './harness/namespace.ts';
+import { eventually, Namespace } from './harness/namespace.ts';
 import type { PodAttempt } from './harness/paying-pod.ts';
 
 const SECTION = 'docs/operating/kubernetes.md#use-a-service-account';
@@ -75,18 +75,19 @@ before(async () => {
 after(() => scope.run());
 
 test("a pod needs its own grant but no Secret, and its retry of the certificate's payment is a duplicate", async () => {
-  const prelude = [`cd '${ns.directory}'`, `kubectl() { command kubectl --namespace ${ns.name} "$@"; }`];
-  const shell = (...commands: string[]) => run('sh', ['-ec', [...prelude, ...commands].join('\n')]);
   const [grant = '', ...others] = commandsIn(readPage(SECTION));
-  await shell(...others);
+  await ns.shell(others);
   await startPod('checkout');
   assert.match(await upgrade({ tls: { revoke: { shop: 'replaced' } } }), /grants set k8s:shop/);
   await lastStatusIs(403);
-  await shell(grant);
+  await ns.shell([grant]);
   await lastStatusIs(200);
   const [first] = await receipts();
   assert.deepEqual([first?.key, first?.offset, first?.duplicate], ['shop:0', firstOffset, true]);
   assert.equal(await pay.kubectl('get', 'secrets', '-o', 'name'), '');
+  await eventually('the audit log has the subject', async () =>
+    /"event":"write".*"subject":"system:serviceaccount:pay:checkout"/.test(await ns.kubectl('logs', 'deployment/ledger-gateway')),
+  );
 });
 
 test('a pod of another service account gets 403', async () => {

@@ -2,7 +2,7 @@
 import { chmod, cp, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { releasedVersion } from '../../../support/released.ts';
+import { type Release, releasedVersion } from '../../../support/released.ts';
 import { run } from './namespace.ts';
 
 /** The `image` value of the chart. */
@@ -16,10 +16,10 @@ export function buildImage(tag: string): Promise<Image> {
   return assemble({ source: '.', bundles: 'build/bin', tag });
 }
 
-/** The image of the last release without a chart. It has the installed dependencies and SDK, and no console. */
-export async function buildReleasedImage(): Promise<Image> {
-  const { directory } = await releasedVersion('2f08052');
-  return assemble({ source: join(directory, 'source'), bundles: directory, tag: '0.4.0' });
+/** The image of a release. It has the installed dependencies and SDK, and no console. */
+export async function buildReleasedImage(commit: Release): Promise<Image> {
+  const { directory, version = commit } = await releasedVersion(commit);
+  return assemble({ source: join(directory, 'source'), bundles: directory, tag: version });
 }
 
 async function assemble({ source, bundles, tag }: { source: string; bundles: string; tag: string }): Promise<Image> {

@@ -1,9 +1,11 @@
 // The namespace of a scenario, and kubectl and Helm within it. Scenarios run inside the network of the rig.
+
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { symlink, writeFile } from 'node:fs/promises';
+import { join, resolve as resolvePath } from 'node:path';
+import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Ledgerline, type TlsOptions } from '@ledgerline/client';
 import { type CleanupScope, temporaryDirectory } from '../../../support/processes.ts';
@@ -33,6 +35,22 @@ export async function eventually(what: string, condition: () => boolean | Promis
   throw new Error(`not within ${timeoutMs} ms: ${what}`, { cause });
 }
 
+export async function isHelm3(): Promise<boolean> {
+  return (await run('helm', ['version', '--short'])).startsWith('v3.');
+}
+
+/** Returns a function that runs a subtest, and ends the scenario if that fails. */
+export function stepsOf(context: TestContext, ns: Namespace) {
+  return async (name: string, body: () => Promise<void>) => {
+    let hasPassed = false;
+    await context.test(name, async () => {
+      await body();
+      hasPassed = true;
+    });
+    if (!hasPassed) assert.fail(await ns.describe());
+  };
+}
+
 export class Namespace {
   readonly name: string;
   /** For temporary files. */
@@ -50,6 +68,7 @@ export class Namespace {
     // Anywhere else, kubectl would delete a namespace in the developer's current context.
     assert.ok(process.env.RIG_INSIDE, 'run scenarios with `make kubernetes-test`');
     const namespace = new Namespace(scope, { name, directory: await temporaryDirectory(scope) });
+    await symlink(resolvePath('deploy'), join(namespace.directory, 'deploy'));
     await namespace.#delete();
     await namespace.kubectl('wait', '--for=delete', `namespace/${name}`, '--timeout=5m');
     const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
@@ -65,6 +84,17 @@ export class Namespace {
 
   helm(...args: string[]): Promise<string> {
     return run('helm', ['--namespace', this.name, ...args]);
+  }
+
+  /** Runs commands of the manual in `directory`, which has a link to deploy/. */
+  shell(commands: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<string> {
+    const script = [`cd '${this.directory}'`, `kubectl() { command kubectl --namespace ${this.name} "$@"; }`, ...commands].join('\n');
+    return run('sh', ['-ec', script], { HELM_NAMESPACE: this.name, ...env });
+  }
+
+  /** Writes a file for `shell`. */
+  writeValues(values: object, file = 'values.yaml'): Promise<void> {
+    return writeFile(join(this.directory, file), JSON.stringify(values));
   }
 
   async install(release: string, values: object, ...flags: string[]): Promise<string> {
