@@ -21,6 +21,9 @@ const INTERMEDIATES_MAX = 16;
  */
 const RENEWAL_FRACTION = 0.2;
 const RENEWAL_MS_MAX = 30 * 86_400_000;
+/** The same limits for an urgent renewal, which fails `status --check`. */
+const URGENT_FRACTION = 0.1;
+const URGENT_MS_MAX = 7 * DAY_MS;
 
 /**
  * The path from the first of `presented` to the topmost of `authorities`; `undefined` if there is none. Like OpenSSL,
@@ -83,12 +86,16 @@ export function expiryOf(certificates: readonly X509Certificate[]): number {
 }
 
 /** The time at which the first certificate of the path is due for renewal, in milliseconds since 1970. */
-export function renewalTimeOf(path: Chain): number {
+export function renewalTimeOf(path: Chain, { fraction = RENEWAL_FRACTION, msMax = RENEWAL_MS_MAX } = {}): number {
   const times = path.map(({ validFrom, validTo }) => {
     const end = Date.parse(validTo);
-    return end - Math.min(RENEWAL_FRACTION * (end - Date.parse(validFrom)), RENEWAL_MS_MAX);
+    return end - Math.min(fraction * (end - Date.parse(validFrom)), msMax);
   });
   return Math.min(...times);
+}
+
+export function isRenewalUrgent(path: Chain, now: number): boolean {
+  return now > renewalTimeOf(path, { fraction: URGENT_FRACTION, msMax: URGENT_MS_MAX });
 }
 
 /** The certificate of the path that expires first. */

@@ -9,6 +9,7 @@ import { withoutQuorum } from '../../shared/status/lost-entries.ts';
 import { pendingFeatures } from '../../shared/status/pending-upgrade.ts';
 import { bytesAmount } from '../../shared/units.ts';
 import { parseInteger } from '../common/client-settings.ts';
+import { statusWithExpiry } from '../common/cluster-certificates.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { tableText } from '../common/table.ts';
 import type { StatusArguments } from './client-commands.ts';
@@ -21,13 +22,16 @@ const UNREPORTED_VERSION = 'before 0.1.0';
 /** Exits with 1 if `check` is set and something needs attention, or if a node exceeds a given maximum. */
 export async function runStatus(args: StatusArguments, context: Context): Promise<ExitCode> {
   const maxima = { lag: maximumOf(args.maxLag, '--max-lag'), repaired: maximumOf(args.maxRepaired, '--max-repaired') };
-  return withClient(context, args, async ({ ledger, render, signal }) => {
-    const status = await ledger.status({ signal });
-    render.document(statusJson(status), () => statusText(status));
+  return withClient(context, args, async (client) => {
+    const { render } = client;
+    const { status, urgent, due } = await statusWithExpiry(client);
+    const warnings = [...warningsOf(status), ...urgent];
+    render.document(statusJson(status, warnings), () => statusText(status, warnings));
+    for (const message of due) render.note(`warning: ${message}`);
     const above = exceededThresholds(status, maxima);
     for (const message of above) render.note(message);
     const without = status.partitions.filter((partition) => partition.committed === undefined);
-    if (without.length === 0) return above.length > 0 || (args.check === true && warningsOf(status).length > 0) ? EXIT.failed : EXIT.ok;
+    if (without.length === 0) return above.length > 0 || (args.check === true && warnings.length > 0) ? EXIT.failed : EXIT.ok;
     render.note(withoutQuorum(without));
     return EXIT.noQuorum;
   });
@@ -57,7 +61,7 @@ export function exceededThresholds(status: ClusterStatus, maxima: { readonly lag
  * Unknown or absent values are `null`. `archive`, `clocks`, `blocked`, `isCutOff`, `isLinkStalled`, `unfit`,
  * `brokenLinks`, `isUpgradePending` and `clusterFormat` are present only when they apply.
  */
-export function statusJson(status: ClusterStatus): unknown {
+export function statusJson(status: ClusterStatus, warnings = warningsOf(status)): unknown {
   return {
     cluster: status.cluster,
     acknowledge: status.acknowledge,
@@ -74,7 +78,7 @@ export function statusJson(status: ClusterStatus): unknown {
     })),
     ...(status.clocks === undefined ? {} : { clocks: status.clocks }),
     ...(status.isUpgradePending ? { isUpgradePending: true, clusterFormat: status.clusterFormat } : {}),
-    attention: warningsOf(status),
+    attention: warnings,
   };
 }
 
@@ -104,7 +108,7 @@ function nodeJson(node: NodeStatus, nodes: readonly NodeStatus[]): unknown {
   return { id, version: version ?? null, isProtected: isProtected ?? null, role, last, applied, lag, digest, storage: disk, ...faults };
 }
 
-export function statusText(status: ClusterStatus): string {
+export function statusText(status: ClusterStatus, warnings = warningsOf(status)): string {
   const lines = [`cluster ${status.cluster}${versionText(status)}`, ...unprotectedText(status)];
   // Not part of `warningsOf`, because a rolling restart waits for `--check` to pass.
   if (status.isUpgradePending)
@@ -135,7 +139,6 @@ export function statusText(status: ClusterStatus): string {
     const unfit = nodes.flatMap(({ id, unfit }) => (unfit === undefined ? [] : `${id} (${unfit.reason})`));
     if (unfit.length > 0) lines.push(`unfit: ${unfit.join(', ')}`);
   }
-  const warnings = warningsOf(status);
   if (warnings.length > 0) lines.push('', ...warnings.map((warning) => `! ${warning}`));
   return lines.join('\n');
 }

@@ -1,19 +1,16 @@
 // The `certificates` check: validates the local TLS files, and reports expiring certificate chains of this node or
 // client, of the cluster's nodes and of their clients.
-import { once } from 'node:events';
 import { stat } from 'node:fs/promises';
-import { connect, type SecureContextOptions } from 'node:tls';
+import type { SecureContextOptions } from 'node:tls';
 import type { TlsOptions } from '@ledgerline/client';
-import { certificatesIn, handshakeOptions, isInlinePem, TlsIdentity } from '@ledgerline/client/internal';
-import { endpointOf } from '../../../consensus/vocabulary/node-id.ts';
-import { type Chain, daysUntil, expiresIn, expiryOf, expiryWarning, nameOf, ownPath, pathOf, presentedBy } from '../../../rpc/tls/chain.ts';
+import { isInlinePem, TlsIdentity } from '@ledgerline/client/internal';
+import { type Chain, daysUntil, expiryOf, expiryWarning, nameOf, ownPath } from '../../../rpc/tls/chain.ts';
 import { inspectOwnTls } from '../../server/own-certificate.ts';
 import { describeError } from '../../shared/exit.ts';
+import { chainAt, expiringClientsOf } from '../common/cluster-certificates.ts';
 import { type Finding, fail, ok, orOk, warn } from './finding.ts';
 import type { Cluster, Machine } from './subjects.ts';
 
-/** The timeout of the TLS handshake with a node. */
-const HANDSHAKE_MS = 2_000;
 const PAGE = 'docs/operating/tls.md';
 const RENEW = `issue a new one: ${PAGE}`;
 const GROUP_OTHER_BITS = 0o077;
@@ -41,33 +38,10 @@ export async function clusterCertificateFindings({ members, onlyAddresses, statu
     const addresses = onlyAddresses ?? members.members.map(({ clientAddress }) => clientAddress);
     const paths = await Promise.all(addresses.map((address) => chainAt(address, identity)));
     const nodes = paths.flatMap((path) => (path === undefined ? [] : expiryFindings(path, now())));
-    return [...(await fileFindings(tls, identity.options, now())), ...nodes, ...clientFindings(status, now())];
+    const clients = expiringClientsOf(status, now()).map((message) => warn(message, RENEW));
+    return [...(await fileFindings(tls, identity.options, now())), ...nodes, ...clients];
   } finally {
     identity.close();
-  }
-}
-
-function clientFindings({ partitions }: Cluster['status'], now: number): Finding[] {
-  const reported = (partitions[0]?.nodes ?? []).flatMap(({ expiringClients = [] }) => expiringClients);
-  // The earliest expiry of each name is inserted last, so it overwrites the others.
-  const earliest = new Map(reported.sort((one, other) => other.expiresAt - one.expiresAt).map(({ name, expiresAt }) => [name, expiresAt]));
-  return [...earliest]
-    .reverse()
-    .map(([name, expiresAt]) => warn(`the certificate of the client '${name}', or its CA, ${expiresIn(expiresAt, now)}`, RENEW));
-}
-
-/** Returns `undefined` if the handshake fails, which another check reports. */
-async function chainAt(address: string, { secureContext, options }: TlsIdentity): Promise<Chain | undefined> {
-  const socket = connect({ ...endpointOf(address), ...handshakeOptions(address, secureContext) });
-  try {
-    await once(socket, 'secureConnect', { signal: AbortSignal.timeout(HANDSHAKE_MS) });
-    const authorities = certificatesIn(String(options.ca));
-    return pathOf(presentedBy(socket, authorities), authorities);
-  } catch {
-    return undefined;
-  } finally {
-    // Later errors of this connection are irrelevant.
-    socket.on('error', () => undefined).destroy();
   }
 }
 

@@ -1,15 +1,18 @@
 // Metrics, log and doctor use the earliest expiry of a chain, for the node and for its clients.
+
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { clusterCertificateFindings } from '../../../../cmd/cli/doctor/certificates.ts';
 import { NodeMetrics } from '../../../../cmd/server/metrics/node-metrics.ts';
+import { ensureCertificates } from '../../../../cmd/shared/authority.ts';
+import { isRenewalUrgent } from '../../../../rpc/tls/chain.ts';
 import { ClientCertificates } from '../../../../rpc/tls/client-certificates.ts';
 import { DAY_MS } from '../../../support/certificates.ts';
 import { Pki } from '../../../support/pki.ts';
 import { needs } from '../../../support/prerequisites.ts';
-import { Cleanups, until } from '../../../support/processes.ts';
+import { Cleanups, commandInProcess, temporaryDirectory, until } from '../../../support/processes.ts';
 import { pay, tlsNode } from '../../../support/tls-node.ts';
 
 const skip = needs('OpenSSL');
@@ -91,4 +94,37 @@ test('of the connections of one client the earliest expiry counts, until a day a
   assert.deepEqual(soon(now), [true]);
   clients.record([connectionVia('issuing')], now);
   assert.deepEqual([soon(now + DAY_MS), soon(now + 2 * DAY_MS)], [[false], []]);
+});
+
+test('a renewal is urgent in the last tenth of a lifetime, or in the last week if that is shorter', { skip }, () => {
+  const tenth = (expiryOf('issuing-soon') - Date.parse(certificateOf('issuing-soon').validFrom)) / 10;
+  for (const [issuer, from] of [
+    ['issuing', expiryOf('n1') - 7 * DAY_MS],
+    ['issuing-soon', expiryOf('issuing-soon') - Math.min(tenth, 7 * DAY_MS)],
+  ] as const)
+    assert.deepEqual(
+      [from - 1, from + 1].map((now) => isRenewalUrgent([certificateOf('n1'), certificateOf(issuer)], now)),
+      [false, true],
+    );
+});
+
+test('status warns about the certificate of a node, and later fails its check', async (t) => {
+  // A certificate is backdated by an hour, so these have 96%, 19% and 9% of their lifetime left.
+  for (const [days, expected] of [
+    [1, [0, false, false]],
+    [0.01, [0, true, false]],
+    [0.004, [1, false, true]],
+  ] as const) {
+    const at = await temporaryDirectory(t);
+    await ensureCertificates(at, { nodes: ['n1'], days });
+    const files = { ca: `${at}/ca.crt`, certificate: `${at}/n1.crt`, key: `${at}/n1.key` };
+    const { url } = await tlsNode(t, files);
+    const flags = Object.entries(files).map(([name, path]) => `--tls-${name}=${path}`);
+    const { code, out, err } = await commandInProcess(['status', '--check', '--url', `${url}?onlyGivenAddresses=true`, ...flags]);
+    assert.deepEqual(
+      [code, err.includes("warning: the certificate of 'n1'"), out.includes("! the certificate of 'n1'")],
+      expected,
+      out + err,
+    );
+  }
 });
