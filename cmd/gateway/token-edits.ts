@@ -8,7 +8,7 @@ import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { hasCode } from '../../log/format/errors.ts';
 import type { CallerRole } from '../../rpc/http/api-context.ts';
 import { usageError } from '../shared/exit.ts';
-import { FILE_HEADER, hashOf, newToken, readTokenFile, TOKEN_NAME, type TokenFile, tokensError } from './token-file.ts';
+import { FILE_HEADER, hashOf, newToken, readTokenFile, revocationIdOf, TOKEN_NAME, type TokenFile, tokensError } from './token-file.ts';
 
 /** An edit takes milliseconds, so a lock of this age was left by a command that was killed. */
 const STALE_LOCK_MS = 30_000;
@@ -33,7 +33,7 @@ export async function revokeToken(file: string, name: string): Promise<void> {
     const { lines, entries } = await readTokenFile(path);
     const revoked = entries.find((entry) => entry.name === name);
     if (revoked === undefined) throw tokensError(`${file} has no token named '${name}'`, '`ledgerline gateway token list` shows the names');
-    return lines.filter((_, at) => at + 1 !== revoked.line);
+    return lines.map((line, at) => (at + 1 === revoked.line ? `# revoked ${revocationIdOf(revoked)}` : line));
   });
 }
 

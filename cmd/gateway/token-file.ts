@@ -43,6 +43,16 @@ export function hashOf(token: string | Buffer): string {
   return hash('sha256', token);
 }
 
+/** Identifies a revoked token. It is not the token's hash, so that a search for that finds only a valid token. */
+export function revocationIdOf(token: TokenEntry): string {
+  return hashOf(token.hash);
+}
+
+/** A revocation leaves a comment, from which the bundles of a site learn of it. Gateways ignore it. */
+export function revocationIdsIn(text: string): string[] {
+  return text.match(/(?<=^# revoked )[\da-f]{64}/gm) ?? [];
+}
+
 /** Throws a `CommandError` if the file cannot be read, or if any line is invalid. Messages never quote a line. */
 export async function readTokenFile(file: string): Promise<TokenFile> {
   return parseTokens(await readTokensText(file), file);

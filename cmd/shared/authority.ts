@@ -140,14 +140,19 @@ export async function issue(directory: string, wanted: CertificateRequest, { isN
   await write(join(directory, `${wanted.name}.crt`), pemOf(certificate), 0o644);
 }
 
-/** Revokes all certificates that were issued for these names. Returns the path of the CRL. */
+/**
+ * Revokes all certificates that were issued for these names, and returns the path of the CRL. If that file has several
+ * lists, those of this CA are merged, and the others are kept.
+ */
 export async function revoke(directory: string, names: readonly string[]): Promise<string> {
   const authority = await openAuthority(directory);
   const file = join(directory, REVOKED_FILE);
-  const before = await crlIn(file);
-  if (before !== undefined && !before.isComplete)
+  const lists = await crlsIn(await textIn(file), file);
+  const ca = new NodeCertificate(pemOf(authority.certificate));
+  const own = lists.map(({ crl }) => crl).filter((crl) => crl.names(ca));
+  if (lists.some(({ crl }) => !crl.isComplete) && !own.some(({ isComplete }) => isComplete))
     throw certsError(`${file} is not a full CRL, so a new one would omit revocations`, 'restore the full CRL from the copy on a node');
-  const entries = before?.entries() ?? new Map<string, Date>();
+  const entries = new Map(own.flatMap((crl) => [...crl.entries()]));
   const issued = (await textIn(join(directory, ISSUED_FILE))).split('\n').map((line) => line.split(' '));
   for (const name of names) {
     const serials = issued.filter(([, known]) => known === name).map(([serial = '']) => serial);
@@ -155,6 +160,7 @@ export async function revoke(directory: string, names: readonly string[]): Promi
       throw certsError(`${directory} has issued no certificate for '${name}'`, 'use the name that `ledgerline certs show` prints');
     for (const serial of serials) if (!entries.has(serial)) entries.set(serial, new Date());
   }
+  const [lastNumber = 0n] = own.map(({ number }) => number).sort((one, other) => Number(other - one));
   const list = await X509CrlGenerator.create(
     {
       issuer: authority.certificate.subjectName,
@@ -165,22 +171,33 @@ export async function revoke(directory: string, names: readonly string[]): Promi
       // RFC 5280 §5.2 requires both.
       extensions: [
         await AuthorityKeyIdentifierExtension.create(authority.certificate.publicKey, false, webcrypto),
-        new RawExtension(CRL_NUMBER, false, derInteger((before?.number ?? 0n) + 1n)),
+        new RawExtension(CRL_NUMBER, false, derInteger(lastNumber + 1n)),
       ],
       entries: [...entries].map(([serialNumber, revocationDate]) => ({ serialNumber, revocationDate })),
     },
     webcrypto,
   );
-  // The library's own PEM label is not the standard one.
-  await replace(file, `${PemConverter.encode(list.rawData, 'X509 CRL')}\n`, 0o644);
+  const others = lists.filter(({ crl }) => !own.includes(crl)).map(({ der }) => der);
+  await replace(file, [new Uint8Array(list.rawData), ...others].map(pemOfCrl).join(''), 0o644);
   return file;
 }
 
-/** Returns `undefined` if the file is missing or empty. */
+/** The library's own PEM label is not the standard one. */
+export function pemOfCrl(der: Uint8Array): string {
+  return `${PemConverter.encode(new Uint8Array(der), 'X509 CRL')}\n`;
+}
+
+/** The first list of the file. Returns `undefined` if the file is missing or empty. */
 export async function crlIn(file: string): Promise<Crl | undefined> {
-  const text = await textIn(file);
+  return (await crlsIn(await textIn(file), file))[0]?.crl;
+}
+
+/** Parses the text of a file with any number of lists. */
+export async function crlsIn(text: string, file: string): Promise<{ readonly crl: Crl; readonly der: Uint8Array }[]> {
   try {
-    return text === '' ? undefined : await Crl.parse(pemBlocks(text)[0]?.der ?? Buffer.alloc(0));
+    const blocks = pemBlocks(text).filter(({ label }) => label.endsWith('CRL'));
+    if (blocks.length === 0 && text !== '') throw new Error('it has no complete X509 CRL block');
+    return await Promise.all(blocks.map(async ({ der }) => ({ crl: await Crl.parse(der), der })));
   } catch (cause) {
     throw certsError(`${file} is damaged: ${messageOf(cause)}`, 'restore it from the copy on a node', cause);
   }

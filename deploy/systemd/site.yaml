@@ -22,8 +22,8 @@ config:
   archive: { region: eu-west-1 }
   storage: { retention: { bytes: 10GiB } }
 
-# The lifetime of a certificate.
-tls: { days: 90 }
+# The lifetime of a certificate. The CA lasts ten years. Safari accepts a gateway's certificate only up to 824 days.
+tls: { days: 1825 }
 # For the gateways, the feeds and SITE/operator.env.
 strictLevel: 2
 

@@ -16,6 +16,7 @@ import { ARCHIVE_LOSS_BUGS } from './archive-loss-bugs.ts';
 import { ARCHIVER_BUGS } from './archiver-bugs.ts';
 import { BOOKKEEPING_BUGS } from './bookkeeping-bugs.ts';
 import type { Bug } from './bug.ts';
+import { BUNDLE_BUGS } from './bundle-bugs.ts';
 import { CARD_BUGS } from './card-bugs.ts';
 import { CLUSTER_BUGS } from './cluster-bugs.ts';
 import { COMPACTION_BUGS } from './compaction-bugs.ts';
@@ -62,6 +63,7 @@ export const BANK: readonly PlantedBug[] = [
   PACK_BUGS,
   FITNESS_BUGS,
   FENCING_BUGS,
+  BUNDLE_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** The seed from which the simulator searches for this bug. */

@@ -25,10 +25,14 @@ export async function testSite(scope: CleanupScope) {
 export class TestMachine implements Machine {
   readonly root: string;
   readonly active = new Set<string>();
-  /** The restarts, and the commands that query the cluster. */
+  /** The restarts, and the commands other than `status` that query the cluster. */
   readonly calls: string[] = [];
   /** The result of those commands. */
   cluster = { isOk: true, output: '' };
+  status = () => ({ isOk: true, output: '' });
+  probe = async (_url: string) => ({ isOk: true, output: '' });
+  /** How often systemd has restarted a unit. */
+  restarts = (_unit: string) => 0;
 
   constructor(root: string) {
     this.root = root;
@@ -37,6 +41,8 @@ export class TestMachine implements Machine {
   async run([program, ...args]: readonly string[], env: Readonly<Record<string, string>> = {}) {
     const [action = '', unit = ''] = [args[0], args.at(-1)];
     if (action === 'serve') return commandInProcess(args, { env }).then(({ code, err }) => ({ isOk: code === 0, output: err }));
+    if (action === 'status') return this.status();
+    if (action === 'show') return { isOk: true, output: String(this.restarts(unit)) };
     if (program === 'ledgerline') {
       this.calls.push(action);
       return this.cluster;

@@ -10,11 +10,18 @@ export const MANIFEST = 'bundle.json';
 export const NODE_UNIT = 'ledgerline.service';
 export const NODE_CONFIG = '/etc/ledgerline/node.yaml';
 export const ARCHIVE_KEY = '/etc/ledgerline/archive.key';
+export const TOKENS = '/etc/ledgerline-gateway/tokens.txt';
 export const DATA = '/var/lib/ledgerline';
 export const BOOTSTRAP_RECORD = '/var/lib/ledgerline-bootstrap/record.json';
 export const UNITS = '/etc/systemd/system';
 
-export const serviceSchema = z.object({ unit: z.string(), user: z.string(), files: z.array(z.string()) });
+export const serviceSchema = z.object({
+  unit: z.string(),
+  user: z.string(),
+  files: z.array(z.string()),
+  /** The URL of the readiness probe of a gateway or feed. */
+  readiness: z.string().optional(),
+});
 
 export const manifestSchema = z.object({
   version: z.literal(1),
@@ -28,6 +35,10 @@ export const manifestSchema = z.object({
   /** Absent on a machine without a node. `variables` are the credentials of the archive. */
   node: z.object({ url: z.string(), needsData: z.boolean(), variables: z.record(z.string(), z.string()) }).optional(),
   services: z.array(serviceSchema),
+  /** The lines of the CA's issued.txt. Earlier releases write neither this field nor the next. */
+  issued: z.array(z.string()).optional(),
+  /** See `revocationIdOf`. */
+  revokedTokens: z.array(z.string()).optional(),
 });
 
 export type Manifest = z.infer<typeof manifestSchema>;

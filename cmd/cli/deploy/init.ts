@@ -1,24 +1,24 @@
 // `ledgerline deploy init`: writes the directory of a site, with its CA, its secrets and a bundle for each machine.
 // It contacts no machine.
-import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseDestination } from '../../feeds/webhook/destination.ts';
+import { parseTokens, revocationIdOf, revocationIdsIn } from '../../gateway/token-file.ts';
 import { parseConfig } from '../../server/server-config.ts';
-import { type CertificateRequest, ensureCertificates } from '../../shared/authority.ts';
-import { issueIfDue } from '../../shared/authority-renewal.ts';
+import { textIn } from '../../shared/authority.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { outputPathOf } from '../../shared/output-paths.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
-import { MANIFEST, type Manifest, NODE_UNIT, readJson, replaceFile } from './bundle.ts';
+import { MANIFEST, type Manifest, manifestSchema, NODE_UNIT, readJson, replaceFile, TOKENS } from './bundle.ts';
 import type { INIT } from './deploy-commands.ts';
+import { issuedIn, renewCertificates } from './site-certificates.ts';
 import { parseSite, readText, type Site, siteError } from './site-file.ts';
 import { loadSecrets } from './site-secrets.ts';
-import { type Inputs, machinesOf, nodeConfig, prometheusConfig, type Service, servicesOf, urlOf } from './site-services.ts';
+import { type Inputs, nodeConfig, prometheusConfig, type Service, servicesOf, urlOf } from './site-services.ts';
 import { type Cluster, isRestoring, planSite, type SiteState, stateSchema } from './site-state.ts';
 
 export async function runInit(args: ArgumentsOf<typeof INIT>, context: Context): Promise<ExitCode> {
@@ -32,7 +32,7 @@ export async function runInit(args: ArgumentsOf<typeof INIT>, context: Context):
     throw siteError(`${certs} lacks ca.crt, ca.key or crl.pem`, 'restore them from your copy: the cluster would not trust a new CA');
   const hasHistory = before.cluster?.archive !== undefined || site.restore?.from.startsWith('/') === false;
   const { credentials, texts } = await loadSecrets(site, { out, hasHistory });
-  const { issued, expires } = await renewCertificates(site, certs);
+  const { issued, expires, notes } = await renewCertificates(site, certs);
   await replaceFile(stateFile, jsonText(state));
 
   const secret = (name: string): string => texts.get(name) ?? readFileSync(join(certs, name), 'utf8');
@@ -41,7 +41,9 @@ export async function runInit(args: ArgumentsOf<typeof INIT>, context: Context):
   // A machine that has lost all its services keeps a bundle, which stops them.
   const earlier = (await readdir(out)).filter((name) => existsSync(join(out, name, MANIFEST)));
   const machines = [...new Set([...services.map(({ machine }) => machine), ...earlier])];
-  for (const host of machines) await writeBundle(out, { host, services }, inputs);
+  const bundles = earlier.map((name) => join(out, name));
+  const history = { issued: await issuedIn(certs), revokedTokens: await revokedTokensOf(secret('tokens.txt'), bundles) };
+  for (const host of machines) await writeBundle(out, { host, services, ...history }, inputs);
   await writeOperatorFiles(out, services, inputs);
 
   render.document({ out, machines, issued, expires }, () =>
@@ -52,7 +54,7 @@ export async function runInit(args: ArgumentsOf<typeof INIT>, context: Context):
       `Copy each bundle to its machine, and run there, one at a time: sudo sh HOST/${isRestoring(site) ? 'restore' : 'install'}.sh`,
     ].join('\n'),
   );
-  for (const note of before.cluster === undefined ? [] : notesOn(site, before.cluster)) render.note(note);
+  for (const note of [...notes, ...(before.cluster === undefined ? [] : notesOn(site, before.cluster))]) render.note(note);
   return EXIT.ok;
 }
 
@@ -64,23 +66,21 @@ function checkedSettings(site: Site): Cluster['fixed'] {
   return { partitions: cluster.partitions, acknowledge: cluster.acknowledge, ...Object.fromEntries(limits) };
 }
 
-async function renewCertificates(site: Site, directory: string): Promise<{ issued: string[]; expires: string }> {
-  const { hosts, gateway, clients, mirrors, webhooks, tls } = site;
-  const wanted: Omit<CertificateRequest, 'days'>[] = [
-    ...hosts.map(({ id }) => ({ name: id, role: 'node' as const })),
-    { name: 'operator', role: 'admin' },
-    ...(gateway ? [{ name: 'gateway', role: gateway.role, hosts: [...new Set([...gateway.hosts, ...machinesOf(site, gateway)])] }] : []),
-    ...[...(gateway ? ['prometheus'] : []), ...Object.keys(mirrors)].map((name) => ({ name, role: 'reader' as const })),
-    ...Object.entries({ ...clients, ...webhooks }).map(([name, { role }]) => ({ name, role })),
-  ];
-  await ensureCertificates(directory, { nodes: [], ...tls });
-  const issued: string[] = [];
-  for (const one of wanted) if ((await issueIfDue(directory, { ...one, ...tls })) !== undefined) issued.push(one.name);
-  const ends = wanted.map(({ name }) => Date.parse(new X509Certificate(readFileSync(join(directory, `${name}.crt`))).validTo));
-  return { issued, expires: new Date(Math.min(...ends)).toISOString().slice(0, 10) };
+/** The previous bundles show the tokens whose lines were deleted without a comment. */
+async function revokedTokensOf(tokens: string, bundles: readonly string[]): Promise<string[]> {
+  const revoked = new Set(revocationIdsIn(tokens));
+  for (const bundle of bundles) {
+    const { revokedTokens = [] } = await readJson(join(bundle, MANIFEST), manifestSchema);
+    const { entries } = parseTokens(await textIn(join(bundle, TOKENS)), join(bundle, TOKENS));
+    for (const id of [...revokedTokens, ...entries.map(revocationIdOf)]) revoked.add(id);
+  }
+  for (const token of parseTokens(tokens, TOKENS).entries) revoked.delete(revocationIdOf(token));
+  return [...revoked];
 }
 
-async function writeBundle(out: string, { host, services }: { host: string; services: readonly Service[] }, inputs: Inputs): Promise<void> {
+type Content = Pick<Manifest, 'host' | 'issued' | 'revokedTokens'> & { readonly services: readonly Service[] };
+
+async function writeBundle(out: string, { host, services, ...history }: Content, inputs: Inputs): Promise<void> {
   const { site, cluster, credentials } = inputs;
   const directory = join(out, host);
   const own = services.filter(({ machine, unit }) => machine === host && (unit === NODE_UNIT || !isRestoring(site)));
@@ -92,7 +92,8 @@ async function writeBundle(out: string, { host, services }: { host: string; serv
     restoreFrom: isRestoring(site) ? site.restore?.from : undefined,
     latestArchive: cluster.previousArchive,
     node: hasNode ? { url: urlOf(site), needsData: cluster.needsData, variables: credentials } : undefined,
-    services: own.map(({ unit, user, files }) => ({ unit, user, files: Object.keys(files) })),
+    services: own.map(({ unit, user, files, readiness }) => ({ unit, user, files: Object.keys(files), readiness })),
+    ...history,
   };
   if (existsSync(join(directory, MANIFEST))) await rm(join(directory, 'etc'), { recursive: true, force: true });
   for (const [path, text] of own.flatMap(({ files }) => Object.entries(files))) await replaceFile(join(directory, path), text);

@@ -1,5 +1,6 @@
 // Applies a bundle to a machine: its users, files and units. It never touches the data directory. node-checks.ts
 // decides whether the node may start and stop.
+
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, rm } from 'node:fs/promises';
@@ -7,6 +8,7 @@ import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { VERSION } from '../../../rpc/version.ts';
 import { CommandError } from '../../shared/exit.ts';
+import type { Problem } from '../../shared/status/node-problems.ts';
 import {
   ARCHIVE_KEY,
   MANIFEST,
@@ -25,6 +27,8 @@ export interface Machine {
   readonly root: string;
   /** Runs a program to completion. `variables` are added to its environment. */
   run(words: readonly string[], variables?: Readonly<Record<string, string>>): Promise<{ readonly isOk: boolean; readonly output: string }>;
+  /** Requests a URL of a local service, and rejects without a response. Absent if the services are only simulated. */
+  probe?(url: string): ReturnType<Machine['run']>;
   /** Waits for a second. */
   pause(): Promise<void>;
   report(line: string): void;
@@ -38,6 +42,8 @@ const recordSchema = manifestSchema.pick({ version: true, host: true, origin: tr
   services: z.array(serviceSchema),
   /** For each unit, a digest of the version and the files with which it was started. */
   started: z.record(z.string(), z.string()),
+  /** For each restarted unit that has not passed its check, the problems that it had before. */
+  unverified: z.record(z.string(), z.array(z.object({ summary: z.string() }))).default({}),
 });
 type InstalledRecord = z.infer<typeof recordSchema>;
 
@@ -73,6 +79,11 @@ export class Installation {
 
   path(absolute: string): string {
     return join(this.machine.root, absolute);
+  }
+
+  /** The content of a file of the bundle. */
+  textOf(absolute: string): string | undefined {
+    return this.#texts.get(absolute);
   }
 
   /** Throws if the bundle would replace the installation of another machine or site, or one that was made by hand. */
@@ -120,7 +131,7 @@ export class Installation {
     for (const { user, files } of this.manifest.services) {
       const uid = await this.ensureUser(user);
       for (const path of files)
-        await this.#write(path, this.#texts.get(path) ?? '', path.startsWith(UNITS) ? { mode: 0o644 } : { mode: 0o400, uid });
+        await this.write(path, this.#texts.get(path) ?? '', path.startsWith(UNITS) ? { mode: 0o644 } : { mode: 0o400, uid });
     }
     await this.execute(['systemctl', 'daemon-reload']);
   }
@@ -129,15 +140,22 @@ export class Installation {
   async writeArchiveKey(): Promise<string | undefined> {
     const key = this.#texts.get(ARCHIVE_KEY);
     if (key === undefined) return undefined;
-    await this.#write(ARCHIVE_KEY, key, { mode: 0o400, uid: await this.ensureUser('ledgerline') });
+    await this.write(ARCHIVE_KEY, key, { mode: 0o400, uid: await this.ensureUser('ledgerline') });
     return this.path(ARCHIVE_KEY);
   }
 
-  async restart(unit: string): Promise<void> {
+  /** After a failed check, the earlier `known` problems stay, so that a second run does not accept the damage. */
+  async restart(unit: string, known: readonly Problem[]): Promise<void> {
+    await this.#save({}, { [unit]: known.map(({ summary }) => ({ summary })), ...this.#record?.unverified });
     await this.execute(['systemctl', 'enable', unit]);
     await this.execute(['systemctl', 'restart', unit]);
     await this.#save({ [unit]: this.#digestOf(unit) });
     this.machine.report(`started ${unit}`);
+  }
+
+  async markVerified(unit: string): Promise<void> {
+    const { [unit]: _, ...others } = this.#record?.unverified ?? {};
+    await this.#save({}, others);
   }
 
   /** Returns the output of a program, which must succeed. */
@@ -148,14 +166,15 @@ export class Installation {
   }
 
   /** Drops outdated digests, because such a unit may restart by itself with either set of files. */
-  async #save(more: InstalledRecord['started'] = {}): Promise<void> {
+  async #save(more: InstalledRecord['started'] = {}, pending = this.#record?.unverified ?? {}): Promise<void> {
     const { version, host, origin, services } = this.manifest;
     const current = Object.entries({ ...this.#record?.started, ...more }).filter(([unit, digest]) => digest === this.#digestOf(unit));
-    this.#record = { version, host, origin, services, started: Object.fromEntries(current) };
-    await this.#write(RECORD, JSON.stringify(this.#record), { mode: 0o600 });
+    const unverified = Object.entries(pending).filter(([unit]) => services.some((service) => service.unit === unit));
+    this.#record = { version, host, origin, services, started: Object.fromEntries(current), unverified: Object.fromEntries(unverified) };
+    await this.write(RECORD, JSON.stringify(this.#record), { mode: 0o600 });
   }
 
-  async #write(absolute: string, text: string, access: Parameters<typeof replaceFile>[2]): Promise<void> {
+  async write(absolute: string, text: string, access: Parameters<typeof replaceFile>[2]): Promise<void> {
     const path = this.path(absolute);
     if (existsSync(path) && (await readText(path)) === text) return;
     // The services must reach their files whatever the umask is.

@@ -108,7 +108,7 @@ async function waitFor(installation: Installation, words: readonly string[], hin
 }
 
 /** Runs a client command with the node's certificate. */
-function query({ machine, manifest }: Installation, { tls }: ServerConfig, words: readonly string[]) {
+export function query({ machine, manifest }: Installation, { tls }: ServerConfig, words: readonly string[]) {
   return machine.run(['ledgerline', ...words], {
     LEDGERLINE_URL: manifest.node?.url ?? '',
     LEDGERLINE_TLS_CA: String(tls?.ca),

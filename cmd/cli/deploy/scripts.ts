@@ -1,12 +1,17 @@
 // The steps of the scripts of a bundle, which run as root on its machine.
 import { execFile } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { chown, mkdir } from 'node:fs/promises';
+import { get as getHttp } from 'node:http';
+import { get as getHttps } from 'node:https';
 import { dirname } from 'node:path';
+import { text as readAll } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { outputPathOf } from '../../shared/output-paths.ts';
 import { pathOf } from '../../shared/paths.ts';
+import type { Problem } from '../../shared/status/node-problems.ts';
 import type { Context } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import { DATA, NODE_CONFIG, NODE_UNIT } from './bundle.ts';
@@ -21,35 +26,50 @@ import {
   waitUntilCaughtUp,
   waitUntilStoppable,
 } from './node-checks.ts';
+import { checkRevocations } from './revocations.ts';
+import { knownProblems, nodeProblems, readinessProblems, verify } from './service-checks.ts';
 
-/** A service with wrong settings normally exits within this time. */
-const STARTUP_SECONDS = 3;
+const PROBE_MS = 5_000;
 
 export async function runInstall(args: ArgumentsOf<typeof INSTALL>, context: Context, machine = thisMachine(context)): Promise<ExitCode> {
   const installation = await Installation.open(pathOf(args.bundle), machine);
   const { node, services, host } = installation.manifest;
   await installation.checkOwner();
+  const recordRevocations = await checkRevocations(installation);
   if (node !== undefined) await checkCanStart(installation);
   const isServing = isBootstrapped(installation) && (await installation.isActive(NODE_UNIT));
   if (node === undefined && isServing)
     throw refusal('this bundle has no node, but one is running', 'remove it first with `ledgerline members remove`, which stops it');
+  const others = services.map(({ unit }) => unit).filter((unit) => unit !== NODE_UNIT);
+  const outdated = new Map<string, Problem[]>();
+  for (const unit of others)
+    if (!(await installation.isCurrent(unit))) outdated.set(unit, await knownProblems(installation, unit, { isServing }));
+  await recordRevocations();
   // The files come before `can-stop`, because a cluster with expired certificates needs them to respond.
   await installation.writeFiles();
-  const outdated: string[] = [];
-  for (const { unit } of services) if (!(await installation.isCurrent(unit))) outdated.push(unit);
-  if (outdated.includes(NODE_UNIT)) {
-    if (isServing) await waitUntilStoppable(installation);
-    await installation.restart(NODE_UNIT);
-    if (isServing) await waitUntilCaughtUp(installation);
-  }
+  if (node !== undefined) await updateNode(installation, { isServing });
   // All stop before any starts, because a feed can take over the port of another.
-  const others = outdated.filter((unit) => unit !== NODE_UNIT);
-  for (const unit of others) await installation.execute(['systemctl', 'stop', unit]);
-  for (const unit of others) await installation.restart(unit);
-  for (let second = 0; second < STARTUP_SECONDS && outdated.length > 0; second++) await machine.pause();
-  for (const unit of outdated) if (!(await installation.isActive(unit))) throw refusal(`${unit} has exited`, `see journalctl -u ${unit}`);
+  for (const unit of outdated.keys()) await installation.execute(['systemctl', 'stop', unit]);
+  for (const [unit, known] of outdated) await installation.restart(unit, known);
+  const unverified = others.filter((unit) => installation.record?.unverified[unit] !== undefined);
+  const checks = unverified.map((unit) => verify(installation, unit, () => readinessProblems(installation, unit)));
+  await Promise.allSettled(checks);
+  for (const [at, unit] of unverified.entries()) await checks[at]?.then(() => installation.markVerified(unit));
   machine.report(`${host} is up to date`);
   return EXIT.ok;
+}
+
+async function updateNode(installation: Installation, { isServing }: { isServing: boolean }): Promise<void> {
+  // A node has no status before it has bootstrapped or joined.
+  const hasStatus = isBootstrapped(installation);
+  if (!(await installation.isCurrent(NODE_UNIT))) {
+    if (isServing) await waitUntilStoppable(installation);
+    await installation.restart(NODE_UNIT, hasStatus ? await knownProblems(installation, NODE_UNIT, { isServing }) : []);
+  }
+  if (installation.record?.unverified[NODE_UNIT] === undefined) return;
+  if (isServing) await waitUntilCaughtUp(installation);
+  await verify(installation, NODE_UNIT, async () => (hasStatus ? nodeProblems(installation, { isServing }) : []));
+  await installation.markVerified(NODE_UNIT);
 }
 
 export async function runSalvage(args: ArgumentsOf<typeof SALVAGE>, context: Context, machine = thisMachine(context)): Promise<ExitCode> {
@@ -76,10 +96,12 @@ export async function runRestore(args: ArgumentsOf<typeof RESTORE>, context: Con
   const from = sourceOf(installation);
   await installation.checkOwner();
   await checkCanRestore(installation);
+  const recordRevocations = await checkRevocations(installation);
   const { planFencing } = await import('./restore-fencing.ts');
   const markReplaced = await planFencing(installation, { ...args, from }, context);
   // Before any data exists, because a restored directory can start without this script.
   await markReplaced();
+  await recordRevocations();
   // The restored node records the path of the archive's key, so it must be the installed one.
   await installation.writeFiles();
   await mkdir(installation.path(DATA), { recursive: true, mode: 0o700 });
@@ -105,6 +127,7 @@ export async function runAbandonRestore(
   if (restoreFrom !== undefined) throw refusal('this bundle still has the restore', 'follow docs/operating/fencing.md#abandon-a-restore');
   await installation.checkOwner();
   if (await installation.isActive(NODE_UNIT)) throw refusal('the node is running', 'first run: systemctl stop ledgerline');
+  const recordRevocations = await checkRevocations(installation);
   const [{ withRecord }, command] = await Promise.all([import('./restore-fencing.ts'), import('../backup/abandon-restore.ts')]);
   const { file } = await bundledConfig(installation);
   await withRecord(installation, (path) =>
@@ -113,6 +136,7 @@ export async function runAbandonRestore(
       { ...context, env: { ...nodeVariables(installation), LEDGERLINE_BOOTSTRAP_RECORD: path } },
     ),
   );
+  await recordRevocations();
   // This records that the machine belongs to the old cluster again.
   await installation.writeFiles();
   return runInstall(args, context, machine);
@@ -143,6 +167,13 @@ function thisMachine({ env, signal, streams }: Context): Machine {
           else resolve({ isOk: error === null, output: (stdout + stderr).trim() || (error?.message ?? '') });
         });
       }),
+    async probe(url) {
+      // The request has no credentials, and a gateway's certificate does not name the loopback address.
+      const options = { rejectUnauthorized: false, agent: false, signal: AbortSignal.timeout(PROBE_MS) };
+      const request = (url.startsWith('https:') ? getHttps : getHttp)(url, options).on('error', () => undefined);
+      const [response] = await once(request, 'response');
+      return { isOk: response.statusCode === 200, output: (await readAll(response)).trim() };
+    },
     pause: () => delay(1_000, undefined, { signal }),
     report: (line) => streams.out(`${line}\n`),
   };

@@ -74,7 +74,7 @@ const schema = z.strictObject({
     .default({}),
   mirrors: feeds(feed),
   webhooks: feeds(feed.extend({ to: line, from: z.enum(['now', 'beginning']), secretFile: line.optional(), role: role.default('reader') })),
-  tls: z.strictObject({ days: z.int().min(1).max(3_650).default(90) }).prefault({}),
+  tls: z.strictObject({ days: z.int().min(1).max(3_650).default(1_825) }).prefault({}),
   config: z
     .looseObject({
       node: generated,

@@ -16,6 +16,7 @@ export interface Service {
   readonly user: string;
   /** The content of each absolute path. */
   readonly files: Texts;
+  readonly readiness?: string;
   /** The Prometheus job, and the port of the metrics. */
   readonly scrape?: { readonly job: string; readonly port: number };
 }
@@ -115,7 +116,8 @@ function gateways(inputs: Inputs): Service[] {
     [`${directory}/environment`]: clientEnvironment(site, { GATEWAY_FLAGS: shellLine(site.gateway.args) }),
     ...keyFiles(inputs, { directory, name: 'gateway' }, ['tokens.txt']),
   };
-  const service = { unit, user: 'ledgerline-gateway', files, scrape: { job: 'gateways', port: 7400 } };
+  const readiness = `https://${localAddress(site.gateway.args, 7400)}/readyz`;
+  const service = { unit, user: 'ledgerline-gateway', files, readiness, scrape: { job: 'gateways', port: 7400 } };
   return machinesOf(site, site.gateway).map((machine) => ({ machine, ...service }));
 }
 
@@ -136,8 +138,15 @@ function feeds(inputs: Inputs): Service[] {
       ...keyFiles(inputs, { directory, name }, webhook ? [`${name}.secret`] : []),
     };
     const service = { unit: `ledgerline-feed@${name}.service`, user: `ledgerline-${name}`, files, scrape: { job: 'feeds', port } };
-    return machinesOf(site, feed).map((machine) => ({ machine, ...service }));
+    const readiness = `http://${localAddress(feed.args, port)}/readyz`;
+    return machinesOf(site, feed).map((machine) => ({ machine, readiness, ...service }));
   });
+}
+
+/** The address at which a service's own machine reaches it. `args` can override the port. */
+function localAddress(args: readonly string[], port: number): string {
+  const listen = /(?:^| )--listen[= ](\S+)/.exec(args.join(' '))?.[1] ?? String(port);
+  return listen.replace(/^(?:(?:0\.0\.0\.0|\[::\])?:)?(?=\d+$)/, '127.0.0.1:');
 }
 
 /** A complete Prometheus configuration, with the job names that the alerts expect. */

@@ -1,9 +1,11 @@
 // This build upgrades the sites and machines of each release, and installs its bundles.
+
 import assert from 'node:assert/strict';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { appendFile, cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { runInit } from '../../../cmd/cli/deploy/init.ts';
 import { runInstall } from '../../../cmd/cli/deploy/scripts.ts';
+import { revoke } from '../../../cmd/shared/authority.ts';
 import { type Deploy, FixtureSite, KEY_MATERIAL } from '../../support/fixture-site.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { temporaryDirectory } from '../../support/processes.ts';
@@ -45,13 +47,44 @@ for (const commit of releasesFrom('e106efe')) {
   test(`a site of ${commit} keeps its keys through an upgrade and a rollback`, { skip: needs('the release history') }, async (context) => {
     const released = (await releasedDeploy(commit)) as Deploy;
     const site = await runningSite(context, released);
-    const keys = async () => (await site.files()).filter(([name]) => KEY_MATERIAL.test(name));
+    // A longer lifetime would renew the certificates.
+    await appendFile(site.path('site.yaml'), 'tls: { days: 90 }\n');
+    const keys = async () => (await site.files()).filter(([name]) => KEY_MATERIAL.test(name) && !name.endsWith('revocations.pem'));
     const before = await keys();
     assert.ok(before.length > 0);
     for (const deploy of [CURRENT, released]) {
       await site.init(deploy);
       assert.deepEqual(await site.install(deploy), ROLLING_RESTART);
       assert.deepEqual(await keys(), before);
+    }
+  });
+
+  test(`a machine of ${commit} keeps its revocations, before and after an upgrade`, {
+    skip: needs('the release history'),
+  }, async (context) => {
+    const released = (await releasedDeploy(commit)) as Deploy;
+    const site = await runningSite(context, released);
+    const copy = (from: string, to: string) => cp(site.path(from), site.path(to), { recursive: true });
+    const setTokens = async (...names: string[]) => {
+      const lines = names.map((name) => `${name} writer sha256:${name.repeat(64)} 2020-01-01T00:00:00Z\n`);
+      await writeFile(site.path('site/secrets/tokens.txt'), lines.join(''));
+      await site.init(released);
+    };
+    await copy('site/n1', 'certificates');
+    await revoke(site.path('site/certs'), ['payments']);
+    await setTokens('a', 'b');
+    await copy('site/n1', 'tokens');
+    await setTokens('a');
+    await site.install(released);
+    for (const _ of ['before', 'after']) {
+      await copy('site/n1', 'latest');
+      await copy('certificates', 'site/n1');
+      await assert.rejects(site.install(CURRENT), /lacks revocations/);
+      await copy('tokens', 'site/n1');
+      await assert.rejects(site.install(CURRENT), /revoked on this machine: b$/);
+      await copy('latest', 'site/n1');
+      await site.init(CURRENT);
+      await site.install(CURRENT);
     }
   });
 }

@@ -87,7 +87,11 @@ test('a bundle has only its own keys, and a later run changes only certificates 
   await issue(path('site/certs'), { name: 'n1', role: 'node', days: 0.01 }, { isNew: false });
   assert.match(await init(EXAMPLE), /New certificates: n1\./);
   const changed = Object.entries(filesIn(path('site'))).flatMap(([name, text]) => (first[name] === text ? [] : basename(name)));
-  assert.deepEqual(changed, ['issued.txt', 'n1.crt', 'n1.key', 'n1.crt', 'n1.key']);
+  // Every manifest lists the issued certificates.
+  assert.deepEqual(
+    changed.filter((name) => name !== 'bundle.json'),
+    ['issued.txt', 'n1.crt', 'n1.key', 'n1.crt', 'n1.key'],
+  );
 });
 
 test('an invalid file is refused before anything is written', async (t) => {
@@ -178,4 +182,12 @@ test('a site that began with a restore cannot become a new ledger', async (t) =>
   const { init } = await testSite(t);
   await init({ ...SITE, restore: { from: '/backup', fenced: true } });
   assert.match(await init({ ...SITE, archive: { url: 's3://acme/other' } }, 2), /restore is not complete/);
+});
+
+test('certificates last five years, shorter ones are replaced, and those that need a revocation are named', async (t) => {
+  const { init } = await testSite(t);
+  await init({ ...SITE, tls: { days: 90 }, clients: { former: { role: 'writer' }, lowered: { role: 'admin' } } });
+  const output = await init({ ...SITE, clients: { lowered: { role: 'reader' } } });
+  assert.ok(Date.parse(/well before (\S+),/.exec(output)?.[1] ?? '') > Date.now() + 1_823 * 86_400_000, output);
+  assert.match(output, /certificate of lowered keeps its role.*nor revoked: former$/ms);
 });

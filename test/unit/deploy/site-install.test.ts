@@ -1,11 +1,18 @@
 // The scripts of a bundle, on a simulated machine: what they restart, and when they refuse to start or restore a node.
+
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { appendFileSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
+import type { NodeStatus } from '@ledgerline/client';
+import { statusJson } from '../../../cmd/cli/client/status.ts';
 import { manifestSchema, readJson } from '../../../cmd/cli/deploy/bundle.ts';
 import { runInstall, runRestore } from '../../../cmd/cli/deploy/scripts.ts';
+import { createToken, revokeToken } from '../../../cmd/gateway/token-edits.ts';
+import { crlIn, issue, revoke } from '../../../cmd/shared/authority.ts';
 import { commandInProcess } from '../../support/processes.ts';
 import { TestMachine, testSite } from '../../support/site.ts';
+import { HEALTHY_STORAGE } from '../../support/storage-status.ts';
 
 const [NODE, GATEWAY] = ['ledgerline.service', 'ledgerline-gateway.service'];
 const DEBUG = { config: { log: { level: 'debug' } } };
@@ -25,6 +32,8 @@ async function setUp(t: TestContext) {
     /** Returns the calls that the installation made. */
     install: (bundle = path('site/n1')) => runInstall({ bundle }, context, machine).then(() => machine.calls.splice(0)),
     restore: () => runRestore({ bundle: path('site/n1') }, context, machine),
+    copySite: () => cpSync(path('site'), path('copy'), { recursive: true }),
+    returnToCopy: () => cpSync(path('copy'), path('site'), { recursive: true }),
     markBootstrapped(): void {
       mkdirSync(`${data}/key-index`, { recursive: true });
       writeFileSync(`${data}/genesis`, '');
@@ -146,4 +155,109 @@ test('the files of format 1 stay readable', async (t) => {
   cpSync(`${fixture}/installed.json`, path('root/etc/ledgerline/installed.json'));
   await change({ archive: { enabled: false } });
   assert.deepEqual(await install(), [NODE, GATEWAY]);
+});
+
+test('an older or diverged site lifts no revocation of a certificate, and can merge the lists', async (t) => {
+  const { path, install, restore, change, archiveAt, machine, copySite, returnToCopy } = await setUp(t);
+  const serials = ['operator', 'prometheus'].map((name) => new X509Certificate(readFileSync(path(`site/certs/${name}.crt`))).serialNumber);
+  const installed = async () =>
+    [...((await crlIn(path('root/etc/ledgerline/crl.pem')))?.entries().keys() ?? [])].map((one) => one.toUpperCase());
+  copySite();
+  await revoke(path('site/certs'), ['operator']);
+  await change({});
+  await install();
+  await assert.rejects(install(path('copy/n1')), /lacks revocations/);
+  returnToCopy();
+  await revoke(path('site/certs'), ['prometheus']);
+  await change({ ...archiveAt('two'), restore: { from: path('backup'), fenced: true } });
+  machine.active.clear();
+  await assert.rejects(restore(), /lacks revocations/);
+  assert.deepEqual(await installed(), serials.slice(0, 1));
+  appendFileSync(path('site/certs/crl.pem'), readFileSync(path('root/etc/ledgerline/revocations.pem')));
+  assert.match(await change({}), /New certificates: operator\./);
+  await install();
+  assert.deepEqual(new Set(await installed()), new Set(serials));
+});
+
+test('a revocation in an older site must include the certificates that were issued since', async (t) => {
+  const { path, install, change, copySite, returnToCopy } = await setUp(t);
+  copySite();
+  await issue(path('site/certs'), { name: 'operator', role: 'admin', days: 1_825 }, { isNew: false });
+  await change({});
+  await install();
+  returnToCopy();
+  const apply = () =>
+    revoke(path('site/certs'), ['operator'])
+      .then(() => change({}))
+      .then(() => install());
+  const [, line] = /omits certificates.*: (\w+ operator)$/.exec(String(await apply().catch(String))) ?? assert.fail();
+  appendFileSync(path('site/certs/issued.txt'), `${line}\n`);
+  await apply();
+});
+
+test('a revoked token does not return, even after the gateway was removed', async (t) => {
+  const { path, install, change, copySite } = await setUp(t);
+  const tokens = path('site/secrets/tokens.txt');
+  for (const name of ['kept', 'revoked', 'deleted', 'local']) await createToken(tokens, { name, role: 'writer' });
+  await change({});
+  await install();
+  await createToken(tokens, { name: 'unsent', role: 'writer' });
+  copySite();
+  for (const name of ['revoked', 'unsent']) await revokeToken(tokens, name);
+  writeFileSync(tokens, readFileSync(tokens, 'utf8').replace(/^deleted .*/m, ''));
+  await change({});
+  await install();
+  cpSync(path('copy/secrets/tokens.txt'), path('copy/n1/etc/ledgerline-gateway/tokens.txt'));
+  await assert.rejects(install(path('copy/n1')), /machine: revoked, deleted, unsent$/);
+  await revokeToken(path('root/etc/ledgerline-gateway/tokens.txt'), 'local');
+  await change({ gateway: undefined });
+  await install();
+  await assert.rejects(install(path('copy/n1')), /machine: revoked, deleted, local, unsent$/);
+});
+
+test('an older bundle does not revoke the tokens that it lacks', async (t) => {
+  const { path, install, change, copySite } = await setUp(t);
+  copySite();
+  await createToken(path('site/secrets/tokens.txt'), { name: 'later', role: 'writer' });
+  await change({});
+  for (const site of ['site', 'copy', 'site']) await install(path(site, 'n1'));
+  assert.match(readFileSync(path('root/etc/ledgerline-gateway/tokens.txt'), 'utf8'), /^later /m);
+});
+
+test('a new problem of the node fails every run until it ends, and an earlier one does not', async (t) => {
+  const { install, change, machine, markBootstrapped } = await setUp(t);
+  await install();
+  markBootstrapped();
+  let isCutOff = () => machine.calls.includes(NODE);
+  machine.status = () => {
+    const storage = { ...HEALTHY_STORAGE, diverged: ['n2'] };
+    const nodes: NodeStatus[] = [
+      { id: 'n1', role: 'follower', last: 1, applied: 1, digest: '', storage, ...(isCutOff() && { isCutOff: true }) },
+    ];
+    const partitions = [{ partition: 1, leader: 'n2', term: 1, committed: 1, digestIndex: 1, joint: undefined, nodes }];
+    return { isOk: true, output: JSON.stringify(statusJson({ cluster: 'c', acknowledge: 'durable', partitions })) };
+  };
+  for (const keys of [DEBUG, DEBUG, {}]) {
+    await change(keys);
+    await assert.rejects(install(), /ledgerline.service is cut off/);
+  }
+  isCutOff = () => false;
+  await install();
+  assert.deepEqual(await install(), []);
+});
+
+test('a restarted gateway must keep running, respond, and be ready if it was before', async (t) => {
+  const { install, change, machine, markBootstrapped } = await setUp(t);
+  const listenAt = (port: number) => change({ gateway: { args: [`--listen=0.0.0.0:${port}`] } }).then(() => install());
+  machine.probe = async (url) => ({ isOk: url === 'https://127.0.0.1:2/readyz', output: 'FORBIDDEN' });
+  await install();
+  markBootstrapped();
+  for (const port of [1, 2]) await listenAt(port);
+  await assert.rejects(listenAt(3), /gateway.service is not ready: FORBIDDEN/);
+  let restarts = 0;
+  machine.restarts = () => restarts++;
+  await assert.rejects(listenAt(2), /gateway.service has exited/);
+  machine.restarts = () => 0;
+  machine.probe = () => Promise.reject(new Error('refused'));
+  await assert.rejects(install(), /gateway.service does not respond/);
 });

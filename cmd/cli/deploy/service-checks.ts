@@ -1,0 +1,78 @@
+// Fails an installation if a restarted service has a problem that it did not have before, so that a loop over the
+// machines stops at the first one.
+import type { ClusterStatus, NodeStatus } from '@ledgerline/client';
+import { newProblem, type Problem, problemsOf } from '../../shared/status/node-problems.ts';
+import { NODE_UNIT } from './bundle.ts';
+import { type Installation, refusal } from './installation.ts';
+import { bundledConfig, query } from './node-checks.ts';
+
+/** Polls are a second apart. These cover a leader's first upload, and the exit of a service with wrong settings. */
+const STABLE_POLLS = 4;
+/** A problem may last this long, so that a slow start or a brief outage does not fail the installation. */
+const FAILING_POLLS = 30;
+const NOT_READY = 'is not ready';
+/** Never tolerated after a restart, because it hides all other problems. */
+const NO_RESPONSE = 'does not respond';
+
+/** What a unit may report after its restart. `isServing` is whether this machine has a node of a running cluster. */
+export async function knownProblems(installation: Installation, unit: string, { isServing }: { isServing: boolean }): Promise<Problem[]> {
+  if (unit === NODE_UNIT) {
+    const { own, all } = await nodeReports(installation);
+    // Some failures of an archive show only on the leader, which the restart can change.
+    const sharing = all.filter(({ storage }) => storage && own.every((node) => node.storage?.archive?.url === storage.archive?.url));
+    return [...own.flatMap(problemsOf), ...sharing.flatMap(problemsOf).filter(({ failure }) => failure !== undefined)];
+  }
+  const services = installation.record?.services ?? [];
+  const isInstalled = services.some((service) => service.unit === unit);
+  const found = isInstalled ? await readinessProblems(installation, unit, [...services, ...installation.manifest.services]) : undefined;
+  if (found?.every(({ summary }) => summary !== NO_RESPONSE)) return found;
+  // The cluster may be waiting for the next machine.
+  return isServing ? [] : [{ summary: NOT_READY }];
+}
+
+/** Without `isServing`, the other nodes may be stopped, so only failures count. */
+export async function nodeProblems(installation: Installation, { isServing }: { isServing: boolean }): Promise<Problem[]> {
+  const { own, all, isOk, output } = await nodeReports(installation);
+  if (own.length === 0 && (all.length > 0 || !isOk)) return [{ summary: NO_RESPONSE, cause: all.length === 0 ? output : undefined }];
+  return own.flatMap(problemsOf).filter(({ failure }) => isServing || failure !== undefined);
+}
+
+export async function readinessProblems({ machine, manifest }: Installation, unit: string, services = manifest.services) {
+  const url = services.find((service) => service.unit === unit && service.readiness !== undefined)?.readiness;
+  try {
+    const result = url === undefined ? undefined : await machine.probe?.(url);
+    return result?.isOk === false ? [{ summary: NOT_READY, cause: result.output }] : [];
+  } catch {
+    return [{ summary: NO_RESPONSE, cause: url }];
+  }
+}
+
+/** Resolves when the unit runs without a new problem. */
+export async function verify(installation: Installation, unit: string, observe: () => Promise<readonly Problem[]>): Promise<void> {
+  const { machine, record } = installation;
+  const hint = `do not continue with the next machine. See journalctl -u ${unit}, correct the cause, and install this machine again`;
+  // A unit that systemd keeps restarting is active during each attempt.
+  const countRestarts = () => installation.execute(['systemctl', 'show', '--property=NRestarts', '--value', unit]);
+  const restarts = await countRestarts();
+  for (let [stable, failing] = [0, 0]; stable < STABLE_POLLS; ) {
+    await machine.pause();
+    const problem = newProblem(await observe(), record?.unverified[unit] ?? []);
+    if (!(await installation.isActive(unit)) || (await countRestarts()) !== restarts) throw refusal(`${unit} has exited`, hint);
+    stable = problem === undefined ? stable + 1 : 0;
+    if (problem === undefined) continue;
+    const text = [`${unit} ${problem.summary}`, problem.failure ?? problem.cause ?? []].flat().join(': ');
+    if (++failing >= FAILING_POLLS) throw refusal(text, hint);
+    if (failing === STABLE_POLLS) machine.report(`waiting: ${text}`);
+  }
+}
+
+/** What each node reports about each partition. `own` is empty if this machine's node does not respond. */
+async function nodeReports(installation: Installation) {
+  const config = await bundledConfig(installation);
+  const result = await query(installation, config, ['status', '--timeout', '5s', '--output', 'json']);
+  // Without a quorum the command fails, but it still prints the status.
+  const [json] = /^\{"cluster":.*/m.exec(result.output) ?? [];
+  const status: ClusterStatus | undefined = json && JSON.parse(json, (_, value) => value ?? undefined);
+  const all: NodeStatus[] = status?.partitions.flatMap(({ nodes }) => nodes) ?? [];
+  return { ...result, all, own: all.filter(({ id, storage }) => id === config.node.id && storage !== undefined) };
+}
