@@ -240,9 +240,15 @@ package-test: build
 
 ## Test the bundles of `deploy init` on machines with systemd. Not part of test-long
 ## Needs root, cgroup v1, systemd-nspawn, debootstrap, SeaweedFS and PostgreSQL
-systemd-test: build pack
-	@bash test/rigs/systemd.sh up build/packages/ledgerline-[0-9]*.tgz && trap 'bash test/rigs/systemd.sh down' EXIT && \
+systemd-test: build pack build/release-package-e106efe
+	@bash test/rigs/systemd.sh up build/packages/ledgerline-[0-9]*.tgz build/release-package-e106efe/*.tgz && \
+	  trap 'bash test/rigs/systemd.sh down' EXIT && \
 	  bash test/rigs/systemd.sh run $(NODE) --test-reporter=spec build/test/processes/systemd/site.js
+
+# The package of a released commit, built with its own dependencies.
+build/release-package-%:
+	@work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && git archive $* | tar -x -C "$$work" && \
+	  (cd "$$work" && mkdir packed && npm pack --loglevel warn --pack-destination packed) && mkdir -p build && mv "$$work/packed" $@
 
 ## Test the chart and deploy/kubernetes on three kubelets. Needs root. Not part of test-long
 ## ONLY=chaos,manifests selects scenarios of test/processes/kubernetes

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Four Debian machines under a real systemd, on a network without a route out: n1, n2, n3 and ops (also named db).
 # Each has Node.js and npm under /usr/local, and the user `sre` with sudo. /share is common to all of them.
-#   systemd.sh up [PACKAGE.tgz...]      start them. The packages are put in /share, and their dependencies in npm's cache
+#   systemd.sh up [PACKAGE.tgz...]      start them. The packages are put in /share, and their dependencies in npm's cache.
+#                                       For `run`, each is also installed under RIG_DIR/PACKAGE
 #   systemd.sh ssh HOST COMMAND         run a shell command as `sre`
 #   systemd.sh run COMMAND...           run a program of this machine on their network, at 10.95.0.1
 #   systemd.sh off HOST | on HOST       cut the power, or boot again
@@ -10,6 +11,8 @@
 # Variables: RIG_DIR (the state), RIG_BASE (the result of debootstrap, which `down` keeps for the next start).
 source "$(dirname "$0")/common.sh"
 export RIG_BASE=${RIG_BASE:-$RIG_DIR-base}
+# Nothing here writes to /opt, which may hold RIG_BASE or the programs for `run`.
+private_folders='/var/lib /var/log'
 declare -A address=([n1]=10.95.0.11 [n2]=10.95.0.12 [n3]=10.95.0.13 [ops]=10.95.0.14)
 
 # A program that `run` started is already on the network, and can use the other commands too.
@@ -76,7 +79,7 @@ case ${1:-} in
     mkdir -m 1777 "$RIG_DIR/share"
     for package in "${@:2}"; do
       cp "$package" "$RIG_DIR/share/"
-      npm install --global --prefix "$RIG_DIR/scratch" --cache "$RIG_DIR/share/npm" --ignore-scripts "$(realpath "$package")" >>"$RIG_DIR/npm.log" 2>&1
+      npm install --global --prefix "$RIG_DIR/$(basename "$package" .tgz)" --cache "$RIG_DIR/share/npm" --ignore-scripts "$(realpath "$package")" >>"$RIG_DIR/npm.log" 2>&1
     done
     sandbox_start site
     inside start_site

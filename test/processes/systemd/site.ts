@@ -1,5 +1,6 @@
 // Follows the manual on machines with a real systemd, under payments. `make systemd-test` runs this file on the network
 // of test/rigs/systemd.sh, as the operator's workstation. The steps build on each other.
+
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
@@ -14,6 +15,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Ledgerline } from '@ledgerline/client';
 import { stringify } from 'yaml';
 import { issue } from '../../../cmd/shared/authority.ts';
+import { VERSION } from '../../../rpc/version.ts';
 import { checkPayment } from '../../support/deployed-gateway.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { commandsIn, Page, readPage, yamlIn } from '../../support/page.ts';
@@ -26,6 +28,8 @@ const WORKSTATION = '10.95.0.1';
 const HOSTS = ['n1', 'n2', 'n3'];
 const INSTALL = 'docs/operating/first-install.md';
 const RESTORE = 'docs/operating/restore.md#with-bundles';
+const ABANDON = 'docs/operating/fencing.md#abandon-a-restore';
+const RELEASED = '0.5.0';
 const MEMBERS = 'docs/operating/maintenance.md#with-bundles';
 
 const cleanups = new Cleanups();
@@ -118,15 +122,61 @@ function writeCredentials(env = s3.env): void {
   writeFileSync(join(directory, 's3.env'), variables.map((pair) => pair.join('=')).join('\n'));
 }
 
-step('the first installation gives a healthy cluster', async () => {
-  forward(9000, { host: '127.0.0.1', port: Number(new URL(s3.endpoint).port) });
-  writeCredentials();
-  const [install] = commandsIn(readPage(`${INSTALL}#1-install`));
-  for (const host of HOSTS) await shell.run(`ssh ${host} 'cd /share && ${install}'`);
-  edit(yamlIn(INSTALL));
-  await apply();
+const onEach = (command: string) => Promise.all(HOSTS.map((host) => shell.run(`ssh ${host} '${command}'`)));
+
+async function installPackage(version: string): Promise<void> {
+  const [install = ''] = commandsIn(readPage(`${INSTALL}#1-install`));
+  await onEach(`cd /share && ${install.replace(VERSION, version)}`);
+}
+
+async function addService(): Promise<void> {
   await healthy();
   for (const command of commandsIn(readPage(`${INSTALL}#5-add-a-service`))) await asOperator(command);
+}
+
+const asReleased = (command: string) => shell.run(`PATH="$RIG_DIR/ledgerline-${RELEASED}/bin:$PATH"; ${command}`);
+const checkVersion = async (version: string) => assert.match((await healthy()).out, new RegExp(` version ${version}$`, 'm'));
+const refusalOf = async (bundle: string) => (await shell.run(`ssh n1 sudo sh ${bundle}/install.sh`, { exit: 1 })).err;
+
+step(`${RELEASED} installs a site, and revokes a certificate and a token`, async () => {
+  forward(9000, { host: '127.0.0.1', port: Number(new URL(s3.endpoint).port) });
+  writeCredentials();
+  await installPackage(RELEASED);
+  const keys = yamlIn(INSTALL);
+  edit({ ...keys, archive: { ...keys.archive, url: 's3://ledgerline/released' }, gateway: { machines: ['n1'] } });
+  const keep = (name: string) => `${INIT}; cp -r site/n1 ${name}; scp -r ${name} n1:`;
+  await asReleased(`${keep('old-crl')}; . site/operator.env; ledgerline certs revoke payments --dir site/certs
+    ledgerline gateway token create leaked --role writer; ${keep('old-token')}; ledgerline gateway token revoke leaked; ${INIT}`);
+  await onAll(INSTALL_ALL);
+  await addService();
+  await checkVersion(RELEASED);
+});
+
+step('that site is upgraded under payments, and refuses its older bundles', async () => {
+  await installPackage(VERSION);
+  assert.match(await refusalOf('old-crl'), /lacks revocations of certificates/);
+  await underPayments(apply);
+  assert.match(await refusalOf('old-token'), /revoked on this machine: leaked/);
+  await checkVersion(VERSION);
+});
+
+step('the upgrade is rolled back under payments', async () => {
+  await installPackage(RELEASED);
+  await underPayments(() => asReleased(INIT).then(() => onAll(INSTALL_ALL)));
+  await checkVersion(RELEASED);
+  await checkPaidOnce();
+});
+
+step('the first installation gives a healthy cluster', async () => {
+  await onEach(
+    'sudo systemctl stop "ledgerline*" && sudo rm -rf /home/sre/n? /{etc,var/lib,var/log,etc/systemd/system{,/*.wants}}/ledgerline*',
+  );
+  await shell.run('rm -r site');
+  paid.clear();
+  await installPackage(VERSION);
+  edit({ ...yamlIn(INSTALL), gateway: undefined });
+  await apply();
+  await addService();
 });
 
 step('gateways and feeds are added, and a second installation restarts nothing', async () => {
@@ -150,7 +200,10 @@ step('gateways and feeds are added, and a second installation restarts nothing',
   await shell.run('ssh n3 "systemctl is-active ledgerline-verify.timer && sudo systemctl start ledgerline-verify.service"');
 });
 
-step('a renewal takes effect without a restart', async () => {
+step('an expiring certificate fails the check, and a renewal takes effect without a restart', async () => {
+  await issue(certs, { name: 'n1', role: 'node', days: 0.004 }, { isNew: false });
+  await shell.run('cp site/certs/n1.* site/n1/etc/ledgerline; scp -r site/n1 n1:; ssh n1 sudo sh n1/install.sh');
+  assert.match((await shell.repeat('. site/operator.env; ledgerline status --check', { exit: 1 })).out, /! the certificate of 'n1'/);
   for (const name of HOSTS) await issue(certs, { name, role: 'node', days: 0.01 }, { isNew: false });
   await underPayments(async () => {
     assert.doesNotMatch(await apply(), /started/);
@@ -172,10 +225,49 @@ step('a read-only credential is refused, and a changed setting restarts each nod
   }),
 );
 
+step('a change that breaks the gateway, a feed or the archive stops at the first machine', () =>
+  underPayments(async () => {
+    const { gateway, mirrors, archive } = site;
+    writeFileSync(join(directory, 'wrong.url'), `postgres://postgres@${WORKSTATION}:5433/postgres`);
+    for (const [keys, message] of [
+      [{ gateway: { ...Object(gateway), args: ['--issuers=/etc/missing.yaml'] } }, /ledgerline-gateway.service has exited/],
+      [{ mirrors: { books: { databaseFile: 'wrong.url' } } }, /ledgerline-feed@books.service is not ready/],
+      [{ archive: { ...Object(archive), url: 's3://ledgerline/released' } }, /ledgerline.service cannot archive/],
+    ] as const) {
+      edit(keys);
+      await shell.run(`${INIT}; scp -r site/n1 n1:`);
+      assert.match(await refusalOf('n1'), message);
+      edit({ gateway, mirrors, archive });
+    }
+    await apply();
+    await healthy();
+  }),
+);
+
 step('every service returns after a power cut of all machines', async () => {
   await underPayments(async () => {
     for (const action of ['off', 'on']) for (const host of HOSTS) await shell.run(`${RIG} ${action} ${host}`);
   });
+  await checkPaidOnce();
+  await checkFeeds();
+});
+
+step('old data does not serve after a restore, until the restore is abandoned', async () => {
+  const { archive } = site;
+  await shell.run(new Page(RESTORE).next('for host'));
+  edit({ ...yamlIn(RESTORE), archive: { ...Object(archive), url: 's3://ledgerline/abandoned' } });
+  await apply('restore.sh');
+  await healthy();
+  await onEach('sudo systemctl stop ledgerline && sudo rm -r /var/lib/ledgerline && sudo mv /var/lib/ledgerline{.old,}');
+  await onEach('sudo systemctl start ledgerline');
+  for (const host of HOSTS)
+    await shell.repeat(`. site/operator.env; ledgerline transfer --key fenced --from bank --to shop --amount 1.00 \\
+      --url ledgerline://${host}:7401 --timeout 3s 2>&1 | grep 'a restore has replaced this cluster'`);
+  await onEach('sudo systemctl stop ledgerline');
+  edit({ archive, restore: undefined });
+  const [init = '', loop = ''] = commandsIn(readPage(ABANDON)).slice(-2);
+  await shell.run(init);
+  await onAll(loop);
   await checkPaidOnce();
   await checkFeeds();
 });
