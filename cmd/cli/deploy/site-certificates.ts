@@ -31,7 +31,7 @@ export async function renewCertificates(site: Site, directory: string): Promise<
   const notes: string[] = [];
   for (const one of wanted) {
     const reason = await issueIfDue(directory, { ...one, ...tls });
-    // Nobody expects the expiry of a certificate that is much shorter than tls.days.
+    // A certificate that is much shorter than tls.days would expire before the operator expects it.
     const isShort = expiryOf([read(one.name)]) < Math.min(Date.now() + (tls.days * DAY_MS) / 2, expiryOf([ca]));
     if (isShort) await issue(directory, { ...one, ...tls }, { isNew: false });
     if (isShort || reason !== undefined) issued.push(one.name);

@@ -169,7 +169,7 @@ step('the upgrade is rolled back under payments', async () => {
 
 step('the first installation gives a healthy cluster', async () => {
   await onEach(
-    'sudo systemctl stop "ledgerline*" && sudo rm -rf /home/sre/n? /{etc,var/lib,var/log,etc/systemd/system{,/*.wants}}/ledgerline*',
+    'sudo systemctl stop "ledgerline*" && sudo rm -rf n? /{etc,var/lib,var/log,etc/systemd/system{,/*.wants}}/ledgerline*',
   );
   await shell.run('rm -r site');
   paid.clear();
