@@ -148,7 +148,7 @@ function createApp(parts: Parts): FastifyInstance {
   const { settings, log, audit, tokens, issuers, https, identity, pool, readiness, connections, closing } = parts;
   const { limits, isBehindProxy } = settings;
   const certificates = settings.https?.clientCa === undefined ? undefined : https;
-  const credentials = { tokens, issuers, certificates, anonymous: anonymousCaller(identity) };
+  const credentials = { tokens, issuers, certificates, anonymous: settings.testCaller ?? anonymousCaller(identity) };
   identity?.follow(() => {
     credentials.anonymous = anonymousCaller(identity);
   });

@@ -55,6 +55,8 @@ export interface ClusterSettings {
 }
 
 export interface GatewaySettings {
+  /** The caller of every request, in a gateway of `dev --memory`. */
+  readonly testCaller?: { readonly name: string; readonly role: 'scoped' };
   readonly cluster: ClusterSettings;
   /** An IPv6 `host` has no brackets. Port 0 selects a free port. */
   readonly listen: { readonly host: string; readonly port: number };

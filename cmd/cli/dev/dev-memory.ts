@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemoryLedgerClock } from '@ledgerline/client/testing';
 import type { FastifyInstance } from 'fastify';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { startGateway } from '../../gateway/gateway.ts';
+import { type Gateway, startGateway } from '../../gateway/gateway.ts';
 import { openGatewayLog } from '../../gateway/gateway-log.ts';
 import { memoryLedger } from '../../testkit/memory-ledger.ts';
 import type { Context } from '../common/context.ts';
@@ -25,9 +25,17 @@ interface MemoryOptions {
 /** Resolves after an interrupt, the end of a piped input, or the exit of the parent. */
 export async function serveFromMemory({ partitions, parentPid, render }: MemoryOptions, context: Context): Promise<void> {
   await using memory = await memoryLedger({ partitions });
-  const controls = new Controls(memory.clock);
   const settings = devGatewaySettings(memory.url, { timeZone: context.timeZone?.name, strictLevel: context.strictLevel ?? 0 });
-  const gateway = await startGateway(settings, openGatewayLog(process.stderr.fd, 'warn'), (app) => controls.attachTo(app));
+  const log = openGatewayLog(process.stderr.fd, 'warn');
+  const gateways = new Map<string | undefined, Promise<Gateway>>();
+  const gatewayFor = (name?: string): Promise<Gateway> => {
+    const caller = name === undefined ? {} : { testCaller: { name, role: 'scoped' as const } };
+    const started = gateways.get(name) ?? startGateway({ ...settings, ...caller }, log, (app) => controls.attachTo(app));
+    gateways.set(name, started);
+    return started;
+  };
+  const controls = new Controls(memory.clock, gatewayFor);
+  const gateway = await gatewayFor();
   const inputEnded = new AbortController();
   const signal = AbortSignal.any([context.signal, inputEnded.signal]);
   // A background job has /dev/null, whose end must not stop it, or a terminal, which it must not read.
@@ -41,15 +49,17 @@ export async function serveFromMemory({ partitions, parentPid, render }: MemoryO
     while (!signal.aborted && process.ppid === parentPid) await sleep(PARENT_POLL_MS, undefined, { signal }).catch(() => undefined);
   } finally {
     input?.destroy();
-    await gateway.close(DRAIN_MS);
+    await Promise.all([...gateways.values()].map(async (started) => (await started).close(DRAIN_MS)));
   }
 }
 
 class Controls {
   readonly #clock: MemoryLedgerClock;
+  readonly #gatewayFor: (scopedCaller: string) => Promise<Gateway>;
   #responsesToDrop = 0;
 
-  constructor(clock: MemoryLedgerClock) {
+  constructor(clock: MemoryLedgerClock, gatewayFor: (scopedCaller: string) => Promise<Gateway>) {
+    this.#gatewayFor = gatewayFor;
     this.#clock = clock;
   }
 
@@ -68,17 +78,23 @@ class Controls {
   async serve(lines: AsyncIterable<string>, render: Renderer): Promise<void> {
     for await (const line of lines) {
       const reply = await this.#execute(line.trim()).then(
-        () => ({ ok: true, now: this.#clock.now() }),
+        (fields) => ({ ok: true, now: this.#clock.now(), ...fields }),
         (error: unknown) => ({ ok: false, error: messageOf(error) }),
       );
       render.document(reply, () => JSON.stringify(reply));
     }
   }
 
-  async #execute(command: string): Promise<void> {
+  async #execute(command: string): Promise<{ readonly http?: string }> {
+    const name = /^scoped (.+)$/.exec(command)?.[1];
+    if (name !== undefined) return { http: (await this.#gatewayFor(name)).url };
     const ms = /^advance (\d+)$/.exec(command)?.[1];
     if (ms !== undefined) await this.#clock.advance(Number(ms));
     else if (command === 'drop-next-response') this.#responsesToDrop++;
-    else throw new Error('expected `drop-next-response`, or `advance` and a whole number of milliseconds that is not negative');
+    else
+      throw new Error(
+        'expected `drop-next-response`, `scoped` and a name, or `advance` and a whole number of milliseconds that is not negative',
+      );
+    return {};
   }
 }
