@@ -64,6 +64,9 @@ set_up_debian_programs() {
   # Maven builds the Java client offline, from Debian's repository.
   local maven=(maven libjackson2-databind-java junit5 libsurefire-java libmaven-{compiler,resources,jar}-plugin-java)
   dpkg -s "${maven[@]}" >/dev/null 2>&1 || packages+=("${maven[@]}")
+  # The PostgreSQL drivers of the Java and Go examples.
+  local drivers=(libpostgresql-jdbc-java golang-github-lib-pq-dev)
+  dpkg -s "${drivers[@]}" >/dev/null 2>&1 || packages+=("${drivers[@]}")
   [ "${#packages[@]}" = 0 ] || install "${packages[@]}"
 }
 
@@ -73,7 +76,7 @@ set_up_conda_programs() {
     nodejs=26                                # the newest LTS version
     go-nocgo staticcheck                     # the Go client
     python=3.10 httpx                        # the Python client, on its oldest version
-    mypy ruff hatchling pip                  # its checks and its wheel
+    mypy ruff hatchling pip psycopg          # its checks, its wheel and its examples
     grpcurl                                  # server reflection
     oauth2-proxy                             # the sign-on proxy in front of the console
     seaweedfs                                # the S3 server of the archive's tests

@@ -30,6 +30,7 @@ func (c *Client) TransferMany(ctx context.Context, transfers []BatchTransfer) []
 	encoded := make([][]byte, len(transfers))
 	var unsettled *Error
 	for i, transfer := range transfers {
+		c.keyWarnings.inspect(transfer.Key)
 		var failure *Error
 		if encoded[i], failure = encodeWrite(transfer.Key, transfer); failure != nil {
 			unsettled = c.writeError(transfer.Key, failure)
@@ -120,7 +121,7 @@ func (c *Client) sendBatch(ctx context.Context, transfers []BatchTransfer, encod
 	for i, result := range results {
 		if result == (TransferResult{}) {
 			failure := c.writeError(transfers[i].Key, cmp.Or(failures[i], last))
-			failure.kind = ErrUnsettled // An error of the whole request settles none of its keys.
+			failure.Kind = ErrUnsettled.Error() // An error of the whole request settles none of its keys.
 			results[i].Err, first = failure, cmp.Or(first, failure)
 		}
 	}

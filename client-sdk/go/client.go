@@ -11,7 +11,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -46,6 +45,10 @@ type Config struct {
 	Deadline time.Duration
 	// AttemptTimeout limits one attempt, including its body. Raise it for long reports. Default: 15 seconds.
 	AttemptTimeout time.Duration
+	// CAFile is a PEM file with the CA of the gateways. It overrides TLS, and is reloaded when it changes.
+	CAFile string
+	// CertFile and KeyFile are PEM files with a client certificate and its key. They are handled like CAFile.
+	CertFile, KeyFile string
 }
 
 // Client accesses one partition of a ledger. It is safe for concurrent use.
@@ -56,13 +59,14 @@ type Client struct {
 
 // backend is the state that the clients of all partitions share.
 type backend struct {
-	config   Config
-	urls     []string
-	http     http.Client
-	silence  time.Duration
-	gateways gatewayChoice
-	lifetime context.Context
-	stop     context.CancelFunc
+	config      Config
+	urls        []string
+	http        http.Client
+	silence     time.Duration
+	gateways    gatewayChoice
+	keyWarnings keyWarnings
+	lifetime    context.Context
+	stop        context.CancelFunc
 }
 
 // New returns a client for partition 1. It does not connect until the first call.
@@ -86,14 +90,9 @@ func New(config Config) (*Client, error) {
 	if config.HTTPClient != nil {
 		b.http = *config.HTTPClient
 	} else {
-		// This transport uses HTTP/1.1, so an attempt that times out also discards its connection.
-		b.http.Transport = &http.Transport{
-			Proxy:               http.ProxyFromEnvironment,
-			DialContext:         (&net.Dialer{Timeout: connectTimeout}).DialContext,
-			TLSClientConfig:     config.TLS.Clone(),
-			TLSHandshakeTimeout: connectTimeout,
-			MaxIdleConnsPerHost: maxIdleConnections,
-			IdleConnTimeout:     idleTimeout,
+		var err error
+		if b.http.Transport, err = newTransport(config); err != nil {
+			return nil, invalid(err, "correct CAFile, CertFile or KeyFile")
 		}
 	}
 	b.http.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
@@ -107,7 +106,9 @@ func (c Config) validate() error {
 		return errors.New("at least one URL is required")
 	case c.Token != "" && c.TokenFile != "", c.TokenFunc != nil && c.Token+c.TokenFile != "":
 		return errors.New("only one of Token, TokenFile and TokenFunc can be set")
-	case c.TLS != nil && c.HTTPClient != nil:
+	case c.KeyFile != "" && c.CertFile == "":
+		return errors.New("with KeyFile, CertFile is required")
+	case (c.TLS != nil || c.CAFile+c.CertFile != "") && c.HTTPClient != nil:
 		return errors.New("with HTTPClient, TLS must be set on its transport")
 	case c.Deadline < 0 || c.AttemptTimeout < 0:
 		return errors.New("neither Deadline nor AttemptTimeout can be negative")

@@ -183,3 +183,20 @@ func TestTokenFileHoldsOneToken(t *testing.T) {
 		}
 	}
 }
+
+func TestResolveErrorNeverGuessesAKeyOrPartition(t *testing.T) {
+	client := serve(t, func(http.ResponseWriter, *http.Request) { t.Error("a request was sent") })
+	for _, cause := range []error{nil, context.Canceled, &Error{Key: "k"}, &Error{Partition: 1}, &Error{Key: "\ufffd", Partition: 1}} {
+		if _, err := client.ResolveError(context.Background(), cause); !errors.Is(err, ErrUnsettled) {
+			t.Errorf("ResolveError(%v) = %v", cause, err)
+		}
+	}
+}
+
+func TestAFileNeedsAByteSlice(t *testing.T) {
+	client := serve(t, func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Content-Disposition", "attachment") })
+	err := client.Request(context.Background(), Request{Path: "/v1/movements"}, new(string))
+	if err == nil || !strings.Contains(err.Error(), "*[]byte") {
+		t.Errorf("Request = %v", err)
+	}
+}

@@ -19,7 +19,7 @@ var (
 	// ErrKeyReused means that a different request committed under the key. The payment may have been made.
 	ErrKeyReused = errors.New("key reused")
 	// ErrUnsettled means that the write may have committed, or may still commit. Repeat it with the same key, or call
-	// [Client.Resolve].
+	// [Client.ResolveError].
 	ErrUnsettled = errors.New("outcome unknown")
 	// ErrNotFound means that the subject of a read does not exist.
 	ErrNotFound = errors.New("not found")
@@ -29,19 +29,19 @@ var errNoKey = errors.New("an idempotency key is required")
 
 const maxExcerptBytes = 200
 
-// Error describes a failed call. Use [errors.As] to obtain it.
+// Error describes a failed call. Use [errors.As] to obtain it. A copy through encoding/json lacks only the cause.
 type Error struct {
 	Key       string // The idempotency key of a write.
 	Partition int
-	Code      string // The gateway's code, or the client's INVALID, DEADLINE, ABORTED or CLOSED.
+	Code      string // The gateway's code, or the client's INVALID, UNAUTHENTICATED, DEADLINE, ABORTED or CLOSED.
 	Message   string
 	Hint      string   // The next step.
 	Reason    string   // The reason for a decline, such as "INSUFFICIENT_FUNDS".
 	Offset    int64    // With ErrKeyReused, the transaction that has the key.
 	Retryable bool     // Whether the same call can succeed later without a correction.
 	Problem   *Problem // The gateway's problem document, or nil.
+	Kind      string   // The text of the kind that [errors.Is] matches, or empty.
 
-	kind   error
 	cause  error
 	status int
 }
@@ -51,9 +51,9 @@ func (e *Error) Error() string {
 	if e.Key != "" {
 		text += fmt.Sprintf("key %q: ", e.Key)
 	}
-	if e.kind == ErrUnsettled && e.Key != "" {
+	if e.Is(ErrUnsettled) && e.Key != "" {
 		text += "outcome unknown, keep the same key: "
-	} else if e.kind == ErrUnsettled && e.cause != errNoKey {
+	} else if e.Is(ErrUnsettled) && e.cause != errNoKey {
 		text += "outcome unknown: "
 	}
 	text += e.summary()
@@ -66,13 +66,19 @@ func (e *Error) Error() string {
 func (e *Error) summary() string { return strings.TrimPrefix(e.Code+": "+e.Message, ": ") }
 
 // Is reports whether target is the kind of e.
-func (e *Error) Is(target error) bool { return target == e.kind }
+func (e *Error) Is(target error) bool {
+	switch target {
+	case ErrDeclined, ErrVoided, ErrKeyReused, ErrUnsettled, ErrNotFound:
+		return e.Kind == target.Error()
+	}
+	return false
+}
 
 // Unwrap returns the cause. After a deadline or cancellation, it wraps both the context's error and the last failure.
 func (e *Error) Unwrap() error { return e.cause }
 
 func (e *Error) isSettled() bool {
-	return e.kind == ErrDeclined || e.kind == ErrVoided || e.kind == ErrKeyReused
+	return e.Is(ErrDeclined) || e.Is(ErrVoided) || e.Is(ErrKeyReused)
 }
 
 func invalid(cause error, hint string) *Error {
@@ -110,18 +116,18 @@ func (p *Problem) toError(status int) *Error {
 	e.status = status
 	switch {
 	case p.Code == "DECLINED":
-		e.kind = ErrDeclined
+		e.Kind = ErrDeclined.Error()
 	case p.Code == "VOID":
-		e.kind = ErrVoided
+		e.Kind = ErrVoided.Error()
 	case p.Code == "KEY_REUSED":
-		e.kind = ErrKeyReused
+		e.Kind = ErrKeyReused.Error()
 	case p.Code == "WRONG_CLUSTER":
 	// A retry on another gateway could hide that the cluster was restored.
 	case status == http.StatusUnauthorized, status == http.StatusRequestTimeout, status == http.StatusTooManyRequests,
 		status >= http.StatusInternalServerError:
 		e.Retryable = true
 	case p.Code == "NOT_FOUND" && !strings.HasPrefix(p.Detail, "there is no route"):
-		e.kind = ErrNotFound
+		e.Kind = ErrNotFound.Error()
 	}
 	return e
 }
@@ -132,7 +138,7 @@ func (c *Client) writeError(key string, failure *Error) *Error {
 	e := *failure
 	e.Key, e.Partition = key, c.partition
 	if !e.isSettled() {
-		e.kind = ErrUnsettled
+		e.Kind = ErrUnsettled.Error()
 	}
 	return &e
 }

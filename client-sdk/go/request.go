@@ -24,6 +24,8 @@ type Request struct {
 
 // Request calls a route that returns a JSON object, with the usual retries, and decodes the object into result unless
 // that is nil. It sends the client's partition with every write, and with a read if it is not 1.
+//
+// For a file, such as a CSV export, result must be a *[]byte.
 func (c *Client) Request(ctx context.Context, request Request, result any) error {
 	call := call{method: strings.ToUpper(cmp.Or(request.Method, http.MethodGet)), path: request.Path, key: request.Key}
 	if !strings.HasPrefix(call.path, "/") || strings.ContainsAny(call.path, "?#") {
@@ -46,6 +48,10 @@ func (c *Client) Request(ctx context.Context, request Request, result any) error
 			return c.callError(call, invalid(err, "correct the body"))
 		}
 	}
+	var file []byte
+	if call.method == http.MethodGet {
+		call.onFile = func(content []byte) { file = content }
+	}
 	body, err := fetch(ctx, c, call, func(body *json.RawMessage) bool {
 		if call.key == "" {
 			return (*body)[0] == '{'
@@ -54,6 +60,14 @@ func (c *Client) Request(ctx context.Context, request Request, result any) error
 	})
 	if err != nil || result == nil {
 		return err
+	}
+	if body == nil {
+		target, ok := result.(*[]byte)
+		if !ok || target == nil {
+			return c.callError(call, invalid(errors.New("the response is a file"), "pass a *[]byte as the result"))
+		}
+		*target = file
+		return nil
 	}
 	if err := json.Unmarshal(*body, result); err != nil {
 		return c.callError(call, invalid(err, "pass a pointer to a type that fits the response"))

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -29,6 +31,7 @@ type call struct {
 	key          string
 	body         []byte
 	lastEventID  string
+	onFile       func([]byte) // If set, it receives a response that is an attachment.
 }
 
 // retrier holds the retry state of one call or tail.
@@ -40,6 +43,7 @@ type retrier struct {
 	backoff      time.Duration
 	retryAfter   time.Duration
 	unauthorized int
+	untrusted    map[int]bool // The gateways whose certificate failed verification at their last attempt.
 	last         *Error
 }
 
@@ -50,6 +54,7 @@ func (r *retrier) run(ctx context.Context, attempt func() *Error) *Error {
 	for ctx.Err() == nil {
 		r.retryAfter = 0
 		failure := attempt()
+		r.checkTrust(failure)
 		r.record(ctx, failure)
 		if failure == nil || !failure.Retryable {
 			return failure
@@ -70,6 +75,21 @@ func (r *retrier) run(ctx context.Context, attempt func() *Error) *Error {
 		}
 	}
 	return r.interrupted(ctx.Err())
+}
+
+// checkTrust makes a failed verification final once every gateway has had one.
+func (r *retrier) checkTrust(failure *Error) {
+	switch {
+	case failure == nil || !errors.As(failure, new(*tls.CertificateVerificationError)):
+		delete(r.untrusted, r.gateway)
+	case r.untrusted == nil:
+		r.untrusted = map[int]bool{r.gateway: true}
+	case len(r.untrusted) < len(r.urls):
+		r.untrusted[r.gateway] = true
+	default:
+		failure.Code, failure.Retryable = "UNAUTHENTICATED", false
+		failure.Hint = "no gateway has a trusted certificate, so check the CA and the URLs"
+	}
 }
 
 // record reports the result of an attempt to the choice of gateways, and selects the gateway for a retry.
@@ -175,6 +195,7 @@ func parseRetryAfter(header string) time.Duration {
 
 // do retries a call within the deadline. It passes the body of each 200 response to accept.
 func (b *backend) do(ctx context.Context, call call, accept func(body []byte) *Error) *Error {
+	b.keyWarnings.inspect(call.key)
 	ctx, release := b.untilClosed(ctx)
 	defer release()
 	ctx, cancel := context.WithTimeout(ctx, b.config.Deadline)
@@ -191,11 +212,16 @@ func (b *backend) do(ctx context.Context, call call, accept func(body []byte) *E
 		if failure != nil {
 			return failure
 		}
+		if call.onFile != nil && strings.HasPrefix(response.Header.Get("Content-Disposition"), "attachment") {
+			call.onFile(body)
+			return nil
+		}
 		return accept(body)
 	})
 }
 
 // fetch retries a call until its response is a valid T. A proxy can send a 200 of its own.
+// The value is nil if call.onFile received the response.
 func fetch[T any](ctx context.Context, c *Client, call call, isValid func(*T) bool) (*T, error) {
 	var value *T
 	failure := c.do(ctx, call, func(body []byte) *Error {

@@ -63,7 +63,7 @@ func (c *Client) Submit(ctx context.Context, key string, transaction NewTransact
 }
 
 // Resolve returns the final outcome of a key in this partition. If nothing has committed under the key, it voids it.
-// A decline also has the Kind "committed", so check Declined. The key can contain any bytes.
+// A decline has the Kind "void", and its reason is in Declined. The key can contain any bytes.
 func (c *Client) Resolve(ctx context.Context, key string) (*KeyResolution, error) {
 	call := call{method: http.MethodPost, path: "/v1/keys/-/resolve", query: c.keyQuery(key), body: []byte("{}")}
 	result, err := fetch(ctx, c, call, func(r *KeyResolution) bool { return r.Kind == "committed" || r.Kind == "void" })
@@ -72,6 +72,17 @@ func (c *Client) Resolve(ctx context.Context, key string) (*KeyResolution, error
 		failure.Key = key
 	}
 	return result, err
+}
+
+// ResolveError is like [Client.Resolve], but takes the key and the partition from the error of one write.
+func (c *Client) ResolveError(ctx context.Context, err error) (*KeyResolution, error) {
+	var failure *Error
+	// encoding/json replaces invalid UTF-8 with U+FFFD. Resolving the altered key would report a payment as void.
+	if !errors.As(err, &failure) || failure == nil || failure.Key == "" || failure.Partition < 1 || strings.Contains(failure.Key, "\ufffd") {
+		cause := errors.New("the error does not identify a key and a partition")
+		return nil, c.writeError("", invalid(cause, "repeat the call, or resolve its key in its partition"))
+	}
+	return c.Partition(failure.Partition).Resolve(ctx, failure.Key)
 }
 
 func (c *Client) post(ctx context.Context, path, key string, model json.Marshaler) (*Receipt, error) {

@@ -13,6 +13,9 @@ export const SYSTEM_PYTHON = '/usr/bin/python3';
 export const CLIENT_PYTHON = process.env.LEDGERLINE_PYTHON ?? 'python3';
 /** The dependencies of the Java client, from Debian. */
 export const JACKSON_JARS = ['databind', 'core', 'annotations'].map((name) => `/usr/share/java/jackson-${name}.jar`);
+/** Debian's PostgreSQL drivers, for the examples of the Java and Go clients. */
+export const POSTGRES_JAR = '/usr/share/java/postgresql.jar';
+export const POSTGRES_GO_MODULE = '/usr/share/gocode/src/github.com/lib/pq';
 /** Debian's Maven repository. Maven writes to its repository, so tests use a copy. */
 export const MAVEN_REPOSITORY = '/usr/share/maven-repo';
 /** A Node.js binary with `node:sqlite`. */
@@ -67,7 +70,9 @@ const PROBES = {
   Python: () => /Python 3\.(9|\d\d)/.test(outputOf('python3', '--version')),
   'protobuf for Python': () => succeeds(SYSTEM_PYTHON, '-c', 'import google.protobuf'),
   httpx: () => hasPythonModules('httpx'),
-  'Python tools': () => hasPythonModules('httpx', 'mypy', 'ruff', 'hatchling', 'pip'),
+  'Python tools': () => hasPythonModules('httpx', 'mypy', 'ruff', 'hatchling', 'pip', 'psycopg'),
+  pgJDBC: () => existsSync(POSTGRES_JAR),
+  'lib/pq': () => existsSync(POSTGRES_GO_MODULE),
   Go: () => /go1\.(2[3-9]|[3-9]\d)/.test(outputOf('go', 'version')),
   staticcheck: () => areOnPath('staticcheck'),
   Java: () => /javac (1[7-9]|[2-9]\d)/.test(outputOf('javac', '--version')),

@@ -24,8 +24,9 @@ const (
 
 // Config holds the optional settings of a [TestLedger].
 type Config struct {
-	Command    []string // Default: $LEDGERLINE_BIN, or ledgerline on the PATH.
-	Partitions int      // Default: 1.
+	Command     []string // Default: $LEDGERLINE_BIN, or ledgerline on the PATH.
+	Partitions  int      // Default: 1.
+	StrictLevel int      // The gateway's --strict-level. Default: $LEDGERLINE_STRICT_LEVEL, or 0.
 }
 
 // TestLedger is a "ledgerline dev --memory" process. Its methods call t.Fatal on failure.
@@ -55,6 +56,9 @@ func New(t testing.TB, config *Config) *TestLedger {
 		command = []string{cmp.Or(os.Getenv("LEDGERLINE_BIN"), "ledgerline")}
 	}
 	command = append(command, "dev", "--memory", "-o", "json", "--partitions", strconv.Itoa(cmp.Or(config.Partitions, 1)))
+	if config.StrictLevel != 0 {
+		command = append(command, "--strict-level", strconv.Itoa(config.StrictLevel))
+	}
 	l := &TestLedger{t: t, process: exec.Command(command[0], command[1:]...)}
 	l.process.Stderr = os.Stderr
 	stdout, err := l.process.StdoutPipe()
@@ -79,6 +83,12 @@ func New(t testing.TB, config *Config) *TestLedger {
 	l.check(err)
 	t.Cleanup(func() { l.Client.Close() })
 	return l
+}
+
+// ScopedURL returns a URL at which every request comes from the named scoped caller. Set its grant through Client.
+func (l *TestLedger) ScopedURL(name string) string {
+	l.t.Helper()
+	return l.control("scoped " + name).HTTP
 }
 
 // DropNextResponse makes the ledger execute the next write, and then close its connection without a response.

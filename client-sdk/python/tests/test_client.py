@@ -1,7 +1,9 @@
 """Tests what is specific to Python. The conformance suite covers the outcome rules."""
 
 import asyncio
+import gc
 import io
+import json
 import os
 import pickle
 import signal
@@ -18,7 +20,15 @@ from typing import Any
 
 import httpx
 
-from ledgerline_client import AsyncLedgerline, Declined, GeneratedKey, Ledgerline, TestLedger, Unsettled
+from ledgerline_client import (
+    AsyncLedgerline,
+    Declined,
+    GeneratedKey,
+    Ledgerline,
+    LedgerlineError,
+    TestLedger,
+    Unsettled,
+)
 from ledgerline_client.models import Receipt
 
 
@@ -127,6 +137,9 @@ class ClientTest(unittest.TestCase):
         self.assertRaisesRegex(TypeError, "'amont'", untyped.capture, key="k", hold="h", amont=1)
         self.assertRaisesRegex(TypeError, "'prefx'", untyped.list, prefx="a")
         self.assertRaisesRegex(TypeError, "a key is", untyped.resolve, None)
+        self.assertRaisesRegex(ValueError, "has no key", untyped.resolve, Unsettled("only a message"))
+        self.assertRaisesRegex(TypeError, "the tag 'order' is a str", self.pay, "k", tags={"order": 17})
+        self.assertRaisesRegex(TypeError, "to is a str", self.pay, "k", to=17)
         self.assertRaisesRegex(TypeError, "an id is", untyped.get, None)
         self.assertRaisesRegex(ValueError, "is empty", untyped.tail, accounts=[])
         self.assertRaisesRegex(ValueError, "is empty", untyped.tail, accounts=set())
@@ -145,6 +158,70 @@ class ClientTest(unittest.TestCase):
         copy = pickle.loads(pickle.dumps(caught.exception))
         self.assertEqual((type(copy), str(copy)), (Declined, str(caught.exception)))
         self.assertEqual((copy.key, copy.partition, copy.reason), ("pickle", 2, "INSUFFICIENT_FUNDS"))
+
+    def test_an_error_with_any_key_is_rebuilt_from_its_args(self) -> None:
+        for key in ("text", b"\xff", GeneratedKey("00ff"), None):
+            error = Unsettled("lost", code="C", hint="h", key=key, partition=2, retryable=True, problem={"offset": 7})
+            copy = Unsettled(*json.loads(json.dumps(error.args)))
+            self.assertEqual((vars(copy), copy.args, str(copy)), (vars(error), error.args, "lost (h)"))
+
+    def test_a_call_that_is_cancelled_at_any_point_leaves_no_connection_in_use(self) -> None:
+        async def cancel_at_each_step(scheme: str) -> None:
+            connections = set()
+
+            async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+                connections.add(writer)
+                with suppress(OSError, EOFError):
+                    await reader.readuntil(b"\r\n\r\n")  # A TLS handshake gets no response.
+                    writer.write(b"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\n{}")
+                    await reader.read()
+                writer.close()
+                connections.remove(writer)
+
+            server = await asyncio.start_server(serve, "127.0.0.1", 0)
+            async with server, AsyncLedgerline(f"{scheme}://127.0.0.1:{server.sockets[0].getsockname()[1]}") as ledger:
+                for steps in range(50):
+                    call = asyncio.create_task(ledger.request("GET", "/v1/status"))
+                    for _ in range(steps):
+                        await asyncio.sleep(0)
+                    while call.cancel():
+                        await asyncio.wait([call], timeout=1)
+                for _ in range(50):
+                    gc.collect()  # anyio drops a socket without closing it, if it connects as its task is cancelled.
+                    await asyncio.sleep(0.1)
+                    if not connections:
+                        break
+                self.assertEqual(len(connections), 0)
+
+        for scheme in ("http", "https"):
+            asyncio.run(cancel_at_each_step(scheme))
+
+    def test_a_test_ledger_can_be_strict_and_scoped(self) -> None:
+        with (
+            TestLedger(strict_level=2) as server,
+            Ledgerline(server.url) as admin,
+            Ledgerline(server.scoped_url("cards")) as cards,
+        ):
+            admin.open(accounts=[{"id": id, "asset": "EUR/2"} for id in ("own", "other")])
+            admin.request("PUT", "/v1/grants/cards", key="grant", body={"keyPrefix": "cards:", "read": ["own"]})
+            self.assertIsNotNone(cards.get("own"))
+            self.assertRaisesRegex(LedgerlineError, "FORBIDDEN", cards.get, "other")
+            with self.assertLogs("ledgerline_client", "WARNING"):
+                self.assertRaisesRegex(Unsettled, "INVALID", admin.release, key="order-undefined", hold="h")
+
+    def test_a_list_does_not_end_after_an_error(self) -> None:
+        async def read(id: str) -> None:
+            async with AsyncLedgerline(self.server.url) as ledger:
+                lines, async_lines = self.ledger.statement(id), ledger.partition(2).statement(id)
+                self.assertRaises(LedgerlineError, next, lines)
+                with self.assertRaises(LedgerlineError):
+                    await anext(async_lines)
+                self.ledger.open(id=id, asset="EUR/2")
+                self.pay("late", to=id)
+                self.assertEqual([line.key for line in lines], ["late"])
+                self.assertEqual([line.key async for line in async_lines], ["late"])
+
+        asyncio.run(read("opened-late"))
 
     def test_large_transfers_are_split_into_batches(self) -> None:
         sizes: list[int] = []
@@ -168,11 +245,11 @@ class ClientTest(unittest.TestCase):
 
     @unittest.skipUnless(hasattr(os, "fork"), "needs fork")
     def test_a_forked_process_has_its_own_connections(self) -> None:
-        inherited = self.ledger._transport._http
+        inherited = self.ledger._transport._pool._idle[-1]
         if (child := os.fork()) == 0:
             try:
                 self.pay("fork")
-                os._exit(self.ledger._transport._http is inherited)
+                os._exit(self.ledger._transport._pool._idle[-1] is inherited)
             finally:
                 os._exit(2)
         self.assertEqual(os.waitpid(child, 0)[1], 0)

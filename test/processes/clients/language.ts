@@ -8,6 +8,7 @@ export interface Project {
   /** One driver for each name in `Language.clients`. */
   driver(client: string): Promise<Command>;
   service(): Promise<Command>;
+  follower(): Promise<Command>;
   benchmark(client: string): Promise<Command>;
   /** Runs a unit test of this project that uses `TestLedger`. */
   testWithLedger(): Promise<void>;
@@ -32,6 +33,8 @@ export interface Language {
   /** Bugs are tested with the first client. */
   readonly clients: readonly [string, ...string[]];
   readonly bugs: readonly ClientBug[];
+  /** The example that follows the log into PostgreSQL, and the result of `needs` for it. */
+  readonly follower: { readonly file: string; readonly skip: string | false };
   lint(source: string): Promise<void>;
   unitTests(source: string): Promise<void>;
   /** Builds the package, and installs it in the empty directory `project`. */

@@ -32,6 +32,8 @@ export interface ScriptedProxy {
   readonly urls: readonly string[];
   /** Applies the faults of the step from now on, and returns the list in which its attempts are recorded. */
   begin(step: Step): readonly Attempt[];
+  /** The number of requests that have neither a complete response nor a closed connection. */
+  pendingCount(): number;
 }
 
 /** Serves HTTP on a free port, and returns the URL. */
@@ -45,9 +47,12 @@ export async function serve(scope: CleanupScope, listener: RequestListener): Pro
 export async function startProxy(scope: CleanupScope, site: Site, tokenFile: string): Promise<ScriptedProxy> {
   let step: Step | undefined;
   let attempts: Attempt[] = [];
+  let pendingCount = 0;
   const sockets = new WeakSet<object>();
   const handle = async (gateway: number, request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { method = '', url = '', headers, socket } = request;
+    pendingCount++;
+    response.once('close', () => pendingCount--);
     const body = await text(request);
     const fault: Fault = step?.faults?.[attempts.length] ?? step?.otherwise ?? { kind: 'pass' };
     const attempt = { gateway, method, url, headers, body, isReusedConnection: sockets.has(socket), timeMs: performance.now(), fault };
@@ -60,6 +65,7 @@ export async function startProxy(scope: CleanupScope, site: Site, tokenFile: str
     serve(scope, (request, response) => void handle(gateway, request, response).catch(() => response.destroy()));
   return {
     urls: await Promise.all([0, 1].map(listen)),
+    pendingCount: () => pendingCount,
     begin: (next) => {
       [step, attempts] = [next, []];
       return attempts;

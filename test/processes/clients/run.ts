@@ -64,7 +64,7 @@ export async function installReleased(scope: CleanupScope, language: Language, c
 }
 
 /** Packages the client, with the bug if there is one, and installs it in an empty project. */
-export async function install(scope: CleanupScope, language: Language, bug?: ClientBug): Promise<Project> {
+export async function install(scope: CleanupScope, language: Language, bug?: Omit<ClientBug, 'scenario'>): Promise<Project> {
   const source = await copySource(scope, language);
   if (bug !== undefined) {
     const parts = (await readFile(join(source, bug.file), 'utf8')).split(bug.correct);

@@ -1,12 +1,12 @@
 // Runs one scenario with its own accounts, proxy and client.
 import assert from 'node:assert/strict';
-import { writeFile } from 'node:fs/promises';
+import { copyFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type CleanupScope, SETTLE_MS } from '../../support/processes.ts';
+import { type CleanupScope, SETTLE_MS, until } from '../../support/processes.ts';
 import { checkAttempts, checkPostings, checkResult, checkRetries, type Report, reportsOf } from './checks.ts';
 import type { Driver, Result } from './driver.ts';
 import { type Attempt, startProxy } from './proxy.ts';
-import type { Scenario, Step } from './scenarios/scenario.ts';
+import type { Scenario, Step, TlsFiles } from './scenarios/scenario.ts';
 import type { Site } from './site.ts';
 
 const SETTINGS = { urls: '<proxies>', token: '<admin token>', deadlineMs: 120_000 };
@@ -43,9 +43,15 @@ export async function runScenario(scope: CleanupScope, site: Site, driver: Drive
       '<proxy>': proxy.urls[0],
       '<other proxy>': proxy.urls[1],
       '<token file>': tokenFile,
+      ...Object.fromEntries(['ca', 'certificate', 'key'].map((name) => [`<${name} file>`, join(site.directory, client + name)])),
     }),
   );
   const fill = <Value>(value: Value) => substituted(value, client, values) as Value;
+  const replace = async (files: TlsFiles = {}): Promise<void> => {
+    for (const [name, source] of Object.entries(fill(files)))
+      await (source ? copyFile(source, fill(`<${name} file>`)) : rm(fill(`<${name} file>`)));
+  };
+  await replace(scenario.files);
   const partitions = new Set([1, ...scenario.steps.map(({ partition = 1 }) => partition)]);
   for (const partition of partitions) await site.ledger.accounts({ partition }).open(fill(ACCOUNTS));
   if (scenario.grant !== undefined) await site.ledger.accounts().grant(fill({ key: '@grant', name: 'shop', ...scenario.grant }));
@@ -59,6 +65,7 @@ export async function runScenario(scope: CleanupScope, site: Site, driver: Drive
   try {
     for (const template of scenario.steps) {
       const step = fill(template);
+      await replace(template.files);
       const attempts = proxy.begin(step);
       const copies =
         step.copies === undefined ? [step] : Array.from({ length: step.copies }, (_, at) => ({ ...step, key: `${step.key}${at}` }));
@@ -67,9 +74,12 @@ export async function runScenario(scope: CleanupScope, site: Site, driver: Drive
       for (const [at, result] of results.entries()) {
         checkResult(step, result);
         reports.push(...reportsOf(copies[at] ?? step, result));
+        if (result.error) values.set('<last error>', Object(result.error).serialized);
         values.set('<last place>', Object(result.value).place);
       }
       checkAttempts(step, attempts);
+      if (step.cancelAfterMs !== undefined)
+        await until('the cancelled calls have closed their connections', () => proxy.pendingCount() === 0);
       if (scenario.settings === undefined && step.copies === undefined && step.method !== 'tail') checkRetries(attempts);
     }
     let postings = 0;

@@ -1,9 +1,13 @@
 // The servers that all scenarios share: one node with two partitions, and two gateways with HTTPS and tokens.
+
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import { Agent } from 'node:https';
+import { Agent, createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { Ledgerline } from '@ledgerline/client';
 import { createToken } from '../../../cmd/gateway/token-edits.ts';
+import { issue } from '../../../cmd/shared/authority.ts';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { ensureGatewayCertificate, ensureNodeCertificate, tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
 import { startGateway } from '../../support/gateway.ts';
@@ -22,6 +26,13 @@ export interface Site {
   readonly values: Readonly<Record<string, unknown>>;
   /** Returns an unused prefix of six characters, for ids and keys. */
   nextPrefix(): string;
+}
+
+async function startUntrustedServer(scope: CleanupScope, { certificate, key }: ReturnType<typeof tlsFilesOf>): Promise<string> {
+  const server = createServer({ cert: await readFile(certificate), key: await readFile(key) }).listen(0, '127.0.0.1');
+  scope.after(async () => server.close().closeAllConnections());
+  await once(server, 'listening');
+  return `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
 export async function startSite(scope: CleanupScope): Promise<Site> {
@@ -46,13 +57,20 @@ export async function startSite(scope: CleanupScope): Promise<Site> {
   scope.after(() => ledger.close());
   // Idle connections close before the gateway closes them.
   const agent = new Agent({ ca: await readFile(ca), keepAlive: true, timeout: 30_000 });
+  await issue(join(directory, 'certs'), { name: 'renewed', role: 'admin', days: 1, hosts: [] }, { isNew: true });
+  const renewed = tlsFilesOf('renewed', directory);
+  const other = await ensureNodeCertificate('other', await temporaryDirectory(scope));
   const values = {
     '<gateways>': gateways,
     '<closed port>': `http://127.0.0.1:${(await freePorts(1))[0]}`,
     '<admin token>': adminToken,
     '<scoped token>': scopedToken,
     '<ca>': ca,
-    '<other ca>': (await ensureNodeCertificate('other', await temporaryDirectory(scope))).ca,
+    '<other ca>': other.ca,
+    '<gateway>': gateways[0],
+    '<untrusted server>': await startUntrustedServer(scope, other),
+    '<renewed certificate>': renewed.certificate,
+    '<renewed key>': renewed.key,
     '<certificate>': operator.certificate,
     '<private key>': operator.key,
   };

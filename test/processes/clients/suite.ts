@@ -6,6 +6,7 @@ import { needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, Cleanups, temporaryDirectory } from '../../support/processes.ts';
 import { checkCutOffGateways } from './cut-off.ts';
 import { startDriver } from './driver.ts';
+import { checkFollower, checkFollowerExcerpt } from './follower.ts';
 import type { Language } from './language.ts';
 import { measureMemory, measureRate, startBenchmarkLedger } from './measure.ts';
 import { copySource, install, installReleased } from './run.ts';
@@ -13,10 +14,11 @@ import { runScenario, Violation } from './runner.ts';
 import { FAILOVER_SCENARIOS } from './scenarios/failover.ts';
 import { OUTCOME_SCENARIOS } from './scenarios/outcomes.ts';
 import { READ_SCENARIOS } from './scenarios/reads.ts';
+import { SERVICE_SCENARIOS } from './scenarios/service.ts';
 import { WRITE_SCENARIOS } from './scenarios/writes.ts';
 import { startSite } from './site.ts';
 
-const SCENARIOS = [...OUTCOME_SCENARIOS, ...READ_SCENARIOS, ...WRITE_SCENARIOS, ...FAILOVER_SCENARIOS];
+const SCENARIOS = [...OUTCOME_SCENARIOS, ...READ_SCENARIOS, ...WRITE_SCENARIOS, ...FAILOVER_SCENARIOS, ...SERVICE_SCENARIOS];
 /** Most scenarios spend their time waiting for a backoff. */
 const CONCURRENCY = 6;
 /** The first release that has these clients. */
@@ -65,6 +67,10 @@ export function testConformance(language: Language): void {
 export function testPlantedBugs(language: Language): void {
   describe(`planted bugs in ${language.name}`, { skip: language.skip }, () => {
     const site = shared(startSite);
+    test('a follower that repeats an offset is detected', { skip: language.follower.skip }, async (context) => {
+      const bug = { name: 'offset-repeated', file: language.follower.file, correct: 'log_offset <', planted: 'log_offset <=' };
+      await assert.rejects(checkFollower(context, await (await install(context, language, bug)).follower()), /stored once/);
+    });
     for (const bug of language.bugs) {
       test(`${bug.name} fails the scenario ${bug.scenario}`, async (context) => {
         const scenario = defined(
@@ -86,6 +92,11 @@ export function testPackage(language: Language): void {
     test('passes lint', async () => language.lint(await source()));
     test('passes its unit tests', async () => language.unitTests(await source()));
     test('provides TestLedger to an empty project', async () => (await project()).testWithLedger());
+
+    test('has a follower whose two replicas store each leg once under kill -9', { skip: language.follower.skip }, async (context) => {
+      checkFollowerExcerpt(language);
+      await checkFollower(context, await (await project()).follower());
+    });
 
     test('runs a checkout service that passes a chaos run through the gateway', async (context) => {
       const { runCheckout } = await import('./checkout.ts');

@@ -11,7 +11,7 @@ const MODELS = `OpenAccountRequest OpenAccountsRequest UpdateRequest TransferReq
 
 /** The Python type, and the functions that convert it to and from JSON. */
 const SCALARS: Record<Scalar, { readonly type: string; readonly encode?: string; readonly decode?: string }> = {
-  string: { type: 'str' },
+  string: { type: 'str', encode: 'str' },
   boolean: { type: 'bool' },
   integer: { type: 'int' },
   amount: { type: 'int', encode: '_values.encode_amount', decode: 'int' },
@@ -63,7 +63,7 @@ function encoder(type: FieldType): string {
     case 'list':
       return `_values.list_encoder(${encoder(type.of)})`;
     case 'map':
-      return 'dict';
+      return type.of.kind === 'string' ? '_values.encode_tags' : 'dict';
     case 'model':
       return `_encode_${snakeCase(type.name)}`;
     default:

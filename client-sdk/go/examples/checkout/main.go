@@ -4,8 +4,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"log"
@@ -18,22 +16,12 @@ import (
 )
 
 func connect() (*ledgerline.Client, error) {
-	config := ledgerline.Config{
+	return ledgerline.New(ledgerline.Config{
 		URLs:     strings.Split(cmp.Or(os.Getenv("LEDGERLINE_HTTP"), "http://127.0.0.1:7400"), ","),
 		Token:    os.Getenv("LEDGERLINE_TOKEN"),
+		CAFile:   os.Getenv("LEDGERLINE_TLS_CA"),
 		Deadline: time.Minute,
-	}
-	if file := os.Getenv("LEDGERLINE_TLS_CA"); file != "" {
-		pem, err := os.ReadFile(file)
-		if err != nil {
-			return nil, err
-		}
-		config.TLS = &tls.Config{RootCAs: x509.NewCertPool()}
-		if !config.TLS.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("%s contains no certificate", file)
-		}
-	}
-	return ledgerline.New(config)
+	})
 }
 
 func newHandler(ctx context.Context, ledger *ledgerline.Client) (http.Handler, error) {

@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -44,5 +45,23 @@ func TestCheckout(t *testing.T) {
 	ledger.Advance(2 * time.Hour)
 	if got, err := ledger.Client.GetHold(ctx, "refund"); err != nil || got.State != "expired" {
 		t.Fatalf("GetHold = %+v, %v, want an expired hold", got, err)
+	}
+}
+
+func TestProductionSettings(t *testing.T) {
+	ctx := context.Background()
+	ledger := ledgerlinetest.New(t, &ledgerlinetest.Config{StrictLevel: 2})
+	var failure *ledgerline.Error
+	_, err := ledger.Client.Release(ctx, "order-undefined", ledgerline.Release{Hold: "h"})
+	if !errors.As(err, &failure) || failure.Code != "INVALID" {
+		t.Fatalf("Release = %v, want INVALID for a key with a missing value", err)
+	}
+	scoped, err := ledgerline.New(ledgerline.Config{URLs: []string{ledger.ScopedURL("checkout")}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer scoped.Close()
+	if _, err := newHandler(ctx, scoped); !errors.As(err, &failure) || failure.Code != "FORBIDDEN" {
+		t.Fatalf("newHandler = %v, want FORBIDDEN without a grant", err)
 	}
 }

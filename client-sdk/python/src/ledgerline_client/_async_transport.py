@@ -2,9 +2,10 @@
 
 import asyncio
 import inspect
-from collections.abc import AsyncGenerator, AsyncIterator
-from contextlib import AsyncExitStack, aclosing, suppress
-from typing import TypeVar
+from collections import deque
+from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable
+from contextlib import AsyncExitStack, suppress
+from typing import Any, TypeVar
 
 import anyio
 import httpx
@@ -12,6 +13,7 @@ import httpx
 from ._config import Config
 from ._events import Events, is_event_stream
 from ._outcome import Attempts, Call, append_bounded
+from ._pool import Pool
 from ._routes import Pages
 from .models import Transaction
 
@@ -21,20 +23,14 @@ T = TypeVar("T")
 class AsyncTransport:
     def __init__(self, config: Config, http: httpx.AsyncClient | None) -> None:
         self._config = config
-        self._pool = _running_loop(), http or httpx.AsyncClient(**config.http_options)
-
-    def _http(self) -> httpx.AsyncClient:
-        """A connection of an earlier event loop would send the request, but fail to read the response."""
-        loop, http = self._pool
-        if self._config.owns_http and loop is not _running_loop():
-            http = httpx.AsyncClient(**self._config.http_options)
-            self._pool = _running_loop(), http
-        return http
+        self._http = http
+        # A connection of an earlier event loop would send the request, but fail to read the response.
+        self._pool = Pool(config, httpx.AsyncClient, _running_loop)
 
     async def close(self) -> None:
         self._config.is_closed = True
-        if self._config.owns_http:
-            await self._http().aclose()
+        for http in self._pool.drain():
+            await http.aclose()
 
     async def call(self, call: Call[T]) -> T:
         return await self.run(Attempts(self._config, call, self._config.deadline))
@@ -45,7 +41,8 @@ class AsyncTransport:
             try:
                 # Before Python 3.12, `asyncio.wait_for` can swallow the caller's cancellation.
                 with anyio.fail_after(seconds):
-                    async with aclosing(await self._send(attempts, None)) as response:
+                    async with AsyncExitStack() as stack:
+                        response = await self._send(stack, attempts, None)
                         return attempts.result(response, await _read(response))
             except Exception as cause:
                 delay = attempts.backoff(cause)
@@ -54,23 +51,17 @@ class AsyncTransport:
                 raise
             await anyio.sleep(delay)
 
-    async def iterate(self, pages: Pages[T]) -> AsyncIterator[T]:
-        cursor = None
-        while True:
-            items, cursor = await self.call(pages(cursor))
-            for item in items:
-                yield item
-            if cursor is None:
-                return
+    def iterate(self, pages: Pages[T]) -> AsyncIterator[T]:
+        return _Items(self, pages)
 
     async def follow(self, events: Events) -> AsyncGenerator[Transaction, None]:
+        events.attempts.restart()
         while events.is_open:
             seconds = events.begin()
             try:
                 async with AsyncExitStack() as stack:
                     with anyio.fail_after(seconds):
-                        response = await self._send(events.attempts, self._config.silence_seconds)
-                        stack.push_async_callback(response.aclose)
+                        response = await self._send(stack, events.attempts, self._config.silence_seconds)
                         if not is_event_stream(response):
                             events.attempts.result(response, await _read(response))
                     events.attempts.record_response()
@@ -85,14 +76,44 @@ class AsyncTransport:
                 raise
             await anyio.sleep(delay)
 
-    async def _send(self, attempts: Attempts[object], silence_seconds: float | None) -> httpx.Response:
+    async def _send(
+        self, stack: AsyncExitStack, attempts: Attempts[object], silence_seconds: float | None
+    ) -> httpx.Response:
         if self._config.load_token and attempts.needs_token:
             token = self._config.load_token()
             self._config.set_token(await token if inspect.isawaitable(token) else token)
-        http = self._http()
+        http = self._http or await self._borrow(stack)
         request = attempts.request(http, httpx.Timeout(None, read=silence_seconds))
+        request.extensions["trace"] = _handshake_guard()
         auth = None if self._config.authorization else http.auth
-        return await http.send(request, auth=auth, stream=True, follow_redirects=False)
+        response = await http.send(request, auth=auth, stream=True, follow_redirects=False)
+        stack.push_async_callback(response.aclose)
+        return response
+
+    async def _borrow(self, stack: AsyncExitStack) -> httpx.AsyncClient:
+        async def release(_type: object, error: BaseException | None, _traceback: object) -> None:
+            if not self._pool.maybe_keep(pooled, error):
+                await pooled.http.aclose()
+
+        for http in self._pool.evict():
+            await http.aclose()
+        pooled = self._pool.acquire()
+        stack.push_async_exit(release)
+        return pooled.http
+
+
+def _handshake_guard() -> Callable[[str, Any], Awaitable[None]]:
+    """Returns a callback for the `trace` extension. httpx does not close the socket of a cancelled TLS handshake."""
+    streams = []
+
+    async def trace(event: str, info: Any) -> None:
+        if event.endswith(".connect_tcp.complete"):
+            streams.append(info["return_value"])
+        elif event.endswith(".start_tls.failed") and streams:
+            with anyio.CancelScope(shield=True):
+                await streams.pop().aclose()
+
+    return trace
 
 
 def _running_loop() -> asyncio.AbstractEventLoop | None:
@@ -108,8 +129,39 @@ async def _read(response: httpx.Response) -> bytearray:
     return body
 
 
+class _Items(AsyncIterator[T]):
+    """Requests the same page again after an exception, whereas a generator would end like a complete list."""
+
+    def __init__(self, transport: AsyncTransport, pages: Pages[T]) -> None:
+        self._transport = transport
+        self._pages = pages
+        self._items: deque[T] = deque()
+        self._call: Call[tuple[list[T], str | None]] | None = pages(None)
+        self._is_fetching = False
+
+    async def __anext__(self) -> T:
+        while not self._items:
+            if self._call is None:
+                raise StopAsyncIteration
+            if self._is_fetching:
+                raise RuntimeError("an iterator cannot be used concurrently")
+            try:
+                self._is_fetching = True
+                items, cursor = await self._transport.call(self._call)
+                self._items, self._call = deque(items), None if cursor is None else self._pages(cursor)
+            finally:
+                self._is_fetching = False
+        return self._items.popleft()
+
+    async def aclose(self) -> None:
+        self._items, self._call = deque(), None
+
+
 class AsyncTail(AsyncIterator[Transaction]):
-    """An endless iterator over the log. Use it in an `async with` statement, or call `close`."""
+    """An endless iterator over the log. Use it in an `async with` statement, or call `close`.
+
+    After an error or a cancellation, it continues at `place`.
+    """
 
     def __init__(self, transport: AsyncTransport, events: Events) -> None:
         self._events = events
@@ -128,12 +180,11 @@ class AsyncTail(AsyncIterator[Transaction]):
             await self._transactions.aclose()
 
     async def __anext__(self) -> Transaction:
-        try:
+        # An exception ends a generator, but only `close` ends a tail.
+        with suppress(StopAsyncIteration):
             return await anext(self._transactions)
-        except anyio.get_cancelled_exc_class():
-            # Cancellation ends a generator, but a caller that waits with a timeout must be able to continue.
-            self._transactions = self._transport.follow(self._events)
-            raise
+        self._transactions = self._transport.follow(self._events)
+        return await anext(self._transactions)
 
     async def __aenter__(self) -> "AsyncTail":
         return self

@@ -12,10 +12,11 @@ import httpx
 
 from . import _filters, models, params
 from ._batches import Batches, Results
-from ._config import Config, FilePath
+from ._config import Config
 from ._errors import LedgerlineError
 from ._events import Events
 from ._routes import Routes
+from ._tls import FilePath
 from ._transport import Tail, Transport
 from ._values import Key
 
@@ -36,7 +37,7 @@ class Ledgerline:
         token_file: A file with the token. It is read before each attempt.
         ca_file: A PEM file with the CA of the gateways. Default: the system's CAs.
         cert_file: A PEM file with a client certificate.
-        key_file: A PEM file with its private key.
+        key_file: A PEM file with its private key. The three files are reloaded when they change.
         deadline: The time limit in seconds of a call, a batch or a page, including retries.
         attempt_timeout: The time limit in seconds of one attempt. Default: 15, or the deadline for a report.
         http_client: Your own HTTP client, which `close` leaves open. Use it in only one process and event loop.
@@ -129,10 +130,11 @@ class Ledgerline:
         """Commits account `operations` atomically with `data`, or with `deltas` to the key-value state."""
         return self._transport.call(self._routes.write("transactions", key, fields))
 
-    def resolve(self, key: Key) -> models.KeyResolution:
-        """Finds the write that committed under the key in this partition, or voids the key so that none can.
+    def resolve(self, key: Key | LedgerlineError) -> models.KeyResolution:
+        """Finds the write that committed under a key, or voids the key so that none can.
 
-        A decline also has the kind `committed`, so check `declined`.
+        Pass the error of the write, which has its key and its partition. A plain key refers to this partition.
+        A decline has the kind `void`, and its reason is in `declined`.
         """
         return self._transport.call(self._routes.resolve(key))
 

@@ -1,21 +1,16 @@
 """Validates the settings of a client, and holds the state that its calls share."""
 
 import math
-import os
 import re
-import ssl
 from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import Any
 
 import httpx
 
 from ._gateway_choice import GatewayChoice
+from ._key_warnings import KeyWarnings
+from ._tls import FilePath, Tls
 
-FilePath = str | os.PathLike[str]
-
-# An open tail occupies a connection, so a limit on the total would let tails block payments.
-_POOL_LIMITS = httpx.Limits(max_connections=None, max_keepalive_connections=100)
 _ATTEMPT_SECONDS = 15.0  # Longer than the gateway's own default timeout.
 
 
@@ -54,6 +49,7 @@ class Config:
         self.owns_http = owns_http
         self.is_closed = False
         self.gateways = GatewayChoice(len(self.urls))
+        self.key_warnings = KeyWarnings()
         self.authorization: str | None = None
         self.load_token = token if callable(token) else None
         self.has_token_file = token_file is not None
@@ -64,19 +60,10 @@ class Config:
         elif token and not callable(token):
             self.set_token(token)
 
-        # Loading the system's CAs is slow. A context without them trusts no server.
         uses_tls = owns_http and any(url.startswith("https:") for url in self.urls)
-        ca = os.fspath(ca_file) if ca_file else None
-        try:
-            tls = ssl.create_default_context(cafile=ca) if uses_tls else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-            if cert_file:
-                tls.load_cert_chain(cert_file, key_file)
-        except OSError as cause:
-            files = ", ".join(str(file) for file in (ca_file, cert_file, key_file) if file)
-            raise ValueError(f"cannot load the TLS settings ({cause}): check the PEM files {files}") from cause
+        self.tls = Tls(ca=ca_file, cert=cert_file, key=key_file, is_used=uses_tls)
         # A proxy from the environment cannot reach this host's loopback interface.
-        is_remote = any(httpx.URL(url).host not in ("127.0.0.1", "::1", "localhost") for url in self.urls)
-        self.http_options: dict[str, Any] = {"verify": tls, "limits": _POOL_LIMITS, "trust_env": is_remote}
+        self.is_remote = any(httpx.URL(url).host not in ("127.0.0.1", "::1", "localhost") for url in self.urls)
 
     def set_token(self, token: object) -> None:
         # The error that httpx raises for an invalid header would disclose the token.

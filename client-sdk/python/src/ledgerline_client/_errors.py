@@ -1,15 +1,17 @@
-"""The errors of the client. They can be pickled, so they survive a process pool or a task queue."""
+"""The errors of the client. They survive pickling, and task queues that transport only the class and `args`."""
 
+import json
 from collections.abc import Mapping
 from typing import Any
 
-from ._values import Key
+from ._values import Key, decode_key, encode_key
 
 
 class LedgerlineError(Exception):
     """A failed call. A write raises one of the subclasses.
 
     Attributes:
+        args: The message, and the other attributes as one string. `type(error)(*error.args)` is a complete copy.
         code: The gateway's error code. Without a response from a gateway, it is usually `UNAVAILABLE`.
         hint: The next step.
         key: The idempotency key of a write.
@@ -22,6 +24,7 @@ class LedgerlineError(Exception):
     def __init__(
         self,
         message: str,
+        _serialized: str | None = None,
         *,
         code: str = "",
         hint: str = "",
@@ -30,7 +33,21 @@ class LedgerlineError(Exception):
         retryable: bool = False,
         problem: Mapping[str, Any] | None = None,
     ) -> None:
-        super().__init__(message)
+        if _serialized is None:
+            fields = {
+                "code": code,
+                "hint": hint,
+                "key": None if key is None else encode_key(key),
+                "partition": partition,
+                "retryable": retryable,
+                "problem": dict(problem or {}),
+            }
+            _serialized = json.dumps(fields, default=str)
+        else:
+            stored = json.loads(_serialized)
+            code, hint, retryable, problem = stored["code"], stored["hint"], stored["retryable"], stored["problem"]
+            key, partition = None if stored["key"] is None else decode_key(stored["key"]), stored["partition"]
+        super().__init__(message, _serialized)
         self.code = code
         self.hint = hint
         self.key = key
@@ -40,7 +57,11 @@ class LedgerlineError(Exception):
         self.offset: int | None = self.problem.get("offset")
 
     def __str__(self) -> str:
-        return super().__str__() + (f" ({self.hint})" if self.hint else "")
+        return str(self.args[0]) + (f" ({self.hint})" if self.hint else "")
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        # The process that unpickles can have an older client, whose constructor takes only the message.
+        return type(self), self.args[:1], {**vars(self), "args": self.args}
 
 
 class Declined(LedgerlineError):
@@ -61,4 +82,4 @@ class KeyReused(LedgerlineError):
 
 
 class Unsettled(LedgerlineError):
-    """The write may have committed, or may still commit. Repeat it with the same key, or `resolve` the key."""
+    """The write may have committed, or may still commit. Repeat it with the same key, or `resolve` this error."""

@@ -18,6 +18,7 @@ import httpx
 
 from ._config import Config
 from ._errors import Declined, KeyReused, LedgerlineError, Unsettled, Voided
+from ._tls import is_untrusted
 from ._values import Key
 
 T = TypeVar("T", covariant=True)
@@ -98,11 +99,20 @@ class Attempts(Generic[T]):
         self._sent_at: float | None = None
         """Set while an attempt waits for its gateway."""
         self.reset()
+        if call.sends_key:
+            config.key_warnings.inspect([cast(str, call.key)])
 
     def reset(self) -> None:
         self._backoff = _BACKOFF_SECONDS_MIN
         self._unauthenticated_count = 0
+        self._untrusted_gateways: set[int] = set()
         self._has_moved = False
+
+    def restart(self) -> None:
+        """Allows new attempts after the caller has received an error. A refused token is still reloaded first."""
+        self.failure = None
+        self._unauthenticated_count = min(self._unauthenticated_count, 1)
+        self._untrusted_gateways.clear()
 
     @property
     def needs_token(self) -> bool:
@@ -174,6 +184,13 @@ class Attempts(Generic[T]):
             # An attempt that the deadline interrupted is less informative than the one before it.
             if remaining > 0 or self.failure is None:
                 self.failure = failure
+        if not is_untrusted(cause):
+            self._untrusted_gateways.discard(self._gateway_index)
+        elif len(self._untrusted_gateways) < len(urls):
+            self._untrusted_gateways.add(self._gateway_index)
+        else:
+            failure.code, failure.retryable = "UNAUTHENTICATED", False
+            failure.detail = f"no gateway has a trusted certificate, so check ca_file and the URLs: {cause}"
         if failure.status == 401:
             self._unauthenticated_count += 1
             failure.retryable &= self._unauthenticated_count <= len(urls)

@@ -6,7 +6,7 @@ from typing import Any, TypeVar
 from urllib.parse import quote, urlencode
 
 from . import _filters, models, params
-from ._errors import Unsettled
+from ._errors import LedgerlineError, Unsettled
 from ._outcome import Call
 from ._values import Key, encode_key, encode_time, serialize
 
@@ -94,7 +94,12 @@ class Routes:
         body = serialize(encode(fields))
         return Call("POST", self.target("accounts", {}), self.partition, lambda json: self.receipt(json, None), body)
 
-    def resolve(self, key: Key) -> Call[models.KeyResolution]:
+    def resolve(self, key: Key | LedgerlineError) -> Call[models.KeyResolution]:
+        if isinstance(key, LedgerlineError):
+            if key.key is None:
+                raise ValueError("the error has no key: repeat the call, or resolve its key in its partition") from key
+            return Routes(key.partition).resolve(key.key)
+
         def decode(json: Any) -> models.KeyResolution:
             resolution = models._decode_key_resolution(json)
             if resolution.kind not in ("committed", "void") or resolution.partition not in (None, self.partition):

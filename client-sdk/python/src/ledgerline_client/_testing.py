@@ -21,18 +21,23 @@ class TestLedger:
 
     Args:
         partitions: The number of partitions.
+        strict_level: The gateway's `--strict-level`. Default: `$LEDGERLINE_STRICT_LEVEL`, or else 0.
         command: Such as `["npx", "ledgerline"]`. Default: `$LEDGERLINE_BIN`, or else `ledgerline` on the `PATH`.
     """
 
     __test__ = False  # Otherwise pytest collects the class.
 
-    def __init__(self, *, partitions: int = 1, command: Sequence[str] | None = None) -> None:
+    def __init__(
+        self, *, partitions: int = 1, strict_level: int | None = None, command: Sequence[str] | None = None
+    ) -> None:
         command = command or os.environ.get("LEDGERLINE_BIN") or "ledgerline"
         name, *arguments = [command] if isinstance(command, str) else command
         program = shutil.which(name)
         if program is None:
             raise FileNotFoundError(f"cannot run {name}: install the npm package `ledgerline`, or set LEDGERLINE_BIN")
         arguments += ["dev", "--memory", "-o", "json", "--partitions", str(partitions)]
+        if strict_level is not None:
+            arguments += ["--strict-level", str(strict_level)]
         self._lock = threading.Lock()
         self._process = subprocess.Popen(
             [program, *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0
@@ -45,13 +50,17 @@ class TestLedger:
             self.close()
             raise
 
+    def scoped_url(self, name: str) -> str:
+        """Returns a URL at which every request comes from the scoped caller `name`. Set its grant through `url`."""
+        return str(self._control(f"scoped {name}", "http"))
+
     def drop_next_response(self) -> None:
         """Executes the next write, but drops its response. The client's retry gets a receipt with `duplicate`."""
-        self._control("drop-next-response")
+        self._control("drop-next-response", "now")
 
     def advance(self, duration: timedelta) -> datetime:
         """Advances the ledger's clock, expires the holds that are due, and returns the new time."""
-        return self._control(f"advance {duration // timedelta(milliseconds=1)}")
+        return decode_time(self._control(f"advance {duration // timedelta(milliseconds=1)}", "now"))
 
     def close(self) -> None:
         """Stops the ledger, and discards its data."""
@@ -70,10 +79,10 @@ class TestLedger:
     def __exit__(self, *_exception: object) -> None:
         self.close()
 
-    def _control(self, line: str) -> datetime:
+    def _control(self, line: str, member: str) -> Any:
         with self._lock:
             self._input.write(f"{line}\n".encode())
-            return decode_time(self._reply("now"))
+            return self._reply(member)
 
     def _reply(self, member: str) -> Any:
         watchdog = threading.Timer(_REPLY_SECONDS_MAX, self._process.kill)

@@ -2,8 +2,9 @@
 
 import os
 import time
+from collections import deque
 from collections.abc import Generator, Iterator
-from contextlib import ExitStack, closing, suppress
+from contextlib import ExitStack, suppress
 from typing import TypeVar
 
 import httpx
@@ -11,6 +12,7 @@ import httpx
 from ._config import Config
 from ._events import Events, is_event_stream
 from ._outcome import MALFORMED, Attempts, Call, Failure, append_bounded
+from ._pool import Pool
 from ._routes import Pages
 from ._time_limit import limit_new_connections, remaining_seconds, time_limit
 from .models import Transaction
@@ -34,15 +36,16 @@ _ATTEMPT_ERRORS = (
 class Transport:
     def __init__(self, config: Config, http: httpx.Client | None) -> None:
         self._config = config
-        self._http = http or httpx.Client(**config.http_options)
-        self._pid = os.getpid()
+        self._http = http
+        # On a connection that is shared after a fork, one process could read the decline of another's payment.
+        self._pool = Pool(config, httpx.Client, os.getpid)
         # The hooks of the caller's HTTP client can raise anything, even after an earlier attempt has committed.
         self._errors: tuple[type[Exception], ...] = _ATTEMPT_ERRORS if config.owns_http else (Exception,)
 
     def close(self) -> None:
         self._config.is_closed = True
-        if self._config.owns_http:
-            self._http.close()
+        for http in self._pool.drain():
+            http.close()
 
     def call(self, call: Call[T]) -> T:
         return self.run(Attempts(self._config, call, self._config.deadline))
@@ -51,7 +54,8 @@ class Transport:
         while True:
             seconds = attempts.begin()
             try:
-                with time_limit(seconds), closing(self._send(attempts, httpx.Timeout(seconds))) as response:
+                with time_limit(seconds), ExitStack() as stack:
+                    response = self._send(stack, attempts, httpx.Timeout(seconds))
                     return attempts.result(response, _read(response))
             except self._errors as cause:
                 delay = attempts.backoff(cause)
@@ -61,23 +65,18 @@ class Transport:
             time.sleep(delay)
 
     def iterate(self, pages: Pages[T]) -> Iterator[T]:
-        cursor = None
-        while True:
-            items, cursor = self.call(pages(cursor))
-            yield from items
-            if cursor is None:
-                return
+        return _Items(self, pages)
 
     def follow(self, events: Events) -> Generator[Transaction, None, None]:
+        events.attempts.restart()
         while events.is_open:
             seconds = events.begin()
             try:
                 with ExitStack() as stack:
                     with time_limit(seconds):
                         response = self._send(
-                            events.attempts, httpx.Timeout(seconds, read=self._config.silence_seconds)
+                            stack, events.attempts, httpx.Timeout(seconds, read=self._config.silence_seconds)
                         )
-                        stack.callback(response.close)
                         if not is_event_stream(response):
                             events.attempts.result(response, _read(response))
                     events.attempts.record_response()
@@ -91,20 +90,31 @@ class Transport:
                 raise
             time.sleep(delay)
 
-    def _send(self, attempts: Attempts[object], timeout: httpx.Timeout) -> httpx.Response:
+    def _send(self, stack: ExitStack, attempts: Attempts[object], timeout: httpx.Timeout) -> httpx.Response:
         config = self._config
-        # On a connection that is shared after a fork, one process could read the decline of another's payment.
-        if config.owns_http and self._pid != os.getpid():
-            self._http, self._pid = httpx.Client(**config.http_options), os.getpid()
         if config.load_token and attempts.needs_token:
             try:
                 config.set_token(config.load_token())
             except Exception as cause:  # An earlier attempt may have committed, so the write must end as `Unsettled`.
                 raise Failure(f"cannot load the token: {cause!r}") from cause
-        request = attempts.request(self._http, timeout)
+        http = self._http or self._borrow(stack)
+        request = attempts.request(http, timeout)
         request.extensions["trace"] = limit_new_connections
-        auth = None if config.authorization else self._http.auth
-        return self._http.send(request, auth=auth, stream=True, follow_redirects=False)
+        auth = None if config.authorization else http.auth
+        response = http.send(request, auth=auth, stream=True, follow_redirects=False)
+        stack.callback(response.close)
+        return response
+
+    def _borrow(self, stack: ExitStack) -> httpx.Client:
+        def release(_type: object, error: BaseException | None, _traceback: object) -> None:
+            if not self._pool.maybe_keep(pooled, error):
+                pooled.http.close()
+
+        for http in self._pool.evict():
+            http.close()
+        pooled = self._pool.acquire()
+        stack.push(release)
+        return pooled.http
 
 
 def _read(response: httpx.Response) -> bytearray:
@@ -115,11 +125,44 @@ def _read(response: httpx.Response) -> bytearray:
     return body
 
 
+class _Items(Iterator[T]):
+    """Requests the same page again after an exception, whereas a generator would end like a complete list."""
+
+    def __init__(self, transport: Transport, pages: Pages[T]) -> None:
+        self._transport = transport
+        self._pages = pages
+        self._items: deque[T] = deque()
+        self._call: Call[tuple[list[T], str | None]] | None = pages(None)
+        self._is_fetching = False
+
+    def __next__(self) -> T:
+        while not self._items:
+            if self._call is None:
+                raise StopIteration
+            if self._is_fetching:
+                raise RuntimeError("an iterator cannot be used concurrently")
+            try:
+                self._is_fetching = True
+                items, cursor = self._transport.call(self._call)
+                self._items, self._call = deque(items), None if cursor is None else self._pages(cursor)
+            finally:
+                self._is_fetching = False
+        return self._items.popleft()
+
+    def close(self) -> None:
+        self._items, self._call = deque(), None
+
+
 class Tail(Iterator[Transaction]):
-    """An endless iterator over the log. Use it in a `with` statement, or call `close`."""
+    """An endless iterator over the log. Use it in a `with` statement, or call `close`.
+
+    After an error, it continues at `place`. A signal handler that raises can discard a transaction that is being
+    returned, so in that case start a new tail after the last transaction that you processed.
+    """
 
     def __init__(self, transport: Transport, events: Events) -> None:
         self._events = events
+        self._transport = transport
         self._transactions = transport.follow(events)
 
     @property
@@ -134,6 +177,10 @@ class Tail(Iterator[Transaction]):
             self._transactions.close()
 
     def __next__(self) -> Transaction:
+        # An exception ends a generator, but only `close` ends a tail.
+        if (transaction := next(self._transactions, None)) is not None:
+            return transaction
+        self._transactions = self._transport.follow(self._events)
         return next(self._transactions)
 
     def __enter__(self) -> "Tail":

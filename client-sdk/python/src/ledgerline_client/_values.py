@@ -27,7 +27,7 @@ def serialize(body: object) -> bytes:
 
 
 def object_encoder(**fields: tuple[str, Encoder | None]) -> Callable[[Mapping[str, object]], dict[str, Any]]:
-    """`fields` has the JSON name and the encoder of each parameter."""
+    """`fields` has the JSON name and the encoder of each parameter. The encoder `str` only checks the type."""
 
     def encode(params: Mapping[str, object]) -> dict[str, Any]:
         members = {}
@@ -38,8 +38,10 @@ def object_encoder(**fields: tuple[str, Encoder | None]) -> Callable[[Mapping[st
                 raise TypeError(f"unknown parameter {param!r}: expected one of {', '.join(fields)}") from None
             if value is None:
                 continue
-            if convert is None:
+            if convert is None or (convert is str and isinstance(value, str)):
                 members[name] = value
+            elif convert is str:
+                raise TypeError(f"{param} is a str, not {value!r}")
             elif convert is encode_amount and type(value) is int:
                 members[name] = f"{value}"  # Saves a call for each transfer of a batch.
             elif convert is encode_bytes and not isinstance(value, str):
@@ -53,6 +55,14 @@ def object_encoder(**fields: tuple[str, Encoder | None]) -> Callable[[Mapping[st
 
 def list_encoder(encode: Encoder) -> Encoder:
     return lambda items: [encode(item) for item in items]
+
+
+def encode_tags(tags: Mapping[str, object]) -> dict[str, object]:
+    tags = dict(tags)
+    for name, value in tags.items():
+        if not isinstance(value, str):
+            raise TypeError(f"the value of the tag {name!r} is a str, not {value!r}")
+    return tags
 
 
 def encode_amount(amount: object) -> str:

@@ -38,14 +38,14 @@ class OpenAccountRequest(_OpenAccountRequest, total=False):
 
 
 _encode_open_account_request = _values.object_encoder(
-    id=("id", None),
-    asset=("asset", None),
+    id=("id", str),
+    asset=("asset", str),
     min=("min", _values.encode_limit),
     max=("max", _values.encode_limit),
     metadata=("metadata", dict),
-    type=("type", None),
+    type=("type", str),
     data=("data", _values.encode_bytes),
-    tags=("tags", dict),
+    tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
 )
 
@@ -71,8 +71,8 @@ class NewAccount(_NewAccount, total=False):
 
 
 _encode_new_account = _values.object_encoder(
-    id=("id", None),
-    asset=("asset", None),
+    id=("id", str),
+    asset=("asset", str),
     min=("min", _values.encode_limit),
     max=("max", _values.encode_limit),
     metadata=("metadata", dict),
@@ -99,9 +99,9 @@ class OpenAccountsRequest(_OpenAccountsRequest, total=False):
 
 _encode_open_accounts_request = _values.object_encoder(
     accounts=("accounts", _values.list_encoder(_encode_new_account)),
-    type=("type", None),
+    type=("type", str),
     data=("data", _values.encode_bytes),
-    tags=("tags", dict),
+    tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
 )
 
@@ -134,9 +134,9 @@ _encode_update_request = _values.object_encoder(
     max=("max", _values.encode_limit),
     status=("status", None),
     metadata=("metadata", dict),
-    type=("type", None),
+    type=("type", str),
     data=("data", _values.encode_bytes),
-    tags=("tags", dict),
+    tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
 )
 
@@ -161,8 +161,8 @@ class LegRequest(_LegRequest, total=False):
 
 
 _encode_leg_request = _values.object_encoder(
-    from_=("from", None),
-    to=("to", None),
+    from_=("from", str),
+    to=("to", str),
     amount=("amount", _values.encode_amount),
     up_to=("upTo", None),
     force=("force", None),
@@ -198,15 +198,15 @@ class TransferRequest(TypedDict, total=False):
 
 
 _encode_transfer_request = _values.object_encoder(
-    from_=("from", None),
-    to=("to", None),
+    from_=("from", str),
+    to=("to", str),
     amount=("amount", _values.encode_amount),
     up_to=("upTo", None),
     force=("force", None),
     legs=("legs", _values.list_encoder(_encode_leg_request)),
-    type=("type", None),
+    type=("type", str),
     data=("data", _values.encode_bytes),
-    tags=("tags", dict),
+    tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
     effective_at=("effectiveAt", _values.encode_time),
 )
@@ -246,16 +246,16 @@ class BatchTransfer(_BatchTransfer, total=False):
 
 
 _encode_batch_transfer = _values.object_encoder(
-    key=("key", None),
-    from_=("from", None),
-    to=("to", None),
+    key=("key", str),
+    from_=("from", str),
+    to=("to", str),
     amount=("amount", _values.encode_amount),
     up_to=("upTo", None),
     force=("force", None),
     legs=("legs", _values.list_encoder(_encode_leg_request)),
-    type=("type", None),
+    type=("type", str),
     data=("data", _values.encode_bytes),
-    tags=("tags", dict),
+    tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
     effective_at=("effectiveAt", _values.encode_time),
 )
@@ -296,17 +296,17 @@ class HoldRequest(_HoldRequest, total=False):
 
 
 _encode_hold_request = _values.object_encoder(
-    from_=("from", None),
-    to=("to", None),
+    from_=("from", str),
+    to=("to", str),
     amount=("amount", _values.encode_amount),
-    id=("id", None),
+    id=("id", str),
     expires_in_ms=("expiresInMs", None),
     expires_at=("expiresAt", _values.encode_time),
     up_to=("upTo", None),
     at_least=("atLeast", _values.encode_amount),
-    type=("type", None),
+    type=("type", str),
     data=("data", _values.encode_bytes),
-    tags=("tags", dict),
+    tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
 )
 
@@ -336,12 +336,12 @@ class AdjustmentRequest(_AdjustmentRequest, total=False):
 
 
 _encode_adjustment_request = _values.object_encoder(
-    hold=("hold", None),
+    hold=("hold", str),
     by=("by", _values.encode_amount),
     expires_at=("expiresAt", _values.encode_time),
-    type=("type", None),
+    type=("type", str),
     data=("data", _values.encode_bytes),
-    tags=("tags", dict),
+    tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
 )
 
@@ -373,13 +373,13 @@ class CaptureRequest(_CaptureRequest, total=False):
 
 
 _encode_capture_request = _values.object_encoder(
-    hold=("hold", None),
+    hold=("hold", str),
     amount=("amount", _values.encode_amount),
     keep_rest=("keepRest", None),
     excess=("excess", None),
-    type=("type", None),
+    type=("type", str),
     data=("data", _values.encode_bytes),
-    tags=("tags", dict),
+    tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
     effective_at=("effectiveAt", _values.encode_time),
 )
@@ -405,10 +405,10 @@ class ReleaseRequest(_ReleaseRequest, total=False):
 
 
 _encode_release_request = _values.object_encoder(
-    hold=("hold", None),
-    type=("type", None),
+    hold=("hold", str),
+    type=("type", str),
     data=("data", _values.encode_bytes),
-    tags=("tags", dict),
+    tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
 )
 
@@ -439,9 +439,9 @@ class ReversalRequest(_ReversalRequest, total=False):
 _encode_reversal_request = _values.object_encoder(
     of=("of", _values.encode_key),
     force=("force", None),
-    type=("type", None),
+    type=("type", str),
     data=("data", _values.encode_bytes),
-    tags=("tags", dict),
+    tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
     effective_at=("effectiveAt", _values.encode_time),
 )
@@ -467,7 +467,7 @@ class UpdateOperation(_UpdateOperation, total=False):
 
 
 _encode_update_operation = _values.object_encoder(
-    id=("id", None),
+    id=("id", str),
     min=("min", _values.encode_limit),
     max=("max", _values.encode_limit),
     status=("status", None),
@@ -493,8 +493,8 @@ class TransferOperation(TypedDict, total=False):
 
 
 _encode_transfer_operation = _values.object_encoder(
-    from_=("from", None),
-    to=("to", None),
+    from_=("from", str),
+    to=("to", str),
     amount=("amount", _values.encode_amount),
     up_to=("upTo", None),
     force=("force", None),
@@ -528,10 +528,10 @@ class HoldOperation(_HoldOperation, total=False):
 
 
 _encode_hold_operation = _values.object_encoder(
-    from_=("from", None),
-    to=("to", None),
+    from_=("from", str),
+    to=("to", str),
     amount=("amount", _values.encode_amount),
-    id=("id", None),
+    id=("id", str),
     expires_in_ms=("expiresInMs", None),
     expires_at=("expiresAt", _values.encode_time),
     up_to=("upTo", None),
@@ -555,7 +555,7 @@ class AdjustOperation(_AdjustOperation, total=False):
 
 
 _encode_adjust_operation = _values.object_encoder(
-    hold=("hold", None),
+    hold=("hold", str),
     by=("by", _values.encode_amount),
     expires_at=("expiresAt", _values.encode_time),
 )
@@ -577,7 +577,7 @@ class CaptureOperation(_CaptureOperation, total=False):
 
 
 _encode_capture_operation = _values.object_encoder(
-    hold=("hold", None),
+    hold=("hold", str),
     amount=("amount", _values.encode_amount),
     keep_rest=("keepRest", None),
     excess=("excess", None),
@@ -592,7 +592,7 @@ class ReleaseOperation(TypedDict):
 
 
 _encode_release_operation = _values.object_encoder(
-    hold=("hold", None),
+    hold=("hold", str),
 )
 
 
@@ -653,7 +653,7 @@ class RequireOperation(_RequireOperation, total=False):
 
 
 _encode_require_operation = _values.object_encoder(
-    account=("account", None),
+    account=("account", str),
     status=("status", None),
     balance=("balance", _encode_amount_bounds),
     available=("available", _encode_amount_bounds),
@@ -752,9 +752,9 @@ class TransactionRequest(_TransactionRequest, total=False):
 
 
 _encode_transaction_request = _values.object_encoder(
-    type=("type", None),
+    type=("type", str),
     data=("data", _values.encode_bytes),
-    tags=("tags", dict),
+    tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
     effective_at=("effectiveAt", _values.encode_time),
     operations=("operations", _values.list_encoder(_encode_operation)),

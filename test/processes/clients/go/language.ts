@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { needs } from '../../../support/prerequisites.ts';
+import { needs, POSTGRES_GO_MODULE } from '../../../support/prerequisites.ts';
 import type { Command, Language } from '../language.ts';
 import { run } from '../run.ts';
 
@@ -18,7 +18,9 @@ export const language: Language = {
   name: 'go',
   skip: needs('Go', 'staticcheck'),
   clients: ['go'],
+  follower: { file: 'examples/follower/main.go', skip: needs('PostgreSQL', 'lib/pq') },
   bugs: [
+    { name: 'warning-for-every-key', file: 'key_warnings.go', correct: ' && w.claim(i)', planted: '', scenario: 'key-with-missing-value' },
     {
       name: 'every-cancellation-moves',
       file: 'gateway_choice.go',
@@ -30,8 +32,8 @@ export const language: Language = {
     {
       name: 'refusal-reported-as-decline',
       file: 'errors.go',
-      correct: 'e.kind = ErrUnsettled',
-      planted: 'e.kind = ErrDeclined',
+      correct: 'e.Kind = ErrUnsettled',
+      planted: 'e.Kind = ErrDeclined',
       scenario: 'forbidden-after-commit',
     },
     {
@@ -64,12 +66,17 @@ export const language: Language = {
     await go(project, 'mod', 'edit', '-require', 'ledgerline@v0.0.0', '-replace', `ledgerline=${source}`);
     const build = async (name: string): Promise<Command> => {
       const program = join(project, 'bin', name);
-      await go(project, 'build', '-ldflags=-s -w', '-o', program, `./${name}`);
+      await go(project, 'build', '-ldflags=-s -w', '-o', program, `./${name}/main.go`);
       return [program];
     };
     return {
       driver: () => build('driver'),
       service: () => build('checkout'),
+      async follower() {
+        await cp(join(source, 'examples/follower'), join(project, 'follower'), { recursive: true });
+        await go(project, 'mod', 'edit', '-require', 'github.com/lib/pq@v1.0.0', '-replace', `github.com/lib/pq=${POSTGRES_GO_MODULE}`);
+        return build('follower');
+      },
       benchmark: () => build('benchmark'),
       testWithLedger: async () => assert.match(await go(project, 'test', '-v', '-vet=off', './checkout'), /--- PASS: TestCheckout/),
     };

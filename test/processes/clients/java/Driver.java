@@ -6,13 +6,18 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.BinaryNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.StdDelegatingSerializer;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.databind.util.StdConverter;
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
@@ -21,16 +26,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.logging.Logger;
 import java.util.stream.StreamSupport;
 import ledgerline.model.AccountQuery;
 import ledgerline.model.AccountUpdate;
@@ -57,6 +65,8 @@ import ledgerline.model.TransferOperation;
 /** The conformance driver. It is in the client's package so that it can shorten a tail's silence limit. */
 public final class Driver {
   private static final Map<String, Ledgerline> CLIENTS = new ConcurrentHashMap<>();
+  private static final Logger LOG = Logger.getLogger("ledgerline");
+  private static final List<String> WARNINGS = new CopyOnWriteArrayList<>();
   private static final ObjectMapper JSON = new ObjectMapper().registerModule(new SimpleModule()
       .addSerializer(BigInteger.class, ToStringSerializer.instance)
       .addSerializer(Instant.class, new StdDelegatingSerializer(new StdConverter<Instant, Long>() {
@@ -94,6 +104,7 @@ public final class Driver {
   }
 
   public static void main(String[] args) throws IOException {
+    LOG.setFilter(record -> !WARNINGS.add(record.getMessage()));
     var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     var output = new PrintStream(System.out, true, UTF_8);
     var timer = Executors.newSingleThreadScheduledExecutor();
@@ -115,8 +126,10 @@ public final class Driver {
     ObjectNode response = JSON.createObjectNode();
     try {
       response.set("value", JSON.valueToTree(call.get()));
-    } catch (LedgerlineException e) {
-      response.putObject("error")
+    } catch (LedgerlineException original) {
+      String serialized = serialize(original);
+      LedgerlineException e = deserialize(serialized);
+      response.putObject("error").put("serialized", serialized)
           .put("kind", e.getClass().getSimpleName().replace("Exception", "").replace("Ledgerline", "Error"))
           .put("message", e.getMessage()).put("key", e.key()).put("partition", e.partition()).put("code", e.code())
           .put("hint", e.hint()).put("offset", e.offset()).put("retryable", e.retryable())
@@ -126,6 +139,33 @@ public final class Driver {
       response.putObject("error").put("kind", kind).put("message", e.toString());
     }
     return response;
+  }
+
+  private static String serialize(LedgerlineException error) {
+    var bytes = new ByteArrayOutputStream();
+    try (var output = new ObjectOutputStream(bytes)) {
+      output.writeObject(error);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return Base64.getEncoder().encodeToString(bytes.toByteArray());
+  }
+
+  private static LedgerlineException deserialize(String text) {
+    try (var input = new ObjectInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(text)))) {
+      return (LedgerlineException) input.readObject();
+    } catch (IOException | ClassNotFoundException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Reflection lets the driver compile with the first release, which lacks the method. */
+  private static Object resolve(Ledgerline ledger, LedgerlineException error) {
+    try {
+      return Ledgerline.class.getMethod("resolve", LedgerlineException.class).invoke(ledger, error);
+    } catch (ReflectiveOperationException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+    }
   }
 
   private static Object handle(Args request) {
@@ -138,6 +178,7 @@ public final class Driver {
         Ledgerline ledger = CLIENTS.get(client);
         if (request.json.has("partition")) ledger = ledger.partition(request.get("partition", Long::valueOf));
         Object value = call(ledger, request.text("method"), request.text("key"), args);
+        if (value instanceof BinaryNode file) return new String(file.binaryValue(), UTF_8);
         if (value instanceof Optional<?> optional) return optional.orElse(null);
         return value instanceof PagedIterable<?> items ? items.stream().toList() : value;
       }
@@ -192,6 +233,8 @@ public final class Driver {
               NewDelta.create().withPut(one.text("put")).withValue(one.text("value"))))
           .withOperations(args.list("operations", Driver::operation)));
       case "resolve" -> ledger.resolve(key);
+      case "resolveError" -> resolve(ledger, deserialize(args.text("error")));
+      case "warnings" -> WARNINGS.stream().filter(line -> line.contains(prefix)).toList();
       case "transaction" -> ledger.transaction(key);
       case "getState" -> ledger.getState(key);
       case "get" -> ledger.get(id);
@@ -224,7 +267,15 @@ public final class Driver {
   private static Object tail(Ledgerline ledger, Args args) {
     var query = TailQuery.create().withAccounts(args.get("account", List::of)).withAfter(args.text("after"));
     try (Tail tail = ledger.tail(query)) {
-      var items = Stream.generate(tail.iterator()::next).limit(args.json.get("count").asLong()).toList();
+      var items = new ArrayList<Object>();
+      int ignoredErrors = args.json.path("ignoredErrors").asInt();
+      for (var iterator = tail.iterator(); items.size() < args.json.get("count").asInt(); ) {
+        try {
+          items.add(iterator.next());
+        } catch (LedgerlineException e) {
+          if (ignoredErrors-- == 0) throw e;
+        }
+      }
       return Map.of("items", items, "place", tail.place());
     }
   }

@@ -2,7 +2,7 @@
 import { cp, readdir } from 'node:fs/promises';
 import { delimiter, join, resolve } from 'node:path';
 import { VERSION } from '../../../../rpc/version.ts';
-import { JACKSON_JARS, MAVEN_REPOSITORY, needs } from '../../../support/prerequisites.ts';
+import { JACKSON_JARS, MAVEN_REPOSITORY, needs, POSTGRES_JAR } from '../../../support/prerequisites.ts';
 import type { Command, Language, Project } from '../language.ts';
 import { run } from '../run.ts';
 
@@ -51,7 +51,7 @@ async function install(source: string, project: string): Promise<Project> {
   const program = async (directory: string, name: string, flags: readonly string[]): Promise<Command> => {
     const { jar } = await installed();
     await javac(join(project, name), [...classPath(jar), resolve(directory, `${name}.java`)]);
-    return ['java', ...flags, ...classPath(jar, join(project, name)), name];
+    return ['java', ...flags, ...classPath(jar, POSTGRES_JAR, join(project, name)), name];
   };
   return {
     async driver() {
@@ -60,6 +60,7 @@ async function install(source: string, project: string): Promise<Project> {
       return ['java', ...QUICK, ...classPath(classes), 'ledgerline.Driver'];
     },
     service: () => program(join(source, 'examples'), 'Checkout', QUICK),
+    follower: () => program(join(source, 'examples'), 'Follower', QUICK),
     benchmark: () => program(HERE, 'Benchmark', FIXED_HEAP),
     async testWithLedger() {
       await cp(join(HERE, 'pom.xml'), join(project, 'pom.xml'));
@@ -73,7 +74,15 @@ export const language: Language = {
   name: 'java',
   skip: needs('Java', 'Jackson', 'Maven'),
   clients: ['java'],
+  follower: { file: 'examples/Follower.java', skip: needs('PostgreSQL', 'pgJDBC') },
   bugs: [
+    {
+      name: 'half-renewed-certificate-loaded',
+      file: `${SOURCES}/ledgerline/Tls.java`,
+      correct: '!signature.verify(signed)',
+      planted: 'false',
+      scenario: 'tls-renewed-certificate',
+    },
     {
       name: 'failed-gateway-never-used-again',
       file: `${SOURCES}/ledgerline/GatewayChoice.java`,

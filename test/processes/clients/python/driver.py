@@ -4,6 +4,7 @@ import asyncio
 import dataclasses
 import inspect
 import json
+import logging.handlers
 import pickle
 import queue
 import re
@@ -17,10 +18,13 @@ from pathlib import Path
 
 import httpx
 
+import ledgerline_client
 from ledgerline_client import AsyncLedgerline, GeneratedKey, Ledgerline, LedgerlineError
 
 IS_ASYNC = sys.argv[1] == "python-async"
 clients = {}
+log = logging.handlers.BufferingHandler(capacity=10_000)
+logging.getLogger("ledgerline_client").addHandler(log)
 interruptible_calls = queue.SimpleQueue()
 
 
@@ -70,11 +74,17 @@ def dump(value, name=""):
     return value
 
 
+def deserialize(text):
+    name, args = json.loads(text)
+    return getattr(ledgerline_client, name)(*args)
+
+
 def outcome(result):
     if isinstance(result, LedgerlineError):
-        error = pickle.loads(pickle.dumps(result))
+        serialized = json.dumps([type(result).__name__, pickle.loads(pickle.dumps(result)).args])
+        error = deserialize(serialized)
         names = ("key", "partition", "code", "hint", "reason", "offset", "retryable")
-        fields = {name: getattr(error, name, None) for name in names}
+        fields = {name: getattr(error, name, None) for name in names} | {"serialized": serialized}
         return {"error": {"kind": type(error).__name__.removeprefix("Ledgerline"), "message": str(error), **fields}}
     if isinstance(result, BaseException):
         kinds = {
@@ -112,10 +122,16 @@ async def invoke(function, /, **args):
     return await asyncio.to_thread(function, **args)
 
 
-async def follow(ledger, count, account=None, after=None):
+async def follow(ledger, count, account=None, after=None, ignored_errors=0):
     tail = ledger.tail(accounts=account and [account], after=after)
     try:
-        items = [await invoke(lambda: anext(tail) if IS_ASYNC else next(tail, None)) for _ in range(count)]
+        items = []
+        while len(items) < count:
+            try:
+                items.append(await invoke(lambda: anext(tail) if IS_ASYNC else next(tail, None)))
+            except LedgerlineError:
+                if (ignored_errors := ignored_errors - 1) < 0:
+                    raise
         return {"items": items, "place": tail.place}
     finally:
         await invoke(tail.close)
@@ -126,6 +142,10 @@ async def perform(request):
     if method == "connect":
         clients[request["client"]] = connect(args)
         return None
+    if method == "warnings":
+        return [record.getMessage() for record in log.buffer if args["prefix"] in record.getMessage()]
+    if method == "resolve_error":
+        method, args = "resolve", {"key": deserialize(args["error"])}
     if "cancelAfterMs" in request and IS_ASYNC:
         asyncio.get_running_loop().call_later(request["cancelAfterMs"] / 1000, asyncio.current_task().cancel)
     ledger = clients[request["client"]]

@@ -11,7 +11,29 @@ export const language: Language = {
   name: 'python',
   skip: needs('Python tools'),
   clients: ['python', 'python-async'],
+  follower: { file: 'examples/follower.py', skip: needs('PostgreSQL') },
   bugs: [
+    {
+      name: 'error-resolved-in-own-partition',
+      file: 'src/ledgerline_client/_routes.py',
+      correct: 'Routes(key.partition)',
+      planted: 'self',
+      scenario: 'serialized-error-of-paid-key',
+    },
+    {
+      name: 'certificate-not-reloaded',
+      file: 'src/ledgerline_client/_pool.py',
+      correct: 'self._config.tls.refresh()',
+      planted: 'pass',
+      scenario: 'tls-renewed-certificate',
+    },
+    {
+      name: 'error-ends-tail',
+      file: 'src/ledgerline_client/_transport.py',
+      correct: 'self._transport.follow(self._events)',
+      planted: 'self._transactions',
+      scenario: 'tail-continues-after-error',
+    },
     {
       name: 'interruption-ignored',
       file: 'src/ledgerline_client/_transport.py',
@@ -43,8 +65,8 @@ export const language: Language = {
     {
       name: 'empty-page-ends-list',
       file: 'src/ledgerline_client/_transport.py',
-      correct: 'if cursor is None:',
-      planted: 'if cursor is None or not items:',
+      correct: 'if cursor is None',
+      planted: 'if cursor is None or not items',
       scenario: 'empty-pages',
     },
   ],
@@ -70,6 +92,7 @@ export const language: Language = {
     return {
       driver: async (client) => python(join(PROGRAMS, 'driver.py'), client),
       service: async () => python(join(project, 'checkout.py')),
+      follower: async () => python(join(project, 'follower.py')),
       benchmark: async (client) => python(join(PROGRAMS, 'benchmark.py'), client),
       testWithLedger: async () => void (await run(python('-m', 'unittest', 'test_checkout'), { cwd: project })),
     };

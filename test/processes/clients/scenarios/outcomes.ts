@@ -189,9 +189,18 @@ export const OUTCOME_SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'tls-untrusted-server',
-    settings: { urls: '<gateways>', ca: '<other ca>', deadlineMs: 2_000 },
-    steps: [{ ...PAY, error: UNSETTLED }],
+    settings: { urls: '<gateways>', ca: '<other ca>' },
+    steps: [
+      { ...PAY, error: { ...UNSETTLED, code: 'UNAUTHENTICATED', retryable: false, text: /trusted certificate/ } },
+      { method: 'tail', args: { account: '@shop', count: 1 }, error: { kind: FAILED, retryable: false } },
+    ],
     postings: 0,
+  },
+  { name: 'tls-one-untrusted-server', settings: { urls: ['<untrusted server>', '<gateway>'], ca: '<ca>' }, steps: [PAY] },
+  {
+    name: 'tls-untrusted-server-beside-outage',
+    settings: { urls: ['<untrusted server>', '<proxy>'], ca: '<ca>' },
+    steps: [{ ...PAY, faults: Array(3).fill(problem(503, 'UNAVAILABLE')) }],
   },
   {
     name: 'scoped-caller',

@@ -88,6 +88,19 @@ export const READ_SCENARIOS: readonly Scenario[] = [
     postings: 1,
   },
   {
+    name: 'request-of-file',
+    steps: [
+      PAY,
+      {
+        method: 'request',
+        args: { method: 'GET', path: '/v1/accounts/-/statement', query: { id: '@shop', format: 'csv' } },
+        faults: [respond(200, '<html>Back soon</html>')],
+        attemptsMax: 2,
+        value: /:pay,/,
+      },
+    ],
+  },
+  {
     name: 'empty-pages',
     steps: [
       ...payments(3, { tags: { order: '@17', shop: 'a b' } }),
@@ -132,6 +145,19 @@ export const READ_SCENARIOS: readonly Scenario[] = [
     'token-expiries': [1, 2, 3].flatMap(() => [problemEvent(401, 'UNAUTHENTICATED'), cut('end', 20)]),
     'foreign-responses': [respond(200, '<html>Back soon</html>'), respond(403, '<html>Blocked</html>'), redirect(302)],
   }).map(([name, faults]) => ({ name: `tail-${name}`, steps: [...payments(3), { ...TAIL, faults, value: TAILED }] })),
+  {
+    name: 'tail-continues-after-error',
+    steps: [
+      ...payments(3),
+      { ...TAIL, args: { ...TAIL.args, ignoredErrors: 1 }, faults: [cut('end', 20), problem(403, 'FORBIDDEN')], value: TAILED },
+      { ...TAIL, args: { ...TAIL.args, ignoredErrors: 1 }, otherwise: problem(403, 'FORBIDDEN'), error: { code: 'FORBIDDEN' } },
+    ],
+  },
+  {
+    name: 'tail-outlasts-attempt-timeout',
+    settings: { attemptTimeoutMs: 6_000 },
+    steps: [{ ...TAIL, cancelAfterMs: 8_000, attemptsMax: 1, error: { kind: /^(Error|Cancelled)$/ } }],
+  },
   {
     name: 'tail-silence',
     settings: { silenceMs: 2_000 },

@@ -26,7 +26,12 @@ export type Failure = { readonly isAfterCommit?: boolean } & (
   | { readonly kind: 'respond'; readonly status: number; readonly headers: Readonly<Record<string, string>>; readonly body: string }
 );
 
+/** The files to copy to `<ca file>`, `<certificate file>` and `<key file>`. Null deletes one. */
+export type TlsFiles = Readonly<Partial<Record<'ca' | 'certificate' | 'key', string | null>>>;
+
 export interface Step {
+  /** Replaced before the call. */
+  readonly files?: TlsFiles;
   readonly method: string;
   readonly key?: string;
   readonly args?: Fields;
@@ -54,6 +59,7 @@ export interface Scenario {
   readonly settings?: Fields;
   /** The grant of `<scoped token>`. Only one scenario can have it. */
   readonly grant?: { readonly keyPrefix: string; readonly debit: string[]; readonly credit: string[]; readonly read: string[] };
+  readonly files?: TlsFiles;
   readonly steps: readonly Step[];
   /** The number of transactions that moved money, if the results do not imply it. */
   readonly postings?: number;

@@ -4,16 +4,16 @@ package main
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"iter"
+	"log"
 	"net/http"
 	"net/url"
 	"os"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -37,15 +37,39 @@ type settings struct {
 }
 
 type arguments struct {
-	ID, Account, After, Method, Path string
-	Count                            int
-	Accounts                         []ledgerline.NewAccount
-	Transfers                        []ledgerline.BatchTransfer
-	Query                            map[string]string
-	Body                             any
+	ID, Account, After, Method, Path, Prefix, Error string
+	Count, IgnoredErrors                            int
+	Accounts                                        []ledgerline.NewAccount
+	Transfers                                       []ledgerline.BatchTransfer
+	Query                                           map[string]string
+	Body                                            any
 }
 
 var clients sync.Map
+
+type logLines struct {
+	sync.Mutex
+	lines []string
+}
+
+func (l *logLines) Write(line []byte) (int, error) {
+	l.Lock()
+	defer l.Unlock()
+	l.lines = append(l.lines, string(line))
+	return len(line), nil
+}
+
+var warnings logLines
+
+// errorResolver lets the driver compile with the first release, which lacks the method.
+type errorResolver interface {
+	ResolveError(context.Context, error) (*ledgerline.KeyResolution, error)
+}
+
+func deserialize(text string) *ledgerline.Error {
+	e := new(ledgerline.Error)
+	return must(e, json.Unmarshal([]byte(text), e))
+}
 
 func must[T any](value T, err error) T {
 	if err != nil {
@@ -73,12 +97,10 @@ func connect(s *settings) (*ledgerline.Client, error) {
 			return strings.TrimSpace(string(content)), err
 		}
 	}
-	if s.CA != "" {
-		config.TLS = &tls.Config{RootCAs: x509.NewCertPool()}
-		config.TLS.RootCAs.AppendCertsFromPEM(must(os.ReadFile(s.CA)))
-	}
-	if s.Certificate != "" {
-		config.TLS.Certificates = []tls.Certificate{must(tls.LoadX509KeyPair(s.Certificate, s.PrivateKey))}
+	for name, file := range map[string]string{"CAFile": s.CA, "CertFile": s.Certificate, "KeyFile": s.PrivateKey} {
+		if file != "" { // The first release lacks these fields.
+			reflect.ValueOf(&config).Elem().FieldByName(name).SetString(file)
+		}
 	}
 	if s.OwnHTTPClient {
 		config.HTTPClient = &http.Client{}
@@ -96,7 +118,7 @@ func collect[T any](sequence iter.Seq2[T, error], count int) ([]T, error) {
 	items := []T{}
 	for item, err := range sequence {
 		if err != nil {
-			return nil, err
+			return items, err
 		}
 		if items = append(items, item); len(items) == count {
 			break
@@ -143,6 +165,12 @@ func invoke(ctx context.Context, c *ledgerline.Client, r request) (any, error) {
 		return c.Submit(ctx, r.Key, *parse[ledgerline.NewTransaction](r))
 	case "resolve":
 		return c.Resolve(ctx, r.Key)
+	case "resolveError":
+		return any(c).(errorResolver).ResolveError(ctx, fmt.Errorf("wrapped: %w", deserialize(args.Error)))
+	case "warnings":
+		warnings.Lock()
+		defer warnings.Unlock()
+		return slices.DeleteFunc(slices.Clone(warnings.lines), func(line string) bool { return !strings.Contains(line, args.Prefix) }), nil
 	case "transaction":
 		return optional(c.Transaction(ctx, r.Key))
 	case "getState":
@@ -166,11 +194,21 @@ func invoke(ctx context.Context, c *ledgerline.Client, r request) (any, error) {
 	case "tail":
 		tail := c.Tail(&ledgerline.TailParams{Accounts: []string{args.Account}, After: args.After})
 		items, err := collect(tail.All(ctx), args.Count)
+		for ; err != nil && args.IgnoredErrors > 0; args.IgnoredErrors-- {
+			var rest []*ledgerline.Transaction
+			rest, err = collect(tail.All(ctx), args.Count-len(items))
+			items = append(items, rest...)
+		}
 		return object{"items": items, "place": tail.Place()}, err
 	case "request":
 		raw := ledgerline.Request{Method: args.Method, Path: args.Path, Query: url.Values{}, Key: r.Key, Body: args.Body}
 		for name, value := range args.Query {
 			raw.Query.Set(name, value)
+		}
+		if raw.Query.Has("format") {
+			var file []byte
+			err := c.Request(ctx, raw, &file)
+			return string(file), err
 		}
 		result := new(json.RawMessage)
 		return result, c.Request(ctx, raw, result)
@@ -210,23 +248,26 @@ func report(value any, err error) object {
 	if !errors.As(err, &e) {
 		return object{"error": object{"kind": "Crash", "message": err.Error()}}
 	}
+	serialized := string(must(json.Marshal(e)))
+	e = deserialize(serialized)
 	// An error that matches several kinds gets a name that no scenario expects.
 	kind := ""
 	for name, target := range map[string]error{
 		"Declined": ledgerline.ErrDeclined, "Voided": ledgerline.ErrVoided,
 		"KeyReused": ledgerline.ErrKeyReused, "Unsettled": ledgerline.ErrUnsettled,
 	} {
-		if errors.Is(err, target) {
+		if errors.Is(err, target) && errors.Is(e, target) {
 			kind += name
 		}
 	}
 	return object{"error": object{
 		"kind": cmp.Or(kind, "Error"), "message": e.Error(), "key": e.Key, "partition": e.Partition, "code": e.Code,
-		"hint": e.Hint, "reason": e.Reason, "offset": e.Offset, "retryable": e.Retryable,
+		"hint": e.Hint, "reason": e.Reason, "offset": e.Offset, "retryable": e.Retryable, "serialized": serialized,
 	}}
 }
 
 func main() {
+	log.SetOutput(&warnings)
 	var output sync.Mutex
 	for input := json.NewDecoder(os.Stdin); input.More(); {
 		r := new(request)

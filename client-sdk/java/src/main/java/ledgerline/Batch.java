@@ -33,6 +33,7 @@ final class Batch {
   static List<TransferResult> sendAll(Transport transport, long partition, List<BatchTransfer> transfers) {
     List<String> keys = transfers.stream().map(transfer -> (String) transfer.toMap().get("key")).toList();
     keys.forEach(key -> Request.checkKey(key, partition));
+    keys.forEach(transport.keyWarnings::inspect);
     var all = new ArrayList<TransferResult>(keys.size());
     boolean isSettled = true;
     while (isSettled && all.size() < keys.size()) {

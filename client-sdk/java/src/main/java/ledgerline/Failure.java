@@ -31,6 +31,11 @@ final class Failure extends Exception {
     return new Failure(400, code, detail + "; " + hint, hint, null, null);
   }
 
+  static Failure untrusted(Throwable cause) {
+    String detail = "no gateway has a trusted certificate: " + cause;
+    return new Failure(400, "UNAUTHENTICATED", detail, "check the CA and the URLs; keep the key", null, cause);
+  }
+
   static Failure ofResponse(int status, byte[] body) {
     try {
       return ofDocument(status, Json.MAPPER.readTree(body));

@@ -1,6 +1,7 @@
 package ledgerline;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BinaryNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Base64;
@@ -132,17 +133,35 @@ public final class Ledgerline implements AutoCloseable {
     return post("/v1/transactions", key, transaction);
   }
 
-  /** Returns the final outcome of any key. An unused key becomes void, so that nothing can commit under it. */
+  /**
+   * Resolves the key of a failed write, in the partition of that write.
+   *
+   * @throws IllegalArgumentException if the call had no key
+   */
+  public KeyResolution resolve(LedgerlineException error) {
+    if (error.key() == null) throw new IllegalArgumentException("the exception has no key: repeat the call", error);
+    return partition(error.partition()).resolve(error.exactKey());
+  }
+
+  /**
+   * Returns the final outcome of any key in this partition. An unused key becomes void, so that nothing can commit
+   * under it. A decline also has the kind {@code void}, and its reason is in {@code declined}.
+   */
   public KeyResolution resolve(String key) {
     return resolve(Key.of(key));
   }
 
   public KeyResolution resolve(Key key) {
-    return call(Request.of("POST", "/v1/keys/-/resolve", scoped(query(key)), null, Map.of()), key.toString(), body -> {
-      KeyResolution result = Json.read(body, KeyResolution.class);
-      Json.expect("committed".equals(result.kind()) || "void".equals(result.kind()), "the resolution of a key");
-      return result;
-    });
+    var request = Request.of("POST", "/v1/keys/-/resolve", scoped(query(key)), null, Map.of());
+    try {
+      return call(request, key.toString(), body -> {
+        KeyResolution result = Json.read(body, KeyResolution.class);
+        Json.expect("committed".equals(result.kind()) || "void".equals(result.kind()), "the resolution of a key");
+        return result;
+      });
+    } catch (LedgerlineException e) {
+      throw e.withExactKey(key);
+    }
   }
 
   /** Returns an account with its current balance. */
@@ -224,13 +243,14 @@ public final class Ledgerline implements AutoCloseable {
     return new Tail(transport, partition, scoped(query.toMap()));
   }
 
-  /** Calls a JSON route that takes neither a key nor a body. */
+  /** Calls a route that takes neither a key nor a body. */
   public JsonNode request(String method, String path, Map<String, ?> query) {
     return request(method, path, query, null, null);
   }
 
   /**
-   * Calls any JSON route, with the retries of the other methods.
+   * Calls any route, with the retries of the other methods. For a file, such as a CSV export, the content is the
+   * {@code binaryValue()} of the result.
    *
    * @param path a path without a query, such as {@code /v1/period-closes}
    * @param key the idempotency key, or null. With a key, only its receipt is accepted.
@@ -245,9 +265,18 @@ public final class Ledgerline implements AutoCloseable {
     if (key != null) Request.checkKey(key, partition);
     // Routes about the whole cluster reject the parameter. Those about keys default to all partitions.
     boolean isScoped = partition != 1 || path.startsWith("/v1/keys/");
-    return call(Request.of(method, path, isScoped ? scoped(query) : query, key, body), key, response -> {
-      if (key != null) receipt(response, key);
-      return Json.read(response, ObjectNode.class);
+    var request = Request.of(method, path, isScoped ? scoped(query) : query, key, body);
+    return call(request, key, new Transport.Decoder<JsonNode>() {
+      @Override
+      public JsonNode decode(byte[] response) throws IOException {
+        if (key != null) receipt(response, key);
+        return Json.read(response, ObjectNode.class);
+      }
+
+      @Override
+      public JsonNode decodeFile(byte[] file) throws IOException {
+        return method.equals("GET") ? BinaryNode.valueOf(file) : decode(file);
+      }
     });
   }
 
@@ -301,6 +330,7 @@ public final class Ledgerline implements AutoCloseable {
   }
 
   private <T> T call(Request request, String key, Transport.Decoder<T> decoder) {
+    if (request.headers().containsKey("Idempotency-Key")) transport.keyWarnings.inspect(key);
     try {
       return transport.call(request, decoder);
     } catch (Failure failure) {

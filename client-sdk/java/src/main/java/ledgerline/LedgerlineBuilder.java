@@ -20,9 +20,9 @@ public final class LedgerlineBuilder {
   Duration attemptTimeout = Duration.ofSeconds(15);
   /** Three missed heartbeats of an event stream. */
   Duration silence = Duration.ofSeconds(45);
-  private Path caFile;
-  private Path certificateFile;
-  private Path keyFile;
+  Path caFile;
+  Path certificateFile;
+  Path keyFile;
 
   LedgerlineBuilder() {}
 
@@ -55,13 +55,13 @@ public final class LedgerlineBuilder {
     return this;
   }
 
-  /** Trusts the certificates of a PEM file instead of those of the JVM. */
+  /** Trusts the certificates of a PEM file instead of those of the JVM. It is reloaded when it changes. */
   public LedgerlineBuilder caFile(Path file) {
     caFile = Objects.requireNonNull(file, "file");
     return this;
   }
 
-  /** Authenticates with a certificate chain and its unencrypted PKCS #8 key, both in PEM. */
+  /** Authenticates with a certificate chain and its unencrypted PKCS #8 key, both in PEM. Changes are reloaded. */
   public LedgerlineBuilder clientCertificate(Path certificateFile, Path keyFile) {
     this.certificateFile = Objects.requireNonNull(certificateFile, "certificateFile");
     this.keyFile = Objects.requireNonNull(keyFile, "keyFile");
@@ -95,9 +95,7 @@ public final class LedgerlineBuilder {
     check(
         httpClient == null || token == null || httpClient.authenticator().isEmpty(),
         "build the HTTP client without an Authenticator, which makes it drop the token");
-    var http = HttpClient.newBuilder();
-    if (hasTlsFiles) http.sslContext(Tls.context(caFile, certificateFile, keyFile));
-    return new Ledgerline(new Transport(this, httpClient == null ? http.build() : httpClient), 1);
+    return new Ledgerline(new Transport(this), 1);
   }
 
   private LedgerlineBuilder loadToken(Token source) {

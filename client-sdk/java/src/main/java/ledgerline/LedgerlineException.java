@@ -1,6 +1,7 @@
 package ledgerline;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import ledgerline.model.Key;
 
 /**
  * A failed call. A write throws one of the subclasses, and a new key for the same payment is safe only after
@@ -13,12 +14,25 @@ public sealed class LedgerlineException extends RuntimeException
   final Failure failure;
   private final String key;
   private final long partition;
+  // For a key that is not text, the field above is only a description.
+  private String base64Key;
+  private String generatedKey;
 
   LedgerlineException(Failure failure, String key, long partition) {
     super(failure.code + (key == null ? "" : " (key " + key + ")") + ": " + failure.getMessage(), failure.getCause());
     this.failure = failure;
     this.key = key;
     this.partition = partition;
+  }
+
+  LedgerlineException withExactKey(Key exact) {
+    base64Key = exact.base64();
+    generatedKey = exact.generated();
+    return this;
+  }
+
+  Key exactKey() {
+    return base64Key == null && generatedKey == null ? Key.of(key) : new Key(null, base64Key, generatedKey);
   }
 
   /** Returns the idempotency key, or null if the call has none. */

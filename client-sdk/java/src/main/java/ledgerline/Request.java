@@ -11,11 +11,16 @@ import java.util.regex.Pattern;
 
 /** A serialized request, which every attempt sends unchanged. The target is a path with its query. */
 record Request(String method, String target, Map<String, String> headers, byte[] body) {
+  static final String EVENTS_PATH = "/v1/log/events";
   private static final Pattern KEY = Pattern.compile("(?!\".*\"\\z)(?! )[ -~]{1,64}(?<! )");
 
   static Request of(String method, String path, Map<String, ?> query, String key, Object body) {
     Map<String, String> headers = key == null ? Map.of() : Map.of("Idempotency-Key", key);
     return new Request(method, target(path, query), headers, body == null ? null : Json.write(body));
+  }
+
+  boolean isEventStream() {
+    return target.startsWith(EVENTS_PATH);
   }
 
   /** HTTP libraries alter other keys in a header, which could merge two payments or repeat one. */

@@ -13,7 +13,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A body that can be read with a timeout. The timeout of {@code HttpClient} ends when the headers arrive. */
+/** A body that can be read with a timeout. Before Java 26, that of {@code HttpClient} ends with the headers. */
 final class ResponseBody implements HttpResponse.BodySubscriber<ResponseBody>, AutoCloseable {
   /** Bounds the memory of a response or an event that never ends. */
   static final int BYTES_MAX = 128 << 20;

@@ -33,7 +33,7 @@ public final class Tail implements Iterable<Transaction>, AutoCloseable {
     this.transport = transport;
     this.partition = partition;
     attempts = transport.new Attempts(Transport.FOREVER, closed);
-    target = Request.target("/v1/log/events", query);
+    target = Request.target(Request.EVENTS_PATH, query);
     place = (String) query.get("after");
     transport.tails.add(this);
   }

@@ -35,14 +35,32 @@ public final class TestLedger implements AutoCloseable {
   }
 
   public static TestLedger start(int partitions) {
-    String program = System.getenv().getOrDefault("LEDGERLINE_BIN", "");
-    return start(partitions, List.of(program.isEmpty() ? "ledgerline" : program));
+    return start(partitions, defaultCommand());
+  }
+
+  /** Sets the gateway's {@code --strict-level}, which otherwise is {@code LEDGERLINE_STRICT_LEVEL} or 0. */
+  public static TestLedger start(int partitions, int strictLevel) {
+    return start(partitions, strictLevel, defaultCommand());
+  }
+
+  public static TestLedger start(int partitions, int strictLevel, List<String> command) {
+    return launch(partitions, command, "--strict-level", Integer.toString(strictLevel));
   }
 
   /** Starts the ledger with a command such as {@code List.of("node_modules/.bin/ledgerline")}. */
   public static TestLedger start(int partitions, List<String> command) {
+    return launch(partitions, command);
+  }
+
+  private static List<String> defaultCommand() {
+    String program = System.getenv().getOrDefault("LEDGERLINE_BIN", "");
+    return List.of(program.isEmpty() ? "ledgerline" : program);
+  }
+
+  private static TestLedger launch(int partitions, List<String> command, String... flags) {
     var words = new ArrayList<>(command);
     words.addAll(List.of("dev", "--memory", "-o", "json", "--partitions", Integer.toString(partitions)));
+    words.addAll(List.of(flags));
     Process process;
     try {
       process = new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.INHERIT).start();
@@ -63,6 +81,11 @@ public final class TestLedger implements AutoCloseable {
     return url;
   }
 
+  /** Returns a URL at which every request comes from the named scoped caller. Set its grant with {@link #client}. */
+  public String scopedUrl(String name) {
+    return control("scoped " + name, "http").asText();
+  }
+
   /** Returns a client that is closed with this ledger. */
   public Ledgerline client() {
     return client;
@@ -70,22 +93,22 @@ public final class TestLedger implements AutoCloseable {
 
   /** Makes the gateway execute the next write, and then close its connection without a response. */
   public void dropNextResponse() {
-    control("drop-next-response");
+    control("drop-next-response", "now");
   }
 
   /** Advances the ledger's clock, expires the holds that are due, and returns the new time. */
   public Instant advance(Duration duration) {
     if (duration.isNegative()) throw new IllegalArgumentException("the duration must not be negative");
-    return control("advance " + duration.toMillis());
+    return Instant.ofEpochMilli(control("advance " + duration.toMillis(), "now").asLong());
   }
 
-  private synchronized Instant control(String line) {
+  private synchronized JsonNode control(String line, String field) {
     try {
       process.outputWriter(UTF_8).append(line).append('\n').flush();
     } catch (IOException e) {
       throw new UncheckedIOException("the test ledger has exited", e);
     }
-    return Instant.ofEpochMilli(readReply("now").asLong());
+    return readReply(field);
   }
 
   private JsonNode readReply(String field) {

@@ -10,12 +10,17 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.Signature;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -24,6 +29,10 @@ import javax.net.ssl.TrustManagerFactory;
 final class Tls {
   private static final Pattern PKCS8 = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END");
   private static final char[] NO_PASSWORD = {};
+  private static final Map<String, String> SIGNATURES =
+      Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA", "Ed25519", "Ed25519");
+  /** A chain of causes can be circular. */
+  private static final int CAUSES_MAX = 16;
 
   private Tls() {}
 
@@ -37,7 +46,9 @@ final class Tls {
       KeyStore identity = emptyStore();
       if (certificateFile != null) {
         Certificate[] chain = certificates(certificateFile);
-        identity.setKeyEntry("client", privateKey(keyFile, chain[0].getPublicKey().getAlgorithm()), NO_PASSWORD, chain);
+        PrivateKey key = privateKey(keyFile, chain[0].getPublicKey().getAlgorithm());
+        if (isMismatch(chain[0], key)) throw new IOException(keyFile + " is not the key of " + certificateFile);
+        identity.setKeyEntry("client", key, NO_PASSWORD, chain);
       }
       var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       trust.init(roots);
@@ -49,6 +60,24 @@ final class Tls {
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalArgumentException("cannot load the TLS files: " + e, e);
     }
+  }
+
+  /** Returns whether the server's certificate failed verification. */
+  static boolean isUntrusted(Throwable error) {
+    var causes = Stream.iterate(error, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
+    return causes.anyMatch(CertificateException.class::isInstance);
+  }
+
+  /** A key store accepts any key for a certificate, and every handshake would then fail. */
+  private static boolean isMismatch(Certificate certificate, PrivateKey key) throws GeneralSecurityException {
+    if (!SIGNATURES.containsKey(key.getAlgorithm())) return false;
+    var signature = Signature.getInstance(SIGNATURES.get(key.getAlgorithm()));
+    signature.initSign(key);
+    signature.update((byte) 0);
+    byte[] signed = signature.sign();
+    signature.initVerify(certificate.getPublicKey());
+    signature.update((byte) 0);
+    return !signature.verify(signed);
   }
 
   private static KeyStore emptyStore() throws IOException, GeneralSecurityException {

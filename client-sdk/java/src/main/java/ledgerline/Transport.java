@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +15,7 @@ import java.time.format.DateTimeParseException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -35,22 +36,27 @@ final class Transport {
   /** Decodes the body of a 200. It throws {@code IOException} if that is not the expected response. */
   interface Decoder<T> {
     T decode(byte[] body) throws IOException, Failure;
+
+    default T decodeFile(byte[] body) throws IOException, Failure {
+      return decode(body);
+    }
   }
 
+  record Response(int statusCode, HttpHeaders headers, ResponseBody body) {}
+
   final Set<Tail> tails = ConcurrentHashMap.newKeySet();
+  final KeyWarnings keyWarnings = new KeyWarnings();
   final Duration silence;
   private final List<String> urls;
   private final Token token;
-  private final HttpClient http;
-  private final boolean ownsHttp;
+  private final HttpClients clients;
   private final Duration deadline;
   private final Duration attemptTimeout;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final GatewayChoice gateways;
 
-  Transport(LedgerlineBuilder settings, HttpClient http) {
-    this.http = http;
-    ownsHttp = settings.httpClient == null;
+  Transport(LedgerlineBuilder settings) {
+    clients = new HttpClients(settings);
     urls = settings.urls;
     gateways = new GatewayChoice(urls.size());
     token = settings.token;
@@ -62,8 +68,11 @@ final class Transport {
   <T> T call(Request request, Decoder<T> decoder) throws Failure {
     var attempts = new Attempts(deadline, closed);
     while (true) {
-      try (ResponseBody body = attempts.send(request).body()) {
-        T result = decoder.decode(body.readAll(attempts.attemptEndNanos));
+      try {
+        Response response = attempts.send(request);
+        byte[] bytes = attempts.readAll(response);
+        boolean isFile = response.headers().firstValue("Content-Disposition").orElse("").startsWith("attachment");
+        T result = isFile ? decoder.decodeFile(bytes) : decoder.decode(bytes);
         attempts.recordResponse();
         return result;
       } catch (Failure | IOException | InterruptedException e) {
@@ -75,21 +84,28 @@ final class Transport {
   void close() {
     closed.countDown();
     tails.forEach(Tail::close);
-    try {
-      // Before Java 21, only garbage collection closes an HttpClient.
-      if (ownsHttp && http instanceof AutoCloseable closeable) closeable.close();
-    } catch (Exception e) {
-      LOG.log(System.Logger.Level.WARNING, "cannot close the HTTP client", e);
-    }
+    clients.close();
   }
 
   /** {@code send} is cheaper, but never times out while all threads of the caller's executor are busy. */
-  private HttpResponse<ResponseBody> exchange(HttpRequest request) throws IOException, InterruptedException {
-    if (http.executor().isEmpty()) return http.send(request, info -> new ResponseBody());
+  private Response exchange(HttpRequest request, long timeoutNanos) throws IOException, InterruptedException {
+    HttpClient http = clients.current();
+    if (http.executor().isEmpty() && request.timeout().isPresent()) {
+      var response = http.send(request, info -> new ResponseBody());
+      return new Response(response.statusCode(), response.headers(), response.body());
+    }
     var body = new ResponseBody();
-    var response = http.sendAsync(request, info -> body);
+    // The future of sendAsync completes in the common pool, which the application may have exhausted.
+    var started = new CompletableFuture<Response>();
+    var response = http.sendAsync(request, info -> {
+      started.complete(new Response(info.statusCode(), info.headers(), body));
+      return body;
+    });
+    response.whenComplete((unused, error) -> {
+      if (error != null && !started.completeExceptionally(error)) body.onError(error);
+    });
     try {
-      return response.get(request.timeout().orElseThrow().toNanos(), TimeUnit.NANOSECONDS);
+      return started.get(timeoutNanos, TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } catch (TimeoutException | InterruptedException e) {
@@ -116,6 +132,7 @@ final class Transport {
     private final long endNanos;
     private final CountDownLatch cancelled;
     private final Set<Integer> refusedReloadedToken = new HashSet<>();
+    private final Set<Integer> untrusted = new HashSet<>();
     private boolean hasReloadedToken;
     private int gateway = gateways.preferred();
     private boolean hasMoved;
@@ -132,7 +149,7 @@ final class Transport {
     }
 
     /** Makes one attempt, and returns a 200 whose body the caller must close. */
-    HttpResponse<ResponseBody> send(Request request) throws IOException, InterruptedException, Failure {
+    Response send(Request request) throws IOException, InterruptedException, Failure {
       if (closed.getCount() == 0) {
         throw Failure.permanent("CLOSED", "the client is closed", "repeat the call on a new client, with the same key");
       }
@@ -149,19 +166,25 @@ final class Transport {
       }
       long timeoutNanos = Math.max(1, Math.min(attemptTimeout.toNanos(), endNanos - System.nanoTime()));
       attemptEndNanos = System.nanoTime() + timeoutNanos;
-      builder.version(HttpClient.Version.HTTP_1_1).timeout(Duration.ofNanos(timeoutNanos));
+      builder.version(HttpClient.Version.HTTP_1_1);
+      // From Java 26, this timeout also covers the body, so it would cut an event stream.
+      if (!request.isEventStream()) builder.timeout(Duration.ofNanos(timeoutNanos));
       sentAtNanos = System.nanoTime();
-      HttpResponse<ResponseBody> response;
+      Response response;
       try {
-        response = exchange(builder.build());
+        response = exchange(builder.build(), timeoutNanos);
       } catch (RuntimeException e) {
         // HttpClient reports some malformed responses as IllegalArgumentException.
         throw new IOException(e);
       }
       retryAfterMs = response.headers().firstValue("Retry-After").map(Transport::retryAfterMs).orElse(0L);
       if (response.statusCode() == 200) return response;
+      throw Failure.ofResponse(response.statusCode(), readAll(response));
+    }
+
+    private byte[] readAll(Response response) throws IOException, InterruptedException {
       try (ResponseBody body = response.body()) {
-        throw Failure.ofResponse(response.statusCode(), body.readAll(attemptEndNanos));
+        return body.readAll(attemptEndNanos);
       }
     }
 
@@ -175,6 +198,9 @@ final class Transport {
       if (cause instanceof JsonProcessingException) cause = new IOException("the response is not the expected JSON");
       String url = urls.get(gateway);
       last = cause instanceof Failure failure ? failure : Failure.temporary("UNAVAILABLE", url + ": " + cause, cause);
+      if (cause instanceof Failure || !Tls.isUntrusted(cause)) untrusted.remove(gateway);
+      else if (untrusted.size() < urls.size()) untrusted.add(gateway);
+      else last = Failure.untrusted(cause);
       // After many failed authentications from an address, a gateway returns 429 in place of 401.
       if (token != null && (last.status == 401 || last.status == 429)) token.invalidate();
       if (last.status == 401) {
@@ -210,6 +236,7 @@ final class Transport {
       hasMoved = false;
       hasReloadedToken = false;
       refusedReloadedToken.clear();
+      untrusted.clear();
     }
 
     void recordResponse() {

@@ -131,6 +131,31 @@ class LedgerlineTest {
   }
 
   @Test
+  void resolvesTheExceptionOfAKeyThatIsNotText() {
+    var receipt = ledger.open(NewAccount.of("generated", "EUR/2"));
+    Thread.currentThread().interrupt();
+    var error = assertThrows(UnsettledException.class, () -> ledger.resolve(receipt.key()));
+    assertTrue(Thread.interrupted());
+    assertEquals("committed", ledger.resolve(error).kind());
+  }
+
+  @Test
+  @SuppressWarnings("unchecked")
+  void refusesATagWithAnIntegerValue() {
+    Map<String, ?> parsed = Map.of("order", 17);
+    assertThrows(IllegalArgumentException.class, () -> PAYMENT.withTags((Map<String, String>) parsed));
+  }
+
+  @Test
+  void aTestLedgerCanBeStrictAndScoped() {
+    try (var strict = TestLedger.start(1, 2); var cards = Ledgerline.builder().urls(strict.scopedUrl("cards")).build()) {
+      var error = assertThrows(UnsettledException.class, () -> strict.client().transfer("order-null", PAYMENT));
+      assertEquals("INVALID", error.code());
+      assertEquals("FORBIDDEN", assertThrows(LedgerlineException.class, () -> cards.get("bank")).code());
+    }
+  }
+
+  @Test
   void doesNotResolveAKeyThatCannotBeEncoded() {
     assertThrows(IllegalArgumentException.class, () -> ledger.resolve("rent-\ud800"));
   }

@@ -38,6 +38,14 @@ public abstract class Params {
   }
 
   final Map<String, Object> with(String name, Object value) {
+    // An unchecked cast, as of parsed JSON, can put any value in a map of strings.
+    if (name.equals("tags") && value instanceof Map<?, ?> tags) {
+      tags.forEach((tag, text) -> {
+        if (text == null || text instanceof Boolean || (text instanceof Number && !(text instanceof BigInteger))) {
+          throw new IllegalArgumentException("the value of the tag " + tag + " must be a string, not " + text);
+        }
+      });
+    }
     var copy = new LinkedHashMap<>(fields);
     copy.compute(name, (unused, previous) -> snapshot(value));
     return copy;
