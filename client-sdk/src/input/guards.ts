@@ -24,10 +24,13 @@ const MOVES_MONEY: ReadonlySet<OperationKind> = new Set(['leg', 'hold', 'adjust'
 const CONTEXT_FIELDS = [...namesOf<HandlerContext>()('attempt', 'idempotencyKey', 'signal')];
 const RETRY_PAYS_TWICE = 'so every retry runs again and may pay twice. Pass an idempotency key as `key`.';
 /** Matches every key that a guard reports, and few others. */
-const SUSPICIOUS_KEY = /undefined|null|NaN|\[/;
+const SUSPICIOUS_KEY = /undefined|null|NaN|None|nil|%!|\[/;
 /** The parts of a key are its runs of letters and digits. */
 const ABSENT_PART = /(?<![\p{L}\p{N}])(?:undefined|null|NaN)(?![\p{L}\p{N}])/u;
 const ABSENT_SUBJECT = 'an idempotency key contains undefined, null or NaN';
+/** How Python and Go format an absent value. No level refuses these, because `order-17-None` can be unique. */
+const FOREIGN_ABSENT_PART = /(?<![\p{L}\p{N}])(?:None|nil)(?![\p{L}\p{N}])|%!/u;
+const FOREIGN_ABSENT_SUBJECT = 'an idempotency key contains None, nil or %!, so different requests may share it';
 export const ABSENT_PART_HINT =
   'this key may already be paid: `resolve` it before you choose another. Build keys only from values that are always present';
 const OBJECT_KEY_HINT = 'this key may already be paid: `resolve` it in a client without `strict` before you choose another';
@@ -168,6 +171,8 @@ export class Guards {
         unknownHint: 'its transaction may be in the log: pass the key itself, or its parsed JSON. To derive another key, add a prefix',
       });
     }
+    if (use === 'write' && this.#isNew(FOREIGN_ABSENT_SUBJECT) && FOREIGN_ABSENT_PART.test(withoutDigests(text)))
+      this.warn('LEDGERLINE_SUSPICIOUS_KEY', FOREIGN_ABSENT_SUBJECT, `${FOREIGN_ABSENT_SUBJECT}: ${shown(text)}`);
     const hasAbsentPart = use === 'write' && ABSENT_PART.test(withoutDigests(text));
     if (!hasAbsentPart && !text.includes('undefined')) return;
     const problem = 'may be built from an absent value, such as a key that a grant hides, so different requests would share it';

@@ -129,6 +129,26 @@ test('--strict serves those requests, and logs each finding once, without the ke
   assert.deepEqual(['null or NaN', '`expiresAt`', 'checks none', 'fee:'].map(count), [1, 1, 1, 0]);
 });
 
+test('level 2 serves a key with an absent value of Python or Go, and logs it once', async (t) => {
+  for (const [at, key] of ['payout-None', 'payout:<nil>', 'nil_payout', 'payout-%!d(MISSING)'].entries()) {
+    const { send, lines } = await serve(t, { 'strict-level': '2' });
+    const pay = (one: string) =>
+      at % 2 === 0 ? send('transfers', one, PAY) : send('transfer-batches', '', { transfers: [{ ...PAY, key: one }] });
+    const warnings = () => lines.filter((line) => line.includes('LEDGERLINE_SUSPICIOUS_KEY'));
+    await pay('vanilla-Nonesuch-none-nil7-5%');
+    assert.deepEqual(warnings(), []);
+    for (const one of [key, `${key}:2`]) assert.match((await pay(one)).text, /"duplicate":false/);
+    assert.equal(warnings().length, 1, key);
+    assert.doesNotMatch(lines.join(), /payout/);
+  }
+});
+
+test('a tag with an integer value is refused with the outcome none', async (t) => {
+  const { send } = await serve(t, {});
+  const { status, outcome } = JSON.parse((await send('transfers', 'k', { ...PAY, tags: { order: 17 } })).text);
+  assert.deepEqual([status, outcome], [400, 'none']);
+});
+
 test('events and audit records escape the characters at which Python splits lines', async (t) => {
   const { send, get } = await serve(t, {});
   const id = 'a\u0085\u2028\u2029b';
