@@ -360,7 +360,8 @@ export const WRITE_ROUTES: readonly Route[] = [
     tag: 'Keys',
     operationId: 'resolveKey',
     summary: 'Resolve a write that is in doubt',
-    description: 'Returns the transaction that is committed under the key, or makes the key void so that nothing can commit under it.',
+    description:
+      'Returns the transaction that is committed under the key, or makes the key void so that nothing can commit under it. A declined payment is `void`, with `declined`.',
     params: z.object({ key: z.string().describe('The idempotency key.') }),
     query: keyQuery,
     body: z
