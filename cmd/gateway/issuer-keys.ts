@@ -25,8 +25,6 @@ export type KeyTiming = Readonly<typeof KEY_TIMING>;
 export const WAITING_MAX = 1_024;
 /** An aborted fetch that has not ended after this time is waiting for a file, whose read cannot be cancelled. */
 const ABORT_MS = 1_000;
-/** The members of a JSON Web Key that decide which signatures it verifies. */
-const KEY_MEMBERS = ['kid', 'kty', 'alg', 'use', 'key_ops', 'crv', 'n', 'e', 'x', 'y'];
 
 export interface PublicKey {
   readonly kid: unknown;
@@ -128,7 +126,7 @@ export class IssuerKeys {
     const before = this.#keys;
     const keys = new Map<string, PublicKey>();
     for (const jwk of fetched) {
-      const members = JSON.stringify(jwk, KEY_MEMBERS);
+      const members = JSON.stringify(jwk);
       keys.set(members, before.get(members) ?? { kid: jwk.kid, resolve: createLocalJWKSet({ keys: [jwk] }), isPublished: true });
     }
     for (const [members, key] of before) key.isPublished = keys.has(members);

@@ -13,18 +13,28 @@ export type Claims = Readonly<Record<string, unknown>>;
 export interface IssuerRules {
   readonly label: string;
   readonly audiences: readonly string[];
+  readonly refuseBoundTokens: boolean;
   readonly rules: readonly { readonly claims: Claims; readonly role: CallerRole; readonly name?: string | undefined }[];
 }
 
 /** Throws UNAUTHENTICATED or FORBIDDEN. */
-export function callerByRules(claims: Claims, { label, audiences, rules }: IssuerRules): HttpCaller {
-  const { sub, aud } = claims;
-  if (![aud].flat().some((one) => typeof one === 'string' && audiences.includes(one))) {
+export function callerByRules(claims: Claims, { label, audiences, refuseBoundTokens, rules }: IssuerRules): HttpCaller {
+  const { sub, aud, cnf } = claims;
+  const rule = rules.find((one) => matches(one.claims, claims));
+  if (aud === undefined) {
+    // The access tokens of Amazon Cognito identify their application only by `client_id`.
+    const hint = `have the issuer add \`aud\`, or name the \`client_id\` in the first rule of '${label}' that matches the token`;
+    if (rule === undefined || !namesClient(rule)) throw unauthenticated('the token has no `aud`, so it may be for another audience', hint);
+  } else if (![aud].flat().some((one) => typeof one === 'string' && audiences.includes(one))) {
     const hint = `request a token for one of the \`audiences\` of the issuer '${label}'`;
     throw unauthenticated(`the token is for another audience: ${quoted(aud)}`, hint);
   }
+  if (refuseBoundTokens && cnf !== undefined && cnf !== null)
+    throw unauthenticated(
+      'the token is bound to a key by `cnf`, which the gateway does not verify',
+      'request a token without DPoP or certificate binding',
+    );
   if (typeof sub !== 'string' || sub === '') throw unauthenticated('the token has no subject', 'have the issuer add `sub`, as a string');
-  const rule = rules.find((one) => matches(one.claims, claims));
   if (rule === undefined)
     throw new Problem('FORBIDDEN', `no rule of the issuer '${label}' matches the subject ${quoted(sub)}`, { hint: noRuleHint(claims) });
   const name = `${label}:${rule.name ?? sub}`;
@@ -36,6 +46,10 @@ export function callerByRules(claims: Claims, { label, audiences, rules }: Issue
     (one): one is string => typeof one === 'string' && one !== '',
   );
   return { name, role: rule.role, subject: sub, displayName, hasSharedName };
+}
+
+export function namesClient({ claims }: { readonly claims: Claims }): boolean {
+  return typeof claims.client_id === 'string';
 }
 
 /** The recursion follows `expected`, whose depth the issuers file limits. */

@@ -9,7 +9,7 @@ import { CALLER_ROLES } from '../../rpc/roles.ts';
 import { CommandError } from '../shared/exit.ts';
 import { pathOf } from '../shared/paths.ts';
 import { decodeText } from '../shared/text-encoding.ts';
-import { type Claims, type IssuerRules, isMapping, matches, nameFault } from './issuer-rules.ts';
+import { type Claims, type IssuerRules, isMapping, matches, nameFault, namesClient } from './issuer-rules.ts';
 import { isSecureUrl, type KeySource } from './key-fetch.ts';
 
 /** It has no colon, so the names of two issuers cannot be equal. */
@@ -40,7 +40,8 @@ const Rule = section({
 });
 const Entry = section({
   issuer: Text.optional(),
-  audiences: z.array(Text, 'expected a list, such as [console]').min(1, 'needs at least one audience'),
+  audiences: z.array(Text, 'expected a list, such as [console]'),
+  refuseBoundTokens: z.boolean('expected true or false').default(false),
   keys: section({ url: Text, file: Text, caFile: Text, tokenFile: Text }).partial().default({}),
   rules: z.array(Rule, 'expected a list of rules'),
 });
@@ -122,7 +123,9 @@ function sourceFault({ issuer, keys }: IssuerEntry): string | undefined {
   return keys.url === undefined ? `issuer: discovery needs ${URL_RULE}` : `keys.url: expected ${URL_RULE}`;
 }
 
-function rulesFault({ label, rules }: IssuerEntry): string | undefined {
+function rulesFault({ label, audiences, rules }: IssuerEntry): string | undefined {
+  if (audiences.length === 0 && !rules.every(namesClient))
+    return 'audiences: needs at least one audience, unless every rule names a client_id';
   for (const [at, { claims, name }] of rules.entries()) {
     const fault = claimsFault(claims, [`rules.${at}.claims`]);
     if (fault !== undefined) return fault;

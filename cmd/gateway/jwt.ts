@@ -71,6 +71,7 @@ export function unknownKey(kid: unknown): Problem {
 }
 
 async function findSigner(token: string, candidates: readonly PublicKey[]): Promise<PublicKey | undefined> {
+  let failure: unknown;
   for (const key of candidates) {
     try {
       await jwtVerify(token, key.resolve, { algorithms: ALGORITHMS, clockTolerance: SKEW_SECONDS });
@@ -79,8 +80,10 @@ async function findSigner(token: string, candidates: readonly PublicKey[]): Prom
       if (error instanceof errors.JWSSignatureVerificationFailed || error instanceof errors.JWKSNoMatchingKey) continue;
       if (error instanceof errors.JWTClaimValidationFailed && error.claim === 'nbf')
         throw unauthenticated('the token is not valid yet', 'check the clocks of the gateway and the issuer');
-      throw unauthenticated(`the token cannot be verified: ${quoted(messageOf(error))}`, SEND_ANOTHER);
+      // A malformed or weak key must not hide the keys after it.
+      failure ??= error;
     }
   }
+  if (failure !== undefined) throw unauthenticated(`the token cannot be verified: ${quoted(messageOf(failure))}`, SEND_ANOTHER);
   return undefined;
 }

@@ -10,6 +10,8 @@ import { type Claims, isMapping } from './issuer-rules.ts';
 
 /** Key sets with certificate chains have tens of kilobytes. */
 const DOCUMENT_BYTES_MAX = 1024 * 1024;
+/** The members of a JSON Web Key that decide which signatures it verifies. */
+const KEY_MEMBERS = ['kid', 'kty', 'alg', 'use', 'key_ops', 'crv', 'n', 'e', 'x', 'y'];
 
 export type KeySource = { readonly [Name in 'url' | 'file' | 'caFile' | 'tokenFile']?: string | undefined };
 
@@ -31,8 +33,20 @@ export async function fetchKeys(issuer: string, source: KeySource, signal: Abort
   const { keys } =
     source.file === undefined ? await get(source.url ?? (await discover(issuer, get))) : parseJson(await textOf(source.file));
   if (!Array.isArray(keys) || !keys.every(isMapping)) throw new Error('expected a JSON Web Key Set, which has a list named `keys`');
-  if (keys.some(({ d }) => d !== undefined)) throw new Error('the key set contains a private key: publish only public keys');
-  return keys;
+  if (keys.some(({ d }) => isSet(d))) throw new Error('the key set contains a private key: publish only public keys');
+  return keys.map(verificationKey);
+}
+
+/** Keeps the members that verification needs, in a fixed order. */
+function verificationKey(jwk: Claims): Claims {
+  const key = Object.fromEntries(KEY_MEMBERS.filter((name) => isSet(jwk[name])).map((name) => [name, jwk[name]]));
+  // An issuer may list the operations of the whole key pair, but Web Crypto refuses `sign` for a public key.
+  return Array.isArray(key.key_ops) && key.key_ops.includes('verify') ? { ...key, key_ops: ['verify'] } : key;
+}
+
+/** Some serializers write an absent member as `null`, `""` or `[]`. */
+function isSet(member: unknown): boolean {
+  return Array.isArray(member) ? member.length > 0 : (member ?? '') !== '';
 }
 
 async function discover(issuer: string, get: (url: string) => Promise<Claims>): Promise<string> {

@@ -53,6 +53,13 @@ export const GATEWAY_BUGS = {
     replace: 'true',
     unit: 'unit/cmd/gateway/issuer-keys: a cached token is checked against a changed audience and a changed source of keys',
   },
+  'jwt-without-audience-matches-any-rule': {
+    story: 'A JWT without an audience is accepted by a rule that names no client.',
+    file: 'cmd/gateway/issuer-rules.js',
+    find: '!namesClient(rule)',
+    replace: 'false',
+    unit: 'unit/cmd/gateway/sign-in: a token without an audience needs a rule that names its client',
+  },
   'jwt-cached-past-expiry': {
     story: 'A cached JWT never expires.',
     file: 'cmd/gateway/issuer-store.js',

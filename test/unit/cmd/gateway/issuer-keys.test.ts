@@ -30,17 +30,17 @@ async function listen(t: TestContext, listener: RequestListener, tls?: https.Ser
 }
 
 /** Its key is in a file, and has no `alg`, like those of Entra ID. */
-async function openStore(t: TestContext, { iss = 'local', claims = 'sub: a', alg = 'ES256' } = {}) {
+async function openStore(t: TestContext, { iss = 'local', claims = 'sub: a', alg = 'ES256', members = {}, sibling = {} } = {}) {
   const directory = await temporaryDirectory(t);
   const { publicKey, privateKey } = await generateKeyPair(alg);
-  const jwk = { ...(await exportJWK(publicKey)), kid: 'a', use: 'sig' };
-  await writeFile(join(directory, 'keys.json'), JSON.stringify({ keys: [{ ...jwk, use: 'enc' }, jwk] }));
+  const jwk = { ...(await exportJWK(publicKey)), kid: 'a', use: 'sig', ...members };
+  await writeFile(join(directory, 'keys.json'), JSON.stringify({ keys: [{ ...jwk, use: 'enc', ...sibling }, jwk] }));
   const file = join(directory, 'issuers.yaml');
   await writeFile(
     file,
     `id: { issuer: "${iss}", audiences: [api], keys: { file: keys.json }, rules: [{ claims: { ${claims} }, role: reader }] }`,
   );
-  const store = await IssuerStore.open(file, { keyTiming: PATIENT }, log);
+  const store = await IssuerStore.open(file, { keyTiming: { ...PATIENT, pauseMs: 1 } }, log);
   t.after(() => store.close());
   const sign = (payload: object) =>
     new SignJWT({ iss, aud: ['account', 'api'], sub: 'a', exp: 2 ** 32, ...payload })
@@ -88,6 +88,22 @@ test('the rules match the claims of Keycloak, Okta, Auth0, Entra ID and Kubernet
   const { nameOf } = await openStore(t, { claims: 'groups: pay', alg: 'EdDSA' });
   await assert.rejects(nameOf({ groups: 'no pay' }), { status: 403 });
   await assert.rejects(nameOf({ _claim_names: { groups: 'src1' } }), { status: 403, hint: /too many.*app roles/ });
+});
+
+test('a key verifies despite empty members, further operations, or a malformed key before it', async (t) => {
+  const unset = (value: unknown) =>
+    Object.fromEntries(['d', 'p', 'q', 'k', 'oth', 'alg', 'use', 'key_ops', 'ext'].map((name) => [name, value]));
+  for (const options of [
+    { members: { d: null, crv: null, key_ops: ['sign', 'verify', 'wrapKey'] }, alg: 'RS256' },
+    ...[unset(null), unset(''), { key_ops: [], oth: [] }, { key_ops: ['sign', 'verify'] }].map((members) => ({ members })),
+    { sibling: { use: 'sig', x: 'AA' } },
+  ])
+    assert.equal(await (await openStore(t, options)).nameOf({}), 'id:a', JSON.stringify(options));
+});
+
+test('a key that is published for another purpose verifies nothing', async (t) => {
+  for (const members of [{ key_ops: ['encrypt'] }, { use: 'enc' }, { alg: 'ES384' }])
+    await assert.rejects((await openStore(t, { members })).nameOf({}), { status: 401 });
 });
 
 test('a token is accepted until 60 seconds after its expiry', async (t) => {

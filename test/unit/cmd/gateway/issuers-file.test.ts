@@ -32,6 +32,7 @@ test('a mistake is refused with its key and the remedy', async () => {
     ['audiences', 'audience', /unknown key audience; expected the keys issuer, audiences/],
     ['[console]', '[]', /at least one audience/],
     ['[console]', '[0123]', /audiences.0: .*in quotes/],
+    ['  rules:', '  refuseBoundTokens: yes\n  rules:', /refuseBoundTokens: expected true or false/],
     ['https:', 'http:', /issuer: discovery needs an https/],
     ['.com', '.com/.well-known/openid-configuration', /remove \/.well-known/],
     ['issuer:', '#', /issuer: is required/],

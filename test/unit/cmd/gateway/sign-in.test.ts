@@ -137,6 +137,30 @@ test('an invalid token gets 401 with the failed check, and is never logged', asy
   assert.doesNotMatch([...outputs, await audited(), ...lines].join(), /eyJ/);
 });
 
+test('a token without an audience needs a rule that names its client', async (t) => {
+  const [mixed, machines] = [await newIssuer(t), await newIssuer(t)];
+  const rule = { claims: { client_id: 'shop', scope: 'ledger/pay' }, role: 'writer' };
+  const others = { mixed: entryOf(mixed, [FINANCE, rule]), machines: { ...entryOf(machines, [rule]), audiences: [] } };
+  const { who } = await serve(t, { others });
+  const cognito = { aud: undefined, sub: 'shop', client_id: 'shop', token_use: 'access', scope: 'ledger/read ledger/pay' };
+  assert.equal(await who(await mixed.sign(cognito)), 'mixed:shop writer');
+  assert.equal(await who(await machines.sign(cognito)), 'machines:shop writer');
+  for (const change of [{ client_id: 'wiki' }, { client_id: CLIENT.id }, { client_id: undefined }, { scope: 'wiki/edit' }, FINANCE.claims])
+    assert.match(await who(await mixed.sign({ ...cognito, ...change })), /^401 the token has no `aud`.*`client_id`/);
+  for (const issuer of [mixed, machines])
+    assert.match(await who(await issuer.sign({ ...cognito, aud: 'wiki' })), /^401 .*audience: 'wiki'/);
+});
+
+test('refuseBoundTokens refuses a token with cnf, even a cached one', async (t) => {
+  const { issuer, who, configure, logs } = await serve(t);
+  const bound = await Promise.all([{ jkt: 'a' }, { 'x5t#S256': 'a' }].map((cnf) => issuer.token('fay', { claims: { cnf } })));
+  for (const token of bound) assert.equal(await who(token), 'staff:fay reader');
+  await configure({ staff: { ...entryOf(issuer), refuseBoundTokens: true } });
+  await logs('issuers-loaded', 2);
+  for (const token of bound) assert.match(await who(token), /^401 the token is bound to a key/);
+  assert.equal(await who(await issuer.token('fay')), 'staff:fay reader');
+});
+
 test('a payment whose token expires between two attempts is made once', async (t) => {
   const { issuer, accounts, pay } = await serve(t);
   const token = await issuer.token('ann', { expiresInSeconds: 600 });
