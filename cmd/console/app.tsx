@@ -19,6 +19,7 @@ import { SearchView } from './search/search-view.tsx';
 import { SignIn } from './sign-in.tsx';
 import { useTheme } from './theme.ts';
 import { TransactionView } from './transactions/transaction-view.tsx';
+import { AssetNames } from './ui/asset-name.tsx';
 import { Empty, Loaded, PageHeading, ProblemNotice } from './ui/page.tsx';
 import { type Route, useRoute } from './ui/route.ts';
 
@@ -69,11 +70,13 @@ function Frame({ caller, ...props }: Pick<Parameters<typeof Header>[0], 'caller'
       <Header route={route} cluster={cluster} caller={caller} {...props} />
       <main ref={main} tabIndex={-1}>
         <TimeZoneContext.Provider value={timeZone}>
-          {route.view === 'cluster' && caller.role !== 'scoped' ? (
-            <ClusterView cluster={cluster} route={route} />
-          ) : (
-            <View key={`${page} ${route.partition}`} route={route} status={cluster} />
-          )}
+          <AssetNames>
+            {route.view === 'cluster' && caller.role !== 'scoped' ? (
+              <ClusterView cluster={cluster} route={route} />
+            ) : (
+              <View key={`${page} ${route.partition}`} route={route} status={cluster} />
+            )}
+          </AssetNames>
         </TimeZoneContext.Provider>
       </main>
     </CallerContext.Provider>

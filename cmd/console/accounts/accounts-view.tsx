@@ -174,6 +174,7 @@ function Rows({
           <button type="button" onClick={() => setIsContinued(true)}>
             Show more
           </button>
+          <strong class="print-only">Incomplete: further rows are not listed. The totals include them.</strong>
         </WideRow>
       )}
     </>

@@ -12,7 +12,10 @@ const HEIGHT_PIXELS = 200;
 const AXIS_FONT = '12px Inter, system-ui, sans-serif';
 const DAY_SECONDS = 86_400;
 
-export function BalanceChart({ history: { points, isSampled }, asset }: { readonly history: History; readonly asset: string }) {
+export function BalanceChart({ history, asset }: { readonly history: History; readonly asset: string }) {
+  const { isSampled } = history;
+  // The library draws nothing for several points that all have the same time, such as the legs of one payment.
+  const points = history.points[0]?.timestamp === history.points.at(-1)?.timestamp ? history.points.slice(-1) : history.points;
   const root = useRef<HTMLDivElement>(null);
   const chart = useRef<uPlot>(null);
   const timeZone = useTimeZone();
@@ -35,7 +38,7 @@ export function BalanceChart({ history: { points, isSampled }, asset }: { readon
   useEffect(() => {
     const scale = 10 ** parseAsset(asset).decimals;
     chart.current?.setData([points.map(({ timestamp }) => timestamp / 1000), points.map(({ balance }) => Number(balance) / scale)]);
-  }, [points]);
+  }, [history]);
   const shown = points[hovered ?? points.length - 1];
   const ends = [points[0], points.at(-1)].flatMap((point) =>
     point ? `${amountText(point.balance, asset)} at ${timeText(point.timestamp, timeZone)}` : [],
@@ -80,13 +83,13 @@ function chartOptions({ width, isSampled, timeZone, onHover }: ChartSettings): u
   return {
     width,
     height: HEIGHT_PIXELS,
-    padding: [8, 28, 0, 0],
+    padding: [8, 40, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false } },
     // This only places the ticks, and the library takes no fixed offset.
     tzDate: (seconds) => uPlot.tzDate(new Date(seconds * 1000), timeZone.name.includes('/') ? timeZone.name : 'Etc/UTC'),
     scales: {
-      x: { range: (_, min, max) => (max - min < 2 ? [min - 1, max + 1] : [min, max]) },
+      x: { range: timeRange },
       y: { range: (_, min, max) => uPlot.rangeNum(Math.min(0, min), Math.max(0, max), 0.1, true) },
     },
     axes: [
@@ -104,9 +107,24 @@ function chartOptions({ width, isSampled, timeZone, onHover }: ChartSettings): u
         values: (_, ticks) => ticks.map(tickText),
       },
     ],
-    series: [{}, { stroke: colour('--accent'), fill: colour('--accent', '18'), width: 1.5, ...(stepped && { paths: stepped }) }],
+    series: [
+      {},
+      {
+        stroke: colour('--accent'),
+        fill: colour('--accent', '18'),
+        width: 1.5,
+        points: { size: 6, fill: colour('--accent') },
+        ...(stepped && { paths: stepped }),
+      },
+    ],
     hooks: { setCursor: [({ cursor }) => onHover(cursor.idx ?? undefined)] },
   };
+}
+
+/** Centres a single point, and spans at least two seconds, so that the axis has labels. */
+function timeRange({ data: [times] }: uPlot, min: number, max: number): [number, number] {
+  if (times.length === 1) return [min - 2 * DAY_SECONDS, min + 2 * DAY_SECONDS];
+  return max - min < 2 ? [min - 1, max + 1] : [min, max];
 }
 
 function tickText(value: number): string {

@@ -1,4 +1,4 @@
-// The groups and accounts in the report of a period. An open group holds one page at a time, whatever its size.
+// The groups and accounts in the report of a period. An open group holds one batch at a time, whatever its size.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { MOVEMENT_AMOUNTS } from '../../../rpc/formats/movement-columns.ts';
@@ -6,13 +6,17 @@ import { DEPTH_MAX, levelCount } from '../../../rpc/formats/movement-groups.ts';
 import { withQuery } from '../api/http.ts';
 import type { List, Movement } from '../api/ledger.ts';
 import { useReport } from '../api/use-report.ts';
-import { amountText, parseAsset } from '../ui/format.ts';
+import { AssetName } from '../ui/asset-name.tsx';
+import { counted } from '../ui/format.ts';
 import { Empty, Loaded } from '../ui/page.tsx';
 import { linkTo } from '../ui/route.ts';
 import { Text, visibleText } from '../ui/text.tsx';
+import { Digits } from '../ui/values.tsx';
 
 export const COLUMNS = ['Account', 'Asset', '>Opening', '>Debits', '>Credits', '>Closing'];
-const PAGE_ROWS = 100;
+/** The screen shows one page of a batch. A browser cannot load rows while it prints, so it prints the batch. */
+const BATCH_ROWS = 1_000;
+const PAGE_ENTRIES = 100;
 
 export type Figures = Omit<Movement, 'id' | 'offset' | 'final'>;
 
@@ -28,45 +32,69 @@ interface LevelProps {
   readonly asOf: number;
   readonly prefix: string;
   readonly indent: number;
+  readonly isPrintOnly?: boolean;
+}
+
+/** The cursor of a batch, and the index of the page's first entry in it. */
+interface PageStart {
+  readonly cursor: string | undefined;
+  readonly first: number;
 }
 
 /** The groups and accounts directly under a prefix. */
 export function Level(level: LevelProps) {
-  const { period, asOf, prefix, indent } = level;
-  const [cursors, setCursors] = useState<readonly string[]>([]);
+  const { period, asOf, prefix, indent, isPrintOnly = false } = level;
+  const [starts, setStarts] = useState<readonly PageStart[]>([]);
+  const { cursor, first = 0 } = starts.at(-1) ?? {};
   const depth = Math.min(levelCount(prefix) + 1, DEPTH_MAX);
-  const page = useReport<List<Movement>>(
-    withQuery('v1/movements', { ...period.selection, prefix, asOf, depth, cursor: cursors.at(-1), limit: PAGE_ROWS }),
+  const batch = useReport<List<Movement>>(
+    withQuery('v1/movements', { ...period.selection, prefix, asOf, depth, cursor, limit: BATCH_ROWS }),
   );
-  const { items = [], next = null } = page.value ?? {};
+  const { items = [], next = null } = batch.value ?? {};
+  const entries = new Map<string, Movement[]>();
+  for (const row of items) entries.set(row.id, [...(entries.get(row.id) ?? []), row]);
+  const end = first + PAGE_ENTRIES;
+  const following = end < entries.size ? { cursor, first: end } : next === null ? undefined : { cursor: next, first: 0 };
+  const ofGroup = prefix !== '' && ` of “${visibleText(prefix)}”`;
   return (
     <>
-      {[...new Set(items.map(({ id }) => id))].map((id) => (
-        <Entry key={id} id={id} rows={items.filter((row) => row.id === id)} level={level} />
+      {[...entries].map(([id, rows], at) => (
+        <Entry key={id} id={id} rows={rows} level={{ ...level, isPrintOnly: isPrintOnly || at < first || at >= end }} />
       ))}
       {items.length === 0 && (
-        <tr key="status">
+        <tr key="status" class={isPrintOnly ? 'print-only' : undefined}>
           <td colSpan={COLUMNS.length}>
-            <Loaded resource={page}>
+            <Loaded resource={batch}>
               {() => <Empty title="Only empty accounts">None has a balance or a posting in this period.</Empty>}
             </Loaded>
           </td>
         </tr>
       )}
-      {(next !== null || cursors.length > 0) && (
+      {(next !== null || cursor !== undefined) && (
+        <tr key="incomplete" class="print-only">
+          <td colSpan={COLUMNS.length} class="branch" style={{ '--depth': indent }}>
+            <strong>
+              Incomplete: this lists only {counted(items.length, 'row')}
+              {ofGroup}.
+            </strong>{' '}
+            The totals and the exports include all rows.
+          </td>
+        </tr>
+      )}
+      {!isPrintOnly && (following !== undefined || starts.length > 0) && (
         // The buttons stay in place while a page loads, so that they keep the focus.
-        <tr key="pages">
+        <tr key="pages" class="screen-only">
           <td colSpan={COLUMNS.length} class="branch" style={{ '--depth': indent }}>
             <div class="filters">
-              <button type="button" aria-disabled={cursors.length === 0} onClick={() => setCursors(cursors.slice(0, -1))}>
+              <button type="button" aria-disabled={starts.length === 0} onClick={() => setStarts(starts.slice(0, -1))}>
                 Previous
               </button>
-              <button type="button" aria-disabled={next === null} onClick={() => next !== null && setCursors([...cursors, next])}>
+              <button type="button" aria-disabled={following === undefined} onClick={() => following && setStarts([...starts, following])}>
                 Next
               </button>
               <span class="muted">
-                Page {cursors.length + 1}
-                {prefix !== '' && ` of “${visibleText(prefix)}”`}. Totals include all pages.
+                Page {starts.length + 1}
+                {ofGroup}. Totals include all pages.
               </span>
             </div>
           </td>
@@ -78,11 +106,11 @@ export function Level(level: LevelProps) {
 
 function Entry({ id, rows, level }: { readonly id: string; readonly rows: readonly Figures[]; readonly level: LevelProps }) {
   const [isOpen, setIsOpen] = useState(false);
-  const { period, prefix, indent } = level;
+  const { period, prefix, indent, isPrintOnly = false } = level;
   const { from, to, selection } = period;
   return (
     <>
-      <AssetRows name={id} rows={rows} indent={indent} isSubtotal={isOpen}>
+      <AssetRows name={id} rows={rows} indent={indent} isSubtotal={isOpen} isPrintOnly={isPrintOnly}>
         {levelCount(id) > levelCount(prefix) ? (
           <button type="button" class="group" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
             <svg viewBox="0 0 16 16" aria-hidden="true" class="icon">
@@ -110,20 +138,25 @@ interface AssetRowsProps {
   readonly indent: number;
   readonly isSubtotal?: boolean;
   readonly isTotal?: boolean;
+  readonly isPrintOnly?: boolean;
 }
 
 /** One row for each asset. */
-export function AssetRows({ children, name, rows, indent, isSubtotal, isTotal }: AssetRowsProps) {
+export function AssetRows({ children, name, rows, indent, isSubtotal, isTotal, isPrintOnly }: AssetRowsProps) {
   return rows.map((row, at) => (
-    <tr class={[isTotal && 'total', isSubtotal && 'subtotal', at > 0 && 'continued'].filter(Boolean).join(' ')}>
+    <tr
+      class={[isTotal && 'total', isSubtotal && 'subtotal', at > 0 && 'continued', isPrintOnly && 'print-only'].filter(Boolean).join(' ')}
+    >
       <td class="branch" style={{ '--depth': indent }}>
         {at === 0 ? children : <span class="visually-hidden">{visibleText(name)}</span>}
       </td>
       <td class="muted">
-        <Text value={parseAsset(row.asset).symbol} />
+        <AssetName asset={row.asset} />
       </td>
       {MOVEMENT_AMOUNTS.map((amount) => (
-        <td class={row[amount] === '0' ? 'number muted' : 'number'}>{amountText(row[amount], row.asset)}</td>
+        <td class={row[amount] === '0' ? 'number muted' : 'number'}>
+          <Digits units={row[amount]} asset={row.asset} />
+        </td>
       ))}
     </tr>
   ));

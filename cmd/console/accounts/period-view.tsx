@@ -1,4 +1,5 @@
 // The report of a period by value date: its selection, totals and exports. period-rows.tsx has the groups and accounts.
+import { useMemo } from 'preact/hooks';
 import { type TimeZone, wallClockAt } from '../../../rpc/formats/time-zone.ts';
 import { useIsScoped, useTimeZone } from '../api/caller.ts';
 import { withQuery } from '../api/http.ts';
@@ -124,12 +125,17 @@ function Movements({ period, closing }: { readonly period: Period; readonly clos
   const opening = useReport<Totals>(withQuery('v1/totals', { partition, prefix, effectiveBefore: since, asOf }));
   const isScoped = useIsScoped();
   const total = isScoped ? 'Total within your grant' : prefix === '' ? 'Total' : 'Total of the prefix';
+  // Each poll of the cluster's status renders the view, and would otherwise render thousands of rows.
+  const rows = useMemo(
+    () => <Level key={omitEmpty} period={period} asOf={asOf} prefix={prefix} indent={0} />,
+    [JSON.stringify(period), asOf],
+  );
   return (
     <Loaded resource={opening}>
       {(start) => (
         <div class="tree">
           <Table label="Movements" columns={COLUMNS}>
-            <Level key={omitEmpty} period={period} asOf={asOf} prefix={prefix} indent={0} />
+            {rows}
             <AssetRows name={total} rows={totalsOf({ start, end: closing })} indent={0} isTotal>
               {total}
             </AssetRows>

@@ -16,6 +16,7 @@ import {
   type Findings,
   findAccounts,
   findHolds,
+  findSimilarAccounts,
   findTagged,
   findTransactions,
   type Search,
@@ -92,6 +93,7 @@ export function SearchView({ text, partitions, route }: Pick<Search, 'text' | 'p
       {accounts?.matches.map((matches) => (
         <Accounts title={`Accounts${where(matches.partition)}`} matches={matches} />
       ))}
+      {isKeyAbsent && isComplete && count === byOffset.length && <SimilarAccounts search={search} where={where} />}
       {(transactions === undefined || (!isComplete && count === 0)) && <p class="loading">Searching…</p>}
     </>
   );
@@ -149,7 +151,8 @@ function NotFound() {
   return (
     <section class="card">
       <Verdict tone="unsure" title="Not found">
-        No idempotency key, tag, hold, account or offset matches. Keys, tags and hold ids must match exactly, including case.
+        No idempotency key, tag, hold, account or offset matches. Keys, tags and hold ids must match exactly, including case. For an
+        account, enter the start of its id.
         {useIsScoped() && ' Only what your grant covers was searched.'}
       </Verdict>
       <p class="card-body muted">
@@ -170,6 +173,12 @@ function Tagged({ title, matches, route }: { readonly title: string; readonly ma
       <Pager route={route} parameter={parameter} next={next} labels={['Newest', 'Older']} />
     </Card>
   );
+}
+
+/** These are only suggestions, so the verdict neither waits for them nor reports their failure. */
+function SimilarAccounts({ search, where }: { readonly search: Omit<Search, 'signal'>; readonly where: (partition: number) => string }) {
+  const found = useResource(JSON.stringify(search), (signal) => findSimilarAccounts({ ...search, signal })).value;
+  return found?.matches.map((matches) => <Accounts title={`Some similar account ids${where(matches.partition)}`} matches={matches} />);
 }
 
 function Accounts({ title, matches: { items, next, partition, prefix } }: { readonly title: string; readonly matches: AccountMatches }) {

@@ -1,7 +1,15 @@
 // Looks up a text as an idempotency key, an offset, a tag, a hold id and a prefix of account ids, in every partition.
 import type { LookupAnswer } from '@ledgerline/client';
 import { getJson, ignoring, type Parameters, type ProblemDocument, problemOf, withQuery } from '../api/http.ts';
-import { type Account, type AccountTransaction, type HoldDetails, holdPath, type List, type Transaction } from '../api/ledger.ts';
+import {
+  type Account,
+  type AccountTransaction,
+  type HoldDetails,
+  holdPath,
+  type List,
+  type Transaction,
+  type TreeItem,
+} from '../api/ledger.ts';
 import { readTransaction } from '../transactions/read-transaction.ts';
 import type { Outcome } from '../transactions/verdict.tsx';
 
@@ -9,6 +17,8 @@ const KEY_BYTES_MAX = 64;
 const ID_BYTES_MAX = 256;
 /** The number of accounts that are listed for a prefix, in each partition. */
 const ACCOUNTS_MAX = 10;
+/** Nodes index ids only by prefix. These limits bound the search for another part of an id, in each partition. */
+const SIMILAR = { idsMax: 1_000, groupsMax: 20 };
 const TAG_BYTES_MAX = { name: 32, value: 128 };
 const TAGGED_PAGE_ROWS = 25;
 
@@ -90,6 +100,24 @@ export function findAccounts({ text, partitions, isScoped, signal }: Search): Pr
     isScoped,
     partitions.flatMap((partition) => variantsOf(text, ID_BYTES_MAX).map((prefix) => byPrefix(partition, prefix))),
   );
+}
+
+/** Finds `customers:alice` for `alice`. The result can be incomplete. */
+export function findSimilarAccounts({ text, partitions, isScoped, signal }: Search): Promise<Findings<AccountMatches>> {
+  const part = text.trim();
+  const inPartition = async (partition: number): Promise<AccountMatches | undefined> => {
+    const list = <Item>(path: string, query: Parameters) => getJson<List<Item>>(withQuery(path, { partition, ...query }), signal);
+    const first = await list<Account>('v1/accounts', { limit: SIMILAR.idsMax });
+    const roots = first.next === null ? [] : (await list<TreeItem>('v1/account-tree', { limit: SIMILAR.idsMax })).items;
+    const groups = roots.filter(({ isGroup }) => isGroup).slice(0, SIMILAR.groupsMax);
+    const found: Account[] = [];
+    for (const prefix of groups.flatMap(({ name }) => variantsOf(name + part, ID_BYTES_MAX)))
+      found.push(...(await list<Account>('v1/accounts', { prefix, limit: ACCOUNTS_MAX })).items);
+    found.push(...first.items.filter(({ id }) => id.toLowerCase().includes(part.toLowerCase())));
+    const items = [...new Map(found.map((account) => [account.id, account])).values()].slice(0, ACCOUNTS_MAX);
+    return items.length === 0 ? undefined : { items, next: null, partition, prefix: '' };
+  };
+  return collect(isScoped, part === '' ? [] : partitions.map(inPartition));
 }
 
 export function findHolds({ text, partitions, isScoped, signal }: Search): Promise<Findings<HoldDetails & { readonly partition: number }>> {

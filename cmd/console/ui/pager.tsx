@@ -16,6 +16,7 @@ export function Pager({ route: { view, id, query }, parameter, next, labels }: P
   const show = (cursor?: string): void => navigate(linkTo(view, { ...Object.fromEntries(query), id, [parameter]: cursor }));
   return (
     <div class="pager">
+      <strong class="print-only">Incomplete: this is one page of a longer list.</strong>
       <button type="button" aria-disabled={isFirst} onClick={() => show()}>
         {labels[0]}
       </button>

@@ -1,17 +1,34 @@
 // Displays the values that all views share: amounts, times, and links to accounts and transactions.
 import { useTimeZone } from '../api/caller.ts';
 import type { Account, HoldDetails, Key, TransactionRef } from '../api/ledger.ts';
-import { amountText, parseAsset, timeText } from './format.ts';
+import { AssetName } from './asset-name.tsx';
+import { amountText, timeText } from './format.ts';
 import { Badge } from './page.tsx';
 import { linkTo } from './route.ts';
 import { Text } from './text.tsx';
+
+/** Four amounts of this length fit in a row of a table, even on paper. */
+const UNBROKEN_LENGTH_MAX = 19;
+
+/** An amount without its asset. A long one can wrap, so that it does not push other columns out of view. */
+export function Digits({ units, asset }: { readonly units: string; readonly asset: string }) {
+  const text = amountText(units, asset);
+  if (text.length <= UNBROKEN_LENGTH_MAX) return <>{text}</>;
+  // The decimals after the sixth are smaller, so that a wrapped line is not read as an amount of its own.
+  const [head = '', tail = ''] = text.split(/(?<=\.\d{6})/);
+  return (
+    <span class="long-amount">
+      {head.split(/(?<=,)/).map((group, at) => [at > 0 && <wbr />, group])}
+      {tail.match(/.{1,12}/g)?.map((digits) => [<wbr />, <small class="muted">{digits}</small>])}
+    </span>
+  );
+}
 
 /** While the asset is unknown, the amount is shown in the smallest unit. */
 export function Amount({ units, asset }: { readonly units: string; readonly asset: string | undefined }) {
   return (
     <span class={asset === undefined ? 'amount muted' : 'amount'}>
-      {amountText(units, asset ?? '')}{' '}
-      <span class="asset">{asset === undefined ? 'units' : <Text value={parseAsset(asset).symbol} />}</span>
+      <Digits units={units} asset={asset ?? ''} /> <span class="asset">{asset === undefined ? 'units' : <AssetName asset={asset} />}</span>
     </span>
   );
 }
