@@ -78,7 +78,7 @@ set_up_conda_programs() {
     python=3.10 httpx                        # the Python client, on its oldest version
     mypy ruff hatchling pip psycopg          # its checks, its wheel and its examples
     grpcurl                                  # server reflection
-    oauth2-proxy                             # the sign-on proxy in front of the console
+    oauth2-proxy redis-server                # the sign-on proxy in front of the console, and its session store
     seaweedfs                                # the S3 server of the archive's tests
     actionlint                               # the linter of the hosted workflows
     kubernetes-helm                          # lints and renders the chart

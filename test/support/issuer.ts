@@ -40,6 +40,8 @@ export class TestIssuer {
   /** While it is set, every connection is reset. */
   isDown = false;
   keyFetches = 0;
+  /** Runs after the token endpoint has decided, and before it responds. */
+  onTokenResponse: ((status: number) => unknown) | undefined;
   readonly #options: IssuerOptions;
   /** The first one signs. */
   #keys: [SigningKey, ...SigningKey[]];
@@ -96,7 +98,7 @@ export class TestIssuer {
   #newProvider(): Provider {
     const { accounts = {}, redirectUris = [`${this.url}/callback`], tokenSeconds = HOUR_SECONDS } = this.#options;
     const client = { client_id: CLIENT.id, client_secret: CLIENT.secret, redirect_uris: [...redirectUris] };
-    return new Provider(this.url, {
+    const provider = new Provider(this.url, {
       clients: [{ ...client, grant_types: ['authorization_code', 'refresh_token'], id_token_signed_response_alg: this.#keys[0].alg }],
       jwks: { keys: this.#keys.map(({ kid, privateKey }) => ({ ...privateKey.export({ format: 'jwk' }), kid })) },
       claims: { openid: ['sub', 'email_verified', ...Object.values(accounts).flatMap(Object.keys)], email: [], profile: [], groups: [] },
@@ -105,6 +107,8 @@ export class TestIssuer {
       features: { devInteractions: { enabled: false } },
       findAccount: (_, accountId) => ({ accountId, claims: () => this.#claimsOf(accountId) }),
       issueRefreshToken: () => true,
+      // Reusing a refresh token revokes the whole grant.
+      rotateRefreshToken: true,
       ttl: {
         IdToken: () => this.#options.tokenSeconds ?? HOUR_SECONDS,
         RefreshToken: HOUR_SECONDS,
@@ -114,6 +118,11 @@ export class TestIssuer {
         Session: HOUR_SECONDS,
       },
     });
+    provider.use(async (context, next) => {
+      await next();
+      if (context.path === '/token') await this.onTokenResponse?.(context.status);
+    });
+    return provider;
   }
 }
 

@@ -85,7 +85,7 @@ const PROBES = {
   PgBouncer: () => succeeds('pgbouncer', '--version') && areOnPath('setpriv'),
   SeaweedFS: () => areOnPath('weed', 'setpriv'),
   nginx: () => areOnPath('nginx', 'setpriv'),
-  'oauth2-proxy': () => areOnPath('oauth2-proxy', 'setpriv'),
+  'oauth2-proxy': () => areOnPath('oauth2-proxy', 'redis-server', 'setpriv'),
   'Docker Compose': () => areOnPath('dockerd', 'docker', 'docker-compose', 'iptables', 'prometheus'),
   SQLite: () => canLoadBetterSqlite() || builtInSqlite() !== undefined,
   'SQLite with serialization': () => canLoadBetterSqlite() || 'serialize' in (builtInSqlite()?.DatabaseSync.prototype ?? {}),

@@ -4,6 +4,9 @@ import { storedToken } from './session.ts';
 /** Dispatched on `window` when a request is refused, which may mean that the session has ended. */
 export const REFUSED_EVENT = 'ledgerline:refused';
 
+/** How long an aborted request may still wait for its response. oauth2-proxy allows a refresh the same time. */
+export const ABORT_GRACE_MS = 2_000;
+
 /** The fields of a problem document that the console uses. */
 export interface ProblemDocument {
   /** The HTTP status, or 0 if there was no response. */
@@ -58,7 +61,25 @@ export function send(path: string, signal?: AbortSignal, headers: Readonly<Recor
   const authorization = token === null ? {} : { Authorization: `Bearer ${token}` };
   // With this type, oauth2-proxy responds with 401 instead of starting a sign-in, which would break one in another tab.
   const all = { Accept: 'application/json, */*', ...headers, ...authorization };
-  return fetch(path, { signal: signal ?? null, cache: 'no-store', redirect: 'manual', headers: all });
+  const options = { cache: 'no-store', redirect: 'manual', headers: all } as const;
+  return signal === undefined ? fetch(path, options) : fetchWithGrace(path, options, signal);
+}
+
+/**
+ * Delays an abort until the response starts. A sign-on proxy may be redeeming a single-use refresh token for this
+ * request. If the connection closed, the proxy would lose the new token, and with it the session.
+ */
+async function fetchWithGrace(path: string, options: RequestInit, signal: AbortSignal): Promise<Response> {
+  signal.throwIfAborted();
+  const connection = new AbortController();
+  const abortLater = () => setTimeout(() => connection.abort(), ABORT_GRACE_MS);
+  signal.addEventListener('abort', abortLater);
+  const response = await fetch(path, { ...options, signal: connection.signal }).finally(() =>
+    signal.removeEventListener('abort', abortLater),
+  );
+  if (signal.aborted) connection.abort();
+  signal.throwIfAborted();
+  return response.body === null ? response : new Response(response.body.pipeThrough(new TransformStream(), { signal }), response);
 }
 
 /** The problem of an unsuccessful response. A proxy may respond with HTML, or redirect after a session has ended. */

@@ -1,7 +1,7 @@
 // Tracks who is signed in. Only `v1/caller` decides that: the refusal of another request merely causes a check.
 import { useEffect, useState } from 'preact/hooks';
 import type { Caller } from './caller.ts';
-import { isRefusal, type ProblemDocument, problemOf, REFUSED_EVENT, readProblem, send } from './http.ts';
+import { ABORT_GRACE_MS, isRefusal, type ProblemDocument, problemOf, REFUSED_EVENT, readProblem, send } from './http.ts';
 import { saveView, signInSettings, storedToken, storeToken } from './session.ts';
 
 /** Tabs share a proxy's cookie, so the user can change without any request being refused. */
@@ -52,7 +52,7 @@ export function useSession() {
     const next = await readSession();
     const { signOutUrl } = signInSettings();
     if (next.state === 'anonymous' || signOutUrl === undefined) setSession(next);
-    else location.replace(signOutUrl);
+    else setTimeout(() => location.replace(signOutUrl), ABORT_GRACE_MS);
   };
   return { session, signOut, restart: () => setSession({ state: 'unknown' }) };
 }

@@ -34,7 +34,7 @@ const CLOCK = `
   globalThis.Date = new Proxy(Date, { construct: (Real, args) => new Real(...(args.length > 0 ? args : [Date.now()])) });`;
 
 export async function startSite(scope: CleanupScope, cluster: DevCluster) {
-  const [proxyPort = 0, gatewayPort] = await freePorts(2);
+  const [proxyPort = 0, gatewayPort, redisPort = 0] = await freePorts(3);
   const url = `https://${HOST}:${proxyPort}`;
   const listen = `127.0.0.1:${gatewayPort}`;
   const provider = { accounts: USERS, redirectUris: [`${url}/oauth2/callback`], tokenSeconds: STEP_SECONDS / 2 };
@@ -45,8 +45,10 @@ export async function startSite(scope: CleanupScope, cluster: DevCluster) {
     writeFile(issuersFile, JSON.stringify({ staff: { issuer: issuer.url, audiences: [audience], rules: RULES } }));
   await Promise.all([setAudience(CLIENT.id), writeFile(clockFile, CLOCK)]);
   const tls = await (await Authority.make(scope)).issue(`/CN=${HOST}`);
+  await startServer(scope, redisPort, ['redis-server', '--bind', '127.0.0.1', '--port', `${redisPort}`, '--dir', directory]);
   const replacements = Object.entries({
     '=:443': `=127.0.0.1:${proxyPort}`,
+    ':6379': `:${redisPort}`,
     '127.0.0.1:7400': listen,
     'https://ledger.example.com': url,
     'ledger.example.com': HOST,
@@ -76,7 +78,7 @@ export async function startSite(scope: CleanupScope, cluster: DevCluster) {
     /** Each of `changes` replaces the documented flag of its name. */
     startProxy(test: CleanupScope, ...changes: string[]) {
       const kept = proxyFlags.filter((flag) => !changes.some((change) => change.split('=')[0] === flag.split('=')[0]));
-      return startProxy(test, proxyPort, [...kept, ...changes]);
+      return startServer(test, proxyPort, ['oauth2-proxy', ...kept, ...changes]);
     },
     /** Tokens that are issued from now on outlast one more call of `expireTokens`. */
     extendNewTokens(): void {
@@ -86,18 +88,18 @@ export async function startSite(scope: CleanupScope, cluster: DevCluster) {
   };
 }
 
-async function startProxy(scope: CleanupScope, port: number, flags: readonly string[]): Promise<{ log(): string }> {
+async function startServer(scope: CleanupScope, port: number, command: readonly string[]): Promise<{ log(): string }> {
   const env = { PATH: process.env.PATH, OAUTH2_PROXY_CLIENT_SECRET: CLIENT.secret, OAUTH2_PROXY_COOKIE_SECRET: 'c'.repeat(32) };
-  const proxy = spawn('setpriv', ['--pdeathsig=KILL', 'oauth2-proxy', ...flags], { env, stdio: ['ignore', 'pipe', 'pipe'] });
+  const server = spawn('setpriv', ['--pdeathsig=KILL', ...command], { env, stdio: ['ignore', 'pipe', 'pipe'] });
   let log = '';
-  for (const output of [proxy.stdout, proxy.stderr])
+  for (const output of [server.stdout, server.stderr])
     output.on('data', (text) => {
       log += text;
     });
-  const exited = once(proxy, 'close');
-  scope.after(async () => void (proxy.kill('SIGKILL') && (await exited)));
-  await until('oauth2-proxy listens', () => {
-    assert.equal(proxy.exitCode, null, log);
+  const exited = once(server, 'close');
+  scope.after(async () => void (server.kill('SIGKILL') && (await exited)));
+  await until(`${command[0]} listens`, () => {
+    assert.equal(server.exitCode, null, log);
     const socket = connect(port, '127.0.0.1');
     return once(socket, 'connect').then(
       () => socket.destroy().destroyed,

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, afterEach, before, beforeEach, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Ledgerline } from '@ledgerline/client';
 import type { Browser, Page } from 'playwright-core';
 import { accessibilityViolations, openBrowser } from '../../support/browser.ts';
@@ -148,6 +149,26 @@ describe('the console behind oauth2-proxy', { skip: needs('Chromium', 'oauth2-pr
     await page.getByText('pay:2', { exact: true }).waitFor();
     assert.deepEqual(await page.locator('tbody td:nth-child(3)').allInnerTexts(), ['pay:2', 'pay:1']);
     assert.doesNotMatch(await page.evaluate<string>('texts'), /UNAUTHENTICATED|has ended/);
+  });
+
+  test('a session survives concurrent and abandoned requests while its refresh token rotates', async (t) => {
+    await site.startProxy(t, '--cookie-refresh=2s');
+    await signIn('max');
+    await heading('Went through').waitFor();
+    const statuses: number[] = [];
+    site.issuer.onTokenResponse = (status) => {
+      statuses.push(status);
+      return sleep(500);
+    };
+    t.after(() => {
+      site.issuer.onTokenResponse = undefined;
+    });
+    // Each search sends several requests, and abandons those of the previous one.
+    await page.evaluate("window.searches = setInterval(() => { location.hash = '#/?q=' + Math.random(); }, 300)");
+    await until('four refreshes, or a failed one', () => statuses.length >= 4 || statuses.includes(400));
+    assert.deepEqual(new Set(statuses), new Set([200]));
+    await page.evaluate(`clearInterval(searches); location.hash = '${PAYMENT}'`);
+    await heading('Went through').waitFor();
   });
 
   test('a user whom no rule matches gets the reason, and can sign out', async (t) => {
