@@ -153,7 +153,7 @@ export function closed(): JournalError {
 
 export function overloaded(
   what: string,
-  next = 'The transaction is still open: await room() and commit again, or roll it back.',
+  next = 'The transaction is still open: await room() and repeat the call, or roll it back.',
 ): JournalError {
   return new JournalError('OVERLOADED', { what, next });
 }

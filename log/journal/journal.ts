@@ -7,7 +7,7 @@ import { checkBytes, type JournalSettings, keyOf, type Limits, warnOfUnknownOpti
 import { CommitQueue, transactionBytesOnDisk } from './commit-queue.ts';
 import type { JournalEnvironment } from './directories.ts';
 import { asOpenError, closed, failed, JournalError, overloaded } from './errors.ts';
-import { JOURNAL_OPEN_TRANSACTIONS_MAX } from './limits.ts';
+import { JOURNAL_DEADLOCK_MS, JOURNAL_OPEN_TRANSACTIONS_MAX } from './limits.ts';
 import { type RecoveredJournal, recoverJournal } from './recovery.ts';
 import { OpenTransaction } from './transaction.ts';
 import type { Journal, JournalRecovery, JournalStatus, JournalTransaction, TransactionId } from './types.ts';
@@ -44,12 +44,15 @@ class OpenJournal implements Journal {
   readonly #queue: CommitQueue;
   readonly #applying: Applying;
   readonly #open = new Map<TransactionId, OpenTransaction>();
+  /** The open transactions whose last call was refused, with the memory that a retry needs: 0 bytes for a commit. */
+  readonly #refused = new Map<OpenTransaction, number>();
+  #commitsInFlight = 0;
   #lastId = 0;
   #hasWarned = false;
   #memoryBytes = 0;
   #failure: JournalError | undefined;
   #closing: Promise<void> | undefined;
-  #capacityWaiters: (() => void)[] = [];
+  readonly #capacityWaiters = new Set<() => void>();
 
   constructor(recovered: RecoveredJournal, { by, limits }: JournalSettings, onClosed: JournalEnvironment['closed']) {
     const { chain, appliedOffset, cut } = recovered;
@@ -112,7 +115,11 @@ class OpenJournal implements Journal {
     this.#hasWarned ||= warnOfUnknownOptions('log', options, ['key']);
     const added = transaction.checkObject(bytes, key);
     const { memoryBytesMax } = this.#limits;
-    if (this.#memoryBytes + added > memoryBytesMax) throw overloaded(`more than ${memoryBytesMax} bytes of transactions are in memory`);
+    if (this.#memoryBytes + added > memoryBytesMax) {
+      this.#refused.set(transaction, added);
+      throw overloaded(`more than ${memoryBytesMax} bytes of transactions are in memory`);
+    }
+    this.#refused.delete(transaction);
     transaction.add(bytes, key);
     this.#memoryBytes += added;
   }
@@ -122,19 +129,27 @@ class OpenJournal implements Journal {
     const transaction = this.#transaction(id);
     const { unappliedBytesMax } = this.#limits;
     if (this.#projectedBytes() + transactionBytesOnDisk(transaction.length) > unappliedBytesMax) {
+      this.#refused.set(transaction, 0);
       this.#applying.kick();
       throw overloaded(`more than ${unappliedBytesMax} bytes are waiting to be applied`);
     }
     this.#open.delete(id);
+    this.#refused.delete(transaction);
+    this.#commitsInFlight++;
     try {
       const offset = await this.#queue.add(transaction.payload());
       this.#releaseMemory(transaction);
       return offset;
     } catch (error) {
       const staysOpen = JournalError.is(error) && error.code === 'NO_SPACE' && this.#failure === undefined && this.#closing === undefined;
-      if (staysOpen) this.#open.set(id, transaction);
-      else this.#releaseMemory(transaction);
+      if (staysOpen) {
+        this.#open.set(id, transaction);
+        this.#refused.set(transaction, 0);
+        this.#notifyCapacity();
+      } else this.#releaseMemory(transaction);
       throw error;
+    } finally {
+      this.#commitsInFlight--;
     }
   }
 
@@ -182,17 +197,56 @@ class OpenJournal implements Journal {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
+  /**
+   * The backlog shrinks without the callers, so that wait has no limit. Memory may be held by the very callers that
+   * wait here, so that wait also ends when one of them can continue, or after `JOURNAL_DEADLOCK_MS`.
+   */
   async room(): Promise<void> {
-    for (;;) {
-      this.#checkUsable();
-      const { memoryBytesMax, unappliedBytesMax, transactionBytesMax } = this.#limits;
-      const hasCapacity =
-        this.#memoryBytes + transactionBytesMax <= memoryBytesMax &&
-        this.#projectedBytes() + transactionBytesOnDisk(transactionBytesMax) <= unappliedBytesMax;
-      if (hasCapacity) return;
-      this.#applying.kick();
-      await new Promise<void>((resolve) => this.#capacityWaiters.push(resolve));
+    const { memoryBytesMax, unappliedBytesMax, transactionBytesMax } = this.#limits;
+    let timer: NodeJS.Timeout | undefined;
+    let isOverdue = false;
+    let wake = (): void => undefined;
+    const expire = (): void => {
+      isOverdue = true;
+      wake();
+    };
+    try {
+      for (let hasWaited = false; ; hasWaited = true) {
+        this.#checkUsable();
+        if (this.#projectedBytes() + transactionBytesOnDisk(transactionBytesMax) <= unappliedBytesMax) {
+          const freeBytes = memoryBytesMax - this.#memoryBytes;
+          if (freeBytes >= transactionBytesMax && this.#open.size < JOURNAL_OPEN_TRANSACTIONS_MAX) return;
+          // Without a wait, the retry loop of a caller that still does not fit would block the event loop.
+          if (hasWaited && this.#fitsAnyRetry(freeBytes)) return;
+          if (isOverdue && this.#commitsInFlight === 0) return this.#checkNoDeadlock();
+          timer ??= setTimeout(expire, JOURNAL_DEADLOCK_MS);
+        }
+        this.#applying.kick();
+        await new Promise<void>((resolve) => {
+          wake = resolve;
+          this.#capacityWaiters.add(resolve);
+        });
+        this.#capacityWaiters.delete(wake);
+      }
+    } finally {
+      clearTimeout(timer);
     }
+  }
+
+  #fitsAnyRetry(freeBytes: number): boolean {
+    for (const neededBytes of this.#refused.values()) if (neededBytes <= freeBytes) return true;
+    return false;
+  }
+
+  /** Throws if no refused call could succeed even after all other transactions have ended. */
+  #checkNoDeadlock(): void {
+    let heldBytes = 0;
+    for (const transaction of this.#refused.keys()) heldBytes += transaction.objectBytes;
+    if (heldBytes === 0 || this.#fitsAnyRetry(this.#limits.memoryBytesMax - heldBytes)) return;
+    throw overloaded(
+      `deadlock: ${this.#refused.size} open transactions hold ${heldBytes} bytes of memory, and each needs more`,
+      'Roll back the transaction and begin it again, or raise memoryBytesMax.',
+    );
   }
 
   status(): JournalStatus {
@@ -217,9 +271,9 @@ class OpenJournal implements Journal {
   async #close(): Promise<void> {
     for (const transaction of this.#open.values()) this.#releaseMemory(transaction);
     this.#open.clear();
+    this.#notifyCapacity();
     await this.#queue.idle();
     await this.#applying.close();
-    this.#notifyCapacity();
     const { spares, chain, state } = this.#recovered;
     await spares.close();
     await chain.close();
@@ -251,12 +305,14 @@ class OpenJournal implements Journal {
   }
 
   #releaseMemory(transaction: OpenTransaction): void {
+    this.#refused.delete(transaction);
     this.#memoryBytes -= transaction.objectBytes;
     this.#notifyCapacity();
   }
 
   #notifyCapacity(): void {
-    for (const wake of this.#capacityWaiters.splice(0)) wake();
+    for (const wake of this.#capacityWaiters) wake();
+    this.#capacityWaiters.clear();
   }
 
   #checkUsable(): void {

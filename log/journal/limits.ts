@@ -13,6 +13,8 @@ export const JOURNAL_MEMORY_BYTES_MAX = 64 * MiB;
 export const JOURNAL_UNAPPLIED_BYTES_MAX = 256 * MiB;
 /** Maximum number of open transactions. Exceeding it indicates that the caller is leaking transactions. */
 export const JOURNAL_OPEN_TRANSACTIONS_MAX = 64 * KiB;
+/** How long `room()` waits for open transactions to free memory. They may belong to the callers that are waiting. */
+export const JOURNAL_DEADLOCK_MS = 1_000;
 /** Maximum size of one write and its fsync, unless a single transaction is larger. */
 export const JOURNAL_WRITE_BYTES_MAX = 1 * MiB;
 /** Maximum number of transactions per write, which bounds how many calls resolve at once. */

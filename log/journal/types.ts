@@ -134,7 +134,11 @@ export interface Journal {
   unapplied(): AsyncIterable<JournalTransaction>;
   /** With an applier: applies everything committed so far, and saves the applied offset. */
   applyAll(): Promise<void>;
-  /** Backpressure: resolves when a commit would not fail with `OVERLOADED`. */
+  /**
+   * Backpressure: resolves when a commit would not fail with `OVERLOADED`. With the policy `none`, that depends on
+   * `applied`. It also waits for memory, but at most a second for that of open transactions, so retry `log` in a loop.
+   * Rejects with `OVERLOADED` if open transactions are deadlocked, because each needs memory that the others hold.
+   */
   room(): Promise<void>;
   status(): JournalStatus;
   /**
