@@ -275,6 +275,7 @@ export type ChaosWrite = {
 } & (
   | { readonly op: 'transfer'; readonly legs: readonly { readonly from: string; readonly to: string; readonly amount: bigint | string }[] }
   | { readonly op: 'hold'; readonly hold: string; readonly from: string; readonly to: string; readonly amount: bigint | string }
+  | { readonly op: 'adjust'; readonly hold: string; readonly by: bigint | string }
   | { readonly op: 'capture'; readonly hold: string; readonly amount?: bigint | string | undefined }
   | { readonly op: 'release'; readonly hold: string }
   | { readonly op: 'reverse'; readonly of: string }

@@ -41,6 +41,15 @@ test('a write is recorded as unknown before the call, and again with its receipt
   assert.ok((after?.end ?? 0) >= (before?.start ?? 1));
 });
 
+test('an adjustment is recorded with its signed amount', async (context) => {
+  const { history, lines } = await openHistory(context);
+  await history.record({ op: 'adjust', key: 'k', hold: 'h', by: -5n }, async () => ({ offset: 1, duplicate: false }));
+  assert.deepEqual(
+    lines().map((line) => line.op === 'adjust' && line.by),
+    ['-5', '-5'],
+  );
+});
+
 test('errors are rethrown, and recorded as declined, refused or unknown', async (context) => {
   const { history, lines } = await openHistory(context);
   const testing = await memoryLedger();
