@@ -37,11 +37,12 @@ export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts
 export { committedTransaction } from './read/committed-transaction.ts';
 export { presentRights } from './read/present-rights.ts';
 export { RAW_TRANSACTIONS, type RawTransaction } from './read/raw-transaction.ts';
-export { compareRights, isSameRights, type ReadRights, rightsOf } from './read/read-rights.ts';
+export { compareRights, isSameRights, type ReadRights, readsAnyWithPrefix, rightsOf } from './read/read-rights.ts';
 export { type HistoryEnd, parseTrustedDigest, readReceipt, trustedEnd } from './read/receipt-file.ts';
 export { checkUnscoped } from './read/scoped-transaction.ts';
 export { TailOverload } from './read/tail-overload.ts';
 export { isResponseTimeout, isTransientError, stateOf } from './stores/postgres-errors.ts';
+export { findFence, READ_ONLY_COLUMNS } from './stores/postgres-fence.ts';
 export { adoptAsSpace, RECORDS_TABLE, recordsTableOf } from './stores/postgres-records-table.ts';
 export { ONLY_SPACE } from './stores/space-name.ts';
 export { isTransientError as isTransientSqliteError } from './stores/sqlite-library.ts';

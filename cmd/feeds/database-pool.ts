@@ -1,6 +1,6 @@
 // The connections of a feed to PostgreSQL. A `pg.Pool` has one host and one TLS setting, so there is one for each
 // configuration of database-url.ts, and every new connection selects among them.
-import { isTransientError, stateOf } from '@ledgerline/client/internal';
+import { findFence, isTransientError, READ_ONLY_COLUMNS, stateOf } from '@ledgerline/client/internal';
 import pg from 'pg';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { readDatabaseUrl } from './database-url.ts';
@@ -14,7 +14,7 @@ const WRITABLE_TARGETS = ['primary', 'read-write'];
 export interface DatabaseOptions {
   /** The deadline of a connection, and of `query`. */
   readonly timeoutMs: number;
-  /** Accepts a standby. */
+  /** Accepts a standby, and a fenced server or database. */
   readonly isReadOnly?: boolean;
   /** The variables for hosts and TLS. Default: those of the process. */
   readonly env?: NodeJS.ProcessEnv;
@@ -46,9 +46,10 @@ export class DatabasePool {
       const { stream } = (client.on('error', () => {}) as pg.Client).connection;
       // `pg` would wait for a silent server to close its side, which keeps the process alive.
       stream.once('finish', () => stream.destroy());
-      // The store overrides a read-only default, so that only decides among several hosts.
+      // The store overrides the read-only default of a role or session, so that only decides among several hosts.
       const preferred = hosts.length > 1 ? target : 'any';
       if (!isReadOnly || WRITABLE_TARGETS.includes(preferred)) await checkWritable(client, preferred, connectionTimeoutMillis);
+      if (!isReadOnly) await checkNotFenced(client, connectionTimeoutMillis);
     };
     const failures: unknown[] = [];
     for (const host of new Set([this.#lastHost, ...hosts.keys()])) {
@@ -108,7 +109,18 @@ export class DatabasePool {
 
 async function checkWritable(client: pg.ClientBase, target: string, timeoutMs: number): Promise<void> {
   const text = `SELECT pg_is_in_recovery() AS "isStandby", current_setting('transaction_read_only')::boolean AS "isReadOnly"`;
-  const [{ isStandby, isReadOnly }] = (await client.query({ text, query_timeout: timeoutMs } as pg.QueryConfig)).rows;
+  const [{ isStandby, isReadOnly }] = await lastRows(client, text, timeoutMs);
   if (isStandby || (isReadOnly && target === 'read-write'))
     throw Object.assign(new Error(`the database is ${isStandby ? 'a standby' : 'read-only'}`), { code: '25006' });
+}
+
+async function checkNotFenced(client: pg.ClientBase, timeoutMs: number): Promise<void> {
+  const [defaults] = await lastRows(client, `SELECT ${READ_ONLY_COLUMNS}`, timeoutMs);
+  const fence = await findFence(defaults, (text) => lastRows(client, text, timeoutMs));
+  if (fence !== undefined) throw fence;
+}
+
+/** `pg` returns a list of results for a query with several statements. */
+async function lastRows(client: pg.ClientBase, text: string, timeoutMs: number): Promise<pg.QueryResult['rows']> {
+  return [await client.query({ text, query_timeout: timeoutMs } as pg.QueryConfig)].flat().at(-1)?.rows ?? [];
 }

@@ -136,6 +136,11 @@ function readsFilteredAccounts(grant: ReadGrant, { accounts = [], accountPrefixe
   );
 }
 
+/** Whether `read` covers at least one possible account id with this prefix. */
+export function readsAnyWithPrefix(grant: ReadGrant, prefix: string): boolean {
+  return readsPrefix(grant, prefix) || grant.read.some((pattern) => pattern.startsWith(prefix));
+}
+
 function readsPattern(grant: ReadGrant, pattern: string): boolean {
   return grant.read.includes(pattern) || readsPrefix(grant, pattern.endsWith('*') ? pattern.slice(0, -1) : pattern);
 }

@@ -2,6 +2,7 @@
 // store's own statements as transient. postgres-handle.ts runs the service's statements on it.
 import type { FailureOrigins } from './failure-origins.ts';
 import { isStalePlan, stateOf } from './postgres-errors.ts';
+import { findFence, type ReadOnlyDefaults } from './postgres-fence.ts';
 import { type Connections, type PostgresConnection, startTimeout } from './postgres-pool.ts';
 import { type Backend, StatementProbe } from './postgres-probe.ts';
 
@@ -49,6 +50,14 @@ export class Session {
     } finally {
       cancel();
     }
+  }
+
+  /** Rejects if the server or database is fenced. The connection is then discarded, like one to a standby. */
+  async checkNotFenced(defaults: ReadOnlyDefaults): Promise<void> {
+    const fence = await findFence(defaults, (text) => this.query(text));
+    if (fence === undefined) return;
+    this.#isReusable = false;
+    throw this.origins.transient(fence);
   }
 
   /** Runs a statement that may take arbitrarily long. It fails only if the server is no longer executing it. */

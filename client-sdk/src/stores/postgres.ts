@@ -11,6 +11,7 @@ import { Guards } from '../input/guards.ts';
 import { namesOf } from '../input/option-names.ts';
 import { FailureOrigins } from './failure-origins.ts';
 import { isTransientError, stateOf } from './postgres-errors.ts';
+import { READ_ONLY_COLUMNS, type ReadOnlyDefaults } from './postgres-fence.ts';
 import { INSUFFICIENT_PRIVILEGE, Ownership, withPrivilegeHint } from './postgres-ownership.ts';
 import { Connections, type PostgresConnection, type PostgresPool } from './postgres-pool.ts';
 import { BACKEND_COLUMNS, type Backend } from './postgres-probe.ts';
@@ -69,6 +70,7 @@ const LOCK_TIMEOUT = '55P03';
  * the service abandoned, which would otherwise be committed with the write.
  */
 const BEGIN_WRITE = 'BEGIN ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION ISOLATION LEVEL READ COMMITTED, READ WRITE';
+const WRITE_COLUMNS = `${BACKEND_COLUMNS}, ${READ_ONLY_COLUMNS}`;
 /** A client that is paused while it sends or receives much data counts as active, and no timeout applies to it. */
 const ABORT_IDLE_WRITERS = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
   WHERE datname = current_database() AND (state LIKE 'idle in transaction%' OR (state = 'active' AND wait_event IN ('ClientRead', 'ClientWrite')))
@@ -84,10 +86,10 @@ const DEPENDENT_TABLES = `SELECT oid::regclass::text AS name FROM pg_class WHERE
 
 type Query = <Row>(text: string, values?: unknown[]) => Promise<readonly Row[]>;
 
-/** Puts the space first on `search_path` until the transaction ends. Returns a row of `Settings` and `Backend`. */
-function usingSpace(space: string): string {
+/** Puts the space first on `search_path` until the transaction ends. Returns a row of `Settings` and `columns`. */
+function usingSpace(space: string, columns: string): string {
   return `SELECT original, set_config('search_path', '"${space}", ' || original, true) AS path, current_setting('role') AS role,
-    ${BACKEND_COLUMNS} FROM current_setting('search_path') AS original`;
+    ${columns} FROM current_setting('search_path') AS original`;
 }
 
 function readOnlyError(cause?: unknown): Error {
@@ -182,7 +184,7 @@ class PostgresStore<Connection extends PostgresConnection> implements Store<Conn
     checkSpace(space);
     return this.#connected(async (session) => {
       const lock = `SET LOCAL lock_timeout = ${this.#lockMs}; LOCK TABLE ${recordsTableOf(space)} IN ACCESS SHARE MODE`;
-      const begin = `BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; ${lock}; ${usingSpace(space)};
+      const begin = `BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; ${lock}; ${usingSpace(space, BACKEND_COLUMNS)};
         ${READ_SAVEPOINT}; SELECT ${BACKEND_COLUMNS}`;
       [session.backend] = await firstQuery<Backend>(session, begin).catch((error: unknown) => {
         throw MISSING.includes(stateOf(error)) ? new Error(`there is no space ${space}`, { cause: error }) : withPrivilegeHint(error);
@@ -220,7 +222,7 @@ class PostgresStore<Connection extends PostgresConnection> implements Store<Conn
     for (let isDone = false; !isDone; ) {
       isDone = await this.#connected(async (session) => {
         try {
-          [session.backend] = await firstQuery<Backend>(session, `${BEGIN_WRITE}; ${lock}; SELECT ${BACKEND_COLUMNS}`);
+          await beginUnlessFenced(session, `${lock}; SELECT ${WRITE_COLUMNS}`);
         } catch (error) {
           if (![...MISSING, LOCK_TIMEOUT].includes(stateOf(error))) throw error;
           await session.query('ROLLBACK');
@@ -264,6 +266,14 @@ class PostgresStore<Connection extends PostgresConnection> implements Store<Conn
   }
 }
 
+/** Begins a write with `statements`, and returns the row of the last one, which must select `WRITE_COLUMNS`. */
+async function beginUnlessFenced<Row>(session: Session, statements: string): Promise<Row> {
+  const row = (await firstQuery(session, `${BEGIN_WRITE}; ${statements}`))[0] as Row & Backend & ReadOnlyDefaults;
+  session.backend = row;
+  await session.checkNotFenced(row);
+  return row;
+}
+
 /** Begins a transaction that locks the space, and creates the space if it does not exist. */
 async function beginWrite(
   session: Session,
@@ -271,12 +281,8 @@ async function beginWrite(
   lockMs: number,
 ): Promise<{ readonly settings: Settings; readonly isNew: boolean }> {
   const timeouts = `SET LOCAL idle_in_transaction_session_timeout = ${IDLE_MS}; SET LOCAL lock_timeout = ${lockMs}`;
-  const begin = async (statements: string): Promise<Settings> => {
-    const text = `${BEGIN_WRITE}; ${timeouts}; ${statements}; ${DECLARE_COMMIT_GUARD}; ${usingSpace(space)}`;
-    const [row] = await firstQuery<Settings & Backend>(session, text);
-    session.backend = row;
-    return row as Settings;
-  };
+  const begin = (statements: string): Promise<Settings> =>
+    beginUnlessFenced(session, `${timeouts}; ${statements}; ${DECLARE_COMMIT_GUARD}; ${usingSpace(space, WRITE_COLUMNS)}`);
   for (let attempts = 1; ; attempts++) {
     let contents: string | undefined;
     try {

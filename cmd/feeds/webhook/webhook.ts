@@ -16,6 +16,8 @@ import {
   consumerPlanOf,
   isOffsetOnly,
   offsetOf,
+  presentRights,
+  readsAnyWithPrefix,
 } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
@@ -82,6 +84,7 @@ async function prepare(webhook: Webhook, options: DeliveryOptions, log: Logger):
   const stored = await records.checkpoints();
   const first = new Map<number, number>();
   const proven: number[] = [];
+  let unreadable = accountPrefixes ?? [];
   for (const partition of plan.partitions) {
     try {
       const checkpoint = stored.get(partition);
@@ -95,11 +98,18 @@ async function prepare(webhook: Webhook, options: DeliveryOptions, log: Logger):
       // A filter that cannot match must be refused before it is stored, or its correction would be refused too.
       client.ledger.tail({ partition, ...filter }).close();
       await client.checkGrant({ partition, filter, end });
+      unreadable = await unreadablePrefixes(client, partition, unreadable);
       first.set(partition, plan.from === 'now' ? end : 0);
     } catch (error) {
       throw explain(webhook, error, partition);
     }
   }
+  // This is not refused at any level, because a prefix may select the counterparties of readable accounts.
+  for (const prefix of unreadable)
+    log.warn(
+      { event: 'webhook-prefix-outside-grant', prefix },
+      `the grant has no \`read\` on accounts with --account-prefix ${prefix}, so their transactions are sent only if the grant shows them through another account or a key: check the prefix and the grant`,
+    );
   const selection = { filters: filtersOf(plan), partitions: plan.partitions };
   for (const partition of await records.start(selection, first, proven)) {
     const fields = { event: 'webhook-without-checkpoint', database: database.label, partition, offset: (first.get(partition) ?? 0) + 1 };
@@ -107,6 +117,17 @@ async function prepare(webhook: Webhook, options: DeliveryOptions, log: Logger):
     log.warn(fields, `the database has no checkpoint, so --from ${plan.from} applies${skipped}`);
   }
   return selection;
+}
+
+/** The prefixes under which the caller may read no account of the partition. */
+async function unreadablePrefixes(
+  { ledger, signal }: WebhookClient,
+  partition: number,
+  prefixes: readonly string[],
+): Promise<readonly string[]> {
+  if (prefixes.length === 0) return [];
+  const grant = (await presentRights(ledger, { partition, signal }))?.grant;
+  return grant === undefined ? [] : prefixes.filter((prefix) => !readsAnyWithPrefix(grant, prefix));
 }
 
 function consume(

@@ -101,6 +101,17 @@ describe('a webhook on a cluster', { skip: needs('PostgreSQL') }, () => {
     assert.notEqual(reader.receiver.deliveries[0]?.id, receiver.deliveries[1]?.id, 'a scoped id is not the hash of the key');
   });
 
+  test('warns of each account prefix outside the grant, and starts even at level 2', async () => {
+    for (const [name, outside] of Object.entries({ shop: ['buyer', 'merchants:70'], operator: [] })) {
+      const { receiver, spawn } = await webhook(`prefixes_${name}`);
+      const prefixes = ['buyer', 'merchants:', 'merchants:7', 'merchants:70'].map((prefix) => `--account-prefix ${prefix}`);
+      const instance = spawn(`${site.as(name)} --partition 1 --strict-level 2 ${prefixes.join(' ')}`);
+      await receiver.receives(1);
+      await instance.stop();
+      assert.deepEqual(instance.err.match(/(?<="webhook-prefix-outside-grant","prefix":")[^"]+/g) ?? [], outside);
+    }
+  });
+
   test('refuses another tenant, wider bodies and a narrowed grant, until the move of its hint', async () => {
     const { as, admin, cards } = site;
     const grant = (key: string, read: string[]) => admin.accounts().grant({ key, name: 'rival', read });
