@@ -14,11 +14,13 @@ const DECODED_TRANSACTIONS = 64;
 /**
  * A subscription to the committed log, as returned by `ledger.tail()`. Iterate over it once, with `for await`. After a
  * node or network failure it resumes automatically, without gaps or duplicates. It throws LedgerlineError if it cannot
- * continue, if its signal is aborted (ABORTED), or if the client closes (CLOSED).
+ * continue, if its signal is aborted (ABORTED), or if the client closes (CLOSED). Every later `next()` throws the
+ * same error, so a failure never looks like the end of the log.
  */
 export class Tail<Transaction = CommittedTransaction> implements AsyncIterable<Transaction>, AsyncDisposable {
   readonly #source: PageSource<Transaction>;
   #isIterated = false;
+  #failure: { readonly error: unknown } | undefined;
 
   constructor(source: PageSource<Transaction>) {
     this.#source = source;
@@ -63,7 +65,7 @@ export class Tail<Transaction = CommittedTransaction> implements AsyncIterable<T
    * the cursor while nothing matches.
    */
   pages(): AsyncIterableIterator<TailPage<Transaction>, undefined> {
-    return this.#iterate(() => this.#source.next(PAGE_TRANSACTIONS));
+    return this.#iterate(() => this.#nextPage(PAGE_TRANSACTIONS));
   }
 
   /** Closes the tail and ends the iteration. Idempotent. */
@@ -107,10 +109,20 @@ export class Tail<Transaction = CommittedTransaction> implements AsyncIterable<T
     if (this.#source.isComplete) this.#source.close();
   }
 
+  async #nextPage(transactionsMin: number): Promise<TailPage<Transaction> | undefined> {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    try {
+      return await this.#source.next(transactionsMin);
+    } catch (error) {
+      this.#failure = { error };
+      throw error;
+    }
+  }
+
   /** Returns the transactions of the next page that has any. With a minimum of 1, they are those of one entry. */
   async #nextTransactions(transactionsMin: number): Promise<readonly Transaction[] | undefined> {
     for (;;) {
-      const page = await this.#source.next(transactionsMin);
+      const page = await this.#nextPage(transactionsMin);
       if (page === undefined || page.transactions.length > 0) return page?.transactions;
     }
   }

@@ -93,7 +93,7 @@ describe('a tail of several partitions', () => {
       })(),
     );
     assert.equal(other.code, 'OTHER_HISTORY');
-    assert.deepEqual(await iterator.next(), { value: undefined, done: true });
+    assert.equal(await failureOf(iterator.next()), other);
     await ledger.close();
     const closed = await failureOf(
       (async () => {

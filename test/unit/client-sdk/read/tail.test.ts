@@ -286,7 +286,7 @@ describe('tail', () => {
     // Waits until the following batch has also been received.
     await new Promise((resolve) => setTimeout(resolve, 200));
     assert.equal((await failureOf(iterator.next())).code, 'PROTOCOL');
-    assert.deepEqual([await iterator.next(), seen], [{ value: undefined, done: true }, [1, 2, 3]]);
+    assert.deepEqual([(await failureOf(iterator.next())).code, seen], ['PROTOCOL', [1, 2, 3]]);
   });
 
   test('a page ends before an unreadable batch, and has none of its transactions', async () => {
