@@ -16,6 +16,8 @@ const UNTRUSTED_HINT = 'check the certificate of that node, `tls.ca` of this cli
 const OVERLOAD_HINT = 'the node is running, but cannot serve this read now: try again later, or correct the cause in the message';
 const FORMING_HINT =
   'unless the message has a next step, start the nodes that this node is waiting for, and check that it can reach their peer addresses: its log has the details';
+/** OpenSSL's messages, because grpc-js drops the code. A CA with the right name and another key fails the signature. */
+const UNTRUSTED_ISSUER = /unable to verify the first certificate|issuer certificate|self.signed certificate|certificate signature failure/;
 /** The status message of a node that does not serve clients yet. It has no code, and is the same in every release. */
 const FORMING = /the node is forming: (waiting for .*)$/s;
 
@@ -49,6 +51,11 @@ export function refusalAt({ address, failure, isFailing }: NodeConnection, messa
 export function overloadOf(cause: unknown): { readonly code: 'OVERLOADED'; readonly message: string; readonly hint: string } | undefined {
   const { code, message } = transportError('node', cause);
   return code === 'OVERLOADED' ? { code, message, hint: OVERLOAD_HINT } : undefined;
+}
+
+/** Whether the last handshake failed because no CA in `tls.ca` has issued the node's certificate. */
+export function hasUntrustedIssuer({ failure }: { readonly failure: unknown }): boolean {
+  return failure instanceof TransportError && UNTRUSTED_ISSUER.test(failure.message);
 }
 
 /** The diagnosis when all connections fail. An explicit rejection takes precedence over a node that is down. */

@@ -3,6 +3,7 @@ import { LedgerlineError } from '../api/errors.ts';
 import { aborted } from './backoff.ts';
 import type { CallScope } from './call-scope.ts';
 import type { Cluster } from './cluster.ts';
+import { hasUntrustedIssuer } from './diagnosis.ts';
 
 /** Probes the seeds until one responds. */
 export async function firstContact(cluster: Cluster, scope: CallScope): Promise<void> {
@@ -19,7 +20,10 @@ export async function firstContact(cluster: Cluster, scope: CallScope): Promise<
       if (isPermanent) throw failure;
     }
   } catch (error) {
-    throw scope.hasExpired ? (cluster.endpoints().find(hasVersionSkew)?.failure ?? error) : error;
+    if (!scope.hasExpired) throw error;
+    // Only `connect` treats a wrong CA as permanent. A running client reloads its files, and must outlast a rotation.
+    if (LedgerlineError.is(error) && cluster.endpoints().every(hasUntrustedIssuer)) throw Object.assign(error, { retryable: false });
+    throw cluster.endpoints().find(hasVersionSkew)?.failure ?? error;
   }
 }
 

@@ -88,6 +88,35 @@ test('a running client that is rejected learns the reason, and is accepted once 
   assert.equal((await read).value?.offset, 1);
 });
 
+test('a running client reloads its certificate, key and CA', async (t) => {
+  const { open } = TlsIdentity;
+  t.mock.method(TlsIdentity, 'open', (files: TlsOptions) => open(files, { reloadIntervalMs: 50 }));
+  const [port = 0] = await freePorts(1);
+  const first = await nodeAt(t, port, await filesOf('/O=ledgerline-node/CN=n1'));
+  const tls = await filesOf('/O=ledgerline-writer/CN=payments');
+  await using ledger = await Ledgerline.connect(`ledgerline://127.0.0.1:${port}`, { tls, deadlineMs: 60_000 });
+  const read = ledger.tail()[Symbol.asyncIterator]().next();
+  await first.close();
+  await nodeAt(t, port, await filesOf('/O=ledgerline-node/CN=n1', { from: other, trusts: other }));
+  await assert.rejects(ledger.committedOffset({ deadlineMs: 300 }), { retryable: true });
+  const renewed = await other.issue('/O=ledgerline-writer/CN=payments');
+  for (const name of ['key', 'certificate', 'ca'] as const) await replace(tls[name], renewed[name]);
+  assert.equal((await ledger.submit({ type: 'a', data: 'x' }, { deadlineMs: 60_000 })).offset, 1);
+  assert.equal((await read).value?.offset, 1);
+});
+
+test('`connect` with a wrong CA is not retryable, unless a node that is down may be trusted', async (t) => {
+  useSteadyTime(t);
+  const { port } = await nodeAt(t, 0, await filesOf('/O=ledgerline-node/CN=n1'));
+  const [down] = await freePorts(1);
+  const options = { tls: await filesOf('/O=ledgerline-writer/CN=payments', { trusts: other }), deadlineMs: 1_000 };
+  const url = `ledgerline://127.0.0.1:${port}`;
+  await Promise.all([
+    assert.rejects(Ledgerline.connect(url, options), { code: 'UNREACHABLE', retryable: false, hint: /tls\.ca/ }),
+    assert.rejects(Ledgerline.connect(`${url},127.0.0.1:${down}`, options), { code: 'UNREACHABLE', retryable: true }),
+  ]);
+});
+
 test('a submit continues when another call of the same client is rejected', async (t) => {
   const server = await nodeAt(t, 0, await filesOf('/O=ledgerline-node/CN=n1'));
   const tls = await authority.issue('/O=ledgerline-writer/CN=payments');
