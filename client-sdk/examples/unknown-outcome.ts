@@ -13,7 +13,7 @@ async function pay(payment: TransactionInput): Promise<string> {
     if (!LedgerlineError.is(error)) throw error;
     if (error.code === 'KEY_REUSED') return `paid before, at offset ${error.offset}`;
     if (error.outcome === 'none' || error.key === undefined) return `not paid: ${error.code}, ${error.hint}`;
-    const settled = await ledger.resolve(error.key);
+    const settled = await ledger.resolve(error);
     return settled.kind === 'committed' ? `paid after all, at offset ${settled.offset}` : 'not paid, and never will be under this key';
   }
 }

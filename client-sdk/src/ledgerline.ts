@@ -41,6 +41,7 @@ import { invalid, LedgerlineError } from './api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from './cluster/call-scope.ts';
 import { connect } from './connect.ts';
 import { LogConsumer } from './derive/consume/consumer.ts';
+import { GracefulClose } from './derive/graceful-close.ts';
 import { LedgerView } from './derive/view/view.ts';
 import { viewPlanOf } from './derive/view/view-plan.ts';
 import { checkOptionalText, checkOptions, checkTransactionRecord, NO_OPTIONS } from './input/arguments.ts';
@@ -86,6 +87,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   readonly #submits: Submits;
   /** Aborted at the start of `close`, before a graceful shutdown waits for the calls in flight. */
   readonly #closing = new AbortController();
+  readonly #gracefulClose = new GracefulClose();
   #isClosed = false;
 
   private constructor(context: ClientContext) {
@@ -117,7 +119,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   /**
    * Connects to the cluster at `ledgerline://host:port,host:port`. One reachable node is enough, because the client
    * discovers the others. Retries until the deadline. Rejects with INVALID, UNREACHABLE, FORBIDDEN, VERSION_SKEW or
-   * ABORTED.
+   * ABORTED. UNREACHABLE is not `retryable` if every node has a certificate from a CA that `tls.ca` lacks.
    */
   static async connect<const Types extends PayloadTypes = NoTypes>(
     url: string,
@@ -236,7 +238,9 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     this.#context.guards.checkOptions('view', options);
     const plan = viewPlanOf(options as ViewOptions<Db>, this.partitions);
     checkFilterWildcards(this.#context.guards, plan);
-    return new LedgerView(plan, this, this.#context);
+    const view = new LedgerView(plan, this, this.#context);
+    this.#gracefulClose.add(LedgerView.workerOf(view));
+    return view;
   }
 
   /**
@@ -365,7 +369,9 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   consume(options: ConsumeOptions): Consumer;
   consume(options: object): Consumer {
     this.#checkOpen();
-    return new LogConsumer(this, options as ConsumeOptions, { ...this.#context, closing: this.#closing.signal });
+    const consumer = new LogConsumer(this, options as ConsumeOptions, { ...this.#context, closing: this.#closing.signal });
+    this.#gracefulClose.add(LogConsumer.workerOf(consumer));
+    return consumer;
   }
 
   /**
@@ -419,8 +425,11 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   /**
    * Resolves an in-doubt transaction permanently: either it is committed, or its key gets a tombstone and nothing can
    * commit under it. If neither the key nor the options name a partition, this applies to all partitions.
+   *
+   * Also takes the error of a write, or its parsed JSON. Rejects with INVALID if that has lost its key or partition.
+   * `structuredClone` and `postMessage` drop the fields of every Error, so give them `{ ...error }`.
    */
-  resolve(key: string | KeyInput, options: PartitionOptions = {}): Promise<ResolveAnswer> {
+  resolve(key: string | KeyInput | Pick<LedgerlineError, 'key' | 'outcome'>, options: PartitionOptions = {}): Promise<ResolveAnswer> {
     return this.#keyCalls.resolve(key, options);
   }
 
@@ -447,14 +456,20 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    * Closes the client. Calls in flight and tails reject with CLOSED. Idempotent.
    *
    * `finish: true` makes the shutdown graceful: new `submit` and `transact` calls fail with CLOSED immediately, and
-   * those in flight first complete or reach their deadlines.
+   * those in flight first complete or reach their deadlines. Consumers and views get `defaultDeadlineMs` to finish
+   * their running functions and store their checkpoints, and at most another second to release their leases. If such
+   * a function awaits this call, it resolves early, and the shutdown continues.
    */
   async close(options: { readonly finish?: boolean | undefined } = {}): Promise<void> {
     this.#context.guards.checkOptions('close', options);
     this.#closing.abort();
-    if (options?.finish === true) return this.#submits.callbacks.waitUnlessInside(this.#submits.idle().then(() => this.close()));
+    if (options?.finish === true) {
+      const closed = this.#gracefulClose.finish(this.#submits.idle(), this.#context.defaultDeadlineMs).then(() => this.close());
+      return this.#submits.callbacks.waitUnlessInside(closed, this.#gracefulClose.callbacks);
+    }
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#gracefulClose.cancel();
     this.#submits.close();
     for (const closing of [...this.#context.closing]) closing.onClose();
     this.#context.ticker.clear();

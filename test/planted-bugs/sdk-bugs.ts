@@ -66,4 +66,18 @@ export const SDK_BUGS = {
     also: [{ file: `${SDK}/read/log-pages.js`, find: 'if (offset <= this.#offset ||', replace: 'if (offset < this.#range.from ||' }],
     chaos: { anomalies: ['tail-repeat'], flags: { seed: '9', workload: 'log' } },
   },
+  'graceful-close-abandons-handlers': {
+    story: 'A graceful close does not wait for running handlers, so the next instance repeats their side effects.',
+    file: `${SDK}/derive/graceful-close.js`,
+    find: 'allEnded(consumers)',
+    replace: 'allEnded([])',
+    unit: 'unit/client-sdk/derive/graceful-close: a graceful close waits for a running handler, stores its checkpoint and releases the leases',
+  },
+  'resolve-guesses-the-partition': {
+    story: 'An error that has lost its partition is resolved in partition 1, which reports a paid key as void.',
+    file: `${SDK}/input/error-key.js`,
+    find: "throw refusal('the key of the error has no partition');",
+    replace: 'return { ...key, partition: 1 };',
+    unit: 'unit/client-sdk/error-copies: `resolve` refuses an error that has lost its key or partition, and writes nothing',
+  },
 } as const satisfies Readonly<Record<string, Bug>>;

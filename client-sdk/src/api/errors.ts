@@ -5,6 +5,7 @@ import type { Denial, Outcome } from '../../protocol/types/common.ts';
 import type { SnapshotPosition } from '../../protocol/types/storage.ts';
 import type { ErrorCode, KeyInput } from './api.ts';
 import { denialInMessage } from './compat.ts';
+import { recognizeCopies } from './error-identity.ts';
 
 interface Meaning {
   /** Whether a retry can succeed once the hint has been followed. */
@@ -163,13 +164,17 @@ export interface ErrorDetails {
 
 /** The error with which calls of the client reject. Check `outcome` before you retry a write. */
 export class LedgerlineError extends Error {
+  static {
+    recognizeCopies(LedgerlineError, 'LedgerlineError', ['code', 'outcome']);
+  }
+
   override readonly name = 'LedgerlineError';
   /** Identifies the cause of the failure. */
   readonly code: ErrorCode;
   /**
    * Whether the call may have written. `none`: this call changed no data and never will, although DECLINED consumes
    * the key, and with KEY_REUSED an earlier call used it. `unknown`: the transaction is in doubt, and may have
-   * committed or may still commit. Retry it under the same key, or call `resolve(key)`.
+   * committed or may still commit. Retry it under the same key, or call `resolve(error)`.
    */
   readonly outcome: Outcome;
   /** Whether a retry can succeed once `hint` has been followed. */
@@ -248,10 +253,7 @@ export class LedgerlineError extends Error {
 
   /** Whether `value` is a LedgerlineError, including one from another copy of this package. */
   static is(value: unknown): value is LedgerlineError {
-    return (
-      value instanceof LedgerlineError ||
-      (value instanceof Error && value.name === 'LedgerlineError' && 'code' in value && 'outcome' in value)
-    );
+    return value instanceof LedgerlineError;
   }
 }
 

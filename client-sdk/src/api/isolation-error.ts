@@ -1,4 +1,5 @@
 // The error for a view function that escapes the view's database transaction or namespace.
+import { recognizeCopies } from './error-identity.ts';
 
 /**
  * The isolation rule that a function of a view broke.
@@ -13,6 +14,10 @@ export type IsolationReason = 'transaction-control' | 'late-statement' | 'extern
  * `onFailure`, and is the `cause` of the view's StoppedError.
  */
 export class IsolationError extends Error {
+  static {
+    recognizeCopies(IsolationError, 'IsolationError', ['reason']);
+  }
+
   override readonly name = 'IsolationError';
   /** The rule that the function broke. */
   readonly reason: IsolationReason;
@@ -27,6 +32,6 @@ export class IsolationError extends Error {
 
   /** Whether `value` is an IsolationError, including one from another copy of this package. */
   static is(value: unknown): value is IsolationError {
-    return value instanceof IsolationError || (value instanceof Error && value.name === 'IsolationError' && 'reason' in value);
+    return value instanceof IsolationError;
   }
 }

@@ -1,4 +1,5 @@
 // The error with which a view or consumer stops when one of the service's functions throws.
+import { recognizeCopies } from './error-identity.ts';
 
 /** The transaction at which a view or consumer stopped. Empty if the failure was not specific to a transaction. */
 export interface StoppedAt {
@@ -15,6 +16,10 @@ export interface StoppedAt {
  * transaction. Fix the function, or the data that it needs, and restart the service.
  */
 export class StoppedError extends Error {
+  static {
+    recognizeCopies(StoppedError, 'StoppedError', ['partition']);
+  }
+
   override readonly name = 'StoppedError';
   /** The partition of the transaction. `undefined` if the function takes no transaction, as with `clear`. */
   readonly partition: number | undefined;
@@ -35,7 +40,7 @@ export class StoppedError extends Error {
 
   /** Whether `value` is a StoppedError, including one from another copy of this package. */
   static is(value: unknown): value is StoppedError {
-    return value instanceof StoppedError || (value instanceof Error && value.name === 'StoppedError' && 'partition' in value);
+    return value instanceof StoppedError;
   }
 }
 

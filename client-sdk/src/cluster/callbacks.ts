@@ -20,14 +20,16 @@ export class Callbacks {
     return Object.defineProperty(caller, 'name', { value: this.#name });
   }
 
-  /** Resolves when `closed` settles, or earlier if one of the callbacks awaits this call. */
-  async waitUnlessInside(closed: Promise<unknown>): Promise<void> {
+  /** Resolves when `closed` settles, or earlier if one of these callbacks or of `others` awaits this call. */
+  async waitUnlessInside(closed: Promise<unknown>, others: readonly Callbacks[] = []): Promise<void> {
     const settled = new AbortController();
     const stop = (): void => settled.abort();
     closed.then(stop, stop);
     for (let checks = 0; ; checks++) {
       await sleep(CHECK_MS, settled.signal, { ref: checks < REFERENCED_CHECKS });
-      if (settled.signal.aborted || stackFunctionNames().includes(this.#name)) return;
+      if (settled.signal.aborted) return;
+      const names = stackFunctionNames();
+      if ([this, ...others].some((callbacks) => names.includes(callbacks.#name))) return;
     }
   }
 }

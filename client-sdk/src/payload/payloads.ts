@@ -1,6 +1,7 @@
 // Applies a client's schemas: validates and encodes a payload before it is submitted, and parses it when it is read.
 import type { CommittedTransaction, RetryInput, TransactionInput } from '../api/api.ts';
 import type { PayloadSchema, PayloadTypes } from '../api/api-payload.ts';
+import { recognizeCopies } from '../api/error-identity.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
 import { fieldsOf } from '../input/copy-input.ts';
@@ -38,6 +39,10 @@ export interface EncodedPayload {
 
 /** A committed payload that is missing, is not JSON, or does not match the schema of its type. */
 export class PayloadError extends Error {
+  static {
+    recognizeCopies(PayloadError, 'PayloadError', ['partition', 'offset']);
+  }
+
   override readonly name = 'PayloadError';
   /** The partition of the transaction. */
   readonly partition: number;

@@ -8,6 +8,7 @@ import { asUnknown, LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, checkDeadline, withScope } from '../cluster/call-scope.ts';
 import { checkOptions } from '../input/arguments.ts';
 import { checkNoAsOf } from '../input/as-of.ts';
+import { type FailedCall, isFailedCall, keyOfError } from '../input/error-key.ts';
 import { maybeBareKey, partitionedKey } from '../input/keys.ts';
 import type { InDoubtKeys } from '../submit/in-doubt-keys.ts';
 import { type BareKeyCalls, lookupEverywhere, resolveEverywhere } from './bare-key.ts';
@@ -39,7 +40,9 @@ export class KeyCalls {
     return this.#inPartition(key, options, (scope, wire) => this.#parts.resolver.lookup(scope, wire, options));
   }
 
-  async resolve(key: string | KeyInput, options: PartitionOptions): Promise<ResolveAnswer> {
+  async resolve(given: string | KeyInput | FailedCall, options: PartitionOptions): Promise<ResolveAnswer> {
+    const needsPartition = this.#context.cluster.partitions > 1 && options?.partition === undefined;
+    const key = isFailedCall(given) ? keyOfError(given, { needsPartition }) : given;
     this.#checkGuards('resolve', key, options);
     const bare = this.#maybeBare(key, options);
     if (bare !== undefined) return resolveEverywhere(bare);

@@ -43,9 +43,44 @@ describe('PostgreSQL outages', { skip: needs('PostgreSQL') }, () => {
     world = next;
   });
   describe('failures', failureTests);
+  describe('planned stops', plannedStopTests);
   describe('time-outs', timeoutTests);
   describe('logins', loginTests);
 });
+
+function plannedStopTests(): void {
+  test('a view writes nothing to a fenced server, and continues on its copy', async (context) => {
+    const old = await TestPostgres.start(cleanups);
+    const [relay, admin] = [await Relay.start(context, old), old.pool()];
+    let isFenced = false;
+    const onState = (state: FollowState): void => {
+      isFenced ||= state.kind === 'retrying' && String(state.cause).includes('the server is read-only');
+    };
+    await using view = open('fenced', postgresStore({ pool: old.pool({ host: relay.host }) }), { onState, takeoverMs: 1_000 });
+    assert.deepEqual(await submitAndRead(view), [1]);
+    const next = await old.standby();
+    await next.pool().query('SELECT pg_promote()');
+    await admin.query('ALTER SYSTEM SET default_transaction_read_only = on');
+    await admin.query('SELECT pg_reload_conf()');
+    await until('the view reports the fence', () => isFenced, LONG_DEADLINE.deadlineMs);
+    await world.ledger.submit({ type: 'pay', data: '1' });
+    relay.target = next;
+    assert.deepEqual(await submitAndRead(view), [1, 2, 3]);
+    assert.deepEqual((await admin.query('SELECT at FROM fenced_1.seen')).rows, [{ at: 1 }]);
+  });
+
+  test('a service can end its pool after a graceful close, with the checkpoint stored and the lease released', async () => {
+    const [{ ledger }, pool] = [world, postgres.pool()];
+    const { place } = await ledger.submit({ type: 'pay', data: '1' });
+    await new Promise<void>((started) => {
+      ledger.consume({ name: 'graceful', store: postgresStore({ pool }), handle: () => sleep(200, started()) });
+    });
+    await ledger.close({ finish: true });
+    await pool.end();
+    const stored = await postgresStore({ pool: postgres.pool() }).read('ledgerline', (_, records) => records.list(''));
+    assert.deepEqual([stored.get('consumer/graceful/place/1'), stored.get('turn/consumer/graceful')], [place, undefined]);
+  });
+}
 
 function failureTests(): void {
   test('a view and a consumer continue after they meet a standby that is then promoted', async (context) => {

@@ -5,7 +5,7 @@ import { setMaxListeners } from 'node:events';
 import type { CallOptions, CommittedTransaction } from '../../api/api.ts';
 import type { ConsumeOptions, Consumer, DeadLetter, FollowState, FollowStatus } from '../../api/api-derive.ts';
 import { LedgerlineError } from '../../api/errors.ts';
-import { backoffMs, sleep } from '../../cluster/backoff.ts';
+import { aborted, backoffMs, sleep } from '../../cluster/backoff.ts';
 import { checkDeadline } from '../../cluster/call-scope.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { checkOptions, shown } from '../../input/arguments.ts';
@@ -21,6 +21,7 @@ import { CallerCheck, type RightsAt } from '../caller-check.ts';
 import { type CallerRecord, withRightsChanges } from '../caller-records.ts';
 import { findOutage } from '../cluster-probe.ts';
 import { conditionsOf, STORE_HINT } from '../follow-options.ts';
+import type { LogWorker } from '../graceful-close.ts';
 import { measureLag } from '../lag.ts';
 import { SDK_SPACE, withLease } from '../lease.ts';
 import { StallWatch } from '../stall-watch.ts';
@@ -61,6 +62,8 @@ export class LogConsumer implements Consumer {
   readonly #closing = new AbortController();
   /** Aborted when the consumer closes, or when its client is about to close. */
   readonly #signal: AbortSignal;
+  /** Aborted when a graceful close of the client no longer waits for the running handlers. */
+  readonly #abandoning = new AbortController();
   readonly #ended: Promise<void>;
   /** The latest state of each partition. */
   readonly #states = new Map<number, FollowState>();
@@ -99,6 +102,10 @@ export class LogConsumer implements Consumer {
     this.#ended = this.#run(cluster);
     // The error reaches the service through `ended`, `onState` or a warning.
     this.#ended.catch(() => {});
+  }
+
+  static workerOf(consumer: LogConsumer): LogWorker {
+    return { kind: 'consumer', callbacks: consumer.#stalls.callbacks, ended: consumer.#ended, stop: () => consumer.#abandoning.abort() };
   }
 
   get ended(): Promise<void> {
@@ -246,8 +253,9 @@ export class LogConsumer implements Consumer {
     const probe = async () => (cluster === undefined || this.#reporter.last?.kind === 'live' ? undefined : findOutage(cluster, partitions));
     const onRetry = (cause: unknown): void => void this.#reporter.report({ kind: 'retrying', cause });
     const lease = { store, name: this.#records.leaseName, takeoverMs, onWait, onRetry, findOutage: probe, timeouts: this.#timeouts };
+    const abandoned = aborted(this.#abandoning.signal);
     try {
-      await withLease(lease, (signal) => this.#consumeAll(signal), this.#signal);
+      await withLease(lease, (signal) => Promise.race([this.#consumeAll(signal), abandoned]), this.#signal);
     } catch (error) {
       // Closing the client closes its consumers.
       if (LedgerlineError.is(error) && error.code === 'CLOSED') return;

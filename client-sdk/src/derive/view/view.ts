@@ -14,6 +14,7 @@ import { type DecisionRows, type HasRows, ROWS } from '../../transact/rows.ts';
 import { CallerCheck } from '../caller-check.ts';
 import { listCallers, withRightsChanges } from '../caller-records.ts';
 import { conditionsOf } from '../follow-options.ts';
+import type { LogWorker } from '../graceful-close.ts';
 import { measureLag } from '../lag.ts';
 import { StallWatch } from '../stall-watch.ts';
 import { notify, StateReporter } from '../state-reporter.ts';
@@ -93,6 +94,10 @@ export class LedgerView<Db> implements View<Db>, HasRows {
     this.#committedOffsets = new SharedOffsetRequest(() => committedIn(ledger, partitions, { signal, deadlineMs: REQUEST_MS }));
     context.closing.add(this);
     this.#workerDone = this.#worker.run(signal);
+  }
+
+  static workerOf<Db>(view: LedgerView<Db>): LogWorker {
+    return { kind: 'view', callbacks: view.#stalls.callbacks, ended: view.#workerDone, stop: () => view.onClose() };
   }
 
   async read<T>(query: (db: Db) => T | Promise<T>, options: ViewReadOptions = {}): Promise<T> {

@@ -18,6 +18,14 @@ const OWNERS: Record<string, (ledger: Ledgerline, callback: Callback) => { close
   'a concurrent handler with a timeout': (ledger, handle) => ledger.consume({ ...follow(), handle, concurrency: 4, timeoutMs: LONG_MS }),
   '`apply`': (ledger, apply) => ledger.view({ ...follow(), clear: ignore, apply }),
   '`clear`': (ledger, clear) => ledger.view({ ...follow(), clear, apply: ignore }),
+  'a handler that closes the client': (ledger, handle) => {
+    ledger.consume({ ...follow(), handle });
+    return { close: () => ledger.close({ finish: true }) };
+  },
+  'an `apply` that closes the client': (ledger, apply) => {
+    ledger.view({ ...follow(), clear: ignore, apply });
+    return { close: () => ledger.close({ finish: true }) };
+  },
   'a transaction function': (ledger, decide) => {
     ledger.transact({ type: 'decided', key: 'k', deadlineMs: LONG_MS }, decide).catch(ignore);
     return { close: () => ledger.close({ finish: true }) };
