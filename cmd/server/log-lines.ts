@@ -80,7 +80,7 @@ const PROCESS_LINES = {
   'place-taken': ['warn', 'deleted the data of the previous node: this pod joins as a new node'],
   'place-scaled-down': ['info', 'the StatefulSet was scaled down: this node leaves the cluster'],
   'cluster-replaced': ['error', 'a restore has replaced this cluster, so this node does not serve'],
-  'replacement-unchecked': ['info', 'could not check yet whether a restore has replaced this cluster'],
+  'replacement-unchecked': ['warn', 'could not check yet whether a restore has replaced this cluster'],
   'archive-notice-failed': ['warn', 'could not record the new archive.url in a former archive'],
   'bootstrap-record-failed': ['warn', 'could not update the bootstrap record, which prevents an empty ledger after the loss of all disks'],
   'place-not-left': ['warn', 'could not check for a scale-down, or could not leave the cluster'],

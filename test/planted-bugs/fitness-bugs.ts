@@ -24,14 +24,14 @@ export const FITNESS_BUGS = {
   'stalled-key-read-is-fit': {
     story: 'A leader whose key lookups hang keeps leading.',
     file: STORAGE,
-    find: 'keyRead: 8',
+    find: 'keyRead: 7',
     replace: 'keyRead: Infinity',
     simulator: ['availability'],
   },
   'stalled-state-read-is-fit': {
     story: 'A leader whose reads of the state hang keeps leading.',
     file: STORAGE,
-    find: 'stateRead: 8',
+    find: 'stateRead: 7',
     replace: 'stateRead: Infinity',
     simulator: ['availability'],
   },

@@ -5,20 +5,19 @@ import { Notices } from '../../../log/archive/notices.ts';
 import type { ObjectStore } from '../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../log/archive/stores/open-store.ts';
 import type { ArchiveAccess } from '../../../log/identity/archive-source-file.ts';
-import type { Log } from '../log-lines.ts';
-import type { MarkSource } from '../replacement-guard.ts';
-import type { ServerConfig } from '../server-config.ts';
+import type { HistoryConfig } from './archive-config.ts';
 
 /** A former archive may stay read-only for good, so retries are rare. */
 const MOVE_RETRY_MS = 600_000;
 
-interface Options extends Pick<ServerConfig, 'history'> {
+interface Options {
+  readonly history: HistoryConfig | undefined;
   readonly cluster: string;
   readonly current: ArchiveAccess;
   /** Newest first. */
   readonly recorded: readonly ArchiveAccess[];
   readonly env: NodeJS.ProcessEnv;
-  readonly log: Log;
+  readonly log: (event: 'archive-notice-failed', fields: Readonly<Record<string, unknown>>) => void;
 }
 
 export class NodeNotices {
@@ -31,7 +30,7 @@ export class NodeNotices {
   }
 
   /** Includes the archive that was used last, because an old directory may be started with the restore's settings. */
-  sources(): MarkSource[] {
+  sources() {
     const { current, recorded } = this.#options;
     return [current, ...this.#former(recorded.slice(0, 1))].map((access) => {
       let notices: Notices | undefined;
