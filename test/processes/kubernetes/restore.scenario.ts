@@ -39,6 +39,10 @@ test('a ledger survives the loss of its volumes', async (context) => {
   let ledger = await ns.connect('first', tls);
   const payments = await Payments.start(scope, ledger);
 
+  // Process 1 ignores SIGTERM until it has a handler, so an earlier uninstall would take the whole grace period.
+  const started = async (...pods: string[]) => {
+    for (const pod of pods) await eventually(`${pod} starts`, async () => /"starting"/.test(await ns.kubectl('logs', pod)));
+  };
   const rejoins = async (pod: string) => {
     await payments.more();
     await ns.loseVolumes(pod);
@@ -72,7 +76,7 @@ test('a ledger survives the loss of its volumes', async (context) => {
     await payments.stop();
     await ledger.close();
     await ns.loseVolumes('first-1', 'first-2');
-    await ns.kubectl('wait', '--for=create', 'pvc/data-first-1', '--timeout=2m');
+    await started('first-1', 'first-2');
     await follow(ns, 'helm uninstall', 'first');
     await restore('second', fromClaims);
     assert.match(await ns.kubectl('logs', 'second-0', '-c', 'restore'), /data-first-1 holds no log.*proven to be committed/s);
@@ -85,6 +89,7 @@ test('a ledger survives the loss of its volumes', async (context) => {
         (await ns.kubectl('logs', 'first-0')).includes(`"cluster-replaced","source":"${source}"`),
       );
     assert.doesNotMatch(await ns.kubectl('logs', 'first-0'), /"event":"serving"/);
+    await started('first-1', 'first-2');
     await follow(ns, 'helm uninstall', 'first');
   });
 
