@@ -61,7 +61,7 @@ test('an installation of the last release', async (context) => {
   await step('serves again after its restore is abandoned', async () => {
     await payments.archived();
     await ledger.close();
-    await ns.helm('uninstall', 'ledger', '--wait', '--cascade=foreground');
+    await ns.shell(commandsIn(readPage('docs/operating/kubernetes-restore.md#1-stop-the-old-release')));
     const restore = { release: 'ledger', from: archive.url, fromClaims: [], fenced: true };
     await ns.install('ledger2', { image, archive: { ...archive, url: s3.newUrl() }, restore }, TIMEOUT);
     await ns.writeValues({ image, archive, gateway: { replicas: 0 } }, 'old-values.yaml');

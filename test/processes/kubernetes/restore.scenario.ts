@@ -22,7 +22,7 @@ const podsOf = (release: string) => [0, 1, 2].map((ordinal) => `${release}-${ord
 /** Runs the page's command with this beginning, for another release. */
 function follow(ns: Namespace, beginning: string, release: string): Promise<string> {
   const command = COMMANDS.find((line) => line.startsWith(beginning)) ?? assert.fail(`the page has no ${beginning}`);
-  return run('sh', ['-c', `${command.replace(/ledger2?/, release)} --namespace ${ns.name}`]);
+  return ns.shell([command.replace(/ledger2?/g, release)]);
 }
 
 test('a ledger survives the loss of its volumes', async (context) => {

@@ -36,7 +36,7 @@ test('existing claims and a scaled StatefulSet work after the command in the ref
   await ns.apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data-ledger-0' }, spec });
   await followRefusal(/kubectl create .*=new/);
   await upgrade();
-  await ns.kubectl('scale', 'statefulset/ledger', '--replicas=0');
+  await ns.kubectl('scale', 'statefulset/ledger', '--replicas=2');
   if (!(await isHelm3())) await followRefusal(/kubectl patch .*'/);
   await upgrade();
   await ns.ready('ledger-0');
