@@ -124,9 +124,14 @@ function writeCredentials(env = s3.env): void {
 
 const onEach = (command: string) => Promise.all(HOSTS.map((host) => shell.run(`ssh ${host} '${command}'`)));
 
+/** npm is slow, so it runs once for each version, and the machines copy the result. */
 async function installPackage(version: string): Promise<void> {
   const [install = ''] = commandsIn(readPage(`${INSTALL}#1-install`));
-  await onEach(`cd /share && ${install.replace(VERSION, version)}`);
+  const [files, copy] = ['bin/ledgerline lib/node_modules/ledgerline', `/share/${version}.tar`];
+  await shell.run(
+    `ssh ops 'cd /share; [ -e ${copy} ] || { ${install.replace(VERSION, version)} && tar cf ${copy} -C /usr/local ${files}; }'`,
+  );
+  await onEach(`cd /usr/local && sudo rm -rf ${files} && sudo tar xf ${copy}`);
 }
 
 async function addService(): Promise<void> {
@@ -168,9 +173,7 @@ step('the upgrade is rolled back under payments', async () => {
 });
 
 step('the first installation gives a healthy cluster', async () => {
-  await onEach(
-    'sudo systemctl stop "ledgerline*" && sudo rm -rf n? /{etc,var/lib,var/log,etc/systemd/system{,/*.wants}}/ledgerline*',
-  );
+  await onEach('sudo systemctl stop "ledgerline*" && sudo rm -rf n? /{etc,var/lib,var/log,etc/systemd/system{,/*.wants}}/ledgerline*');
   await shell.run('rm -r site');
   paid.clear();
   await installPackage(VERSION);
