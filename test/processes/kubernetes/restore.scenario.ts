@@ -1,12 +1,14 @@
 // Follows docs/operating/kubernetes-restore.md through the loss of one, two and three volumes. Each test continues
 // from the previous one.
+
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { after, test } from 'node:test';
+import { after, before, test } from 'node:test';
+import type { Ledgerline } from '@ledgerline/client';
 import { commandsIn, readPage } from '../../support/page.ts';
 import { Cleanups } from '../../support/processes.ts';
 import { untilArchived } from '../archive/progress.ts';
-import { buildImage } from './harness/images.ts';
+import { buildImage, type Image } from './harness/images.ts';
 import { eventually, Namespace, run, stepsOf } from './harness/namespace.ts';
 import { Payments } from './harness/payments.ts';
 import { startS3 } from './harness/services.ts';
@@ -20,46 +22,58 @@ const COMMANDS = commandsIn(readPage('docs/operating/kubernetes-restore.md'));
 const podsOf = (release: string) => [0, 1, 2].map((ordinal) => `${release}-${ordinal}`);
 
 /** Runs the page's command with this beginning, for another release. */
-function follow(ns: Namespace, beginning: string, release: string): Promise<string> {
+function follow(beginning: string, release: string): Promise<string> {
   const command = COMMANDS.find((line) => line.startsWith(beginning)) ?? assert.fail(`the page has no ${beginning}`);
   return ns.shell([command.replace(/ledger2?/g, release)]);
 }
 
-test('a ledger survives the loss of its volumes', async (context) => {
-  const [image, s3, ns] = await Promise.all([buildImage('restore'), startS3(scope), Namespace.create(scope, 'restore')]);
+let image: Image;
+let ns: Namespace;
+let urls: Record<'first' | 'second' | 'third', string>;
+let tls: Awaited<ReturnType<Namespace['tlsFiles']>>;
+let ledger: Ledgerline;
+let payments: Payments;
+
+const valuesOf = (url: string, restore = {}) => ({ image, archive: { url, ...SECRETS }, gateway: { replicas: 0 }, restore });
+
+before(async () => {
+  const s3 = await startS3(scope);
+  [image, ns] = await Promise.all([buildImage('restore'), Namespace.create(scope, 'restore')]);
   await ns.setSecret('s3', s3.env);
   await ns.setSecret('archive-key', { 'archive.key': randomBytes(32).toString('hex') });
-  const urls = { first: s3.newUrl(), second: s3.newUrl(), third: s3.newUrl() };
-  const valuesOf = (url: string, restore = {}) => ({ image, archive: { url, ...SECRETS }, gateway: { replicas: 0 }, restore });
-  const step = stepsOf(context, ns);
+  urls = { first: s3.newUrl(), second: s3.newUrl(), third: s3.newUrl() };
 
   await ns.install('first', valuesOf(urls.first));
   // The certificate of the first release must work for all later ones.
-  const tls = await ns.tlsFiles('first-operator-tls');
-  let ledger = await ns.connect('first', tls);
-  const payments = await Payments.start(scope, ledger);
+  tls = await ns.tlsFiles('first-operator-tls');
+  ledger = await ns.connect('first', tls);
+  payments = await Payments.start(scope, ledger);
+});
 
-  // Process 1 ignores SIGTERM until it has a handler, so an earlier uninstall would take the whole grace period.
-  const started = async (...pods: string[]) => {
-    for (const pod of pods) await eventually(`${pod} starts`, async () => /"starting"/.test(await ns.kubectl('logs', pod)));
-  };
-  const rejoins = async (pod: string) => {
-    await payments.more();
-    await ns.loseVolumes(pod);
-    await eventually(`a new node in ${pod} votes`, async () => {
-      const { intended, stragglers } = await ledger.members();
-      return stragglers.length === 0 && !intended.voters.includes(pod) && intended.voters.some((id) => id.startsWith(`${pod}-`));
-    });
-    await ns.ready(pod);
-    await payments.more();
-  };
-  const restore = async (release: keyof typeof urls, value: object) => {
-    await ns.upgrade(release, valuesOf(urls[release], value), '--install', '--timeout=10m', '--set=gateway.replicas=1');
-    assert.match(await follow(ns, 'kubectl get configmap', release), /LAST OFFSET/);
-    ledger = await ns.connect(release, tls);
-    await payments.verify(ledger);
-    payments.resume(ledger);
-  };
+// Process 1 ignores SIGTERM until it has a handler, so an earlier uninstall would take the whole grace period.
+const started = async (...pods: string[]) => {
+  for (const pod of pods) await eventually(`${pod} starts`, async () => /"starting"/.test(await ns.kubectl('logs', pod)));
+};
+const rejoins = async (pod: string) => {
+  await payments.more();
+  await ns.loseVolumes(pod);
+  await eventually(`a new node in ${pod} votes`, async () => {
+    const { intended, stragglers } = await ledger.members();
+    return stragglers.length === 0 && !intended.voters.includes(pod) && intended.voters.some((id) => id.startsWith(`${pod}-`));
+  });
+  await ns.ready(pod);
+  await payments.more();
+};
+const restore = async (release: keyof typeof urls, value: object) => {
+  await ns.upgrade(release, valuesOf(urls[release], value), '--install', '--timeout=10m', '--set=gateway.replicas=1');
+  assert.match(await follow('kubectl get configmap', release), /LAST OFFSET/);
+  ledger = await ns.connect(release, tls);
+  await payments.verify(ledger);
+  payments.resume(ledger);
+};
+
+test('a ledger survives the loss of its volumes', async (context) => {
+  const step = stepsOf(context, ns);
   const fromClaims = { from: urls.first, fromClaims: ['data-first-0', 'data-first-1'], fenced: true };
 
   await step('a pod that loses its volume rejoins', () => rejoins('first-1'));
@@ -77,7 +91,7 @@ test('a ledger survives the loss of its volumes', async (context) => {
     await ledger.close();
     await ns.loseVolumes('first-1', 'first-2');
     await started('first-1', 'first-2');
-    await follow(ns, 'helm uninstall', 'first');
+    await follow('helm uninstall', 'first');
     await restore('second', fromClaims);
     assert.match(await ns.kubectl('logs', 'second-0', '-c', 'restore'), /data-first-1 holds no log.*proven to be committed/s);
   });
@@ -90,7 +104,7 @@ test('a ledger survives the loss of its volumes', async (context) => {
       );
     assert.doesNotMatch(await ns.kubectl('logs', 'first-0'), /"event":"serving"/);
     await started('first-1', 'first-2');
-    await follow(ns, 'helm uninstall', 'first');
+    await follow('helm uninstall', 'first');
   });
 
   await step('a restored pod that loses its volume rejoins, and does not restore again', () => rejoins('second-0'));
@@ -107,7 +121,7 @@ test('a ledger survives the loss of its volumes', async (context) => {
   });
 
   await step('the archive alone restores the ledger, and the gateway starts after reconciliation', async () => {
-    await follow(ns, 'helm uninstall', 'second');
+    await follow('helm uninstall', 'second');
     await assert.rejects(ns.install('first', valuesOf(urls.first)));
     assert.match(await ns.kubectl('logs', 'job/first-prepare'), /replaced by its restore second/);
     const fromArchive = { release: 'second', from: urls.second, fromClaims: [], fenced: true };
