@@ -195,8 +195,9 @@ export class ReplicaFitness {
     const canWrite = (node: NodeId) => this.reasonOf(node) !== 'full-disk' && this.reasonOf(node) !== 'stalled-disk';
     const isUseful = (node: NodeId) => node === id || (this.reports.isRecent(node) && isLinked(node) && canWrite(node));
     // A follower that reaches a quorum counts even if its link to this leader is stalled.
+    const isCandidate = (node: NodeId) => isUseful(node) || (this.isLinkStalled(node) && canWrite(node));
     return (
-      !isQuorum(configuration, isUseful) && this.reports.senders.some((node) => canWrite(node) && this.couldCommit(node, configuration))
+      !isQuorum(configuration, isUseful) && this.reports.senders.some((node) => isCandidate(node) && this.couldCommit(node, configuration))
     );
   }
 
