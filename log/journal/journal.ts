@@ -218,7 +218,8 @@ class OpenJournal implements Journal {
           if (freeBytes >= transactionBytesMax && this.#open.size < JOURNAL_OPEN_TRANSACTIONS_MAX) return;
           // Without a wait, the retry loop of a caller that still does not fit would block the event loop.
           if (hasWaited && this.#fitsAnyRetry(freeBytes)) return;
-          if (isOverdue && this.#commitsInFlight === 0) return this.#checkNoDeadlock();
+          if (isOverdue) this.#checkNoDeadlock();
+          if (isOverdue && this.#commitsInFlight === 0) return;
           timer ??= setTimeout(expire, JOURNAL_DEADLOCK_MS);
         }
         this.#applying.kick();
