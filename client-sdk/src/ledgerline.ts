@@ -458,7 +458,8 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    * `finish: true` makes the shutdown graceful: new `submit` and `transact` calls fail with CLOSED immediately, and
    * those in flight first complete or reach their deadlines. Consumers and views get `defaultDeadlineMs` to finish
    * their running functions and store their checkpoints, and at most another second to release their leases. If such
-   * a function awaits this call, it resolves early, and the shutdown continues.
+   * a function awaits this call, it resolves early, and the shutdown continues. A handler's `signal` is aborted at
+   * once, and a handler that outlasts the deadline keeps its lease.
    */
   async close(options: { readonly finish?: boolean | undefined } = {}): Promise<void> {
     this.#context.guards.checkOptions('close', options);

@@ -8,12 +8,14 @@ const RELEASE_MS = 1_000;
 
 /** A running view or consumer. */
 export interface LogWorker {
-  readonly kind: 'view' | 'consumer';
   readonly callbacks: Callbacks;
   /** Settles after the lease was released. */
   readonly ended: Promise<void>;
-  /** Stops a view. A consumer, which stops when its client begins to close, gives up on its running handlers. */
-  stop(): void;
+  /**
+   * Stops a view. A consumer stops when its client begins to close, and keeps its lease while a handler runs, because
+   * another instance would repeat that handler.
+   */
+  stop?(): void;
 }
 
 export class GracefulClose {
@@ -46,10 +48,10 @@ export class GracefulClose {
   async #finish(writes: Promise<unknown>, deadlineMs: number): Promise<void> {
     const { signal } = this.#cancelled;
     const deadline = sleep(deadlineMs, signal);
-    const consumers = [...this.#workers].filter(({ kind }) => kind === 'consumer');
+    const consumers = [...this.#workers].filter(({ stop }) => stop === undefined);
     await Promise.all([writes, Promise.race([allEnded(consumers), deadline])]);
     if (signal.aborted) return;
-    for (const worker of this.#workers) worker.stop();
+    for (const worker of this.#workers) worker.stop?.();
     await Promise.race([allEnded([...this.#workers]), Promise.all([deadline, sleep(RELEASE_MS, signal)])]);
   }
 }

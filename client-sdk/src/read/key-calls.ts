@@ -41,8 +41,16 @@ export class KeyCalls {
   }
 
   async resolve(given: string | KeyInput | FailedCall, options: PartitionOptions): Promise<ResolveAnswer> {
+    if (!isFailedCall(given)) return this.#resolveKey(given, options);
     const needsPartition = this.#context.cluster.partitions > 1 && options?.partition === undefined;
-    const key = isFailedCall(given) ? keyOfError(given, { needsPartition }) : given;
+    const key = keyOfError(given, { needsPartition });
+    // The write may be that of another process, so only its error shows that the key is in doubt.
+    return this.#resolveKey(key, options).catch((error: unknown) => {
+      throw LedgerlineError.is(error) && given.outcome !== 'none' ? asUnknown(error, key) : error;
+    });
+  }
+
+  async #resolveKey(key: string | KeyInput, options: PartitionOptions): Promise<ResolveAnswer> {
     this.#checkGuards('resolve', key, options);
     const bare = this.#maybeBare(key, options);
     if (bare !== undefined) return resolveEverywhere(bare);

@@ -70,6 +70,7 @@ export class Tail<Transaction = CommittedTransaction> implements AsyncIterable<T
 
   /** Closes the tail and ends the iteration. Idempotent. */
   close(): void {
+    this.#failure = undefined;
     this.#source.cancel();
   }
 
@@ -100,6 +101,7 @@ export class Tail<Transaction = CommittedTransaction> implements AsyncIterable<T
   }
 
   async #return(): Promise<IteratorReturnResult<undefined>> {
+    this.#failure = undefined;
     this.#source.close();
     return { value: undefined, done: true };
   }

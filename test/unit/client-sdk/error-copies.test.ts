@@ -36,7 +36,8 @@ test('`resolve` refuses an error that has lost its key or partition, and writes 
   const keys = [undefined, null, 'paid', {}, { named: 'paid' }, { named: 'paid', partition: null }];
   for (const copy of [structuredClone(error), { message: error.message }, ...keys.map(withKey)])
     await assert.rejects(ledger.resolve(copy), { code: 'INVALID', outcome: 'unknown', hint: /do not use a new key/ });
-  await assert.rejects(ledger.resolve(error, { partition: 1 }), { code: 'INVALID' });
+  await assert.rejects(ledger.resolve(error, { partition: 1 }), { code: 'INVALID', outcome: 'unknown' });
+  await assert.rejects(ledger.resolve(throughJson(error), { signal: AbortSignal.abort() }), { code: 'ABORTED', outcome: 'unknown' });
   assert.deepEqual(await ledger.resolve(withKey({ named: 'paid' }), { partition: 2 }), { kind: 'committed', offset });
   assert.deepEqual([await ledger.committedOffset(), await ledger.committedOffset({ partition: 2 })], [0, offset]);
 });

@@ -5,7 +5,7 @@ import { setMaxListeners } from 'node:events';
 import type { CallOptions, CommittedTransaction } from '../../api/api.ts';
 import type { ConsumeOptions, Consumer, DeadLetter, FollowState, FollowStatus } from '../../api/api-derive.ts';
 import { LedgerlineError } from '../../api/errors.ts';
-import { aborted, backoffMs, sleep } from '../../cluster/backoff.ts';
+import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { checkDeadline } from '../../cluster/call-scope.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { checkOptions, shown } from '../../input/arguments.ts';
@@ -62,8 +62,6 @@ export class LogConsumer implements Consumer {
   readonly #closing = new AbortController();
   /** Aborted when the consumer closes, or when its client is about to close. */
   readonly #signal: AbortSignal;
-  /** Aborted when a graceful close of the client no longer waits for the running handlers. */
-  readonly #abandoning = new AbortController();
   readonly #ended: Promise<void>;
   /** The latest state of each partition. */
   readonly #states = new Map<number, FollowState>();
@@ -105,7 +103,7 @@ export class LogConsumer implements Consumer {
   }
 
   static workerOf(consumer: LogConsumer): LogWorker {
-    return { kind: 'consumer', callbacks: consumer.#stalls.callbacks, ended: consumer.#ended, stop: () => consumer.#abandoning.abort() };
+    return { callbacks: consumer.#stalls.callbacks, ended: consumer.#ended };
   }
 
   get ended(): Promise<void> {
@@ -253,9 +251,8 @@ export class LogConsumer implements Consumer {
     const probe = async () => (cluster === undefined || this.#reporter.last?.kind === 'live' ? undefined : findOutage(cluster, partitions));
     const onRetry = (cause: unknown): void => void this.#reporter.report({ kind: 'retrying', cause });
     const lease = { store, name: this.#records.leaseName, takeoverMs, onWait, onRetry, findOutage: probe, timeouts: this.#timeouts };
-    const abandoned = aborted(this.#abandoning.signal);
     try {
-      await withLease(lease, (signal) => Promise.race([this.#consumeAll(signal), abandoned]), this.#signal);
+      await withLease(lease, (signal) => this.#consumeAll(signal), this.#signal);
     } catch (error) {
       // Closing the client closes its consumers.
       if (LedgerlineError.is(error) && error.code === 'CLOSED') return;

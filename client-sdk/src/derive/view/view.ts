@@ -97,7 +97,7 @@ export class LedgerView<Db> implements View<Db>, HasRows {
   }
 
   static workerOf<Db>(view: LedgerView<Db>): LogWorker {
-    return { kind: 'view', callbacks: view.#stalls.callbacks, ended: view.#workerDone, stop: () => view.onClose() };
+    return { callbacks: view.#stalls.callbacks, ended: view.#workerDone, stop: () => view.onClose() };
   }
 
   async read<T>(query: (db: Db) => T | Promise<T>, options: ViewReadOptions = {}): Promise<T> {

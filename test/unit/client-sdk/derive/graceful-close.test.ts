@@ -51,11 +51,11 @@ test('a graceful close waits for a running handler, stores its checkpoint and re
   assert.deepEqual(await stored(), { leases: 0, isHandled: true });
 });
 
-test('at the deadline, it releases the leases without acknowledging a handler that hangs', TIMEOUT, async (t) => {
+test('at the deadline, it releases every lease but that of a handler which still runs', TIMEOUT, async (t) => {
   useSteadyTime(t);
   const { ledger, stored } = await startService(t, 200);
   await ledger.close({ finish: true });
-  assert.deepEqual(await stored(), { leases: 0, isHandled: false });
+  assert.deepEqual(await stored(), { leases: 1, isHandled: false });
 });
 
 test('a store that hangs does not block it', TIMEOUT, async (t) => {
