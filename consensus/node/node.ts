@@ -155,7 +155,7 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
         const interval = { elapsedMs: (ticks.takeElapsed() + 1) * TICK_MS, lateMs: this.#ticker.lateMs };
         if (this.#partitions.length < this.genesis.partitions) return;
         links.check(interval.elapsedMs);
-        for (const partition of this.#partitions) partition.checkFitness(interval);
+        for (const partition of this.#partitions) partition.checkFitness(interval, this.#partitions[0] ?? partition);
       },
     });
     return { links, isFull: (node) => this.#fullDisks.has(node), isClockSkewed: (node) => this.#clockWatch.isSkewed(node) };

@@ -114,7 +114,8 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
   }
 
   /** Updates the verdict on this replica, and acts on it. */
-  checkFitness(interval: Interval): void {
+  checkFitness(interval: Interval, first: Partition): void {
+    this.#context.fitness.hasStaleMembership = first !== this && first.#context.fitness.isLongBehind;
     const hasChanged = this.#context.fitness.check(interval, this.replica?.status());
     this.replica?.resignation.check();
     if (hasChanged) this.clientRequests.applied();

@@ -59,7 +59,7 @@ export const FITNESS_BUGS = {
   'lagging-is-fit': {
     story: 'A replica that stops applying for an unknown reason keeps its readers.',
     file: FITNESS,
-    find: 'if (this.#lag.isLagging)',
+    find: 'if (this.#lag.isLagging || this.hasStaleMembership)',
     replace: 'if (false)',
     simulator: ['availability'],
   },

@@ -22,8 +22,9 @@ test('a sick minority stops no caller, and equally sick nodes keep their leaders
 for (const [situation, seed] of Object.entries({
   'the successor of a sick leader turns out to have hung reads': 8_020_127,
   'a leader loses large packets to one follower, and the acknowledgements of the other': 8_030_689,
+  'a node that is being replaced hangs in partition 1, and leads another partition': 8_051_491,
 })) {
-  test(`writes resume in time if ${situation}`, async () => {
+  test(`the cluster recovers in time if ${situation}`, async () => {
     const violations: SimulationResult['violation'][] = [];
     await runSeeds({ first: seed, count: 1, jobs: 1 }, ({ violation }) => violations.push(violation));
     assert.deepEqual(violations, [undefined]);

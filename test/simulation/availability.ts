@@ -269,8 +269,7 @@ export class AvailabilityPhase {
         if (startedAt !== undefined && world.scheduler.now - startedAt > WARM_UP_MS) return `a ${operation} waits for ${node?.id}`;
       }
       // Followers have no reads to compare with, so slow reads alone do not move a leader.
-      const leader = leaderOf(world, partition);
-      if (leader !== undefined && this.#faults.of(leader).some((fault) => slows(fault, partition, ['key-read']))) continue;
+      if (this.#hasSlowLeader(partition, 'key-read')) continue;
       if (writeLatencyMs > HEALTHY_LATENCY_MS) return `writes of partition ${partition} take ${Math.round(writeLatencyMs)} ms`;
     }
     const added = this.#newMember;
@@ -279,10 +278,17 @@ export class AvailabilityPhase {
     if (operator?.isDone === true && !operator.stays(added.id)) return undefined;
     // A leader that has lost only some links keeps leading, and may not reach the new member.
     if (this.#leaders().some((leader) => this.#faults.of(leader).some((fault) => 'peers' in fault))) return undefined;
+    // So does one with slow log reads, which may feed the new member more slowly than entries arrive.
+    if (world.partitions.some(({ number }) => this.#hasSlowLeader(number, 'log-read'))) return undefined;
     const memberships = world.partitions.map(({ checker }) => checker.committed.memberships.newest);
     return memberships.every(({ voters, outgoing }) => voters.includes(added.id) && outgoing.length === 0)
       ? undefined
       : `${added.id} is not a voter`;
+  }
+
+  #hasSlowLeader(partition: number, work: StorageWork): boolean {
+    const leader = leaderOf(this.#world, partition);
+    return leader !== undefined && this.#faults.of(leader).some((fault) => slows(fault, partition, [work]));
   }
 
   #isHealthy(node: SimNode): boolean {

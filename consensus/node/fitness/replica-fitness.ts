@@ -15,6 +15,9 @@ import { isAcknowledgement, PeerReports } from './peer-reports.ts';
 import { StorageWatch } from './storage-watch.ts';
 import type { Interval } from './work-meter.ts';
 
+/** Longer than a passing stall, and short enough that a membership change completes within a minute. */
+const LONG_BEHIND_MS = 20_000;
+
 /** What the node knows for all of its partitions. The functions take this node or a peer. */
 export interface NodeConditions {
   readonly links: BrokenLinks;
@@ -43,6 +46,8 @@ export class ReplicaFitness {
   nowMs = 0;
   /** Whether `stalled-network` applies, even if another reason precedes it. */
   isCutOff = false;
+  /** The node's partition 1 is long behind, so as a leader, this replica would miss changes of the intended set. */
+  hasStaleMembership = false;
   readonly #options: ReplicaFitnessOptions;
   readonly #storage: StorageWatch;
   readonly #lag: LagWatch;
@@ -71,7 +76,7 @@ export class ReplicaFitness {
     if (this.#storage.stalled !== undefined) return 'stalled-disk';
     if (this.isCutOff) return 'stalled-network';
     if (isLoading()) return 'loading';
-    if (this.#lag.isLagging) return 'lagging';
+    if (this.#lag.isLagging || this.hasStaleMembership) return 'lagging';
     if (this.#storage.isSlow) return 'slow-disk';
     if (isClockSkewed(id)) return 'wrong-clock';
     return this.archive.isUnreachable ? 'unreachable-archive' : undefined;
@@ -88,6 +93,13 @@ export class ReplicaFitness {
     // If all disks are full, the first to fill up may lack entries that the others can still deliver.
     const isPeerAhead = lacksHeartbeats || (this.#lag.isLagging && this.reports.appliedIndex >= this.#lag.goalIndex);
     return { reason, forMs: this.#events.unfitMs, hasFitterPeer: isPeerAhead || this.reports.senders.some((node) => this.isFitter(node)) };
+  }
+
+  /** Whether this replica has long been unable to keep up with a fitter peer. One that is loading will catch up. */
+  get isLongBehind(): boolean {
+    const unfit = this.#lastChecked;
+    if (unfit === undefined || unfit.reason === 'loading') return false;
+    return unfit.hasFitterPeer && unfit.forMs >= LONG_BEHIND_MS && !consequencesOf(unfit.reason).canServe;
   }
 
   /** Updates the verdict, and returns whether it changed. A partition that is not participating has no `status`. */
