@@ -17,10 +17,8 @@ const NO_RESPONSE = 'does not respond';
 /** What a unit may report after its restart. `isServing` is whether this machine has a node of a running cluster. */
 export async function knownProblems(installation: Installation, unit: string, { isServing }: { isServing: boolean }): Promise<Problem[]> {
   if (unit === NODE_UNIT) {
-    const { own, all } = await nodeReports(installation);
-    // Some failures of an archive show only on the leader, which the restart can change.
-    const sharing = all.filter(({ storage }) => storage && own.every((node) => node.storage?.archive?.url === storage.archive?.url));
-    return [...own.flatMap(problemsOf), ...sharing.flatMap(problemsOf).filter(({ failure }) => failure !== undefined)];
+    const reports = await nodeReports(installation);
+    return [...reports.own.flatMap(problemsOf), ...sharedFailures(reports)];
   }
   const services = installation.record?.services ?? [];
   const isInstalled = services.some((service) => service.unit === unit);
@@ -34,7 +32,14 @@ export async function knownProblems(installation: Installation, unit: string, { 
 export async function nodeProblems(installation: Installation, { isServing }: { isServing: boolean }): Promise<Problem[]> {
   const { own, all, isOk, output } = await nodeReports(installation);
   if (own.length === 0 && (all.length > 0 || !isOk)) return [{ summary: NO_RESPONSE, cause: all.length === 0 ? output : undefined }];
-  return own.flatMap(problemsOf).filter(({ failure }) => isServing || failure !== undefined);
+  const problems = own.flatMap(problemsOf);
+  return isServing ? [...problems, ...sharedFailures({ own, all })] : problems.filter(({ failure }) => failure !== undefined);
+}
+
+/** Some failures of an archive show only on the leader, which a restart can change. */
+function sharedFailures({ own, all }: Readonly<Record<'own' | 'all', readonly NodeStatus[]>>): Problem[] {
+  const sharing = all.filter(({ storage }) => storage && own.every((node) => node.storage?.archive?.url === storage.archive?.url));
+  return sharing.flatMap(problemsOf).filter(({ failure }) => failure !== undefined);
 }
 
 export async function readinessProblems({ machine, manifest }: Installation, unit: string, services = manifest.services) {

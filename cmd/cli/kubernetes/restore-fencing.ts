@@ -59,9 +59,9 @@ export async function checkNotReplaced(own: OwnRelease, cluster: string | undefi
 export async function checkFormerNames(own: OwnRelease, record: BootstrapRecord, names: readonly string[]): Promise<void> {
   for (const name of names) {
     const id = (await otherRecords(own)).find(({ release }) => release === name)?.id;
-    if (record.state === 'new' || (id !== undefined && !listOf(record.ancestors).includes(id)))
+    if (record.ancestors === undefined || (id !== undefined && !listOf(record.ancestors).includes(id)))
       throw usageError(`formerNames: ${own.name} was not restored from ${name}`, `remove that name, or restore it: ${RESTORE_PAGE}`);
-    if (record.state === 'started' && (await own.api.find('statefulsets', name)) !== undefined)
+    if (record.reconciled !== undefined && (await own.api.find('statefulsets', name)) !== undefined)
       throw usageError(`formerNames: ${name} is still installed`, 'uninstall it, so that its Services and Secrets have one owner');
   }
 }
@@ -112,6 +112,9 @@ export async function checkFenced(own: OwnRelease, request: RestoreRequest, arch
       'restore from its archive and claims. To discard those transactions, name it in restore.release, and set restore.to or restore.until',
     );
   }
+  const namedId = related.find(({ release }) => release === request.release)?.id;
+  if (namedId !== undefined && related.some(({ ancestors }) => ancestors.includes(namedId)))
+    throw usageError(`${request.release} was replaced, so its CA lacks later revocations`, 'set restore.release to the latest release');
   const source = related.find(({ id }) => id === ids[0])?.release ?? named.find((name) => name !== own.name && !name.includes('/'));
   const cluster = archived[0] ?? related.find(({ release }) => release === source)?.record.cluster;
   const ancestors = [...new Set([...ids, ...related.flatMap((one) => one.ancestors)])];

@@ -34,6 +34,9 @@
 {{- if and .Values.fromManifests (not (hasKey .Values "strictLevel")) }}
 {{- fail "with fromManifests, set strictLevel to the level of the existing gateways, which is 0 unless you raised it" }}
 {{- end }}
+{{- if and (not (dig "create" true .Values.serviceAccount)) (eq (include "ledgerline.serviceAccount" .) (quote $name)) }}
+{{- fail (printf "with serviceAccount.create=false, set serviceAccount.name to an account other than %s, which an upgrade would delete" $name) }}
+{{- end }}
 {{- $taken := list "ca" "operator" "gateway" "prometheus" }}
 {{- range until 7 }}{{ $taken = append $taken (printf "%s-%d" $name .) }}{{ end }}
 {{- range keys .Values.clients .Values.mirrors .Values.webhooks | sortAlpha }}

@@ -117,6 +117,7 @@ test('a replaced release does not start again, and is restored again only delibe
     { fromClaims: ['data-old-0'], release: 'next' },
   ])
     await assert.rejects(prepare('third', value), /next is the latest release/);
+  await assert.rejects(prepare('third', { fromClaims: ['data-next-0'], release: 'old' }), /its CA lacks later revocations/);
   assert.equal(await prepare('third', { from, release: 'next', to: 4 }), 'restoring');
   await assert.rejects(prepare('next', { from }), /replaced by its restore third/);
 });
@@ -271,6 +272,7 @@ test('a release takes over only the names of its own ledger', async (scope) => {
   const takeOver = (name: string, restore?: object) => prepare('next', restore, {}, { formerNames: [name] });
   await start('other', 'another');
   for (const name of ['old', 'unknown']) await assert.rejects(takeOver(name), /was not restored from/);
+  await assert.rejects(prepare('other', undefined, {}, { formerNames: ['unknown'] }), /was not restored from/);
   await assert.rejects(takeOver('other', { from }), /was not restored from other/);
   assert.equal(await takeOver('old', { from }), 'restoring');
   await start('next', 'restored');
