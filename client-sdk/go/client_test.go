@@ -186,7 +186,8 @@ func TestTokenFileHoldsOneToken(t *testing.T) {
 
 func TestResolveErrorNeverGuessesAKeyOrPartition(t *testing.T) {
 	client := serve(t, func(http.ResponseWriter, *http.Request) { t.Error("a request was sent") })
-	for _, cause := range []error{nil, context.Canceled, &Error{Key: "k"}, &Error{Partition: 1}, &Error{Key: "\ufffd", Partition: 1}} {
+	joined := errors.Join(&Error{Key: "a", Partition: 1}, &Error{Key: "b", Partition: 1})
+	for _, cause := range []error{nil, context.Canceled, joined, &Error{Key: "k"}, &Error{Partition: 1}, &Error{Key: "\ufffd", Partition: 1}} {
 		if _, err := client.ResolveError(context.Background(), cause); !errors.Is(err, ErrUnsettled) {
 			t.Errorf("ResolveError(%v) = %v", cause, err)
 		}

@@ -44,6 +44,7 @@ type retrier struct {
 	retryAfter   time.Duration
 	unauthorized int
 	untrusted    map[int]bool // The gateways whose certificate failed verification at their last attempt.
+	hasConnected bool         // A tail that has connected must outlast a rotation of certificates.
 	last         *Error
 }
 
@@ -80,7 +81,7 @@ func (r *retrier) run(ctx context.Context, attempt func() *Error) *Error {
 // checkTrust makes a failed verification final once every gateway has had one.
 func (r *retrier) checkTrust(failure *Error) {
 	switch {
-	case failure == nil || !errors.As(failure, new(*tls.CertificateVerificationError)):
+	case failure == nil || r.hasConnected || !errors.As(failure, new(*tls.CertificateVerificationError)):
 		delete(r.untrusted, r.gateway)
 	case r.untrusted == nil:
 		r.untrusted = map[int]bool{r.gateway: true}

@@ -125,7 +125,7 @@ func (t *Tail) stream(ctx context.Context, r *retrier, yield func(*Transaction, 
 		if event.id != "" {
 			t.call.lastEventID = event.id
 			t.place.Store(event.id)
-			clear(r.untrusted)
+			r.hasConnected = true
 			r.backoff, r.unauthorized, r.last, r.hasMoved = 0, 0, nil, false
 		}
 		// A transaction without an id is sent again after a reconnection.

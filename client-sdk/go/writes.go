@@ -77,8 +77,15 @@ func (c *Client) Resolve(ctx context.Context, key string) (*KeyResolution, error
 // ResolveError is like [Client.Resolve], but takes the key and the partition from the error of one write.
 func (c *Client) ResolveError(ctx context.Context, err error) (*KeyResolution, error) {
 	var failure *Error
+	// Unlike errors.As, this does not pick one of several joined errors.
+	for ; err != nil; err = errors.Unwrap(err) {
+		var isOwn bool
+		if failure, isOwn = err.(*Error); isOwn {
+			break
+		}
+	}
 	// encoding/json replaces invalid UTF-8 with U+FFFD. Resolving the altered key would report a payment as void.
-	if !errors.As(err, &failure) || failure == nil || failure.Key == "" || failure.Partition < 1 || strings.Contains(failure.Key, "\ufffd") {
+	if failure == nil || failure.Key == "" || failure.Partition < 1 || strings.Contains(failure.Key, "\ufffd") {
 		cause := errors.New("the error does not identify a key and a partition")
 		return nil, c.writeError("", invalid(cause, "repeat the call, or resolve its key in its partition"))
 	}

@@ -98,14 +98,15 @@ class Attempts(Generic[T]):
         self._gateway_index = config.gateways.preferred
         self._sent_at: float | None = None
         """Set while an attempt waits for its gateway."""
-        self.reset()
+        self._untrusted_gateways: set[int] = set()
+        self.reset(has_connected=False)
         if call.sends_key:
             config.key_warnings.inspect([cast(str, call.key)])
 
-    def reset(self) -> None:
+    def reset(self, *, has_connected: bool = True) -> None:
         self._backoff = _BACKOFF_SECONDS_MIN
         self._unauthenticated_count = 0
-        self._untrusted_gateways: set[int] = set()
+        self._has_connected = has_connected
         self._has_moved = False
 
     def restart(self) -> None:
@@ -184,7 +185,8 @@ class Attempts(Generic[T]):
             # An attempt that the deadline interrupted is less informative than the one before it.
             if remaining > 0 or self.failure is None:
                 self.failure = failure
-        if not is_untrusted(cause):
+        # A tail that has connected must outlast a rotation of certificates.
+        if self._has_connected or not is_untrusted(cause):
             self._untrusted_gateways.discard(self._gateway_index)
         elif len(self._untrusted_gateways) < len(urls):
             self._untrusted_gateways.add(self._gateway_index)

@@ -31,7 +31,8 @@ class Tls:
         if versions == known and time.monotonic() < retry_at:
             return
         try:
-            self._state = versions, self._load(), math.inf
+            # Without a password, OpenSSL would prompt for that of an encrypted key in the middle of a call.
+            self._state = versions, self._load(password=""), math.inf
         except ValueError as error:
             self._state = versions, context, time.monotonic() + _RETRY_SECONDS
             if versions != known:
@@ -43,13 +44,13 @@ class Tls:
         except OSError:
             return None
 
-    def _load(self) -> ssl.SSLContext:
+    def _load(self, password: str | None = None) -> ssl.SSLContext:
         ca, cert, key = self._files
         try:
             # Loading the system's CAs is slow. A context without them trusts no server.
             tls = ssl.create_default_context(cafile=ca) if self._is_used else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
             if cert:
-                tls.load_cert_chain(cert, key)
+                tls.load_cert_chain(cert, key, password)
         except OSError as cause:
             files = ", ".join(str(file) for file in self._files if file)
             raise ValueError(f"cannot load the TLS settings ({cause}): check the PEM files {files}") from cause

@@ -133,6 +133,8 @@ final class Transport {
     private final CountDownLatch cancelled;
     private final Set<Integer> refusedReloadedToken = new HashSet<>();
     private final Set<Integer> untrusted = new HashSet<>();
+    /** A tail that has connected must outlast a rotation of certificates. */
+    private boolean hasConnected;
     private boolean hasReloadedToken;
     private int gateway = gateways.preferred();
     private boolean hasMoved;
@@ -198,7 +200,7 @@ final class Transport {
       if (cause instanceof JsonProcessingException) cause = new IOException("the response is not the expected JSON");
       String url = urls.get(gateway);
       last = cause instanceof Failure failure ? failure : Failure.temporary("UNAVAILABLE", url + ": " + cause, cause);
-      if (cause instanceof Failure || !Tls.isUntrusted(cause)) untrusted.remove(gateway);
+      if (hasConnected || cause instanceof Failure || !Tls.isUntrusted(cause)) untrusted.remove(gateway);
       else if (untrusted.size() < urls.size()) untrusted.add(gateway);
       else last = Failure.untrusted(cause);
       // After many failed authentications from an address, a gateway returns 429 in place of 401.
@@ -236,7 +238,7 @@ final class Transport {
       hasMoved = false;
       hasReloadedToken = false;
       refusedReloadedToken.clear();
-      untrusted.clear();
+      hasConnected = true;
     }
 
     void recordResponse() {
