@@ -101,7 +101,9 @@ function describeNode(pod: Pod, cluster: Cluster) {
   // After the loss of a volume, the pod's previous node remains a member until the new one has replaced it.
   const id = (reports.find(({ storage }) => storage !== undefined) ?? reports[0])?.id ?? name;
   const cause = reports.map(whyNotServing).find((text) => text !== undefined);
-  const problems: Problem[] = isReady(pod) ? reports.flatMap(problemsOf) : [{ ...unreadiness(pod), cause }];
+  // Under load, several pods can be unready at once, which must not hide the failure of an updated one.
+  const failures = reports.flatMap((report) => (report.storage ? problemsOf(report) : [])).filter(({ failure }) => failure !== undefined);
+  const problems: Problem[] = isReady(pod) ? reports.flatMap(problemsOf) : [{ ...unreadiness(pod), cause }, ...failures];
   if (isReady(pod) && (reports.length === 0 || !members.partitions.every(({ voters }) => voters.includes(id))))
     problems.push({ summary: 'is not a voter' });
   const rank = Number(isReady(pod)) + Number(problems.length === 0);

@@ -205,3 +205,9 @@ test('only a restore suspends the timeout, and a sidecar does not hide a crash',
   const crashed = { name: 'ledgerline', state: { terminated: { exitCode: 1 } } };
   assert.equal(stepWith('crashing', { containerStatuses: [...running('istio-proxy'), crashed] }), 'failing');
 });
+
+test('the archive failure of an updated pod stops the rollout, even while it and the next pod are unready', () => {
+  const pods = [podOf('a-0', 'ok'), podOf('a-1', 'unready'), podOf('a-2', 'unready')];
+  const step = nextNodeStep({ replicas: 3, pods, isOutdated: (pod) => pod !== pods[1] }, clusterOf(['ok', 'denied', 'ok']));
+  assert.deepEqual(step, { kind: 'failing', reason: 'a-1 cannot archive (STORE): access denied' });
+});
