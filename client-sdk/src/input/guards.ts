@@ -24,7 +24,9 @@ const MOVES_MONEY: ReadonlySet<OperationKind> = new Set(['leg', 'hold', 'adjust'
 const CONTEXT_FIELDS = [...namesOf<HandlerContext>()('attempt', 'idempotencyKey', 'signal')];
 const RETRY_PAYS_TWICE = 'so every retry runs again and may pay twice. Pass an idempotency key as `key`.';
 /** Matches every key that a guard reports, and few others. */
-const SUSPICIOUS_KEY = /undefined|null|NaN|None|nil|%!|\[/;
+const SUSPICIOUS_KEY = /undefined|null|NaN|None|nil|%!|[[{]/;
+const KEY_JSON = /^\{.*"(?:named|generated)":/;
+const KEY_JSON_SUBJECT = 'an idempotency key is the JSON of another key, which it does not refer to. Parse that JSON first';
 /** The parts of a key are its runs of letters and digits. */
 const ABSENT_PART = /(?<![\p{L}\p{N}])(?:undefined|null|NaN)(?![\p{L}\p{N}])/u;
 const ABSENT_SUBJECT = 'an idempotency key contains undefined, null or NaN';
@@ -171,6 +173,7 @@ export class Guards {
         unknownHint: 'its transaction may be in the log: pass the key itself, or its parsed JSON. To derive another key, add a prefix',
       });
     }
+    if (KEY_JSON.test(text)) this.warn('LEDGERLINE_SUSPICIOUS_KEY', KEY_JSON_SUBJECT, `${KEY_JSON_SUBJECT}: ${shown(text)}`);
     if (use === 'write' && this.#isNew(FOREIGN_ABSENT_SUBJECT) && FOREIGN_ABSENT_PART.test(withoutDigests(text)))
       this.warn('LEDGERLINE_SUSPICIOUS_KEY', FOREIGN_ABSENT_SUBJECT, `${FOREIGN_ABSENT_SUBJECT}: ${shown(text)}`);
     const hasAbsentPart = use === 'write' && ABSENT_PART.test(withoutDigests(text));
