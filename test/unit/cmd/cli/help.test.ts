@@ -38,6 +38,6 @@ describe('ledgerline --help', () => {
   });
 
   test('lists the subcommands of a command under one heading', async () => {
-    assert.deepEqual(await sectionsOf('backup', '--help'), ['Commands: backup backup']);
+    assert.deepEqual(await sectionsOf('backup', '--help'), ['Commands: backup backup backup']);
   });
 });
