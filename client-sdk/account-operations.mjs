@@ -164,6 +164,26 @@ function operationsFile() {
   ];
 }
 
+function traits() {
+  const rows = operations.flatMap(({ kind, format, posts, numbered }) => {
+    const later = numbered.flatMap((field) =>
+      Object.entries({ set: field.format, absent: field.optionalFromFormat })
+        .filter(([, needed]) => needed > format)
+        .map(([when, needed]) => `      { property: '${field.property}', when: '${when}', format: ${needed} },`),
+    );
+    if (later.length === 0) return [`  ${kind}: { format: ${format}, posts: ${posts}, laterFields: [] },`];
+    const list = later.length === 1 ? [`    laterFields: [${later[0].trim().slice(0, -1)}],`] : ['    laterFields: [', ...later, '    ],'];
+    return [`  ${kind}: {`, `    format: ${format},`, `    posts: ${posts},`, ...list, '  },'];
+  });
+  return [
+    '',
+    '/** `laterFields` need a higher cluster format than their operation. */',
+    'export const OPERATION_TRAITS = {',
+    ...rows,
+    '} as const;',
+  ];
+}
+
 function statusCodes() {
   const items = ['undefined', ...Object.keys(ACCOUNT_STATUS.values).map((value) => `'${value}'`)];
   return [
@@ -204,7 +224,7 @@ for (const { kind, numbered } of operations) checkNumbers(`the fields of ${kind}
 const files = {
   [PROTO]: protoFile(),
   'client-sdk/src/api/api-account-inputs.gen.ts': inputsFile(),
-  'client-sdk/model/account-operations.gen.ts': [...operationsFile(), ...statusCodes()],
+  'client-sdk/model/account-operations.gen.ts': [...operationsFile(), ...traits(), ...statusCodes()],
 };
 for (const [path, lines] of Object.entries(files)) {
   const text = `${lines.join('\n')}\n`;

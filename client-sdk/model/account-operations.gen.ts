@@ -109,5 +109,50 @@ export type SubmittedOperation<Hold, Key> =
       readonly name: string;
     };
 
+/** `laterFields` need a higher cluster format than their operation. */
+export const OPERATION_TRAITS = {
+  leg: {
+    format: 2,
+    posts: true,
+    laterFields: [{ property: 'force', when: 'set', format: 3 }],
+  },
+  open: { format: 2, posts: false, laterFields: [] },
+  update: { format: 2, posts: false, laterFields: [] },
+  hold: {
+    format: 2,
+    posts: false,
+    laterFields: [
+      { property: 'upTo', when: 'set', format: 3 },
+      { property: 'atLeast', when: 'set', format: 3 },
+      { property: 'expiresAt', when: 'set', format: 3 },
+    ],
+  },
+  capture: {
+    format: 2,
+    posts: true,
+    laterFields: [{ property: 'excess', when: 'set', format: 3 }],
+  },
+  release: { format: 2, posts: false, laterFields: [] },
+  reverse: {
+    format: 2,
+    posts: true,
+    laterFields: [{ property: 'force', when: 'set', format: 3 }],
+  },
+  closePeriod: { format: 3, posts: false, laterFields: [] },
+  adjust: { format: 3, posts: false, laterFields: [] },
+  require: { format: 3, posts: false, laterFields: [] },
+  grant: {
+    format: 3,
+    posts: false,
+    laterFields: [
+      { property: 'keyPrefix', when: 'absent', format: 4 },
+      { property: 'readTags', when: 'set', format: 4 },
+      { property: 'readKeys', when: 'set', format: 4 },
+      { property: 'holdsMax', when: 'set', format: 4 },
+    ],
+  },
+  revoke: { format: 3, posts: false, laterFields: [] },
+} as const;
+
 /** The index of a status is its numeric code on the wire and on disk. */
 export const ACCOUNT_STATUSES = [undefined, 'open', 'frozen', 'closed'] as const;

@@ -1,18 +1,10 @@
 // The translations for earlier releases: the decline codes that their clients know, and what a leader logs in cluster
-// format 2, until the upgrade is finalized. That format also has no annotations. Format 3 lacks some fields of grants.
+// format 2, until the upgrade is finalized. That format also has no annotations.
 import { DECLINE_REASONS, type Decline, type DeclineReason } from './account-codes.ts';
 import type { SubmittedOperation } from './account-operations.gen.ts';
 
 /** The fields of a grant, with one character for each byte of text. */
 export type GrantFields = Omit<Extract<SubmittedOperation<never, never>, { readonly kind: 'grant' }>, 'kind'>;
-
-/** What cluster format 4 adds, for messages. */
-export const FORMAT_4_FEATURES = 'grants with `readTags`, `readKeys`, `holdsMax` or no `keyPrefix`';
-
-/** Whether the grant needs cluster format 4. */
-export function isExtendedGrant({ keyPrefix, readTags, readKeys, holdsMax }: GrantFields): boolean {
-  return keyPrefix === '' || readTags.length > 0 || readKeys.length > 0 || holdsMax !== undefined;
-}
 
 /**
  * Clients of version 0.2.0 reject a reason that they do not know. A later reason is therefore sent as LIMIT_EXCEEDED,

@@ -2,6 +2,7 @@
 // has the descriptions.
 
 import type { AmountBounds } from '../model/account-operations.gen.ts';
+import type { ClusterFormat } from '../model/formats.ts';
 import type { WireKey } from './messages.ts';
 import type { ByteString } from './messages-accounts.ts';
 
@@ -75,6 +76,10 @@ export interface Enumeration<Value extends string = string> {
 interface CommonDescription extends Documented {
   /** The field number in client.proto. At most 15, because the writer assumes that a tag is one byte. */
   readonly number: number;
+  /** The lowest cluster format in which a request may set the field. */
+  readonly format: ClusterFormat;
+  /** The lowest cluster format in which a request may omit a field that earlier formats require. */
+  readonly optionalFromFormat?: ClusterFormat;
   /** An absent value is `undefined`, and is not encoded. */
   readonly optional?: true;
   /** The value of an absent field. It is not encoded either, so both forms of a request have the same digest. */
@@ -99,6 +104,14 @@ export type FieldDescription = CommonDescription &
 export interface OperationDescription extends Documented {
   /** The field number in the oneof of `AccountOperation`. At most 15. */
   readonly number: number;
+  /** The lowest cluster format that has the operation. */
+  readonly format: ClusterFormat;
+  /** Whether it can post legs. It then takes a value date, and is declined in a closed period. */
+  readonly posts: boolean;
+  /** Whether it can change a balance or a held amount, and therefore needs an idempotency key. */
+  readonly movesMoney: boolean;
+  /** The type of a transaction that has only this operation. `null` if the SDK has no such call. */
+  readonly defaultType: `ledgerline.account.${string}` | null;
   /** The name of the SDK's input type. */
   readonly input: string;
   /** The description in /openapi.json. Default: `doc`. */

@@ -40,14 +40,26 @@ const CAPTURE_EXCESS: Enumeration<AccountCaptureExcess> = {
 
 const LEG: OperationDescription = {
   number: 1,
+  format: 2,
+  posts: true,
+  movesMoney: true,
+  defaultType: 'ledgerline.account.transfer',
   input: 'AccountLegInput',
   doc: 'One leg of a transfer. It debits `from` and credits `to`, which must differ and have the same asset.',
   fields: {
-    from: { number: 1, type: 'accountId', doc: 'The id of the account to debit.', httpDoc: 'The account to debit.' },
-    to: { number: 2, type: 'accountId', differsFrom: 'from', doc: 'The id of the account to credit.', httpDoc: 'The account to credit.' },
-    amount: { number: 3, type: 'amount', doc: 'The amount to move, in the smallest unit of the asset.', httpDoc: null },
+    from: { number: 1, format: 2, type: 'accountId', doc: 'The id of the account to debit.', httpDoc: 'The account to debit.' },
+    to: {
+      number: 2,
+      format: 2,
+      type: 'accountId',
+      differsFrom: 'from',
+      doc: 'The id of the account to credit.',
+      httpDoc: 'The account to credit.',
+    },
+    amount: { number: 3, format: 2, type: 'amount', doc: 'The amount to move, in the smallest unit of the asset.', httpDoc: null },
     upTo: {
       number: 4,
+      format: 2,
       type: 'flag',
       doc: 'Moves as much of `amount` as the limits of both accounts allow, possibly zero. Fails with INVALID inside `transact`. Default: false.',
       protoDoc: 'Moves as much of `amount` as the limits of both accounts allow, possibly zero.',
@@ -55,6 +67,7 @@ const LEG: OperationDescription = {
     },
     force: {
       number: 5,
+      format: 3,
       type: 'flag',
       excludes: 'upTo',
       doc: 'Ignores `min`, `max` and the status `frozen`, for money that has already moved elsewhere. It needs the role that changes limits, and is recorded in the audit log.',
@@ -64,19 +77,31 @@ const LEG: OperationDescription = {
 
 const OPEN: OperationDescription = {
   number: 2,
+  format: 2,
+  posts: false,
+  movesMoney: false,
+  defaultType: 'ledgerline.account.open',
   input: 'AccountOpen',
   doc: 'An account to open.',
   protoDoc: 'Changes nothing if the account has the same asset, and has or was opened with the same limits.',
   fields: {
-    id: { number: 1, type: 'accountId', doc: 'The id of the account: 1 to 256 bytes of UTF-8, compared byte for byte.', httpDoc: null },
+    id: {
+      number: 1,
+      format: 2,
+      type: 'accountId',
+      doc: 'The id of the account: 1 to 256 bytes of UTF-8, compared byte for byte.',
+      httpDoc: null,
+    },
     asset: {
       number: 2,
+      format: 2,
       type: 'asset',
       doc: 'The unit of the account: 1 to 32 bytes of UTF-8. A suffix such as `/2` is the number of decimals. It is used only to format and parse decimal amounts.',
       httpDoc: 'The unit of the account, 1 to 32 bytes. A suffix such as `/2` in `EUR/2` is the number of decimals.',
     },
     min: {
       number: 3,
+      format: 2,
       type: 'limit',
       default: 0n,
       doc: 'The lowest allowed available balance. It may be negative, or `null` for no limit. Default: `0n`.',
@@ -85,6 +110,7 @@ const OPEN: OperationDescription = {
     },
     max: {
       number: 4,
+      format: 2,
       type: 'limit',
       default: null,
       notBelow: 'min',
@@ -94,6 +120,7 @@ const OPEN: OperationDescription = {
     },
     metadata: {
       number: 5,
+      format: 2,
       type: 'metadata',
       default: '{}',
       doc: "The application's own data about the account: a JSON object of at most 1 KiB. Default: none.",
@@ -105,14 +132,19 @@ const OPEN: OperationDescription = {
 
 const UPDATE: OperationDescription = {
   number: 3,
+  format: 2,
+  posts: false,
+  movesMoney: false,
+  defaultType: 'ledgerline.account.update',
   input: 'AccountUpdate',
   doc: 'The input of `accounts.update()`. A field that is absent or `undefined` stays unchanged.',
   httpDoc: 'A change to an account. An absent field stays unchanged.',
   protoDoc: 'Fields as in Open, except that an empty field leaves the value unchanged.',
   fields: {
-    id: { number: 1, type: 'accountId', doc: 'The id of the account.', httpDoc: null },
+    id: { number: 1, format: 2, type: 'accountId', doc: 'The id of the account.', httpDoc: null },
     min: {
       number: 2,
+      format: 2,
       type: 'limit',
       optional: true,
       doc: 'The new lowest available balance, or `null` to remove the limit. The account may already be below it.',
@@ -121,6 +153,7 @@ const UPDATE: OperationDescription = {
     },
     max: {
       number: 3,
+      format: 2,
       type: 'limit',
       optional: true,
       notBelow: 'min',
@@ -128,9 +161,10 @@ const UPDATE: OperationDescription = {
       protoDoc: null,
       httpDoc: 'The new highest balance, or `none` to remove the limit.',
     },
-    status: { number: 4, type: 'enum', enumeration: ACCOUNT_STATUS, optional: true, doc: 'The new status.', httpDoc: null },
+    status: { number: 4, format: 2, type: 'enum', enumeration: ACCOUNT_STATUS, optional: true, doc: 'The new status.', httpDoc: null },
     metadata: {
       number: 5,
+      format: 2,
       type: 'metadata',
       optional: true,
       doc: 'A JSON object of at most 1 KiB that replaces all existing metadata.',
@@ -141,21 +175,33 @@ const UPDATE: OperationDescription = {
 
 const HOLD: OperationDescription = {
   number: 4,
+  format: 2,
+  posts: false,
+  movesMoney: true,
+  defaultType: 'ledgerline.account.hold',
   input: 'AccountHoldInput',
   doc: 'A hold to place, which reserves an amount for a later transfer.',
   protoDoc: 'Reserves the amount on both accounts. A hold id can never be reused.',
   fields: {
-    from: { number: 2, type: 'accountId', doc: 'The id of the account that a capture debits.', httpDoc: 'The account to debit.' },
+    from: {
+      number: 2,
+      format: 2,
+      type: 'accountId',
+      doc: 'The id of the account that a capture debits.',
+      httpDoc: 'The account to debit.',
+    },
     to: {
       number: 3,
+      format: 2,
       type: 'accountId',
       differsFrom: 'from',
       doc: 'The id of the account that a capture credits.',
       httpDoc: 'The account to credit.',
     },
-    amount: { number: 4, type: 'amount', doc: 'The amount to reserve, in the smallest unit of the asset.', httpDoc: null },
+    amount: { number: 4, format: 2, type: 'amount', doc: 'The amount to reserve, in the smallest unit of the asset.', httpDoc: null },
     id: {
       number: 1,
+      format: 2,
       type: 'holdId',
       property: 'hold',
       defaultsToKey: true,
@@ -165,6 +211,7 @@ const HOLD: OperationDescription = {
     },
     expiresInMs: {
       number: 5,
+      format: 2,
       type: 'duration',
       optional: true,
       doc: 'The lifetime of the hold in milliseconds, from the `timestamp` of the transaction. Default: it never expires.',
@@ -173,6 +220,7 @@ const HOLD: OperationDescription = {
     },
     expiresAt: {
       number: 8,
+      format: 3,
       type: 'time',
       optional: true,
       excludes: 'expiresInMs',
@@ -181,6 +229,7 @@ const HOLD: OperationDescription = {
     },
     upTo: {
       number: 6,
+      format: 3,
       type: 'flag',
       doc: 'Reserves as much of `amount` as the limits of both accounts allow. Fails with INVALID inside `transact`. Default: false.',
       protoDoc: 'Reserves as much of `amount` as the limits of both accounts allow.',
@@ -188,6 +237,7 @@ const HOLD: OperationDescription = {
     },
     atLeast: {
       number: 7,
+      format: 3,
       type: 'amount',
       optional: true,
       doc: 'With `upTo`, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1.',
@@ -203,12 +253,17 @@ const HOLD: OperationDescription = {
 
 const CAPTURE: OperationDescription = {
   number: 5,
+  format: 2,
+  posts: true,
+  movesMoney: true,
+  defaultType: 'ledgerline.account.capture',
   input: 'AccountCapture',
   doc: 'The capture of a hold, which posts all or part of its amount.',
   fields: {
-    hold: { number: 1, type: 'holdId', doc: 'The id of the hold.' },
+    hold: { number: 1, format: 2, type: 'holdId', doc: 'The id of the hold.' },
     amount: {
       number: 2,
+      format: 2,
       type: 'amount',
       optional: true,
       doc: 'The amount to post, which may be zero. Default: the remaining amount of the hold.',
@@ -217,6 +272,7 @@ const CAPTURE: OperationDescription = {
     },
     keepRest: {
       number: 3,
+      format: 2,
       type: 'flag',
       doc: 'Keeps the remainder on hold. Default: false, which releases it.',
       protoDoc: 'Keeps the hold open while anything is left. Otherwise the rest is released.',
@@ -224,6 +280,7 @@ const CAPTURE: OperationDescription = {
     },
     excess: {
       number: 4,
+      format: 3,
       type: 'enum',
       enumeration: CAPTURE_EXCESS,
       optional: true,
@@ -235,37 +292,51 @@ const CAPTURE: OperationDescription = {
 
 const RELEASE: OperationDescription = {
   number: 6,
+  format: 2,
+  posts: false,
+  movesMoney: true,
+  defaultType: 'ledgerline.account.release',
   input: 'AccountRelease',
   doc: 'The release of a hold, which frees its remaining amount.',
   fields: {
-    hold: { number: 1, type: 'holdId', doc: 'The id of the hold.' },
+    hold: { number: 1, format: 2, type: 'holdId', doc: 'The id of the hold.' },
   },
 };
 
 const REVERSE: OperationDescription = {
   number: 7,
+  format: 2,
+  posts: true,
+  movesMoney: true,
+  defaultType: 'ledgerline.account.reverse',
   input: 'AccountReverse',
   doc: 'The reversal of an earlier transaction.',
   protoDoc: 'Posts the legs of a transaction in the opposite direction, last leg first. It succeeds at most once.',
   fields: {
     of: {
       number: 1,
+      format: 2,
       type: 'key',
       doc: 'The idempotency key of a transfer, capture or `transact` in the same partition.',
       protoDoc: null,
       httpDoc: 'The idempotency key of the transaction to reverse, as in its receipt.',
     },
-    force: { number: 2, type: 'flag', doc: 'Posts every leg of the reversal with `force`.' },
+    force: { number: 2, format: 3, type: 'flag', doc: 'Posts every leg of the reversal with `force`.' },
   },
 };
 
 const CLOSE_PERIOD: OperationDescription = {
   number: 8,
+  format: 3,
+  posts: false,
+  movesMoney: false,
+  defaultType: 'ledgerline.account.close-period',
   input: 'AccountClosePeriod',
   doc: 'Closes the books: every later posting with an earlier value date is declined. It needs the role admin.',
   fields: {
     before: {
       number: 1,
+      format: 3,
       type: 'time',
       doc: "The end of the period, exclusive. It must not be after the cluster's time. If the books are already closed up to a later time, nothing changes.",
     },
@@ -274,17 +345,23 @@ const CLOSE_PERIOD: OperationDescription = {
 
 const ADJUST: OperationDescription = {
   number: 9,
+  format: 3,
+  posts: false,
+  movesMoney: true,
+  defaultType: 'ledgerline.account.adjust',
   input: 'AccountAdjust',
   doc: 'A change to the amount or the expiry time of an open hold.',
   fields: {
-    hold: { number: 1, type: 'holdId', doc: 'The id of the hold.' },
+    hold: { number: 1, format: 3, type: 'holdId', doc: 'The id of the hold.' },
     by: {
       number: 2,
+      format: 3,
       type: 'signedAmount',
       doc: 'The amount to add to the hold. A negative amount reduces the hold, and releases it if nothing is left. Zero changes only the expiry time.',
     },
     expiresAt: {
       number: 3,
+      format: 3,
       type: 'time',
       optional: true,
       doc: 'The new expiry time. Default: unchanged.',
@@ -295,38 +372,49 @@ const ADJUST: OperationDescription = {
 
 const REQUIRE: OperationDescription = {
   number: 10,
+  format: 3,
+  posts: false,
+  movesMoney: false,
+  defaultType: null,
   input: 'AccountRequire',
   doc: 'A condition on an account, checked after the earlier operations of the transaction. Unless the account meets all of it, the transaction is declined with CONDITION_FAILED.',
   fields: {
-    account: { number: 1, type: 'accountId', doc: 'The id of the account.', httpDoc: null },
-    status: { number: 2, type: 'enum', enumeration: ACCOUNT_STATUS, optional: true, doc: 'The required status.', httpDoc: null },
-    balance: { number: 3, type: 'bounds', optional: true, doc: 'Bounds on the balance.' },
-    available: { number: 4, type: 'bounds', optional: true, doc: 'Bounds on the available balance.' },
-    heldDebits: { number: 5, type: 'bounds', optional: true, doc: 'Bounds on the sum of the open holds from the account.' },
-    heldCredits: { number: 6, type: 'bounds', optional: true, doc: 'Bounds on the sum of the open holds to the account.' },
+    account: { number: 1, format: 3, type: 'accountId', doc: 'The id of the account.', httpDoc: null },
+    status: { number: 2, format: 3, type: 'enum', enumeration: ACCOUNT_STATUS, optional: true, doc: 'The required status.', httpDoc: null },
+    balance: { number: 3, format: 3, type: 'bounds', optional: true, doc: 'Bounds on the balance.' },
+    available: { number: 4, format: 3, type: 'bounds', optional: true, doc: 'Bounds on the available balance.' },
+    heldDebits: { number: 5, format: 3, type: 'bounds', optional: true, doc: 'Bounds on the sum of the open holds from the account.' },
+    heldCredits: { number: 6, format: 3, type: 'bounds', optional: true, doc: 'Bounds on the sum of the open holds to the account.' },
   },
 };
 
 function patterns(number: number, doc: string): FieldDescription {
-  return { number, type: 'patterns', default: [], doc };
+  return { number, format: 3, type: 'patterns', default: [], doc };
 }
 
 const WRITE_RIGHTS = ['debit', 'credit', 'manage', 'force'];
 
 const GRANT: OperationDescription = {
   number: 11,
+  format: 3,
+  posts: false,
+  movesMoney: false,
+  defaultType: 'ledgerline.account.grant',
   input: 'AccountGrantInput',
   doc: 'The rights of a caller with the role scoped in one partition. It replaces the grant of that name, and needs the role admin. A pattern is an account id, or a prefix followed by `*`. The lists are empty by default, and together have at most 256 entries and 8 KiB.',
   fields: {
     name: {
       number: 1,
+      format: 3,
       type: 'name',
       doc: "The name of the caller's certificate or token, or `LABEL:NAME` for a JWT: 1 to 64 bytes of UTF-8.",
     },
     keyPrefix: {
       number: 2,
+      format: 3,
       type: 'name',
       default: '',
+      optionalFromFormat: 4,
       doc: 'The beginning of every idempotency key and hold id of the caller: at most 64 bytes of UTF-8. If it is absent or empty, the caller owns no key or hold and cannot write, which needs cluster format 4.',
     },
     debit: patterns(3, 'The accounts that its legs and holds may debit.'),
@@ -336,18 +424,21 @@ const GRANT: OperationDescription = {
     force: patterns(7, 'The accounts whose limits and status it may override or, with `manage`, change.'),
     readTags: {
       number: 8,
+      format: 4,
       type: 'tagNames',
       default: [],
       doc: 'The names of the tags that it may read and search on the transactions of others that touch a readable account. It needs cluster format 4.',
     },
     readKeys: {
       number: 9,
+      format: 4,
       type: 'names',
       default: [],
       doc: 'Key prefixes of 1 to 64 bytes, without `*`, whose transactions and holds it may read like its own. It allows no write, and needs cluster format 4.',
     },
     holdsMax: {
       number: 10,
+      format: 4,
       type: 'count',
       optional: true,
       doc: 'A new hold of the caller is refused while this many open holds have its key prefix. It needs cluster format 4. Default: no limit.',
@@ -366,10 +457,14 @@ const GRANT: OperationDescription = {
 
 const REVOKE: OperationDescription = {
   number: 12,
+  format: 3,
+  posts: false,
+  movesMoney: false,
+  defaultType: 'ledgerline.account.revoke',
   input: 'AccountRevoke',
   doc: 'The removal of a grant. It needs the role admin, and changes nothing if there is no such grant.',
   fields: {
-    name: { number: 1, type: 'name', doc: 'The name of the grant.' },
+    name: { number: 1, format: 3, type: 'name', doc: 'The name of the grant.' },
   },
 };
 

@@ -1,7 +1,9 @@
 // The canonical encoding of a transaction (docs/grpc.md): its writer, and a strict parser that accepts exactly what
 // the writer produces. canonical.ts converts other encodings; rpc/protocol/envelope.ts applies the limits.
+
 import { isUtf8 } from 'node:buffer';
 import { accountOperationsBytes, writeAccountOperations } from './account-operation-writer.ts';
+import { OPERATIONS } from './account-operations.ts';
 import { encodeAnnotations, type WireAnnotations } from './account-tags.ts';
 import { GENERATED_KEY_BYTES, KEY_BYTES_MAX } from './codec-parts.ts';
 import { DELTA_TAG, DELTAS_MAX, deltasAt, deltasBytes, type ScannedDelta, scanDelta, type WireDelta, writeDeltas } from './deltas.ts';
@@ -62,11 +64,7 @@ export const ANSWER_TYPE = 'transact.answer';
 /** The default type of a transfer. */
 export const TRANSFER_TYPE = 'ledgerline.account.transfer';
 /** The reserved types that a client may give to a transaction with account operations. */
-export const ACCOUNT_WRITE_TYPES: ReadonlySet<string> = new Set(
-  ['open', 'update', 'transfer', 'hold', 'capture', 'release', 'reverse', 'close-period', 'adjust', 'grant', 'revoke'].map(
-    (call) => `${RESERVED_TYPE_PREFIX}account.${call}`,
-  ),
-);
+export const ACCOUNT_WRITE_TYPES: ReadonlySet<string> = new Set(Object.values(OPERATIONS).flatMap(({ defaultType }) => defaultType ?? []));
 
 export const TYPE_TAG = 0x0a;
 export const HEADER_TAG = 0x10;

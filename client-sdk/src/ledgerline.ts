@@ -303,7 +303,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     return changeMembers(this.#context, change, this.#checkOptions('changeMembers', options));
   }
 
-  /** Returns the cluster format, which determines the available features. A new cluster has format 4. */
+  /** Returns the cluster format, which determines the available features. A new cluster has the newest. */
   async clusterFormat(options: CallOptions = {}): Promise<ClusterFormat> {
     this.#checkOpen();
     return clusterFormat(this.#context, this.#checkOptions('clusterFormat', options));

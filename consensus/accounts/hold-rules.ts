@@ -4,8 +4,10 @@ import { byteString } from '#model/bytes.js';
 import type { ByteString, HoldId } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { type Posting, placementIn, tagsIn } from '../vocabulary/effects.ts';
+import { checkHoldId, checkRight, type Movement, movementBetween } from './grant-checks.ts';
 import { type EndedHold, type Hold, isDue } from './holds.ts';
 import { checkMovement, checkNotClosed, largestAllowed } from './movement-checks.ts';
+import { NO_RIGHT, type OperationRules, type ProbeContext, type RightCheck } from './operation-rules.ts';
 import {
   declined,
   type Failure,
@@ -21,7 +23,51 @@ import {
 const DETAIL_POSTINGS_MAX = 32 * 1024;
 const ENDED_REASONS = { captured: 'HOLD_CAPTURED', released: 'HOLD_RELEASED', expired: 'HOLD_EXPIRED' } as const;
 
-export function hold(operation: OperationOf<'hold'>, context: RuleContext): Failure | undefined {
+type HoldOperation = OperationOf<'hold' | 'adjust' | 'capture' | 'release' | 'expire'>;
+
+const ownsHold: RightCheck<HoldOperation> = (operation, grant) => checkHoldId(grant, operation.hold.id);
+const HELD_MOVEMENT = { subject: 'the hold', movements };
+
+export const HOLD: OperationRules<'hold'> = {
+  run: hold,
+  rights: {
+    hold: ownsHold,
+    from: ({ from }, grant) => checkRight(grant, 'debit', from),
+    to: ({ to }, grant) => checkRight(grant, 'credit', to),
+    upTo: ({ upTo, from }, grant) => (upTo ? checkRight(grant, 'read', from) : undefined),
+    amount: NO_RIGHT,
+    atLeast: NO_RIGHT,
+    expiresInMs: NO_RIGHT,
+    expiresAt: NO_RIGHT,
+  },
+  indirect: null,
+  probe,
+};
+
+export const ADJUST: OperationRules<'adjust'> = {
+  run: adjust,
+  rights: { hold: ownsHold, by: NO_RIGHT, expiresAt: NO_RIGHT },
+  indirect: HELD_MOVEMENT,
+  probe,
+};
+
+export const CAPTURE: OperationRules<'capture'> = {
+  run: capture,
+  rights: { hold: ownsHold, amount: NO_RIGHT, keepRest: NO_RIGHT, excess: NO_RIGHT },
+  indirect: HELD_MOVEMENT,
+  probe,
+};
+
+export const RELEASE: OperationRules<'release'> = { run: release, rights: { hold: ownsHold }, indirect: HELD_MOVEMENT, probe };
+
+export const EXPIRE: OperationRules<'expire'> = {
+  run: expire,
+  rights: { hold: () => 'only the leader expires a hold' },
+  indirect: null,
+  probe,
+};
+
+function hold(operation: OperationOf<'hold'>, context: RuleContext): Failure | undefined {
   const { draft, timestamp } = context;
   const { upTo, atLeast = 1n, expiresInMs } = operation;
   const existing = findHold(operation.hold, context);
@@ -39,7 +85,7 @@ export function hold(operation: OperationOf<'hold'>, context: RuleContext): Fail
   return undefined;
 }
 
-export function adjust(operation: OperationOf<'adjust'>, context: RuleContext): Failure | undefined {
+function adjust(operation: OperationOf<'adjust'>, context: RuleContext): Failure | undefined {
   const { draft } = context;
   const { by } = operation;
   const held = usableHold({ hold: operation.hold, amount: by < 0n ? -by : by }, context);
@@ -54,7 +100,7 @@ export function adjust(operation: OperationOf<'adjust'>, context: RuleContext): 
 }
 
 /** For the held amount, limits, overflow and `frozen` were checked when it was reserved. */
-export function capture(operation: OperationOf<'capture'>, context: RuleContext): Failure | undefined {
+function capture(operation: OperationOf<'capture'>, context: RuleContext): Failure | undefined {
   const { draft, lookups, grant } = context;
   const force = operation.excess === 'forced';
   const found = findHold(operation.hold, context);
@@ -76,14 +122,14 @@ export function capture(operation: OperationOf<'capture'>, context: RuleContext)
   return undefined;
 }
 
-export function release(operation: OperationOf<'release'>, context: RuleContext): Failure | undefined {
+function release(operation: OperationOf<'release'>, context: RuleContext): Failure | undefined {
   const held = usableHold(operation, context);
   if (typeof held === 'string' || 'reason' in held) return held;
   context.draft.changeHold(held, 'released', 0n);
   return undefined;
 }
 
-export function expire(operation: OperationOf<'expire'>, { draft, timestamp }: RuleContext): undefined {
+function expire(operation: OperationOf<'expire'>, { draft, timestamp }: RuleContext): undefined {
   const held = draft.hold(byteString(operation.hold.digest));
   assert(held !== undefined && 'id' in held && isDue(held, timestamp), 'only an open hold that is due expires');
   draft.inheritedTags.add(held.tags);
@@ -138,10 +184,25 @@ function clearingSource(offset: number, { draft, lookups }: RuleContext): readon
   return postings;
 }
 
-/** An open hold, or an ended one just before its end. */
-export function lastKnownState(hold: HoldId, context: RuleContext): Hold | Undecided | undefined {
-  const found = findHold(hold, context);
-  return typeof found === 'object' && 'state' in found ? lastStateOf(hold, found, context) : found;
+function movements(operation: HoldOperation, context: RuleContext, placed: ReadonlyMap<ByteString, Movement>): Movement[] | Undecided {
+  const found = findHold(operation.hold, context);
+  const last = typeof found === 'object' && 'state' in found ? lastStateOf(operation.hold, found, context) : found;
+  if (last === 'hold-compacted') return [];
+  if (last !== undefined) return typeof last === 'string' ? last : [movementBetween(context.draft, last)];
+  const placement = placed.get(operation.hold.id);
+  return placement === undefined ? [] : [placement];
+}
+
+/** The check of a grant also reads the end of a hold. */
+function probe(operation: HoldOperation, { pending, lookups, isScoped }: ProbeContext): void {
+  const digest = byteString(operation.hold.digest);
+  const found = pending.hold(digest) ?? lookups.endedHold(digest);
+  if (operation.kind === 'hold' || typeof found !== 'object' || !('state' in found)) return;
+  lookups.probePostings(found.placedAt);
+  if (isScoped) lookups.probePostings(found.endedAt);
+  if (operation.kind !== 'capture' || found.state === 'captured') return;
+  lookups.isCleared(digest);
+  if (operation.excess === 'forced') lookups.probePostings(found.endedAt);
 }
 
 function findHold(hold: HoldId, { draft, lookups }: RuleContext): LookupOutcome<Hold | EndedHold | undefined> {

@@ -22,6 +22,8 @@ export interface RuleLookups {
   /** Whether an applied transaction has reversed the one at this offset. */
   isReversed(offset: number): LookupOutcome<boolean>;
   postingsAt(offset: number): LookupOutcome<readonly Posting[] | UnreadableLegs>;
+  /** Requests the postings at this offset, unless it is 0 or pending. */
+  probePostings(offset: number): void;
   /** The holds that an applied transaction changed, if any. `postingsAt` must have returned its postings. */
   holdsAt(offset: number): ReportedHolds | undefined;
 }

@@ -23,7 +23,7 @@ const RECORD_GRANT = 7;
 const RECORD_BYTES = 60 * 1024;
 
 /** The accounts and holds as of one offset. The caller must close the view. */
-export interface AccountsCopy extends Pick<AccountBook, 'closedBefore' | 'hasFormat3Data'> {
+export interface AccountsCopy extends Pick<AccountBook, 'closedBefore' | 'dataFormat'> {
   readonly view: TableView;
   /** Used only to read the ids, which never change. */
   readonly table: AccountTable;
@@ -33,8 +33,8 @@ export interface AccountsCopy extends Pick<AccountBook, 'closedBefore' | 'hasFor
 }
 
 export function copyAccounts(book: AccountBook): AccountsCopy {
-  const { table, holds, closedBefore, hasFormat3Data } = book;
-  return { view: table.openView(), table, holds: holds.all(), grants: book.sortedGrants(), closedBefore, hasFormat3Data };
+  const { table, holds, closedBefore, dataFormat } = book;
+  return { view: table.openView(), table, holds: holds.all(), grants: book.sortedGrants(), closedBefore, dataFormat };
 }
 
 export function isAccountsRecord(record: Uint8Array): boolean {
@@ -45,7 +45,7 @@ export function isAccountsRecord(record: Uint8Array): boolean {
 export function* encodeAccounts(copy: AccountsCopy): Generator<Uint8Array> {
   const { view, holds, closedBefore } = copy;
   const writer = new ByteWriter();
-  if (copy.hasFormat3Data) {
+  if (copy.dataFormat >= 3) {
     writer.u8(RECORD_PERIOD);
     if (Number.isFinite(closedBefore)) writer.i64(closedBefore);
     yield writer.take();
@@ -135,7 +135,7 @@ export class AccountsReader {
       this.#expected = { accounts: reader.u64(), holds: reader.u64() };
       this.#book.table.reserve(this.#expected.accounts);
     } else if (record[0] === RECORD_PERIOD) {
-      this.#book.hasFormat3Data = true;
+      this.#book.raiseFormat(3);
       if (!reader.isAtEnd) this.#book.closedBefore = reader.i64();
     } else if (record[0] === RECORD_GRANT) {
       const posting = readPosting(reader);

@@ -1,6 +1,7 @@
 // What the leader has read from the key index and the log to decide the account operations of one client message.
 // Records and postings are immutable, so a positive result stays valid. A negative one can expire (named-keys.ts).
 
+import { rulesOf } from '../accounts/operations.ts';
 import type { ReportedHolds } from '../accounts/reported-holds.ts';
 import type { UnreadableLegs } from '../accounts/rule-context.ts';
 import type { AccountOperation } from '../vocabulary/accounts.ts';
@@ -33,5 +34,5 @@ export interface RequiredLookups {
 
 /** Whether the decision can depend on the key index or the log. */
 export function needsAccountLookup(operation: AccountOperation): boolean {
-  return operation.kind === 'reverse' || 'hold' in operation;
+  return rulesOf(operation).probe !== null;
 }

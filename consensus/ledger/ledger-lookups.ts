@@ -7,7 +7,7 @@ import type { EndedHold } from '../accounts/holds.ts';
 import type { PendingAccounts } from '../accounts/pending-accounts.ts';
 import type { ReportedHolds } from '../accounts/reported-holds.ts';
 import { LOOKUP_NEEDED, type LookupOutcome, type RuleLookups, type UnreadableLegs } from '../accounts/rule-context.ts';
-import type { AccountOperation, ByteString } from '../vocabulary/accounts.ts';
+import type { ByteString } from '../vocabulary/accounts.ts';
 import type { Posting } from '../vocabulary/effects.ts';
 import type { Key } from '../vocabulary/types.ts';
 import type { AccountLookup, RequiredLookups } from './account-lookup.ts';
@@ -33,27 +33,7 @@ export class LedgerLookups implements RuleLookups {
     this.#wanted = wanted;
   }
 
-  /** Lists every lookup that the operation may require. The check of a grant also reads the end of a hold. */
-  probe(operation: AccountOperation, { isScoped }: { readonly isScoped: boolean }): void {
-    if (operation.kind === 'reverse') {
-      const offset = this.offsetOf(operation.of);
-      if (typeof offset !== 'number') return;
-      this.isReversed(offset);
-      this.#probePostings(offset);
-    } else if ('hold' in operation) {
-      const digest = byteString(operation.hold.digest);
-      const hold = this.#sources.pending().hold(digest) ?? this.endedHold(digest);
-      if (operation.kind === 'hold' || typeof hold !== 'object' || !('state' in hold)) return;
-      this.#probePostings(hold.placedAt);
-      if (isScoped) this.#probePostings(hold.endedAt);
-      if (operation.kind !== 'capture' || hold.state === 'captured') return;
-      this.isCleared(digest);
-      if (operation.excess === 'forced') this.#probePostings(hold.endedAt);
-    }
-  }
-
-  /** A pending transaction needs no lookup. Offset 0 is unknown. */
-  #probePostings(offset: number): void {
+  probePostings(offset: number): void {
     if (offset > 0 && offset <= this.#sources.appliedOffset()) this.postingsAt(offset);
   }
 

@@ -1,19 +1,8 @@
 // The cluster format of a node, and the irreversible upgrade to the next format. See docs/compatibility.md.
+import { type ClusterFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT } from '#model/formats.js';
 import type { NodeId, Refusal } from '../vocabulary/types.ts';
 
-/**
- * Format 1 is readable by every version. Format 2, of version 0.2.0, adds account effects and thin snapshots. Format 3,
- * of version 0.3.0, adds tags, value dates and closed periods. Format 4, of version 0.4.0, adds fields of grants.
- */
-export type ClusterFormat = 1 | 2 | 3 | 4;
-
-/** The format of a new cluster, and the result of `upgrade finalize`. */
-export const NEWEST_CLUSTER_FORMAT = 4;
-
-/** Whether this version supports the format. */
-export function isClusterFormat(value: unknown): value is ClusterFormat {
-  return value === 1 || value === 2 || value === 3 || value === 4;
-}
+export { type ClusterFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT };
 
 /** The highest of these formats that this version supports, or 1 if there is none. */
 export function highestFormat(...formats: readonly number[]): ClusterFormat {

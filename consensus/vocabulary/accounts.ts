@@ -1,9 +1,11 @@
 // The server's types for account operations and declines. The operations are generated from their description in the
 // protocol, whose parser has validated them.
+
 import type { SubmittedOperation } from '#model/account-operations.gen.js';
 import type { Caller, EncodedTags } from '#model/annotations.js';
 import type { ByteString } from '#model/bytes.js';
-import { type GrantFields, isExtendedGrant } from '#model/compat.js';
+import type { GrantFields } from '#model/compat.js';
+import { type ClusterFormat, formatOfRequest } from '#model/formats.js';
 import { TRANSFER_FLAGS, type TransferRequest } from '#model/request-columns.js';
 
 export { DECLINE_REASONS, type Decline, type DeclineReason, HOLD_STATES, type HoldState } from '#model/account-codes.js';
@@ -55,21 +57,10 @@ export interface AccountRequest {
 }
 
 /** The lowest cluster format in which a transaction with this request, or without one, can be logged. */
-export function requiredFormat(request: AccountRequest | undefined): 1 | 2 | 3 | 4 {
+export function requiredFormat(request: AccountRequest | undefined): ClusterFormat {
   if (request === undefined) return 1;
   if (request.transfer !== undefined) return (request.transfer.flags & (TRANSFER_FLAGS.date | TRANSFER_FLAGS.tags)) === 0 ? 2 : 3;
-  if (request.operations.some((operation) => operation.kind === 'grant' && isExtendedGrant(operation))) return 4;
-  return request.annotations !== undefined || request.operations.some(needsFormat3) ? 3 : 2;
-}
-
-function needsFormat3(operation: AccountOperation): boolean {
-  if (operation.kind === 'hold') return operation.upTo === true || operation.expiresAt !== undefined;
-  if (operation.kind === 'capture') return operation.excess !== undefined;
-  return operation.kind === 'adjust' || operation.kind === 'require' || needsAdmin(operation) || isForced(operation);
-}
-
-export function needsAdmin({ kind }: AccountOperation): boolean {
-  return kind === 'closePeriod' || kind === 'grant' || kind === 'revoke';
+  return formatOfRequest(request);
 }
 
 /** Whether the operation opens an account that may go below zero, or changes a limit or a status. */

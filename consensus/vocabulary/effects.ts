@@ -2,7 +2,7 @@
 // log/FORMAT.md ("Account effects") has the layout. model/outcome.ts writes the other part of the effects.
 
 import { ByteReader, type ByteWriter, uint16At, uint32At } from '#model/bytes.js';
-import { isExtendedGrant } from '#model/compat.js';
+import { formatOfOperation } from '#model/formats.js';
 import {
   EFFECTS_HEADER_BYTES,
   KIND_DATE,
@@ -133,7 +133,7 @@ export function writePosting(writer: ByteWriter, posting: Posting): void {
 
 /** A grant that cluster format 3 can store has the same bytes in every format. */
 function writeGrant(writer: ByteWriter, grant: GrantFields): void {
-  const isExtended = isExtendedGrant(grant);
+  const isExtended = formatOfOperation('grant', grant) >= 4;
   writer.u8(isExtended ? KIND_EXTENDED_GRANT : KIND_GRANT);
   writer.text(grant.name);
   writer.text(grant.keyPrefix);

@@ -1,7 +1,9 @@
 // The grpc-js definition of the `Peer` service (peer.proto), with the codecs for hellos, introductions and refusals.
 // All methods exchange raw bytes, so that a malformed message fails in this code, with a clear reason, and not inside
 // grpc-js.
+
 import type { MethodDefinition } from '@grpc/grpc-js';
+import { FORMATS, isClusterFormat } from '#model/formats.js';
 import { description, type Field, scalars, versionField } from '#protocol';
 import { type LocalFormat, NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { FormingHello } from '../../consensus/ports/forming-protocol.ts';
@@ -101,7 +103,7 @@ export type IntroduceReply =
 
 /** The first release that supports a cluster format above 1. */
 export function firstReleaseOf(format: number): string {
-  return format === 2 ? '0.2.0' : format === 3 ? '0.3.0' : '0.4.0';
+  return FORMATS[isClusterFormat(format) ? format : NEWEST_CLUSTER_FORMAT].release;
 }
 
 /** Returns a refusal if the two nodes have no protocol version in common. */

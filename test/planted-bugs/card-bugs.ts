@@ -278,31 +278,30 @@ export const CARD_BUGS = {
   },
   'condition-ignores-the-status': {
     story: 'A condition on the status always holds.',
-    file: RULES,
+    file: 'consensus/accounts/account-rules.js',
     find: '(condition.status ?? settings.status) === settings.status',
     replace: 'true',
     simulator: ['accounts'],
   },
   'condition-counts-held-debits-as-available': {
     story: 'A condition on `available` tests the balance.',
-    file: RULES,
+    file: 'consensus/accounts/account-rules.js',
     find: 'isWithin(credits - debits - heldDebits,',
     replace: 'isWithin(credits - debits,',
     simulator: ['accounts'],
   },
   'condition-excludes-its-bound': {
     story: 'A condition with `lte` fails when the amount equals it.',
-    file: RULES,
+    file: 'consensus/accounts/account-rules.js',
     find: 'value <= lte;',
     replace: 'value <= lte && value !== bounds?.lte;',
     simulator: ['accounts'],
   },
   'conditions-checked-first': {
     story: 'A condition does not see the earlier operations of its transaction.',
-    file: RULES,
-    find: 'return checkCondition(operation, context.draft);',
-    replace:
-      'context.draft.account(operation.account); return checkCondition(operation, { account: (id) => context.draft.accountBefore(id) });',
+    file: 'consensus/accounts/account-rules.js',
+    find: 'checkCondition(operation, draft)',
+    replace: '(draft.account(operation.account), checkCondition(operation, { account: (id) => draft.accountBefore(id) }))',
     also: [
       { file: DRAFT, find: '    adjustHold(hold,', replace: 'accountBefore(id) { return this.#base.account(id); }\nadjustHold(hold,' },
     ],

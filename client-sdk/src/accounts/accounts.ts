@@ -1,7 +1,7 @@
 // The handle that `ledger.accounts()` returns. Each write becomes one transaction with account operations, and goes
 // through `submit`. submit/account-input.ts validates the operations, and account-reader.ts serves the reads.
 
-import type { OperationKind } from '../../protocol/account-operations.ts';
+import { byOperation } from '../../protocol/account-operations.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import { TRANSFER_TYPE } from '../../protocol/transaction.ts';
 import type { CallOptions, RetryInput, SubmitReceipt, TransactionInput } from '../api/api.ts';
@@ -67,33 +67,21 @@ const WRITE_FIELDS = ['key', 'type', 'data', 'payload', 'tags', 'commitBefore', 
 const POSTING_FIELDS = [...WRITE_FIELDS, 'effectiveAt'];
 const NO_DATA = new Uint8Array(0);
 
-const OPEN = { name: 'open', type: 'ledgerline.account.open' };
 const TRANSFER: Write<AccountTransfer> = {
   name: 'transfer',
   type: TRANSFER_TYPE,
   operations: (input) => transferOperations(input, POSTING_FIELDS),
 };
-const HOLD: Write<AccountHoldInput> = {
-  name: 'hold',
-  type: 'ledgerline.account.hold',
-  operations: (input) => singleOperation('hold', input, { others: WRITE_FIELDS, key: checkKey(input.key, 'hold') }),
-};
-const UPDATE = singleWrite('update');
-const ADJUST = singleWrite('adjust');
-const CAPTURE = singleWrite('capture', POSTING_FIELDS);
-const RELEASE = singleWrite('release');
-const REVERSE = singleWrite('reverse', POSTING_FIELDS);
-const CLOSE_PERIOD = { ...singleWrite('closePeriod'), type: 'ledgerline.account.close-period' };
-const GRANT = singleWrite('grant');
-const REVOKE = singleWrite('revoke');
-
-function singleWrite(kind: OperationKind, others = WRITE_FIELDS): Write<object> {
+/** The writes that have one operation. */
+const WRITES = byOperation(({ defaultType, posts }, kind): Write<object> => {
+  const others = posts ? POSTING_FIELDS : WRITE_FIELDS;
   return {
     name: kind,
-    type: `ledgerline.account.${kind}`,
-    operations: (input, partition) => singleOperation(kind, input, { others, partition }),
+    type: defaultType ?? '',
+    operations: (input, partition) =>
+      singleOperation(kind, input, { others, partition, key: kind === 'hold' ? checkKey(input.key, kind) : undefined }),
   };
-}
+});
 
 /** By partition. All handles of a client use the same reader, so that their reads can share requests. */
 export type AccountReaders = Map<number, AccountReader>;
@@ -142,7 +130,7 @@ export class LedgerAccounts implements AccountReads {
         const given = checkRecord(accounts, 'open') as WriteFields;
         fields = Object.fromEntries(WRITE_FIELDS.map((name) => [name, Reflect.get(options, name) ?? Reflect.get(given, name)]));
       }
-      const transaction = this.#transaction(OPEN, fields, openOperations(accounts, WRITE_FIELDS));
+      const transaction = this.#transaction(WRITES.open, fields, openOperations(accounts, WRITE_FIELDS));
       return this.#submits.submit(transaction, callOptions(fields, NO_OPTIONS)) as Promise<AccountReceipt>;
     } catch (error) {
       return Promise.reject(this.#unsent(error, fields));
@@ -150,7 +138,7 @@ export class LedgerAccounts implements AccountReads {
   }
 
   update(input: AccountUpdate & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
-    return this.#write(UPDATE, input, options);
+    return this.#write(WRITES.update, input, options);
   }
 
   transfer(input: TransferInput, options: CallOptions & { readonly receipts: false }): Promise<CommitStatus>;
@@ -174,35 +162,35 @@ export class LedgerAccounts implements AccountReads {
   }
 
   hold(input: AccountHoldInput & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
-    return this.#write(HOLD, input, options);
+    return this.#write(WRITES.hold, input, options);
   }
 
   adjust(input: AccountAdjust & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
-    return this.#write(ADJUST, input, options);
+    return this.#write(WRITES.adjust, input, options);
   }
 
   capture(input: AccountCapture & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
-    return this.#write(CAPTURE, input, options);
+    return this.#write(WRITES.capture, input, options);
   }
 
   release(input: AccountRelease & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
-    return this.#write(RELEASE, input, options);
+    return this.#write(WRITES.release, input, options);
   }
 
   reverse(input: AccountReverse & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
-    return this.#write(REVERSE, input, options);
+    return this.#write(WRITES.reverse, input, options);
   }
 
   closePeriod(input: AccountClosePeriod & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
-    return this.#write(CLOSE_PERIOD, input, options);
+    return this.#write(WRITES.closePeriod, input, options);
   }
 
   grant(input: AccountGrantInput & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
-    return this.#write(GRANT, input, options);
+    return this.#write(WRITES.grant, input, options);
   }
 
   revoke(input: AccountRevoke & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
-    return this.#write(REVOKE, input, options);
+    return this.#write(WRITES.revoke, input, options);
   }
 
   transferMany(list: TransferList, options: CallOptions & { readonly receipts: false }): Promise<AccountTransferStatus[]>;
@@ -246,11 +234,15 @@ export class LedgerAccounts implements AccountReads {
   #keyedTransaction<Operation extends object>(write: Write<Operation>, input: Operation & WriteFields): TransactionInput | RetryInput {
     const operations = write.operations(checkRecord(input, write.name), this.partition);
     checkKey(input.key, write.name);
-    if (write.type === GRANT.type) checkGrantWildcards(this.#context.guards, input as Partial<AccountGrantInput>);
+    if (write === WRITES.grant) checkGrantWildcards(this.#context.guards, input as Partial<AccountGrantInput>);
     return this.#transaction(write, input, operations);
   }
 
-  #transaction(write: typeof OPEN, fields: WriteFields, operations: WireAccountOperation[]): TransactionInput | RetryInput {
+  #transaction(
+    write: Pick<Write<object>, 'name' | 'type'>,
+    fields: WriteFields,
+    operations: WireAccountOperation[],
+  ): TransactionInput | RetryInput {
     const { key, type = write.type, data, payload, commitBefore } = fields;
     if (type !== write.type) checkType(type);
     const hasSchema = this.#context.payloads.has(type);

@@ -1,5 +1,6 @@
 // Reads the cluster format, and finalizes an upgrade. The nodes decide whether the members are ready.
 
+import { NEWEST_CLUSTER_FORMAT } from '../../model/formats.ts';
 import type { DescribeResponse } from '../../protocol/codec-describe.ts';
 import {
   blockedText,
@@ -20,7 +21,6 @@ import { refusalError } from '../submit/refusal-errors.ts';
 const FIRST_PARTITION = 1;
 /** The timeout of one attempt. It is long because the node contacts every member and waits for its fsync. */
 const ATTEMPT_MS = 8_000;
-const NEWEST_FORMAT = 4;
 const UNKNOWN_HINT = 'some nodes may have the new format already: do not roll back; start all members, and finalize again';
 
 /** The fields of a status if some node supports a higher format than the cluster has. */
@@ -41,7 +41,7 @@ function supportedBy({ clusterFormat, clusterFormatMax }: DescribeResponse): num
 
 /** A format that this version does not know counts as its newest. */
 function highest(formats: readonly number[]): ClusterFormat {
-  return Math.min(NEWEST_FORMAT, Math.max(1, ...formats)) as ClusterFormat;
+  return Math.min(NEWEST_CLUSTER_FORMAT, Math.max(1, ...formats)) as ClusterFormat;
 }
 
 /** Queries all nodes. Rejects with UNREACHABLE if none responds. */

@@ -1,11 +1,11 @@
 // The public types of `finalizeUpgrade()` and `clusterFormat()`.
+import type { FORMATS } from '../../model/formats.ts';
 
 /**
- * The format of a cluster. Format 1 has no accounts, and can be rolled back to version 0.1.0 or earlier. Format 2
- * supports accounts, and can be rolled back to 0.2.0. Format 3 adds the account features of 0.3.0, such as tags and
- * value dates. Format 4, of version 0.4.0, adds grants with `readTags`, `readKeys`, `holdsMax` or no `keyPrefix`.
+ * The format of a cluster, an integer from 1. It determines the available features, and the earliest version to which
+ * the cluster can be rolled back. docs/compatibility.md lists the formats.
  */
-export type ClusterFormat = 1 | 2 | 3 | 4;
+export type ClusterFormat = keyof typeof FORMATS;
 
 /** The result of `finalizeUpgrade()`. */
 export interface UpgradeFinalized {

@@ -3,7 +3,7 @@
 // key is rejected at every level.
 
 import { types } from 'node:util';
-import type { OperationKind } from '../../protocol/account-operations.ts';
+import { byOperation, OPERATION_FIELDS, OPERATIONS, type OperationKind } from '../../protocol/account-operations.ts';
 import { TIME_MIN } from '../../protocol/account-tags.ts';
 import type { WireKey } from '../../protocol/messages.ts';
 import type { Writable } from '../../protocol/transaction.ts';
@@ -19,8 +19,7 @@ import { type CallName, namesOf, OPTION_NAMES, type OptionNames } from './option
 
 /** Bounds the memory and the output of a client whose option names come from its users. */
 const WARNINGS_MAX = 1_000;
-/** The operations that change a balance or a held amount. */
-const MOVES_MONEY: ReadonlySet<OperationKind> = new Set(['leg', 'hold', 'adjust', 'capture', 'release', 'reverse']);
+const TIME_FIELDS = byOperation((_, kind) => OPERATION_FIELDS[kind].filter(({ type }) => type === 'time'));
 const CONTEXT_FIELDS = [...namesOf<HandlerContext>()('attempt', 'idempotencyKey', 'signal')];
 const RETRY_PAYS_TWICE = 'so every retry runs again and may pay twice. Pass an idempotency key as `key`.';
 /** Matches every key that a guard reports, and few others. */
@@ -109,8 +108,7 @@ export class Guards {
   checkWriteTimes({ annotations, accountOperations = [] }: Pick<Writable, 'annotations' | 'accountOperations'>): void {
     this.checkTime('effectiveAt', annotations?.effectiveAt);
     for (const operation of accountOperations) {
-      if (operation.kind === 'hold' || operation.kind === 'adjust') this.checkTime('expiresAt', operation.expiresAt);
-      else if (operation.kind === 'closePeriod') this.checkTime('before', operation.before);
+      for (const { name, property } of TIME_FIELDS[operation.kind]) this.checkTime(name, Reflect.get(operation, property));
     }
   }
 
@@ -133,7 +131,7 @@ export class Guards {
 
   /** Reports a transaction without an idempotency key if it moves money. */
   checkKeyless(type: string, operations: readonly { readonly kind: OperationKind }[] | undefined): void {
-    if (operations?.some(({ kind }) => MOVES_MONEY.has(kind)))
+    if (operations?.some(({ kind }) => OPERATIONS[kind].movesMoney))
       this.#report(
         'LEDGERLINE_PAYMENT_WITHOUT_KEY',
         `keyless ${type}`,

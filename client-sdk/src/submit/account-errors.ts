@@ -1,9 +1,7 @@
 // The errors of transactions with account operations: declines, and rejections that write nothing.
 
-import { FORMAT_4_FEATURES, isExtendedGrant } from '../../model/compat.ts';
-import { isSet } from '../../protocol/account-fields.ts';
+import { FORMATS, formatOfRequest } from '../../model/formats.ts';
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
-import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import type { Writable } from '../../protocol/transaction.ts';
 import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
 import { denialInMessage } from '../api/compat.ts';
@@ -76,11 +74,6 @@ const UNKNOWN_FIELD = /^field \d+ is unknown|^(?:the transaction|account operati
 /** How version 0.3.0 rejects a grant without a key prefix. */
 const MISSING_KEY_PREFIX = /^account operation \d+: `key_prefix` has 0 bytes/;
 
-const FORMAT_3_KINDS = ['closePeriod', 'adjust', 'require', 'grant', 'revoke'];
-const FORMAT_3_FIELDS = ['force', 'excess', 'expiresAt'];
-const FORMAT_3_FEATURES =
-  'tags, value dates, grants, `force`, `closePeriod`, `require`, `adjust`, `excess` and holds with `upTo` or `expiresAt`';
-
 interface DeclineDetails extends Pick<ErrorDetails, 'key' | 'offset' | 'attempts'> {
   readonly partition: number;
   readonly duplicate: boolean;
@@ -105,14 +98,6 @@ export function declinedKeyError(
   return new LedgerlineError(code, message, { ...details, declined, hint });
 }
 
-function needsFormat3({ accountOperations = [], annotations }: Pick<Writable, 'accountOperations' | 'annotations'>): boolean {
-  const isNew = (one: WireAccountOperation): boolean =>
-    FORMAT_3_KINDS.includes(one.kind) ||
-    FORMAT_3_FIELDS.some((name) => isSet(Reflect.get(one, name))) ||
-    (one.kind === 'hold' && one.upTo === true);
-  return annotations !== undefined || accountOperations.some(isNew);
-}
-
 /**
  * The error for a rejection that depends on the node, the role, the time or the state, and that writes nothing. An
  * earlier attempt or another process may commit, so these do not resolve the key. Returns `undefined` for any other
@@ -127,8 +112,7 @@ export function maybeAccountRefusal(
   if (code === 'NOT_FINALIZED' || isOldLeader) {
     const why = isOldLeader ? 'the leader runs an earlier release' : 'the upgrade of the cluster is not finalized';
     const unknownHint = 'upgrade every node, run `ledgerline upgrade finalize`, then retry with the same key';
-    const needsFormat4 = call.accountOperations?.some((one) => one.kind === 'grant' && isExtendedGrant(one));
-    const features = needsFormat4 ? FORMAT_4_FEATURES : needsFormat3(call) ? FORMAT_3_FEATURES : 'accounts';
+    const { features } = FORMATS[formatOfRequest({ operations: call.accountOperations ?? [], annotations: call.annotations })];
     return new LedgerlineError('NOT_FINALIZED', `${why}: ${features} require \`ledgerline upgrade finalize\``, { ...details, unknownHint });
   }
   switch (code) {

@@ -1,6 +1,8 @@
 // `ledgerline members` and `upgrade`: list and change the cluster membership, and finalize an upgrade. By default, a
 // change waits until all partitions have converged.
+
 import type { IntendedSet, MembersChange, MembersChanged, UpgradeFinalized } from '@ledgerline/client';
+import { FORMATS } from '#model/formats.js';
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { type ClientFlags, DEFAULT_TIMEOUT, DEFAULT_WAIT, parseDuration } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
@@ -181,6 +183,6 @@ function finalizedText({ format, changed, pending }: UpgradeFinalized): string {
   if (pending.length > 0)
     lines.push(`not confirmed by ${pending.join(', ')}: a member adopts the format when it reconnects with this version`);
   if (format >= 3) lines.push(TOOLS_NOTICE);
-  if (format >= 4) lines.push('the commands backup, restore and log need 0.4.0 or later');
+  if (format >= 4) lines.push(`the commands backup, restore and log need ${FORMATS[format].release} or later`);
   return lines.join('\n');
 }

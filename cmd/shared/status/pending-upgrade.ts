@@ -1,8 +1,10 @@
 // Describes an upgrade that is not finalized, for `status`, `doctor` and the console.
+
 import type { ClusterStatus } from '@ledgerline/client';
+import { FORMATS, isClusterFormat } from '#model/formats.js';
 
 /** The features that need `ledgerline upgrade finalize`. */
-export function pendingFeatures({ clusterFormat }: Pick<ClusterStatus, 'clusterFormat'>): string {
-  if (clusterFormat === 3) return 'grants with readTags, readKeys, holdsMax or no keyPrefix';
-  return clusterFormat === 1 ? 'accounts' : 'tags, value dates, forced legs and closed periods';
+export function pendingFeatures({ clusterFormat = 2 }: Pick<ClusterStatus, 'clusterFormat'>): string {
+  const next = clusterFormat + 1;
+  return isClusterFormat(next) ? FORMATS[next].features.replaceAll('`', '') : 'the features of a later release';
 }

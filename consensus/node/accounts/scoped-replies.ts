@@ -2,7 +2,8 @@
 // or revocation, so FORBIDDEN and the result for a used key wait until a quorum has confirmed the leader.
 
 import { storedOutcome } from '#model/outcome-reader.js';
-import { checkKey, checkOutcome, checkRequest, forbidden, noGrant } from '../../accounts/grant-checks.ts';
+import { checkKey, checkOutcome, forbidden, noGrant } from '../../accounts/grant-checks.ts';
+import { checkRequest } from '../../accounts/request-checks.ts';
 import { isOwnTransaction, visibleOwnOutcome } from '../../accounts/visible-outcome.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type { SubmitReply } from '../../ports/service.ts';

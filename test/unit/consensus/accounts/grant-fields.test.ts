@@ -39,7 +39,7 @@ test('only a grant with a new field has posting 17, needs format 4, and marks a 
     assert.equal(requiredFormat({ operations: [{ kind: 'grant', ...grant }], keyBytes: bytes }), format);
     const snapshot = new AccountsReader(0);
     snapshot.add(Uint8Array.of(7, ...bytes));
-    assert.equal(snapshot.finish().hasFormat4Data, format === 4);
+    assert.equal(snapshot.finish().dataFormat, format);
   }
 });
 

@@ -438,7 +438,7 @@ describe('a transfer row', () => {
   test('is data of format 3 on a node that has not adopted it', () => {
     const { ledger } = new Leaders(2).fast;
     ledger.apply({ firstOffset: 3, payload: logged(), count: 1 });
-    assert.equal(ledger.accounts.hasFormat3Data, true);
+    assert.equal(ledger.accounts.dataFormat, 3);
   });
 
   test('with any flipped bit is either read from a receipt file or rejected with WireError', () => {

@@ -141,7 +141,7 @@ test('in cluster format 2, neither the effects nor the records have anything of 
   const none = decodeAnnotations(new Uint8Array(0));
   assert.deepEqual(batchOutcomes(encodeBatch(leader.pending), 3)?.map(decodeAnnotations), [none, none, none]);
   leader.commit();
-  assert.equal(leader.ledger.accounts.hasFormat3Data, false);
+  assert.equal(leader.ledger.accounts.dataFormat, 2);
   assert.deepEqual([...(leader.ledger.recentRecord(endedHoldId(byteString(HOLD.digest)))?.content ?? [])], [3, ...new Array(15).fill(0)]);
 });
 
