@@ -25,6 +25,8 @@ const TYPES = {
   tagNames: { proto: 'repeated string', operation: 'readonly string[]', input: 'readonly string[]' },
   count: { proto: 'optional uint32', operation: 'number', input: 'number' },
   amount: { proto: 'string', operation: 'bigint', input: 'AccountAmount' },
+  amounts: { proto: 'repeated string', operation: 'readonly bigint[]', input: 'readonly AccountAmount[]' },
+  sources: { proto: 'repeated Source', operation: 'readonly LegSource[]', input: 'readonly AccountSource[]' },
   signedAmount: { proto: 'string', operation: 'bigint', input: 'AccountAmount' },
   bounds: { proto: 'Bounds', operation: 'AmountBounds', input: 'AccountAmountBounds' },
   limit: { proto: 'string', operation: 'bigint | null', input: 'AccountAmount | null' },
@@ -49,6 +51,16 @@ export interface AccountAmountBounds {
   readonly gte?: AccountAmount | undefined;
   /** The amount must be at most this value. */
   readonly lte?: AccountAmount | undefined;
+}
+
+/** An account from which a leg draws. It gives nothing while it is frozen or closed. */
+export interface AccountSource {
+  /** The id of the account. */
+  readonly account: string;
+  /** The most that it gives. Default: no limit. */
+  readonly atMost?: AccountAmount | undefined;
+  /** The available balance that it keeps, which may be negative. Its \`min\` applies too. Default: only its \`min\`. */
+  readonly keep?: AccountAmount | undefined;
 }`;
 
 const { OPERATIONS, OPERATION_FIELDS, ACCOUNT_STATUS, BOUND_NAMES, DECLINE_REASONS, HOLD_STATES, isRequired, protoName } =
@@ -127,6 +139,14 @@ function protoFile() {
     '  message Bounds {',
     ...BOUND_NAMES.map((name, at) => `    string ${name} = ${at + 1};`),
     '  }',
+    '  // An account from which a leg draws. It gives nothing while it is frozen or closed.',
+    '  message Source {',
+    '    string account = 1;',
+    '    // The most that it gives. Empty: no limit.',
+    '    string at_most = 2;',
+    '    // The available balance that it keeps, which may begin with "-". Its `min` applies too.',
+    '    string keep = 3;',
+    '  }',
     '}',
     ...enumerations.flatMap(protoEnum),
     '',
@@ -157,6 +177,7 @@ function operationsFile() {
     '',
     ...enumerations.flatMap(enumType),
     `export type AmountBounds = Readonly<Record<'${BOUND_NAMES.join("' | '")}', bigint | undefined>>;`,
+    'export type LegSource = Readonly<{ account: string; atMost: bigint | undefined; keep: bigint | undefined }>;',
     '',
     '/** Text is UTF-8, with one character for each byte. A limit of `null` is no limit. An absent flag is false. */',
     'export type SubmittedOperation<Hold, Key> =',
@@ -199,10 +220,13 @@ function inputsFile() {
     '',
     ...docComment(doc, ''),
     `export interface ${input} {`,
-    ...Object.entries(fields).flatMap(([name, field]) => [
-      ...docComment(field.doc, '  '),
-      `  ${member(name, typeOf(field, 'input'), !isRequired(field) || field.defaultsToKey)}`,
-    ]),
+    // The input with a field that replaces another is a type of its own, in api-accounts.ts.
+    ...Object.entries(fields)
+      .filter(([name]) => !Object.values(fields).some(({ replacedBy }) => replacedBy === name))
+      .flatMap(([name, field]) => [
+        ...docComment(field.doc, '  '),
+        `  ${member(name, typeOf(field, 'input'), !isRequired(field) || field.defaultsToKey)}`,
+      ]),
     '}',
   ]);
   return [

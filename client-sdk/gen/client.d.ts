@@ -280,6 +280,8 @@ export namespace ledgerline {
 					amount: string;
 					upTo: boolean;
 					force: boolean;
+					sources: ledgerline.client.v1.AccountOperation.Source[];
+					atLeast: string;
 					static encode(message: ledgerline.client.v1.AccountOperation.Leg.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Leg & ledgerline.client.v1.AccountOperation.Leg.$Shape;
 				}
@@ -290,6 +292,8 @@ export namespace ledgerline {
 						amount?: string;
 						upTo?: boolean;
 						force?: boolean;
+						sources?: ledgerline.client.v1.AccountOperation.Source.$Properties[];
+						atLeast?: string;
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = ledgerline.client.v1.AccountOperation.Leg.$Properties;
@@ -405,6 +409,9 @@ export namespace ledgerline {
 					$unknowns?: Uint8Array[];
 					of: ledgerline.client.v1.Key;
 					force: boolean;
+					amount: string;
+					amounts: string[];
+					reinstate: boolean;
 					static encode(message: ledgerline.client.v1.AccountOperation.Reverse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Reverse & ledgerline.client.v1.AccountOperation.Reverse.$Shape;
 				}
@@ -412,11 +419,17 @@ export namespace ledgerline {
 					interface $Properties {
 						of?: ledgerline.client.v1.Key.$Properties;
 						force?: boolean;
+						amount?: string;
+						amounts?: string[];
+						reinstate?: boolean;
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = {
 					  of?: ledgerline.client.v1.Key.$Shape;
 					  force?: boolean;
+					  amount?: string;
+					  amounts?: string[];
+					  reinstate?: boolean;
 					  $unknowns?: Uint8Array[];
 					};
 				}
@@ -489,6 +502,7 @@ export namespace ledgerline {
 					readTags: string[];
 					readKeys: string[];
 					holdsMax: (number|null);
+					reverseKeys: string[];
 					static encode(message: ledgerline.client.v1.AccountOperation.Grant.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Grant & ledgerline.client.v1.AccountOperation.Grant.$Shape;
 				}
@@ -504,6 +518,7 @@ export namespace ledgerline {
 						readTags?: string[];
 						readKeys?: string[];
 						holdsMax?: (number|null);
+						reverseKeys?: string[];
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = ledgerline.client.v1.AccountOperation.Grant.$Properties;
@@ -540,6 +555,24 @@ export namespace ledgerline {
 					}
 					type $Shape = ledgerline.client.v1.AccountOperation.Bounds.$Properties;
 				}
+				class Source {
+					constructor(properties?: ledgerline.client.v1.AccountOperation.Source.$Properties);
+					$unknowns?: Uint8Array[];
+					account: string;
+					atMost: string;
+					keep: string;
+					static encode(message: ledgerline.client.v1.AccountOperation.Source.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Source & ledgerline.client.v1.AccountOperation.Source.$Shape;
+				}
+				namespace Source {
+					interface $Properties {
+						account?: string;
+						atMost?: string;
+						keep?: string;
+						$unknowns?: Uint8Array[];
+					}
+					type $Shape = ledgerline.client.v1.AccountOperation.Source.$Properties;
+				}
 			}
 			enum AccountStatus {
 				ACCOUNT_STATUS_UNSPECIFIED = 0,
@@ -567,6 +600,8 @@ export namespace ledgerline {
 				closedBefore: (number|null);
 				effectiveAt: (number|null);
 				tags: ledgerline.client.v1.Tag[];
+				partlyReverses: ledgerline.client.v1.TransactionRef[];
+				reinstates: ledgerline.client.v1.TransactionRef[];
 				static encode(message: ledgerline.client.v1.AccountOutcome.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOutcome & ledgerline.client.v1.AccountOutcome.$Shape;
 			}
@@ -584,6 +619,8 @@ export namespace ledgerline {
 					closedBefore?: (number|null);
 					effectiveAt?: (number|null);
 					tags?: ledgerline.client.v1.Tag.$Properties[];
+					partlyReverses?: ledgerline.client.v1.TransactionRef.$Properties[];
+					reinstates?: ledgerline.client.v1.TransactionRef.$Properties[];
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = {
@@ -599,6 +636,8 @@ export namespace ledgerline {
 				  closedBefore?: number|null;
 				  effectiveAt?: number|null;
 				  tags?: ledgerline.client.v1.Tag.$Shape[];
+				  partlyReverses?: ledgerline.client.v1.TransactionRef.$Shape[];
+				  reinstates?: ledgerline.client.v1.TransactionRef.$Shape[];
 				  $unknowns?: Uint8Array[];
 				};
 				class Account {
@@ -626,6 +665,8 @@ export namespace ledgerline {
 					to: number;
 					amount: string;
 					forced: boolean;
+					originalOffset: number;
+					originalLeg: number;
 					static encode(message: ledgerline.client.v1.AccountOutcome.Leg.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOutcome.Leg & ledgerline.client.v1.AccountOutcome.Leg.$Shape;
 				}
@@ -635,6 +676,8 @@ export namespace ledgerline {
 						to?: number;
 						amount?: string;
 						forced?: boolean;
+						originalOffset?: number;
+						originalLeg?: number;
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = ledgerline.client.v1.AccountOutcome.Leg.$Properties;
@@ -774,7 +817,8 @@ export namespace ledgerline {
 				DECLINE_REASON_UNKNOWN_TRANSFER = 15,
 				DECLINE_REASON_ALREADY_REVERSED = 16,
 				DECLINE_REASON_PERIOD_CLOSED = 17,
-				DECLINE_REASON_CONDITION_FAILED = 18
+				DECLINE_REASON_CONDITION_FAILED = 18,
+				DECLINE_REASON_EXCEEDS_ORIGINAL = 19
 			}
 			class SubmitRequest {
 				constructor(properties?: ledgerline.client.v1.SubmitRequest.$Properties);
@@ -2792,6 +2836,8 @@ export namespace ledgerline {
 					effectiveAt: (number|null);
 					tags: ledgerline.client.v1.Tag[];
 					reverses: ledgerline.client.v1.TransactionRef[];
+					partlyReverses: ledgerline.client.v1.TransactionRef[];
+					reinstates: ledgerline.client.v1.TransactionRef[];
 					static encode(message: ledgerline.client.v1.ReadAccountsResponse.Line.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsResponse.Line & ledgerline.client.v1.ReadAccountsResponse.Line.$Shape;
 				}
@@ -2810,6 +2856,8 @@ export namespace ledgerline {
 						effectiveAt?: (number|null);
 						tags?: ledgerline.client.v1.Tag.$Properties[];
 						reverses?: ledgerline.client.v1.TransactionRef.$Properties[];
+						partlyReverses?: ledgerline.client.v1.TransactionRef.$Properties[];
+						reinstates?: ledgerline.client.v1.TransactionRef.$Properties[];
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = {
@@ -2826,6 +2874,8 @@ export namespace ledgerline {
 					  effectiveAt?: number|null;
 					  tags?: ledgerline.client.v1.Tag.$Shape[];
 					  reverses?: ledgerline.client.v1.TransactionRef.$Shape[];
+					  partlyReverses?: ledgerline.client.v1.TransactionRef.$Shape[];
+					  reinstates?: ledgerline.client.v1.TransactionRef.$Shape[];
 					  $unknowns?: Uint8Array[];
 					};
 				}
@@ -2894,6 +2944,8 @@ export namespace ledgerline {
 					outcome: Uint8Array;
 					assets: ledgerline.client.v1.ReadAccountsResponse.AccountAsset[];
 					reversedBy: ledgerline.client.v1.TransactionRef;
+					reversible: string[];
+					reversalOffsets: number[];
 					static encode(message: ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction & ledgerline.client.v1.ReadAccountsResponse.LoggedTransaction.$Shape;
 				}
@@ -2906,6 +2958,8 @@ export namespace ledgerline {
 						outcome?: Uint8Array;
 						assets?: ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Properties[];
 						reversedBy?: ledgerline.client.v1.TransactionRef.$Properties;
+						reversible?: string[];
+						reversalOffsets?: number[];
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = {
@@ -2916,6 +2970,8 @@ export namespace ledgerline {
 					  outcome?: Uint8Array;
 					  assets?: ledgerline.client.v1.ReadAccountsResponse.AccountAsset.$Shape[];
 					  reversedBy?: ledgerline.client.v1.TransactionRef.$Shape;
+					  reversible?: string[];
+					  reversalOffsets?: number[];
 					  $unknowns?: Uint8Array[];
 					};
 				}

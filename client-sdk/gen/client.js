@@ -1230,6 +1230,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				};
 				AccountOperation.Leg = (function() {
 					const Leg = function (properties) {
+						this.sources = [];
 						if (properties)
 							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
 								if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1240,6 +1241,8 @@ export const ledgerline = $root.ledgerline = (() => {
 					Leg.prototype.amount = "";
 					Leg.prototype.upTo = false;
 					Leg.prototype.force = false;
+					Leg.prototype.sources = $util.emptyArray;
+					Leg.prototype.atLeast = "";
 					Leg.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -1257,6 +1260,11 @@ export const ledgerline = $root.ledgerline = (() => {
 							writer.uint32(32).bool(message.upTo);
 						if (message.force != null && $Object.hasOwnProperty.call(message, "force") && message.force !== false)
 							writer.uint32(40).bool(message.force);
+						if (message.sources != null && message.sources.length)
+							for (let i = 0; i < message.sources.length; ++i)
+								$root.ledgerline.client.v1.AccountOperation.Source.encode(message.sources[i], writer.uint32(50).fork(), _depth + 1).ldelim();
+						if (message.atLeast != null && $Object.hasOwnProperty.call(message, "atLeast") && message.atLeast !== "")
+							writer.uint32(58).string(message.atLeast);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -1332,6 +1340,23 @@ export const ledgerline = $root.ledgerline = (() => {
 										message.force = value;
 									else
 										delete message.force;
+									continue;
+								}
+							case 6: {
+									if (wireType !== 2)
+										break;
+									if (!(message.sources && message.sources.length))
+										message.sources = [];
+									message.sources.push($root.ledgerline.client.v1.AccountOperation.Source.decode(reader, reader.size(), $undefined, _depth + 1));
+									continue;
+								}
+							case 7: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.stringVerify()).length)
+										message.atLeast = value;
+									else
+										delete message.atLeast;
 									continue;
 								}
 							}
@@ -1958,6 +1983,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				})();
 				AccountOperation.Reverse = (function() {
 					const Reverse = function (properties) {
+						this.amounts = [];
 						if (properties)
 							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
 								if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1965,6 +1991,9 @@ export const ledgerline = $root.ledgerline = (() => {
 					};
 					Reverse.prototype.of = null;
 					Reverse.prototype.force = false;
+					Reverse.prototype.amount = "";
+					Reverse.prototype.amounts = $util.emptyArray;
+					Reverse.prototype.reinstate = false;
 					Reverse.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -1976,6 +2005,13 @@ export const ledgerline = $root.ledgerline = (() => {
 							$root.ledgerline.client.v1.Key.encode(message.of, writer.uint32(10).fork(), _depth + 1).ldelim();
 						if (message.force != null && $Object.hasOwnProperty.call(message, "force") && message.force !== false)
 							writer.uint32(16).bool(message.force);
+						if (message.amount != null && $Object.hasOwnProperty.call(message, "amount") && message.amount !== "")
+							writer.uint32(26).string(message.amount);
+						if (message.amounts != null && message.amounts.length)
+							for (let i = 0; i < message.amounts.length; ++i)
+								writer.uint32(34).string(message.amounts[i]);
+						if (message.reinstate != null && $Object.hasOwnProperty.call(message, "reinstate") && message.reinstate !== false)
+							writer.uint32(40).bool(message.reinstate);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -2021,6 +2057,32 @@ export const ledgerline = $root.ledgerline = (() => {
 										message.force = value;
 									else
 										delete message.force;
+									continue;
+								}
+							case 3: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.stringVerify()).length)
+										message.amount = value;
+									else
+										delete message.amount;
+									continue;
+								}
+							case 4: {
+									if (wireType !== 2)
+										break;
+									if (!(message.amounts && message.amounts.length))
+										message.amounts = [];
+									message.amounts.push(reader.stringVerify());
+									continue;
+								}
+							case 5: {
+									if (wireType !== 0)
+										break;
+									if (value = reader.bool())
+										message.reinstate = value;
+									else
+										delete message.reinstate;
 									continue;
 								}
 							}
@@ -2360,6 +2422,7 @@ export const ledgerline = $root.ledgerline = (() => {
 						this.force = [];
 						this.readTags = [];
 						this.readKeys = [];
+						this.reverseKeys = [];
 						if (properties)
 							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
 								if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -2375,6 +2438,7 @@ export const ledgerline = $root.ledgerline = (() => {
 					Grant.prototype.readTags = $util.emptyArray;
 					Grant.prototype.readKeys = $util.emptyArray;
 					Grant.prototype.holdsMax = null;
+					Grant.prototype.reverseKeys = $util.emptyArray;
 					// OneOf field names bound to virtual getters and setters
 					let $oneOfFields;
 					// Virtual OneOf for proto3 optional field
@@ -2416,6 +2480,9 @@ export const ledgerline = $root.ledgerline = (() => {
 								writer.uint32(74).string(message.readKeys[i]);
 						if (message.holdsMax != null && $Object.hasOwnProperty.call(message, "holdsMax"))
 							writer.uint32(80).uint32(message.holdsMax);
+						if (message.reverseKeys != null && message.reverseKeys.length)
+							for (let i = 0; i < message.reverseKeys.length; ++i)
+								writer.uint32(90).string(message.reverseKeys[i]);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -2527,6 +2594,14 @@ export const ledgerline = $root.ledgerline = (() => {
 										break;
 									message.holdsMax = reader.uint32();
 									message._holdsMax = "holdsMax";
+									continue;
+								}
+							case 11: {
+									if (wireType !== 2)
+										break;
+									if (!(message.reverseKeys && message.reverseKeys.length))
+										message.reverseKeys = [];
+									message.reverseKeys.push(reader.stringVerify());
 									continue;
 								}
 							}
@@ -2723,6 +2798,106 @@ export const ledgerline = $root.ledgerline = (() => {
 					};
 					return Bounds;
 				})();
+				AccountOperation.Source = (function() {
+					const Source = function (properties) {
+						if (properties)
+							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+								if (properties[keys[i]] != null && keys[i] !== "__proto__")
+									this[keys[i]] = properties[keys[i]];
+					};
+					Source.prototype.account = "";
+					Source.prototype.atMost = "";
+					Source.prototype.keep = "";
+					Source.encode = function (message, writer, _depth) {
+						if (!writer)
+							writer = $Writer.create();
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $util.recursionLimit)
+							throw $Error("max depth exceeded");
+						if (message.account != null && $Object.hasOwnProperty.call(message, "account") && message.account !== "")
+							writer.uint32(10).string(message.account);
+						if (message.atMost != null && $Object.hasOwnProperty.call(message, "atMost") && message.atMost !== "")
+							writer.uint32(18).string(message.atMost);
+						if (message.keep != null && $Object.hasOwnProperty.call(message, "keep") && message.keep !== "")
+							writer.uint32(26).string(message.keep);
+						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+							for (let i = 0; i < message.$unknowns.length; ++i)
+								writer.raw(message.$unknowns[i]);
+						return writer;
+					};
+					Source.decode = function (reader, length, _end, _depth, _target) {
+						if (!(reader instanceof $Reader))
+							reader = $Reader.create(reader);
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $Reader.recursionLimit)
+							throw $Error("max depth exceeded");
+						let end, message, value;
+						if (length === $undefined)
+							end = reader.len;
+						else {
+							end = reader.pos + length;
+							if (end > reader.len)
+								throw $RangeError("index out of range");
+							length = reader.len;
+							reader.len = end;
+						}
+						message = _target || new $root.ledgerline.client.v1.AccountOperation.Source();
+						while (reader.pos < end) {
+							let start = reader.pos;
+							let tag = reader.tag();
+							if (tag === _end) {
+								_end = $undefined;
+								break;
+							}
+							let wireType = tag & 7;
+							switch (tag >>>= 3) {
+							case 1: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.stringVerify()).length)
+										message.account = value;
+									else
+										delete message.account;
+									continue;
+								}
+							case 2: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.stringVerify()).length)
+										message.atMost = value;
+									else
+										delete message.atMost;
+									continue;
+								}
+							case 3: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.stringVerify()).length)
+										message.keep = value;
+									else
+										delete message.keep;
+									continue;
+								}
+							}
+							reader.skipType(wireType, _depth, tag);
+							if (!reader.discardUnknown) {
+								$util.makeProp(message, "$unknowns", false);
+								(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+							}
+						}
+						if (length !== $undefined) {
+							if (reader.pos !== end)
+								throw $RangeError("index out of range");
+							reader.len = length;
+						}
+						if (_end !== $undefined)
+							throw $Error("missing end group");
+						return message;
+					};
+					return Source;
+				})();
 				return AccountOperation;
 			})();
 			v1.AccountStatus = (function() {
@@ -2748,6 +2923,8 @@ export const ledgerline = $root.ledgerline = (() => {
 					this.changed = [];
 					this.reverses = [];
 					this.tags = [];
+					this.partlyReverses = [];
+					this.reinstates = [];
 					if (properties)
 						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
 							if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -2765,6 +2942,8 @@ export const ledgerline = $root.ledgerline = (() => {
 				AccountOutcome.prototype.closedBefore = null;
 				AccountOutcome.prototype.effectiveAt = null;
 				AccountOutcome.prototype.tags = $util.emptyArray;
+				AccountOutcome.prototype.partlyReverses = $util.emptyArray;
+				AccountOutcome.prototype.reinstates = $util.emptyArray;
 				// OneOf field names bound to virtual getters and setters
 				let $oneOfFields;
 				// Virtual OneOf for proto3 optional field
@@ -2814,6 +2993,12 @@ export const ledgerline = $root.ledgerline = (() => {
 					if (message.tags != null && message.tags.length)
 						for (let i = 0; i < message.tags.length; ++i)
 							$root.ledgerline.client.v1.Tag.encode(message.tags[i], writer.uint32(106).fork(), _depth + 1).ldelim();
+					if (message.partlyReverses != null && message.partlyReverses.length)
+						for (let i = 0; i < message.partlyReverses.length; ++i)
+							$root.ledgerline.client.v1.TransactionRef.encode(message.partlyReverses[i], writer.uint32(114).fork(), _depth + 1).ldelim();
+					if (message.reinstates != null && message.reinstates.length)
+						for (let i = 0; i < message.reinstates.length; ++i)
+							$root.ledgerline.client.v1.TransactionRef.encode(message.reinstates[i], writer.uint32(122).fork(), _depth + 1).ldelim();
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -2936,6 +3121,22 @@ export const ledgerline = $root.ledgerline = (() => {
 								if (!(message.tags && message.tags.length))
 									message.tags = [];
 								message.tags.push($root.ledgerline.client.v1.Tag.decode(reader, reader.size(), $undefined, _depth + 1));
+								continue;
+							}
+						case 14: {
+								if (wireType !== 2)
+									break;
+								if (!(message.partlyReverses && message.partlyReverses.length))
+									message.partlyReverses = [];
+								message.partlyReverses.push($root.ledgerline.client.v1.TransactionRef.decode(reader, reader.size(), $undefined, _depth + 1));
+								continue;
+							}
+						case 15: {
+								if (wireType !== 2)
+									break;
+								if (!(message.reinstates && message.reinstates.length))
+									message.reinstates = [];
+								message.reinstates.push($root.ledgerline.client.v1.TransactionRef.decode(reader, reader.size(), $undefined, _depth + 1));
 								continue;
 							}
 						}
@@ -3065,6 +3266,8 @@ export const ledgerline = $root.ledgerline = (() => {
 					Leg.prototype.to = 0;
 					Leg.prototype.amount = "";
 					Leg.prototype.forced = false;
+					Leg.prototype.originalOffset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+					Leg.prototype.originalLeg = 0;
 					Leg.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -3080,6 +3283,10 @@ export const ledgerline = $root.ledgerline = (() => {
 							writer.uint32(26).string(message.amount);
 						if (message.forced != null && $Object.hasOwnProperty.call(message, "forced") && message.forced !== false)
 							writer.uint32(32).bool(message.forced);
+						if (message.originalOffset != null && $Object.hasOwnProperty.call(message, "originalOffset") && (typeof message.originalOffset === "object" ? message.originalOffset.low || message.originalOffset.high : message.originalOffset !== 0))
+							writer.uint32(40).uint64(message.originalOffset);
+						if (message.originalLeg != null && $Object.hasOwnProperty.call(message, "originalLeg") && message.originalLeg !== 0)
+							writer.uint32(48).uint32(message.originalLeg);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -3146,6 +3353,24 @@ export const ledgerline = $root.ledgerline = (() => {
 										message.forced = value;
 									else
 										delete message.forced;
+									continue;
+								}
+							case 5: {
+									if (wireType !== 0)
+										break;
+									if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+										message.originalOffset = value;
+									else
+										delete message.originalOffset;
+									continue;
+								}
+							case 6: {
+									if (wireType !== 0)
+										break;
+									if (value = reader.uint32())
+										message.originalLeg = value;
+									else
+										delete message.originalLeg;
 									continue;
 								}
 							}
@@ -3789,6 +4014,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				values[valuesById[16] = "DECLINE_REASON_ALREADY_REVERSED"] = 16;
 				values[valuesById[17] = "DECLINE_REASON_PERIOD_CLOSED"] = 17;
 				values[valuesById[18] = "DECLINE_REASON_CONDITION_FAILED"] = 18;
+				values[valuesById[19] = "DECLINE_REASON_EXCEEDS_ORIGINAL"] = 19;
 				return values;
 			})();
 			v1.SubmitRequest = (function() {
@@ -13466,6 +13692,8 @@ export const ledgerline = $root.ledgerline = (() => {
 					const Line = function (properties) {
 						this.tags = [];
 						this.reverses = [];
+						this.partlyReverses = [];
+						this.reinstates = [];
 						if (properties)
 							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
 								if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -13484,6 +13712,8 @@ export const ledgerline = $root.ledgerline = (() => {
 					Line.prototype.effectiveAt = null;
 					Line.prototype.tags = $util.emptyArray;
 					Line.prototype.reverses = $util.emptyArray;
+					Line.prototype.partlyReverses = $util.emptyArray;
+					Line.prototype.reinstates = $util.emptyArray;
 					// OneOf field names bound to virtual getters and setters
 					let $oneOfFields;
 					// Virtual OneOf for proto3 optional field
@@ -13526,6 +13756,12 @@ export const ledgerline = $root.ledgerline = (() => {
 						if (message.reverses != null && message.reverses.length)
 							for (let i = 0; i < message.reverses.length; ++i)
 								$root.ledgerline.client.v1.TransactionRef.encode(message.reverses[i], writer.uint32(106).fork(), _depth + 1).ldelim();
+						if (message.partlyReverses != null && message.partlyReverses.length)
+							for (let i = 0; i < message.partlyReverses.length; ++i)
+								$root.ledgerline.client.v1.TransactionRef.encode(message.partlyReverses[i], writer.uint32(114).fork(), _depth + 1).ldelim();
+						if (message.reinstates != null && message.reinstates.length)
+							for (let i = 0; i < message.reinstates.length; ++i)
+								$root.ledgerline.client.v1.TransactionRef.encode(message.reinstates[i], writer.uint32(122).fork(), _depth + 1).ldelim();
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -13663,6 +13899,22 @@ export const ledgerline = $root.ledgerline = (() => {
 									if (!(message.reverses && message.reverses.length))
 										message.reverses = [];
 									message.reverses.push($root.ledgerline.client.v1.TransactionRef.decode(reader, reader.size(), $undefined, _depth + 1));
+									continue;
+								}
+							case 14: {
+									if (wireType !== 2)
+										break;
+									if (!(message.partlyReverses && message.partlyReverses.length))
+										message.partlyReverses = [];
+									message.partlyReverses.push($root.ledgerline.client.v1.TransactionRef.decode(reader, reader.size(), $undefined, _depth + 1));
+									continue;
+								}
+							case 15: {
+									if (wireType !== 2)
+										break;
+									if (!(message.reinstates && message.reinstates.length))
+										message.reinstates = [];
+									message.reinstates.push($root.ledgerline.client.v1.TransactionRef.decode(reader, reader.size(), $undefined, _depth + 1));
 									continue;
 								}
 							}
@@ -13954,6 +14206,8 @@ export const ledgerline = $root.ledgerline = (() => {
 				ReadAccountsResponse.LoggedTransaction = (function() {
 					const LoggedTransaction = function (properties) {
 						this.assets = [];
+						this.reversible = [];
+						this.reversalOffsets = [];
 						if (properties)
 							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
 								if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -13966,6 +14220,8 @@ export const ledgerline = $root.ledgerline = (() => {
 					LoggedTransaction.prototype.outcome = $util.newBuffer([]);
 					LoggedTransaction.prototype.assets = $util.emptyArray;
 					LoggedTransaction.prototype.reversedBy = null;
+					LoggedTransaction.prototype.reversible = $util.emptyArray;
+					LoggedTransaction.prototype.reversalOffsets = $util.emptyArray;
 					LoggedTransaction.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -13988,6 +14244,11 @@ export const ledgerline = $root.ledgerline = (() => {
 								$root.ledgerline.client.v1.ReadAccountsResponse.AccountAsset.encode(message.assets[i], writer.uint32(50).fork(), _depth + 1).ldelim();
 						if (message.reversedBy != null && $Object.hasOwnProperty.call(message, "reversedBy"))
 							$root.ledgerline.client.v1.TransactionRef.encode(message.reversedBy, writer.uint32(58).fork(), _depth + 1).ldelim();
+						if (message.reversible != null && message.reversible.length)
+							for (let i = 0; i < message.reversible.length; ++i)
+								writer.uint32(66).string(message.reversible[i]);
+						if (message.reversalOffsets != null && message.reversalOffsets.length)
+							writer.uint32(74).uint64s(message.reversalOffsets);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -14074,6 +14335,28 @@ export const ledgerline = $root.ledgerline = (() => {
 									if (wireType !== 2)
 										break;
 									message.reversedBy = $root.ledgerline.client.v1.TransactionRef.decode(reader, reader.size(), $undefined, _depth + 1, message.reversedBy);
+									continue;
+								}
+							case 8: {
+									if (wireType !== 2)
+										break;
+									if (!(message.reversible && message.reversible.length))
+										message.reversible = [];
+									message.reversible.push(reader.stringVerify());
+									continue;
+								}
+							case 9: {
+									if (wireType === 2) {
+										if (!(message.reversalOffsets && message.reversalOffsets.length))
+											message.reversalOffsets = [];
+										reader.uint64s(message.reversalOffsets);
+										continue;
+									}
+									if (wireType !== 0)
+										break;
+									if (!(message.reversalOffsets && message.reversalOffsets.length))
+										message.reversalOffsets = [];
+									message.reversalOffsets.push(reader.uint64());
 									continue;
 								}
 							}

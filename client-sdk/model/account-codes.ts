@@ -23,6 +23,7 @@ export const DECLINE_REASONS = [
   'ALREADY_REVERSED',
   'PERIOD_CLOSED',
   'CONDITION_FAILED',
+  'EXCEEDS_ORIGINAL',
 ] as const;
 
 export type HoldState = NonNullable<(typeof HOLD_STATES)[number]>;

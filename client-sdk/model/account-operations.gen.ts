@@ -18,6 +18,7 @@ export type AccountStatus = 'open' | 'frozen' | 'closed';
 export type AccountCaptureExcess = 'checked' | 'forced';
 
 export type AmountBounds = Readonly<Record<'eq' | 'gte' | 'lte', bigint | undefined>>;
+export type LegSource = Readonly<{ account: string; atMost: bigint | undefined; keep: bigint | undefined }>;
 
 /** Text is UTF-8, with one character for each byte. A limit of `null` is no limit. An absent flag is false. */
 export type SubmittedOperation<Hold, Key> =
@@ -28,6 +29,8 @@ export type SubmittedOperation<Hold, Key> =
       readonly amount: bigint;
       readonly upTo?: boolean | undefined;
       readonly force?: boolean | undefined;
+      readonly sources?: readonly LegSource[] | undefined;
+      readonly atLeast?: bigint | undefined;
     }
   | {
       readonly kind: 'open';
@@ -71,6 +74,9 @@ export type SubmittedOperation<Hold, Key> =
       readonly kind: 'reverse';
       readonly of: Key;
       readonly force?: boolean | undefined;
+      readonly amount?: bigint | undefined;
+      readonly amounts?: readonly bigint[] | undefined;
+      readonly reinstate?: boolean | undefined;
     }
   | {
       readonly kind: 'closePeriod';
@@ -103,6 +109,7 @@ export type SubmittedOperation<Hold, Key> =
       readonly readTags: readonly string[];
       readonly readKeys: readonly string[];
       readonly holdsMax?: number | undefined;
+      readonly reverseKeys: readonly string[];
     }
   | {
       readonly kind: 'revoke';
@@ -114,7 +121,11 @@ export const OPERATION_TRAITS = {
   leg: {
     format: 2,
     posts: true,
-    laterFields: [{ property: 'force', when: 'set', format: 3 }],
+    laterFields: [
+      { property: 'force', when: 'set', format: 3 },
+      { property: 'sources', when: 'set', format: 5 },
+      { property: 'atLeast', when: 'set', format: 5 },
+    ],
   },
   open: { format: 2, posts: false, laterFields: [] },
   update: { format: 2, posts: false, laterFields: [] },
@@ -136,7 +147,12 @@ export const OPERATION_TRAITS = {
   reverse: {
     format: 2,
     posts: true,
-    laterFields: [{ property: 'force', when: 'set', format: 3 }],
+    laterFields: [
+      { property: 'force', when: 'set', format: 3 },
+      { property: 'amount', when: 'set', format: 5 },
+      { property: 'amounts', when: 'set', format: 5 },
+      { property: 'reinstate', when: 'set', format: 5 },
+    ],
   },
   closePeriod: { format: 3, posts: false, laterFields: [] },
   adjust: { format: 3, posts: false, laterFields: [] },
@@ -149,6 +165,7 @@ export const OPERATION_TRAITS = {
       { property: 'readTags', when: 'set', format: 4 },
       { property: 'readKeys', when: 'set', format: 4 },
       { property: 'holdsMax', when: 'set', format: 4 },
+      { property: 'reverseKeys', when: 'set', format: 5 },
     ],
   },
   revoke: { format: 3, posts: false, laterFields: [] },

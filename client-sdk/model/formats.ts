@@ -10,6 +10,7 @@ export const FORMATS = {
     features: 'tags, value dates, grants, `force`, `closePeriod`, `require`, `adjust`, `excess` and holds with `upTo` or `expiresAt`',
   },
   4: { release: '0.4.0', features: 'grants with `readTags`, `readKeys`, `holdsMax` or no `keyPrefix`' },
+  5: { release: '0.6.0', features: 'partial refunds, `reinstate`, `reverseKeys`, and legs with `sources` or `atLeast`' },
 } as const;
 
 export type ClusterFormat = keyof typeof FORMATS;

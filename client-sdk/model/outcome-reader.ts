@@ -27,6 +27,8 @@ const TAG = {
   closedBefore: varintTag(10),
   effectiveAt: varintTag(12),
   tags: bytesTag(13),
+  partlyReverses: bytesTag(14),
+  reinstates: bytesTag(15),
 } as const;
 
 const INTEGER = /^-?[0-9]{1,39}$/;
@@ -57,6 +59,8 @@ export function readOutcome(reader: FieldReader, onlyAccount?: ByteString): Outc
       const [, id = '', asset = '', min = '', max = '', , metadata = ''] = texts;
       outcome.changed = appended(outcome.changed, { id, asset, min, max, status: numbers[5] ?? 0, metadata });
     } else if (tag === TAG.reverses) outcome.reverses = appended(outcome.reverses, readReference(reader.field()));
+    else if (tag === TAG.partlyReverses) outcome.partlyReverses = appended(outcome.partlyReverses, readReference(reader.field()));
+    else if (tag === TAG.reinstates) outcome.reinstates = appended(outcome.reinstates, readReference(reader.field()));
     else if (tag === TAG.attempted) {
       const [, from = '', to = '', amount = ''] = readMembers(reader.field()).texts;
       outcome.attempted = { from, to, amount };
@@ -96,17 +100,22 @@ function readLeg(reader: FieldReader): OutcomeLeg {
   let to = 0;
   let amountAt: number | undefined;
   let isForced = false;
+  let offset = 0;
+  let leg = 0;
   while (!reader.isAtEnd) {
     const tag = reader.varint();
     if (tag === varintTag(1)) from = reader.varint();
     else if (tag === varintTag(2)) to = reader.varint();
     else if (tag === varintTag(4)) isForced = reader.varint() !== 0;
+    else if (tag === varintTag(5)) offset = reader.varint();
+    else if (tag === varintTag(6)) leg = reader.varint();
     else {
       if (tag === bytesTag(3)) amountAt = reader.at;
       reader.skip(tag);
     }
   }
-  return { from, to, amount: amountAt === undefined ? 0n : integerAt(reader, amountAt), isForced };
+  const amount = amountAt === undefined ? 0n : integerAt(reader, amountAt);
+  return offset === 0 ? { from, to, amount, isForced } : { from, to, amount, isForced, original: { offset, leg } };
 }
 
 function readHold(reader: FieldReader): OutcomeHold {

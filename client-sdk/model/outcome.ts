@@ -23,6 +23,8 @@ export interface Movement {
 
 export interface OutcomeLeg extends Movement {
   readonly isForced: boolean;
+  /** Set in a refund of less than a whole transaction: its offset, and the position of the refunded leg in it. */
+  readonly original?: { readonly offset: number; readonly leg: number };
 }
 
 export interface OutcomeHold extends Movement {
@@ -61,7 +63,14 @@ export interface Outcome {
   closedBefore: number | undefined;
   effectiveAt: number | undefined;
   tags: EncodedTags;
+  // Cluster format 5 adds these.
+  partlyReverses: readonly TransactionRef[];
+  reinstates: readonly TransactionRef[];
 }
+
+/** The fields of an outcome that refer to earlier transactions. */
+export const LINKS = ['reverses', 'partlyReverses', 'reinstates'] as const;
+export type Link = (typeof LINKS)[number];
 
 export const NONE: readonly never[] = [];
 
@@ -87,14 +96,23 @@ export function emptyOutcome(): Outcome {
     closedBefore: undefined,
     effectiveAt: undefined,
     tags: '',
+    partlyReverses: NONE,
+    reinstates: NONE,
   };
 }
 
 /** Writes the fields of every cluster format. */
 export function writeMovements(writer: ByteWriter, { accounts, legs, holds, decline }: Outcome): void {
   for (const { id, balance, createdWithAsset } of accounts) writeMessage(writer, 1, [id, balance?.toString(), createdWithAsset]);
-  for (const { from, to, amount, isForced } of legs)
-    writeMessage(writer, 2, [unlessZero(from), unlessZero(to), amount.toString(), isForced ? 1 : undefined]);
+  for (const { from, to, amount, isForced, original } of legs)
+    writeMessage(writer, 2, [
+      unlessZero(from),
+      unlessZero(to),
+      amount.toString(),
+      isForced ? 1 : undefined,
+      original?.offset,
+      original?.leg || undefined,
+    ]);
   for (const { id, from, to, state, amount, expiresAt } of holds)
     writeMessage(writer, 3, [id, unlessZero(from), unlessZero(to), HOLD_STATES.indexOf(state), amount.toString(), expiresAt]);
   if (decline === undefined) return;
@@ -102,7 +120,7 @@ export function writeMovements(writer: ByteWriter, { accounts, legs, holds, decl
   writeMessage(writer, 4, [code, unlessZero(decline.leg), decline.account, unlessZero(exactCode), decline.operation]);
 }
 
-/** Appends the fields of cluster format 3. */
+/** Appends the fields of cluster format 3 and later. */
 export function writeAnnotations(writer: ByteWriter, outcome: Outcome): void {
   const { caller, via = '', attempted } = outcome;
   if (caller === '') writeHeader(writer, 5, 0);
@@ -110,15 +128,21 @@ export function writeAnnotations(writer: ByteWriter, outcome: Outcome): void {
   writeText(writer, 6, via);
   for (const { id, asset, min, max, status, metadata } of outcome.changed)
     writeMessage(writer, 7, [id, asset, min, max, unlessZero(status), metadata]);
-  for (const { key, offset } of outcome.reverses) {
-    // A key has at most 64 bytes, so its length is one byte.
-    const encodedKey = key && String.fromCharCode(key.kind === 'generated' ? 0x0a : 0x12, key.bytes.length, ...key.bytes);
-    writeMessage(writer, 8, [encodedKey, unlessZero(offset)]);
-  }
+  writeReferences(writer, 8, outcome.reverses);
   if (attempted !== undefined) writeMessage(writer, 9, [attempted.from, attempted.to, attempted.amount]);
   writeTime(writer, 10, outcome.closedBefore);
   writeTime(writer, 12, outcome.effectiveAt);
   writer.raw(outcome.tags);
+  writeReferences(writer, 14, outcome.partlyReverses);
+  writeReferences(writer, 15, outcome.reinstates);
+}
+
+function writeReferences(writer: ByteWriter, field: number, references: readonly TransactionRef[]): void {
+  for (const { key, offset } of references) {
+    // A key has at most 64 bytes, so its length is one byte.
+    const encodedKey = key && String.fromCharCode(key.kind === 'generated' ? 0x0a : 0x12, key.bytes.length, ...key.bytes);
+    writeMessage(writer, field, [encodedKey, unlessZero(offset)]);
+  }
 }
 
 function unlessZero(value: number): number | undefined {

@@ -1,5 +1,5 @@
-// Converts the fields that cluster format 3 adds to an `AccountOutcome`. Receipts do not need them.
-import type { Outcome, OutcomeChange } from '../model/outcome.ts';
+// Converts the fields that cluster formats from 3 on add to an `AccountOutcome`. Receipts do not need them.
+import { NONE, type Outcome, type OutcomeChange } from '../model/outcome.ts';
 import { numberedValues } from './account-fields.ts';
 import { ACCOUNT_STATUS } from './account-operations.ts';
 import { receivedOutcome } from './account-outcome.ts';
@@ -27,7 +27,8 @@ export function decodeAnnotations(outcome: Uint8Array): OutcomeAnnotations {
 }
 
 /** Throws WireError. */
-export function annotationsOf({ legs, effectiveAt, tags, caller, via, changed, reverses, attempted, closedBefore }: Outcome) {
+export function annotationsOf(outcome: Outcome) {
+  const { legs, effectiveAt, tags, caller, via, changed, reverses, partlyReverses, reinstates, attempted, closedBefore } = outcome;
   const forcedLegs: number[] = [];
   for (let leg = 0; leg < legs.length; leg++) if (legs[leg]?.isForced) forcedLegs.push(leg);
   return {
@@ -37,6 +38,9 @@ export function annotationsOf({ legs, effectiveAt, tags, caller, via, changed, r
     via: via && textOfBytes(via),
     changed: changed.map(changeOf),
     reverses,
+    partlyReverses,
+    reinstates,
+    refundedLegs: reverses.length + partlyReverses.length === 0 ? NONE : refundedLegsOf(legs),
     attempted: attempted && {
       from: textOfBytes(attempted.from) || undefined,
       to: textOfBytes(attempted.to) || undefined,
@@ -45,6 +49,10 @@ export function annotationsOf({ legs, effectiveAt, tags, caller, via, changed, r
     closedBefore,
     forcedLegs,
   };
+}
+
+function refundedLegsOf(legs: Outcome['legs']) {
+  return legs.flatMap(({ original }, leg) => (original === undefined ? [] : { leg, offset: original.offset, originalLeg: original.leg }));
 }
 
 /** An empty `metadata` stands for `{}`. */

@@ -1,7 +1,7 @@
 // How an account operation and its fields are described, and the limits of each type of field. account-operations.ts
 // has the descriptions.
 
-import type { AmountBounds } from '../model/account-operations.gen.ts';
+import type { AmountBounds, LegSource } from '../model/account-operations.gen.ts';
 import type { ClusterFormat } from '../model/formats.ts';
 import type { WireKey } from './messages.ts';
 import type { ByteString } from './messages-accounts.ts';
@@ -18,6 +18,11 @@ export const NAME_BYTES_MAX = 64;
 /** The limits of all lists of one grant together. With them, the grants of a partition fit in one message. */
 export const GRANT_PATTERNS_MAX = 256;
 export const GRANT_PATTERN_BYTES_MAX = 8 * 1024;
+export const LEG_SOURCES_MAX = 16;
+/** No transaction has more legs. */
+export const AMOUNTS_MAX = 0xffff;
+/** The members of a source, which are numbered from 1. */
+export const SOURCE_NAMES = ['account', 'atMost', 'keep'] as const;
 /** The largest value of a field of the type `count`. */
 export const COUNT_VALUE_MAX = 2 ** 32 - 1;
 /** The encoding of the limit `null`. */
@@ -29,7 +34,8 @@ export const BOUND_NAMES = ['eq', 'gte', 'lte'] as const;
  * A new type needs a case in the generator, the SDK's validation, the writer, the parser and the HTTP schemas. A `flag`
  * is always optional, and false equals absent. A `duration` is in milliseconds, and a `time` in milliseconds since
  * 1970. A `key` is an idempotency key. `bounds` are one to three signed amounts. `patterns` are a list of account ids
- * and prefixes, `names` a list of key prefixes, and `tagNames` a list of tag names. An empty list equals absent.
+ * and prefixes, `names` a list of key prefixes, and `tagNames` a list of tag names. An empty one equals absent.
+ * `amounts` and `sources` are lists that must not be empty.
  */
 export type FieldType =
   | 'accountId'
@@ -41,6 +47,8 @@ export type FieldType =
   | 'tagNames'
   | 'count'
   | 'amount'
+  | 'amounts'
+  | 'sources'
   | 'signedAmount'
   | 'bounds'
   | 'limit'
@@ -51,11 +59,22 @@ export type FieldType =
   | 'key';
 
 /** The value of a field in a `WireAccountOperation`. */
-export type FieldValue = ByteString | readonly ByteString[] | bigint | number | boolean | WireKey | AmountBounds | null | undefined;
+export type FieldValue =
+  | ByteString
+  | readonly ByteString[]
+  | bigint
+  | number
+  | boolean
+  | WireKey
+  | AmountBounds
+  | readonly bigint[]
+  | readonly LegSource[]
+  | null
+  | undefined;
 
-type FieldValues = Readonly<Record<string, FieldValue>>;
+export type FieldValues = Readonly<Record<string, FieldValue>>;
 /** Quotes the name of a field for an error message. */
-type Quote = (name: string) => string;
+export type Quote = (name: string) => string;
 
 export interface Documented {
   /** The doc comment in the SDK. */
@@ -88,6 +107,8 @@ interface CommonDescription extends Documented {
   readonly defaultsToKey?: true;
   /** The property of the `WireAccountOperation`. Default: the name of the field. */
   readonly property?: string;
+  /** A field that takes the place of this required text, which is then empty. */
+  readonly replacedBy?: string;
   /** An earlier field that must name another account. */
   readonly differsFrom?: string;
   /** An earlier field whose value is a lower bound, if both are integers. */
@@ -141,6 +162,7 @@ export function isRequired(field: FieldDescription): boolean {
 }
 
 export function absentValue(field: FieldDescription): FieldValue {
+  if (field.replacedBy !== undefined) return '';
   return field.type === 'flag' ? false : field.default;
 }
 

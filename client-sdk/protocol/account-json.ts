@@ -61,3 +61,12 @@ function toJSON(this: object): object {
 export function withJson<T extends object>(value: T): T {
   return Object.defineProperty(value, 'toJSON', AMOUNTS_AS_JSON);
 }
+
+function listAsJson(this: readonly bigint[]): string[] {
+  return this.map(String);
+}
+
+/** Like `withJson`, for a list of amounts. */
+export function withJsonList(amounts: bigint[]): readonly bigint[] {
+  return Object.defineProperty(amounts, 'toJSON', { value: listAsJson });
+}

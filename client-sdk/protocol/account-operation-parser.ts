@@ -1,11 +1,12 @@
 // Parses and validates an account operation (client.proto, `AccountOperation`) in any valid encoding, from its
-// description. rpc/protocol/packed-legs.ts has the fast parser.
+// description. rpc/protocol/leg-scanner.ts has the fast parser.
 import { isUtf8 } from 'node:buffer';
-import type { AmountBounds } from '../model/account-operations.gen.ts';
+import type { AmountBounds, LegSource } from '../model/account-operations.gen.ts';
 import {
   ACCOUNT_AMOUNT_MAX,
   ACCOUNT_ID_BYTES_MAX,
   ACCOUNT_METADATA_BYTES_MAX,
+  AMOUNTS_MAX,
   ASSET_BYTES_MAX,
   absentValue,
   BOUND_NAMES,
@@ -15,6 +16,7 @@ import {
   HOLD_EXPIRY_MS_MAX,
   isRequired,
   isSet,
+  LEG_SOURCES_MAX,
   listed,
   NAME_BYTES_MAX,
   NO_LIMIT,
@@ -31,7 +33,8 @@ import { latin1, tag, unknownField, WIRE_BYTES, WIRE_VARINT, WireError, type Wir
 
 const GENERATED_TAG = tag(1, WIRE_BYTES);
 const NAMED_TAG = tag(2, WIRE_BYTES);
-const BOUND_TAGS = BOUND_NAMES.map((_, at) => tag(at + 1, WIRE_BYTES));
+/** Bounds and sources are both messages of three strings. */
+const MEMBER_TAGS = [1, 2, 3].map((number) => tag(number, WIRE_BYTES));
 const AMOUNT = /^(?:0|[1-9][0-9]{0,38})$/;
 const SIGNED_AMOUNT = /^(?:0|-?[1-9][0-9]{0,38})$/;
 
@@ -57,7 +60,7 @@ function isVarint({ type }: Field): boolean {
 }
 
 function isList({ type }: Field): boolean {
-  return type === 'patterns' || type === 'names' || type === 'tagNames';
+  return type === 'patterns' || type === 'names' || type === 'tagNames' || type === 'amounts' || type === 'sources';
 }
 
 /** The encoded fields of one operation, by field number. The last occurrence of a field wins. */
@@ -68,7 +71,7 @@ class Occurrences {
   readonly #values: (number | undefined)[] = [];
   readonly #ends: (number | undefined)[] = [];
   readonly #keyTags: (number | undefined)[] = [];
-  /** The items of a list, or bounds in the order of `BOUND_NAMES`. */
+  /** The items of a list, the three members of bounds, or those of one source after another. */
   readonly #lists: (ByteString[] | undefined)[] = [];
 
   constructor(layout: Layout, bytes: Uint8Array) {
@@ -82,7 +85,8 @@ class Occurrences {
       const field = this.layout.fieldsByTag.get(fieldTag);
       if (field === undefined) throw unknownField(`the ${this.layout.kind}`, fieldTag);
       if (field.type === 'key') this.#mergeKey(reader.field(), field);
-      else if (field.type === 'bounds') this.#mergeBounds(reader.field(), field);
+      else if (field.type === 'bounds') this.#mergeMembers(reader.field(), field, 0);
+      else if (field.type === 'sources') this.#mergeMembers(reader.field(), field, this.list(field).length);
       else if (isList(field)) this.#appendItem(reader.view(), field);
       else if (!isVarint(field)) this.#readText(reader, field);
       else this.#values[field.number] = field.type === 'flag' ? Number(reader.boolean()) : reader.varint();
@@ -111,13 +115,15 @@ class Occurrences {
     }
   }
 
-  #mergeBounds(reader: WireReader, field: Field): void {
-    const bounds = this.list(field);
-    this.#lists[field.number] = bounds;
+  #mergeMembers(reader: WireReader, field: Field, first: number): void {
+    if (first >= LEG_SOURCES_MAX * MEMBER_TAGS.length) throw new WireError(`${quoted(field)} has more than ${LEG_SOURCES_MAX} accounts`);
+    const members = this.list(field);
+    this.#lists[field.number] = members;
+    if (members.length === first) members.push('', '', '');
     while (!reader.isAtEnd) {
-      const boundTag = reader.varint();
-      if (!BOUND_TAGS.includes(boundTag)) throw unknownField(quoted(field), boundTag);
-      bounds[BOUND_TAGS.indexOf(boundTag)] = latin1(checkUtf8(field, reader.view()));
+      const memberTag = reader.varint();
+      if (!MEMBER_TAGS.includes(memberTag)) throw unknownField(quoted(field), memberTag);
+      members[first + MEMBER_TAGS.indexOf(memberTag)] = latin1(checkUtf8(field, reader.view()));
     }
   }
 
@@ -127,7 +133,7 @@ class Occurrences {
     const item = parseText(field, checkUtf8(field, bytes), field.type === 'names' ? NAME_BYTES_MAX : ACCOUNT_ID_BYTES_MAX);
     if (field.type === 'tagNames' && !isTagName(item))
       throw new WireError(`${quoted(field)} has ${shown(item)}: expected ${TAG_NAME_RULE}`);
-    items.push(item);
+    if (items.push(item) > AMOUNTS_MAX) throw new WireError(`${quoted(field)} has more than ${AMOUNTS_MAX} items`);
   }
 
   /** An empty string and the enum value 0 are absent too. */
@@ -181,7 +187,9 @@ function operationOf(found: Occurrences): WireAccountOperation {
   const { kind, fields } = found.layout;
   const operation: Record<string, FieldValue> = { kind };
   for (const field of fields) {
-    const value = !isRequired(field) && found.isAbsent(field) ? absentValue(field) : parsedValue(field, found);
+    const mayBeAbsent =
+      !isRequired(field) || (field.replacedBy !== undefined && fields.some((one) => one.name === field.replacedBy && !found.isAbsent(one)));
+    const value = mayBeAbsent && found.isAbsent(field) ? absentValue(field) : parsedValue(field, found);
     const { differsFrom, notBelow, excludes } = field;
     if (excludes !== undefined && isSet(value) && isSet(operation[excludes]))
       throw new WireError(`${quoted(field)} cannot be combined with \`${protoName(excludes)}\``);
@@ -220,6 +228,10 @@ function parsedValue(field: Field, found: Occurrences): FieldValue {
     }
     case 'amount':
       return parseAmount(field, latin1(found.view(field)));
+    case 'amounts':
+      return found.list(field).map((text) => parseAmount(field, text));
+    case 'sources':
+      return parseSources(found.list(field));
     case 'signedAmount':
       return parseSigned(field, latin1(found.view(field)));
     case 'bounds':
@@ -253,7 +265,7 @@ function parsedValue(field: Field, found: Occurrences): FieldValue {
   }
 }
 
-function parseText(field: Field, bytes: Uint8Array, bytesMax: number): ByteString {
+function parseText(field: Pick<Field, 'name'>, bytes: Uint8Array, bytesMax: number): ByteString {
   if (bytes.length < 1 || bytes.length > bytesMax)
     throw new WireError(`${quoted(field)} has ${bytes.length} bytes: expected 1 to ${bytesMax}`);
   return latin1(bytes);
@@ -264,7 +276,7 @@ function checkUtf8(field: Field, bytes: Uint8Array): Uint8Array {
   return bytes;
 }
 
-function parseAmount(field: Field, text: ByteString): bigint {
+function parseAmount(field: Pick<Field, 'name'>, text: ByteString): bigint {
   const amount = AMOUNT.test(text) ? BigInt(text) : undefined;
   if (amount !== undefined && amount <= ACCOUNT_AMOUNT_MAX) return amount;
   throw new WireError(`${quoted(field)} is ${shown(text)}: expected an integer from 0 to 2^128 - 1, without a sign or leading zeros`);
@@ -282,6 +294,17 @@ function parseBounds(field: Field, texts: readonly ByteString[]): AmountBounds {
   if (!texts.some((text) => text !== '')) throw new WireError(`${quoted(field)} is empty: set ${listed(BOUND_NAMES, 'or')}`);
   const [eq, gte, lte] = BOUND_NAMES.map((name, at) => (texts[at] ? parseSigned({ name: `${field.name}.${name}` }, texts[at]) : undefined));
   return { eq, gte, lte };
+}
+
+function parseSources(members: readonly ByteString[]): LegSource[] {
+  return Array.from({ length: members.length / MEMBER_TAGS.length }, (_, at) => {
+    const [account = '', atMost, keep] = members.slice(at * MEMBER_TAGS.length);
+    return {
+      account: parseText({ name: `sources[${at}].account` }, Buffer.from(account, 'latin1'), ACCOUNT_ID_BYTES_MAX),
+      atMost: atMost ? parseAmount({ name: `sources[${at}].atMost` }, atMost) : undefined,
+      keep: keep ? parseSigned({ name: `sources[${at}].keep` }, keep) : undefined,
+    };
+  });
 }
 
 function parseKey(field: Field, keyTag: number | undefined, bytes: Uint8Array): WireKey {

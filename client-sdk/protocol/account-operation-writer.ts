@@ -1,6 +1,6 @@
 // Writes the canonical encoding of account operations (client.proto, `AccountOperation`), from their description.
-import type { AmountBounds } from '../model/account-operations.gen.ts';
-import { BOUND_NAMES, type Field, type FieldValue, NO_LIMIT, numberedValues } from './account-fields.ts';
+import type { AmountBounds, LegSource } from '../model/account-operations.gen.ts';
+import { BOUND_NAMES, type Field, type FieldValue, NO_LIMIT, numberedValues, SOURCE_NAMES } from './account-fields.ts';
 import { hasOnlyPackedFields, OPERATION_FIELDS, OPERATIONS } from './account-operations.ts';
 import { zigzag } from './account-tags.ts';
 import type { WireKey } from './messages.ts';
@@ -34,8 +34,12 @@ function encoded(field: Field, operation: WireAccountOperation): Encoded {
     case 'names':
     case 'tagNames':
       return value as readonly ByteString[];
+    case 'amounts':
+      return (value as readonly bigint[]).map(amountText);
+    case 'sources':
+      return (value as readonly LegSource[]).map((source) => nestedMessage(SOURCE_NAMES.map((name) => source[name])));
     case 'bounds':
-      return BOUND_NAMES.map((name, at) => shortField(at + 1, String((value as AmountBounds)[name] ?? ''))).join('');
+      return nestedMessage(BOUND_NAMES.map((name) => (value as AmountBounds)[name]));
     case 'limit':
       return String(value ?? NO_LIMIT);
     case 'flag':
@@ -49,14 +53,20 @@ function encoded(field: Field, operation: WireAccountOperation): Encoded {
       return numberedValues(field.enumeration).indexOf(String(value));
     case 'key': {
       const { kind, bytes } = value as WireKey;
-      return shortField(kind === 'generated' ? 1 : 2, latin1(bytes));
+      return nestedField(kind === 'generated' ? 1 : 2, latin1(bytes));
     }
   }
 }
 
-/** A field of a nested message. Keys and amounts have fewer than 128 bytes, so the length is one byte. */
-function shortField(number: number, text: ByteString): ByteString {
-  return text === '' ? '' : String.fromCharCode(tag(number, WIRE_BYTES), text.length) + text;
+/** A message of strings, numbered from 1. */
+function nestedMessage(members: readonly (ByteString | bigint | undefined)[]): ByteString {
+  return members.map((member, at) => nestedField(at + 1, String(member ?? ''))).join('');
+}
+
+/** The text has at most 256 bytes, so its length has at most two. */
+function nestedField(number: number, text: ByteString): ByteString {
+  const length = text.length < 0x80 ? [text.length] : [0x80 | (text.length & 0x7f), text.length >> 7];
+  return text === '' ? '' : String.fromCharCode(tag(number, WIRE_BYTES), ...length) + text;
 }
 
 function fieldsBytes(operation: WireAccountOperation): number {

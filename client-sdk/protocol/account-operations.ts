@@ -3,16 +3,9 @@
 // docs/internals/accounts.md has the steps for a new field.
 
 import type { AccountCaptureExcess, AccountStatus } from '../model/account-operations.gen.ts';
-import {
-  type Enumeration,
-  type Field,
-  type FieldDescription,
-  fieldsOf,
-  GRANT_PATTERN_BYTES_MAX,
-  GRANT_PATTERNS_MAX,
-  isSet,
-  type OperationDescription,
-} from './account-fields.ts';
+import { checkAtLeast, checkGrant, checkRefund, checkSources } from './account-field-checks.ts';
+import { type Enumeration, type Field, type FieldDescription, fieldsOf, isSet, type OperationDescription } from './account-fields.ts';
+import type { WireLeg } from './messages-accounts.ts';
 
 export const ACCOUNT_STATUS: Enumeration<AccountStatus> = {
   name: 'AccountStatus',
@@ -47,7 +40,14 @@ const LEG: OperationDescription = {
   input: 'AccountLegInput',
   doc: 'One leg of a transfer. It debits `from` and credits `to`, which must differ and have the same asset.',
   fields: {
-    from: { number: 1, format: 2, type: 'accountId', doc: 'The id of the account to debit.', httpDoc: 'The account to debit.' },
+    from: {
+      number: 1,
+      format: 2,
+      type: 'accountId',
+      doc: 'The id of the account to debit.',
+      httpDoc: 'The account to debit.',
+      replacedBy: 'sources',
+    },
     to: {
       number: 2,
       format: 2,
@@ -72,7 +72,23 @@ const LEG: OperationDescription = {
       excludes: 'upTo',
       doc: 'Ignores `min`, `max` and the status `frozen`, for money that has already moved elsewhere. It needs the role that changes limits, and is recorded in the audit log.',
     },
+    sources: {
+      number: 6,
+      format: 5,
+      type: 'sources',
+      optional: true,
+      excludes: 'force',
+      doc: 'Instead of `from`: up to 16 distinct accounts that give, in order, what is still needed. Each one that gives something is posted as an ordinary leg.',
+    },
+    atLeast: {
+      number: 7,
+      format: 5,
+      type: 'amount',
+      optional: true,
+      doc: 'With `upTo`, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or 1 with `sources`.',
+    },
   },
+  check: (values, quote) => checkSources(values, quote) ?? checkAtLeast(values, quote, values.sources === undefined ? 0n : 1n),
 };
 
 const OPEN: OperationDescription = {
@@ -244,11 +260,7 @@ const HOLD: OperationDescription = {
       protoDoc: 'Only with `up_to`, and at most `amount`. If the limits allow less, the hold is declined. Empty: 1.',
     },
   },
-  check({ amount, upTo, atLeast }, quote) {
-    if (!upTo) return atLeast === undefined ? undefined : `${quote('atLeast')} needs ${quote('upTo')}`;
-    if (((atLeast ?? 1n) as bigint) <= (amount as bigint)) return undefined;
-    return `${quote('atLeast')} (${atLeast ?? '1 by default'}) is above ${quote('amount')} (${amount})`;
-  },
+  check: (values, quote) => checkAtLeast(values, quote, 1n),
 };
 
 const CAPTURE: OperationDescription = {
@@ -310,8 +322,9 @@ const REVERSE: OperationDescription = {
   movesMoney: true,
   defaultType: 'ledgerline.account.reverse',
   input: 'AccountReverse',
-  doc: 'The reversal of an earlier transaction.',
-  protoDoc: 'Posts the legs of a transaction in the opposite direction, last leg first. It succeeds at most once.',
+  doc: 'The reversal of all or part of an earlier transaction. By default, it returns whatever is left.',
+  protoDoc:
+    'Posts the legs of a transaction in the opposite direction, last leg first. Without `amount`, `amounts` or `reinstate`, it returns whatever is left. An empty string or list is absent.',
   fields: {
     of: {
       number: 1,
@@ -322,7 +335,30 @@ const REVERSE: OperationDescription = {
       httpDoc: 'The idempotency key of the transaction to reverse, as in its receipt.',
     },
     force: { number: 2, format: 3, type: 'flag', doc: 'Posts every leg of the reversal with `force`.' },
+    amount: {
+      number: 3,
+      format: 5,
+      type: 'amount',
+      optional: true,
+      doc: 'What the payers get back together, above zero. Every other leg returns its proportion.',
+    },
+    amounts: {
+      number: 4,
+      format: 5,
+      type: 'amounts',
+      optional: true,
+      excludes: 'amount',
+      doc: 'Instead of `amount`: what each posted leg of the original returns, in their order. Not all may be zero.',
+    },
+    reinstate: {
+      number: 5,
+      format: 5,
+      type: 'flag',
+      excludes: 'amount',
+      doc: 'Undoes the refund in `of`, with all its other legs. What it had returned can be refunded again.',
+    },
   },
+  check: checkRefund,
 };
 
 const CLOSE_PERIOD: OperationDescription = {
@@ -392,8 +428,6 @@ function patterns(number: number, doc: string): FieldDescription {
   return { number, format: 3, type: 'patterns', default: [], doc };
 }
 
-const WRITE_RIGHTS = ['debit', 'credit', 'manage', 'force'];
-
 const GRANT: OperationDescription = {
   number: 11,
   format: 3,
@@ -443,16 +477,15 @@ const GRANT: OperationDescription = {
       optional: true,
       doc: 'A new hold of the caller is refused while this many open holds have its key prefix. It needs cluster format 4. Default: no limit.',
     },
+    reverseKeys: {
+      number: 11,
+      format: 5,
+      type: 'names',
+      default: [],
+      doc: 'Key prefixes of 1 to 64 bytes, without `*`, whose transactions it may look up and refund without `debit` or `credit`. That excludes `amounts`, `reinstate` and originals with reversals. It needs cluster format 5.',
+    },
   },
-  check(values, quote) {
-    const write = WRITE_RIGHTS.find((right) => (values[right] as readonly string[]).length > 0);
-    if (write !== undefined && values.keyPrefix === '')
-      return `${quote(write)} needs ${quote('keyPrefix')}: a caller without a key prefix cannot write`;
-    const all = Object.values(values).filter(Array.isArray).flat();
-    const bytes = all.join('').length;
-    if (all.length <= GRANT_PATTERNS_MAX && bytes <= GRANT_PATTERN_BYTES_MAX) return undefined;
-    return `the lists have ${all.length} patterns and ${bytes} bytes, but at most ${GRANT_PATTERNS_MAX} patterns and ${GRANT_PATTERN_BYTES_MAX} bytes are allowed: use prefixes`;
-  },
+  check: checkGrant,
 };
 
 const REVOKE: OperationDescription = {
@@ -494,6 +527,6 @@ export function byOperation<T>(derive: (operation: OperationDescription, kind: O
 export const OPERATION_FIELDS: Readonly<Record<OperationKind, readonly Field[]>> = byOperation(fieldsOf);
 
 /** Whether the leg sets no field of `LEG` other than `from`, `to`, `amount` and `upTo`. It must test all the others. */
-export function hasOnlyPackedFields(leg: { readonly force?: boolean | undefined }): boolean {
-  return !isSet(leg.force);
+export function hasOnlyPackedFields(leg: WireLeg): boolean {
+  return !isSet(leg.force) && leg.sources === undefined && leg.atLeast === undefined;
 }

@@ -175,6 +175,8 @@ const lineFields = message({
   effectiveAt,
   tags: loggedTags,
   reverses,
+  partlyReverses: reverses,
+  reinstates: reverses,
 });
 const line = unrolled(lineFields, {
   encode: (value) => ({
@@ -191,6 +193,8 @@ const line = unrolled(lineFields, {
     effectiveAt: value.effectiveAt,
     tags: value.tags === '' ? [] : loggedTags.encode(value.tags, 'tags'),
     reverses: reverses.encode(value.reverses, 'reverses'),
+    partlyReverses: reverses.encode(value.partlyReverses, 'partly_reverses'),
+    reinstates: reverses.encode(value.reinstates, 'reinstates'),
   }),
   decode: (wire) => ({
     offset: uint64.decode(wire.offset, 'offset'),
@@ -206,6 +210,8 @@ const line = unrolled(lineFields, {
     effectiveAt: effectiveAt.decode(wire.effectiveAt ?? undefined, 'effective_at'),
     tags: loggedTags.decode(wire.tags, 'tags'),
     reverses: reverses.decode(wire.reverses, 'reverses'),
+    partlyReverses: reverses.decode(wire.partlyReverses, 'partly_reverses'),
+    reinstates: reverses.decode(wire.reinstates, 'reinstates'),
   }),
 });
 export type WireStatementLine = ValueOf<typeof line>;
@@ -217,6 +223,8 @@ const logged = message({
   outcome: bytes,
   assets: repeated(message({ id: byteString, asset: byteString })),
   reversedBy: optional(transactionRef),
+  reversible: repeated(amount),
+  reversalOffsets: repeated(uint64),
 });
 export type WireLoggedTransaction = ValueOf<typeof logged>;
 const holdFields = { id: byteString, from: byteString, to: byteString, amount, expiresAt: optional(uint64), placedAt: uint64 };
@@ -235,6 +243,7 @@ const grant = message({
   readTags: repeated(byteString),
   readKeys: repeated(byteString),
   holdsMax: optionalKey(optional(uint32)),
+  reverseKeys: repeated(byteString),
 });
 export type WireGrant = ValueOf<typeof grant>;
 

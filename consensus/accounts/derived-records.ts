@@ -14,6 +14,7 @@ export const CHECKPOINT_TRANSACTIONS = 32;
 const TAG_REVERSED = 1;
 const TAG_DECLINE = 2;
 const TAG_CHECKPOINT = 3;
+const TAG_STEP = 4;
 /** The size of a decline posting before its account id. The last two of these bytes hold the length of the id. */
 const DECLINE_HEAD_BYTES = 8;
 
@@ -45,9 +46,23 @@ export function endedHoldOf(content: Uint8Array): Pick<EndedHold, 'state' | 'pla
   return { state: defined(HOLD_STATES[reader.u64()], 'the state of an ended hold') as EndedHold['state'], placedAt: reader.u64() };
 }
 
-/** The record exists if the transaction at this offset is reversed. */
+/** The record exists if the transaction at this offset was reversed whole before it had any step. */
 export function reversedId(offset: number): Uint8Array {
   return taggedId(TAG_REVERSED, offset, 0);
+}
+
+/** The record has the offset of the transaction that logged this step of the one at `offset`. */
+export function stepId(offset: number, step: number): Uint8Array {
+  return taggedId(TAG_STEP, offset, step);
+}
+
+export function stepContent({ isEmpty }: { readonly isEmpty: boolean }): Uint8Array {
+  return isEmpty ? NO_CONTENT.with(0, 1) : NO_CONTENT;
+}
+
+/** Whether the step left nothing to reverse. */
+export function stepIsEmpty(content: Uint8Array): boolean {
+  return content[0] === 1;
 }
 
 /** `checkpoint` is numbered from 1. The record stores the offset of the checkpointed transaction. May reuse `into`. */

@@ -1,12 +1,14 @@
 // The working copy of what one transaction changes. The rules modify only the draft, so discarding it undoes all
 // operations of the transaction.
 
+import type { Link, OutcomeLeg } from '#model/outcome.js';
 import type { LegPosting } from '#model/posting-layout.js';
 import type { ByteString, EncodedTags, GrantFields, HoldState, OtherKey } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
-import type { Posting } from '../vocabulary/effects.ts';
+import type { Posting, ReversalStep } from '../vocabulary/effects.ts';
 import { Grant } from './grant.ts';
 import type { EndedHold, Hold } from './holds.ts';
+import { REVERSED, type ReversalState } from './reversal-state.ts';
 import type { Settings } from './settings.ts';
 import type { Account } from './table-view.ts';
 
@@ -39,14 +41,22 @@ export interface DraftBase {
   hold(digest: ByteString): Hold | EndedHold | undefined;
   /** The number of open holds whose ids begin with this prefix. */
   openHoldCount(prefix: ByteString): number;
-  /** Whether a pending transaction reverses the one at this offset. */
-  isReversalPending(offset: number): boolean;
+  /** The state of the transaction at this offset, if a pending one has changed it. */
+  pendingReversal(offset: number): ReversalState | undefined;
+  assetOf(account: number): ByteString;
 }
 
 /** A leg with the positions of its accounts in `Draft.accounts`, which is how the outcome refers to them. */
 interface DraftLeg extends LegPosting {
   readonly fromPosition: number;
   readonly toPosition: number;
+  readonly original: OutcomeLeg['original'];
+}
+
+interface LegOptions {
+  readonly isReversal?: boolean;
+  readonly isForced?: boolean | undefined;
+  readonly original?: OutcomeLeg['original'];
 }
 
 /** A leg or a hold that an operation tries to post, as far as it is known. */
@@ -80,8 +90,10 @@ export class Draft {
   /** The ids of the created accounts, in the order of their numbers. */
   created: ByteString[] | undefined;
   holds: Map<ByteString, Hold | EndedHold> | undefined;
-  /** The keys of the reversed transactions, by offset. */
-  reversed: Map<number, OtherKey> | undefined;
+  /** The new states of earlier transactions, by offset. */
+  reversed: Map<number, ReversalState> | undefined;
+  /** The keys of the transactions that the outcome refers to, by offset. */
+  links: Partial<Record<Link, Map<number, OtherKey>>> | undefined;
   /** The settings after each `open` and `update`. */
   readonly changes: { readonly id: ByteString; readonly settings: Settings }[] = [];
   /** The tags of the holds and originals that the operations refer to, in their order. */
@@ -126,8 +138,18 @@ export class Draft {
     return this.#base.openHoldCount(prefix);
   }
 
-  isReversalPending(offset: number): boolean {
-    return this.reversed?.has(offset) === true || this.#base.isReversalPending(offset);
+  pendingReversal(offset: number): ReversalState | undefined {
+    return this.reversed?.get(offset) ?? this.#base.pendingReversal(offset);
+  }
+
+  /** Like `account`, but does not add it to the outcome. */
+  peek(id: ByteString): AccountState | undefined {
+    return this.#findTouched(id) ?? this.#base.account(id);
+  }
+
+  /** The account must exist before this transaction. */
+  assetOf(account: number): ByteString {
+    return this.#base.assetOf(account);
   }
 
   open(id: ByteString, settings: Settings): void {
@@ -163,7 +185,7 @@ export class Draft {
     this.postings.push(after === undefined ? { kind: 'revoke', name } : { kind: 'grant', grant: after.fields });
   }
 
-  post(from: DraftAccount, to: DraftAccount, amount: bigint, { isReversal = false, isForced = false } = {}): void {
+  post(from: DraftAccount, to: DraftAccount, amount: bigint, { isReversal = false, isForced = false, original }: LegOptions = {}): void {
     from.debits += amount;
     to.credits += amount;
     from.lastOffset = this.offset;
@@ -182,6 +204,7 @@ export class Draft {
       fromPosition: from.position,
       toPosition: to.position,
       isForced,
+      original,
     });
   }
 
@@ -213,10 +236,28 @@ export class Draft {
     this.#setHold(hold, { ...ended, isCleared: true }, { reserves: 0n, reported: 0n });
   }
 
-  markReversed(offset: number, key: OtherKey): void {
+  /** Records that the transaction at this offset, whose state was `before`, is returned whole. */
+  markReversed(offset: number, before: ReversalState): void {
+    if (before.number > 0) this.addStep(offset, before, { isEmpty: true });
+    else this.#setReversal({ kind: 'reversed', offset }, REVERSED);
+  }
+
+  addStep(offset: number, before: ReversalState, change: Partial<ReversalStep>): void {
+    const { isEmpty = false, isRestoring = false, returned = [], remaining = [], shares = [] } = change;
+    const step: ReversalStep = { kind: 'step', offset, number: before.number + 1, isEmpty, isRestoring, returned, remaining, shares };
+    this.#setReversal(step, step);
+  }
+
+  link(link: Link, offset: number, key: OtherKey): void {
+    this.links ??= {};
+    this.links[link] ??= new Map();
+    this.links[link].set(offset, key);
+  }
+
+  #setReversal(posting: Extract<Posting, { readonly kind: 'reversed' | 'step' }>, after: ReversalState): void {
     this.reversed ??= new Map();
-    this.reversed.set(offset, key);
-    this.postings.push({ kind: 'reversed', offset });
+    this.reversed.set(posting.offset, after);
+    this.postings.push(posting);
   }
 
   #setHold(hold: Hold, after: Hold | EndedHold, { reserves, reported }: { readonly reserves: bigint; readonly reported: bigint }): void {

@@ -4,7 +4,7 @@
 import { textOf } from '#model/bytes.js';
 import type { Outcome, TransactionKey } from '#model/outcome.js';
 import type { TransferRequest } from '#model/request-columns.js';
-import type { ByteString, Right } from '../vocabulary/accounts.ts';
+import type { AccountOperation, ByteString, Right } from '../vocabulary/accounts.ts';
 import type { Refusal, Submission } from '../vocabulary/types.ts';
 import type { Draft } from './draft.ts';
 import type { Grant } from './grant.ts';
@@ -15,6 +15,8 @@ export interface Movement {
   readonly from: ByteString;
   readonly to: ByteString;
   readonly force?: boolean | undefined;
+  /** It belongs to a refund that `reverseKeys` allow, and needs no `debit` or `credit`. */
+  readonly isDelegated?: boolean | undefined;
 }
 
 /** Without a `violation`, the caller has no grant. Use `noGrant` instead where the partition is known. */
@@ -43,24 +45,37 @@ export function movementBetween(draft: Draft, { from, to }: { readonly from: num
   return { from: draft.accountAt(from).id, to: draft.accountAt(to).id };
 }
 
-/** Whether the caller could post the legs and change the holds of a committed transaction now. */
-export function checkOutcome(grant: Grant, { accounts, legs, holds }: Outcome): Violation {
+/** Whether `reverseKeys` allow the operation, unless its original contains a reversal. */
+export function isDelegatedRefund(grant: Grant, operation: AccountOperation): boolean {
+  return operation.kind === 'reverse' && grant.reverses(operation.of) && operation.amounts === undefined && !operation.reinstate;
+}
+
+/**
+ * Whether the caller could post the legs and change the holds of a committed transaction now. The outcome does not
+ * record which legs belong to a delegated refund. With one, only the request's own legs need rights, as checked before.
+ */
+export function checkOutcome(grant: Grant, { accounts, legs, holds }: Outcome, operations: readonly AccountOperation[] = []): Violation {
+  const hasDelegated = operations.some((operation) => isDelegatedRefund(grant, operation));
   let violation: Violation;
   for (const movement of [...legs, ...holds]) {
     const [from = '', to = ''] = [accounts[movement.from]?.id, accounts[movement.to]?.id];
     const force = 'isForced' in movement && movement.isForced;
-    violation ??= checkMovement(grant, { from, to, force }, 'the committed transaction with this key');
+    violation ??= checkMovement(
+      grant,
+      { from, to, force, isDelegated: hasDelegated && 'isForced' in movement },
+      'the committed transaction with this key',
+    );
   }
   return violation;
 }
 
 /** With a `subject`, the request does not name the accounts. */
-export function checkMovement(grant: Grant, { from, to, force }: Movement, subject?: string): Violation {
+export function checkMovement(grant: Grant, { from, to, force, isDelegated }: Movement, subject?: string): Violation {
   const debited = subject && `an account that ${subject} debits`;
+  const forced = force ? checkRight(grant, 'force', from, debited) : undefined;
+  if (isDelegated) return forced;
   return (
-    checkRight(grant, 'debit', from, debited) ??
-    checkRight(grant, 'credit', to, subject && `an account that ${subject} credits`) ??
-    (force ? checkRight(grant, 'force', from, debited) : undefined)
+    checkRight(grant, 'debit', from, debited) ?? checkRight(grant, 'credit', to, subject && `an account that ${subject} credits`) ?? forced
   );
 }
 
@@ -70,6 +85,11 @@ export function checkRight(grant: Grant, right: Right, account: ByteString, desc
 
 export function checkKey(grant: Grant, { kind, bytes }: TransactionKey, name = 'the idempotency key'): Violation {
   return kind === 'named' && grant.owns(bytes) ? undefined : withoutPrefix(grant, name);
+}
+
+export function checkOriginalKey(grant: Grant, of: TransactionKey): Violation {
+  const violation = grant.reverses(of) ? undefined : checkKey(grant, of, '`of`');
+  return violation !== undefined && grant.fields.reverseKeys.length > 0 ? `${violation}, or with one of its \`reverseKeys\`` : violation;
 }
 
 export function checkHoldId(grant: Grant, id: ByteString): Violation {

@@ -1,6 +1,7 @@
 // The rights of one scoped caller. grant-checks.ts applies them to writes, and visible-outcome.ts to results.
 
 import { byteString } from '#model/bytes.js';
+import type { TransactionKey } from '#model/outcome.js';
 import { type ByteString, type GrantFields, RIGHTS, type Right } from '../vocabulary/accounts.ts';
 
 /** The maximum number of grants in a partition. */
@@ -15,14 +16,22 @@ export class Grant {
   readonly #ownKeyPrefixes: readonly ByteString[];
   readonly #ids: readonly ReadonlySet<ByteString>[];
   readonly #prefixes: readonly (readonly ByteString[])[];
+  #forKeyedReads: Grant | undefined;
 
-  constructor({ name, keyPrefix, debit, credit, read, manage, force, readTags, readKeys, holdsMax }: GrantFields) {
-    this.fields = { name, keyPrefix, debit, credit, read, manage, force, readTags, readKeys, holdsMax };
+  constructor({ name, keyPrefix, debit, credit, read, manage, force, readTags, readKeys, reverseKeys, holdsMax }: GrantFields) {
+    this.fields = { name, keyPrefix, debit, credit, read, manage, force, readTags, readKeys, reverseKeys, holdsMax };
     this.#ownKeyPrefixes = keyPrefix === '' ? [] : [keyPrefix];
     this.readableKeyPrefixes = [...this.#ownKeyPrefixes, ...readKeys];
     const lists = RIGHTS.map((right) => this.fields[right]);
     this.#ids = lists.map((patterns) => new Set(patterns));
     this.#prefixes = lists.map((patterns) => patterns.filter((pattern) => pattern.endsWith('*')).map((pattern) => pattern.slice(0, -1)));
+  }
+
+  /** The rights for reading one transaction by its key, where `reverseKeys` count as `readKeys`. */
+  get forKeyedReads(): Grant {
+    const { readKeys, reverseKeys } = this.fields;
+    this.#forKeyedReads ??= reverseKeys.length === 0 ? this : new Grant({ ...this.fields, readKeys: [...readKeys, ...reverseKeys] });
+    return this.#forKeyedReads;
   }
 
   allows(right: Right, account: ByteString): boolean {
@@ -49,6 +58,11 @@ export class Grant {
   /** Whether the caller may read the transaction with this named key, or the hold with this id, like its own. */
   readsKey(id: ByteString | Uint8Array): boolean {
     return startsWithAny(id, this.readableKeyPrefixes);
+  }
+
+  /** Whether `reverseKeys` cover the transaction with this key. */
+  reverses({ kind, bytes }: TransactionKey): boolean {
+    return kind === 'named' && startsWithAny(bytes, this.fields.reverseKeys);
   }
 
   /** Whether the caller may read this tag on a transaction of another caller that touches a readable account. */

@@ -1,14 +1,14 @@
 // Whether an amount may move, or be reserved, between two accounts: their assets, statuses and limits.
 import { AMOUNT_MAX, type Decline } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';
-import type { DraftAccount } from './draft.ts';
+import type { AccountState } from './draft.ts';
 import type { Grant } from './grant.ts';
 import { declined } from './rule-context.ts';
 
 /** The checks of a leg or a new hold, in the documented order. With a `grant`, `force` may not skip the `max`. */
 export function checkMovement(
-  from: DraftAccount,
-  to: DraftAccount,
+  from: AccountState,
+  to: AccountState,
   amount: bigint,
   { force, grant }: { readonly force?: boolean | undefined; readonly grant?: Grant | undefined } = {},
 ): Decline | undefined {
@@ -25,26 +25,28 @@ export function checkMovement(
   return undefined;
 }
 
-export function checkNotClosed(from: DraftAccount, to: DraftAccount): Decline | undefined {
+export function checkNotClosed(from: AccountState, to: AccountState): Decline | undefined {
   if (from.settings.status === 'closed') return declined('ACCOUNT_CLOSED', from.id);
   return to.settings.status === 'closed' ? declined('ACCOUNT_CLOSED', to.id) : undefined;
 }
 
-export function largestAllowed(from: DraftAccount, to: DraftAccount, amount: bigint): bigint {
+export function largestAllowed(from: AccountState, to: AccountState, amount: bigint): bigint {
   return receivable(to, spendable(from, amount));
 }
 
-/** How much of `amount` the lower limit allows. Held debits count, and held credits do not. */
-function spendable({ settings: { min }, credits, debits, heldDebits }: DraftAccount, amount: bigint): bigint {
+/** How much of `amount` the lower limit and `keep` allow. Held debits count, and held credits do not. */
+export function spendable({ settings, credits, debits, heldDebits }: AccountState, amount: bigint, keep?: bigint): bigint {
+  const min = keep !== undefined && (settings.min === null || keep > settings.min) ? keep : settings.min;
   return min === null ? amount : clamp(credits - debits - heldDebits - min, amount);
 }
 
 /** How much of `amount` the upper limit allows. Held credits count, and held debits do not. */
-function receivable({ settings: { max }, credits, debits, heldCredits }: DraftAccount, amount: bigint): bigint {
+export function receivable({ settings: { max }, credits, debits, heldCredits }: AccountState, amount: bigint): bigint {
   return max === null ? amount : clamp(max - (credits - debits) - heldCredits, amount);
 }
 
-function clamp(headroom: bigint, amount: bigint): bigint {
+/** `amount`, but at most `headroom`, and never below zero. */
+export function clamp(headroom: bigint, amount: bigint): bigint {
   if (headroom >= amount) return amount;
   return headroom > 0n ? headroom : 0n;
 }

@@ -2,7 +2,7 @@
 // expiry.
 
 import { type ByteWriter, byteString } from '#model/bytes.js';
-import { emptyOutcome, type Outcome, type OutcomeLeg } from '#model/outcome.js';
+import { emptyOutcome, LINKS, type Outcome, type OutcomeLeg } from '#model/outcome.js';
 import { textBytes, writeHeader, writeText } from '#model/protobuf-fields.js';
 import { ACCOUNT_STATUSES } from '../vocabulary/accounts.ts';
 import type { Key } from '../vocabulary/types.ts';
@@ -12,7 +12,7 @@ export const VOID_TYPE = 'ledgerline.void';
 export const EXPIRY_TYPE = 'ledgerline.account.expire';
 
 /** The outcome of an accepted request, without its caller, value date and tags. */
-export function draftOutcome({ accounts, postings, holdChanges, changes, reversed, closedBefore }: Draft): Outcome {
+export function draftOutcome({ accounts, postings, holdChanges, changes, links, closedBefore }: Draft): Outcome {
   const outcome = emptyOutcome();
   outcome.accounts = accounts.map(({ id, debits, credits, isCreated, settings }) => ({
     id,
@@ -21,7 +21,9 @@ export function draftOutcome({ accounts, postings, holdChanges, changes, reverse
   }));
   const legs: OutcomeLeg[] = [];
   for (const leg of postings) {
-    if (leg.kind === 'leg') legs.push({ from: leg.fromPosition, to: leg.toPosition, amount: leg.amount, isForced: leg.isForced === true });
+    if (leg.kind !== 'leg') continue;
+    const { fromPosition: from, toPosition: to, amount, isForced = false, original } = leg;
+    legs.push(original === undefined ? { from, to, amount, isForced } : { from, to, amount, isForced, original });
   }
   outcome.legs = legs;
   if (holdChanges !== undefined) outcome.holds = holdChanges;
@@ -35,7 +37,7 @@ export function draftOutcome({ accounts, postings, holdChanges, changes, reverse
       metadata,
     }));
   }
-  if (reversed !== undefined) outcome.reverses = Array.from(reversed, ([offset, key]) => ({ key, offset }));
+  if (links !== undefined) for (const link of LINKS) outcome[link] = Array.from(links[link] ?? [], ([offset, key]) => ({ key, offset }));
   outcome.closedBefore = closedBefore;
   return outcome;
 }

@@ -56,8 +56,8 @@ export function checkEffects(
     if (movements === LOOKUP_NEEDED) isLookupNeeded = true;
     else if (typeof movements === 'string') return movements;
     else {
-      for (const { from, to } of movements) {
-        const found = checkMovement(grant, { from, to, force: isForced(operation) }, indirect.subject);
+      for (const movement of movements) {
+        const found = checkMovement(grant, { ...movement, force: isForced(operation) }, indirect.subject);
         if (found !== undefined) return { violation: found };
       }
     }

@@ -1,4 +1,5 @@
 // What the rules of accounts can read, and how they report a failure.
+
 import type { AccountOperation, ByteString, Decline, DeclineReason } from '../vocabulary/accounts.ts';
 import type { Posting } from '../vocabulary/effects.ts';
 import type { Key } from '../vocabulary/types.ts';
@@ -6,6 +7,7 @@ import type { Draft } from './draft.ts';
 import type { Grant } from './grant.ts';
 import type { EndedHold } from './holds.ts';
 import type { ReportedHolds } from './reported-holds.ts';
+import type { ReversalState } from './reversal-state.ts';
 
 /** The result is not in memory, and must first be read from the key index or the log. */
 export const LOOKUP_NEEDED = 'lookup-needed';
@@ -19,8 +21,10 @@ export interface RuleLookups {
   isCleared(digest: ByteString): LookupOutcome<boolean>;
   /** The offset of the applied or pending transaction with this key. `undefined` if there is none or it is a void. */
   offsetOf(key: Key): LookupOutcome<number | undefined | 'compacted'>;
-  /** Whether an applied transaction has reversed the one at this offset. */
-  isReversed(offset: number): LookupOutcome<boolean>;
+  /** What applied transactions have returned of the one at this offset. */
+  reversalState(offset: number): LookupOutcome<ReversalState | UnreadableLegs>;
+  /** True once for each offset, so that a request cannot repeat an expensive probe. */
+  isFirstProbe(offset: number): boolean;
   postingsAt(offset: number): LookupOutcome<readonly Posting[] | UnreadableLegs>;
   /** Requests the postings at this offset, unless it is 0 or pending. */
   probePostings(offset: number): void;
@@ -46,8 +50,18 @@ export type Undecided =
   | 'too-large'
   | 'future-close'
   | 'hold-compacted'
+  | 'refunds-compacted'
+  | 'too-many-clearings'
+  | DependentRefusal;
+
+/** A refusal that may depend on a pending transaction. */
+export type DependentRefusal =
   | 'incomplete-clearing'
-  | 'too-many-clearings';
+  | 'mixed-original'
+  | 'circular-original'
+  | 'wrong-amounts'
+  | 'too-many-refunded-legs'
+  | 'too-many-refunds';
 
 /** Why the legs of a transaction cannot be read. Only `compacted` is permanent. */
 export type UnreadableLegs = 'compacted' | 'unavailable' | 'archive-unavailable';

@@ -27,7 +27,8 @@ export function runOperations(operations: readonly AccountOperation[], context: 
     const legsBefore = draft.legCount;
     const failure = run(operation, context);
     if (failure !== undefined) return typeof failure === 'string' ? failure : { ...failure, leg: leg + failure.leg, operation: index };
-    leg += Math.max(1, draft.legCount - legsBefore);
+    // A decline has no posted legs, so a leg with sources counts as in the request.
+    leg += operation.kind === 'leg' ? 1 : Math.max(1, draft.legCount - legsBefore);
     // Reversals can expand a small request without bound.
     if (draft.legCount * LEG_BYTES > EFFECTS_BYTES_MAX) return 'too-large';
   }

@@ -3,6 +3,7 @@
 // account when accounts share their settings.
 
 import { ByteReader, ByteWriter } from '#model/bytes.js';
+import { isClusterFormat } from '#model/formats.js';
 import type { ByteString, GrantFields } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { readPosting, writePosting } from '../vocabulary/effects.ts';
@@ -19,6 +20,8 @@ const RECORD_HOLDS = 5;
 /** Present only if the partition has data of cluster format 3. */
 const RECORD_PERIOD = 6;
 const RECORD_GRANT = 7;
+/** Present from data of cluster format 5 on. It stops earlier versions, which would ignore the records of refunds. */
+const RECORD_FORMAT = 8;
 /** A record ends as soon as it reaches this size, so only the tags of a hold can take it beyond 64 KiB. */
 const RECORD_BYTES = 60 * 1024;
 
@@ -38,7 +41,7 @@ export function copyAccounts(book: AccountBook): AccountsCopy {
 }
 
 export function isAccountsRecord(record: Uint8Array): boolean {
-  return [RECORD_HEADER, RECORD_ACCOUNTS, RECORD_HOLDS, RECORD_PERIOD, RECORD_GRANT].includes(record[0] as number);
+  return [RECORD_HEADER, RECORD_ACCOUNTS, RECORD_HOLDS, RECORD_PERIOD, RECORD_GRANT, RECORD_FORMAT].includes(record[0] as number);
 }
 
 /** Yields nothing for a partition without account data. Throws before completing if debits and credits differ. */
@@ -50,6 +53,7 @@ export function* encodeAccounts(copy: AccountsCopy): Generator<Uint8Array> {
     if (Number.isFinite(closedBefore)) writer.i64(closedBefore);
     yield writer.take();
   }
+  if (copy.dataFormat >= 5) yield Uint8Array.of(RECORD_FORMAT, copy.dataFormat);
   for (const grant of copy.grants) {
     writer.u8(RECORD_GRANT);
     writePosting(writer, { kind: 'grant', grant });
@@ -137,6 +141,10 @@ export class AccountsReader {
     } else if (record[0] === RECORD_PERIOD) {
       this.#book.raiseFormat(3);
       if (!reader.isAtEnd) this.#book.closedBefore = reader.i64();
+    } else if (record[0] === RECORD_FORMAT) {
+      const format = reader.u8();
+      assert(isClusterFormat(format), `this version supports cluster format ${format}`);
+      this.#book.raiseFormat(format);
     } else if (record[0] === RECORD_GRANT) {
       const posting = readPosting(reader);
       assert(posting.kind === 'grant' && reader.isAtEnd, 'the record of a grant contains one grant');

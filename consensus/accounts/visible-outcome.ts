@@ -5,6 +5,7 @@ import { type EncodedTags, splitTags } from '#model/annotations.js';
 import { type ByteString, ByteWriter } from '#model/bytes.js';
 import {
   emptyOutcome,
+  LINKS,
   type Movement,
   type Outcome,
   type OutcomeAccount,
@@ -74,12 +75,14 @@ function allowedFields(grant: Grant, outcome: Outcome, showsKey: boolean): Outco
 
   const visible = emptyOutcome();
   visible.accounts = accounts;
-  visible.legs = outcome.legs.filter(isSeen).map((leg) => Object.assign(moved(leg), { isForced: leg.isForced }));
+  visible.legs = outcome.legs
+    .filter(isSeen)
+    .map((leg) => Object.assign(moved(leg), { isForced: leg.isForced }, showsKey && leg.original && { original: leg.original }));
   visible.holds = outcome.holds
     .filter(isSeen)
     .map((hold) => Object.assign(moved(hold), { id: visibleHoldId(grant, hold.id), state: hold.state, expiresAt: hold.expiresAt }));
   visible.changed = outcome.changed.filter((change) => grant.allows('read', change.id));
-  visible.reverses = outcome.reverses.map((original) => visibleReference(grant, original));
+  for (const link of LINKS) visible[link] = outcome[link].map((original) => visibleReference(grant, original));
   visible.effectiveAt = outcome.effectiveAt;
   visible.tags = showsKey ? outcome.tags : readableTags(grant, outcome.tags);
   if (showsKey) {

@@ -2,10 +2,11 @@
 // It can also list the lookups that a request still requires, so that they can run in one batch.
 
 import { byteString } from '#model/bytes.js';
-import { clearedHoldId, endedHoldId, endedHoldOf, reversedId } from '../accounts/derived-records.ts';
+import { clearedHoldId, endedHoldId, endedHoldOf, reversedId, stepId, stepIsEmpty } from '../accounts/derived-records.ts';
 import type { EndedHold } from '../accounts/holds.ts';
 import type { PendingAccounts } from '../accounts/pending-accounts.ts';
 import type { ReportedHolds } from '../accounts/reported-holds.ts';
+import { INTACT, lastStepIn, lastStepNumber, REVERSED, type ReversalState } from '../accounts/reversal-state.ts';
 import { LOOKUP_NEEDED, type LookupOutcome, type RuleLookups, type UnreadableLegs } from '../accounts/rule-context.ts';
 import type { ByteString } from '../vocabulary/accounts.ts';
 import type { Posting } from '../vocabulary/effects.ts';
@@ -26,6 +27,7 @@ export class LedgerLookups implements RuleLookups {
   readonly #lookup: AccountLookup | undefined;
   /** If set, lookups that have no result yet are added to it. */
   readonly #wanted: RequiredLookups | undefined;
+  #probed: Set<number> | undefined;
 
   constructor(sources: LookupSources, lookup: AccountLookup | undefined, wanted?: RequiredLookups) {
     this.#sources = sources;
@@ -53,8 +55,36 @@ export class LedgerLookups implements RuleLookups {
     return holder.isVoid ? undefined : holder.offset;
   }
 
-  isReversed(offset: number): LookupOutcome<boolean> {
-    return offset <= this.#sources.appliedOffset() && this.#hasRecord(reversedId(offset));
+  /** The search continues past a missing result, so that one round makes all the lookups that it probably needs. */
+  reversalState(offset: number): LookupOutcome<ReversalState | UnreadableLegs> {
+    if (offset > this.#sources.appliedOffset()) return INTACT;
+    let last: KeyHolder | undefined;
+    let isComplete = true;
+    const number = lastStepNumber((step) => {
+      const record = this.#holderOf({ kind: 'named', id: stepId(offset, step) });
+      if (record === LOOKUP_NEEDED) isComplete = false;
+      if (typeof record === 'object') last = record;
+      return typeof record === 'object';
+    });
+    const state = last === undefined ? this.#stateWithoutSteps(offset) : this.#stateAfter(last, { offset, number });
+    return isComplete ? state : LOOKUP_NEEDED;
+  }
+
+  #stateWithoutSteps(offset: number): LookupOutcome<ReversalState> {
+    const isReversed = this.#hasRecord(reversedId(offset));
+    if (isReversed === LOOKUP_NEEDED) return isReversed;
+    return isReversed ? REVERSED : INTACT;
+  }
+
+  #stateAfter(step: KeyHolder, { offset, number }: { offset: number; number: number }): LookupOutcome<ReversalState | UnreadableLegs> {
+    if (stepIsEmpty(step.content as Uint8Array)) return { ...REVERSED, number };
+    const postings = this.postingsAt(step.offset);
+    return typeof postings === 'string' ? postings : lastStepIn(postings, offset);
+  }
+
+  isFirstProbe(offset: number): boolean {
+    this.#probed ??= new Set();
+    return this.#probed.size < this.#probed.add(offset).size;
   }
 
   postingsAt(offset: number): LookupOutcome<readonly Posting[] | UnreadableLegs> {

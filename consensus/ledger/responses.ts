@@ -4,7 +4,8 @@ import { equalBytes } from '#model/bytes.js';
 import { writePlainContent } from '#model/posted-columns.js';
 import type { AccountTable } from '../accounts/account-table.ts';
 import { GRANTS_MAX } from '../accounts/grant.ts';
-import type { Undecided } from '../accounts/rule-context.ts';
+import { PARTIAL_LEGS_MAX, PARTIAL_STEPS_MAX } from '../accounts/reversal-rules.ts';
+import type { DependentRefusal, Undecided } from '../accounts/rule-context.ts';
 import { LOGGED_TAGS_MAX } from '../accounts/tags.ts';
 import { ID_BYTES, loggedBytesOf } from '../vocabulary/batch.ts';
 import type { ClusterLimits, Refusal, Submission } from '../vocabulary/types.ts';
@@ -16,9 +17,12 @@ const plainView = new DataView(plainContent.buffer);
 
 export const LATE = { kind: 'late' } as const;
 export const LOOKUP_NEEDED = { kind: 'lookup-needed' } as const;
-export const UNDECIDED: Readonly<Record<Exclude<Undecided, 'incomplete-clearing'>, AdmissionDecision>> = {
+export const UNDECIDED: Readonly<Record<Exclude<Undecided, DependentRefusal>, AdmissionDecision>> = {
   'lookup-needed': LOOKUP_NEEDED,
   compacted: answered(refused({ code: 'COMPACTED', detail: 'the transaction to be reversed is no longer retained' })),
+  'refunds-compacted': answered(
+    refused({ code: 'COMPACTED', detail: 'the transaction is no longer retained, and has earlier refunds: do not return it in full' }),
+  ),
   'hold-compacted': answered(
     refused({
       code: 'COMPACTED',
@@ -39,10 +43,29 @@ export const UNDECIDED: Readonly<Record<Exclude<Undecided, 'incomplete-clearing'
   'too-large': answered(refused({ code: 'TOO_LARGE', detail: 'the effects of the account operations exceed 1 MiB' })),
   'future-close': answered(refused({ code: 'INVALID', detail: "`before` is after the cluster's time: only a past period can be closed" })),
 };
-export const INCOMPLETE_CLEARING = refused({
-  code: 'INVALID',
-  detail: 'the hold was released or has expired, so its late clearing needs `amount` and no `keepRest`',
-});
+export const DEPENDENT_REFUSALS: Readonly<Record<DependentRefusal, Refusal>> = {
+  'incomplete-clearing': refused({
+    code: 'INVALID',
+    detail: 'the hold was released or has expired, so its late clearing needs `amount` and no `keepRest`',
+  }),
+  'mixed-original': refused({
+    code: 'INVALID',
+    detail: 'the original contains a reversal, so it can only be reversed or reinstated whole: omit `amount` and `amounts`',
+  }),
+  'circular-original': refused({
+    code: 'INVALID',
+    detail: 'the original credits an account after debiting it, so `amount` cannot be divided among its legs: pass `amounts`',
+  }),
+  'wrong-amounts': refused({ code: 'INVALID', detail: '`amounts` needs exactly one entry for each posted leg of the original' }),
+  'too-many-refunded-legs': refused({
+    code: 'TOO_LARGE',
+    detail: `an original with more than ${PARTIAL_LEGS_MAX} legs can only be reversed whole`,
+  }),
+  'too-many-refunds': refused({
+    code: 'TOO_LARGE',
+    detail: `the original has had ${PARTIAL_STEPS_MAX} refunds and reinstatements, so only its whole rest can be reversed`,
+  }),
+};
 export const FUTURE_DATE = answered(refused({ code: 'INVALID', detail: "`effectiveAt` is more than a minute after the cluster's time" }));
 export const TOO_MANY_TAGS = answered(
   refused({ code: 'TOO_LARGE', detail: `the transaction would inherit more than ${LOGGED_TAGS_MAX} tags: split it` }),
@@ -53,6 +76,10 @@ export const TOO_MANY_GRANTS = answered(
 export const ACCOUNTS_FULL = answered(
   refused({ code: 'ACCOUNTS_FULL', detail: "the leader's memory for accounts and open holds is full" }),
 );
+
+export function isDependentRefusal(reason: Undecided): reason is DependentRefusal {
+  return reason in DEPENDENT_REFUSALS;
+}
 
 /** The response when an applied transaction holds the key. */
 export function answerFromCommitted(submission: Submission, holder: KeyHolder, accounts: AccountTable): AdmissionDecision {

@@ -1,6 +1,6 @@
 // The account reads that a partition offers to the client port. client.proto documents each request and response.
 
-import type { TransactionRef } from '#model/outcome.js';
+import type { Link, TransactionRef } from '#model/outcome.js';
 import type { AccountStatus, ByteString, EncodedTags, GrantFields, HoldId, HoldState, OtherKey } from '../vocabulary/accounts.ts';
 import type { EntryRef, Refusal } from '../vocabulary/types.ts';
 
@@ -86,11 +86,10 @@ export type AccountQuery =
   | HistoryQuery;
 
 /** The fields of a statement line that come from the encoded transaction and its outcome. */
-export interface TransactionLabel extends Pick<TransactionRef, 'key'> {
+export interface TransactionLabel extends Pick<TransactionRef, 'key'>, Readonly<Record<Link, readonly TransactionRef[]>> {
   readonly type: string;
   readonly effectiveAt: number | undefined;
   readonly tags: EncodedTags;
-  readonly reverses: readonly TransactionRef[];
 }
 
 export interface FoundTransaction {
@@ -101,6 +100,8 @@ export interface FoundTransaction {
   readonly outcome: Uint8Array;
   readonly assets: readonly { readonly id: ByteString; readonly asset: ByteString }[];
   readonly reversedBy: TransactionRef | undefined;
+  readonly reversible: readonly bigint[];
+  readonly reversalOffsets: readonly number[];
 }
 
 /** `since` is inclusive, and `until` exclusive. */

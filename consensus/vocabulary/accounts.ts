@@ -36,8 +36,8 @@ export type AccountOperation =
 /** The lists of a grant, in their order in the log. */
 export const RIGHTS = ['debit', 'credit', 'read', 'manage', 'force'] as const;
 export type Right = (typeof RIGHTS)[number];
-/** The lists that follow them from cluster format 4 on. They hold no patterns of accounts. */
-export const READ_LISTS = ['readTags', 'readKeys'] as const;
+/** The lists that follow them in later cluster formats. They hold no patterns of accounts. */
+export const OPTIONAL_LISTS = ['readTags', 'readKeys', 'reverseKeys'] as const;
 
 export interface AccountRequest {
   /**

@@ -22,7 +22,6 @@ import {
   type GrantFields,
   HOLD_STATES,
   type HoldState,
-  READ_LISTS,
   RIGHTS,
 } from './accounts.ts';
 import { assert, defined, unreachable } from './assert.ts';
@@ -41,6 +40,8 @@ export const KIND_OPERATION_DECLINE = 14;
 const KIND_GRANT = 15;
 const KIND_REVOKE = 16;
 const KIND_EXTENDED_GRANT = 17;
+const KIND_STEP = 18;
+const KIND_REFUNDING_GRANT = 19;
 
 /** How much longer a revision is than a change. */
 export const REVISION_EXTRA_BYTES = 24;
@@ -65,8 +66,28 @@ interface HoldChange {
   readonly amount: bigint;
 }
 
+/** A change of what an earlier transaction can still return. A list has an amount for each of its legs, or is empty. */
+export interface ReversalStep {
+  readonly kind: 'step';
+  /** The offset of that transaction. */
+  readonly offset: number;
+  /** From 1, among the steps of that transaction. */
+  readonly number: number;
+  /** Nothing is left. */
+  readonly isEmpty: boolean;
+  /** The step belongs to a reinstatement, and gives back what a refund had returned. */
+  readonly isRestoring: boolean;
+  /** Empty if the step returns the whole transaction, or restores. */
+  readonly returned: readonly bigint[];
+  /** Empty if nothing or everything is left. */
+  readonly remaining: readonly bigint[];
+  /** What refunds by `amount` have returned since any other step. Empty for zeros. */
+  readonly shares: readonly bigint[];
+}
+
 export type Posting =
   | LegPosting
+  | ReversalStep
   | { readonly kind: 'open'; readonly id: ByteString; readonly settings: ByteString }
   | { readonly kind: 'update'; readonly account: number; readonly settings: ByteString }
   /** Cluster format 3 indexes the transactions of a hold. */
@@ -121,6 +142,8 @@ export function writePosting(writer: ByteWriter, posting: Posting): void {
   } else if (posting.kind === 'reversed') {
     writer.u8(KIND_REVERSED);
     writer.u64(posting.offset);
+  } else if (posting.kind === 'step') {
+    writeStep(writer, posting);
   } else if (posting.kind === 'decline') {
     writeDecline(writer, posting.decline);
   } else if (posting.kind === 'grant') {
@@ -131,17 +154,46 @@ export function writePosting(writer: ByteWriter, posting: Posting): void {
   } else unreachable(posting);
 }
 
-/** A grant that cluster format 3 can store has the same bytes in every format. */
+function writeStep(writer: ByteWriter, step: ReversalStep): void {
+  writer.u8(KIND_STEP);
+  writer.u64(step.offset);
+  writer.u32(step.number);
+  writer.u8((step.isEmpty ? 1 : 0) | (step.isRestoring ? 2 : 0));
+  for (const amounts of [step.returned, step.remaining, step.shares]) writer.text(amounts.join(','));
+}
+
+function readStep(reader: ByteReader): ReversalStep {
+  const [offset, number, flags] = [reader.u64(), reader.u32(), reader.u8()];
+  const list = (): bigint[] => {
+    const text = reader.text();
+    return text === '' ? [] : text.split(',').map(BigInt);
+  };
+  return {
+    kind: 'step',
+    offset,
+    number,
+    isEmpty: (flags & 1) !== 0,
+    isRestoring: (flags & 2) !== 0,
+    returned: list(),
+    remaining: list(),
+    shares: list(),
+  };
+}
+
+/** A grant has the bytes of the earliest cluster format that can store it. */
 function writeGrant(writer: ByteWriter, grant: GrantFields): void {
-  const isExtended = formatOfOperation('grant', grant) >= 4;
-  writer.u8(isExtended ? KIND_EXTENDED_GRANT : KIND_GRANT);
+  const format = formatOfOperation('grant', grant);
+  const lists = RIGHTS.map((right) => grant[right]);
+  if (format >= 4) lists.push(grant.readTags, grant.readKeys);
+  if (format >= 5) lists.push(grant.reverseKeys);
+  writer.u8(format >= 5 ? KIND_REFUNDING_GRANT : format === 4 ? KIND_EXTENDED_GRANT : KIND_GRANT);
   writer.text(grant.name);
   writer.text(grant.keyPrefix);
-  for (const name of isExtended ? [...RIGHTS, ...READ_LISTS] : RIGHTS) {
-    writer.u16(grant[name].length);
-    for (const item of grant[name]) writer.text(item);
+  for (const list of lists) {
+    writer.u16(list.length);
+    for (const item of list) writer.text(item);
   }
-  if (isExtended) writeOptional(writer, grant.holdsMax);
+  if (format >= 4) writeOptional(writer, grant.holdsMax);
 }
 
 function readGrant(reader: ByteReader, kind: number): GrantFields {
@@ -155,8 +207,14 @@ function readGrant(reader: ByteReader, kind: number): GrantFields {
     manage: list(),
     force: list(),
   };
-  if (kind === KIND_GRANT) return { ...base, readTags: [], readKeys: [], holdsMax: undefined };
-  return { ...base, readTags: list(), readKeys: list(), holdsMax: readOptional(reader) };
+  if (kind === KIND_GRANT) return { ...base, readTags: [], readKeys: [], reverseKeys: [], holdsMax: undefined };
+  return {
+    ...base,
+    readTags: list(),
+    readKeys: list(),
+    reverseKeys: kind === KIND_REFUNDING_GRANT ? list() : [],
+    holdsMax: readOptional(reader),
+  };
 }
 
 function writeDecline(writer: ByteWriter, { reason, leg, account, operation }: Decline): void {
@@ -215,7 +273,10 @@ export function readPosting(reader: ByteReader): Posting {
       if (kind === KIND_CHANGE) return { kind: 'change', ...change };
       return { kind: 'revision', ...change, captured: reader.u128(), expiresAt: readOptional(reader) };
     }
+    case KIND_STEP:
+      return readStep(reader);
     case KIND_GRANT:
+    case KIND_REFUNDING_GRANT:
     case KIND_EXTENDED_GRANT:
       return { kind: 'grant', grant: readGrant(reader, kind) };
     case KIND_REVOKE:

@@ -1,7 +1,7 @@
 // Which account operations are privileged, and what the audit log records about them. They can create money or stop
 // payments. account-guard.ts authorizes and reports them.
 import { textOfBytes } from '#protocol';
-import { type AccountOperation, isForced, READ_LISTS, RIGHTS, setsLimits } from '../../consensus/vocabulary/accounts.ts';
+import { type AccountOperation, isForced, OPTIONAL_LISTS, RIGHTS, setsLimits } from '../../consensus/vocabulary/accounts.ts';
 import type { Submission } from '../../consensus/vocabulary/types.ts';
 import type { ActionDetails, ClientAction } from '../events.ts';
 
@@ -46,7 +46,7 @@ const PRIVILEGES: { readonly [Kind in AccountOperation['kind']]: (operation: Ope
     },
   capture: (capture) =>
     isForced(capture) && { act: 'force-capture', role: 'limits', action: "a capture with `excess: 'forced'`", values: amountOf(capture) },
-  reverse: (reverse) => isForced(reverse) && { ...FORCED, act: 'force-reversal', values: {} },
+  reverse: (reverse) => isForced(reverse) && { ...FORCED, act: 'force-reversal', values: amountOf(reverse) },
   closePeriod: ({ before }) => ({
     act: 'close-period',
     role: 'admin',
@@ -85,7 +85,7 @@ function limitsOf({ min, max }: OperationOf<'open' | 'update'>): ActionDetails {
 
 function grantValuesOf(grant: OperationOf<'grant'>): ActionDetails {
   const { name, keyPrefix, holdsMax } = grant;
-  const lists = [...RIGHTS, ...READ_LISTS.filter((list) => grant[list].length > 0)];
+  const lists = [...RIGHTS, ...OPTIONAL_LISTS.filter((list) => grant[list].length > 0)];
   const rights = Object.fromEntries(lists.map((list) => [list, grant[list].map(textOfBytes)]));
   return { grant: textOfBytes(name), keyPrefix: textOfBytes(keyPrefix), rights, ...(holdsMax !== undefined && { holdsMax }) };
 }

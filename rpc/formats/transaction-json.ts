@@ -56,19 +56,31 @@ function accountMembers(transaction: VisibleTransaction): string {
 
 /** The fields that cluster format 3 records, for `jsonText`. */
 export function annotationFields(transaction: VisibleTransaction): object {
-  const { effectiveAt, tags, caller, via, changed, reverses, closedBefore, forcedLegs } = transaction;
-  return { effectiveAt, tags, caller, via, changed, reverses: reverses?.map(withKeyJson), closedBefore, forcedLegs };
+  const { effectiveAt, tags, caller, via, changed, closedBefore, forcedLegs, refundedLegs } = transaction;
+  return { effectiveAt, tags, caller, via, changed, ...linkFields(transaction), closedBefore, forcedLegs, refundedLegs };
 }
 
 /** The fields of an account transaction, for `jsonText`. */
 export function accountTransactionFields({ data, reversedBy, ...fields }: AccountTransaction): object {
-  const links = { reverses: fields.reverses.map(withKeyJson), reversedBy: reversedBy && withKeyJson(reversedBy) };
+  const links = { ...linkFields(fields), reversedBy: reversedBy && withKeyJson(reversedBy) };
   return { ...withKeyJson(fields), ...links, ...(data && bytesMember('data', data)) };
 }
 
 /** For `jsonText`. */
 export function statementLineFields(line: AccountStatementLine): object {
-  return { ...withKeyJson(line), reverses: line.reverses.map(withKeyJson) };
+  return { ...withKeyJson(line), ...linkFields(line) };
+}
+
+function linkFields({
+  reverses,
+  partlyReverses,
+  reinstates,
+}: Pick<VisibleTransaction, 'reverses' | 'partlyReverses' | 'reinstates'>): object {
+  return {
+    reverses: reverses?.map(withKeyJson),
+    partlyReverses: partlyReverses?.map(withKeyJson),
+    reinstates: reinstates?.map(withKeyJson),
+  };
 }
 
 function withKeyJson(owner: { readonly key?: string | KeyInput }): object {

@@ -69,7 +69,7 @@ export const GRANT_ROUTES: readonly Route[] = [
     operationId: 'listGrants',
     summary: 'List grants',
     description:
-      'Returns all grants of one partition, sorted by name. `readTags`, `readKeys` and `holdsMax` are absent unless they are set. The read is linearizable.',
+      'Returns all grants of one partition, sorted by name. `readTags`, `readKeys`, `reverseKeys` and `holdsMax` are absent unless they are set. The read is linearizable.',
     query: partitionQuery,
     responses: json(GrantList),
     handle: async (ledger, { query, options }) => JSON.stringify({ grants: await ledger.accounts(query).grants(options) }),

@@ -52,9 +52,11 @@ function declineAdvice(reason: AccountDeclineReason | undefined, partition: numb
     case 'HOLD_EXPIRED':
       return `its funds are freed automatically: ${AFTER_HOLD}`;
     case 'UNKNOWN_TRANSFER':
-      return `\`of\` must be the key of a transfer, capture or other transaction that posted legs in partition ${partition}`;
+      return `\`of\` must be the key of a transfer, capture or other transaction that posted legs in partition ${partition}. Send \`"reinstate": true\` if, and only if, it is a refund`;
     case 'ALREADY_REVERSED':
-      return `a transaction can be reversed only once: for a further refund use ${TRANSFER}`;
+      return 'nothing of it is left to return: its `reversedBy` names the transaction that reversed it';
+    case 'EXCEEDS_ORIGINAL':
+      return 'read the `reversible` of the original, or omit the amount to return the rest';
     default:
       return undefined;
   }

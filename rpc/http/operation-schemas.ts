@@ -1,7 +1,7 @@
 // The request fields of each account operation, from its description. A valid value is an argument for the SDK.
-import type { AccountKey, AccountLegInput, AccountOpen } from '@ledgerline/client';
+import type { AccountKey, AccountLegInput, AccountOpen, AccountSourcedLeg } from '@ledgerline/client';
 import { z } from 'zod';
-import { COUNT_VALUE_MAX, type FieldDescription, isRequired, OPERATIONS, type OperationKind } from '#protocol';
+import { COUNT_VALUE_MAX, type FieldDescription, isRequired, LEG_SOURCES_MAX, OPERATIONS, type OperationKind } from '#protocol';
 import { accountId, amount, balanceLimit, base64, generatedKey, instant, list, metadata, signedAmount, text } from './fields.ts';
 import { Problem } from './problem.ts';
 import { enumerationSchema } from './response-schemas.ts';
@@ -19,6 +19,14 @@ const bounds = z
   .strictObject({ eq: signedAmount, gte: signedAmount, lte: signedAmount })
   .partial()
   .meta({ id: 'AmountBounds', description: 'At least one bound. `gte` and `lte` are inclusive.' });
+
+const source = z
+  .strictObject({
+    account: accountId,
+    atMost: amount.optional().describe('The most that it gives. Default: no limit.'),
+    keep: signedAmount.optional().describe('The available balance that it keeps, which may be negative. Its `min` applies too.'),
+  })
+  .meta({ id: 'Source', description: 'An account from which a leg draws. It gives nothing while it is frozen or closed.' });
 
 function keyOf(given: z.infer<typeof key>): AccountKey {
   if (typeof given === 'string') return given;
@@ -45,6 +53,10 @@ function valueSchema(field: FieldDescription): z.ZodType {
       return described(metadata);
     case 'amount':
       return described(amount);
+    case 'amounts':
+      return described(list(amount, COUNT_MAX));
+    case 'sources':
+      return described(list(source, LEG_SOURCES_MAX));
     case 'signedAmount':
       return described(signedAmount);
     case 'bounds':
@@ -68,7 +80,7 @@ function valueSchema(field: FieldDescription): z.ZodType {
 export function operationShape<Input>(kind: OperationKind): Shape<Input> {
   const entries = Object.entries(OPERATIONS[kind].fields).map(([name, field]) => {
     const schema = valueSchema(field);
-    return [name, isRequired(field) && field.defaultsToKey === undefined ? schema : schema.optional()];
+    return [name, isRequired(field) && (field.defaultsToKey ?? field.replacedBy) === undefined ? schema : schema.optional()];
   });
   return Object.fromEntries(entries);
 }
@@ -78,16 +90,17 @@ export const NewAccount = z
   .meta({ id: 'NewAccount', description: 'An account to open.' });
 
 const LegRequest = z
-  .strictObject(operationShape<AccountLegInput>('leg'))
+  .strictObject(operationShape<Partial<AccountLegInput & AccountSourcedLeg>>('leg'))
   .meta({ id: 'LegRequest', description: 'A movement between two accounts with the same asset.' });
 export const transferShape = { ...LegRequest.partial().shape, legs: list(LegRequest, COUNT_MAX).optional() };
-export const TRANSFER_DOC = 'Either `from`, `to` and `amount`, or `legs`, which apply atomically and in order.';
+export const TRANSFER_DOC =
+  'Either `from`, `to` and `amount`, or `legs`, which apply atomically and in order. `sources` can replace `from`.';
 
 /** `force` beside `legs` applies to all of them. */
 const LEG_FIELDS = LegRequest.keyof().exclude(['force']).options;
 
 export function checkTransfer(body: z.infer<z.ZodObject<typeof transferShape>>): void {
-  const { from, to, amount, legs } = body;
+  const { sources, from = sources, to, amount, legs } = body;
   if (legs === undefined && from !== undefined && to !== undefined && amount !== undefined) return;
   if (legs !== undefined && LEG_FIELDS.every((name) => body[name] === undefined)) return;
   const missing = from === undefined ? 'from' : to === undefined ? 'to' : 'amount';

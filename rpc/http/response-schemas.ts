@@ -97,7 +97,18 @@ const tags = z
   .optional()
   .describe('The tags, including those inherited from a hold or an original. If the key is hidden, only those in `readTags`.');
 const TransactionRef = z.object({ key: visibleKey, offset: integer }).meta({ id: 'TransactionRef', description: 'Another transaction.' });
-const reverses = z.array(TransactionRef).describe('The transactions that this one reverses.');
+const reverses = z.array(TransactionRef).describe('The transactions of which this one left nothing to reverse.');
+const refundLinks = {
+  partlyReverses: z.array(TransactionRef).optional().describe('The transactions that it refunded in part. Absent if there are none.'),
+  reinstates: z.array(TransactionRef).optional().describe('The refunds that it undid. Absent if there are none.'),
+};
+const RefundedLeg = z
+  .object({
+    leg: integer.describe('The position in the `legs` of the refund, from 0.'),
+    offset: integer.describe('The offset of the original.'),
+    originalLeg: integer.describe('The position in the `legs` of the original, from 0.'),
+  })
+  .meta({ id: 'RefundedLeg', description: 'A leg of a refund, and the leg of the original whose money it returned.' });
 const settings = {
   min: amount.nullable().optional().describe('The lowest allowed available balance, or null.'),
   max: amount.nullable().optional().describe('The highest allowed balance, or null.'),
@@ -115,6 +126,8 @@ const annotations = {
   via: z.string().optional().describe('The name in the certificate of the gateway or proxy that acted for `caller`.'),
   changed: z.array(AccountChange).optional(),
   reverses: reverses.optional(),
+  ...refundLinks,
+  refundedLegs: z.array(RefundedLeg).optional().describe('The legs of its refunds, except those of a whole reversal.'),
   forcedLegs: z.array(integer).optional().describe('The positions in `legs`, from 0, of the forced postings. Absent if there are none.'),
   closedBefore: time.optional().describe('After a period close: the end of the closed period, in milliseconds since 1970.'),
 };
@@ -177,6 +190,7 @@ const StatementLine = z
     effectiveAt,
     tags,
     reverses,
+    ...refundLinks,
   })
   .meta({ id: 'StatementLine', description: 'One posted leg of an account.' });
 
@@ -268,6 +282,11 @@ export const AccountTransaction = z
     effectiveAt,
     assets: z.record(z.string(), z.string()).describe('The asset of each account in `legs` and `holds`, by id.'),
     reversedBy: TransactionRef.optional(),
+    reversible: z.array(amount).optional().describe('What each of `legs` can still return. Absent if `key` is hidden.'),
+    reversalOffsets: z
+      .array(integer)
+      .optional()
+      .describe('The offsets of its last 512 refunds and their reinstatements. Absent if there is at most one whole reversal.'),
     declined: DeclinedAttempt.optional(),
     data: bytes,
     dataBase64: base64,

@@ -325,8 +325,11 @@ export const WRITE_ROUTES: readonly Route[] = [
     ...operationRoute('reverse', { id: 'ReversalRequest', description: 'A transaction to reverse.' }, datedContent),
     path: '/v1/reversals',
     summary: 'Reverse a transaction',
-    description: 'Posts the legs of an earlier transaction in the opposite direction. A transaction can be reversed only once.',
-    hints: { COMPACTED: 'post the opposite legs with `POST /v1/transfers`, under the same key: a new key could refund twice' },
+    description: 'Returns all or part of an earlier transaction, or undoes a refund. No leg ever returns more than it moved.',
+    hints: {
+      COMPACTED:
+        'post the opposite legs, less any earlier refunds, with `POST /v1/transfers`, under the same key: a new key could refund twice',
+    },
   }),
   route({
     ...operationRoute('closePeriod', { id: 'PeriodCloseRequest', description: 'A period to close.' }),

@@ -50,8 +50,8 @@ export const ACCOUNT_BUGS = {
   'pending-reversal-ignored': {
     story: 'A transfer whose reversal is pending is reversed again, and the customer is refunded twice.',
     file: PENDING,
-    find: 'return this.#reversed.has(offset);',
-    replace: 'return false;',
+    find: 'return this.#reversed.get(offset)?.state;',
+    replace: 'return undefined;',
     simulator: ['accounts', 'node-failed'],
     chaos: { anomalies: ['double-reversal'], hasAssertions: false },
   },

@@ -65,8 +65,8 @@ export const CARD_BUGS = {
       },
       {
         file: PENDING,
-        find: '    isReversalPending(offset) {',
-        replace: 'appliedHold(digest) { return this.#book.holds.get(digest); }\nisReversalPending(offset) {',
+        find: '    pendingReversal(offset) {',
+        replace: 'appliedHold(digest) { return this.#book.holds.get(digest); }\npendingReversal(offset) {',
       },
     ],
     simulator: ['accounts'],

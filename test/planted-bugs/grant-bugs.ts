@@ -125,7 +125,7 @@ export const GRANT_BUGS = {
   'force-not-checked': {
     story: 'A forced posting needs no right `force`.',
     file: CHECKS,
-    find: "(force ? checkRight(grant, 'force', from, debited) : undefined)",
+    find: "checkRight(grant, 'force', from, debited)",
     replace: 'undefined',
     unit: MODEL,
   },
@@ -258,7 +258,7 @@ export const GRANT_BUGS = {
   'foreign-payment-reversed': {
     story: 'A caller reverses the payment of another.',
     file: 'consensus/accounts/reversal-rules.js',
-    find: "checkKey(grant, of, '`of`')",
+    find: 'checkOriginalKey(grant, of)',
     replace: 'undefined',
     unit: FULL_GRANT,
   },
@@ -307,7 +307,7 @@ export const GRANT_BUGS = {
   'duplicate-ignores-the-grant': {
     story: 'A duplicate is returned although the caller has lost the rights to its hold or reversal.',
     file: REPLIES,
-    find: 'checkOutcome(grant, outcome)',
+    find: 'checkOutcome(grant, outcome, submission.accounts?.operations)',
     replace: 'undefined',
     unit: MODEL,
   },

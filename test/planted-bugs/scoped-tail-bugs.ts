@@ -192,7 +192,7 @@ export const SCOPED_TAIL_BUGS = {
   },
   'write-rights-without-a-prefix': {
     story: 'A grant without a key prefix is accepted with `debit`.',
-    file: '../client-sdk/dist/protocol/account-operations.js',
+    file: '../client-sdk/dist/protocol/account-field-checks.js',
     find: "write !== undefined && values.keyPrefix === ''",
     replace: 'false',
     unit: 'unit/consensus/accounts/grant-fields: the SDK and a node reject the same invalid grants',

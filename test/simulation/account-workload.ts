@@ -172,7 +172,7 @@ export class AccountWorkload {
       case 'grant': {
         const lists = Object.fromEntries(RIGHTS.map((right) => [right, operation[right].map(byteStringOf)]));
         const { name, keyPrefix, readTags = [], readKeys = [], holdsMax } = operation;
-        const reads = { readTags: readTags.map(byteStringOf), readKeys: readKeys.map(byteStringOf) };
+        const reads = { readTags: readTags.map(byteStringOf), readKeys: readKeys.map(byteStringOf), reverseKeys: [] };
         return { ...operation, ...lists, ...reads, name: byteStringOf(name), keyPrefix: byteStringOf(keyPrefix), holdsMax };
       }
       case 'revoke':

@@ -198,6 +198,7 @@ export class RandomRequests {
       manage: [],
       force: [],
       readTags: [],
+      reverseKeys: [],
       readKeys: [],
     };
   }

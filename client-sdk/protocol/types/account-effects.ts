@@ -56,10 +56,12 @@ export type AccountDeclineReason =
   | 'HOLD_EXPIRED'
   /** The amount to capture, or the reduction of an adjustment, exceeds the remaining amount of the hold. */
   | 'EXCEEDS_HOLD'
-  /** `of` is not the idempotency key of a transfer, capture or `transact`. */
+  /** `of` is not the idempotency key of a transfer, capture or `transact`, or with `reinstate`, of a refund. */
   | 'UNKNOWN_TRANSFER'
-  /** The transaction is already reversed. */
+  /** Nothing of the transaction is left to reverse, or the refund is already reinstated. */
   | 'ALREADY_REVERSED'
+  /** The refund exceeds what is left of the transaction. */
+  | 'EXCEEDS_ORIGINAL'
   /** The partition has no such account. */
   | 'UNKNOWN_ACCOUNT'
   /** The two accounts of a leg have different assets. */

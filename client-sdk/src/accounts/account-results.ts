@@ -1,6 +1,6 @@
 // Converts the responses of account reads to the public types.
 import { annotationsOf } from '../../protocol/account-annotations.ts';
-import { emptyBalances, withJson, withJsonAmounts } from '../../protocol/account-json.ts';
+import { emptyBalances, withJson, withJsonAmounts, withJsonList } from '../../protocol/account-json.ts';
 import { effectsOf, receivedOutcome } from '../../protocol/account-outcome.ts';
 import type {
   WireAccountState,
@@ -14,7 +14,7 @@ import { type ParsedTransaction, parseTransaction, VOID_TYPE } from '../../proto
 import { WireReader } from '../../protocol/wire.ts';
 import type { Account, AccountAssetTotals, AccountGrant, AccountStatementLine, AccountTransaction } from '../api/api-account-reads.ts';
 import type { CursorFormatter } from '../input/cursor.ts';
-import { publicKey, publicRef, publicTags, withAnnotations } from '../read/account-annotations.ts';
+import { publicKey, publicRef, publicTags, setLinks, withAnnotations } from '../read/account-annotations.ts';
 
 /** The partition of a page, and the formatter of its cursors. */
 export interface PageSource {
@@ -49,7 +49,8 @@ export function accountOf(state: WireAccountState, offset: number): Account {
 }
 
 /** A grant of cluster format 3 has only the fields that earlier releases accept. */
-export function grantOf({ name, keyPrefix, debit, credit, read, manage, force, readTags, readKeys, holdsMax }: WireGrant): AccountGrant {
+export function grantOf(grant: WireGrant): AccountGrant {
+  const { name, keyPrefix, debit, credit, read, manage, force, readTags, readKeys, reverseKeys, holdsMax } = grant;
   return {
     name: textOfBytes(name),
     keyPrefix: textOfBytes(keyPrefix),
@@ -60,6 +61,7 @@ export function grantOf({ name, keyPrefix, debit, credit, read, manage, force, r
     force: force.map(textOfBytes),
     ...(readTags.length > 0 && { readTags: readTags.map(textOfBytes) }),
     ...(readKeys.length > 0 && { readKeys: readKeys.map(textOfBytes) }),
+    ...(reverseKeys.length > 0 && { reverseKeys: reverseKeys.map(textOfBytes) }),
     ...(holdsMax !== undefined && { holdsMax }),
   };
 }
@@ -74,7 +76,7 @@ export function lineOf(line: WireStatementLine, cursor: string, { partition, cur
   if (line.key !== undefined) result.key = publicKey(line.key, partition);
   if (line.key !== undefined || line.tags !== '') result.tags = publicTags(line.tags);
   result.type = line.type;
-  result.reverses = line.reverses.map((original) => publicRef(original, partition));
+  setLinks(result, line, partition);
   result.counterparty = textOfBytes(line.counterparty);
   result.amount = line.amount;
   result.balance = line.balance;
@@ -83,7 +85,7 @@ export function lineOf(line: WireStatementLine, cursor: string, { partition, cur
 
 /** Throws WireError. */
 export function transactionOf(logged: WireLoggedTransaction, { partition, cursors }: PageSource): AccountTransaction {
-  const { offset, timestamp, entry, outcome, reversedBy } = logged;
+  const { offset, timestamp, entry, outcome, reversedBy, reversible, reversalOffsets } = logged;
   const { key, type, data } = parseVisible(logged.transaction);
   const received = receivedOutcome(outcome);
   const decoded = effectsOf(received);
@@ -93,6 +95,7 @@ export function transactionOf(logged: WireLoggedTransaction, { partition, cursor
   const { legs, holds, balances } = 'declined' in decoded ? { legs: [], holds: [], balances: emptyBalances() } : decoded;
   const used = new Set([...legs, ...holds].flatMap((item) => [item.from, item.to]));
   const assets = logged.assets.map(({ id, asset }) => [textOfBytes(id), textOfBytes(asset)] as const);
+  const isFinal = reversedBy !== undefined || annotations.reinstates.length > 0;
   return withJsonAmounts({
     status: 'declined' in decoded ? 'declined' : type === VOID_TYPE ? 'void' : 'committed',
     offset,
@@ -107,6 +110,8 @@ export function transactionOf(logged: WireLoggedTransaction, { partition, cursor
     balances,
     assets: Object.fromEntries(assets.filter(([id]) => used.has(id))),
     ...(reversedBy && { reversedBy: publicRef(reversedBy, partition) }),
+    ...(key && { reversible: withJsonList(legs.map((leg, at) => (isFinal ? 0n : (reversible[at] ?? leg.amount)))) }),
+    ...(reversalOffsets.length > 0 && { reversalOffsets }),
     ...('declined' in decoded && { declined: withJson({ ...decoded.declined, from, to, amount }) }),
   });
 }

@@ -23,7 +23,7 @@ import type { AccountReads } from '../api/api-account-reads.ts';
 import type {
   AccountReceipt,
   AccountsOptions,
-  AccountTransfer,
+  AccountTransferInput,
   AccountTransferResult,
   AccountTransferStatus,
 } from '../api/api-accounts.ts';
@@ -51,7 +51,7 @@ interface WriteFields extends CallOptions, AnnotationOptions {
   readonly commitBefore?: TransactionInput['commitBefore'];
 }
 
-type TransferInput = AccountTransfer & WriteFields;
+type TransferInput = AccountTransferInput & WriteFields;
 type TransferList = readonly TransferInput[];
 
 interface Write<Operation> {
@@ -67,7 +67,7 @@ const WRITE_FIELDS = ['key', 'type', 'data', 'payload', 'tags', 'commitBefore', 
 const POSTING_FIELDS = [...WRITE_FIELDS, 'effectiveAt'];
 const NO_DATA = new Uint8Array(0);
 
-const TRANSFER: Write<AccountTransfer> = {
+const TRANSFER: Write<AccountTransferInput> = {
   name: 'transfer',
   type: TRANSFER_TYPE,
   operations: (input) => transferOperations(input, POSTING_FIELDS),

@@ -24,6 +24,16 @@ export interface TransactionRef {
   readonly offset: number;
 }
 
+/** A leg of a refund, and the leg of the original whose money it returned. */
+export interface AccountRefundedLeg {
+  /** The position in the `legs` of the refund, from 0. */
+  readonly leg: number;
+  /** The offset of the original. */
+  readonly offset: number;
+  /** The position in the `legs` of the original, from 0. */
+  readonly originalLeg: number;
+}
+
 /** The settings of an account right after an `open` or an `update`. */
 export interface AccountChange {
   /** The id of the account. */
@@ -55,8 +65,14 @@ export interface AccountAnnotations {
   readonly via?: string;
   /** One item for each `open` that created its account and for each `update`, in order. */
   readonly changed: readonly AccountChange[];
-  /** The originals that the transaction reversed, in order. */
+  /** The originals of which the transaction left nothing to reverse, in order. */
   readonly reverses: readonly TransactionRef[];
+  /** The originals that it refunded in part, so that something is left. Absent if there are none. */
+  readonly partlyReverses?: readonly TransactionRef[];
+  /** The refunds that it undid with `reinstate`. Absent if there are none. */
+  readonly reinstates?: readonly TransactionRef[];
+  /** The legs of its refunds, except those of a whole reversal. Absent if there are none, or the key is hidden. */
+  readonly refundedLegs?: readonly AccountRefundedLeg[];
   /** The positions in `legs`, from 0, of the forced postings. Absent if there are none. */
   readonly forcedLegs?: readonly number[];
   /** Set by `closePeriod`: the time before which the books are now closed, in milliseconds since 1970. */

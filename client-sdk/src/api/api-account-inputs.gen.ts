@@ -21,6 +21,16 @@ export interface AccountAmountBounds {
   readonly lte?: AccountAmount | undefined;
 }
 
+/** An account from which a leg draws. It gives nothing while it is frozen or closed. */
+export interface AccountSource {
+  /** The id of the account. */
+  readonly account: string;
+  /** The most that it gives. Default: no limit. */
+  readonly atMost?: AccountAmount | undefined;
+  /** The available balance that it keeps, which may be negative. Its `min` applies too. Default: only its `min`. */
+  readonly keep?: AccountAmount | undefined;
+}
+
 /** One leg of a transfer. It debits `from` and credits `to`, which must differ and have the same asset. */
 export interface AccountLegInput {
   /** The id of the account to debit. */
@@ -39,6 +49,11 @@ export interface AccountLegInput {
    * changes limits, and is recorded in the audit log.
    */
   readonly force?: boolean | undefined;
+  /**
+   * With `upTo`, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or 1 with
+   * `sources`.
+   */
+  readonly atLeast?: AccountAmount | undefined;
 }
 
 /** An account to open. */
@@ -119,12 +134,18 @@ export interface AccountRelease {
   readonly hold: string;
 }
 
-/** The reversal of an earlier transaction. */
+/** The reversal of all or part of an earlier transaction. By default, it returns whatever is left. */
 export interface AccountReverse {
   /** The idempotency key of a transfer, capture or `transact` in the same partition. */
   readonly of: AccountKey;
   /** Posts every leg of the reversal with `force`. */
   readonly force?: boolean | undefined;
+  /** What the payers get back together, above zero. Every other leg returns its proportion. */
+  readonly amount?: AccountAmount | undefined;
+  /** Instead of `amount`: what each posted leg of the original returns, in their order. Not all may be zero. */
+  readonly amounts?: readonly AccountAmount[] | undefined;
+  /** Undoes the refund in `of`, with all its other legs. What it had returned can be refunded again. */
+  readonly reinstate?: boolean | undefined;
 }
 
 /** Closes the books: every later posting with an earlier value date is declined. It needs the role admin. */
@@ -206,6 +227,11 @@ export interface AccountGrantInput {
    * Default: no limit.
    */
   readonly holdsMax?: number | undefined;
+  /**
+   * Key prefixes of 1 to 64 bytes, without `*`, whose transactions it may look up and refund without `debit` or
+   * `credit`. That excludes `amounts`, `reinstate` and originals with reversals. It needs cluster format 5.
+   */
+  readonly reverseKeys?: readonly string[] | undefined;
 }
 
 /** The removal of a grant. It needs the role admin, and changes nothing if there is no such grant. */

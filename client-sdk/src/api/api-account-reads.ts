@@ -105,7 +105,7 @@ export interface AccountHoldDetails extends Omit<AccountHoldChange, 'amount'> {
 }
 
 /** One posted leg, from the point of view of one of its two accounts. */
-export interface AccountStatementLine extends Pick<AccountAnnotations, 'effectiveAt' | 'reverses'> {
+export interface AccountStatementLine extends Pick<AccountAnnotations, 'effectiveAt' | 'reverses' | 'partlyReverses' | 'reinstates'> {
   /** The offset of the transaction. Several lines can have the same offset. */
   readonly offset: number;
   /** The cursor of the transaction in the log, as in `CommittedTransaction.place`. */
@@ -157,8 +157,15 @@ export interface AccountTransaction extends Omit<AccountAnnotations, 'tags'>, Om
   readonly data?: Uint8Array;
   /** The asset of each account in `legs` and `holds`. */
   readonly assets: Readonly<Record<string, string>>;
-  /** Set if the transaction has been reversed by the time of the read. */
+  /** Set if nothing is left to reverse at the time of the read. For a refund, it refers to its reinstatement. */
   readonly reversedBy?: TransactionRef;
+  /** What each of `legs` can still return, at the time of the read. Absent if `key` is hidden. */
+  readonly reversible?: readonly bigint[];
+  /**
+   * The offsets of its last 512 refunds and their reinstatements, in order. Absent if there are none, if there is only
+   * one whole reversal, or if `key` is hidden.
+   */
+  readonly reversalOffsets?: readonly number[];
   /**
    * Set for a decline. `from`, `to` and `amount` describe the failing leg or hold, or for PERIOD_CLOSED the first leg.
    * They are `undefined` if they are unknown or do not apply.
@@ -237,6 +244,8 @@ export interface AccountGrant {
   readonly readTags?: readonly string[];
   /** The key prefixes whose transactions and holds it may read like its own. Absent if there are none. */
   readonly readKeys?: readonly string[];
+  /** The key prefixes whose transactions it may refund without `debit` or `credit`. Absent if there are none. */
+  readonly reverseKeys?: readonly string[];
   /** A new hold is refused while this many open holds have its key prefix. Absent if there is no limit. */
   readonly holdsMax?: number;
 }

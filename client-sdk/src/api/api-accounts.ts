@@ -16,6 +16,7 @@ import type {
   AccountRequire,
   AccountReverse,
   AccountRevoke,
+  AccountSource,
   AccountUpdate,
 } from './api-account-inputs.gen.ts';
 import type { AccountReads } from './api-account-reads.ts';
@@ -36,6 +37,24 @@ export type AccountTransfer =
   | {
       readonly legs: readonly AccountLegInput[];
       readonly force?: boolean | undefined;
+      readonly from?: undefined;
+      readonly to?: undefined;
+      readonly amount?: undefined;
+    };
+
+/** A leg that draws from several accounts in order. It needs cluster format 5. */
+export interface AccountSourcedLeg extends Omit<AccountLegInput, 'from' | 'force'> {
+  /** Up to 16 distinct accounts. Each gives what is still needed, and is posted as an ordinary leg unless that is 0. */
+  readonly sources: readonly AccountSource[];
+}
+
+/** The input of `transfer`: an `AccountTransfer`, in whose legs `sources` may replace `from`. */
+export type AccountTransferInput =
+  | AccountTransfer
+  | (AccountSourcedLeg & { readonly legs?: undefined; readonly force?: undefined })
+  | {
+      readonly legs: readonly (AccountLegInput | AccountSourcedLeg)[];
+      readonly force?: undefined;
       readonly from?: undefined;
       readonly to?: undefined;
       readonly amount?: undefined;
@@ -107,12 +126,12 @@ export interface AccountWrites<Types = NoTypes> {
   update(input: AccountWrite<AccountUpdate, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /** With `receipts: false`, the result has only `offset` and `duplicate`, which takes less CPU time and memory. */
   transfer(
-    input: AccountWrite<AccountTransfer & AnnotationOptions, Types>,
+    input: AccountWrite<AccountTransferInput & AnnotationOptions, Types>,
     options: CallOptions & { readonly receipts: false },
   ): Promise<Extract<AccountTransferStatus, { readonly ok: true }>>;
   /** Moves money atomically. The legs apply in order, and each is checked against the result of the earlier ones. */
   transfer(
-    input: AccountWrite<AccountTransfer & AnnotationOptions, Types>,
+    input: AccountWrite<AccountTransferInput & AnnotationOptions, Types>,
     options?: CallOptions & { readonly receipts?: true | undefined },
   ): Promise<AccountReceipt>;
   /** Reserves an amount on both accounts until it is captured, is released or expires. */
@@ -127,8 +146,8 @@ export interface AccountWrites<Types = NoTypes> {
   /** Ends a hold and frees its remaining amount. */
   release(input: AccountWrite<AccountRelease, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /**
-   * Posts the legs of an earlier transaction in the opposite direction, last leg first. A transaction can be reversed
-   * only once. Rejects with COMPACTED if the original is neither retained nor archived.
+   * Returns all or part of an earlier transaction, last leg first, or undoes a refund. No leg ever returns more than it
+   * moved. Rejects with COMPACTED if the original is neither retained nor archived.
    */
   reverse(input: AccountWrite<AccountReverse & AnnotationOptions, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /**
@@ -145,7 +164,7 @@ export interface AccountWrites<Types = NoTypes> {
   revoke(input: AccountWrite<AccountRevoke, Types>, options?: CallOptions): Promise<AccountReceipt>;
   /** With `receipts: false`, a success has only `offset` and `duplicate`, which takes less CPU time and memory. */
   transferMany(
-    list: readonly AccountWrite<AccountTransfer & AnnotationOptions, Types>[],
+    list: readonly AccountWrite<AccountTransferInput & AnnotationOptions, Types>[],
     options: CallOptions & { readonly receipts: false },
   ): Promise<AccountTransferStatus[]>;
   /**
@@ -155,7 +174,7 @@ export interface AccountWrites<Types = NoTypes> {
    * covers the whole list. By default, the client's deadline applies to each batch of up to 8,192 items.
    */
   transferMany(
-    list: readonly AccountWrite<AccountTransfer & AnnotationOptions, Types>[],
+    list: readonly AccountWrite<AccountTransferInput & AnnotationOptions, Types>[],
     options?: CallOptions & { readonly receipts?: true | undefined },
   ): Promise<AccountTransferResult[]>;
 }
@@ -177,7 +196,7 @@ export interface AccountOperations {
   /** Changes the limits, status or metadata of an account. */
   update(input: AccountUpdate): this;
   /** Moves money between accounts. */
-  transfer(input: AccountTransfer): this;
+  transfer(input: AccountTransferInput): this;
   /** Reserves an amount on both accounts. The id of the hold is required. */
   hold(input: AccountHoldInput & { readonly id: string }): this;
   /** Changes the amount or the expiry time of an open hold. */
@@ -186,7 +205,7 @@ export interface AccountOperations {
   capture(input: AccountCapture): this;
   /** Ends a hold and frees its remaining amount. */
   release(input: AccountRelease): this;
-  /** Posts the legs of an earlier transaction in the opposite direction. */
+  /** Returns all or part of an earlier transaction, or undoes a refund. */
   reverse(input: AccountReverse): this;
   /** Declines the transaction with CONDITION_FAILED unless the account meets the condition at this point. */
   require(input: AccountRequire): this;

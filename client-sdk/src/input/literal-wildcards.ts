@@ -28,7 +28,7 @@ export function checkGrantWildcards(guards: Guards, grant: Partial<AccountGrantI
   const check = (name: string, found: unknown, advice: string): void =>
     report(guards, 'LEDGERLINE_GRANT_CANNOT_MATCH', { name, found, advice });
   check('keyPrefix', [grant.keyPrefix].find(hasWildcard), PREFIX_ADVICE);
-  check('readKeys', grant.readKeys?.find(hasWildcard), PREFIX_ADVICE);
+  for (const name of ['readKeys', 'reverseKeys'] as const) check(name, grant[name]?.find(hasWildcard), PREFIX_ADVICE);
   check('readTags', grant.readTags?.find(hasWildcard), LIST_ADVICE);
   for (const right of ['debit', 'credit', 'read', 'manage', 'force'] as const) {
     const found = grant[right]?.find((pattern) => INNER_WILDCARD.test(pattern) || pattern.endsWith('**'));

@@ -1,6 +1,7 @@
 // Converts what the log records about an account transaction, besides its effects, to the public types.
 
 import { isUtf8 } from 'node:buffer';
+import type { Link } from '../../model/outcome.ts';
 import type { OutcomeAnnotations, WireTransactionRef } from '../../protocol/account-annotations.ts';
 import { withJson } from '../../protocol/account-json.ts';
 import { decodeTags, type EncodedTags } from '../../protocol/account-tags.ts';
@@ -13,19 +14,31 @@ import { withText } from '../input/key-forms.ts';
 /** Adds the annotations to `target`. Assignments are several times as fast as `Object.assign`. */
 export function withAnnotations<Target extends object>(
   target: Target,
-  { effectiveAt, tags, changed, reverses, caller, via, forcedLegs, closedBefore }: OutcomeAnnotations,
+  annotations: OutcomeAnnotations,
   { partition, timestamp }: Pick<CommittedTransaction, 'partition' | 'timestamp'>,
 ): Target & AccountAnnotations {
+  const { effectiveAt, tags, changed, caller, via, forcedLegs, refundedLegs, closedBefore } = annotations;
   const result = target as { -readonly [Name in keyof AccountAnnotations]: AccountAnnotations[Name] };
   result.effectiveAt = effectiveAt ?? timestamp;
   result.tags = publicTags(tags);
   result.changed = changed.length === 0 ? [] : changed.map(publicChange);
-  result.reverses = reverses.length === 0 ? [] : reverses.map((original) => publicRef(original, partition));
+  setLinks(result, annotations, partition);
+  if (refundedLegs.length > 0) result.refundedLegs = refundedLegs;
   if (caller) result.caller = caller;
   if (caller && via) result.via = via;
   if (forcedLegs.length > 0) result.forcedLegs = forcedLegs;
   if (closedBefore !== undefined) result.closedBefore = closedBefore;
   return result as Target & AccountAnnotations;
+}
+
+export function setLinks(
+  target: { -readonly [Name in Link]?: readonly TransactionRef[] },
+  { reverses, partlyReverses, reinstates }: Readonly<Record<Link, readonly WireTransactionRef[]>>,
+  partition: number,
+): void {
+  target.reverses = reverses.length === 0 ? [] : reverses.map((original) => publicRef(original, partition));
+  if (partlyReverses.length > 0) target.partlyReverses = partlyReverses.map((original) => publicRef(original, partition));
+  if (reinstates.length > 0) target.reinstates = reinstates.map((refund) => publicRef(refund, partition));
 }
 
 function publicChange(change: OutcomeAnnotations['changed'][number]) {

@@ -1,6 +1,7 @@
 // The log as a scoped caller reads it: transactions without their hidden fields, and offsets without a transaction. The
 // node decides what is visible. This file keeps the SDK from taking what is hidden for empty or missing.
 
+import { LINKS } from '../../model/outcome.ts';
 import { maybeOnlyType } from '../../protocol/transaction.ts';
 import { latin1, type WireReader } from '../../protocol/wire.ts';
 import type { CommittedTransaction } from '../api/api.ts';
@@ -72,11 +73,13 @@ export function visiblePartsOf(transaction: CommittedTransaction): VisibleParts 
   return isScoped ? partsOf(transaction) : undefined;
 }
 
-function partsOf({ key, balances = {}, tags = {}, holds = [], reverses = [] }: CommittedTransaction): VisibleParts {
+function partsOf(transaction: CommittedTransaction): VisibleParts {
+  const { key, balances = {}, tags = {}, holds = [] } = transaction;
+  const linked = LINKS.flatMap((link) => transaction[link] ?? []);
   return {
     account: Object.keys(balances),
     tag: Object.keys(tags),
-    key: [key, ...reverses.map((original) => original.key)].flatMap((one) => (one === undefined ? [] : String(one))),
+    key: [key, ...linked.map((original) => original.key)].flatMap((one) => (one === undefined ? [] : String(one))),
     hold: holds.flatMap(({ id }) => id ?? []),
   };
 }

@@ -12,6 +12,9 @@ type Explain = (account: string, partition: number) => readonly [message: string
 
 const AFTER_HOLD = "place a new hold, use `transfer`, or capture a late clearing with `excess: 'forced'`";
 
+export const REFUND_HINT =
+  'pass one of `amount`, `amounts` with an entry for each posted leg of the original, and `reinstate`, or none to return the rest. Keep the key';
+
 const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
   PERIOD_CLOSED: () => [
     'the value date is in a closed period',
@@ -61,11 +64,15 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
   ],
   UNKNOWN_TRANSFER: (_, partition) => [
     'no transfer is committed under the key in `of`',
-    `\`of\` must be the key of a transfer, capture or \`transact\` that posted legs in partition ${partition}`,
+    `\`of\` must be the key of a transfer, capture or \`transact\` that posted legs in partition ${partition}. Pass \`reinstate: true\` if, and only if, it is a refund`,
   ],
   ALREADY_REVERSED: () => [
     'the transaction is already reversed',
-    'a transaction can be reversed only once: for a further refund use `transfer`',
+    'nothing of it is left to return: `transaction` shows which transaction reversed it',
+  ],
+  EXCEEDS_ORIGINAL: () => [
+    'the refund exceeds what is left of the transaction',
+    'read its `reversible` with `transaction`, or omit the amount to return the rest',
   ],
 };
 
@@ -127,7 +134,7 @@ export function maybeAccountRefusal(
     }
     case 'COMPACTED': {
       const hint = call.accountOperations?.some(({ kind }) => kind === 'reverse')
-        ? 'post the opposite legs with `transfer`, under the same key: a new key could refund twice'
+        ? 'post the opposite legs, less any earlier refunds, with `transfer`, under the same key: a new key could refund twice'
         : 'check that the hold was not cleared, then use `transfer` with `force`, under the same key: a new key could pay twice';
       return new LedgerlineError(code, detail ?? 'the transaction to reverse, or the history of the hold, is no longer retained', {
         ...details,
@@ -137,7 +144,9 @@ export function maybeAccountRefusal(
     case 'TOO_LARGE':
     case 'INVALID': {
       const isFull = /at most \d+ grants/.test(detail ?? '');
-      const hint = isFull ? 'find unused grants with `ledgerline grants list`, revoke one, then retry with the same key' : undefined;
+      const isRefund = call.accountOperations?.some((one) => one.kind === 'reverse' && (one.amount ?? one.amounts) !== undefined);
+      const otherHint = isRefund && code === 'INVALID' ? REFUND_HINT : undefined;
+      const hint = isFull ? 'find unused grants with `ledgerline grants list`, revoke one, then retry with the same key' : otherHint;
       return new LedgerlineError(code, detail ?? `refused: ${code}`, { ...details, hint });
     }
     default:

@@ -2,11 +2,12 @@
 // `submit`, it rejects unknown fields: ignoring a misspelled `amount` would capture a whole hold. It throws INVALID.
 
 import { isUtf8 } from 'node:buffer';
-import type { AmountBounds } from '../../model/account-operations.gen.ts';
+import type { AmountBounds, LegSource } from '../../model/account-operations.gen.ts';
 import {
   ACCOUNT_AMOUNT_MAX,
   ACCOUNT_ID_BYTES_MAX,
   ACCOUNT_METADATA_BYTES_MAX,
+  AMOUNTS_MAX,
   ASSET_BYTES_MAX,
   absentValue,
   BOUND_NAMES,
@@ -18,15 +19,16 @@ import {
   isSet,
   listed,
   NAME_BYTES_MAX,
+  SOURCE_NAMES,
   withTypesFirst,
 } from '../../protocol/account-fields.ts';
 import { byOperation, OPERATION_FIELDS, OPERATIONS, type OperationKind } from '../../protocol/account-operations.ts';
 import { isTagName, TAG_NAME_RULE } from '../../protocol/account-tags.ts';
 import { type ByteString, byteStringOf, type WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import { latin1 } from '../../protocol/wire.ts';
-import type { AccountKey, AccountLegInput, AccountOpen } from '../api/api-account-inputs.gen.ts';
-import type { AccountTransfer } from '../api/api-accounts.ts';
-import { invalid } from '../api/errors.ts';
+import type { AccountKey, AccountLegInput, AccountOpen, AccountSource } from '../api/api-account-inputs.gen.ts';
+import type { AccountSourcedLeg, AccountTransferInput } from '../api/api-accounts.ts';
+import { invalid, LedgerlineError } from '../api/errors.ts';
 import { checkTime } from '../input/annotations.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
 import type { OriginalKey } from '../input/guards.ts';
@@ -34,6 +36,7 @@ import { hasText } from '../input/key-forms.ts';
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
 import { bytesOf, isAscii, namedKey } from '../input/transaction-input.ts';
 import { canonicalJson, hasBigint } from '../payload/json.ts';
+import { REFUND_HINT } from './account-errors.ts';
 
 /** The fields that an argument may have in addition to those of its operation. */
 type OtherFields = readonly string[];
@@ -79,12 +82,12 @@ export function openOperations(input: AccountOpen | readonly AccountOpen[], othe
   return input.map((account, at) => operationOf('open', checkFields(account, `open[${at}]`, FIELD_NAMES.open), `open[${at}]`));
 }
 
-export function transferOperations(input: AccountTransfer, others = NO_OTHER_FIELDS): WireAccountOperation[] {
+export function transferOperations(input: AccountTransferInput, others = NO_OTHER_FIELDS): WireAccountOperation[] {
   const { legs } = checkFields(input, 'transfer', TRANSFER_FIELDS, others);
   return legs === undefined ? [operationOf('leg', input, 'transfer')] : legOperations(input, legs);
 }
 
-function legOperations(input: AccountTransfer, legs: readonly AccountLegInput[]): WireAccountOperation[] {
+function legOperations(input: AccountTransferInput, legs: readonly (AccountLegInput | AccountSourcedLeg)[]): WireAccountOperation[] {
   for (const name of FIELD_NAMES.leg)
     if (name !== 'force' && Reflect.get(input, name) !== undefined)
       throw invalid(`transfer: \`${name}\` cannot be combined with \`legs\`: put it in a leg`);
@@ -94,6 +97,7 @@ function legOperations(input: AccountTransfer, legs: readonly AccountLegInput[])
     const what = `transfer: legs[${at}]`;
     const operation = operationOf('leg', checkFields(leg, what, FIELD_NAMES.leg), what);
     if (force && leg.upTo) throw invalid(`${what}: \`force\` cannot be combined with \`upTo\``);
+    if (force && Reflect.get(leg, 'sources') !== undefined) throw invalid(`${what}: \`force\` cannot be combined with \`sources\``);
     return force && operation.kind === 'leg' ? { ...operation, force } : operation;
   });
 }
@@ -103,7 +107,9 @@ function operationOf(kind: OperationKind, input: object, what: string, context: 
   const operation: Record<string, FieldValue> = { kind };
   for (const field of CHECKED_FIELDS[kind]) {
     const given = (input as Readonly<Record<string, unknown>>)[field.name];
-    operation[field.property] = given === undefined && !isRequired(field) ? absentValue(field) : checkValue(given, field, what, context);
+    const isAbsent =
+      given === undefined && (!isRequired(field) || (field.replacedBy !== undefined && Reflect.get(input, field.replacedBy) !== undefined));
+    operation[field.property] = isAbsent ? absentValue(field) : checkValue(given, field, what, context);
   }
   for (const { name, property, differsFrom, notBelow, excludes } of RELATED_FIELDS[kind]) {
     const value = operation[property];
@@ -116,7 +122,8 @@ function operationOf(kind: OperationKind, input: object, what: string, context: 
       throw invalid(`${what}: \`${name}\` (${value}) is below \`${notBelow}\` (${bound})`);
   }
   const error = OPERATIONS[kind].check?.(operation, (name) => `\`${name}\``);
-  if (error !== undefined) throw invalid(`${what}: ${error}`);
+  if (error !== undefined)
+    throw new LedgerlineError('INVALID', `${what}: ${error}`, { hint: kind === 'reverse' ? REFUND_HINT : undefined });
   // The type is generated from the same description.
   return operation as WireAccountOperation;
 }
@@ -148,6 +155,13 @@ function checkValue(value: unknown, field: Field, what: string, { key, partition
       return checkMetadata(value as object, `${what}: \`${name}\``);
     case 'amount':
       return checkAmount(value, what, name);
+    case 'amounts':
+      if (!Array.isArray(value) || value.length > AMOUNTS_MAX)
+        throw wrongValue(value, { what, name, expected: 'a list with one amount for each leg of the original' });
+      return Array.from(value, (amount, at) => checkAmount(amount, what, `${name}[${at}]`));
+    case 'sources':
+      if (!Array.isArray(value)) throw wrongValue(value, { what, name, expected: "a list, such as [{ account: 'ann:cash' }]" });
+      return Array.from(value, (source, at) => checkSource(source, what, `${name}[${at}]`));
     case 'signedAmount':
       return checkSigned(value, what, name);
     case 'bounds':
@@ -236,6 +250,15 @@ function checkBounds(bounds: object, what: string, name: string): AmountBounds {
   });
   if ((eq ?? gte ?? lte) === undefined) throw invalid(`${what}: \`${name}\` is empty: set ${listed(BOUND_NAMES, 'or')}`);
   return { eq, gte, lte };
+}
+
+function checkSource(source: AccountSource, what: string, name: string): LegSource {
+  const { account, atMost, keep } = checkFields(source, `${what}: \`${name}\``, SOURCE_NAMES);
+  return {
+    account: checkId(account, what, `${name}.account`),
+    atMost: atMost === undefined ? undefined : checkAmount(atMost, what, `${name}.atMost`),
+    keep: keep === undefined ? undefined : checkSigned(keep, what, `${name}.keep`),
+  };
 }
 
 /** `BigInt` alone would also accept an empty string, white space and hexadecimal. */

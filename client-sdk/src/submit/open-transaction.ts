@@ -14,7 +14,7 @@ import type {
   AccountReverse,
   AccountUpdate,
 } from '../api/api-account-inputs.gen.ts';
-import type { AccountOperations, AccountTransfer } from '../api/api-accounts.ts';
+import type { AccountOperations, AccountTransferInput } from '../api/api-accounts.ts';
 import { invalid } from '../api/errors.ts';
 import { checkAnnotations } from '../input/annotations.ts';
 import { checkList } from '../input/arguments.ts';
@@ -86,7 +86,7 @@ export class OpenTransaction implements AccountOperations, AsyncDisposable {
   }
 
   /** Moves money between accounts. */
-  transfer(input: AccountTransfer): this {
+  transfer(input: AccountTransferInput): this {
     return this.#addOperations(transferOperations(input));
   }
 

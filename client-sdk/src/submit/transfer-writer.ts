@@ -34,6 +34,8 @@ type Fields = Readonly<
       | 'amount'
       | 'upTo'
       | 'force'
+      | 'sources'
+      | 'atLeast'
       | 'legs'
       | 'type'
       | 'data'
@@ -144,13 +146,23 @@ function hasOnlySupportedFields(input: Fields): boolean {
     if (name !== 'tags' && name !== 'effectiveAt' && input[name as keyof Fields] !== undefined) return false;
   }
   // The loop does not visit the getters of a class.
-  return input.payload === undefined && input.commitBefore === undefined && input.deadlineMs === undefined && input.signal === undefined;
+  return (
+    input.payload === undefined &&
+    input.commitBefore === undefined &&
+    input.deadlineMs === undefined &&
+    input.signal === undefined &&
+    isFixed(input)
+  );
 }
 
 function hasOnlyLegFields(leg: unknown): boolean {
   if (!isRecord(leg)) return false;
   for (const name in leg) if (!isLegField(name)) return false;
-  return true;
+  return isFixed(leg);
+}
+
+function isFixed({ sources, atLeast }: Fields): boolean {
+  return sources === undefined && atLeast === undefined;
 }
 
 function isLegList(legs: unknown, { from, to, amount, upTo, force }: Fields): legs is readonly unknown[] {

@@ -17,7 +17,7 @@ import type {
   AccountReverse,
   AccountUpdate,
 } from '../api/api-account-inputs.gen.ts';
-import type { AccountTransfer } from '../api/api-accounts.ts';
+import type { AccountTransferInput } from '../api/api-accounts.ts';
 import type { Decision, RowsDecision } from '../api/api-transact.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { copyBytes } from '../input/copy-input.ts';
@@ -68,7 +68,7 @@ export class RunContext implements Decision, RowsDecision {
   readonly log = (record: string | Uint8Array): this => this.#add({ record: copyBytes(record) });
   readonly open = (accounts: AccountOpen | readonly AccountOpen[]): this => this.#addOperations(openOperations, accounts);
   readonly update = (input: AccountUpdate): this => this.#addOperation('update', input);
-  readonly transfer = (input: AccountTransfer): this => this.#addOperations(transferOperations, input);
+  readonly transfer = (input: AccountTransferInput): this => this.#addOperations(transferOperations, input);
   readonly hold = (input: AccountHoldInput): this => this.#addOperation('hold', input);
   readonly adjust = (input: AccountAdjust): this => this.#addOperation('adjust', input);
   readonly capture = (input: AccountCapture): this => this.#addOperation('capture', input);

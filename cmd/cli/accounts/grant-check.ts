@@ -33,7 +33,7 @@ export function runCheck(args: ArgumentsOf<typeof CHECK>, context: CommandContex
   return withAccounts(args, context, async ({ accounts, render, signal }) => {
     const { partition } = accounts;
     const listed = (await accounts.grants({ signal })).find((one) => one.name === name);
-    const grant = listed && { readTags: [], readKeys: [], ...listed };
+    const grant = listed && { readTags: [], readKeys: [], reverseKeys: [], ...listed };
     const checks = asked.map((check) => ({ ...check, matched: (grant && matchOf(grant, check)) ?? null }));
     const allowed = checks.every(({ matched }) => matched !== null);
     const command = commandToAdd(checks, grant, args);
@@ -73,7 +73,19 @@ function commandToAdd(checks: readonly Check[], grant: GrantFields | undefined, 
   const { name, partition } = args;
   const isReadOnly = grant !== undefined && missing.every(({ right }) => right.startsWith('read'));
   const keyPrefix = grant?.keyPrefix || (isReadOnly ? '' : 'PREFIX');
-  const wanted = { name, debit: [], credit: [], read: [], manage: [], force: [], readTags: [], readKeys: [], ...grant, keyPrefix };
+  const wanted = {
+    name,
+    debit: [],
+    credit: [],
+    read: [],
+    manage: [],
+    force: [],
+    readTags: [],
+    readKeys: [],
+    reverseKeys: [],
+    ...grant,
+    keyPrefix,
+  };
   for (const { right, id } of missing) if (right !== 'key') wanted[listOf(right)] = [...wanted[listOf(right)], id];
   const flags = [...grantFlags(wanted), ...(partition === '1' ? [] : ['--partition', partition]), ...connectionFlags(args)];
   return shellLine(['ledgerline', 'grants', 'set', ...(name.startsWith('-') ? [...flags, '--', name] : [name, ...flags])]);

@@ -27,6 +27,7 @@ const REASONS: Readonly<Record<AccountDeclineReason, string>> = {
   EXCEEDS_HOLD: 'The amount exceeded what was left of the hold',
   UNKNOWN_TRANSFER: 'The transfer to reverse did not exist',
   ALREADY_REVERSED: 'The transfer was already reversed',
+  EXCEEDS_ORIGINAL: 'The refund exceeds what is left of the payment',
 };
 
 /** By default type. The outcome of these transactions does not name the grant. */

@@ -134,7 +134,7 @@ export class HistoryQueries {
     if (generated?.kind === 'refused') return generated;
     const offset = generated?.kind === 'committed' ? generated.offset : records[0]?.offset;
     if (offset === undefined || offset > log.lastOffset) return NO_TRANSACTIONS;
-    const found = await this.#search().transactionAt(offset, { ownOnly });
+    const found = await this.#search(grant?.forKeyedReads).transactionAt(offset, { ownOnly });
     if (found !== undefined) return { ...NO_TRANSACTIONS, transactions: [found] };
     const scoped = defined(grant, 'the grant that hides a transaction');
     return forbidden(scoped.fields.name, checkKey(scoped, key));
@@ -183,9 +183,9 @@ export class HistoryQueries {
     return new HoldReader(hold, { ...this.#parts, book: this.#book });
   }
 
-  #search(): TransactionSearch {
+  #search(grant = this.#parts.grant): TransactionSearch {
     const { log } = this.#parts;
-    return new TransactionSearch({ ...this.#parts, table: this.#book.table, wait: log.wait, lastOffset: log.lastOffset });
+    return new TransactionSearch({ ...this.#parts, grant, table: this.#book.table, wait: log.wait, lastOffset: log.lastOffset });
   }
 }
 
@@ -195,7 +195,7 @@ function statementOf({ lines, more }: Page, untilOffset: number): AccountAnswer 
   let bytes = 0;
   for (const line of lines) {
     if (bytes >= ACCOUNT_PAGE_BYTES_MAX) break;
-    bytes += line.tags.length + line.reverses.length * REVERSED_BYTES;
+    bytes += line.tags.length + (line.reverses.length + line.partlyReverses.length + line.reinstates.length) * REVERSED_BYTES;
     kept.push(line);
   }
   return { kind: 'statement', untilOffset, lines: kept, more: more || kept.length < lines.length };

@@ -82,7 +82,9 @@ export function checkFoundHold(grant: Grant, hold: FoundHold): Violation {
 }
 
 export function checkReadableKey(grant: Grant, key: TransactionKey): Violation {
-  return key.kind === 'named' && grant.readsKey(key.bytes) ? undefined : withoutPrefix(grant, 'the idempotency key', checkKey(grant, key));
+  return key.kind === 'named' && grant.forKeyedReads.readsKey(key.bytes)
+    ? undefined
+    : withoutPrefix(grant, 'the idempotency key', checkKey(grant, key));
 }
 
 function checkReadableHold(grant: Grant, { id }: HoldId): Violation {

@@ -64,7 +64,8 @@ export class ScopedReplies {
     const key = { kind: submission.key.kind, bytes: submission.accounts?.keyBytes ?? submission.keyBytes ?? submission.key.id };
     const violation =
       checkRequest(grant, submission) ??
-      (outcome && (isOwnTransaction(grant, { key }, outcome) ? checkOutcome(grant, outcome) : checkKey(grant, key)));
+      (outcome &&
+        (isOwnTransaction(grant, { key }, outcome) ? checkOutcome(grant, outcome, submission.accounts?.operations) : checkKey(grant, key)));
     if (violation !== undefined) return forbidden(scope, violation);
     return result.kind === 'committed' && outcome !== undefined ? { ...result, accountOutcome: visibleOwnOutcome(grant, outcome) } : result;
   }

@@ -124,7 +124,7 @@ export function linesOf(
   const outcome = posted.decodeOutcome(chain.account.id);
   const visible = grant && defined(visibleTo(grant, label, outcome), 'a transaction of a readable account');
   const key = visible?.showsKey === false ? undefined : label.key;
-  const { effectiveAt, tags, reverses } = visible?.outcome ?? outcome;
+  const { effectiveAt, tags, reverses, partlyReverses, reinstates } = visible?.outcome ?? outcome;
   // A copy, because the digest may be a subarray of a large buffer.
   const entryPosition = { index: entry.index, digest: new Uint8Array(entry.digest) };
   let running = balanceIn(outcome, chain.account.id);
@@ -141,6 +141,8 @@ export function linesOf(
       effectiveAt,
       tags,
       reverses,
+      partlyReverses,
+      reinstates,
       offset,
       timestamp: entry.timestamp,
       entry: entryPosition,

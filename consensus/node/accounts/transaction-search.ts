@@ -4,9 +4,9 @@
 import { splitTags } from '#model/annotations.js';
 import type { Outcome } from '#model/outcome.js';
 import type { AccountTable } from '../../accounts/account-table.ts';
-import { reversedId } from '../../accounts/derived-records.ts';
 import type { Grant } from '../../accounts/grant.ts';
 import { offsetInId, orderedId, tagPrefix } from '../../accounts/ordered-records.ts';
+import { lastStepIn } from '../../accounts/reversal-state.ts';
 import { visibleReference } from '../../accounts/visible-outcome.ts';
 import type { AnswerOf, FoundTransaction, KeyedQuery, OffsetRange, SearchQuery } from '../../ports/account-reads.ts';
 import { LostHistoryError } from '../../ports/archive.ts';
@@ -15,10 +15,11 @@ import { defined } from '../../vocabulary/assert.ts';
 import { ACCOUNT_PAGE_BYTES_MAX, STATEMENT_PAGE_LINES_MAX } from '../../vocabulary/limits.ts';
 import type { EntryRef } from '../../vocabulary/types.ts';
 import type { ArchiveWait } from '../log/archive-fetches.ts';
-import { type AccountHistory, type LoggedTransaction, UNAVAILABLE } from './account-history.ts';
+import type { AccountHistory, LoggedTransaction } from './account-history.ts';
 import { HistoryError } from './leg-chain.ts';
 import { readSlice, recordsOf, type Slice } from './ordered-reads.ts';
 import type { ReadPacer } from './read-pacer.ts';
+import { readReversals } from './reversal-records.ts';
 import { type VisibleTransaction, visibleTransaction } from './scoped-reads.ts';
 
 /** A search without tags takes this many consecutive offsets as its candidates. */
@@ -28,6 +29,9 @@ const CONSECUTIVE_CANDIDATES = 1_024;
  * candidate would reveal which transaction has a hidden tag.
  */
 const SCOPED_REST_STEP = 1_024;
+
+type Reversals = Pick<FoundTransaction, 'reversedBy' | 'reversible' | 'reversalOffsets'>;
+const NO_REVERSALS: Reversals = { reversedBy: undefined, reversible: [], reversalOffsets: [] };
 
 export interface SearchParts {
   readonly history: AccountHistory;
@@ -101,8 +105,9 @@ export class TransactionSearch {
         const visible = logged !== undefined && isSearched(logged, query) ? visibleTransaction(grant, logged.posted) : undefined;
         skip({ since: offset, until: offset + 1 });
         if (logged !== undefined && visible !== undefined && isMatch(visible.fields, tags, query)) {
-          transactions.push(await this.#found(logged, visible));
-          bytes += visible.transaction.length + visible.outcome.length;
+          const found = await this.#found(logged, visible);
+          transactions.push(found);
+          bytes += sizeOf(found);
           reported = rest;
         }
         if (rest.since >= rest.until) return answer(undefined);
@@ -163,7 +168,10 @@ export class TransactionSearch {
   }
 
   /** Copies the bytes, so that a page does not keep its log entries in memory. */
-  async #found({ offset, entry }: LoggedTransaction, { transaction, outcome, fields }: VisibleTransaction): Promise<FoundTransaction> {
+  async #found(
+    { offset, entry }: LoggedTransaction,
+    { transaction, outcome, fields, showsKey }: VisibleTransaction,
+  ): Promise<FoundTransaction> {
     const { table } = this.#parts;
     const assetOf = (id: ByteString) => table.read(defined(table.find(id), 'an account of an outcome'), id).settings.asset;
     return {
@@ -173,19 +181,26 @@ export class TransactionSearch {
       transaction: new Uint8Array(transaction),
       outcome: new Uint8Array(outcome),
       assets: fields.accounts.map(({ id }) => ({ id, asset: assetOf(id) })),
-      reversedBy: await this.#reversalOf(offset),
+      ...(await this.#reversalsOf(offset, { showsKey })),
     };
   }
 
-  async #reversalOf(original: number): Promise<FoundTransaction['reversedBy']> {
+  /** A caller that may not read the key learns only whether the transaction is fully reversed. */
+  async #reversalsOf(original: number, { showsKey }: { readonly showsKey: boolean }): Promise<Reversals> {
     const { history, lastOffset, grant } = this.#parts;
-    const records = await history.records([reversedId(original)]);
-    if (records === UNAVAILABLE) throw new HistoryError(records);
-    const offset = records[0]?.offset;
-    if (offset === undefined || offset > lastOffset) return undefined;
-    const reversal = { key: (await this.#read(offset)).posted.label().key, offset };
-    return grant === undefined ? reversal : visibleReference(grant, reversal);
+    const last = await readReversals(history, { original, lastOffset });
+    if (last === undefined || !(showsKey || last.isEmpty)) return NO_REVERSALS;
+    const { posted, offset } = await this.#read(last.offset);
+    const reversalOffsets = showsKey ? last.offsets : [];
+    if (!last.isEmpty) return { reversedBy: undefined, reversible: lastStepIn(posted.postings(), original).remaining, reversalOffsets };
+    const reversal = { key: posted.label().key, offset };
+    return { reversedBy: grant === undefined ? reversal : visibleReference(grant, reversal), reversible: [], reversalOffsets };
   }
+}
+
+/** An amount has at most 39 digits. */
+function sizeOf({ transaction, outcome, reversible, reversalOffsets }: FoundTransaction): number {
+  return transaction.length + outcome.length + 41 * reversible.length + 8 * reversalOffsets.length;
 }
 
 async function untaggedOffsets({ since, until }: OffsetRange, { newestFirst, candidates }: PageQuery): Promise<Candidates> {

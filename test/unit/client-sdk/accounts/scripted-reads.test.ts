@@ -82,7 +82,15 @@ describe('account reads', () => {
   test('a search keeps its times when a node that lacks their offsets has widened the rest', async () => {
     const entry = { index: 1, digest: new Uint8Array(32) };
     const transaction = Uint8Array.of(0x7a, 3, 0x0a, 1, 0x74);
-    const fields = { entry, transaction, outcome: new Uint8Array(0), assets: [], reversedBy: undefined };
+    const fields = {
+      entry,
+      transaction,
+      outcome: new Uint8Array(0),
+      assets: [],
+      reversedBy: undefined,
+      reversible: [],
+      reversalOffsets: [],
+    };
     const transactions = [1, 2, 3].map((offset) => ({ ...fields, offset, timestamp: 100 * offset }));
     cluster.node('n1').accountReadScript = (query) =>
       query.kind === 'transactions' && query.since?.kind === 'time'

@@ -36,6 +36,27 @@ function sampleOf(name: string, field: codec.FieldDescription): readonly [given:
     case 'amount':
     case 'limit':
       return ['7', '7', 7n];
+    case 'amounts':
+      return [
+        ['0', '7'],
+        ['0', '7'],
+        [0n, 7n],
+      ];
+    case 'sources': {
+      const account = 'a'.repeat(256);
+      const sources = [
+        { account, atMost: '0' },
+        { account: 'b', keep: '-7' },
+      ];
+      return [
+        sources,
+        sources,
+        [
+          { account, atMost: 0n, keep: undefined },
+          { account: 'b', atMost: undefined, keep: -7n },
+        ],
+      ];
+    }
     case 'signedAmount':
       return ['-7', '-7', -7n];
     case 'bounds':
@@ -75,7 +96,10 @@ for (const kind of Object.keys(codec.OPERATIONS) as codec.OperationKind[]) {
   for (const [name, field] of fields) {
     const present = fields.filter(
       ([other, description]) =>
-        other === name || other === 'keyPrefix' || (name === 'atLeast' && other === 'upTo') || codec.isRequired(description),
+        other === name ||
+        other === 'keyPrefix' ||
+        (name === 'atLeast' && other === 'upTo') ||
+        (codec.isRequired(description) && description.replacedBy !== name),
     );
     const sample = (form: 0 | 1) => Object.fromEntries(present.map((entry) => [entry[0], sampleOf(...entry)[form]]));
 

@@ -23,7 +23,16 @@ await admin.transfer({ key: 'pay:1', ...LEG });
 await admin.hold({ key: 'pay:hold', ...LEG });
 
 test('only a grant with a new field has posting 17, needs format 4, and marks a snapshot', () => {
-  const plain: GrantFields = { name: 'n', keyPrefix: 'k', ...NO_RIGHTS, read: ['r'], readTags: [], readKeys: [], holdsMax: undefined };
+  const plain: GrantFields = {
+    name: 'n',
+    keyPrefix: 'k',
+    ...NO_RIGHTS,
+    read: ['r'],
+    readTags: [],
+    reverseKeys: [],
+    readKeys: [],
+    holdsMax: undefined,
+  };
   const rights = '0000 0000 0100010072 0000 0000';
   for (const [change, format, hex] of [
     [{}, 3, `0f 01006e 01006b ${rights}`],
@@ -47,7 +56,7 @@ test('a listed grant has the fields that were set, and can be sent back unchange
   const largest = { readTags: ['é'.repeat(16)], readKeys: ['é'.repeat(32)], holdsMax: 2 ** 32 - 1 };
   for (const [at, fields] of [{}, { keyPrefix: '' }, { keyPrefix: 'k:' }, { keyPrefix: 'k:', holdsMax: 0 }, largest].entries()) {
     const key = `listed-${at}`;
-    await admin.grant({ key, name: key, readTags: [], readKeys: [], ...fields });
+    await admin.grant({ key, name: key, readTags: [], reverseKeys: [], readKeys: [], ...fields });
     const listed = (await admin.grants()).find(({ name }) => name === key) ?? assert.fail();
     assert.deepEqual(listed, { name: key, keyPrefix: '', ...NO_RIGHTS, ...fields });
     assert.equal((await admin.grant({ key, ...listed })).duplicate, true);

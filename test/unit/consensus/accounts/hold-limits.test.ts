@@ -128,7 +128,7 @@ class Leader {
 
   /** Each caller is named after its key prefix. */
   constructor(limits: Readonly<Record<string, number>>) {
-    const rights = { debit: ['a'], credit: ['b'], read: [], manage: [], force: [], readTags: [], readKeys: [] };
+    const rights = { debit: ['a'], credit: ['b'], read: [], manage: [], force: [], readTags: [], reverseKeys: [], readKeys: [] };
     for (const id of ['a', 'b']) this.admit({ kind: 'open', id, asset: 'EUR/2', min: null, max: null, metadata: '' });
     for (const [name, holdsMax] of Object.entries(limits)) this.admit({ kind: 'grant', name, keyPrefix: name, ...rights, holdsMax });
     this.commit();

@@ -120,7 +120,17 @@ test('a change of a limit or a grant, and a lost leadership, apply to the rest o
     play({ kind: 'receive', stream: 0, message: { transactions: [encodeTransaction(fieldsOf(key, operation))] } });
     assert.deepEqual(admit(0, 1), ['general row']);
   };
-  const rights = { name: 'checkout', keyPrefix: 'own:', debit: ['*'], read: ['*'], manage: [], force: [], readTags: [], readKeys: [] };
+  const rights = {
+    name: 'checkout',
+    keyPrefix: 'own:',
+    debit: ['*'],
+    read: ['*'],
+    manage: [],
+    force: [],
+    readTags: [],
+    reverseKeys: [],
+    readKeys: [],
+  };
   play({ kind: 'finalize' });
   play({ kind: 'receive', stream: 0, message: { transactions: [...requests.setup(), requests.firstGrant()] } });
   admit(0, Number.POSITIVE_INFINITY);

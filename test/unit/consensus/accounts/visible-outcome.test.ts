@@ -11,7 +11,7 @@ const RIGHTS = { debit: [], credit: [], manage: [], force: [], readKeys: [], hol
 
 /** The bytes that a grant on the account `c` gets for a foreign transaction. Each leg is two one-letter account ids. */
 function foreignBytes(movements: readonly string[]): string {
-  const grant = new Grant({ name: 'shop', keyPrefix: 'shop:', read: ['c'], readTags: [], ...RIGHTS });
+  const grant = new Grant({ name: 'shop', keyPrefix: 'shop:', read: ['c'], readTags: [], reverseKeys: [], ...RIGHTS });
   const ids = [...new Set(movements.join(''))];
   const accounts = ids.map((id) => ({ id, balance: 7n, createdWithAsset: '' }));
   const legs = movements.map(([from = '', to = '']) => ({ from: ids.indexOf(from), to: ids.indexOf(to), amount: 5n, isForced: false }));

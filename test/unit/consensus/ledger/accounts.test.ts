@@ -272,6 +272,7 @@ test('a grant and a revocation without a caller form a valid batch', () => {
     manage: [],
     force: [],
     readTags: [],
+    reverseKeys: [],
     readKeys: [],
   } as const;
   assert.equal(leader.admit(request(2, [grant])), 'accepted');

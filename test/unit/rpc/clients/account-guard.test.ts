@@ -128,7 +128,7 @@ test('a writer is refused each privileged operation before admission, and the re
 test('the audit record of a grant has the fields of cluster format 4 only if they are set', async (t) => {
   const world = await tlsWorldOf(t, 'admin');
   const rights = { debit: [], credit: [], read: ['a'], manage: [], force: [] };
-  const plain = { kind: 'grant', name: 'shop', keyPrefix: 'shop:', ...rights, readTags: [], readKeys: [] } as const;
+  const plain = { kind: 'grant', name: 'shop', keyPrefix: 'shop:', ...rights, readTags: [], reverseKeys: [], readKeys: [] } as const;
   const lists = { readTags: ['order'], readKeys: ['pay:'] };
   await submit(world, [withOperations(plain), withOperations({ ...plain, keyPrefix: '', ...lists, holdsMax: 0 })]);
   const common = { act: 'set-grant', who: 'operator', role: 'admin', grant: 'shop', partition: 1, outcome: 'done' };

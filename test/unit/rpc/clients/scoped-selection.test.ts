@@ -146,7 +146,7 @@ for (let seed = 1; seed <= runsOf(2); seed++) {
       const name = sdk.byteStringOf(random.pick([...CALLERS, 'x', 'y', 'xy']));
       if (!grants.has(name) || random.chance(0.6)) {
         const read = some(() => (random.chance(0.5) ? word(1) : `${word(random.chance(0.1) ? 0 : 2)}*`));
-        const rights = { read, debit: [], credit: [], manage: [], force: [], readTags: [], holdsMax: undefined };
+        const rights = { read, debit: [], credit: [], manage: [], force: [], readTags: [], reverseKeys: [], holdsMax: undefined };
         grants.set(name, new Grant({ name, keyPrefix: sdk.byteStringOf(word(0)), readKeys: some(() => word(2)), ...rights }));
       }
       const grant = grants.get(name) ?? assert.fail();

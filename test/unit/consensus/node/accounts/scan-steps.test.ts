@@ -54,7 +54,19 @@ class World {
   /** Returns the parts, the readable rows at the offset that the scan reports, and its peak memory. */
   scan(query: CurrentScanQuery, { betweenSteps, read }: { betweenSteps?: () => void; read?: string[] | undefined } = {}) {
     const grant =
-      read && new Grant({ name: 'shop', keyPrefix: '', read, debit: [], credit: [], manage: [], force: [], readTags: [], readKeys: [] });
+      read &&
+      new Grant({
+        name: 'shop',
+        keyPrefix: '',
+        read,
+        debit: [],
+        credit: [],
+        manage: [],
+        force: [],
+        readTags: [],
+        reverseKeys: [],
+        readKeys: [],
+      });
     const steps = new ScanSteps(query, this.book, () => this.offset, { grant });
     const history = new Map<number, Row[]>();
     const parts: ScanPart[] = [];
