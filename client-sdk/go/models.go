@@ -68,6 +68,24 @@ func (m Update) MarshalJSON() ([]byte, error) {
 	return marshalRequest(m)
 }
 
+// Source is the API's Source object. An account from which a leg draws. It gives nothing while it is frozen or
+// closed.
+type Source struct {
+	// The id of an account: 1 to 256 bytes of UTF-8.
+	Account string `json:"account"`
+
+	// The most that it gives. Default: no limit.
+	AtMost Amount `json:"atMost"`
+
+	// The available balance that it keeps, which may be negative. Its min applies too.
+	Keep Amount `json:"keep"`
+}
+
+// MarshalJSON omits unset fields.
+func (m Source) MarshalJSON() ([]byte, error) {
+	return marshalRequest(m)
+}
+
 // LegRequest is the API's LegRequest object. A movement between two accounts with the same asset.
 type LegRequest struct {
 	// The account to debit.
@@ -85,6 +103,14 @@ type LegRequest struct {
 	// Ignores min, max and the status frozen, for money that has already moved elsewhere. It needs the role that
 	// changes limits, and is recorded in the audit log.
 	Force bool `json:"force"`
+
+	// Instead of From: up to 16 distinct accounts that give, in order, what is still needed. Each one that gives
+	// something is posted as an ordinary leg.
+	Sources []Source `json:"sources"`
+
+	// With UpTo, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or 1
+	// with Sources.
+	AtLeast Amount `json:"atLeast"`
 }
 
 // MarshalJSON omits unset fields.
@@ -93,7 +119,7 @@ func (m LegRequest) MarshalJSON() ([]byte, error) {
 }
 
 // Transfer is the API's TransferRequest object. Either From, To and Amount, or Legs, which apply atomically and
-// in order.
+// in order. Sources can replace From.
 type Transfer struct {
 	// The account to debit.
 	From string `json:"from"`
@@ -110,6 +136,14 @@ type Transfer struct {
 	// Ignores min, max and the status frozen, for money that has already moved elsewhere. It needs the role that
 	// changes limits, and is recorded in the audit log.
 	Force bool `json:"force"`
+
+	// Instead of From: up to 16 distinct accounts that give, in order, what is still needed. Each one that gives
+	// something is posted as an ordinary leg.
+	Sources []Source `json:"sources"`
+
+	// With UpTo, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or 1
+	// with Sources.
+	AtLeast Amount `json:"atLeast"`
 
 	Legs []LegRequest `json:"legs"`
 
@@ -139,7 +173,7 @@ func (m Transfer) MarshalJSON() ([]byte, error) {
 }
 
 // BatchTransfer is the API's BatchTransfer object. Either From, To and Amount, or Legs, which apply atomically
-// and in order.
+// and in order. Sources can replace From.
 type BatchTransfer struct {
 	// The idempotency key: 1 to 64 bytes, the same in every retry.
 	Key string `json:"key"`
@@ -159,6 +193,14 @@ type BatchTransfer struct {
 	// Ignores min, max and the status frozen, for money that has already moved elsewhere. It needs the role that
 	// changes limits, and is recorded in the audit log.
 	Force bool `json:"force"`
+
+	// Instead of From: up to 16 distinct accounts that give, in order, what is still needed. Each one that gives
+	// something is posted as an ordinary leg.
+	Sources []Source `json:"sources"`
+
+	// With UpTo, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or 1
+	// with Sources.
+	AtLeast Amount `json:"atLeast"`
 
 	Legs []LegRequest `json:"legs"`
 
@@ -343,6 +385,15 @@ type Reversal struct {
 	// Posts every leg of the reversal with Force.
 	Force bool `json:"force"`
 
+	// What the payers get back together, above zero. Every other leg returns its proportion.
+	Amount Amount `json:"amount"`
+
+	// Instead of Amount: what each posted leg of the original returns, in their order. Not all may be zero.
+	Amounts []Amount `json:"amounts"`
+
+	// Undoes the refund in Of, with all its other legs. What it had returned can be refunded again.
+	Reinstate bool `json:"reinstate"`
+
 	// The type of the transaction, 1 to 64 bytes. Default: ledgerline.account. and the operation.
 	Type string `json:"type"`
 
@@ -394,7 +445,7 @@ func (m UpdateOperation) MarshalJSON() ([]byte, error) {
 }
 
 // TransferOperation is the API's TransferOperation object. Either From, To and Amount, or Legs, which apply
-// atomically and in order.
+// atomically and in order. Sources can replace From.
 type TransferOperation struct {
 	// The account to debit.
 	From string `json:"from"`
@@ -411,6 +462,14 @@ type TransferOperation struct {
 	// Ignores min, max and the status frozen, for money that has already moved elsewhere. It needs the role that
 	// changes limits, and is recorded in the audit log.
 	Force bool `json:"force"`
+
+	// Instead of From: up to 16 distinct accounts that give, in order, what is still needed. Each one that gives
+	// something is posted as an ordinary leg.
+	Sources []Source `json:"sources"`
+
+	// With UpTo, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or 1
+	// with Sources.
+	AtLeast Amount `json:"atLeast"`
 
 	Legs []LegRequest `json:"legs"`
 }
@@ -503,13 +562,23 @@ func (m ReleaseOperation) MarshalJSON() ([]byte, error) {
 	return marshalRequest(m)
 }
 
-// ReverseOperation is the API's ReverseOperation object. The reversal of an earlier transaction.
+// ReverseOperation is the API's ReverseOperation object. The reversal of all or part of an earlier transaction.
+// By default, it returns whatever is left.
 type ReverseOperation struct {
 	// The idempotency key of the transaction to reverse, as in its receipt.
 	Of Key `json:"of"`
 
 	// Posts every leg of the reversal with Force.
 	Force bool `json:"force"`
+
+	// What the payers get back together, above zero. Every other leg returns its proportion.
+	Amount Amount `json:"amount"`
+
+	// Instead of Amount: what each posted leg of the original returns, in their order. Not all may be zero.
+	Amounts []Amount `json:"amounts"`
+
+	// Undoes the refund in Of, with all its other legs. What it had returned can be refunded again.
+	Reinstate bool `json:"reinstate"`
 }
 
 // MarshalJSON omits unset fields.
@@ -856,8 +925,14 @@ type StatementLine struct {
 	// The tags, including those inherited from a hold or an original. If the key is hidden, only those in readTags.
 	Tags map[string]string `json:"tags"`
 
-	// The transactions that this one reverses.
+	// The transactions of which this one left nothing to reverse.
 	Reverses []TransactionRef `json:"reverses"`
+
+	// The transactions that it refunded in part. Absent if there are none.
+	PartlyReverses []TransactionRef `json:"partlyReverses"`
+
+	// The refunds that it undid. Absent if there are none.
+	Reinstates []TransactionRef `json:"reinstates"`
 }
 
 // AssetTotals is the API's AssetTotals object. The sums of one asset.
@@ -969,6 +1044,19 @@ type AccountChange struct {
 	Metadata map[string]any `json:"metadata"`
 }
 
+// RefundedLeg is the API's RefundedLeg object. A leg of a refund, and the leg of the original whose money it
+// returned.
+type RefundedLeg struct {
+	// The position in the legs of the refund, from 0.
+	Leg int64 `json:"leg"`
+
+	// The offset of the original.
+	Offset int64 `json:"offset"`
+
+	// The position in the legs of the original, from 0.
+	OriginalLeg int64 `json:"originalLeg"`
+}
+
 // Delta is the API's Delta object. One of Put with Value, Delete, and Record.
 type Delta struct {
 	// Text. For bytes that are not UTF-8, the field with the suffix Base64 replaces it.
@@ -1057,8 +1145,17 @@ type Transaction struct {
 
 	Changed []AccountChange `json:"changed"`
 
-	// The transactions that this one reverses.
+	// The transactions of which this one left nothing to reverse.
 	Reverses []TransactionRef `json:"reverses"`
+
+	// The transactions that it refunded in part. Absent if there are none.
+	PartlyReverses []TransactionRef `json:"partlyReverses"`
+
+	// The refunds that it undid. Absent if there are none.
+	Reinstates []TransactionRef `json:"reinstates"`
+
+	// The legs of its refunds, except those of a whole reversal.
+	RefundedLegs []RefundedLeg `json:"refundedLegs"`
 
 	// The positions in Legs, from 0, of the forced postings. Absent if there are none.
 	ForcedLegs []int64 `json:"forcedLegs"`
@@ -1132,8 +1229,17 @@ type AccountTransaction struct {
 
 	Changed []AccountChange `json:"changed"`
 
-	// The transactions that this one reverses.
+	// The transactions of which this one left nothing to reverse.
 	Reverses []TransactionRef `json:"reverses"`
+
+	// The transactions that it refunded in part. Absent if there are none.
+	PartlyReverses []TransactionRef `json:"partlyReverses"`
+
+	// The refunds that it undid. Absent if there are none.
+	Reinstates []TransactionRef `json:"reinstates"`
+
+	// The legs of its refunds, except those of a whole reversal.
+	RefundedLegs []RefundedLeg `json:"refundedLegs"`
 
 	// The positions in Legs, from 0, of the forced postings. Absent if there are none.
 	ForcedLegs []int64 `json:"forcedLegs"`
@@ -1145,6 +1251,12 @@ type AccountTransaction struct {
 	Assets map[string]string `json:"assets"`
 
 	ReversedBy *TransactionRef `json:"reversedBy"`
+
+	// What each of Legs can still return. Absent if Key is hidden.
+	Reversible []Amount `json:"reversible"`
+
+	// The offsets of its last 512 refunds and their reinstatements. Absent if there is at most one whole reversal.
+	ReversalOffsets []int64 `json:"reversalOffsets"`
 
 	Declined *DeclinedAttempt `json:"declined"`
 

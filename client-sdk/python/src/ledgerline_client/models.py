@@ -239,7 +239,11 @@ class StatementLine:
     """The tags, including those inherited from a hold or an original. If the key is hidden, only those in
     `read_tags`."""
     reverses: list[TransactionRef]
-    """The transactions that this one reverses."""
+    """The transactions of which this one left nothing to reverse."""
+    partly_reverses: list[TransactionRef]
+    """The transactions that it refunded in part. Absent if there are none."""
+    reinstates: list[TransactionRef]
+    """The refunds that it undid. Absent if there are none."""
 
 
 def _decode_statement_line(json: Any) -> StatementLine:
@@ -256,6 +260,8 @@ def _decode_statement_line(json: Any) -> StatementLine:
         _values.decode_time(json["effectiveAt"]),
         json.get("tags") or {},
         [_decode_transaction_ref(item) for item in json["reverses"]],
+        [_decode_transaction_ref(item) for item in value] if (value := json.get("partlyReverses")) else [],
+        [_decode_transaction_ref(item) for item in value] if (value := json.get("reinstates")) else [],
     )
 
 
@@ -409,6 +415,26 @@ def _decode_account_change(json: Any) -> AccountChange:
 
 
 @dataclass(slots=True)
+class RefundedLeg:
+    """A leg of a refund, and the leg of the original whose money it returned."""
+
+    leg: int
+    """The position in the `legs` of the refund, from 0."""
+    offset: int
+    """The offset of the original."""
+    original_leg: int
+    """The position in the `legs` of the original, from 0."""
+
+
+def _decode_refunded_leg(json: Any) -> RefundedLeg:
+    return RefundedLeg(
+        json["leg"],
+        json["offset"],
+        json["originalLeg"],
+    )
+
+
+@dataclass(slots=True)
 class Delta:
     """One of `put` with `value`, `delete`, and `record`."""
 
@@ -476,7 +502,13 @@ class Transaction:
     """The name in the certificate of the gateway or proxy that acted for `caller`."""
     changed: list[AccountChange]
     reverses: list[TransactionRef]
-    """The transactions that this one reverses."""
+    """The transactions of which this one left nothing to reverse."""
+    partly_reverses: list[TransactionRef]
+    """The transactions that it refunded in part. Absent if there are none."""
+    reinstates: list[TransactionRef]
+    """The refunds that it undid. Absent if there are none."""
+    refunded_legs: list[RefundedLeg]
+    """The legs of its refunds, except those of a whole reversal."""
     forced_legs: list[int]
     """The positions in `legs`, from 0, of the forced postings. Absent if there are none."""
     closed_before: datetime | None
@@ -512,6 +544,9 @@ def _decode_transaction(json: Any) -> Transaction:
         json.get("via"),
         [_decode_account_change(item) for item in value] if (value := json.get("changed")) else [],
         [_decode_transaction_ref(item) for item in value] if (value := json.get("reverses")) else [],
+        [_decode_transaction_ref(item) for item in value] if (value := json.get("partlyReverses")) else [],
+        [_decode_transaction_ref(item) for item in value] if (value := json.get("reinstates")) else [],
+        [_decode_refunded_leg(item) for item in value] if (value := json.get("refundedLegs")) else [],
         json.get("forcedLegs") or [],
         None if (value := json.get("closedBefore")) is None else _values.decode_time(value),
         _values.decode_bytes(json, "data"),
@@ -573,7 +608,13 @@ class AccountTransaction:
     """The name in the certificate of the gateway or proxy that acted for `caller`."""
     changed: list[AccountChange]
     reverses: list[TransactionRef]
-    """The transactions that this one reverses."""
+    """The transactions of which this one left nothing to reverse."""
+    partly_reverses: list[TransactionRef]
+    """The transactions that it refunded in part. Absent if there are none."""
+    reinstates: list[TransactionRef]
+    """The refunds that it undid. Absent if there are none."""
+    refunded_legs: list[RefundedLeg]
+    """The legs of its refunds, except those of a whole reversal."""
     forced_legs: list[int]
     """The positions in `legs`, from 0, of the forced postings. Absent if there are none."""
     closed_before: datetime | None
@@ -581,6 +622,10 @@ class AccountTransaction:
     assets: dict[str, str]
     """The asset of each account in `legs` and `holds`, by id."""
     reversed_by: TransactionRef | None
+    reversible: list[int]
+    """What each of `legs` can still return. Absent if `key` is hidden."""
+    reversal_offsets: list[int]
+    """The offsets of its last 512 refunds and their reinstatements. Absent if there is at most one whole reversal."""
     declined: DeclinedAttempt | None
     data: bytes | None
     """Text. For bytes that are not UTF-8, the field with the suffix `Base64` replaces it."""
@@ -603,10 +648,15 @@ def _decode_account_transaction(json: Any) -> AccountTransaction:
         json.get("via"),
         [_decode_account_change(item) for item in value] if (value := json.get("changed")) else [],
         [_decode_transaction_ref(item) for item in value] if (value := json.get("reverses")) else [],
+        [_decode_transaction_ref(item) for item in value] if (value := json.get("partlyReverses")) else [],
+        [_decode_transaction_ref(item) for item in value] if (value := json.get("reinstates")) else [],
+        [_decode_refunded_leg(item) for item in value] if (value := json.get("refundedLegs")) else [],
         json.get("forcedLegs") or [],
         None if (value := json.get("closedBefore")) is None else _values.decode_time(value),
         json["assets"],
         None if (value := json.get("reversedBy")) is None else _decode_transaction_ref(value),
+        [int(item) for item in value] if (value := json.get("reversible")) else [],
+        json.get("reversalOffsets") or [],
         None if (value := json.get("declined")) is None else _decode_declined_attempt(value),
         _values.decode_bytes(json, "data"),
     )

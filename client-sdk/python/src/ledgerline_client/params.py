@@ -141,9 +141,28 @@ _encode_update_request = _values.object_encoder(
 )
 
 
+class _Source(TypedDict):
+    account: str
+    """The id of an account: 1 to 256 bytes of UTF-8."""
+
+
+class Source(_Source, total=False):
+    """An account from which a leg draws. It gives nothing while it is frozen or closed."""
+
+    at_most: int | None
+    """The most that it gives. Default: no limit."""
+    keep: int | None
+    """The available balance that it keeps, which may be negative. Its `min` applies too."""
+
+
+_encode_source = _values.object_encoder(
+    account=("account", str),
+    at_most=("atMost", _values.encode_amount),
+    keep=("keep", _values.encode_amount),
+)
+
+
 class _LegRequest(TypedDict):
-    from_: str
-    """The account to debit."""
     to: str
     """The account to credit."""
     amount: int
@@ -153,11 +172,19 @@ class _LegRequest(TypedDict):
 class LegRequest(_LegRequest, total=False):
     """A movement between two accounts with the same asset."""
 
+    from_: str | None
+    """The account to debit."""
     up_to: bool | None
     """Moves as much of `amount` as the limits allow, possibly zero."""
     force: bool | None
     """Ignores `min`, `max` and the status `frozen`, for money that has already moved elsewhere. It needs the role
     that changes limits, and is recorded in the audit log."""
+    sources: Sequence[Source] | None
+    """Instead of `from_`: up to 16 distinct accounts that give, in order, what is still needed. Each one that gives
+    something is posted as an ordinary leg."""
+    at_least: int | None
+    """With `up_to`, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or
+    1 with `sources`."""
 
 
 _encode_leg_request = _values.object_encoder(
@@ -166,11 +193,14 @@ _encode_leg_request = _values.object_encoder(
     amount=("amount", _values.encode_amount),
     up_to=("upTo", None),
     force=("force", None),
+    sources=("sources", _values.list_encoder(_encode_source)),
+    at_least=("atLeast", _values.encode_amount),
 )
 
 
 class TransferRequest(TypedDict, total=False):
-    """Either `from_`, `to` and `amount`, or `legs`, which apply atomically and in order."""
+    """Either `from_`, `to` and `amount`, or `legs`, which apply atomically and in order. `sources` can replace
+    `from_`."""
 
     from_: str | None
     """The account to debit."""
@@ -183,6 +213,12 @@ class TransferRequest(TypedDict, total=False):
     force: bool | None
     """Ignores `min`, `max` and the status `frozen`, for money that has already moved elsewhere. It needs the role
     that changes limits, and is recorded in the audit log."""
+    sources: Sequence[Source] | None
+    """Instead of `from_`: up to 16 distinct accounts that give, in order, what is still needed. Each one that gives
+    something is posted as an ordinary leg."""
+    at_least: int | None
+    """With `up_to`, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or
+    1 with `sources`."""
     legs: Sequence[LegRequest] | None
     type: str | None
     """The type of the transaction, 1 to 64 bytes. Default: `ledgerline.account.` and the operation."""
@@ -203,6 +239,8 @@ _encode_transfer_request = _values.object_encoder(
     amount=("amount", _values.encode_amount),
     up_to=("upTo", None),
     force=("force", None),
+    sources=("sources", _values.list_encoder(_encode_source)),
+    at_least=("atLeast", _values.encode_amount),
     legs=("legs", _values.list_encoder(_encode_leg_request)),
     type=("type", str),
     data=("data", _values.encode_bytes),
@@ -218,7 +256,8 @@ class _BatchTransfer(TypedDict):
 
 
 class BatchTransfer(_BatchTransfer, total=False):
-    """Either `from_`, `to` and `amount`, or `legs`, which apply atomically and in order."""
+    """Either `from_`, `to` and `amount`, or `legs`, which apply atomically and in order. `sources` can replace
+    `from_`."""
 
     from_: str | None
     """The account to debit."""
@@ -231,6 +270,12 @@ class BatchTransfer(_BatchTransfer, total=False):
     force: bool | None
     """Ignores `min`, `max` and the status `frozen`, for money that has already moved elsewhere. It needs the role
     that changes limits, and is recorded in the audit log."""
+    sources: Sequence[Source] | None
+    """Instead of `from_`: up to 16 distinct accounts that give, in order, what is still needed. Each one that gives
+    something is posted as an ordinary leg."""
+    at_least: int | None
+    """With `up_to`, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or
+    1 with `sources`."""
     legs: Sequence[LegRequest] | None
     type: str | None
     """The type of the transaction, 1 to 64 bytes. Default: `ledgerline.account.` and the operation."""
@@ -252,6 +297,8 @@ _encode_batch_transfer = _values.object_encoder(
     amount=("amount", _values.encode_amount),
     up_to=("upTo", None),
     force=("force", None),
+    sources=("sources", _values.list_encoder(_encode_source)),
+    at_least=("atLeast", _values.encode_amount),
     legs=("legs", _values.list_encoder(_encode_leg_request)),
     type=("type", str),
     data=("data", _values.encode_bytes),
@@ -423,6 +470,12 @@ class ReversalRequest(_ReversalRequest, total=False):
 
     force: bool | None
     """Posts every leg of the reversal with `force`."""
+    amount: int | None
+    """What the payers get back together, above zero. Every other leg returns its proportion."""
+    amounts: Sequence[int] | None
+    """Instead of `amount`: what each posted leg of the original returns, in their order. Not all may be zero."""
+    reinstate: bool | None
+    """Undoes the refund in `of`, with all its other legs. What it had returned can be refunded again."""
     type: str | None
     """The type of the transaction, 1 to 64 bytes. Default: `ledgerline.account.` and the operation."""
     data: str | bytes | None
@@ -439,6 +492,9 @@ class ReversalRequest(_ReversalRequest, total=False):
 _encode_reversal_request = _values.object_encoder(
     of=("of", _values.encode_key),
     force=("force", None),
+    amount=("amount", _values.encode_amount),
+    amounts=("amounts", _values.list_encoder(_values.encode_amount)),
+    reinstate=("reinstate", None),
     type=("type", str),
     data=("data", _values.encode_bytes),
     tags=("tags", _values.encode_tags),
@@ -476,7 +532,8 @@ _encode_update_operation = _values.object_encoder(
 
 
 class TransferOperation(TypedDict, total=False):
-    """Either `from_`, `to` and `amount`, or `legs`, which apply atomically and in order."""
+    """Either `from_`, `to` and `amount`, or `legs`, which apply atomically and in order. `sources` can replace
+    `from_`."""
 
     from_: str | None
     """The account to debit."""
@@ -489,6 +546,12 @@ class TransferOperation(TypedDict, total=False):
     force: bool | None
     """Ignores `min`, `max` and the status `frozen`, for money that has already moved elsewhere. It needs the role
     that changes limits, and is recorded in the audit log."""
+    sources: Sequence[Source] | None
+    """Instead of `from_`: up to 16 distinct accounts that give, in order, what is still needed. Each one that gives
+    something is posted as an ordinary leg."""
+    at_least: int | None
+    """With `up_to`, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or
+    1 with `sources`."""
     legs: Sequence[LegRequest] | None
 
 
@@ -498,6 +561,8 @@ _encode_transfer_operation = _values.object_encoder(
     amount=("amount", _values.encode_amount),
     up_to=("upTo", None),
     force=("force", None),
+    sources=("sources", _values.list_encoder(_encode_source)),
+    at_least=("atLeast", _values.encode_amount),
     legs=("legs", _values.list_encoder(_encode_leg_request)),
 )
 
@@ -602,15 +667,24 @@ class _ReverseOperation(TypedDict):
 
 
 class ReverseOperation(_ReverseOperation, total=False):
-    """The reversal of an earlier transaction."""
+    """The reversal of all or part of an earlier transaction. By default, it returns whatever is left."""
 
     force: bool | None
     """Posts every leg of the reversal with `force`."""
+    amount: int | None
+    """What the payers get back together, above zero. Every other leg returns its proportion."""
+    amounts: Sequence[int] | None
+    """Instead of `amount`: what each posted leg of the original returns, in their order. Not all may be zero."""
+    reinstate: bool | None
+    """Undoes the refund in `of`, with all its other legs. What it had returned can be refunded again."""
 
 
 _encode_reverse_operation = _values.object_encoder(
     of=("of", _values.encode_key),
     force=("force", None),
+    amount=("amount", _values.encode_amount),
+    amounts=("amounts", _values.list_encoder(_values.encode_amount)),
+    reinstate=("reinstate", None),
 )
 
 
