@@ -4,6 +4,7 @@ import { cp, readFile, writeFile } from 'node:fs/promises';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
 import { type CleanupScope, Cleanups, commandInProcess, READY_MS, temporaryDirectory } from './processes.ts';
+import { runProgram } from './released-programs.ts';
 
 /** Creates the data directory of the only node. */
 type Fill = (cluster: DevCluster) => Promise<void>;
@@ -13,11 +14,24 @@ export interface FixtureNode {
   readonly ledger: Ledgerline;
 }
 
-export async function startFixtureNode(scope: CleanupScope, fill: Fill): Promise<FixtureNode> {
+async function prepareNode(scope: CleanupScope): Promise<{ readonly cluster: DevCluster; readonly cleanups: Cleanups }> {
   const cleanups = new Cleanups();
   scope.after(() => cleanups.run());
   const cluster = await DevCluster.prepare({ nodes: 1, partitions: 1, basePort: 0, directory: await temporaryDirectory(cleanups) });
   cleanups.after(() => cluster.stop('SIGKILL'));
+  return { cluster, cleanups };
+}
+
+/** Restores `source` into a new cluster of one node, with the command `main`. Does not start it. */
+export async function restoredBy(scope: CleanupScope, main: string, source: string): Promise<DevCluster> {
+  const { cluster } = await prepareNode(scope);
+  const { code, text } = await runProgram(main, 'restore', source, '--config', cluster.configFile('n1'));
+  assert.equal(code, 0, text);
+  return cluster;
+}
+
+export async function startFixtureNode(scope: CleanupScope, fill: Fill): Promise<FixtureNode> {
+  const { cluster, cleanups } = await prepareNode(scope);
   await fill(cluster);
   cluster.startNode('n1');
   const ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, defaultDeadlineMs: READY_MS });
@@ -26,11 +40,11 @@ export async function startFixtureNode(scope: CleanupScope, fill: Fill): Promise
 }
 
 /** Verifies and restores a backup or an archive. */
-export function restoring(source: string): Fill {
+export function restoring(source: string, ...restoreFlags: string[]): Fill {
   return async (cluster) => {
     for (const command of [
       ['backup', 'verify', source],
-      ['restore', source, '--config', cluster.configFile('n1')],
+      ['restore', source, '--config', cluster.configFile('n1'), ...restoreFlags],
     ]) {
       const { code, out, err } = await commandInProcess(command);
       assert.equal(code, 0, out + err);
@@ -55,4 +69,9 @@ export function copying(fixture: string): Fill {
       JSON.stringify({ node: { id: 'n1', data: 'data' }, listen, cluster: { initialMembers: [member] } }),
     );
   };
+}
+
+/** Omits the files that LevelDB creates when it opens a store, and the key index of a backup, which is only its lock. */
+export function copyToFixture(source: string, target: string): Promise<void> {
+  return cp(source, target, { recursive: true, filter: (path) => !/\/(LOCK|LOG|LOG\.old|data-0001\/key-index)$/.test(path) });
 }

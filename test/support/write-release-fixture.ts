@@ -5,12 +5,13 @@
 // It needs PostgreSQL and LEDGERLINE_NEWER_NODE.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { appendFile, cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import http2 from 'node:http2';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { untilArchived } from '../processes/archive/progress.ts';
 import { drainConsumer, scopedAs, updateView } from './fixture-checkpoints.ts';
+import { copyToFixture } from './fixture-node.ts';
 import { type Deploy, FixtureSite } from './fixture-site.ts';
 import { commitMarker, deliverThrough, type RecordedDeliveries } from './fixture-webhooks.ts';
 import { checkFormat3History, writeFormat3History } from './format-3-history.ts';
@@ -24,8 +25,6 @@ import { runProgram } from './released-programs.ts';
 
 /** With the real limits, a pack needs 100 chunks, and stored balances need 20,000 transactions and a midnight. */
 const PACK_LIMITS = { chunksMin: 2, chunksMax: 2, blockEntries: 16, dayMs: 1, balancesTransactionsMin: 15 };
-/** LevelDB creates these files when it opens a store. The key index of a backup is only its lock. */
-const isContent = (path: string): boolean => !/\/(LOCK|LOG|LOG\.old|data-0001\/key-index)$/.test(path);
 const GRPC_HEADER_BYTES = 5;
 
 /** Collects the distinct gRPC messages of this process, as lines of the method, the direction and base64. */
@@ -67,7 +66,7 @@ function observed<F extends CallableFunction, Argument, Result>(target: F, onCal
 assert.equal(needs('PostgreSQL', 'a newer Node.js'), false);
 const fixture = `test/fixtures/release-${LAST_RELEASE}`;
 const { main, Ledgerline, directory } = await releasedVersion(LAST_RELEASE);
-const keep = (name: string, source: string) => cp(source, join(fixture, name), { recursive: true, filter: isContent });
+const keep = (name: string, source: string) => copyToFixture(source, join(fixture, name));
 
 async function succeeds(...args: string[]): Promise<void> {
   const { code, text } = await runProgram(main, ...args);

@@ -94,7 +94,7 @@ describe('a cluster whose archive.url has changed', () => {
     const { gaps, earlierArchives } = JSON.parse(await succeeds(['backup', 'verify', ...words, '-o', 'json']));
     assert.deepEqual([gaps, earlierArchives], [[], [urlOf('A')]]);
     const { ledger } = await recover(context, 'from-archive', { words });
-    assert.equal(await ledger.clusterFormat(), has('the release history') ? 2 : 4);
+    assert.equal(await ledger.clusterFormat(), has('the release history') ? 2 : 5);
   });
 
   test('is restored from an online backup, and again from an online backup of the restored cluster', async (context) => {

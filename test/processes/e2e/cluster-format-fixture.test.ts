@@ -3,6 +3,7 @@
 // snapshot, and one more transfer. Those of format 3 have the history of format-3-history.ts, as does
 // release-f47f8a6, which version 0.3.0 wrote together with an archive and the messages of its client. Those of
 // format 4 have the history of format-4-history.ts. The fixtures of 0.4.0 and later releases have both histories.
+// write-format-fixture.ts wrote those of format 5.
 
 import assert from 'node:assert/strict';
 import { cp, readFile } from 'node:fs/promises';
@@ -15,6 +16,7 @@ import * as tailCodec from '../../../rpc/protocol/tail-codec.ts';
 import { copying, type FixtureNode, restoring, startFixtureNode } from '../../support/fixture-node.ts';
 import { checkFormat3History } from '../../support/format-3-history.ts';
 import { checkFormat4History, FORMAT_4_GRANTS } from '../../support/format-4-history.ts';
+import { checkFormat5History, checkRefundsInParts } from '../../support/format-5-history.ts';
 import { temporaryDirectory } from '../../support/processes.ts';
 import { decodeSubmitRequest } from '../../support/submit-request.ts';
 
@@ -28,6 +30,7 @@ const FORMATS: readonly Fixture[] = [
   { path: 'test/fixtures/cluster-format-2', format: 2, check: checkFormat2History },
   { path: 'test/fixtures/cluster-format-3', format: 3, check: (ledger) => checkFormat3History(ledger) },
   { path: 'test/fixtures/cluster-format-4', format: 4, check: checkFormat4History },
+  { path: 'test/fixtures/cluster-format-5', format: 5, check: checkFormat5History },
 ];
 const RELEASES: Readonly<Record<string, Fixture>> = {
   '0.3.0': { path: 'test/fixtures/release-f47f8a6', format: 3, check: (ledger) => checkFormat3History(ledger) },
@@ -67,6 +70,26 @@ for (const fixture of [...FORMATS, ...Object.values(RELEASES)]) {
 
   test(`the backup of ${path} is verified and restored`, async (context) =>
     checkNode(fixture, await startFixtureNode(context, restoring(`${path}/backup`))));
+}
+
+/** A payment and, if the fixture has one, a reversal, which the version of the fixture logged. */
+const PAYMENTS = [
+  { path: 'test/fixtures/cluster-format-2', of: 'order', amounts: [100n], reversal: 'refund' },
+  { path: 'test/fixtures/cluster-format-3', of: 'card:part', amounts: [10n] },
+  { path: 'test/fixtures/release-f47f8a6', of: 'row:anonymous:1', amounts: [5n, 1n] },
+  { path: 'test/fixtures/release-2f08052', of: 'card:clearing', amounts: [60n] },
+  { path: 'test/fixtures/release-e106efe', of: 'row:till:1', amounts: [5n, 1n] },
+];
+
+for (const { path, of, amounts, reversal } of PAYMENTS) {
+  test(`after finalization, a payment of ${path} is refunded in parts and reinstated`, async (context) => {
+    const { ledger } = await startFixtureNode(context, copying(path));
+    const accounts = ledger.accounts();
+    await assert.rejects(accounts.reverse({ key: 'part', of, amount: 2n }), { code: 'NOT_FINALIZED' });
+    await ledger.finalizeUpgrade();
+    if (reversal !== undefined) await accounts.reverse({ key: 'undone', of: reversal, reinstate: true });
+    await checkRefundsInParts(accounts, of, amounts);
+  });
 }
 
 for (const [version, fixture] of Object.entries(RELEASES)) {

@@ -204,12 +204,12 @@ test('finalize needs every member, survives failover, and locks out a release', 
   );
 
   await context.test('it uses no offset, is audited, and can be repeated', async () => {
-    assert.deepEqual(await commands.json('upgrade', 'finalize'), { format: 4, changed: true, pending: [] });
-    assert.deepEqual(await ledger.finalizeUpgrade(), { format: 4, changed: false, pending: [] });
+    assert.deepEqual(await commands.json('upgrade', 'finalize'), { format: 5, changed: true, pending: [] });
+    assert.deepEqual(await ledger.finalizeUpgrade(), { format: 5, changed: false, pending: [] });
     assert.deepEqual([await ledger.committedOffset(), (await ledger.status()).isUpgradePending], [0, undefined]);
     assert.match(
       (await commands.run('upgrade', 'finalize')).out,
-      /^upgrade these tools to 0\.3\.0 .*restore.*receipt.*\n.*restore and log need 0\.4\.0/m,
+      /^upgrade these tools to 0\.3\.0 .*restore.*receipt.*\n.*restore and log need 0\.6\.0/m,
     );
     const audits = () => Promise.all(cluster.ids().map((id) => readFile(join(scratch, `${id}.audit`), 'utf8')));
     await until('it is audited', async () => /"event":"finalize-upgrade".*"outcome":"done"/.test((await audits()).join()));
@@ -224,7 +224,7 @@ test('finalize needs every member, survives failover, and locks out a release', 
     const leader = await leaderOf(cluster);
     await cluster.kill(leader);
     for (const partition of [1, 2]) await ledger.accounts({ partition }).transfer({ key: 'k', from: 'bank', to: 'alice', amount: 5n });
-    assert.deepEqual(await ledger.finalizeUpgrade(), { format: 4, changed: false, pending: [leader] });
+    assert.deepEqual(await ledger.finalizeUpgrade(), { format: 5, changed: false, pending: [leader] });
     cluster.startNode(leader);
     await ready(cluster, { everyNode: true });
   });
@@ -232,9 +232,9 @@ test('finalize needs every member, survives failover, and locks out a release', 
   await context.test('an empty node of a release cannot be added, and one of this version gets the format', async () => {
     install('n5', previous);
     const { peer, client } = await cluster.startJoining('n5');
-    await untilLogged(cluster, 'n5', /the cluster has format 4, which needs version 0\.4\.0 or later/);
+    await untilLogged(cluster, 'n5', /the cluster has format 5, which needs version 0\.6\.0 or later/);
     const add = ['members', 'add', 'n5', '--peer', peer, '--client', client];
-    assert.match((await commands.run(...add)).err, /runs a version that cannot use cluster format 4: upgrade it/);
+    assert.match((await commands.run(...add)).err, /runs a version that cannot use cluster format 5: upgrade it/);
     assert.equal((await readdir(cluster.dataDirectory('n5'))).includes('genesis'), false);
     await restart('n5', MAIN);
     await until('n5 is added', async () => (await commands.run(...add)).code === 0, READY_MS);
@@ -247,7 +247,7 @@ test('finalize needs every member, survives failover, and locks out a release', 
     await cp(join(scratch, 'old-n3'), cluster.dataDirectory('n3'), { recursive: true });
     install('n3', released.main);
     cluster.startNode('n3');
-    await untilLogged(cluster, 'n3', /"peer-refused-us".*the cluster has format 4/);
+    await untilLogged(cluster, 'n3', /"peer-refused-us".*the cluster has format 5/);
     await ledger.accounts().transfer({ key: 'later', from: 'bank', to: 'alice', amount: 1n });
     await cluster.kill('n3', 'SIGTERM');
     const stats = JSON.parse((await commandInProcess(['log', 'stats', cluster.dataDirectory('n3'), '-o', 'json'])).out);
@@ -312,7 +312,7 @@ test('released programs refuse data of a later format by version, and never repo
   const refuses = async (main: string, ...args: string[]): Promise<void> => {
     const { code, text } = await runProgram(main, ...args);
     assert.equal(code, 1, `${args}: ${text}`);
-    assert.match(text, /VERSION: .* has format 4/, `${args}: ${text}`);
+    assert.match(text, /VERSION: .* has format 5/, `${args}: ${text}`);
     assert.doesNotMatch(text, /corrupt|damage/i, `${args}: ${text}`);
   };
   for (const main of [first, second, third]) {
@@ -341,7 +341,7 @@ test('released programs refuse data of a later format by version, and never repo
   assert.deepEqual(await digestsIn(data), digestsOfNode);
 
   assert.equal((await commandInProcess(['backup', 'save', fromData, '--from-data', data])).code, 0);
-  assert.deepEqual(await Promise.all([before, byRelease, backup, fromData].map(manifestVersion)), [1, 1, 4, 4]);
+  assert.deepEqual(await Promise.all([before, byRelease, backup, fromData].map(manifestVersion)), [1, 1, 5, 5]);
   await using old = await restored(context, before);
   await assert.rejects(old.accounts().open(ACCOUNTS), { code: 'NOT_FINALIZED' });
   for (const path of [backup, byRelease]) {

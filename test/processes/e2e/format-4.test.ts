@@ -2,16 +2,16 @@
 import assert from 'node:assert/strict';
 import { appendFile, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { Ledgerline, verifyReceipt } from '@ledgerline/client';
-import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { listOf } from '../../support/account-history.ts';
 import { linesSinceStart } from '../../support/file-damage.ts';
+import { restoredBy } from '../../support/fixture-node.ts';
 import { checkFormat3History, writeFormat3History } from '../../support/format-3-history.ts';
 import { checkFormat4History, FORMAT_4_GRANTS, writeFormat4History } from '../../support/format-4-history.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { Cleanups, commandInProcess, commandsOf, MAIN, READY_MS, ready, temporaryDirectory, until } from '../../support/processes.ts';
+import { commandInProcess, commandsOf, MAIN, READY_MS, ready, temporaryDirectory, until } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
 import { digestsIn, runProgram } from '../../support/released-programs.ts';
 import { startUpgradedCluster } from '../../support/upgraded-cluster.ts';
@@ -28,17 +28,6 @@ async function checkNotFinalized(ledger: Ledgerline, why: string): Promise<void>
     await assert.rejects(call, { code: 'NOT_FINALIZED', outcome: 'none', message, hint: /ledgerline upgrade finalize/ });
   }
   assert.equal(await ledger.clusterFormat(), 3);
-}
-
-/** Restores `source` into a new cluster of one node, with the command `main`. Does not start it. */
-async function restored(context: TestContext, main: string, source: string): Promise<DevCluster> {
-  const cleanups = new Cleanups();
-  context.after(() => cleanups.run());
-  const cluster = await DevCluster.prepare({ nodes: 1, partitions: 1, basePort: 0, directory: await temporaryDirectory(cleanups) });
-  cleanups.after(() => cluster.stop('SIGKILL'));
-  const { code, text } = await runProgram(main, 'restore', source, '--config', cluster.configFile('n1'));
-  assert.equal(code, 0, text);
-  return cluster;
 }
 
 test('a cluster of 0.3.0 keeps its features and can be rolled back, until it is finalized to format 4', { skip }, async (context) => {
@@ -78,7 +67,8 @@ test('a cluster of 0.3.0 keeps its features and can be rolled back, until it is 
   });
 
   await context.test('in format 4, both clients recognize the retry of a grant without new fields', async () => {
-    assert.deepEqual(await commands.json('upgrade', 'finalize'), { format: 4, changed: true, pending: [] });
+    await using finalizer = await (await releasedVersion('2f08052')).Ledgerline.connect(cluster.url, PATIENT);
+    assert.deepEqual(await finalizer.finalizeUpgrade(), { format: 4, changed: true, pending: [] });
     const empty = { ...PLAIN_GRANT, readTags: [], readKeys: [], holdsMax: undefined };
     assert.equal((await ledger.accounts().grant({ key: 'by-release', ...empty })).duplicate, true);
     await assert.rejects(ledger.accounts().grant({ key: 'by-release', ...empty, holdsMax: 0 }), { code: 'KEY_REUSED' });
@@ -131,7 +121,7 @@ test('a cluster of 0.3.0 keeps its features and can be rolled back, until it is 
   await context.test('a backup that 0.3.0 saved is complete, stops its node, and makes this version adopt format 4', async (inner) => {
     assert.equal(JSON.parse(await readFile(join(byRelease, 'manifest.json'), 'utf8')).version, 3);
     assert.match((await commandInProcess(['backup', 'verify', byRelease])).out, /^sound/m);
-    const copy = await restored(inner, released.main, byRelease);
+    const copy = await restoredBy(inner, released.main, byRelease);
     const { code, text } = await runProgram(released.main, 'serve', '--config', copy.configFile('n1'));
     assert.equal(code, 1, text);
     assert.match(text, /posting kind 17 is known/);

@@ -1,4 +1,4 @@
-// The offline tools of the releases, on a data directory and on backups of format 4 that have transfer rows, many keys
+// The offline tools of the releases, on a data directory and on backups of format 5 that have transfer rows, many keys
 // and a compacted log. cluster-format.test.ts covers how a cluster gets that format.
 import assert from 'node:assert/strict';
 import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
@@ -30,7 +30,7 @@ async function expectRun(main: string, args: readonly string[], code: number, wo
   assert.doesNotMatch(result.text, DAMAGE, `${args}: ${result.text}`);
 }
 
-test('released tools neither report damage in a compacted ledger of format 4, nor change it', { skip }, async (context) => {
+test('released tools neither report damage in a compacted ledger of format 5, nor change it', { skip }, async (context) => {
   const cluster = await startCluster(context, { nodes: 1, storage: { retention: 'snapshot', snapshotInterval: '64KiB' } });
   const scratch = await temporaryDirectory(context);
   const [data, backup, config] = [join(scratch, 'data'), join(scratch, 'backup'), join(scratch, 'node.yaml')];

@@ -152,7 +152,7 @@ async function checkVersions({ programs }: World, ledger: Ledgerline): Promise<v
 }
 
 /** It needs the newest format. */
-const GRANT = { key: 'grant', name: 'support', readKeys: ['pay:'] };
+const GRANT = { key: 'grant', name: 'support', keyPrefix: 'support:', reverseKeys: ['pay:'] };
 const ACCOUNT = { id: 'alice', asset: 'EUR/2' };
 /** The load generators use partitions 1 and 2, and check every offset in them. */
 const ACCOUNTS_PARTITION = 3;
@@ -160,9 +160,9 @@ const ACCOUNTS_PARTITION = 3;
 /** After a rollback: finalize is refused until every node is upgraded again, and then enables the new features. */
 async function upgradeForGood(world: World, ledger: Ledgerline): Promise<void> {
   const { cluster, programs, finalize } = world;
-  const hasAccounts = world.released.version === '0.3.0';
+  const hasAccounts = releasesFrom('f47f8a6').includes(world.commit);
   if (hasAccounts) {
-    // With only nodes of 0.3.0 there is nothing to finalize, so one is upgraded first.
+    // With only nodes of such a release there is nothing to finalize, so one is upgraded first.
     const [first = ''] = cluster.ids();
     programs.set(first, MAIN);
     await restart(world, first, 'SIGTERM');
@@ -178,18 +178,6 @@ async function upgradeForGood(world: World, ledger: Ledgerline): Promise<void> {
   assert.equal((await accounts.grant(GRANT, { deadlineMs: READY_MS })).duplicate, false);
   assert.deepEqual((await accounts.open(ACCOUNT, { deadlineMs: READY_MS })).created, [ACCOUNT.id]);
   await ready(cluster, { everyNode: true });
-}
-
-/** After a rollback to a release with the newest format: its features work throughout, and finalize changes nothing. */
-async function upgradeWithinFormat(world: World, ledger: Ledgerline): Promise<void> {
-  const accounts = ledger.accounts({ partition: ACCOUNTS_PARTITION });
-  const options = { deadlineMs: READY_MS };
-  const { offset } = await accounts.grant(GRANT, options);
-  await changeAll(world, ledger, MAIN);
-  const retry = await accounts.grant(GRANT, options);
-  assert.deepEqual([retry.duplicate, retry.offset], [true, offset]);
-  await world.finalize(0);
-  assert.equal(await ledger.clusterFormat(options), 4);
 }
 
 async function play(world: World): Promise<void> {
@@ -211,7 +199,7 @@ async function play(world: World): Promise<void> {
       for (const load of loads) await load.more(10);
     }
   } while (performance.now() < end);
-  await (releasesFrom('2f08052').includes(world.commit) ? upgradeWithinFormat : upgradeForGood)(world, ledger);
+  await upgradeForGood(world, ledger);
   for (const load of loads) await load.more(10);
   for (const load of loads) await load.stop();
 

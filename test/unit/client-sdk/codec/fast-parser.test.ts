@@ -84,7 +84,7 @@ test('the fast parser accepts only what the general parser accepts, and returns 
     const general = canonicalSubmission(bytes, LIMITS);
     assert.deepEqual(
       [
-        operations.map((leg) => ({ force: false, ...leg })),
+        operations.map((leg) => ({ force: false, sources: undefined, atLeast: undefined, ...leg })),
         annotations,
         envelope.commitBefore,
         hex(envelope.bytes),

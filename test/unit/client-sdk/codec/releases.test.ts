@@ -17,14 +17,15 @@ import { bytes, key, maybe, record, text, transaction, uint, uint32 } from './ar
 const current = { ...protocol, ...submitCodec, ...tailCodec, decodeSubmitRequest };
 const SAMPLES = { seed: 1, numRuns: 150 };
 type Fields = Readonly<Record<string, unknown>>;
+const REFUND_FIELDS = { reverseKeys: [], partlyReverses: [], reinstates: [], reversible: [], reversalOffsets: [] };
 /**
  * These releases must decode the same values as this build, apart from the listed fields, which they lack. Each field
  * has the value that this build decodes if it is not set.
  */
 const ADDED_FIELDS: Readonly<Record<string, Fields>> = {
-  f47f8a6: { readTags: [], readKeys: [], holdsMax: undefined },
-  '2f08052': {},
-  [LAST_RELEASE]: {},
+  f47f8a6: { readTags: [], readKeys: [], holdsMax: undefined, ...REFUND_FIELDS },
+  '2f08052': REFUND_FIELDS,
+  [LAST_RELEASE]: REFUND_FIELDS,
 };
 
 /** Deletes the added fields from a decoded value, unless they are set, which no message of a release can cause. */

@@ -138,10 +138,12 @@ test('an archive has cluster format 2 until it is raised, and a later format is 
   assert.deepEqual([await archive.clusterFormat(), (await site.store.list('')).objects], [2, ['archive.json']]);
   await Promise.all([archive.raiseFormat(3), archive.raiseFormat(3)]);
   assert.deepEqual([await archive.clusterFormat(), (await site.store.list('')).objects], [3, ['archive.json', 'cluster-format-3']]);
-  await archive.raiseFormat(4);
-  assert.equal(await archive.clusterFormat(), 4);
-  await site.store.create('cluster-format-5', Uint8Array.of(0));
-  await refused(archive.clusterFormat(), 'VERSION', /cluster format 5/);
+  for (const format of [4, 5] as const) {
+    await archive.raiseFormat(format);
+    assert.equal(await archive.clusterFormat(), format);
+  }
+  await site.store.create('cluster-format-6', Uint8Array.of(0));
+  await refused(archive.clusterFormat(), 'VERSION', /cluster format 6/);
 });
 
 test('checkIdentity detects a deleted, changed or replaced identity', async (t) => {

@@ -119,8 +119,8 @@ describe('the LevelDB key index', () => {
     const path = `${directory}/later`;
     await (await openLevelKeyIndex(path)).close();
     await tamper(path, async (store) => {
-      // CRC-32 over the key 0,0 and the number 5.
-      await store.put(Uint8Array.of(0, 0), Uint8Array.of(5, 0, 0, 0, 0, 0, 0, 0, 18, 102, 106, 171));
+      // CRC-32 over the key 0,0 and the number 6.
+      await store.put(Uint8Array.of(0, 0), Uint8Array.of(6, 0, 0, 0, 0, 0, 0, 0, 241, 97, 229, 37));
     });
     await rejectsWith(openLevelKeyIndex(path), 'VERSION');
   });

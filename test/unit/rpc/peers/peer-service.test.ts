@@ -153,13 +153,25 @@ test('the handshake of format 3 keeps its bytes, and refuses the ranges of 0.2.0
 
 test('the handshake of format 4 keeps its bytes, and refuses 0.3.0, which format 3 accepts', () => {
   const format = new MemoryFormat(4);
-  const start = { ...START, hello: { ...HELLO, ...protocolsOf(format) } };
+  const start = { ...START, hello: { ...HELLO, protocolMin: 4, protocolMax: 4 } };
   const bytes = readFileSync('test/fixtures/cluster-format-4/handshake');
   assert.deepEqual([decodeStreamStart(bytes), encodeStreamStart(start)], [start, bytes]);
   for (const protocolMin of [1, 2, 3]) {
     const range = { protocolMin, protocolMax: 3 };
     assert.match(protocolRefusal(range, format)?.detail ?? '', /^the cluster has format 4, which needs version 0\.4\.0 or later/);
     assert.equal(protocolRefusal(range, new MemoryFormat(3)), undefined);
+  }
+});
+
+test('the handshake of format 5 keeps its bytes, and refuses 0.5.0, which format 4 accepts', () => {
+  const format = new MemoryFormat(5);
+  const start = { ...START, hello: { ...HELLO, ...protocolsOf(format) } };
+  const bytes = readFileSync('test/fixtures/cluster-format-5/handshake');
+  assert.deepEqual([decodeStreamStart(bytes), encodeStreamStart(start)], [start, bytes]);
+  for (const protocolMin of [1, 2, 3, 4]) {
+    const range = { protocolMin, protocolMax: 4 };
+    assert.match(protocolRefusal(range, format)?.detail ?? '', /^the cluster has format 5, which needs version 0\.6\.0 or later/);
+    assert.equal(protocolRefusal(range, new MemoryFormat(4)), undefined);
   }
 });
 
