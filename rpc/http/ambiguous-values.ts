@@ -11,9 +11,12 @@ export interface Ambiguity {
 }
 
 /** Matches every body with an ambiguous value, and few others. */
-const CANDIDATE = /:\s*(?:-?\d+[.eE]|null)/;
-/** A string, with the colon and the start of a suspect value if it is the name of a member; or a bracket. */
-const TOKENS = new RegExp(String.raw`(${JSON_STRING.source})(?:\s*:\s*(-?\d+[.eE]|null|\{)?)?|[{}]`, 'g');
+const CANDIDATE = /[:,[]\s*(?:-?\d+[.eE]|null)/;
+/**
+ * A string, with the colon and the start of a suspect value if it is the name of a member; a bracket; or the point or
+ * exponent of a number in a list.
+ */
+const TOKENS = new RegExp(String.raw`(${JSON_STRING.source})(?:\s*:\s*(-?\d+[.eE]|null|[{[])?)?|[{}\]]|\d[.eE]`, 'g');
 
 /** Longer than the name of any field. */
 const NAME_LENGTH_MAX = 32;
@@ -25,6 +28,7 @@ const NAME_LENGTH_MAX = 32;
 export function findAmbiguity(text: string): Ambiguity | undefined {
   if (!CANDIDATE.test(text)) return undefined;
   let metadataDepth = 0;
+  let isInAmounts = false;
   for (const [token, quotedName, value] of text.matchAll(TOKENS)) {
     if (metadataDepth > 0) {
       if (token === '{' || value === '{') metadataDepth++;
@@ -32,9 +36,11 @@ export function findAmbiguity(text: string): Ambiguity | undefined {
     } else if (quotedName !== undefined && value !== undefined) {
       const name: string = JSON.parse(quotedName);
       if (value === '{') metadataDepth = name === 'metadata' ? 1 : 0;
+      else if (value === '[') isInAmounts = name === 'amounts';
       else if (value !== 'null' && name.length <= NAME_LENGTH_MAX) return decimalNumber(name);
       else if (name === 'min' || name === 'max') return nullLimit(name);
-    }
+    } else if (token === ']') isInAmounts = false;
+    else if (isInAmounts && /^\d/.test(token)) return decimalNumber('amounts[]');
   }
   return undefined;
 }

@@ -1,7 +1,7 @@
 // The hints of SDK errors for HTTP callers, who have routes and headers instead of methods and options. A hint follows
 // from the code and the fields of the error. The SDK's own hint is used where it names nothing of the SDK.
 import type { AccountDeclineReason, ErrorCode, LedgerlineError } from '@ledgerline/client';
-import { ABSENT_PART_HINT, EARLIER_ATTEMPT, keyReusedHint } from '@ledgerline/client/internal';
+import { ABSENT_PART_HINT, EARLIER_ATTEMPT, keyReusedHint, REFUND_HINT } from '@ledgerline/client/internal';
 import type { Role } from '../roles.ts';
 
 export const RETRY_WRITE =
@@ -25,6 +25,8 @@ export const KEY_HINTS: RouteHints = {
   INVALID: ({ key }) => key && 'specify the partition. Do not submit the transaction again under another key',
 };
 
+const CORRECT_REFUND =
+  'send one of `amount`, `amounts` with an entry for each posted leg of the original, and `reinstate`, or none to return the rest';
 const UPDATE = '`PATCH /v1/accounts/{id}`';
 const TRANSFER = '`POST /v1/transfers`';
 const AFTER_HOLD = `place a new hold, use ${TRANSFER}, or capture a late clearing with {"excess": "forced"}`;
@@ -46,7 +48,7 @@ function declineAdvice(reason: AccountDeclineReason | undefined, partition: numb
     case 'CONDITION_FAILED':
       return 'compare `GET /v1/accounts/{id}` with the `require` at the index in `operation`';
     case 'HOLD_CAPTURED':
-      return 'to return the money, reverse the capture with `POST /v1/reversals`, or transfer it back';
+      return 'to return all or part of the money, reverse the capture with `POST /v1/reversals`';
     case 'HOLD_RELEASED':
       return AFTER_HOLD;
     case 'HOLD_EXPIRED':
@@ -56,13 +58,17 @@ function declineAdvice(reason: AccountDeclineReason | undefined, partition: numb
     case 'ALREADY_REVERSED':
       return 'nothing of it is left to return: its `reversedBy` names the transaction that reversed it';
     case 'EXCEEDS_ORIGINAL':
-      return 'read the `reversible` of the original, or omit the amount to return the rest';
+      return '`reversible` in `GET /v1/account-transactions/{key}` shows what is left: lower `amount` or `amounts`, or omit them to return the rest';
     default:
       return undefined;
   }
 }
 
-function generalHint({ code, reason, declined, offset }: LedgerlineError, partition: number): string | undefined {
+export function invalidHint(sdkHint: string): string {
+  return sdkHint.startsWith(REFUND_HINT) ? CORRECT_REFUND : CORRECT_REQUEST;
+}
+
+function generalHint({ code, reason, declined, offset, hint }: LedgerlineError, partition: number): string | undefined {
   const query = partition === 1 ? '' : `?partition=${partition}`;
   switch (code) {
     case 'DECLINED': {
@@ -75,7 +81,7 @@ function generalHint({ code, reason, declined, offset }: LedgerlineError, partit
     case 'COMPACTED':
       return `the log begins at \`offset\` on this node: start from the state, \`GET /v1/state${query}\`, and read the log after it`;
     case 'INVALID':
-      return CORRECT_REQUEST;
+      return invalidHint(hint);
     case 'FORBIDDEN':
       return 'use a token or a certificate with the role admin, or ask the operator to check the permissions of writers and of the gateway';
     case 'TOO_LATE':

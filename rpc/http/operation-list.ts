@@ -3,6 +3,7 @@ import { type AccountOperations, LedgerlineError, type OpenTransaction, type Sub
 import { z } from 'zod';
 import { ACCOUNT_OPERATIONS_MAX, OPERATIONS, type OperationKind } from '#protocol';
 import { list } from './fields.ts';
+import { invalidHint } from './hints.ts';
 import { checkTransfer, NewAccount, operationShape, TRANSFER_DOC, transferShape } from './operation-schemas.ts';
 import { OPERATION_INDEX, Problem } from './problem.ts';
 import type { Call } from './route.ts';
@@ -42,7 +43,11 @@ function add(transaction: AccountOperations, operation: Operation, at: number): 
     for (const [name, input] of Object.entries(operation)) transaction[name as keyof Operation](input as never);
   } catch (error) {
     if (!(error instanceof Problem) && !LedgerlineError.is(error)) throw error;
-    throw new Problem('INVALID', `\`operations[${at}]\`: ${error.message}`, error instanceof Problem ? error : {});
+    throw new Problem(
+      'INVALID',
+      `\`operations[${at}]\`: ${error.message}`,
+      error instanceof Problem ? error : { hint: invalidHint(error.hint) },
+    );
   }
 }
 

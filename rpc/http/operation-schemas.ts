@@ -33,6 +33,13 @@ function keyOf(given: z.infer<typeof key>): AccountKey {
   return 'base64' in given ? Buffer.from(given.base64, 'base64') : { generated: Buffer.from(given.generated, 'hex') };
 }
 
+/** Some generated clients send `[]` for an unset list. Reading it as absent could turn a partial refund into a full one. */
+function nonEmptyList(item: z.ZodType, max: number): z.ZodType {
+  return list(item, max)
+    .refine((items) => items.length > 0, 'is empty: send at least one element, or omit the field')
+    .meta({ minItems: 1 });
+}
+
 function valueSchema(field: FieldDescription): z.ZodType {
   const { doc, httpDoc = doc } = field;
   const described = <Schema extends z.ZodType>(schema: Schema): Schema => (httpDoc === null ? schema : schema.describe(httpDoc));
@@ -54,9 +61,9 @@ function valueSchema(field: FieldDescription): z.ZodType {
     case 'amount':
       return described(amount);
     case 'amounts':
-      return described(list(amount, COUNT_MAX));
+      return described(nonEmptyList(amount, COUNT_MAX));
     case 'sources':
-      return described(list(source, LEG_SOURCES_MAX));
+      return described(nonEmptyList(source, LEG_SOURCES_MAX));
     case 'signedAmount':
       return described(signedAmount);
     case 'bounds':
@@ -91,7 +98,7 @@ export const NewAccount = z
 
 const LegRequest = z
   .strictObject(operationShape<Partial<AccountLegInput & AccountSourcedLeg>>('leg'))
-  .meta({ id: 'LegRequest', description: 'A movement between two accounts with the same asset.' });
+  .meta({ id: 'LegRequest', description: 'A movement between two accounts with the same asset. It has either `from` or `sources`.' });
 export const transferShape = { ...LegRequest.partial().shape, legs: list(LegRequest, COUNT_MAX).optional() };
 export const TRANSFER_DOC =
   'Either `from`, `to` and `amount`, or `legs`, which apply atomically and in order. `sources` can replace `from`.';
@@ -102,8 +109,11 @@ const LEG_FIELDS = LegRequest.keyof().exclude(['force']).options;
 export function checkTransfer(body: z.infer<z.ZodObject<typeof transferShape>>): void {
   const { sources, from = sources, to, amount, legs } = body;
   if (legs === undefined && from !== undefined && to !== undefined && amount !== undefined) return;
+  const incomplete = legs?.findIndex((leg) => (leg.from ?? leg.sources) === undefined) ?? -1;
+  if (incomplete >= 0)
+    throw new Problem('INVALID', `the field \`legs[${incomplete}].from\` is missing`, { hint: 'give each leg `from` or `sources`' });
   if (legs !== undefined && LEG_FIELDS.every((name) => body[name] === undefined)) return;
   const missing = from === undefined ? 'from' : to === undefined ? 'to' : 'amount';
   const detail = legs === undefined ? `the field \`${missing}\` is missing` : 'the transfer has both `legs` and the fields of a single leg';
-  throw new Problem('INVALID', detail, { hint: 'send either `from`, `to` and `amount`, or `legs`' });
+  throw new Problem('INVALID', detail, { hint: 'send either `from`, `to` and `amount`, or `legs`. `sources` can replace `from`' });
 }

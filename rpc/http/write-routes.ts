@@ -322,7 +322,11 @@ export const WRITE_ROUTES: readonly Route[] = [
     description: 'Ends a hold and frees its remaining amount.',
   }),
   route({
-    ...operationRoute('reverse', { id: 'ReversalRequest', description: 'A transaction to reverse.' }, datedContent),
+    ...operationRoute(
+      'reverse',
+      { id: 'ReversalRequest', description: 'A refund. Without `amount`, `amounts` or `reinstate`, it returns all that is left.' },
+      datedContent,
+    ),
     path: '/v1/reversals',
     summary: 'Reverse a transaction',
     description: 'Returns all or part of an earlier transaction, or undoes a refund. No leg ever returns more than it moved.',
@@ -348,7 +352,10 @@ export const WRITE_ROUTES: readonly Route[] = [
     description:
       'Commits account operations atomically with opaque data, or with deltas that change the key-value state. A scoped caller must send `operations`, and cannot use `deltas` or `locks`.',
     body: TransactionRequest,
-    hints: { COMPACTED: 'replace the `reverse` or the late `capture` with a `transfer`, under the same key: a new key could pay twice' },
+    hints: {
+      COMPACTED:
+        'replace the `reverse` or the late `capture` with a `transfer`, less any earlier refunds, under the same key: a new key could pay twice',
+    },
     handle: async (ledger, { query, body, key, options }) => {
       const { type, seen, header, tags, effectiveAt, commitBefore, operations } = body;
       const parts = { data: bytesField(body, 'data'), deltas: body.deltas && deltasOf(body.deltas), locks: body.locks?.map(lockOf) };

@@ -365,3 +365,22 @@ test('the status has no digest for a scoped caller, even after another caller ha
   assert.equal(await digestFor('stranger'), '');
   assert.deepEqual(await ok('stranger', 'GET /v1/caller'), { name: 'stranger', role: 'scoped' });
 });
+
+test('`reverseKeys` allows the refund of an amount, and reveals neither balances nor other keys', async () => {
+  await ok('finance', 'PUT /v1/grants/cards', { key: 'grant-refunds', body: { keyPrefix: 'card:', reverseKeys: ['sale:'] } });
+  const { grants } = await ok('finance', 'GET /v1/grants');
+  assert.deepEqual(grants.find(({ name }: Received['json']) => name === 'cards').reverseKeys, ['sale:']);
+  for (const key of ['sale:1', 'payout:1']) await accounts.transfer({ key, from: 'bank', to: 'network', amount: 9n });
+  const { legs, balances } = await ok('cards', 'POST /v1/reversals', { key: 'card:part', body: { of: 'sale:1', amount: '4' } });
+  assert.deepEqual([legs, balances], [[{ from: 'network', to: 'bank', amount: '4' }], {}]);
+  for (const body of [
+    { of: 'payout:1' },
+    { of: 'sale:1', amounts: ['1'] },
+    { of: 'sale:1', force: true },
+    { of: 'card:part', reinstate: true },
+  ])
+    assertProblem(await send('cards', 'POST /v1/reversals', { key: 'card:beyond', body }), FORBIDDEN);
+  const { offset } = await accounts.reverse({ key: 'secret-rest', of: 'sale:1' });
+  const { reversible, reversedBy } = await ok('cards', 'GET /v1/account-transactions/sale:1');
+  assert.deepEqual([reversible, reversedBy], [['0'], { offset }]);
+});

@@ -27,6 +27,9 @@ test('a strict gateway refuses a point, an exponent or a null limit in any field
   const requests = [
     ...['50.00', '5e1', '5E+1', '\n500e-1'].map((amount) => ['transfers', payment(amount), /`amount`.*"5000"/] as const),
     ['transfers', `{"legs": [${payment('1')}, ${payment('1.0')}]}`, /`amount`/],
+    ...['50.00', '"1", 2,\n5e1'].map((list) => ['reversals', `{"of": "p", "amounts": [${list}]}`, /`amounts\[\]`/] as const),
+    ['transactions', '{"type": "t", "operations": [{"reverse": {"of": "p", "amounts": [0, 1.0]}}]}', /`amounts\[\]`/],
+    ['transfers', '{"to": "shop", "amount": 1, "sources": [{"account": "bank", "keep": 1.00}]}', /`keep`/],
     ['holds', payment('1, "expiresInMs" : 6e4'), /`expiresInMs`/],
     ['accounts', '{"id": "a", "asset": "X", "min": -5.0}', /`min` is a number/],
     ['accounts', '{"id": "a", "asset": "X", "m\\u0061x": null}', /`max` is null.*"none"/],
@@ -39,9 +42,10 @@ test('a strict gateway refuses a point, an exponent or a null limit in any field
 
 test('a strict gateway accepts integers, "none", any metadata, and text that resembles JSON', async (context) => {
   const { api } = await serve(context, { strict: true });
-  const metadata = { a: { b: '}' }, list: [{}], rate: 0.5, min: null };
+  const metadata = { a: { b: '}' }, list: [{}], rate: 0.5, amounts: [0.5], min: null };
   assert.equal((await api.post('/v1/accounts', 'k', { id: 'b', asset: 'X', min: 'none', metadata })).status, 200);
   assert.equal((await api.post('/v1/transfers', 'text', payment(`50, "data": ${JSON.stringify(payment('1.0'))}`))).status, 200);
+  assert.equal((await api.post('/v1/reversals', 'part', { of: 'text', amounts: [5], data: '[1.0]' })).status, 200);
 });
 
 test('an invalid item of a batch is not mistaken for a null limit, and a long name in it is not logged', async (context) => {

@@ -38,7 +38,7 @@ test('a payment is read by its key with its tags, value date and reversal, and a
   assert.deepEqual(found, {
     ...{ status: 'committed', offset: receipt.offset, cursor: receipt.place, key: 'pay', type: 'ledgerline.account.transfer', data: '' },
     ...{ effectiveAt: Date.parse(JANUARY), tags, changed: [], reverses: [], reversedBy: { key: 'refund', offset } },
-    ...{ legs: [PAYMENT], holds: [], balances: receipt.balances, assets: { bank: 'X', a: 'X' } },
+    ...{ legs: [PAYMENT], reversible: ['0'], holds: [], balances: receipt.balances, assets: { bank: 'X', a: 'X' } },
   });
   for (const path of ['account-transactions/refund', `transactions/${offset}`]) {
     const refund = await read(path);

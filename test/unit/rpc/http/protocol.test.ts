@@ -101,7 +101,7 @@ test('the OpenAPI document describes a transfer with named components and typed 
   ]);
   assert.deepEqual(requestBody.content['application/json'].schema, { $ref: '#/components/schemas/TransferRequest' });
   assert.deepEqual(responses[200].content['application/json'].schema, { $ref: '#/components/schemas/Receipt' });
-  assert.deepEqual(document.components.schemas.LegRequest.required, ['from', 'to', 'amount']);
+  assert.deepEqual(document.components.schemas.LegRequest.required, ['to', 'amount']);
   for (const { path, method } of ROUTES) {
     for (const { name, in: place, required, schema } of document.paths[path][method.toLowerCase()].parameters) {
       assert.ok(schema.type, `${name} of ${path} has no type`);
