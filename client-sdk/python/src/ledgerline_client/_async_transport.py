@@ -11,8 +11,9 @@ import anyio
 import httpx
 
 from ._config import Config
+from ._errors import LedgerlineError
 from ._events import Events, is_event_stream
-from ._outcome import Attempts, Call, append_bounded
+from ._outcome import Attempts, Backoff, Call, append_bounded
 from ._pool import Pool
 from ._routes import Pages
 from .models import Transaction
@@ -55,7 +56,8 @@ class AsyncTransport:
         return _Items(self, pages)
 
     async def follow(self, events: Events) -> AsyncGenerator[Transaction, None]:
-        events.attempts.restart()
+        if events.is_open and (delay := events.attempts.restart()):
+            await anyio.sleep(delay)
         while events.is_open:
             seconds = events.begin()
             try:
@@ -130,13 +132,17 @@ async def _read(response: httpx.Response) -> bytearray:
 
 
 class _Items(AsyncIterator[T]):
-    """Requests the same page again after an exception, whereas a generator would end like a complete list."""
+    """Requests the same page again after an exception, whereas a generator would end like a complete list.
+
+    It backs off first, so that a loop which ignores a permanent error does not flood the gateway.
+    """
 
     def __init__(self, transport: AsyncTransport, pages: Pages[T]) -> None:
         self._transport = transport
         self._pages = pages
         self._items: deque[T] = deque()
         self._call: Call[tuple[list[T], str | None]] | None = pages(None)
+        self._backoff, self._has_failed = Backoff(), False
         self._is_fetching = False
 
     async def __anext__(self) -> T:
@@ -147,8 +153,15 @@ class _Items(AsyncIterator[T]):
                 raise RuntimeError("an iterator cannot be used concurrently")
             try:
                 self._is_fetching = True
+                if self._has_failed:
+                    self._has_failed = False
+                    await anyio.sleep(self._backoff.next_delay())
                 items, cursor = await self._transport.call(self._call)
                 self._items, self._call = deque(items), None if cursor is None else self._pages(cursor)
+                self._backoff = Backoff()
+            except LedgerlineError:
+                self._has_failed = True
+                raise
             finally:
                 self._is_fetching = False
         return self._items.popleft()

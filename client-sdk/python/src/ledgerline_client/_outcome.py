@@ -86,6 +86,16 @@ class Failure(Exception):
         return error
 
 
+class Backoff:
+    """Exponential backoff with jitter."""
+
+    _seconds = _BACKOFF_SECONDS_MIN
+
+    def next_delay(self) -> float:
+        seconds, self._seconds = self._seconds, min(2 * self._seconds, _BACKOFF_SECONDS_MAX)
+        return seconds * random.uniform(0.5, 1)
+
+
 class Attempts(Generic[T]):
     """The retry state of one call. A transport calls `begin`, `request` and `result`, and `backoff` on failure."""
 
@@ -104,16 +114,21 @@ class Attempts(Generic[T]):
             config.key_warnings.inspect([cast(str, call.key)])
 
     def reset(self, *, has_connected: bool = True) -> None:
-        self._backoff = _BACKOFF_SECONDS_MIN
+        self._backoff = Backoff()
         self._unauthenticated_count = 0
         self._has_connected = has_connected
         self._has_moved = False
 
-    def restart(self) -> None:
-        """Allows new attempts after the caller has received an error. A refused token is still reloaded first."""
+    def restart(self) -> float:
+        """Allows new attempts after the caller has received an error, and returns the seconds to wait before `begin`.
+
+        A refused token is still reloaded first.
+        """
+        delay = self._backoff.next_delay() if self.failure and not self.failure.retryable else 0.0
         self.failure = None
         self._unauthenticated_count = min(self._unauthenticated_count, 1)
         self._untrusted_gateways.clear()
+        return delay
 
     @property
     def needs_token(self) -> bool:
@@ -208,8 +223,7 @@ class Attempts(Generic[T]):
                 self._gateway_index, self._end_wait(), is_first=not self._has_moved
             )
             self._has_moved = True
-        delay = max(self.retry_after, self._backoff * random.uniform(0.5, 1))
-        self._backoff = min(2 * self._backoff, _BACKOFF_SECONDS_MAX)
+        delay = max(self.retry_after, self._backoff.next_delay())
         return min(delay, remaining)
 
     def record_response(self) -> None:

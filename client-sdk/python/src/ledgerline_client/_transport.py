@@ -10,8 +10,9 @@ from typing import TypeVar
 import httpx
 
 from ._config import Config
+from ._errors import LedgerlineError
 from ._events import Events, is_event_stream
-from ._outcome import MALFORMED, Attempts, Call, Failure, append_bounded
+from ._outcome import MALFORMED, Attempts, Backoff, Call, Failure, append_bounded
 from ._pool import Pool
 from ._routes import Pages
 from ._time_limit import limit_new_connections, remaining_seconds, time_limit
@@ -68,7 +69,8 @@ class Transport:
         return _Items(self, pages)
 
     def follow(self, events: Events) -> Generator[Transaction, None, None]:
-        events.attempts.restart()
+        if events.is_open and (delay := events.attempts.restart()):
+            time.sleep(delay)
         while events.is_open:
             seconds = events.begin()
             try:
@@ -126,13 +128,17 @@ def _read(response: httpx.Response) -> bytearray:
 
 
 class _Items(Iterator[T]):
-    """Requests the same page again after an exception, whereas a generator would end like a complete list."""
+    """Requests the same page again after an exception, whereas a generator would end like a complete list.
+
+    It backs off first, so that a loop which ignores a permanent error does not flood the gateway.
+    """
 
     def __init__(self, transport: Transport, pages: Pages[T]) -> None:
         self._transport = transport
         self._pages = pages
         self._items: deque[T] = deque()
         self._call: Call[tuple[list[T], str | None]] | None = pages(None)
+        self._backoff, self._has_failed = Backoff(), False
         self._is_fetching = False
 
     def __next__(self) -> T:
@@ -143,8 +149,15 @@ class _Items(Iterator[T]):
                 raise RuntimeError("an iterator cannot be used concurrently")
             try:
                 self._is_fetching = True
+                if self._has_failed:
+                    self._has_failed = False
+                    time.sleep(self._backoff.next_delay())
                 items, cursor = self._transport.call(self._call)
                 self._items, self._call = deque(items), None if cursor is None else self._pages(cursor)
+                self._backoff = Backoff()
+            except LedgerlineError:
+                self._has_failed = True
+                raise
             finally:
                 self._is_fetching = False
         return self._items.popleft()
