@@ -62,6 +62,12 @@ func TestOnlyUnsetFieldsAreOmitted(t *testing.T) {
 	}
 }
 
+func TestLegsAndReverseOperationsAreComparable(t *testing.T) {
+	if (LegRequest{From: "a"} == LegRequest{}) || (ReverseOperation{Force: true} == ReverseOperation{}) {
+		t.Error("different requests are equal")
+	}
+}
+
 func TestInvalidCallsSendNothing(t *testing.T) {
 	ctx := context.Background()
 	client := serve(t, func(http.ResponseWriter, *http.Request) { t.Error("a request was sent") })

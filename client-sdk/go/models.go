@@ -86,7 +86,8 @@ func (m Source) MarshalJSON() ([]byte, error) {
 	return marshalRequest(m)
 }
 
-// LegRequest is the API's LegRequest object. A movement between two accounts with the same asset.
+// LegRequest is the API's LegRequest object. A movement between two accounts with the same asset. It has either
+// From or Sources.
 type LegRequest struct {
 	// The account to debit.
 	From string `json:"from"`
@@ -106,7 +107,7 @@ type LegRequest struct {
 
 	// Instead of From: up to 16 distinct accounts that give, in order, what is still needed. Each one that gives
 	// something is posted as an ordinary leg.
-	Sources []Source `json:"sources"`
+	Sources *[]Source `json:"sources"`
 
 	// With UpTo, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or 1
 	// with Sources.
@@ -139,7 +140,7 @@ type Transfer struct {
 
 	// Instead of From: up to 16 distinct accounts that give, in order, what is still needed. Each one that gives
 	// something is posted as an ordinary leg.
-	Sources []Source `json:"sources"`
+	Sources *[]Source `json:"sources"`
 
 	// With UpTo, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or 1
 	// with Sources.
@@ -196,7 +197,7 @@ type BatchTransfer struct {
 
 	// Instead of From: up to 16 distinct accounts that give, in order, what is still needed. Each one that gives
 	// something is posted as an ordinary leg.
-	Sources []Source `json:"sources"`
+	Sources *[]Source `json:"sources"`
 
 	// With UpTo, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or 1
 	// with Sources.
@@ -377,7 +378,8 @@ func (m Release) MarshalJSON() ([]byte, error) {
 	return marshalRequest(m)
 }
 
-// Reversal is the API's ReversalRequest object. A transaction to reverse.
+// Reversal is the API's ReversalRequest object. A refund. Without Amount, Amounts or Reinstate, it returns all
+// that is left.
 type Reversal struct {
 	// The idempotency key of the transaction to reverse, as in its receipt.
 	Of Key `json:"of"`
@@ -389,7 +391,7 @@ type Reversal struct {
 	Amount Amount `json:"amount"`
 
 	// Instead of Amount: what each posted leg of the original returns, in their order. Not all may be zero.
-	Amounts []Amount `json:"amounts"`
+	Amounts *[]Amount `json:"amounts"`
 
 	// Undoes the refund in Of, with all its other legs. What it had returned can be refunded again.
 	Reinstate bool `json:"reinstate"`
@@ -465,7 +467,7 @@ type TransferOperation struct {
 
 	// Instead of From: up to 16 distinct accounts that give, in order, what is still needed. Each one that gives
 	// something is posted as an ordinary leg.
-	Sources []Source `json:"sources"`
+	Sources *[]Source `json:"sources"`
 
 	// With UpTo, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or 1
 	// with Sources.
@@ -575,7 +577,7 @@ type ReverseOperation struct {
 	Amount Amount `json:"amount"`
 
 	// Instead of Amount: what each posted leg of the original returns, in their order. Not all may be zero.
-	Amounts []Amount `json:"amounts"`
+	Amounts *[]Amount `json:"amounts"`
 
 	// Undoes the refund in Of, with all its other legs. What it had returned can be refunded again.
 	Reinstate bool `json:"reinstate"`
@@ -1148,15 +1150,6 @@ type Transaction struct {
 	// The transactions of which this one left nothing to reverse.
 	Reverses []TransactionRef `json:"reverses"`
 
-	// The transactions that it refunded in part. Absent if there are none.
-	PartlyReverses []TransactionRef `json:"partlyReverses"`
-
-	// The refunds that it undid. Absent if there are none.
-	Reinstates []TransactionRef `json:"reinstates"`
-
-	// The legs of its refunds, except those of a whole reversal.
-	RefundedLegs []RefundedLeg `json:"refundedLegs"`
-
 	// The positions in Legs, from 0, of the forced postings. Absent if there are none.
 	ForcedLegs []int64 `json:"forcedLegs"`
 
@@ -1169,6 +1162,15 @@ type Transaction struct {
 	DataBytes []byte `json:"dataBase64"`
 
 	Deltas []Delta `json:"deltas"`
+
+	// The transactions that it refunded in part. Absent if there are none.
+	PartlyReverses []TransactionRef `json:"partlyReverses"`
+
+	// The refunds that it undid. Absent if there are none.
+	Reinstates []TransactionRef `json:"reinstates"`
+
+	// The legs of its refunds, except those of a whole reversal.
+	RefundedLegs []RefundedLeg `json:"refundedLegs"`
 }
 
 // DeclinedAttempt is the API's DeclinedAttempt object. Why a transaction was declined, with its failing leg or
@@ -1232,15 +1234,6 @@ type AccountTransaction struct {
 	// The transactions of which this one left nothing to reverse.
 	Reverses []TransactionRef `json:"reverses"`
 
-	// The transactions that it refunded in part. Absent if there are none.
-	PartlyReverses []TransactionRef `json:"partlyReverses"`
-
-	// The refunds that it undid. Absent if there are none.
-	Reinstates []TransactionRef `json:"reinstates"`
-
-	// The legs of its refunds, except those of a whole reversal.
-	RefundedLegs []RefundedLeg `json:"refundedLegs"`
-
 	// The positions in Legs, from 0, of the forced postings. Absent if there are none.
 	ForcedLegs []int64 `json:"forcedLegs"`
 
@@ -1252,18 +1245,27 @@ type AccountTransaction struct {
 
 	ReversedBy *TransactionRef `json:"reversedBy"`
 
-	// What each of Legs can still return. Absent if Key is hidden.
-	Reversible []Amount `json:"reversible"`
-
-	// The offsets of its last 512 refunds and their reinstatements. Absent if there is at most one whole reversal.
-	ReversalOffsets []int64 `json:"reversalOffsets"`
-
 	Declined *DeclinedAttempt `json:"declined"`
 
 	// Text. For bytes that are not UTF-8, the field with the suffix Base64 replaces it.
 	Data string `json:"data"`
 
 	DataBytes []byte `json:"dataBase64"`
+
+	// The transactions that it refunded in part. Absent if there are none.
+	PartlyReverses []TransactionRef `json:"partlyReverses"`
+
+	// The refunds that it undid. Absent if there are none.
+	Reinstates []TransactionRef `json:"reinstates"`
+
+	// The legs of its refunds, except those of a whole reversal.
+	RefundedLegs []RefundedLeg `json:"refundedLegs"`
+
+	// What each of Legs can still return. Absent if Key is hidden.
+	Reversible []Amount `json:"reversible"`
+
+	// The offsets of its last 512 refunds and their reinstatements. Absent if there is at most one whole reversal.
+	ReversalOffsets []int64 `json:"reversalOffsets"`
 }
 
 // StateEntry is the API's StateEntry object. A key of the state. Pass Offset as seen to a transaction that

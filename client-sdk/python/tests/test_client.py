@@ -17,6 +17,7 @@ from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
 from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
 import httpx
 
@@ -29,7 +30,7 @@ from ledgerline_client import (
     TestLedger,
     Unsettled,
 )
-from ledgerline_client.models import Receipt
+from ledgerline_client.models import Receipt, StatementLine
 
 
 class ClientTest(unittest.TestCase):
@@ -55,7 +56,7 @@ class ClientTest(unittest.TestCase):
         example = (Path(__file__).parents[1] / "README.md").read_text().split("```")[1].removeprefix("python")
         with redirect_stdout(io.StringIO()) as output:
             exec(example.replace("http://127.0.0.1:7400", self.server.url), {})
-        self.assertEqual(output.getvalue(), "[1200, 450, 10, 10]\n")
+        self.assertEqual(output.getvalue(), "[1200, 450, 10, 10, -300]\n")
 
     def test_only_an_int_is_an_amount(self) -> None:
         for amount in (12.0, True, "12", Decimal(12)):
@@ -208,6 +209,56 @@ class ClientTest(unittest.TestCase):
             self.assertRaisesRegex(LedgerlineError, "FORBIDDEN", cards.get, "other")
             with self.assertLogs("ledgerline_client", "WARNING"):
                 self.assertRaisesRegex(Unsettled, "INVALID", admin.release, key="order-undefined", hold="h")
+
+    def test_a_scoped_caller_refunds_with_reverse_keys(self) -> None:
+        self.ledger.transfer(key="sale:1", legs=[{"sources": [{"account": "bank"}], "to": self.account, "amount": 9}])
+        rights = {"keyPrefix": "support:", "reverseKeys": ["sale:"]}
+        self.ledger.request("PUT", "/v1/grants/support", key="grant", body=rights)
+        with Ledgerline(self.server.scoped_url("support")).partition(2) as support:
+            self.server.drop_next_response()
+            self.assertTrue(support.reverse(key="support:1", of="sale:1", amount=4).duplicate)
+            self.assertRaisesRegex(Unsettled, "FORBIDDEN", support.reverse, key="support:2", of="sale:1", amounts=[1])
+            payment = support.transaction("sale:1")
+        self.assertEqual(payment and payment.reversible, [5])
+
+    def test_none_does_not_lift_the_limit_of_a_refund_or_a_source(self) -> None:
+        untyped: Any = self.ledger
+        for name in ("amount", "amounts"):
+            refund, message = {"of": "sale", name: None}, f"{name} cannot be None"
+            self.assertRaisesRegex(TypeError, message, untyped.reverse, key="k", **refund)
+            self.assertRaisesRegex(TypeError, message, untyped.submit, key="k", operations=[{"reverse": refund}])
+        legs: list[Any] = [{"sources": [{"account": "bank", name: None}]} for name in ("at_most", "keep")]
+        for leg in [*legs, {"sources": None}, {"at_least": None}]:
+            self.assertRaisesRegex(TypeError, "be None", untyped.transfer, key="k", **leg)
+            self.assertRaisesRegex(TypeError, "be None", untyped.transfer, key="k", legs=[leg])
+            self.assertRaisesRegex(TypeError, "be None", untyped.transfer_many, [{"key": "k", **leg}])
+            self.assertRaisesRegex(TypeError, "be None", untyped.submit, key="k", operations=[{"transfer": leg}])
+
+    def test_amounts_are_a_list_of_integers(self) -> None:
+        for amounts in ({0: 200, 1: 0}, {200, 0}, b"20", "20", 20, [None], [2.0]):
+            self.assertRaisesRegex(TypeError, " int ", self.ledger.reverse, key="k", of="sale", amounts=amounts)
+
+    def test_a_model_can_be_built_without_its_refund_fields(self) -> None:
+        now = datetime.now(timezone.utc)
+        line = StatementLine(1, "place", "cursor", now, "key", "type", "bank", 5, 5, now, {}, [])
+        self.assertEqual((line.partly_reverses, line.reinstates), ([], []))
+
+    def test_an_iterator_backs_off_before_it_repeats_a_permanent_error(self) -> None:
+        async def ignore_errors(url: str) -> None:
+            async with AsyncLedgerline(url) as async_ledger:
+                with Ledgerline(url) as ledger:
+                    iterators: list[Any] = [ledger.list(), ledger.tail(), async_ledger.list(), async_ledger.tail()]
+                    for items in iterators:
+                        is_async = hasattr(items, "__anext__")
+                        with patch("anyio.sleep" if is_async else "time.sleep") as sleep:
+                            for _ in range(9):
+                                with self.assertRaisesRegex(LedgerlineError, "FORBIDDEN"):
+                                    await anext(items) if is_async else next(items)
+                        delays = [call.args[0] for call in sleep.call_args_list if call.args[0] > 0]
+                        self.assertEqual(delays, [0.05, 0.1, 0.2, 0.4, 0.8, 1.6, 2, 2])
+
+        with patch("random.uniform", max):
+            asyncio.run(ignore_errors(self.server.scoped_url("without-grant")))
 
     def test_a_list_does_not_end_after_an_error(self) -> None:
         async def read(id: str) -> None:

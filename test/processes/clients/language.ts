@@ -23,6 +23,8 @@ export interface ClientBug {
   readonly planted: string;
   /** The name of a scenario that must fail. */
   readonly scenario: string;
+  /** Default: the first of `Language.clients`. */
+  readonly client?: string;
 }
 
 /** `source` is a temporary copy of `client-sdk/<name>`. A step fails by throwing. */
@@ -30,7 +32,6 @@ export interface Language {
   readonly name: string;
   /** The result of `needs`. */
   readonly skip: string | false;
-  /** Bugs are tested with the first client. */
   readonly clients: readonly [string, ...string[]];
   readonly bugs: readonly ClientBug[];
   /** The example that follows the log into PostgreSQL, and the result of `needs` for it. */

@@ -14,11 +14,21 @@ import { runScenario, Violation } from './runner.ts';
 import { FAILOVER_SCENARIOS } from './scenarios/failover.ts';
 import { OUTCOME_SCENARIOS } from './scenarios/outcomes.ts';
 import { READ_SCENARIOS } from './scenarios/reads.ts';
+import { REFUND_SCENARIOS, UNTYPED_REFUNDS } from './scenarios/refunds.ts';
 import { SERVICE_SCENARIOS } from './scenarios/service.ts';
+import { SOURCE_SCENARIOS } from './scenarios/sources.ts';
 import { WRITE_SCENARIOS } from './scenarios/writes.ts';
 import { startSite } from './site.ts';
 
-const SCENARIOS = [...OUTCOME_SCENARIOS, ...READ_SCENARIOS, ...WRITE_SCENARIOS, ...FAILOVER_SCENARIOS, ...SERVICE_SCENARIOS];
+const SCENARIOS = [
+  ...OUTCOME_SCENARIOS,
+  ...READ_SCENARIOS,
+  ...WRITE_SCENARIOS,
+  ...REFUND_SCENARIOS,
+  ...SOURCE_SCENARIOS,
+  ...FAILOVER_SCENARIOS,
+  ...SERVICE_SCENARIOS,
+];
 /** Most scenarios spend their time waiting for a backoff. */
 const CONCURRENCY = 6;
 /** The first release that has these clients. */
@@ -54,11 +64,19 @@ export function testConformance(language: Language): void {
         }
       });
     }
+    const releasedDrivers = shared(async (scope) => {
+      const released = await installReleased(scope, language, FIRST_CLIENTS);
+      return Promise.all(language.clients.map((client) => released.driver(client)));
+    });
+    if (scenarios.includes(UNTYPED_REFUNDS))
+      test(`${UNTYPED_REFUNDS.name}, with the first release`, { skip: needs('the release history') }, async (context) => {
+        for (const command of await releasedDrivers())
+          await runScenario(context, await site(), startDriver(context, command), UNTYPED_REFUNDS);
+      });
     if (!includesCutOff) return;
     test('cut-off-gateways, with this client and its first release', { skip: needs('the release history') }, async (context) => {
-      const drivers = [];
-      for (const installed of [await project(), await installReleased(context, language, FIRST_CLIENTS)])
-        for (const client of language.clients) drivers.push(startDriver(context, await installed.driver(client)));
+      const drivers = (await releasedDrivers()).map((command) => startDriver(context, command));
+      for (const client of language.clients) drivers.push(startDriver(context, await (await project()).driver(client)));
       await checkCutOffGateways(context, drivers);
     });
   });
@@ -78,7 +96,7 @@ export function testPlantedBugs(language: Language): void {
           `the scenario ${bug.scenario}`,
         );
         const project = await install(context, language, bug);
-        const driver = startDriver(context, await project.driver(language.clients[0]));
+        const driver = startDriver(context, await project.driver(bug.client ?? language.clients[0]));
         await assert.rejects(runScenario(context, await site(), driver, scenario), Violation);
       });
     }

@@ -33,6 +33,10 @@ export interface Field {
   readonly type: FieldType;
   /** False if the field can be absent or null. */
   readonly isRequired: boolean;
+  /** Omitting it lifts a limit on the money that moves, so a client must not treat null as absent. */
+  readonly refusesNull?: boolean;
+  /** Its row in `ADDED_RESPONSE_FIELDS`, from 1. Otherwise 0. */
+  readonly revision?: number;
 }
 
 export interface Model {
@@ -71,6 +75,11 @@ const JSON_NOTES = [
   / An RFC 3339 time is also accepted\./,
 ];
 
+/** The `amount` of a capture is not listed, because released clients omit a null one. */
+const REFUSES_NULL = /^(Source\.(atMost|keep)$|Revers\w+\.amounts?$|(LegRequest|\w*Transfer\w*)\.(sources|atLeast)$)/;
+/** One row for each release that extends a released response. These fields come last, so constructors stay valid. */
+const ADDED_RESPONSE_FIELDS = [['partlyReverses', 'reinstates', 'refundedLegs', 'reversible', 'reversalOffsets']];
+
 /** Returns the named components and all that they refer to. Each model follows those that it uses. */
 export function describeModels(names: readonly string[]): Model[] {
   const { schemas } = (openApiDocument(ROUTES) as { components: { schemas: Record<string, Schema> } }).components;
@@ -84,7 +93,10 @@ export function describeModels(names: readonly string[]): Model[] {
       doc: JSON_NOTES.reduce((doc, note) => doc.replace(note, ''), field.description ?? ''),
       type: typeOf(withoutNull(field)),
       isRequired: schema.required?.includes(fieldName) === true && withoutNull(field) === field,
+      refusesNull: REFUSES_NULL.test(`${name}.${fieldName}`),
+      revision: ADDED_RESPONSE_FIELDS.findIndex((row) => row.includes(fieldName)) + 1,
     }));
+    fields.sort((a, b) => a.revision - b.revision);
     models.set(name, { name, doc: schema.description ?? '', isRequest: schema.additionalProperties === false, fields });
     return { kind: 'model', name };
   }

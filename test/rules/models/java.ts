@@ -111,11 +111,25 @@ function javadoc(indent: string, ...paragraphs: readonly string[]): string {
   return `${indent}/**\n${lines.map((line) => `${indent} * ${line}\n`).join('')}${indent} */\n`;
 }
 
+function componentType({ type, isRequired }: Field): string {
+  const name = typeName(type);
+  return isRequired && /^(Long|Boolean)$/.test(name) ? name.toLowerCase() : name;
+}
+
+function releasedConstructors(name: string, fields: readonly Field[]): string[] {
+  return fields.flatMap((added, count) => {
+    if (count === 0 || added.revision === fields[count - 1]?.revision) return [];
+    const parameters = fields.slice(0, count).map((field) => `\n      ${componentType(field)} ${javaName(field)}`);
+    const values = fields.map((field, at) => `\n        ${at < count ? javaName(field) : 'null'}`);
+    const doc = javadoc('  ', `Leaves \`${javaName(added)}\` and the components after it empty.`);
+    return `\n${doc}  public ${name}(${parameters.join(',')}) {\n    this(${values.join(',')});\n  }\n`;
+  });
+}
+
 function record(name: string, { doc, fields }: Model): string {
   const components = fields.map((field) => {
-    const type = typeName(field.type);
-    if (!field.isRequired) return `    @JsonProperty("${field.name}") ${type} ${javaName(field)}`;
-    return `    @JsonProperty(value = "${field.name}", required = true) ${/^(Long|Boolean)$/.test(type) ? type.toLowerCase() : type} ${javaName(field)}`;
+    const property = field.isRequired ? `value = "${field.name}", required = true` : `"${field.name}"`;
+    return `    @JsonProperty(${property}) ${componentType(field)} ${javaName(field)}`;
   });
   const parameters = fields.filter((field) => field.doc).map((field) => `@param ${javaName(field)} ${field.doc}`);
   const defaults = fields.flatMap(({ name, type }) => {
@@ -123,7 +137,7 @@ function record(name: string, { doc, fields }: Model): string {
     return collection === undefined ? [] : `    if (${name} == null) ${name} = ${collection}.of();\n`;
   });
   const body = defaults.length === 0 ? '' : `\n  public ${name} {\n${defaults.join('')}  }\n`;
-  return `${javadoc('', doc, ...parameters)}public record ${name}(\n${components.join(',\n')}) {${body}}\n`;
+  return `${javadoc('', doc, ...parameters)}public record ${name}(\n${components.join(',\n')}) {${body}${releasedConstructors(name, fields).join('')}}\n`;
 }
 
 /** A short form takes a `long` for an amount, and a `String` for a key. */
@@ -150,9 +164,12 @@ function factories(name: string, method: string, fields: readonly Field[]): stri
 
 function request(name: string, model: Model): string {
   const fields = model.fields.filter((field) => field.name !== 'partition');
-  const pick = (names: string) => fields.filter((field) => field.isRequired || names.split(' ').includes(field.name));
-  let forms: Record<string, Field[]> = { [pick('').length > 0 ? 'of' : 'create']: pick('') };
-  if (fields.some((field) => field.name === 'legs')) forms = { of: pick('from to amount'), ofLegs: pick('legs') };
+  const pick = (...names: string[]) =>
+    fields.filter((field) => field.isRequired || names.includes(field.name)).sort((a, b) => names.indexOf(a.name) - names.indexOf(b.name));
+  let forms: Record<string, Field[]> = { [pick().length > 0 ? 'of' : 'create']: pick() };
+  if (fields.some((field) => field.name === 'sources'))
+    forms = { of: pick('from', 'to', 'amount'), ofSources: pick('sources', 'to', 'amount') };
+  if (fields.some((field) => field.name === 'legs')) forms.ofLegs = pick('legs');
   if (name === 'Operation') forms = Object.fromEntries(fields.map((field) => [field.name, [field]]));
   const enums = fields.flatMap(({ name, type }) => {
     if (type.kind !== 'enum') return [];
@@ -164,7 +181,8 @@ function request(name: string, model: Model): string {
     overloads((form) => {
       const { declaration, value } = argument(field, form);
       const signature = `public ${name} with${capitalized(javaName(field))}(${declaration})`;
-      return `${javadoc('  ', field.doc)}  ${signature} {\n    return new ${name}(with("${field.name}", ${value}));\n  }\n`;
+      const [method, note] = field.refusesNull && !declaration.startsWith('long ') ? ['withNonNull', ' It cannot be null.'] : ['with', ''];
+      return `${javadoc('  ', field.doc + note)}  ${signature} {\n    return new ${name}(${method}("${field.name}", ${value}));\n  }\n`;
     }),
   );
   const members = [

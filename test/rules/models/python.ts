@@ -50,7 +50,7 @@ function annotation(type: FieldType, model: Model): string {
     case 'map':
       return `${isRequest ? 'Mapping' : 'dict'}[str, ${annotation(type.of, model)}]`;
     case 'model':
-      return type.name;
+      return type.name === 'LegRequest' ? 'LegRequest | SourcedLegRequest' : type.name;
     default:
       return isRequest && type.kind === 'base64' ? 'str | bytes' : SCALARS[type.kind].type;
   }
@@ -61,7 +61,7 @@ function encoder(type: FieldType): string {
     case 'enum':
       return 'None';
     case 'list':
-      return `_values.list_encoder(${encoder(type.of)})`;
+      return type.of.kind === 'amount' ? '_values.encode_amounts' : `_values.list_encoder(${encoder(type.of)})`;
     case 'map':
       return type.of.kind === 'string' ? '_values.encode_tags' : 'dict';
     case 'model':
@@ -93,14 +93,18 @@ function absent({ kind }: FieldType): string {
 }
 
 function declarations(fields: readonly Field[], model: Model): string[] {
-  return fields.flatMap(({ name, type, doc, isRequired }) => {
-    const isNullable = !isRequired && (model.isRequest || absent(type) === 'None');
-    return [`    ${snakeCase(name)}: ${annotation(type, model)}${isNullable ? ' | None' : ''}`, ...docstring(doc)];
+  return fields.flatMap(({ name, type, doc, isRequired, refusesNull, revision }) => {
+    const byDefault = absent(type) === 'None' ? 'None' : `field(default_factory=${type.kind === 'list' ? 'list' : 'dict'})`;
+    const isNullable = !isRequired && !refusesNull && (model.isRequest || absent(type) === 'None');
+    return [
+      `    ${snakeCase(name)}: ${annotation(type, model)}${isNullable ? ' | None' : ''}${revision ? ` = ${byDefault}` : ''}`,
+      ...docstring(doc),
+    ];
   });
 }
 
 /** Python 3.10 has no `Required`, so the required fields are in a base class. */
-function request(model: Model): string[] {
+function typedDict(model: Model): string[] {
   const fields = fieldsOf(model);
   const required = fields.filter(({ isRequired }) => isRequired);
   const optional = fields.filter(({ isRequired }) => !isRequired);
@@ -111,7 +115,34 @@ function request(model: Model): string[] {
     ...docstring(model.doc),
     '',
     ...declarations(hasBase ? optional : fields, model),
-    `\n\n_encode_${snakeCase(model.name)} = _values.object_encoder(`,
+    '\n',
+  ];
+}
+
+/** A leg has one type that requires `from`, and one that requires `sources`. */
+function variants(model: Model): Model[] {
+  if (model.name !== 'LegRequest') return [model];
+  const requiring = (required: string, excluded: readonly string[]) =>
+    model.fields
+      .filter(({ name }) => !excluded.includes(name))
+      .map((field) => ({ ...field, isRequired: field.isRequired || field.name === required }));
+  return [
+    { ...model, fields: requiring('from', ['sources']) },
+    {
+      ...model,
+      name: 'SourcedLegRequest',
+      doc: 'A leg that draws from several accounts.',
+      fields: requiring('sources', ['from', 'force']),
+    },
+  ];
+}
+
+function request(model: Model): string[] {
+  const fields = fieldsOf(model);
+  return [
+    ...variants(model).flatMap(typedDict),
+    `_encode_${snakeCase(model.name)} = _values.object_encoder(`,
+    ...fields.filter(({ refusesNull }) => refusesNull).map(({ name }) => `    "${snakeCase(name)}",`),
     ...fields.map(({ name, type }) => `    ${snakeCase(name)}=("${name}", ${encoder(type)}),`),
     ')',
   ];
@@ -163,13 +194,13 @@ export const emit: Emitter = () => {
   return {
     [`${FOLDER}/_async_client.py`]: asyncClient(),
     [`${FOLDER}/params.py`]: file(
-      'The parameters of writes. A parameter that is `None` is omitted.',
+      'The parameters of writes. A parameter that is `None` is omitted, if its type allows `None`.',
       ['from collections.abc import Mapping, Sequence', datetime, 'from typing import Any, Literal, TypedDict'],
       models.filter(({ isRequest }) => isRequest).map(request),
     ),
     [`${FOLDER}/models.py`]: file(
       'The results of calls. An enumeration is a string, because a newer gateway can add values.',
-      ['from collections.abc import Mapping', 'from dataclasses import dataclass', datetime, 'from typing import Any'],
+      ['from collections.abc import Mapping', 'from dataclasses import dataclass, field', datetime, 'from typing import Any'],
       models.filter(({ isRequest }) => !isRequest).map(response),
     ),
   };

@@ -92,7 +92,7 @@ class AsyncLedgerline:
         return await self._transport.call(self._routes.update(id, key, fields))
 
     async def transfer(self, *, key: str, **fields: Unpack[params.TransferRequest]) -> models.Receipt:
-        """Moves `amount` between two accounts, or posts several `legs` atomically."""
+        """Moves `amount` from one account or from ordered `sources`, or posts several `legs` atomically."""
         return await self._transport.call(self._routes.write("transfers", key, fields))
 
     async def transfer_many(self, transfers: Iterable[params.BatchTransfer]) -> Results:
@@ -124,7 +124,7 @@ class AsyncLedgerline:
         return await self._transport.call(self._routes.write("releases", key, fields))
 
     async def reverse(self, *, key: str, **fields: Unpack[params.ReversalRequest]) -> models.Receipt:
-        """Posts the legs of the transaction with the key `of` in the opposite direction."""
+        """Refunds `amount`, `amounts` or else the rest of the transaction `of`. `reinstate` undoes a refund."""
         return await self._transport.call(self._routes.write("reversals", key, fields))
 
     async def submit(self, *, key: str, **fields: Unpack[params.TransactionRequest]) -> models.Receipt:

@@ -2,7 +2,7 @@
 
 import json
 from base64 import b64decode, b64encode
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from typing import Any
@@ -26,8 +26,13 @@ def serialize(body: object) -> bytes:
     return _JSON.encode(body).encode()
 
 
-def object_encoder(**fields: tuple[str, Encoder | None]) -> Callable[[Mapping[str, object]], dict[str, Any]]:
-    """`fields` has the JSON name and the encoder of each parameter. The encoder `str` only checks the type."""
+def object_encoder(
+    *never_none: str, **fields: tuple[str, Encoder | None]
+) -> Callable[[Mapping[str, object]], dict[str, Any]]:
+    """`fields` has the JSON name and the encoder of each parameter. The encoder `str` only checks the type.
+
+    The parameters in `never_none` limit the money that moves, so `None` must not omit them.
+    """
 
     def encode(params: Mapping[str, object]) -> dict[str, Any]:
         members = {}
@@ -37,6 +42,8 @@ def object_encoder(**fields: tuple[str, Encoder | None]) -> Callable[[Mapping[st
             except KeyError:
                 raise TypeError(f"unknown parameter {param!r}: expected one of {', '.join(fields)}") from None
             if value is None:
+                if param in never_none:
+                    raise TypeError(f"{param} cannot be None: pass a value, or omit the parameter for its default")
                 continue
             if convert is None or (convert is str and isinstance(value, str)):
                 members[name] = value
@@ -69,6 +76,13 @@ def encode_amount(amount: object) -> str:
     if isinstance(amount, int) and not isinstance(amount, bool):
         return str(int(amount))
     raise TypeError(f"an amount is an int in the smallest unit, such as 1250 for 12.50 in EUR/2, not {amount!r}")
+
+
+def encode_amounts(amounts: Iterable[object]) -> list[str]:
+    """A mapping, a set and bytes also yield integers, but not the amounts in the order of the legs."""
+    if isinstance(amounts, Mapping | set | frozenset | bytes | bytearray) or not isinstance(amounts, Iterable):
+        raise TypeError(f"amounts is a list with one int for each leg of the original, not {amounts!r}")
+    return [encode_amount(amount) for amount in amounts]
 
 
 def decode_amounts(amounts: dict[str, Any]) -> dict[str, int]:

@@ -2,7 +2,7 @@
 """The results of calls. An enumeration is a string, because a newer gateway can add values."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
@@ -240,9 +240,9 @@ class StatementLine:
     `read_tags`."""
     reverses: list[TransactionRef]
     """The transactions of which this one left nothing to reverse."""
-    partly_reverses: list[TransactionRef]
+    partly_reverses: list[TransactionRef] = field(default_factory=list)
     """The transactions that it refunded in part. Absent if there are none."""
-    reinstates: list[TransactionRef]
+    reinstates: list[TransactionRef] = field(default_factory=list)
     """The refunds that it undid. Absent if there are none."""
 
 
@@ -503,12 +503,6 @@ class Transaction:
     changed: list[AccountChange]
     reverses: list[TransactionRef]
     """The transactions of which this one left nothing to reverse."""
-    partly_reverses: list[TransactionRef]
-    """The transactions that it refunded in part. Absent if there are none."""
-    reinstates: list[TransactionRef]
-    """The refunds that it undid. Absent if there are none."""
-    refunded_legs: list[RefundedLeg]
-    """The legs of its refunds, except those of a whole reversal."""
     forced_legs: list[int]
     """The positions in `legs`, from 0, of the forced postings. Absent if there are none."""
     closed_before: datetime | None
@@ -516,6 +510,12 @@ class Transaction:
     data: bytes | None
     """Text. For bytes that are not UTF-8, the field with the suffix `Base64` replaces it."""
     deltas: list[Delta]
+    partly_reverses: list[TransactionRef] = field(default_factory=list)
+    """The transactions that it refunded in part. Absent if there are none."""
+    reinstates: list[TransactionRef] = field(default_factory=list)
+    """The refunds that it undid. Absent if there are none."""
+    refunded_legs: list[RefundedLeg] = field(default_factory=list)
+    """The legs of its refunds, except those of a whole reversal."""
 
 
 def _decode_transaction(json: Any) -> Transaction:
@@ -544,13 +544,13 @@ def _decode_transaction(json: Any) -> Transaction:
         json.get("via"),
         [_decode_account_change(item) for item in value] if (value := json.get("changed")) else [],
         [_decode_transaction_ref(item) for item in value] if (value := json.get("reverses")) else [],
-        [_decode_transaction_ref(item) for item in value] if (value := json.get("partlyReverses")) else [],
-        [_decode_transaction_ref(item) for item in value] if (value := json.get("reinstates")) else [],
-        [_decode_refunded_leg(item) for item in value] if (value := json.get("refundedLegs")) else [],
         json.get("forcedLegs") or [],
         None if (value := json.get("closedBefore")) is None else _values.decode_time(value),
         _values.decode_bytes(json, "data"),
         [_decode_delta(item) for item in value] if (value := json.get("deltas")) else [],
+        [_decode_transaction_ref(item) for item in value] if (value := json.get("partlyReverses")) else [],
+        [_decode_transaction_ref(item) for item in value] if (value := json.get("reinstates")) else [],
+        [_decode_refunded_leg(item) for item in value] if (value := json.get("refundedLegs")) else [],
     )
 
 
@@ -609,12 +609,6 @@ class AccountTransaction:
     changed: list[AccountChange]
     reverses: list[TransactionRef]
     """The transactions of which this one left nothing to reverse."""
-    partly_reverses: list[TransactionRef]
-    """The transactions that it refunded in part. Absent if there are none."""
-    reinstates: list[TransactionRef]
-    """The refunds that it undid. Absent if there are none."""
-    refunded_legs: list[RefundedLeg]
-    """The legs of its refunds, except those of a whole reversal."""
     forced_legs: list[int]
     """The positions in `legs`, from 0, of the forced postings. Absent if there are none."""
     closed_before: datetime | None
@@ -622,13 +616,19 @@ class AccountTransaction:
     assets: dict[str, str]
     """The asset of each account in `legs` and `holds`, by id."""
     reversed_by: TransactionRef | None
-    reversible: list[int]
-    """What each of `legs` can still return. Absent if `key` is hidden."""
-    reversal_offsets: list[int]
-    """The offsets of its last 512 refunds and their reinstatements. Absent if there is at most one whole reversal."""
     declined: DeclinedAttempt | None
     data: bytes | None
     """Text. For bytes that are not UTF-8, the field with the suffix `Base64` replaces it."""
+    partly_reverses: list[TransactionRef] = field(default_factory=list)
+    """The transactions that it refunded in part. Absent if there are none."""
+    reinstates: list[TransactionRef] = field(default_factory=list)
+    """The refunds that it undid. Absent if there are none."""
+    refunded_legs: list[RefundedLeg] = field(default_factory=list)
+    """The legs of its refunds, except those of a whole reversal."""
+    reversible: list[int] = field(default_factory=list)
+    """What each of `legs` can still return. Absent if `key` is hidden."""
+    reversal_offsets: list[int] = field(default_factory=list)
+    """The offsets of its last 512 refunds and their reinstatements. Absent if there is at most one whole reversal."""
 
 
 def _decode_account_transaction(json: Any) -> AccountTransaction:
@@ -648,17 +648,17 @@ def _decode_account_transaction(json: Any) -> AccountTransaction:
         json.get("via"),
         [_decode_account_change(item) for item in value] if (value := json.get("changed")) else [],
         [_decode_transaction_ref(item) for item in value] if (value := json.get("reverses")) else [],
-        [_decode_transaction_ref(item) for item in value] if (value := json.get("partlyReverses")) else [],
-        [_decode_transaction_ref(item) for item in value] if (value := json.get("reinstates")) else [],
-        [_decode_refunded_leg(item) for item in value] if (value := json.get("refundedLegs")) else [],
         json.get("forcedLegs") or [],
         None if (value := json.get("closedBefore")) is None else _values.decode_time(value),
         json["assets"],
         None if (value := json.get("reversedBy")) is None else _decode_transaction_ref(value),
-        [int(item) for item in value] if (value := json.get("reversible")) else [],
-        json.get("reversalOffsets") or [],
         None if (value := json.get("declined")) is None else _decode_declined_attempt(value),
         _values.decode_bytes(json, "data"),
+        [_decode_transaction_ref(item) for item in value] if (value := json.get("partlyReverses")) else [],
+        [_decode_transaction_ref(item) for item in value] if (value := json.get("reinstates")) else [],
+        [_decode_refunded_leg(item) for item in value] if (value := json.get("refundedLegs")) else [],
+        [int(item) for item in value] if (value := json.get("reversible")) else [],
+        json.get("reversalOffsets") or [],
     )
 
 

@@ -20,6 +20,13 @@ export const language: Language = {
   clients: ['go'],
   follower: { file: 'examples/follower/main.go', skip: needs('PostgreSQL', 'lib/pq') },
   bugs: [
+    {
+      name: 'zero-amount-omitted',
+      file: 'encoding.go',
+      correct: 'if field.IsZero() {',
+      planted: 'if field.IsZero() || field.Interface() == any(Units(0)) {',
+      scenario: 'refund-of-nothing',
+    },
     { name: 'warning-for-every-key', file: 'key_warnings.go', correct: ' && w.claim(i)', planted: '', scenario: 'key-with-missing-value' },
     {
       name: 'every-cancellation-moves',

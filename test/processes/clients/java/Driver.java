@@ -43,7 +43,6 @@ import java.util.stream.StreamSupport;
 import ledgerline.model.AccountQuery;
 import ledgerline.model.AccountUpdate;
 import ledgerline.model.Adjustment;
-import ledgerline.model.BatchTransfer;
 import ledgerline.model.Capture;
 import ledgerline.model.Limit;
 import ledgerline.model.MovementQuery;
@@ -56,11 +55,11 @@ import ledgerline.model.NewTransaction;
 import ledgerline.model.Operation;
 import ledgerline.model.Release;
 import ledgerline.model.Reversal;
+import ledgerline.model.ReverseOperation;
 import ledgerline.model.StatementQuery;
 import ledgerline.model.TailQuery;
 import ledgerline.model.TransactionQuery;
 import ledgerline.model.Transfer;
-import ledgerline.model.TransferOperation;
 
 /** The conformance driver. It is in the client's package so that it can shorten a tail's silence limit. */
 public final class Driver {
@@ -159,13 +158,34 @@ public final class Driver {
     }
   }
 
-  /** Reflection lets the driver compile with the first release, which lacks the method. */
-  private static Object resolve(Ledgerline ledger, LedgerlineException error) {
+  /**
+   * Calls a method of an object, or of the model class that a string names. Reflection lets the driver compile with the
+   * first release, which lacks these methods.
+   */
+  @SuppressWarnings("unchecked")
+  private static <T> T invoke(Object target, String name, Object... args) {
     try {
-      return Ledgerline.class.getMethod("resolve", LedgerlineException.class).invoke(ledger, error);
+      Class<?> type = target instanceof String model ? Class.forName("ledgerline.model." + model) : target.getClass();
+      for (var method : type.getMethods()) {
+        int last = args.length - 1;
+        boolean matches = method.getName().equals(name) && method.getParameterTypes()[last].isInstance(args[last]);
+        if (matches) return (T) method.invoke(target, args);
+      }
+      throw new NoSuchMethodException(name);
     } catch (ReflectiveOperationException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
     }
+  }
+
+  private static <T> T withFields(T request, Args args, String... names) {
+    for (String name : names) {
+      JsonNode json = args.json.get(name);
+      if (json == null) continue;
+      Object value = json.isArray() ? args.list(name, one -> new BigInteger(one.json.asText()))
+          : json.isBoolean() ? json.asBoolean() : new BigInteger(json.asText());
+      request = invoke(request, "with" + Character.toUpperCase(name.charAt(0)) + name.substring(1), value);
+    }
+    return request;
   }
 
   private static Object handle(Args request) {
@@ -219,21 +239,20 @@ public final class Driver {
           .withStatus(args.get("status", text -> AccountUpdate.Status.valueOf(text.toUpperCase(Locale.ROOT)))));
       case "transfer" -> ledger.transfer(key, transfer(args).withTags(args.map("tags"))
           .withData(args.text("data")).withEffectiveAt(args.get("effectiveAt", Instant::parse)));
-      case "transferMany" -> ledger.transferMany(args.list("transfers", one ->
-              BatchTransfer.of(one.text("key"), one.text("from"), one.text("to"), one.amount())))
+      case "transferMany" -> ledger.transferMany(args.list("transfers", one -> leg("BatchTransfer", one)))
           .stream().map(result -> outcome(result::orElseThrow)).toList();
       case "hold" -> ledger.hold(key, NewHold.of(args.text("from"), args.text("to"), args.amount()).withId(id));
       case "adjust" -> ledger.adjust(key, Adjustment.of(args.text("hold"), new BigInteger(args.text("by"))));
       case "capture" -> ledger.capture(key,
           Capture.of(args.text("hold")).withAmount(args.amount()).withKeepRest(args.get("keepRest", Boolean::valueOf)));
       case "release" -> ledger.release(key, Release.of(args.text("hold")));
-      case "reverse" -> ledger.reverse(key, Reversal.of(args.text("of")));
+      case "reverse" -> ledger.reverse(key, refund(Reversal::of, args));
       case "submit" -> ledger.submit(key, NewTransaction.of(args.text("type")).withData(args.text("data"))
           .withDeltas(args.list("deltas", one ->
               NewDelta.create().withPut(one.text("put")).withValue(one.text("value"))))
           .withOperations(args.list("operations", Driver::operation)));
       case "resolve" -> ledger.resolve(key);
-      case "resolveError" -> resolve(ledger, deserialize(args.text("error")));
+      case "resolveError" -> invoke(ledger, "resolve", deserialize(args.text("error")));
       case "warnings" -> WARNINGS.stream().filter(line -> line.contains(prefix)).toList();
       case "transaction" -> ledger.transaction(key);
       case "getState" -> ledger.getState(key);
@@ -254,14 +273,29 @@ public final class Driver {
     };
   }
 
+  /** Builds a model that has the fields of one leg. */
+  private static <T> T leg(String model, Args args) {
+    List<Object> sources =
+        args.list("sources", one -> withFields(invoke("Source", "of", one.text("account")), one, "atMost", "keep"));
+    var values = new ArrayList<Object>(
+        List.of(sources == null ? args.text("from") : sources, args.text("to"), args.amount()));
+    if (args.json.has("key")) values.add(0, args.text("key"));
+    return withFields(invoke(model, sources == null ? "of" : "ofSources", values.toArray()), args, "upTo", "atLeast");
+  }
+
   private static Transfer transfer(Args args) {
-    var legs = args.list("legs", leg -> NewLeg.of(leg.text("from"), leg.text("to"), leg.amount()));
-    return legs != null ? Transfer.ofLegs(legs) : Transfer.of(args.text("from"), args.text("to"), args.amount());
+    List<NewLeg> legs = args.list("legs", one -> leg("NewLeg", one));
+    return legs != null ? Transfer.ofLegs(legs) : leg("Transfer", args);
+  }
+
+  private static <T> T refund(Function<String, T> factory, Args args) {
+    return withFields(factory.apply(args.text("of")), args, "amount", "amounts", "reinstate");
   }
 
   private static Operation operation(Args args) {
-    var leg = new Args(args.json.get("transfer"));
-    return Operation.transfer(TransferOperation.of(leg.text("from"), leg.text("to"), leg.amount()));
+    var fields = new Args(args.json.elements().next());
+    if (args.json.has("reverse")) return Operation.reverse(refund(ReverseOperation::of, fields));
+    return Operation.transfer(leg("TransferOperation", fields));
   }
 
   private static Object tail(Ledgerline ledger, Args args) {

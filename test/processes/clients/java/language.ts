@@ -77,6 +77,13 @@ export const language: Language = {
   follower: { file: 'examples/Follower.java', skip: needs('PostgreSQL', 'pgJDBC') },
   bugs: [
     {
+      name: 'empty-list-omitted',
+      file: `${SOURCES}/ledgerline/model/Params.java`,
+      correct: 'return List.copyOf(list)',
+      planted: 'return list.isEmpty() ? null : List.copyOf(list)',
+      scenario: 'refund-of-nothing',
+    },
+    {
       name: 'half-renewed-certificate-loaded',
       file: `${SOURCES}/ledgerline/Tls.java`,
       correct: '!signature.verify(signed)',

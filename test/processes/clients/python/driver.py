@@ -22,6 +22,7 @@ import ledgerline_client
 from ledgerline_client import AsyncLedgerline, GeneratedKey, Ledgerline, LedgerlineError
 
 IS_ASYNC = sys.argv[1] == "python-async"
+AMOUNTS = re.compile("amount|balances?|available|(held_)?(debits|credits)|min|max|captured|opening|closing|reversible")
 clients = {}
 log = logging.handlers.BufferingHandler(capacity=10_000)
 logging.getLogger("ledgerline_client").addHandler(log)
@@ -42,8 +43,8 @@ def parse(value, name=""):
     if isinstance(value, dict):
         return {snake_case(member): parse(item, member) for member, item in value.items()}
     if isinstance(value, list):
-        return [parse(item) for item in value]
-    if name in ("amount", "by", "min", "max") and value != "none":
+        return [parse(item, name) for item in value]
+    if name in ("amount", "amounts", "atLeast", "atMost", "keep", "by", "min", "max") and value != "none":
         return int(value)
     if name in ("effectiveAt", "since", "until"):
         return datetime.fromisoformat(value.replace("Z", "+00:00"))
@@ -68,7 +69,7 @@ def dump(value, name=""):
         return round(value.timestamp() * 1000)
     if isinstance(value, bytes):
         return value.decode(errors="replace")
-    if re.fullmatch("amount|balances?|available|(held_)?(debits|credits)|min|max|captured|opening|closing", name):
+    if AMOUNTS.fullmatch(name):
         assert isinstance(value, int | None), name
         return None if value is None else str(value)
     return value

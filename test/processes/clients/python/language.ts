@@ -14,6 +14,21 @@ export const language: Language = {
   follower: { file: 'examples/follower.py', skip: needs('PostgreSQL') },
   bugs: [
     {
+      name: 'zero-cap-omitted',
+      file: 'src/ledgerline_client/_values.py',
+      correct: 'if value is None:',
+      planted: 'if value == 0:\n                continue\n            if value is None:',
+      scenario: 'sources-with-zero-limits',
+    },
+    {
+      name: 'empty-refund-omitted',
+      file: 'src/ledgerline_client/_async_client.py',
+      correct: '"reversals", key, fields',
+      planted: '"reversals", key, {name: value for name, value in fields.items() if value}',
+      scenario: 'refund-of-nothing',
+      client: 'python-async',
+    },
+    {
       name: 'error-resolved-in-own-partition',
       file: 'src/ledgerline_client/_routes.py',
       correct: 'Routes(key.partition)',

@@ -123,7 +123,7 @@ public final class Ledgerline implements AutoCloseable {
     return post("/v1/releases", key, release);
   }
 
-  /** Posts the legs of an earlier transaction in the opposite direction. */
+  /** Refunds all or part of an earlier transaction, or undoes a refund. */
   public Receipt reverse(String key, Reversal reversal) {
     return post("/v1/reversals", key, reversal);
   }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.Authenticator;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
@@ -35,6 +36,9 @@ import ledgerline.model.NewAccount;
 import ledgerline.model.NewDelta;
 import ledgerline.model.NewHold;
 import ledgerline.model.NewTransaction;
+import ledgerline.model.Reversal;
+import ledgerline.model.ReverseOperation;
+import ledgerline.model.Source;
 import ledgerline.model.StatementLine;
 import ledgerline.model.StatementQuery;
 import ledgerline.model.TailQuery;
@@ -43,6 +47,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the client against a ledger in memory. The conformance suite covers network faults. */
@@ -153,6 +158,36 @@ class LedgerlineTest {
       assertEquals("INVALID", error.code());
       assertEquals("FORBIDDEN", assertThrows(LedgerlineException.class, () -> cards.get("bank")).code());
     }
+  }
+
+  @Test
+  void aScopedCallerRefundsWithReverseKeys() {
+    ledger.transfer("sale:1", Transfer.ofSources(List.of(Source.of("bank").withAtMost(9)), "shop", 9));
+    Map<String, Object> rights = Map.of("keyPrefix", "support:", "reverseKeys", List.of("sale:"));
+    ledger.request("PUT", "/v1/grants/support", Map.of(), "grant", rights);
+    try (var support = Ledgerline.builder().urls(test.scopedUrl("support")).build()) {
+      test.dropNextResponse();
+      assertTrue(support.reverse("support:1", Reversal.of("sale:1").withAmount(4)).duplicate());
+      var byLeg = Reversal.of("sale:1").withAmounts(List.of(BigInteger.ONE));
+      var error = assertThrows(UnsettledException.class, () -> support.reverse("support:2", byLeg));
+      assertEquals("FORBIDDEN", error.code());
+      assertEquals(List.of(BigInteger.valueOf(5)), support.transaction("sale:1").orElseThrow().reversible());
+    }
+  }
+
+  @Test
+  void nullDoesNotLiftTheLimitOfARefundOrASource() {
+    List<Executable> mistakes = List.of(
+        () -> Reversal.of("sale").withAmount(null),
+        () -> Reversal.of("sale").withAmounts(null),
+        () -> Reversal.of("sale").withAmounts(Collections.singletonList(null)),
+        () -> ReverseOperation.of("sale").withAmount(null),
+        () -> ReverseOperation.of("sale").withAmounts(null),
+        () -> Source.of("bank").withAtMost(null),
+        () -> Source.of("bank").withKeep(null),
+        () -> Transfer.ofSources(null, "shop", 1),
+        () -> PAYMENT.withAtLeast(null));
+    for (var mistake : mistakes) assertThrows(NullPointerException.class, mistake);
   }
 
   @Test

@@ -17,11 +17,17 @@ import java.util.Map;
  * {@code readTags}.
  * @param caller The name of the token or certificate that wrote it. Absent without authentication.
  * @param via The name in the certificate of the gateway or proxy that acted for {@code caller}.
- * @param reverses The transactions that this one reverses.
+ * @param reverses The transactions of which this one left nothing to reverse.
  * @param forcedLegs The positions in {@code legs}, from 0, of the forced postings. Absent if there are none.
  * @param closedBefore After a period close: the end of the closed period.
  * @param assets The asset of each account in {@code legs} and {@code holds}, by id.
  * @param data Text. For bytes that are not UTF-8, the field with the suffix {@code Base64} replaces it.
+ * @param partlyReverses The transactions that it refunded in part. Absent if there are none.
+ * @param reinstates The refunds that it undid. Absent if there are none.
+ * @param refundedLegs The legs of its refunds, except those of a whole reversal.
+ * @param reversible What each of {@code legs} can still return. Absent if {@code key} is hidden.
+ * @param reversalOffsets The offsets of its last 512 refunds and their reinstatements. Absent if there is at most
+ * one whole reversal.
  */
 public record AccountTransaction(
     @JsonProperty(value = "status", required = true) String status,
@@ -45,7 +51,12 @@ public record AccountTransaction(
     @JsonProperty("reversedBy") TransactionRef reversedBy,
     @JsonProperty("declined") DeclinedAttempt declined,
     @JsonProperty("data") String data,
-    @JsonProperty("dataBase64") byte[] dataBytes) {
+    @JsonProperty("dataBase64") byte[] dataBytes,
+    @JsonProperty("partlyReverses") List<TransactionRef> partlyReverses,
+    @JsonProperty("reinstates") List<TransactionRef> reinstates,
+    @JsonProperty("refundedLegs") List<RefundedLeg> refundedLegs,
+    @JsonProperty("reversible") List<BigInteger> reversible,
+    @JsonProperty("reversalOffsets") List<Long> reversalOffsets) {
   public AccountTransaction {
     if (legs == null) legs = List.of();
     if (holds == null) holds = List.of();
@@ -55,5 +66,64 @@ public record AccountTransaction(
     if (reverses == null) reverses = List.of();
     if (forcedLegs == null) forcedLegs = List.of();
     if (assets == null) assets = Map.of();
+    if (partlyReverses == null) partlyReverses = List.of();
+    if (reinstates == null) reinstates = List.of();
+    if (refundedLegs == null) refundedLegs = List.of();
+    if (reversible == null) reversible = List.of();
+    if (reversalOffsets == null) reversalOffsets = List.of();
+  }
+
+  /** Leaves {@code partlyReverses} and the components after it empty. */
+  public AccountTransaction(
+      String status,
+      long offset,
+      String cursor,
+      Key key,
+      String type,
+      Instant timestamp,
+      List<Leg> legs,
+      List<HoldChange> holds,
+      Map<String, BigInteger> balances,
+      Instant effectiveAt,
+      Map<String, String> tags,
+      String caller,
+      String via,
+      List<AccountChange> changed,
+      List<TransactionRef> reverses,
+      List<Long> forcedLegs,
+      Instant closedBefore,
+      Map<String, String> assets,
+      TransactionRef reversedBy,
+      DeclinedAttempt declined,
+      String data,
+      byte[] dataBytes) {
+    this(
+        status,
+        offset,
+        cursor,
+        key,
+        type,
+        timestamp,
+        legs,
+        holds,
+        balances,
+        effectiveAt,
+        tags,
+        caller,
+        via,
+        changed,
+        reverses,
+        forcedLegs,
+        closedBefore,
+        assets,
+        reversedBy,
+        declined,
+        data,
+        dataBytes,
+        null,
+        null,
+        null,
+        null,
+        null);
   }
 }

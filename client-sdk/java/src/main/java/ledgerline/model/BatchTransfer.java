@@ -6,7 +6,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** Either {@code from}, {@code to} and {@code amount}, or {@code legs}, which apply atomically and in order. */
+/**
+ * Either {@code from}, {@code to} and {@code amount}, or {@code legs}, which apply atomically and in order. {@code
+ * sources} can replace {@code from}.
+ */
 public final class BatchTransfer extends Params {
   private BatchTransfer(Map<String, Object> fields) {
     super(fields);
@@ -32,6 +35,28 @@ public final class BatchTransfer extends Params {
     return new BatchTransfer(required("key", key, "from", from, "to", to, "amount", BigInteger.valueOf(amount)));
   }
 
+  /**
+   * @param key The idempotency key: 1 to 64 bytes, the same in every retry.
+   * @param sources Instead of {@code from}: up to 16 distinct accounts that give, in order, what is still needed.
+   * Each one that gives something is posted as an ordinary leg.
+   * @param to The account to credit.
+   * @param amount An amount in the smallest unit of the asset.
+   */
+  public static BatchTransfer ofSources(String key, List<Source> sources, String to, BigInteger amount) {
+    return new BatchTransfer(required("key", key, "sources", sources, "to", to, "amount", amount));
+  }
+
+  /**
+   * @param key The idempotency key: 1 to 64 bytes, the same in every retry.
+   * @param sources Instead of {@code from}: up to 16 distinct accounts that give, in order, what is still needed.
+   * Each one that gives something is posted as an ordinary leg.
+   * @param to The account to credit.
+   * @param amount An amount in the smallest unit of the asset.
+   */
+  public static BatchTransfer ofSources(String key, List<Source> sources, String to, long amount) {
+    return new BatchTransfer(required("key", key, "sources", sources, "to", to, "amount", BigInteger.valueOf(amount)));
+  }
+
   /** @param key The idempotency key: 1 to 64 bytes, the same in every retry. */
   public static BatchTransfer ofLegs(String key, List<NewLeg> legs) {
     return new BatchTransfer(required("key", key, "legs", legs));
@@ -48,6 +73,22 @@ public final class BatchTransfer extends Params {
    */
   public BatchTransfer withForce(Boolean force) {
     return new BatchTransfer(with("force", force));
+  }
+
+  /**
+   * With {@code upTo}, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0,
+   * or 1 with {@code sources}. It cannot be null.
+   */
+  public BatchTransfer withAtLeast(BigInteger atLeast) {
+    return new BatchTransfer(withNonNull("atLeast", atLeast));
+  }
+
+  /**
+   * With {@code upTo}, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0,
+   * or 1 with {@code sources}.
+   */
+  public BatchTransfer withAtLeast(long atLeast) {
+    return new BatchTransfer(with("atLeast", BigInteger.valueOf(atLeast)));
   }
 
   /** The type of the transaction, 1 to 64 bytes. Default: {@code ledgerline.account.} and the operation. */

@@ -2,9 +2,10 @@
 package ledgerline.model;
 
 import java.math.BigInteger;
+import java.util.List;
 import java.util.Map;
 
-/** A movement between two accounts with the same asset. */
+/** A movement between two accounts with the same asset. It has either {@code from} or {@code sources}. */
 public final class NewLeg extends Params {
   private NewLeg(Map<String, Object> fields) {
     super(fields);
@@ -28,6 +29,26 @@ public final class NewLeg extends Params {
     return new NewLeg(required("from", from, "to", to, "amount", BigInteger.valueOf(amount)));
   }
 
+  /**
+   * @param sources Instead of {@code from}: up to 16 distinct accounts that give, in order, what is still needed.
+   * Each one that gives something is posted as an ordinary leg.
+   * @param to The account to credit.
+   * @param amount An amount in the smallest unit of the asset.
+   */
+  public static NewLeg ofSources(List<Source> sources, String to, BigInteger amount) {
+    return new NewLeg(required("sources", sources, "to", to, "amount", amount));
+  }
+
+  /**
+   * @param sources Instead of {@code from}: up to 16 distinct accounts that give, in order, what is still needed.
+   * Each one that gives something is posted as an ordinary leg.
+   * @param to The account to credit.
+   * @param amount An amount in the smallest unit of the asset.
+   */
+  public static NewLeg ofSources(List<Source> sources, String to, long amount) {
+    return new NewLeg(required("sources", sources, "to", to, "amount", BigInteger.valueOf(amount)));
+  }
+
   /** Moves as much of {@code amount} as the limits allow, possibly zero. */
   public NewLeg withUpTo(Boolean upTo) {
     return new NewLeg(with("upTo", upTo));
@@ -39,5 +60,21 @@ public final class NewLeg extends Params {
    */
   public NewLeg withForce(Boolean force) {
     return new NewLeg(with("force", force));
+  }
+
+  /**
+   * With {@code upTo}, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0,
+   * or 1 with {@code sources}. It cannot be null.
+   */
+  public NewLeg withAtLeast(BigInteger atLeast) {
+    return new NewLeg(withNonNull("atLeast", atLeast));
+  }
+
+  /**
+   * With {@code upTo}, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0,
+   * or 1 with {@code sources}.
+   */
+  public NewLeg withAtLeast(long atLeast) {
+    return new NewLeg(with("atLeast", BigInteger.valueOf(atLeast)));
   }
 }

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The parameters of a request. Each {@code with} method returns a copy. A null argument leaves the field unset, and
- * unset fields are not sent.
+ * The parameters of a request. Each {@code with} method returns a copy. A null argument leaves the field unset,
+ * unless the method states otherwise. Unset fields are not sent.
  */
 public abstract class Params {
   private final Map<String, Object> fields;
@@ -49,6 +49,11 @@ public abstract class Params {
     var copy = new LinkedHashMap<>(fields);
     copy.compute(name, (unused, previous) -> snapshot(value));
     return copy;
+  }
+
+  /** For a field that limits the money that moves, so that a missing value cannot lift the limit. */
+  final Map<String, Object> withNonNull(String name, Object value) {
+    return with(name, Objects.requireNonNull(value, () -> name + " is null: pass a value, or leave the field unset"));
   }
 
   private static Object snapshot(Object value) {

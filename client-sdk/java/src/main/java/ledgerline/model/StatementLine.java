@@ -17,7 +17,9 @@ import java.util.Map;
  * @param effectiveAt The value date.
  * @param tags The tags, including those inherited from a hold or an original. If the key is hidden, only those in
  * {@code readTags}.
- * @param reverses The transactions that this one reverses.
+ * @param reverses The transactions of which this one left nothing to reverse.
+ * @param partlyReverses The transactions that it refunded in part. Absent if there are none.
+ * @param reinstates The refunds that it undid. Absent if there are none.
  */
 public record StatementLine(
     @JsonProperty(value = "offset", required = true) long offset,
@@ -31,9 +33,44 @@ public record StatementLine(
     @JsonProperty(value = "balance", required = true) BigInteger balance,
     @JsonProperty(value = "effectiveAt", required = true) Instant effectiveAt,
     @JsonProperty("tags") Map<String, String> tags,
-    @JsonProperty(value = "reverses", required = true) List<TransactionRef> reverses) {
+    @JsonProperty(value = "reverses", required = true) List<TransactionRef> reverses,
+    @JsonProperty("partlyReverses") List<TransactionRef> partlyReverses,
+    @JsonProperty("reinstates") List<TransactionRef> reinstates) {
   public StatementLine {
     if (tags == null) tags = Map.of();
     if (reverses == null) reverses = List.of();
+    if (partlyReverses == null) partlyReverses = List.of();
+    if (reinstates == null) reinstates = List.of();
+  }
+
+  /** Leaves {@code partlyReverses} and the components after it empty. */
+  public StatementLine(
+      long offset,
+      String place,
+      String cursor,
+      Instant timestamp,
+      Key key,
+      String type,
+      String counterparty,
+      BigInteger amount,
+      BigInteger balance,
+      Instant effectiveAt,
+      Map<String, String> tags,
+      List<TransactionRef> reverses) {
+    this(
+        offset,
+        place,
+        cursor,
+        timestamp,
+        key,
+        type,
+        counterparty,
+        amount,
+        balance,
+        effectiveAt,
+        tags,
+        reverses,
+        null,
+        null);
   }
 }

@@ -27,10 +27,13 @@ import java.util.Map;
  * {@code readTags}.
  * @param caller The name of the token or certificate that wrote it. Absent without authentication.
  * @param via The name in the certificate of the gateway or proxy that acted for {@code caller}.
- * @param reverses The transactions that this one reverses.
+ * @param reverses The transactions of which this one left nothing to reverse.
  * @param forcedLegs The positions in {@code legs}, from 0, of the forced postings. Absent if there are none.
  * @param closedBefore After a period close: the end of the closed period.
  * @param data Text. For bytes that are not UTF-8, the field with the suffix {@code Base64} replaces it.
+ * @param partlyReverses The transactions that it refunded in part. Absent if there are none.
+ * @param reinstates The refunds that it undid. Absent if there are none.
+ * @param refundedLegs The legs of its refunds, except those of a whole reversal.
  */
 public record Transaction(
     @JsonProperty(value = "partition", required = true) long partition,
@@ -61,7 +64,10 @@ public record Transaction(
     @JsonProperty("closedBefore") Instant closedBefore,
     @JsonProperty("data") String data,
     @JsonProperty("dataBase64") byte[] dataBytes,
-    @JsonProperty("deltas") List<Delta> deltas) {
+    @JsonProperty("deltas") List<Delta> deltas,
+    @JsonProperty("partlyReverses") List<TransactionRef> partlyReverses,
+    @JsonProperty("reinstates") List<TransactionRef> reinstates,
+    @JsonProperty("refundedLegs") List<RefundedLeg> refundedLegs) {
   public Transaction {
     if (locks == null) locks = List.of();
     if (legs == null) legs = List.of();
@@ -74,5 +80,74 @@ public record Transaction(
     if (reverses == null) reverses = List.of();
     if (forcedLegs == null) forcedLegs = List.of();
     if (deltas == null) deltas = List.of();
+    if (partlyReverses == null) partlyReverses = List.of();
+    if (reinstates == null) reinstates = List.of();
+    if (refundedLegs == null) refundedLegs = List.of();
+  }
+
+  /** Leaves {@code partlyReverses} and the components after it empty. */
+  public Transaction(
+      long partition,
+      long offset,
+      String place,
+      long index,
+      long term,
+      Instant timestamp,
+      String type,
+      Long header,
+      Key key,
+      List<Lock> locks,
+      Long seen,
+      boolean isVoid,
+      List<Leg> legs,
+      Map<String, BigInteger> balances,
+      List<HoldChange> holds,
+      List<String> created,
+      Decline declined,
+      Map<String, String> assets,
+      Instant effectiveAt,
+      Map<String, String> tags,
+      String caller,
+      String via,
+      List<AccountChange> changed,
+      List<TransactionRef> reverses,
+      List<Long> forcedLegs,
+      Instant closedBefore,
+      String data,
+      byte[] dataBytes,
+      List<Delta> deltas) {
+    this(
+        partition,
+        offset,
+        place,
+        index,
+        term,
+        timestamp,
+        type,
+        header,
+        key,
+        locks,
+        seen,
+        isVoid,
+        legs,
+        balances,
+        holds,
+        created,
+        declined,
+        assets,
+        effectiveAt,
+        tags,
+        caller,
+        via,
+        changed,
+        reverses,
+        forcedLegs,
+        closedBefore,
+        data,
+        dataBytes,
+        deltas,
+        null,
+        null,
+        null);
   }
 }

@@ -6,7 +6,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** Either {@code from}, {@code to} and {@code amount}, or {@code legs}, which apply atomically and in order. */
+/**
+ * Either {@code from}, {@code to} and {@code amount}, or {@code legs}, which apply atomically and in order. {@code
+ * sources} can replace {@code from}.
+ */
 public final class Transfer extends Params {
   private Transfer(Map<String, Object> fields) {
     super(fields);
@@ -30,6 +33,26 @@ public final class Transfer extends Params {
     return new Transfer(required("from", from, "to", to, "amount", BigInteger.valueOf(amount)));
   }
 
+  /**
+   * @param sources Instead of {@code from}: up to 16 distinct accounts that give, in order, what is still needed.
+   * Each one that gives something is posted as an ordinary leg.
+   * @param to The account to credit.
+   * @param amount An amount in the smallest unit of the asset.
+   */
+  public static Transfer ofSources(List<Source> sources, String to, BigInteger amount) {
+    return new Transfer(required("sources", sources, "to", to, "amount", amount));
+  }
+
+  /**
+   * @param sources Instead of {@code from}: up to 16 distinct accounts that give, in order, what is still needed.
+   * Each one that gives something is posted as an ordinary leg.
+   * @param to The account to credit.
+   * @param amount An amount in the smallest unit of the asset.
+   */
+  public static Transfer ofSources(List<Source> sources, String to, long amount) {
+    return new Transfer(required("sources", sources, "to", to, "amount", BigInteger.valueOf(amount)));
+  }
+
   public static Transfer ofLegs(List<NewLeg> legs) {
     return new Transfer(required("legs", legs));
   }
@@ -45,6 +68,22 @@ public final class Transfer extends Params {
    */
   public Transfer withForce(Boolean force) {
     return new Transfer(with("force", force));
+  }
+
+  /**
+   * With {@code upTo}, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0,
+   * or 1 with {@code sources}. It cannot be null.
+   */
+  public Transfer withAtLeast(BigInteger atLeast) {
+    return new Transfer(withNonNull("atLeast", atLeast));
+  }
+
+  /**
+   * With {@code upTo}, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0,
+   * or 1 with {@code sources}.
+   */
+  public Transfer withAtLeast(long atLeast) {
+    return new Transfer(with("atLeast", BigInteger.valueOf(atLeast)));
   }
 
   /** The type of the transaction, 1 to 64 bytes. Default: {@code ledgerline.account.} and the operation. */

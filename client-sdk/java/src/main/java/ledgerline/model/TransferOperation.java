@@ -5,7 +5,10 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 
-/** Either {@code from}, {@code to} and {@code amount}, or {@code legs}, which apply atomically and in order. */
+/**
+ * Either {@code from}, {@code to} and {@code amount}, or {@code legs}, which apply atomically and in order. {@code
+ * sources} can replace {@code from}.
+ */
 public final class TransferOperation extends Params {
   private TransferOperation(Map<String, Object> fields) {
     super(fields);
@@ -29,6 +32,26 @@ public final class TransferOperation extends Params {
     return new TransferOperation(required("from", from, "to", to, "amount", BigInteger.valueOf(amount)));
   }
 
+  /**
+   * @param sources Instead of {@code from}: up to 16 distinct accounts that give, in order, what is still needed.
+   * Each one that gives something is posted as an ordinary leg.
+   * @param to The account to credit.
+   * @param amount An amount in the smallest unit of the asset.
+   */
+  public static TransferOperation ofSources(List<Source> sources, String to, BigInteger amount) {
+    return new TransferOperation(required("sources", sources, "to", to, "amount", amount));
+  }
+
+  /**
+   * @param sources Instead of {@code from}: up to 16 distinct accounts that give, in order, what is still needed.
+   * Each one that gives something is posted as an ordinary leg.
+   * @param to The account to credit.
+   * @param amount An amount in the smallest unit of the asset.
+   */
+  public static TransferOperation ofSources(List<Source> sources, String to, long amount) {
+    return new TransferOperation(required("sources", sources, "to", to, "amount", BigInteger.valueOf(amount)));
+  }
+
   public static TransferOperation ofLegs(List<NewLeg> legs) {
     return new TransferOperation(required("legs", legs));
   }
@@ -44,5 +67,21 @@ public final class TransferOperation extends Params {
    */
   public TransferOperation withForce(Boolean force) {
     return new TransferOperation(with("force", force));
+  }
+
+  /**
+   * With {@code upTo}, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0,
+   * or 1 with {@code sources}. It cannot be null.
+   */
+  public TransferOperation withAtLeast(BigInteger atLeast) {
+    return new TransferOperation(withNonNull("atLeast", atLeast));
+  }
+
+  /**
+   * With {@code upTo}, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0,
+   * or 1 with {@code sources}.
+   */
+  public TransferOperation withAtLeast(long atLeast) {
+    return new TransferOperation(with("atLeast", BigInteger.valueOf(atLeast)));
   }
 }

@@ -1,0 +1,53 @@
+// Tests refunds and sources against an in-memory ledger.
+
+package ledgerline_test
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"ledgerline"
+	"ledgerline/ledgerlinetest"
+)
+
+func TestAScopedCallerRefundsOnlyWhatItNames(t *testing.T) {
+	ctx, ledger := context.Background(), ledgerlinetest.New(t, nil)
+	check := func(_ any, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	check(ledger.Client.Open(ctx, ledgerline.NewAccount{ID: "bank", Asset: "X", Min: ledgerline.NoLimit()}))
+	check(ledger.Client.Open(ctx, ledgerline.NewAccount{ID: "shop", Asset: "X"}))
+	sources := []ledgerline.Source{{Account: "bank"}}
+	payment := ledgerline.Transfer{Sources: &sources, To: "shop", Amount: ledgerline.Units(9)}
+	check(ledger.Client.Transfer(ctx, "sale:1", payment))
+	rights := map[string]any{"keyPrefix": "support:", "reverseKeys": []string{"sale:"}}
+	grant := ledgerline.Request{Method: "PUT", Path: "/v1/grants/support", Key: "grant", Body: rights}
+	check(nil, ledger.Client.Request(ctx, grant, nil))
+	support, err := ledgerline.New(ledgerline.Config{URLs: []string{ledger.ScopedURL("support")}})
+	check(nil, err)
+	defer support.Close()
+
+	sale := ledgerline.Key{Name: "sale:1"}
+	for _, test := range []struct {
+		amounts []ledgerline.Amount
+		code    string
+	}{
+		{nil, "INVALID"},
+		{make([]ledgerline.Amount, 1), "INVALID"},
+		{[]ledgerline.Amount{ledgerline.Units(1)}, "FORBIDDEN"},
+	} {
+		_, err := support.Reverse(ctx, "support:1", ledgerline.Reversal{Of: sale, Amounts: &test.amounts})
+		if failure := new(ledgerline.Error); !errors.As(err, &failure) || failure.Code != test.code {
+			t.Errorf("%#v: got %v, want %s", test.amounts, err, test.code)
+		}
+	}
+	ledger.DropNextResponse()
+	check(support.Reverse(ctx, "support:1", ledgerline.Reversal{Of: sale, Amount: ledgerline.Units(4)}))
+	if found, err := support.Transaction(ctx, sale.Name); err != nil || found.Reversible[0] != ledgerline.Units(5) {
+		t.Errorf("got %v, %v, want 5 left", found, err)
+	}
+}
