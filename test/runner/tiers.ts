@@ -70,6 +70,7 @@ const SLOW = [
   'unit/cmd/gateway/issuer-keys.test.ts',
   'unit/cmd/gateway/sign-in.test.ts',
   'unit/cmd/gateway/whole-gateway.test.ts',
+  'unit/cmd/chaos/real-refunds.test.ts',
   'unit/cmd/chaos/verdict.test.ts',
   'unit/cmd/chaos/workloads/workloads.test.ts',
   'unit/cmd/cli/accounts/bookkeeping.test.ts',

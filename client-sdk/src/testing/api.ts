@@ -273,12 +273,32 @@ export type ChaosWrite = {
   /** The partition, numbered from 1. Default: 1. */
   readonly partition?: number | undefined;
 } & (
-  | { readonly op: 'transfer'; readonly legs: readonly { readonly from: string; readonly to: string; readonly amount: bigint | string }[] }
+  | {
+      readonly op: 'transfer';
+      readonly legs: readonly (
+        | { readonly from: string; readonly to: string; readonly amount: bigint | string }
+        | {
+            readonly sources: readonly {
+              readonly account: string;
+              readonly atMost?: bigint | string | undefined;
+              readonly keep?: bigint | string | undefined;
+            }[];
+            readonly to: string;
+            readonly amount: bigint | string;
+          }
+      )[];
+    }
   | { readonly op: 'hold'; readonly hold: string; readonly from: string; readonly to: string; readonly amount: bigint | string }
   | { readonly op: 'adjust'; readonly hold: string; readonly by: bigint | string }
   | { readonly op: 'capture'; readonly hold: string; readonly amount?: bigint | string | undefined }
   | { readonly op: 'release'; readonly hold: string }
-  | { readonly op: 'reverse'; readonly of: string }
+  | {
+      readonly op: 'reverse';
+      readonly of: string;
+      readonly amount?: bigint | string | undefined;
+      readonly amounts?: readonly (bigint | string)[] | undefined;
+      readonly reinstate?: boolean | undefined;
+    }
   | { readonly op: 'submit'; readonly data?: string | undefined }
 );
 

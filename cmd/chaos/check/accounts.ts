@@ -7,7 +7,7 @@ import type { Leg, Transaction } from './log-lines.ts';
 import { reportState, type Scope } from './replayed-log.ts';
 import { type Observation, Timeline } from './timeline.ts';
 
-/** Transactions of these types never update an account. Any other one might, because the log does not show updates. */
+/** Transactions of these types never update an account. Any other one might, and not every log shows updates. */
 const TYPES_WITHOUT_UPDATES = /^ledgerline\.account\.(open|transfer|hold|adjust|capture|release|reverse|expire)$/;
 
 export interface Limits {
@@ -50,11 +50,13 @@ export interface Hold {
 }
 
 type HoldChange = NonNullable<Transaction['holds']>[number];
+type Settings = NonNullable<Transaction['changed']>[number];
 
 export class Accounts {
   readonly #scope: Scope;
   readonly #accounts = new Map<string, Account>();
   readonly #holds = new Map<string, Hold>();
+  readonly #settings = new Map<string, Settings>();
   readonly #openings = new Map<string, Opening>();
   readonly #finalLimits = new Map<string, Limits>();
   /** Assets that were moved to or from an account whose asset is not known, so that their total need not be zero. */
@@ -75,6 +77,11 @@ export class Accounts {
 
   account(id: string): Readonly<Account> | undefined {
     return this.#accounts.get(id);
+  }
+
+  /** The last settings in the log, which has them from cluster format 3 on. */
+  settings(id: string): Settings | undefined {
+    return this.#settings.get(id);
   }
 
   hold(id: string): Hold | undefined {
@@ -101,7 +108,8 @@ export class Accounts {
   }
 
   replay(transaction: Transaction, request: WriteCall | undefined): void {
-    const { offset, balances, legs = [], holds = [], created = [] } = transaction;
+    const { offset, balances, legs = [], holds = [], created = [], changed = [] } = transaction;
+    for (const settings of changed) this.#settings.set(settings.id, settings);
     if (balances === undefined && legs.length + holds.length === 0) return;
     const { findings } = this.#scope;
     findings.examined('conservation');

@@ -1,23 +1,24 @@
 // Compares a committed transaction with the request and the receipt of a call.
 import { isDeepStrictEqual } from 'node:util';
 import { withoutWhiteSpace } from '../../../rpc/formats/transaction-json.ts';
-import type { WriteCall } from '../record/calls.ts';
-import { type Leg, parseList, type Transaction } from './log-lines.ts';
+import type { RequestedLeg, WriteCall } from '../record/calls.ts';
+import { areSameLegs, type Leg, parseList, type Transaction } from './log-lines.ts';
+import type { Refunds } from './refunds.ts';
 
 export interface Committed {
   readonly transaction: Transaction;
   /** The raw log line, in which the numbers in JSON data keep their full precision. */
   readonly line: string;
-  /** The legs that reverse the transaction under a key, if that transaction is known. */
-  reversalOf(key: string): readonly Leg[] | undefined;
+  /** The refunds before this transaction. */
+  readonly refunds: Refunds;
 }
 
-export function matchesRequest(call: WriteCall, { transaction, line, reversalOf }: Committed): boolean {
+export function matchesRequest(call: WriteCall, { transaction, line, refunds }: Committed): boolean {
   const { legs = [], holds = [] } = transaction;
   const hold = holds.length === 1 && 'hold' in call && holds[0]?.id === call.hold ? holds[0] : undefined;
   switch (call.op) {
     case 'transfer':
-      return holds.length === 0 && areSameLegs(legs, call.legs);
+      return holds.length === 0 && hasRequestedLegs(legs, call.legs);
     case 'hold':
       return legs.length === 0 && hold?.state === 'open' && areSameLegs([hold], [call]);
     case 'adjust':
@@ -32,7 +33,7 @@ export function matchesRequest(call: WriteCall, { transaction, line, reversalOf 
     case 'release':
       return legs.length === 0 && hold?.state === 'released';
     case 'reverse':
-      return holds.length === 0 && legs.length > 0 && areSameLegs(legs, reversalOf(call.of) ?? legs);
+      return holds.length === 0 && legs.length > 0 && refunds.matches(call, transaction);
     case 'submit':
       return call.data === undefined || hasData(transaction, line, call.data);
     case 'list-append':
@@ -86,10 +87,24 @@ export function areSameLists(left: readonly number[], right: readonly number[]):
   return left.length === right.length && left.every((element, at) => element === right[at]);
 }
 
-function areSameLegs(left: readonly Leg[], right: readonly Leg[]): boolean {
-  const isSame = ({ from, to, amount }: Leg, other: Leg | undefined): boolean =>
-    from === other?.from && to === other.to && (amount === other.amount || BigInt(amount) === BigInt(other.amount));
-  return left.length === right.length && left.every((leg, at) => isSame(leg, right[at]));
+/** The sources of a leg must give its amount together, in their order. sources.ts checks what each one gives. */
+function hasRequestedLegs(legs: readonly Leg[], requested: readonly RequestedLeg[]): boolean {
+  const expected: Leg[] = [];
+  for (const leg of requested) {
+    if (!('sources' in leg)) {
+      expected.push(leg);
+      continue;
+    }
+    let needed = BigInt(leg.amount);
+    for (const { account } of leg.sources) {
+      const next = legs[expected.length];
+      if (needed <= 0n || next?.from !== account) continue;
+      expected.push({ ...next, to: leg.to });
+      needed -= BigInt(next.amount);
+    }
+    if (needed !== 0n) return false;
+  }
+  return areSameLegs(legs, expected);
 }
 
 function hasData({ dataBase64, deltas }: Transaction, line: string, data: string): boolean {

@@ -1,13 +1,21 @@
-// Checks the reason for each decline against the state of the accounts and holds at its offset. A reason that depends
-// on state that the log does not show, such as the status of an account, is accepted.
-import type { WriteCall } from '../record/calls.ts';
+// Checks the reason for each decline against the state of the accounts, holds and refunds at its offset. A reason that
+// depends on state that the log does not show, such as the status of an account, is accepted.
+import type { RequestedLeg, ReverseCall, WriteCall } from '../record/calls.ts';
 import { type Accounts, exposureOf } from './accounts.ts';
 import type { Finding } from './findings.ts';
-import type { Keys } from './keys.ts';
-import type { Leg, Transaction } from './log-lines.ts';
+import { type Leg, netChange, type Transaction } from './log-lines.ts';
+import type { Refunds } from './refunds.ts';
 import { reportState, type Scope } from './replayed-log.ts';
+import { type Sources, sourcesOf } from './sources.ts';
 
-interface Decline {
+interface State {
+  readonly scope: Scope;
+  readonly accounts: Accounts;
+  readonly refunds: Refunds;
+  readonly sources: Sources;
+}
+
+interface Decline extends NonNullable<Transaction['declined']> {
   readonly call: WriteCall;
   readonly transaction: Transaction;
   /** Builds the finding from a fact that contradicts the reason and the offset that established it. */
@@ -15,7 +23,7 @@ interface Decline {
 }
 
 /** Call it before the next transaction is replayed. */
-export function checkDecline(call: WriteCall, transaction: Transaction, state: { scope: Scope; accounts: Accounts; keys: Keys }): void {
+export function checkDecline(call: WriteCall, transaction: Transaction, state: State): void {
   const { scope, accounts } = state;
   const { offset, declined } = transaction;
   if (declined === undefined || call.op === 'submit' || call.op === 'list-append') return;
@@ -26,30 +34,37 @@ export function checkDecline(call: WriteCall, transaction: Transaction, state: {
     calls: [call],
     positions: [scope.log.at(since), scope.log.at(offset)],
   });
-  const decline = { call, transaction, refuted };
-  const legs = legsOf(call, state);
-  if (legs !== undefined) checkLegs(decline, legs, state);
-  if (call.op === 'reverse') checkReversal(decline, call.of, state);
-  if ('hold' in call) checkHold(decline, call.hold, { scope, accounts });
+  const decline = { ...declined, call, transaction, refuted };
+  if (call.op === 'transfer') checkTransfer(decline, call.legs, state);
+  if (call.op === 'reverse') checkReversal(decline, call, state);
+  if (call.op === 'hold') checkLegs(decline, [call], state);
+  if (call.op === 'adjust') {
+    const hold = accounts.hold(call.hold);
+    if (hold !== undefined) checkLegs(decline, [{ from: hold.from, to: hold.to, amount: call.by }], state);
+  }
+  if ('hold' in call) checkHold(decline, call.hold, state);
 }
 
-/** The amounts that the call would have moved or reserved, if they are known. */
-function legsOf(call: WriteCall, { accounts, keys }: { accounts: Accounts; keys: Keys }): readonly Leg[] | undefined {
-  if (call.op === 'transfer') return call.legs;
-  if (call.op === 'hold') return [call];
-  if (call.op === 'reverse') return keys.reversalOf(call.of);
-  if (call.op !== 'adjust') return undefined;
-  const hold = accounts.hold(call.hold);
-  return hold && [{ from: hold.from, to: hold.to, amount: call.by }];
+/** In the position of a decline, a leg with sources counts as one. */
+function checkTransfer(decline: Decline, requested: readonly RequestedLeg[], state: State): void {
+  const { reason, leg: position, account = '', refuted } = decline;
+  const posted = state.sources.split(requested.slice(0, position + 1));
+  if (posted === undefined) return;
+  const leg = requested[position];
+  const earlier = posted.slice(0, position).flat();
+  if (leg === undefined) checkLegs(decline, [], state);
+  else if ('sources' in leg && reason === 'INSUFFICIENT_FUNDS') {
+    const isCovered = netChange(posted[position] ?? [], leg.to) === BigInt(leg.amount);
+    if (isCovered) reportState(state.scope, sourcesOf(requested), refuted(`its sources could give ${leg.amount}`));
+  } else {
+    const from = 'sources' in leg ? (account === leg.to ? (sourcesOf([leg])[0] ?? '') : account) : leg.from;
+    checkLegs({ ...decline, leg: earlier.length }, [...earlier, { from, to: leg.to, amount: leg.amount }], state);
+  }
 }
 
-function checkLegs(
-  { call, transaction, refuted }: Decline,
-  legs: readonly Leg[],
-  { scope, accounts }: { scope: Scope; accounts: Accounts },
-): void {
-  const { reason, leg: position = 0 } = transaction.declined ?? {};
-  if (!['INSUFFICIENT_FUNDS', 'LIMIT_EXCEEDED', 'UNKNOWN_ACCOUNT', 'ASSET_MISMATCH'].includes(reason ?? '')) return;
+/** `legs` are the amounts that the call would have moved or reserved. */
+function checkLegs({ call, reason, leg: position, refuted }: Decline, legs: readonly Leg[], { scope, accounts }: State): void {
+  if (!['INSUFFICIENT_FUNDS', 'LIMIT_EXCEEDED', 'UNKNOWN_ACCOUNT', 'ASSET_MISMATCH'].includes(reason)) return;
   const leg = legs[position];
   if (leg === undefined) {
     scope.findings.report(refuted(`it has no leg ${position}`));
@@ -68,8 +83,7 @@ function checkLegs(
   if (account === undefined) return;
   const { id, touchedAt } = account;
   // Each leg is checked against the balance after the earlier legs.
-  const signed = (one: Leg): bigint => (one.to === id ? BigInt(one.amount) : one.from === id ? -BigInt(one.amount) : 0n);
-  const change = legs.slice(0, position + 1).reduce((sum, one) => sum + signed(one), 0n);
+  const change = netChange(legs.slice(0, position + 1), id);
   const { available, promised } = exposureOf(account);
   accounts.judgeLimits(id, ({ min, max }) => {
     // The grant of a service may not allow it to exceed a maximum.
@@ -83,19 +97,21 @@ function checkLegs(
   });
 }
 
-function checkReversal({ transaction, refuted }: Decline, of: string, { scope, keys }: { scope: Scope; keys: Keys }): void {
-  const offset = keys.offsetOf(of);
-  const op = offset === undefined ? undefined : keys.requestAt(offset)?.op;
-  if (op !== 'transfer' && op !== 'capture') return;
-  const reason = transaction.declined?.reason;
-  if (reason === 'UNKNOWN_TRANSFER') scope.findings.report(refuted(`${of} is committed`, offset));
-  // A service need not record its reversals.
-  if (reason === 'ALREADY_REVERSED' && scope.log.isBuiltIn(of) && scope.history.isComplete && !keys.isReversed(of)) {
-    scope.findings.report(refuted(`${of} was not reversed`, offset));
+function checkReversal(decline: Decline, call: ReverseCall, state: State): void {
+  const { reason, account, refuted } = decline;
+  const contradiction = state.refunds.refute(call, reason);
+  if (contradiction !== undefined) state.scope.findings.report(refuted(contradiction.fact, contradiction.since));
+  const legs = state.refunds.legsOf(call);
+  if (legs === undefined) return;
+  if (call.amount === undefined) checkLegs(decline, legs, state);
+  else {
+    // The exact shares depend on the node's rounding, so this assumes the worst case for the account.
+    const adverse = legs.filter(({ from, to }) => account === (reason === 'LIMIT_EXCEEDED' ? to : from));
+    checkLegs({ ...decline, leg: Math.max(0, adverse.length - 1) }, adverse, state);
   }
 }
 
-function checkHold({ call, transaction, refuted }: Decline, id: string, { scope, accounts }: { scope: Scope; accounts: Accounts }): void {
+function checkHold({ call, transaction, refuted }: Decline, id: string, { scope, accounts }: State): void {
   const hold = accounts.hold(id);
   const isDue = hold?.state === 'open' && hold.expiresAt !== undefined && transaction.timestamp >= hold.expiresAt;
   const amount = call.op === 'capture' ? BigInt(call.amount ?? 0) : call.op === 'adjust' ? -BigInt(call.by) : 0n;

@@ -3,7 +3,8 @@
 import { type Call, isWrite, LOG_WORKLOAD_TYPE, type WriteCall } from '../record/calls.ts';
 import { hasAnnotations, hasExactAnnotations, matchesReceipt, matchesRequest } from './content.ts';
 import { counted, type Finding, type LogPosition } from './findings.ts';
-import type { Leg, Transaction } from './log-lines.ts';
+import type { Transaction } from './log-lines.ts';
+import type { Refunds } from './refunds.ts';
 import type { Scope } from './replayed-log.ts';
 import type { SerialOrder } from './serial-order.ts';
 
@@ -32,35 +33,28 @@ export type Intents = Map<string, { readonly call: WriteCall; readonly positions
 export class Keys {
   readonly #scope: Scope;
   readonly #order: SerialOrder;
+  readonly #refunds: Refunds;
   readonly #records = new Map<string, KeyRecord>();
-  /** For each key that a call reverses: the legs and tags of that reversal, and the first call that succeeded. */
-  readonly #reversals = new Map<string, { legs?: readonly Leg[]; tags?: Transaction['tags']; call?: WriteCall; offset?: number }>();
   /** The tags with which each hold was placed. */
   readonly #holdTags = new Map<string, Transaction['tags']>();
   /** The item of each batch that was replayed last. */
   readonly #batches = new Map<string, { readonly call: WriteCall; readonly position: number; readonly offset: number }>();
 
-  constructor(scope: Scope, order: SerialOrder) {
+  constructor(scope: Scope, order: SerialOrder, refunds: Refunds) {
     this.#scope = scope;
     this.#order = order;
+    this.#refunds = refunds;
     for (const call of scope.calls) {
-      if (call.op === 'reverse') this.#reversals.set(call.of, {});
       if (!('key' in call)) continue;
       const record = this.#record(call.key);
       record.calls = record.calls.concat(call);
     }
   }
 
-  readonly reversalOf = (key: string): readonly Leg[] | undefined => this.#reversals.get(key)?.legs;
-
   /** The offset at which the key was committed as a write. */
   offsetOf(key: string): number | undefined {
     const record = this.#records.get(key);
     return record?.kind === 'write' ? record.offset : undefined;
-  }
-
-  isReversed(key: string): boolean {
-    return this.#reversals.get(key)?.offset !== undefined;
   }
 
   requestAt(offset: number): WriteCall | undefined {
@@ -98,7 +92,6 @@ export class Keys {
     }
     record.request = this.#checkContent(receipts.length > 0 ? receipts : writers, transaction, line);
     this.#checkEffects(receipts, transaction);
-    this.#trackReversal(key, record.request, transaction);
     for (const { id } of transaction.holds ?? []) if (!this.#holdTags.has(id)) this.#holdTags.set(id, transaction.tags);
     return record.request;
   }
@@ -120,13 +113,13 @@ export class Keys {
   #matchesAnnotations(call: WriteCall, transaction: Transaction): boolean {
     const { log } = this.#scope;
     if (call.op === 'submit' || !log.isBuiltIn(call.key) || !log.hasStart) return hasAnnotations(call, transaction);
-    if (call.op === 'reverse') return hasExactAnnotations(call, transaction, this.#reversals.get(call.of)?.tags);
+    if (call.op === 'reverse') return hasExactAnnotations(call, transaction, this.#refunds.tagsOf(call.of));
     return hasExactAnnotations(call, transaction, 'hold' in call ? this.#holdTags.get(call.hold) : undefined);
   }
 
   /** Every acknowledged call must match. If all outcomes are unknown, at least one call must match. */
   #checkContent(calls: readonly WriteCall[], transaction: Transaction, line: string): WriteCall | undefined {
-    const committed = { transaction, line, reversalOf: this.reversalOf };
+    const committed = { transaction, line, refunds: this.#refunds };
     const matching = calls.filter((call) => matchesRequest(call, committed) && this.#matchesAnnotations(call, transaction));
     const other = calls.find((call) => !matching.includes(call) && (call.outcome === 'ok' || matching.length === 0));
     if (other === undefined) return matching[0];
@@ -171,26 +164,6 @@ export class Keys {
       const message = `Every call under ${key} was refused, but it is committed at offset ${offset}.`;
       findings.report({ anomaly: 'refused-write', message, calls: writes, positions });
     }
-  }
-
-  #trackReversal(key: string, request: WriteCall | undefined, { offset, legs = [], tags }: Transaction): void {
-    const own = this.#reversals.get(key);
-    if (own !== undefined) {
-      own.legs = legs.map(({ from, to, amount }) => ({ from: to, to: from, amount })).reverse();
-      own.tags = tags;
-    }
-    if (request?.op !== 'reverse') return;
-    const first = this.#reversals.get(request.of) ?? {};
-    if (first.offset === undefined) {
-      Object.assign(first, { call: request, offset });
-      return;
-    }
-    this.#scope.findings.report({
-      anomaly: 'double-reversal',
-      message: `${request.of} was reversed at offset ${first.offset} and again at offset ${offset}.`,
-      calls: [first.call, request],
-      positions: [this.#scope.log.at(first.offset), this.#scope.log.at(offset)],
-    });
   }
 
   /** Checks the receipts after the replay. Returns the number of calls whose outcome is still unknown. */

@@ -5,6 +5,7 @@ import { parseJson } from '../record/read-run.ts';
 const amount = z.string().regex(/^\d+$/);
 const leg = z.object({ from: z.string(), to: z.string(), amount });
 const signedAmount = /^-?\d+$/;
+const links = z.array(z.object({ offset: z.int() })).optional();
 
 const transactionSchema = z.compile(
   z.object({
@@ -29,7 +30,13 @@ const transactionSchema = z.compile(
     holds: z
       .array(leg.extend({ id: z.string(), state: z.enum(['open', 'captured', 'released', 'expired']), expiresAt: z.number().optional() }))
       .optional(),
-    reverses: z.array(z.unknown()).optional(),
+    reverses: links,
+    partlyReverses: links,
+    reinstates: links,
+    refundedLegs: z.array(z.object({ leg: z.int(), offset: z.int(), originalLeg: z.int() })).optional(),
+    changed: z
+      .array(z.object({ id: z.string(), asset: z.string(), min: z.string().regex(signedAmount).nullable(), status: z.string() }))
+      .optional(),
     created: z.array(z.string()).optional(),
     declined: z.object({ reason: z.string(), leg: z.int(), account: z.string().optional() }).optional(),
     deltas: z.array(z.object({ put: z.string().optional(), value: z.string().optional(), delete: z.string().optional() })).optional(),
@@ -63,6 +70,22 @@ export function offsetOf(line: string): number | undefined {
 export function keyOf({ key }: Transaction): string {
   if (typeof key === 'string') return key;
   return 'generated' in key ? key.generated : `base64 ${key.base64}`;
+}
+
+/** The transactions that this one refunds or reinstates. */
+export function linksOf({ reverses = [], partlyReverses = [], reinstates = [] }: Partial<Transaction>): { readonly offset: number }[] {
+  return [...reverses, ...partlyReverses, ...reinstates];
+}
+
+export function areSameLegs(left: readonly Leg[], right: readonly Leg[]): boolean {
+  const isSame = ({ from, to, amount }: Leg, other: Leg | undefined): boolean =>
+    from === other?.from && to === other.to && (amount === other.amount || BigInt(amount) === BigInt(other.amount));
+  return left.length === right.length && left.every((one, at) => isSame(one, right[at]));
+}
+
+/** What the legs add to the balance of an account. */
+export function netChange(legs: readonly Leg[], id: string): bigint {
+  return legs.reduce((sum, { from, to, amount }) => sum + (to === id ? BigInt(amount) : from === id ? -BigInt(amount) : 0n), 0n);
 }
 
 /** Parses the stored value of a list. Returns `undefined` if it is not a JSON array of numbers. */

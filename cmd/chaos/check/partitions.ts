@@ -8,9 +8,11 @@ import type { Findings } from './findings.ts';
 import { type Intents, Keys } from './keys.ts';
 import { Lists } from './lists.ts';
 import { keyOf, logName, parseLogLine, type Transaction } from './log-lines.ts';
+import { Refunds } from './refunds.ts';
 import { ReplayedLog, type Scope } from './replayed-log.ts';
 import { compareReplicas, type ReferenceLog } from './replicas.ts';
 import { SerialOrder } from './serial-order.ts';
+import { Sources } from './sources.ts';
 import { checkTails } from './tails.ts';
 import { UniqueTags } from './unique-tags.ts';
 
@@ -32,13 +34,17 @@ export function checkPartitions(evidence: Evidence, history: History, findings: 
     const reference = compareReplicas(replicas, evidence, findings) ?? { replica: absent, lineCount: 0 };
     const scope = { calls, history, findings, scopedCallers, log: new ReplayedLog(reference.replica, calls, evidence.run, history) };
     const order = new SerialOrder(scope);
-    const keys = new Keys(scope, order);
     const accounts = new Accounts(scope, reference.replica.accounts);
+    const refunds = new Refunds(scope, accounts);
+    const keys = new Keys(scope, order, refunds);
+    const sources = new Sources(scope, accounts);
     const lists = new Lists(scope, keys);
     replay(reference, evidence, scope, (key, transaction, line) => {
       const request = keys.replay(key, transaction, line);
-      if (request !== undefined) checkDecline(request, transaction, { scope, accounts, keys });
+      if (request !== undefined) checkDecline(request, transaction, { scope, accounts, refunds, sources });
+      sources.check(transaction, request);
       accounts.replay(transaction, request);
+      refunds.replay(key, transaction, request);
       lists.replay(transaction, request);
       uniqueTags.replay(transaction, { node: reference.replica.node, partition, offset: transaction.offset });
     });

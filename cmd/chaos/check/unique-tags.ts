@@ -1,6 +1,6 @@
 // The check of `--unique-tag`: each value of a tag has at most one transaction that moves money, in all partitions.
 import type { Findings, LogPosition } from './findings.ts';
-import type { Transaction } from './log-lines.ts';
+import { linksOf, type Transaction } from './log-lines.ts';
 
 export class UniqueTags {
   /** By name and value: the first payment. */
@@ -12,8 +12,10 @@ export class UniqueTags {
     this.#findings = findings;
   }
 
-  replay({ legs = [], reverses = [], tags = {} }: Pick<Transaction, 'legs' | 'reverses' | 'tags'>, position: LogPosition): void {
-    if (legs.length === 0 || reverses.length > 0) return;
+  replay(transaction: Partial<Transaction>, position: LogPosition): void {
+    const { legs = [], tags = {} } = transaction;
+    // Refunds and reinstatements inherit the tags of their payment.
+    if (legs.length === 0 || linksOf(transaction).length > 0) return;
     for (const [name, value] of Object.entries(tags)) {
       const payments = this.#payments.get(name);
       if (payments === undefined) continue;

@@ -16,6 +16,17 @@ const amount = z.string().regex(/^\d+$/, 'must be a string of digits');
 const signedAmount = z.string().regex(/^-?\d+$/, 'must be a string of digits with an optional minus sign');
 const offset = z.int().positive();
 const leg = z.object({ from: z.string(), to: z.string(), amount });
+const source = z.object({ account: z.string(), atMost: amount.optional(), keep: signedAmount.optional() });
+
+export type RequestedLeg = z.infer<typeof leg> | { sources: z.infer<typeof source>[]; to: string; amount: string };
+
+/** Not a union, whose errors would not name the invalid field. */
+const requestedLeg = leg
+  .extend({ from: z.string().optional(), sources: z.array(source).min(1).optional() })
+  .refine(({ from, sources }) => (from === undefined) !== (sources === undefined), {
+    path: ['from'],
+    error: 'give either "from" or "sources"',
+  }) as z.ZodType as z.ZodType<RequestedLeg>;
 
 /** The effects of an account write, as its receipt states them. */
 export const effectsSchema = z.object({
@@ -72,12 +83,18 @@ export const callSchema = z.discriminatedUnion('op', [
     /** `min` defaults to `"0"` and `max` to `null`, which means no limit. */
     accounts: z.array(z.object({ id: z.string(), asset: z.string(), min: signedAmount.nullish(), max: signedAmount.nullish() })),
   }),
-  write.extend({ op: z.literal('transfer'), legs: z.array(leg).min(1) }),
+  write.extend({ op: z.literal('transfer'), legs: z.array(requestedLeg).min(1) }),
   write.extend({ op: z.literal('hold'), hold: z.string(), ...leg.shape }),
   write.extend({ op: z.literal('adjust'), hold: z.string(), by: signedAmount }),
   write.extend({ op: z.literal('capture'), hold: z.string(), amount: amount.optional() }),
   write.extend({ op: z.literal('release'), hold: z.string() }),
-  write.extend({ op: z.literal('reverse'), of: z.string() }),
+  write.extend({
+    op: z.literal('reverse'),
+    of: z.string(),
+    amount: amount.optional(),
+    amounts: z.array(amount).optional(),
+    reinstate: z.boolean().optional(),
+  }),
   /** `data` is compared with the log if it is given. */
   write.extend({ op: z.literal('submit'), data: z.string().optional() }),
   /** One `transact` with at least one append. Its reads are those of the attempt that committed, if that is known. */
@@ -99,6 +116,7 @@ export const callSchema = z.discriminatedUnion('op', [
 
 export type Call = z.infer<typeof callSchema>;
 export type WriteCall = Exclude<Extract<Call, { key: string }>, { op: 'resolve' }>;
+export type ReverseCall = Extract<Call, { op: 'reverse' }>;
 
 export function isWrite(call: Call): call is WriteCall {
   return 'key' in call && call.op !== 'resolve';

@@ -1,5 +1,5 @@
 // The calls of the `bank` workload, and their implementation with the SDK. bank-http.ts implements them with HTTP.
-import type { Accounts, CallOptions, SubmitReceipt } from '@ledgerline/client';
+import type { Accounts, AccountTransferInput, CallOptions, SubmitReceipt } from '@ledgerline/client';
 import type { Call } from '../record/calls.ts';
 import { type Client, type Recorder, receiptFields, type TransferCall, type TransferRequest, type WriteRequest } from './recorder.ts';
 import { sdkTransport, type Transport } from './workload.ts';
@@ -48,15 +48,20 @@ export function annotationsOf({ tags, effectiveAt, force }: AccountRequest) {
   return { ...(tags && { tags }), ...(effectiveAt !== undefined && { effectiveAt: new Date(effectiveAt) }), ...(force && { force }) };
 }
 
+/** The workload never combines `force` with `sources`. */
 export function batchItemOf(request: TransferRequest) {
-  return { key: request.key, legs: request.legs, ...annotationsOf(request) };
+  return { key: request.key, legs: request.legs, ...annotationsOf(request) } as AccountTransferInput & { readonly key: string };
+}
+
+export function reversalOf({ of, amount, amounts, reinstate }: Extract<AccountRequest, { op: 'reverse' }>) {
+  return { of, amount, amounts, reinstate };
 }
 
 function sendRequest(accounts: Accounts, request: AccountRequest, options: CallOptions): Promise<SubmitReceipt> {
   const common = { key: request.key, ...annotationsOf(request) };
   switch (request.op) {
     case 'transfer':
-      return accounts.transfer({ ...common, legs: request.legs }, options);
+      return accounts.transfer(batchItemOf(request), options);
     case 'hold':
       return accounts.hold({ ...common, id: request.hold, from: request.from, to: request.to, amount: request.amount }, options);
     case 'adjust':
@@ -66,6 +71,6 @@ function sendRequest(accounts: Accounts, request: AccountRequest, options: CallO
     case 'release':
       return accounts.release({ ...common, hold: request.hold }, options);
     case 'reverse':
-      return accounts.reverse({ ...common, of: request.of }, options);
+      return accounts.reverse({ ...common, ...reversalOf(request) }, options);
   }
 }

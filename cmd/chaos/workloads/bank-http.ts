@@ -4,7 +4,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { CallOptions } from '@ledgerline/client';
 import { z } from 'zod';
 import { type Call, effectsSchema } from '../record/calls.ts';
-import { type AccountOpenings, type AccountRequest, type AccountWrite, annotationsOf, type BankApi, batchItemOf } from './bank-api.ts';
+import {
+  type AccountOpenings,
+  type AccountRequest,
+  type AccountWrite,
+  annotationsOf,
+  type BankApi,
+  batchItemOf,
+  reversalOf,
+} from './bank-api.ts';
 import { type GatewayClient, type GatewayRequest, problemResult } from './gateway-client.ts';
 import type { CallRequest, Client, ResolveCall, TransferCall, TransferRequest } from './recorder.ts';
 import { type WorkloadContext, WRITE_MS } from './workload.ts';
@@ -132,6 +140,6 @@ function routeOf(request: AccountRequest): { readonly path: string; readonly bod
     case 'release':
       return { path: '/v1/releases', body: { hold: request.hold } };
     case 'reverse':
-      return { path: '/v1/reversals', body: { of: request.of } };
+      return { path: '/v1/reversals', body: reversalOf(request) };
   }
 }

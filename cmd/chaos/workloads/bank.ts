@@ -3,6 +3,7 @@
 import type { Random } from '../../shared/random.ts';
 import { type AccountOpenings, type AccountRequest, type AccountWrite, type BankApi, sdkBankApi } from './bank-api.ts';
 import { HttpBankApi } from './bank-http.ts';
+import { BankRefunds } from './bank-refunds.ts';
 import { followEvents } from './event-stream.ts';
 import { GatewayClient } from './gateway-client.ts';
 import type { TransferRequest } from './recorder.ts';
@@ -43,7 +44,7 @@ export async function startBank(context: WorkloadContext): Promise<Workload> {
   const gateway = context.gateway && new GatewayClient(context.gateway);
   const http = gateway && new HttpBankApi(gateway, context);
   const format = await context.reader.ledger.clusterFormat({ deadlineMs: SETUP_MS });
-  const bank = new Bank(context, http ?? sdkBankApi(context.recorder), { hasBookkeeping: format >= 3 });
+  const bank = new Bank(context, http ?? sdkBankApi(context.recorder), format);
   await bank.open();
   const inFlightMax = IN_FLIGHT_MAX[gateway === undefined ? 'sdk' : 'http'];
   return {
@@ -74,15 +75,24 @@ class Bank {
   readonly #aged: string[] = [];
   /** Whether the cluster format has tags, value dates, adjustments and forced postings. */
   readonly #hasBookkeeping: boolean;
+  readonly #refunds: BankRefunds | undefined;
 
-  constructor(context: WorkloadContext, api: BankApi, { hasBookkeeping }: { readonly hasBookkeeping: boolean }) {
-    this.#hasBookkeeping = hasBookkeeping;
+  constructor(context: WorkloadContext, api: BankApi, clusterFormat: number) {
+    this.#hasBookkeeping = clusterFormat >= 3;
     this.#context = context;
     this.#api = api;
     this.#writer = new Writer(context, api);
     this.#source = `${context.prefix}source`;
     this.#fees = `${context.prefix}fees`;
     this.#customers = Array.from({ length: context.accounts }, (_, at) => `${context.prefix}account-${at + 1}`);
+    if (clusterFormat < 5) return;
+    this.#refunds = new BankRefunds({
+      customers: this.#customers,
+      fees: this.#fees,
+      openingCents: OPENING_CENTS,
+      newKey: () => this.#writer.newKey(),
+      perform: (request, random) => this.#perform(request, random),
+    });
   }
 
   async open(): Promise<void> {
@@ -120,6 +130,7 @@ class Bank {
     if (percent < 52) return this.#transfer([payment, fee, this.#payment(random, random.integer(1, 2 * OPENING_CENTS))], random);
     if (percent < 55) return this.#transferBatch(random);
     if (percent < 60 && this.#hasBookkeeping) return this.#adjustHold(random);
+    if (percent < 78 && this.#refunds !== undefined) return this.#refunds.write(random);
     return this.#transfer([payment, fee], random);
   }
 
@@ -143,9 +154,10 @@ class Bank {
   #annotated<Request extends AccountRequest>(request: Request, random: Random): Request {
     if (!this.#hasBookkeeping) return request;
     const { op, key } = request;
-    const canForce = op === 'transfer' || op === 'reverse';
+    const posts = op === 'transfer' || op === 'reverse';
+    const canForce = posts && !(request.op === 'transfer' && request.legs.some((leg) => 'sources' in leg));
     // On a staging cluster, a closed period could decline a capture, which would leave its hold open.
-    const isDated = (canForce || (op === 'capture' && this.#context.runPrefix === '')) && random.chance(0.2);
+    const isDated = (posts || (op === 'capture' && this.#context.runPrefix === '')) && random.chance(0.2);
     return {
       ...request,
       // A later operation on a hold or a transfer inherits the first tag, and may override the second.

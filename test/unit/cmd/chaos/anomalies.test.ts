@@ -51,7 +51,9 @@ type Effects = NonNullable<CallOf<'transfer'>['effects']>;
 function withReceipt(run: ValidRun, change: (effects: Effects) => Partial<Effects>): Witness {
   const transfer = () => {
     const call = run.transfer([run.leg('source', 'a', 5)]);
-    return Object.assign(call, { effects: { legs: call.legs, balances: { ...run.at(call.offset).balances }, holds: [] } });
+    return Object.assign(call, {
+      effects: { legs: [run.leg('source', 'a', 5)], balances: { ...run.at(call.offset).balances }, holds: [] },
+    });
   };
   transfer();
   const call = transfer();
@@ -143,6 +145,29 @@ const DOCTORS: Record<Exclude<Anomaly, 'duplicate-payment'>, Record<string, Doct
       const first = run.reverse(key);
       const second = run.write({ op: 'reverse', key: run.newKey(), of: key }, run.post([run.leg('x', 'source', 5)]));
       return witness([first, second], first.offset, second.offset);
+    },
+  },
+  'over-refund': {
+    'two parts': (run) => {
+      fund(run);
+      const payment = run.transfer([run.leg('source', 'x', 5)]);
+      const refund = () => run.write({ op: 'reverse', key: run.newKey(), of: payment.key, amount: '3' }, run.refund(payment, [3]));
+      return witness([payment, refund(), refund()], run.last - 2, run.last - 1, run.last);
+    },
+  },
+  'refund-mismatch': {
+    'the fee is kept': (run) => {
+      fund(run);
+      const payment = run.transfer([run.leg('source', 'x', 100), run.leg('x', 'y', 10)]);
+      const refund = run.write({ op: 'reverse', key: run.newKey(), of: payment.key, amount: '50' }, run.refund(payment, [50, 0]));
+      return witness([payment, refund], run.last - 1, run.last);
+    },
+  },
+  'wrong-split': {
+    'the first source is skipped': (run) => {
+      fund(run);
+      const legs = [{ sources: [{ account: run.id('x') }, { account: run.id('source') }], to: run.id('y'), amount: '5' }];
+      return witness([run.write({ op: 'transfer', key: run.newKey(), legs }, run.post([run.leg('source', 'y', 5)]))], run.last);
     },
   },
   'refused-write': {

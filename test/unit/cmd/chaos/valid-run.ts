@@ -91,11 +91,12 @@ export class ValidRun {
   open(accounts: { id: string; min?: number | null; max?: number; asset?: string }[]): CallOf<'open'> {
     for (const { id, min = 0, max = null } of accounts) this.accounts.set(id, { balance: 0, debits: 0, credits: 0, min, max });
     const created = accounts.map(({ id }) => id);
+    const text = (limit: number | null): string | null => (limit === null ? null : String(limit));
+    const changed = accounts.map(({ id, asset = 'EUR/2', min = 0 }) => ({ id, asset, min: text(min), status: 'open' }));
     this.commit(
       { generated: String(this.last).padStart(32, '0') },
-      { ...this.post([], created), created, type: 'ledgerline.account.open' },
+      { ...this.post([], created), created, changed, type: 'ledgerline.account.open' },
     );
-    const text = (limit: number | null): string | null => (limit === null ? null : String(limit));
     const opened = accounts.map(({ id, asset = 'EUR/2', min = 0, max = null }) => ({ id, asset, min: text(min), max: text(max) }));
     return this.call({ op: 'open', accounts: opened });
   }
@@ -127,6 +128,17 @@ export class ValidRun {
     const decline = reason === undefined ? this.#decline(legs) : { declined: { reason, leg: 0 } };
     if (decline === undefined && original !== undefined) original.isReversed = true;
     return this.write({ op: 'reverse', key: this.newKey(), of }, decline ?? this.post(legs));
+  }
+
+  /** Returns these amounts of the legs of a transaction, whatever is left of them. */
+  refund({ offset = 0 }: WriteCall, amounts: readonly number[], link: 'reverses' | 'partlyReverses' = 'partlyReverses'): Effects {
+    const opposite = (this.at(offset).legs ?? []).map(({ from, to }, at) => ({
+      at,
+      leg: { from: to, to: from, amount: `${amounts[at]}` },
+    }));
+    const parts = opposite.filter(({ leg }) => leg.amount !== '0').reverse();
+    const refundedLegs = parts.map(({ at }, leg) => ({ leg, offset, originalLeg: at }));
+    return { ...this.post(parts.map(({ leg }) => leg)), [link]: [{ offset }], refundedLegs };
   }
 
   hold(leg: Leg): CallOf<'hold'> {

@@ -11,7 +11,19 @@ import { sized } from '../../../../support/property-runs.ts';
 import { until } from '../../../../support/until.ts';
 
 const OPERATIONS = 'open transfer hold adjust capture release reverse submit list-append read-lists read-balances tail'.split(' ');
-const EXPECTED = [...OPERATIONS.map((op) => `${op} ok`), 'transfer declined', 'duplicate', 'tags', 'effectiveAt', 'force', 'batch'];
+const REFUND_FIELDS = ['amounts', 'reinstate', 'sources'];
+const EXPECTED = [
+  ...REFUND_FIELDS,
+  ...OPERATIONS.map((op) => `${op} ok`),
+  'transfer declined',
+  'duplicate',
+  'tags',
+  'effectiveAt',
+  'force',
+  'batch',
+];
+
+const fieldsOf = (call: Call): string[] => [call, ...('legs' in call ? call.legs : [])].flatMap(Object.keys);
 
 test('the workloads perform every operation, and touch only keys and accounts under the prefix', async () => {
   await using testing = await memoryLedger();
@@ -28,7 +40,7 @@ test('the workloads perform every operation, and touch only keys and accounts un
     prefix: 'run/',
     record(call) {
       calls.push(call);
-      if (call.outcome === 'ok') for (const field of Object.keys(call)) missing.delete(field);
+      if (call.outcome === 'ok') for (const field of fieldsOf(call)) missing.delete(field);
       missing.delete(isWrite(call) && call.duplicate ? 'duplicate' : `${call.op} ${call.outcome}`);
     },
     recordEvent: (event) => events.push(event),
@@ -50,19 +62,24 @@ test('the workloads perform every operation, and touch only keys and accounts un
   );
 });
 
-test('the bank workload uses nothing of format 3 on a cluster with format 2', async (context) => {
-  await using testing = await memoryLedger();
-  context.mock.method(Ledgerline.prototype, 'clusterFormat', async () => 2);
-  const target = { url: testing.url, connectOptions: {}, nodes: () => [] };
-  const calls: Call[] = [];
-  const record = (call: Call) => calls.push(call);
-  const workloads = await startWorkloads({ names: ['bank'], target, rate: 2_000, seed: 1, prefix: '', record, recordEvent: () => {} });
-  await until(() => calls.length > sized({ quick: 100, full: 300 })).finally(workloads.stop);
-  assert.deepEqual(
-    calls.filter((call) => call.op === 'adjust' || 'tags' in call || 'effectiveAt' in call || 'force' in call),
-    [],
-  );
-});
+for (const [format, later] of [
+  [2, ['by', 'tags', 'effectiveAt', 'force', ...REFUND_FIELDS]],
+  [4, REFUND_FIELDS],
+] as const) {
+  test(`the bank workload uses nothing of a later format on a cluster with format ${format}`, async (context) => {
+    await using testing = await memoryLedger();
+    context.mock.method(Ledgerline.prototype, 'clusterFormat', async () => format);
+    const target = { url: testing.url, connectOptions: {}, nodes: () => [] };
+    const calls: Call[] = [];
+    const record = (call: Call) => calls.push(call);
+    const workloads = await startWorkloads({ names: ['bank'], target, rate: 2_000, seed: 1, prefix: '', record, recordEvent: () => {} });
+    await until(() => calls.length > sized({ quick: 100, full: 300 })).finally(workloads.stop);
+    assert.deepEqual(
+      calls.filter((call) => (call.op === 'reverse' && 'amount' in call) || later.some((field) => fieldsOf(call).includes(field))),
+      [],
+    );
+  });
+}
 
 test('the start fails, without starting the load, if the accounts cannot be opened', async () => {
   await using testing = await memoryLedger();
