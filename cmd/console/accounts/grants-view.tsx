@@ -15,6 +15,7 @@ const RIGHTS = {
   Force: 'force',
   'Read tags': 'readTags',
   'Read keys': 'readKeys',
+  'Reverse keys': 'reverseKeys',
 } as const;
 
 export function GrantsView({ partition }: { readonly partition: number }) {

@@ -2,7 +2,7 @@
 // exported as a file.
 import type { TimeZone } from '../../../rpc/formats/time-zone.ts';
 import { useTimeZone } from '../api/caller.ts';
-import { accountPath, type StatementLine } from '../api/ledger.ts';
+import { accountPath, linksOf, type StatementLine } from '../api/ledger.ts';
 import { useResource } from '../api/use-resource.ts';
 import { DownloadButton } from '../ui/download.tsx';
 import { curlCommand } from '../ui/examples.ts';
@@ -116,7 +116,7 @@ function Line({
 }) {
   const [time, otherTime] = by === undefined ? [line.timestamp, line.effectiveAt] : [line.effectiveAt, line.timestamp];
   const timeZone = useTimeZone();
-  const [original] = line.reverses ?? [];
+  const [link, otherLink] = linksOf(line);
   const isCredit = BigInt(line.amount) > 0n;
   return (
     <tr>
@@ -133,10 +133,10 @@ function Line({
       </td>
       <td class="name">
         <KeyText value={line.key} /> <Tags tags={line.tags} partition={partition} />
-        {original !== undefined && (
+        {link !== undefined && (
           <p class="footnote">
-            Reverses <TransactionLink to={original} partition={partition} />
-            {line.reverses?.length !== 1 && ' and others'}
+            {link.label} <TransactionLink to={link.to} partition={partition} />
+            {otherLink !== undefined && ' and others'}
           </p>
         )}
       </td>

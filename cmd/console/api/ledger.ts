@@ -12,8 +12,8 @@ export type HoldDetails = Json<sdk.AccountHoldDetails>;
 export type Totals = Json<sdk.AccountTotals>;
 export type Movement = Json<sdk.AccountMovement>;
 export type TreeItem = Json<sdk.AccountTree['children'][number]>;
-export type StatementLine = Json<Omit<sdk.AccountStatementLine, 'key' | 'reverses'>> & Keys;
-export type AccountTransaction = Json<Omit<sdk.AccountTransaction, 'key' | 'data' | 'reverses' | 'reversedBy'>> &
+export type StatementLine = Json<Omit<sdk.AccountStatementLine, keyof Keys>> & Keys;
+export type AccountTransaction = Json<Omit<sdk.AccountTransaction, keyof Keys | 'data' | 'reversedBy'>> &
   Bytes<'data'> &
   Keys & { readonly reversedBy?: TransactionRef };
 export type AccountChange = AccountTransaction['changed'][number];
@@ -27,6 +27,14 @@ interface Keys {
   /** Absent if it belongs to another caller than the scoped user. */
   readonly key?: Key;
   readonly reverses?: readonly TransactionRef[];
+  readonly partlyReverses?: readonly TransactionRef[];
+  readonly reinstates?: readonly TransactionRef[];
+}
+
+/** The earlier transactions that a refund or a reinstatement refers to. */
+export function linksOf({ reverses = [], partlyReverses = [], reinstates = [] }: Keys): { label: string; to: TransactionRef }[] {
+  const byLabel = { Reverses: reverses, 'Partly reverses': partlyReverses, Reinstates: reinstates };
+  return Object.entries(byLabel).flatMap(([label, targets]) => targets.map((to) => ({ label, to })));
 }
 
 /** A field of bytes. It has the suffix `Base64` if they are not UTF-8. */
@@ -34,9 +42,7 @@ export type Bytes<Name extends string> = { readonly [Field in Name | `${Name}Bas
 
 export type Delta = Bytes<'put' | 'value' | 'delete' | 'record'>;
 
-export type Transaction = Json<
-  Omit<sdk.CommittedTransaction, 'key' | 'data' | 'header' | 'locks' | 'deltas' | 'reverses' | 'index' | 'term'>
-> &
+export type Transaction = Json<Omit<sdk.CommittedTransaction, keyof Keys | 'data' | 'header' | 'locks' | 'deltas' | 'index' | 'term'>> &
   Bytes<'data'> &
   Keys & {
     readonly declined?: { readonly exactReason?: sdk.AccountDeclineReason };

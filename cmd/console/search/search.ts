@@ -6,6 +6,8 @@ import {
   type AccountTransaction,
   type HoldDetails,
   holdPath,
+  type Key,
+  keyParameter,
   type List,
   type Transaction,
   type TreeItem,
@@ -60,18 +62,18 @@ export interface Search {
 
 export async function findTransactions({ text, partitions, isScoped, signal }: Search): Promise<Findings<TransactionMatch>> {
   let unreadable: ProblemDocument | undefined;
-  const read = async (partition: number, offset: number): Promise<Transaction | undefined> => {
-    const found = await readTransaction(offset, { partition, isScoped, signal }).catch((error) => ({
+  const read = async (partition: number, offset: number, key?: Key): Promise<Transaction | undefined> => {
+    const found = await readTransaction(offset, { partition, isScoped, key, signal }).catch((error) => ({
       transaction: undefined,
       problem: problemOf(error),
     }));
     if (found.problem?.status !== 404) unreadable ??= found.problem;
     return found.transaction;
   };
-  const byKey = async (partition: number, key: Parameters): Promise<TransactionMatch | undefined> => {
-    const answer = await getJson<LookupAnswer>(withQuery('v1/keys/-', { ...key, partition }), signal);
+  const byKey = async (partition: number, key: Key): Promise<TransactionMatch | undefined> => {
+    const answer = await getJson<LookupAnswer>(withQuery('v1/keys/-', { ...keyParameter(key), partition }), signal);
     if (answer.kind !== 'committed') return undefined;
-    const transaction = await read(partition, answer.offset);
+    const transaction = await read(partition, answer.offset, key);
     return { by: 'key', outcome: transaction ?? { ...answer, partition }, transaction };
   };
   const byOffset = async (partition: number, offset: number): Promise<TransactionMatch | undefined> => {
@@ -79,7 +81,7 @@ export async function findTransactions({ text, partitions, isScoped, signal }: S
     return transaction && { by: 'offset', outcome: transaction, transaction };
   };
   const trimmed = text.trim();
-  const keys: Parameters[] = variantsOf(text, KEY_BYTES_MAX).map((key) => ({ key }));
+  const keys: Key[] = variantsOf(text, KEY_BYTES_MAX);
   if (/^[0-9a-f]{32}$/.test(trimmed)) keys.push({ generated: trimmed });
   const { matches, problem, ...refusals } = await collect(isScoped, [
     ...partitions.flatMap((partition) => keys.map((key) => byKey(partition, key))),

@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { withQuery } from '../api/http.ts';
-import { type Bytes, type Delta, keyText, type Transaction } from '../api/ledger.ts';
+import { type Bytes, type Delta, keyText, linksOf, type Transaction } from '../api/ledger.ts';
 import { type AssetOf, useAssets } from '../api/use-assets.ts';
 import { DownloadButton } from '../ui/download.tsx';
 import { countText } from '../ui/format.ts';
@@ -22,6 +22,7 @@ import {
   ZonedTime,
 } from '../ui/values.tsx';
 import { AccountChanges } from './account-changes.tsx';
+import { Refunds } from './refunds.tsx';
 import { Explanation, type Outcome, Verdict, verdictOf } from './verdict.tsx';
 
 /** A transaction can have thousands of legs or deltas. Each table grows by this many rows at a time. */
@@ -50,7 +51,11 @@ export function TransactionCard({ transaction }: Props) {
     ],
     [transaction.assets],
   );
-  const hidden = [legs, holds, ids, locks, deltas].reduce((sum, { length }) => sum + Math.max(0, length - rowsMax), 0);
+  const hidden = [legs, holds, ids, locks, deltas, transaction.reversalOffsets ?? []].reduce(
+    (sum, { length }) => sum + Math.max(0, length - rowsMax),
+    0,
+  );
+  const mayHideRefunds = transaction.key === undefined && legs.length > 0 && !transaction.reversedBy && linksOf(transaction).length === 0;
   const receipt = place !== undefined && (
     <DownloadButton
       label="Download receipt"
@@ -63,6 +68,7 @@ export function TransactionCard({ transaction }: Props) {
     <section class="card transaction">
       <Verdict {...verdictOf(transaction)} actions={receipt}>
         <Explanation outcome={transaction} assetOf={assetOf} />
+        {mayHideRefunds && ' Your grant does not show whether it was partly refunded.'}
       </Verdict>
       <div class="split">
         <div class="effects">
@@ -85,6 +91,7 @@ export function TransactionCard({ transaction }: Props) {
 
 function Effects({ transaction, assetOf, rowsMax }: Props & { readonly assetOf: AssetOf; readonly rowsMax: number }) {
   const { partition, legs = [], holds = [], balances = {}, attempted, forcedLegs = [], presentHolds = [] } = transaction;
+  const left = transaction.reversalOffsets && transaction.reversible;
   const link = (id: string) => <AccountLink id={id} partition={partition} />;
   const amount = (units: string, id: string) => <Amount units={units} asset={assetOf(id)} />;
   return (
@@ -96,15 +103,17 @@ function Effects({ transaction, assetOf, rowsMax }: Props & { readonly assetOf: 
       />
       <Part
         title="Legs"
-        columns={['From', 'To', '>Amount']}
+        columns={['From', 'To', '>Amount', ...(left ? ['>Left to refund'] : [])]}
         rows={legs.slice(0, rowsMax).map((leg, at) => [
           link(leg.from),
           link(leg.to),
           <>
             {forcedLegs.includes(at) && <ForcedBadge />} {amount(leg.amount, leg.from)}
           </>,
+          ...(left ? [amount(left[at] ?? '0', leg.from)] : []),
         ])}
       />
+      <Refunds payment={transaction} rowsMax={rowsMax} />
       <Part
         title="Holds now"
         columns={['Hold', 'State', '>Reserved', '>Captured']}
@@ -175,22 +184,7 @@ function deltaCells(delta: Delta): ComponentChildren[] {
 }
 
 function Details({ transaction }: Props) {
-  const {
-    key,
-    timestamp,
-    type,
-    offset,
-    partition,
-    header = 0,
-    seen,
-    declined,
-    place,
-    effectiveAt,
-    tags = {},
-    caller,
-    via,
-    reverses = [],
-  } = transaction;
+  const { key, timestamp, type, offset, partition, header = 0, seen, declined, place, effectiveAt, tags = {}, caller, via } = transaction;
   return (
     <dl class="facts">
       <Fact name={typeof key !== 'object' ? 'Idempotency key' : 'generated' in key ? 'Generated key' : 'Key (base64)'}>
@@ -209,9 +203,9 @@ function Details({ transaction }: Props) {
           <Tags tags={tags} partition={partition} />
         </Fact>
       )}
-      {reverses.map((original) => (
-        <Fact name="Reverses">
-          <TransactionLink to={original} partition={partition} />
+      {linksOf(transaction).map(({ label, to }) => (
+        <Fact name={label}>
+          <TransactionLink to={to} partition={partition} />
         </Fact>
       ))}
       {caller !== undefined && (

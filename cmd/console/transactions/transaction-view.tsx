@@ -8,16 +8,17 @@ import { readTransaction } from './read-transaction.ts';
 import { TransactionCard } from './transaction-card.tsx';
 
 export function TransactionView({
-  route: { id, partition },
+  route: { id, partition, query },
   committed,
 }: {
   readonly route: Route;
   readonly committed: number | undefined;
 }) {
   const isScoped = useIsScoped();
+  const key = query.get('key') ?? undefined;
   const { value, problem } = useResource(
-    `${partition} ${id}`,
-    (signal) => readTransaction(id, { partition, isScoped, signal }),
+    `${partition} ${id} ${key}`,
+    (signal) => readTransaction(id, { partition, isScoped, key, signal }),
     (read) => (read.problem && isTransient(read.problem) ? retryDelayMs(2) : undefined),
   );
   const offset = Number(id);

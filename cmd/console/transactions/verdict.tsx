@@ -27,7 +27,7 @@ const REASONS: Readonly<Record<AccountDeclineReason, string>> = {
   EXCEEDS_HOLD: 'The amount exceeded what was left of the hold',
   UNKNOWN_TRANSFER: 'The transfer to reverse did not exist',
   ALREADY_REVERSED: 'The transfer was already reversed',
-  EXCEEDS_ORIGINAL: 'The refund exceeds what is left of the payment',
+  EXCEEDS_ORIGINAL: 'The refund exceeded what was left of the payment',
 };
 
 /** By default type. The outcome of these transactions does not name the grant. */
@@ -47,20 +47,32 @@ const ICONS: Readonly<Record<Tone, string>> = {
 export interface Outcome
   extends Pick<
     Transaction,
-    'partition' | 'offset' | 'isVoid' | 'declined' | 'legs' | 'holds' | 'created' | 'changed' | 'closedBefore' | 'forcedLegs'
+    'partition' | 'offset' | 'key' | 'isVoid' | 'declined' | 'legs' | 'holds' | 'created' | 'changed' | 'closedBefore' | 'forcedLegs'
   > {
   readonly type?: string;
   /** The holds of the transaction as they are now, if they could be read. */
   readonly presentHolds?: readonly HoldDetails[];
   readonly reversedBy?: TransactionRef | undefined;
+  readonly reversible?: readonly string[] | undefined;
+  readonly reversalOffsets?: readonly number[] | undefined;
   /** The failing leg or hold of a decline. */
   readonly attempted?: { readonly from: string; readonly to: string; readonly amount: string } | undefined;
 }
 
 /** What an account transaction adds to the transaction in the log. */
-export function outcomeDetails({ reversedBy, declined }: AccountTransaction): Pick<Outcome, 'reversedBy' | 'attempted'> {
+export function outcomeDetails({ reversedBy, reversible, reversalOffsets, declined }: AccountTransaction) {
   const { from, to, amount } = declined ?? {};
-  return { reversedBy, attempted: from === undefined || to === undefined || amount === undefined ? undefined : { from, to, amount } };
+  const attempted = from === undefined || to === undefined || amount === undefined ? undefined : { from, to, amount };
+  return { reversedBy, reversible, reversalOffsets, attempted };
+}
+
+/** With `upTo`, a transfer can post a leg of zero, or no leg if it has `sources`. */
+function isEmptyPayment({ type, legs = [], holds = [] }: Outcome): boolean {
+  return legs.length > 0 ? legs.every(({ amount }) => amount === '0') : type === 'ledgerline.account.transfer' && holds.length === 0;
+}
+
+function isPartlyRefunded({ legs = [], reversible = [], reversalOffsets }: Outcome): boolean {
+  return reversalOffsets !== undefined && reversible.some((left, at) => left !== legs[at]?.amount);
 }
 
 /** A placement and an adjustment have the same effects. Only a default type or the hold's offset distinguishes them. */
@@ -73,7 +85,9 @@ export function verdictOf(outcome: Outcome): { readonly tone: Tone; readonly tit
   const { declined, isVoid, reversedBy, legs = [], holds = [], presentHolds = [] } = outcome;
   if (declined !== undefined) return { tone: 'bad', title: 'Declined' };
   if (isVoid) return { tone: 'neutral', title: 'Void' };
+  if (isEmptyPayment(outcome)) return { tone: 'neutral', title: 'Nothing moved' };
   if (reversedBy !== undefined) return { tone: 'neutral', title: 'Reversed' };
+  if (isPartlyRefunded(outcome)) return { tone: 'neutral', title: 'Partly refunded' };
   if (legs.length > 0) return { tone: 'good', title: 'Went through' };
   const state = (presentHolds.length === 1 ? presentHolds : holds)[0]?.state;
   if (state === undefined) return { tone: 'good', title: 'Committed' };
@@ -127,12 +141,16 @@ export function Explanation({ outcome, assetOf }: { readonly outcome: Outcome; r
       </>
     );
   if (outcome.isVoid) return <>Nothing was committed under this key, and nothing ever can be. A new attempt needs a new idempotency key.</>;
+  if (isEmptyPayment(outcome))
+    return <>It was committed, but moved no money{outcome.key === undefined && ' in the accounts that your grant covers'}.</>;
   if (reversedBy !== undefined)
     return (
       <>
-        It went through, and <TransactionLink to={reversedBy} partition={partition} /> later moved the money back.
+        It went through, and <TransactionLink to={reversedBy} partition={partition} /> later moved{' '}
+        {outcome.reversalOffsets === undefined ? 'the money' : 'all that was left'} back.
       </>
     );
+  if (isPartlyRefunded(outcome)) return <>It went through, and part of the money was later moved back.</>;
   if (closedBefore !== undefined)
     return (
       <>
@@ -143,7 +161,8 @@ export function Explanation({ outcome, assetOf }: { readonly outcome: Outcome; r
   if (legs.length > 1) return <>{legs.length} legs were posted atomically.</>;
   const movement = legs[0] ?? holds[0];
   if (movement === undefined && created.length > 0) return <>Opened {counted(created.length, 'account')}.</>;
-  if (movement === undefined) return <>{changed.length > 0 ? 'Updated the settings of an account.' : 'The transaction is in the log.'}</>;
+  if (movement === undefined)
+    return <>{changed.length > 0 ? 'Updated the settings of an account.' : 'The transaction is in the log. It has no legs or holds.'}</>;
   const isOpen = legs.length === 0 && holds[0]?.state === 'open';
   const verb = legs.length > 0 ? 'moved' : isOpen ? 'was reserved for a payment' : 'was no longer reserved for a payment';
   const last = holds.at(-1);

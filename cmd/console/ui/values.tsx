@@ -1,5 +1,5 @@
 // Displays the values that all views share: amounts, times, and links to accounts and transactions.
-import { useTimeZone } from '../api/caller.ts';
+import { useIsScoped, useTimeZone } from '../api/caller.ts';
 import type { Account, HoldDetails, Key, TransactionRef } from '../api/ledger.ts';
 import { AssetName } from './asset-name.tsx';
 import { amountText, timeText } from './format.ts';
@@ -83,8 +83,10 @@ export function KeyText({ value }: { readonly value: Key | undefined }) {
 }
 
 export function TransactionLink({ to: { key, offset }, partition }: { readonly to: TransactionRef; readonly partition: number }) {
+  // `reverseKeys` reveal a transaction only by its key.
+  const byKey = useIsScoped() && typeof key === 'string' && { key };
   return (
-    <a href={linkTo('transactions', { id: offset, partition })}>
+    <a href={linkTo('transactions', { id: offset, partition, ...byKey })}>
       {typeof key === 'string' ? <Text value={key} /> : `transaction ${offset}`}
     </a>
   );

@@ -568,7 +568,7 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await accounts.hold({ key: 'card:2', from: 'network', to: 'treasury', amount: 70n });
     await open('grants?partition=3');
     await shows(page.getByRole('navigation').getByRole('link'), ['Search', 'Accounts', 'Period', 'Log', 'Cluster', 'Grants']);
-    await shows(rowsOf('Grants'), ['cards card: wallets:* network network treasury wallets:* None None None None No limit']);
+    await shows(rowsOf('Grants'), ['cards card: wallets:* network network treasury wallets:* None None None None None No limit']);
     assert.deepEqual(await accessibilityViolations(page), []);
     await page.setViewportSize({ width: 360, height: 700 });
     await assertFitsScreen('grants');
@@ -657,6 +657,7 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     assert.deepEqual(await accessibilityViolations(page), []);
     await page.getByRole('link', { name: String(offset), exact: true }).click();
     await heading('Went through').waitFor();
+    await page.getByText('does not show whether it was partly refunded').waitFor();
     await shows(page.locator('.facts dt'), ['Idempotency key', 'Time', 'Value date', 'Tags', 'Type', 'Offset', 'Partition']);
     assert.doesNotMatch(String(await page.locator('main').textContent()), /undefined|secret|Locks|Data/);
     await page.getByRole('link', { name: 'order:M-1' }).click();
@@ -703,7 +704,85 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     }
     assert.deepEqual(await accessibilityViolations(page), []);
     await open('grants?partition=3');
-    await shows(rowsOf('Grants').last(), ['helpdesk None None None None None None None pay: No limit']);
+    await shows(rowsOf('Grants').last(), ['helpdesk None None None None None None None pay: None No limit']);
+  });
+
+  /** Pays 10.00 with a fee of 0.30, between new accounts whose ids begin with `name`. */
+  async function payWithFee(name: string) {
+    const accounts = ledger.accounts({ partition: 3 });
+    const [buyer, shop, fees] = [`${name}-buyer`, `${name}-shop`, `${name}-fees`];
+    await accounts.open([buyer, shop, fees].map((id) => ({ id, asset: 'PLN/2', min: null })));
+    const legs = [
+      { from: buyer, to: shop, amount: 1000n },
+      { from: shop, to: fees, amount: 30n },
+    ];
+    await accounts.transfer({ key: `${name}:1`, legs, tags: { sale: name } });
+    return accounts;
+  }
+  const refunds = () => rowsOf('Refunds and reinstatements').locator('td:nth-child(n+3)');
+
+  test('a payment lists its refunds and reinstatements, and its verdict follows what is left', async (t) => {
+    const accounts = await payWithFee('a');
+    await payWithFee('b');
+    const both = ledger.begin({ key: 'part', type: 'refunds', partition: 3, tags: { sale: 'a' } });
+    await both.reverse({ of: 'b:1', amount: 100n }).reverse({ of: 'a:1', amount: 333n }).commit();
+    await open('?q=a:1');
+    await heading('Partly refunded').waitFor();
+    await shows(rowsOf('Legs'), ['a-buyer a-shop 10.00 PLN 6.67 PLN', 'a-shop a-fees 0.30 PLN 0.21 PLN']);
+    await shows(refunds(), ['part', 'Partial refund 3.33 PLN to a-buyer 0.09 PLN to a-shop']);
+    await searchFor('sale:a');
+    await shows(rowsOf('Transactions').locator('td:nth-child(5)'), ['Went through', 'Partly refunded']);
+    await accounts.reverse({ key: 'undo', of: 'part', reinstate: true });
+    await searchFor('sale=a');
+    await shows(rowsOf('Transactions').locator('td:nth-child(5)'), ['Went through', 'Reversed', 'Went through']);
+    await accounts.reverse({ key: 'rest', of: 'a:1' });
+    await searchFor('a:1');
+    await heading('Reversed').waitFor();
+    await shows(refunds(), [
+      ...['part', 'Partial refund Undone 3.33 PLN to a-buyer 0.09 PLN to a-shop'],
+      ...['undo', 'Reinstates part', 'rest', 'Refund of all that was left'],
+    ]);
+    t.after(() => page.setViewportSize({ width: 1200, height: 900 }));
+    await page.setViewportSize({ width: 360, height: 700 });
+    await assertFitsScreen('the refunds');
+    assert.deepEqual(await accessibilityViolations(page), []);
+    await page.getByRole('link', { name: 'part', exact: true }).click();
+    await shows(page.locator('.facts > div').filter({ hasText: 'Partly reverses' }).locator('dd'), ['b:1', 'a:1']);
+    await open('accounts/a-buyer?partition=3');
+    await shows(rowsOf('Statement').locator('.footnote'), ['Reverses a:1', 'Reinstates part', 'Partly reverses b:1 and others']);
+  });
+
+  test('a user with only `reverseKeys` sees what is left of a payment, but only its own refunds', async (t) => {
+    const accounts = await payWithFee('c');
+    await accounts.reverse({ key: 'secret-refund', of: 'c:1', amount: 500n });
+    await accounts.reverse({ key: 'desk:1', of: 'c:1', amounts: [200n, 0n] });
+    await signInScoped(t, { name: 'desk', keyPrefix: 'desk:', reverseKeys: ['c:'] });
+    await rowsOf('Transactions').getByText('desk:1').waitFor();
+    await searchFor('c:1');
+    await heading('Partly refunded').waitFor();
+    await shows(rowsOf('Legs').locator('td:last-child'), ['3.00 PLN', '0.15 PLN']);
+    await shows(refunds(), ['Hidden', 'Outside your grant', 'desk:1', 'Partial refund 2.00 PLN to c-buyer']);
+    assert.doesNotMatch(String(await page.locator('main').textContent()), /undefined|secret|Balances/);
+    await rowsOf('Refunds and reinstatements').getByRole('link').first().click();
+    await page.getByRole('link', { name: 'c:1', exact: true }).click();
+    await heading('Partly refunded').waitFor();
+    await open('grants?partition=3');
+    await shows(rowsOf('Grants').filter({ hasText: 'desk:' }), ['desk desk: None None None None None None None c: No limit']);
+  });
+
+  test('a transfer that moved nothing never went through', async () => {
+    const accounts = ledger.accounts({ partition: 3 });
+    await accounts.open(['empty', 'unpaid'].map((id) => ({ id, asset: 'PLN/2' })));
+    const leg = { to: 'unpaid', amount: 1200n, upTo: true, tags: { moved: 'nothing' } };
+    await accounts.transfer({ key: 'zero-leg', type: 'invoice', from: 'empty', ...leg });
+    await accounts.transfer({ key: 'no-leg', sources: [{ account: 'empty' }], atLeast: 0n, ...leg });
+    for (const key of ['zero-leg', 'no-leg']) {
+      await open(`?q=${key}`);
+      await shows(page.locator('.verdict').locator('h2, p'), ['Nothing moved', 'It was committed, but moved no money.']);
+    }
+    await accounts.reverse({ key: 'zero-back', of: 'zero-leg' });
+    await searchFor('moved:nothing');
+    await shows(rowsOf('Transactions').locator('td:nth-child(5)'), Array(3).fill('Nothing moved'));
   });
 
   test('a list shows the largest leg of a payment with a fee and a reward in another asset', async () => {
