@@ -68,7 +68,7 @@ const HOLDS_AND_REVERSALS: readonly AddCommand[] = [
   route(accounts.ADJUST, async () => (await import('./accounts/holds.ts')).runAdjust),
   route(accounts.CAPTURE, async () => (await import('./accounts/holds.ts')).runCapture),
   route(accounts.RELEASE, async () => (await import('./accounts/holds.ts')).runRelease),
-  route(accounts.REVERSE, async () => (await import('./accounts/transfers.ts')).runReverse),
+  route(accounts.REVERSE, async () => (await import('./accounts/reversals.ts')).runReverse),
 ];
 
 const TRANSACTIONS_AND_STATE: readonly AddCommand[] = [

@@ -62,7 +62,7 @@ export class Assets {
     return this.#statuses.keys().next().value;
   }
 
-  /** Records the asset of an account that the command is going to open. */
+  /** Records the asset of an account that the command is going to open, or has found in a transaction. */
   assume(id: string, asset: string): void {
     this.#byAccount.set(id, asset);
   }

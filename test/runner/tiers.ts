@@ -78,6 +78,8 @@ const SLOW = [
   'unit/cmd/cli/accounts/grants.test.ts',
   'unit/cmd/cli/accounts/journal.test.ts',
   'unit/cmd/cli/accounts/month-end.test.ts',
+  'unit/cmd/cli/accounts/refunds.test.ts',
+  'unit/cmd/cli/accounts/sources.test.ts',
   'unit/cmd/cli/arguments.test.ts',
   'unit/cmd/cli/backup/archive-commands.test.ts',
   'unit/cmd/cli/backup/from-data-archive.test.ts',

@@ -160,25 +160,35 @@ export const EXPORT = command('export', 'Print every posting with its value date
 
 export const TRANSFER = command('transfer', 'Move money between accounts; exit 8 if it is declined', {
   from: texts(`${FROM}; for several legs, repeat --from, --to and the amount`),
+  source: texts('Instead of --from: an account that gives what is still needed; repeat it for up to 16 accounts, in order'),
+  'at-most': texts('The most that a source gives, as ID=DECIMAL, e.g. promo=5.00; repeatable'),
+  keep: texts('The available balance that a source keeps, as ID=DECIMAL, e.g. cash=1.00; repeatable'),
   to: texts(TO),
   amount: texts(AMOUNT),
   units: texts(UNITS),
-  'up-to': toggle('Move as much of the amount as the limits allow, possibly zero'),
-  legs: text('Instead of the flags above: a JSON list of objects with from, to, amount or units, and optionally upTo or force'),
+  'up-to': toggle('Move as much of the amount as the limits allow'),
+  'at-least': text('With --up-to: decline below this decimal amount (default: 0, or the smallest unit with --source)'),
+  legs: text(
+    'Instead of the flags above: a JSON list of objects with from or sources, to, amount or units, and optionally upTo, atLeast or force',
+  ),
   ...EFFECTIVE_AT,
   ...FORCE,
   ...WRITE,
   ...CONNECTION,
 }).example('$0 transfer --key invoice-1 --from alice --to shop --amount 12.00', '');
 
-export const REVERSE = command('reverse [original]', 'Reverse the legs of a transfer or capture, at most once', {
+export const REVERSE = command('reverse [original]', 'Refund all or part of a transfer or capture, or undo a refund', {
   original: { type: 'string', describe: 'Idempotency key of the transaction to reverse' },
   of: text(POSITIONAL_ALIAS),
+  amount: text('Decimal amount that the payers get back; the other legs return their proportion (default: all that is left)'),
+  units: text(UNITS),
+  leg: texts('Instead of --amount: what leg N returns, as N=DECIMAL; the first leg is 0, and an omitted leg returns nothing; repeatable'),
+  reinstate: toggle('Undo the refund that --of names, so that its amount can be refunded again'),
   ...EFFECTIVE_AT,
   ...FORCE,
   ...WRITE,
   ...CONNECTION,
-}).example('$0 reverse --key refund-1 --of invoice-1', '');
+}).example('$0 reverse --key refund-1 --of invoice-1 --amount 4.00', '');
 
 export const HOLD = command('hold [hold-id]', 'Reserve money until it is captured, is released or expires', {
   'hold-id': { ...HOLD_ID, describe: 'Hold id (default: the key)' },

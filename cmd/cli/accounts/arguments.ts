@@ -89,8 +89,19 @@ export function parseLimit(text: string | undefined, { flag }: { flag: string })
   return text === 'none' ? null : parseSigned(text, { flag, noun: 'limit' });
 }
 
+interface DecimalNames {
+  readonly flag: string;
+  /** A difference and a refund move money, so the decimals of their asset must be known. */
+  readonly noun: 'difference' | 'refund' | 'limit' | 'amount';
+}
+
+export function parseUnsigned(text: string, names: DecimalNames): TypedAmount {
+  if (text.startsWith('-')) throw usageError(`${names.flag} '${text}' is negative`, 'write a decimal such as 5.00');
+  return parseSigned(text, names);
+}
+
 /** Parses a decimal that may have a sign. Zero needs no decimal point. */
-export function parseSigned(text: string, { flag, noun }: { flag: string; noun: 'difference' | 'limit' | 'amount' }): TypedAmount {
+export function parseSigned(text: string, { flag, noun }: DecimalNames): TypedAmount {
   if (text === '0') return 0n;
   const what = `${flag} '${text}'`;
   const decimal = asUsageError(
@@ -103,7 +114,7 @@ export function parseSigned(text: string, { flag, noun }: { flag: string; noun: 
     sign *
     asUsageError(
       what,
-      () => (noun === 'difference' ? paymentUnitsOf : unitsOf)(decimal, asset),
+      () => (noun === 'difference' || noun === 'refund' ? paymentUnitsOf : unitsOf)(decimal, asset),
       ({ problem }) =>
         problem === 'unknown-decimals'
           ? USE_UNITS

@@ -1,6 +1,6 @@
 // `ledgerline grants check`: explains whether a grant gives some rights, with the matching code of the nodes.
 import { Grant } from '../../../consensus/accounts/grant.ts';
-import { type GrantFields, RIGHTS, type Right } from '../../../consensus/vocabulary/accounts.ts';
+import { type GrantFields, RIGHTS } from '../../../consensus/vocabulary/accounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
@@ -12,10 +12,11 @@ import type { CHECK } from './grant-commands.ts';
 import { grantFlags } from './grants.ts';
 
 /** The list of a grant that each flag tests. */
-const LISTS = { 'read-tag': 'readTags', 'read-key': 'readKeys' } as const;
+const LISTS = { 'read-tag': 'readTags', 'read-key': 'readKeys', 'reverse-keys': 'reverseKeys' } as const;
+const FLAGS = [...RIGHTS, 'key', 'read-tag', 'read-key', 'reverse-keys'] as const;
 
 interface Check {
-  readonly right: Right | 'key' | keyof typeof LISTS;
+  readonly right: (typeof FLAGS)[number];
   readonly id: string;
   /** The pattern, key prefix or tag name that allows it, or `null`. */
   readonly matched: string | null;
@@ -23,12 +24,12 @@ interface Check {
 
 export function runCheck(args: ArgumentsOf<typeof CHECK>, context: CommandContext): Promise<ExitCode> {
   const { name } = args;
-  const given = { ...args, 'read-tag': args.readTag, 'read-key': args.readKey };
-  const asked = ([...RIGHTS, 'key', 'read-tag', 'read-key'] as const).flatMap((right) => (given[right] ?? []).map((id) => ({ right, id })));
+  const given = { ...args, 'read-tag': args.readTag, 'read-key': args.readKey, 'reverse-keys': args.reverseKeys };
+  const asked = FLAGS.flatMap((right) => (given[right] ?? []).map((id) => ({ right, id })));
   if (asked.length === 0)
     throw usageError(
       'no right was given',
-      'give at least one of --debit, --credit, --read, --manage, --force, --key, --read-tag and --read-key',
+      'give at least one of --debit, --credit, --read, --manage, --force, --key, --read-tag, --read-key and --reverse-keys',
     );
   return withAccounts(args, context, async ({ accounts, render, signal }) => {
     const { partition } = accounts;
@@ -50,6 +51,7 @@ function matchOf(grant: GrantFields, { right, id }: Omit<Check, 'matched'>): str
   if (right === 'key') return new Grant(grant).owns(id) ? grant.keyPrefix : undefined;
   if (right === 'read-tag') return new Grant(grant).readsTag(id) ? id : undefined;
   if (right === 'read-key') return [grant.keyPrefix, ...grant.readKeys].find((keyPrefix) => new Grant({ ...grant, keyPrefix }).owns(id));
+  if (right === 'reverse-keys') return grant.reverseKeys.find((prefix) => id.startsWith(prefix));
   return grant[right].find((pattern) => new Grant({ ...grant, [right]: [pattern] }).allows(right, id));
 }
 
@@ -63,7 +65,7 @@ function reasonOf({ right, matched }: Check, grant: GrantFields): string {
 }
 
 function listOf(right: Exclude<Check['right'], 'key'>) {
-  return right === 'read-tag' || right === 'read-key' ? LISTS[right] : right;
+  return right === 'read-tag' || right === 'read-key' || right === 'reverse-keys' ? LISTS[right] : right;
 }
 
 /** `grants set` replaces a grant, so the command repeats its rights. Another key prefix would disown its keys. */

@@ -27,6 +27,7 @@ export const SET = command(
     ...rightFlags('Pattern of accounts'),
     'read-tag': texts('Name of a tag that it may read on all transactions of its readable accounts; repeatable'),
     'read-key': texts('Key prefix whose transactions and holds it may read like its own; repeatable'),
+    'reverse-keys': texts('Key prefix whose transactions it may look up and refund without --debit or --credit; repeatable'),
     'holds-max': text('Refuse a new hold while this many open holds have its key prefix (default: no limit)'),
     ...WRITE,
   },
@@ -42,5 +43,6 @@ export const CHECK = command('check <name>', 'Explain whether a grant gives thes
   key: texts('Idempotency key or hold id that it may use; repeatable'),
   'read-tag': texts('Name of a tag that it may read on the transactions of others; repeatable'),
   'read-key': texts('Idempotency key or hold id that it may read; repeatable'),
+  'reverse-keys': texts('Idempotency key of a payment that it may refund without debit or credit; repeatable'),
   ...CONNECTION,
 }).example('$0 grants check cards --debit wallets:7 --key card:17', '');

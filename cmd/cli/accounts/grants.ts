@@ -31,6 +31,7 @@ const COLUMNS: readonly Column<AccountGrant>[] = [
 const OPTIONAL_COLUMNS: readonly Column<AccountGrant>[] = [
   { name: 'read tags', cell: ({ readTags }) => readTags?.join(' ') ?? '-' },
   { name: 'read keys', cell: ({ readKeys }) => readKeys?.join(' ') ?? '-' },
+  { name: 'reverse keys', cell: ({ reverseKeys }) => reverseKeys?.join(' ') ?? '-' },
   { name: 'holds max', cell: ({ holdsMax }) => String(holdsMax ?? '-') },
 ];
 
@@ -43,14 +44,18 @@ export function runList(args: AccountFlags, context: CommandContext): Promise<Ex
 }
 
 export function runSet(args: ArgumentsOf<typeof SET>, context: CommandContext): Promise<ExitCode> {
-  const { name, keyPrefix = '', debit = [], credit = [], read = [], manage = [], force = [], readTag = [], readKey = [] } = args;
+  const { name, keyPrefix = '', debit = [], credit = [], read = [], manage = [], force = [] } = args;
+  const { readTag: readTags = [], readKey: readKeys = [], reverseKeys = [] } = args;
   const limit =
     args.holdsMax === undefined ? {} : { holdsMax: parseInteger(args.holdsMax, { name: '--holds-max', min: 0, max: COUNT_VALUE_MAX }) };
-  const grant = { name, keyPrefix, debit, credit, read, manage, force, readTags: readTag, readKeys: readKey, ...limit };
+  const grant = { name, keyPrefix, debit, credit, read, manage, force, readTags, readKeys, reverseKeys, ...limit };
   if (args.keyPrefix === undefined && grantFlags(grant).length === 0)
     throw usageError('no right was given', 'give --key-prefix and the rights of the caller, or use `ledgerline grants revoke`');
-  if (keyPrefix === '' && [debit, credit, manage, force].flat().length > 0)
-    throw usageError('--debit, --credit, --manage and --force need --key-prefix', 'give the prefix of the idempotency keys of the caller');
+  if (keyPrefix === '' && [debit, credit, manage, force, reverseKeys].flat().length > 0)
+    throw usageError(
+      '--debit, --credit, --manage, --force and --reverse-keys need --key-prefix',
+      'give the prefix of the idempotency keys of the caller',
+    );
   return change(args, context, grant);
 }
 
@@ -121,7 +126,7 @@ function report({ accounts, render }: AccountsContext, receipt: SubmitReceipt, {
 }
 
 function warningsAbout(grant: AccountGrant, grants: readonly AccountGrant[]): string[] {
-  const { name, keyPrefix, readKeys = [], readTags = [] } = grant;
+  const { name, keyPrefix, readKeys = [], reverseKeys = [], readTags = [] } = grant;
   const covers = (prefix: string, other: string): boolean => prefix !== '' && other.startsWith(prefix);
   const overlapping = grants.filter(
     (other) => other.name !== name && (covers(keyPrefix, other.keyPrefix) || covers(other.keyPrefix, keyPrefix)),
@@ -139,7 +144,7 @@ function warningsAbout(grant: AccountGrant, grants: readonly AccountGrant[]): st
     ),
     ...[...literal].map((pattern) => `in '${pattern}', only a * at the end is a wildcard`),
     ...readTags.filter((tag) => tag.includes('*')).map((tag) => `in the tag name '${tag}', * is not a wildcard`),
-    ...[keyPrefix, ...readKeys]
+    ...[keyPrefix, ...readKeys, ...reverseKeys]
       .filter((prefix) => prefix.includes('*'))
       .map((prefix) => `in the key prefix '${prefix}', * is not a wildcard`),
   ];
@@ -147,13 +152,14 @@ function warningsAbout(grant: AccountGrant, grants: readonly AccountGrant[]): st
 
 /** The flags of `grants set` that produce this grant. */
 export function grantFlags(grant: AccountGrant | GrantFields): string[] {
-  const { keyPrefix, readTags = [], readKeys = [], holdsMax } = grant;
+  const { keyPrefix, readTags = [], readKeys = [], reverseKeys = [], holdsMax } = grant;
   const flag = (name: string, value: string): string[] => (value.startsWith('-') ? [`--${name}=${value}`] : [`--${name}`, value]);
   return [
     ...(keyPrefix === '' ? [] : flag('key-prefix', keyPrefix)),
     ...RIGHTS.flatMap((right) => grant[right].flatMap((pattern) => flag(right, pattern))),
     ...readTags.flatMap((name) => flag('read-tag', name)),
     ...readKeys.flatMap((prefix) => flag('read-key', prefix)),
+    ...reverseKeys.flatMap((prefix) => flag('reverse-keys', prefix)),
     ...(holdsMax === undefined ? [] : flag('holds-max', String(holdsMax))),
   ];
 }

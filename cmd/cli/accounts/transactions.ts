@@ -11,7 +11,7 @@ import type { ArgumentsOf } from '../common/declaration.ts';
 import { parseTags } from '../common/flags.ts';
 import { maybeReadProgress } from '../common/progress.ts';
 import { tableText } from '../common/table.ts';
-import { accountRows, annotationRows, HIDDEN, summaryText } from '../common/transaction-text.ts';
+import { accountRows, annotationRows, HIDDEN, reversibleRows, summaryText } from '../common/transaction-text.ts';
 import type { TRANSACTION, TRANSACTIONS } from './account-commands.ts';
 import { parseRange } from './arguments.ts';
 import { withAccounts } from './connection.ts';
@@ -44,7 +44,13 @@ export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, cont
         hint: 'a write in flight can still commit: retry it under the same key, or get the final outcome with `ledgerline resolve`',
       });
     const fields = columnsIn(timeZone).map(({ name, cell }) => [name, cell(found)]);
-    const rows = [...fields, ['data', dataText(found.data)], ...accountRows(found, timeZone), ...annotationRows(found, timeZone)];
+    const rows = [
+      ...fields,
+      ['data', dataText(found.data)],
+      ...accountRows(found, timeZone),
+      ...reversibleRows(found),
+      ...annotationRows(found, timeZone),
+    ];
     render.jsonDocument(jsonText(accountTransactionFields(found)), () => tableText({ columns: ['field', 'value'], rows }));
     // A `transact` that refused its request is committed, but a script must not mistake it for a payment.
     return found.type === 'transact.answer' ? EXIT.declined : EXIT_OF_STATUS[found.status];

@@ -1,6 +1,7 @@
 // Formats a committed transaction for display.
 
 import type { AccountHoldChange, AccountTransaction, CommittedTransaction } from '@ledgerline/client';
+import { LINKS } from '#model/outcome.js';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
 import { maybeText } from '../../../rpc/formats/bytes-text.ts';
 import { deltaText } from '../../../rpc/formats/delta-json.ts';
@@ -10,6 +11,8 @@ import { tableText } from './table.ts';
 
 /** Stands for a value that a scoped caller may not see. */
 export const HIDDEN = '(hidden)';
+
+const LINK_LABELS = { reverses: 'reverses', partlyReverses: 'partly reverses', reinstates: 'reinstates' } as const;
 
 /** Options for truncating long data, and for suggesting the command that prints it in full. */
 export interface Truncation {
@@ -85,15 +88,24 @@ export function accountRows(transaction: Described, timeZone?: TimeZone): Row[] 
   ];
 }
 
-/** The fields that cluster format 3 records. The value date is omitted if it is the timestamp. */
+/** What each leg of a payment can still return, under the number that `reverse --leg` takes. A refund has no rows. */
+export function reversibleRows(transaction: Described): Row[] {
+  const { legs = [], assets = {}, reversible, reversalOffsets } = transaction;
+  if (reversible === undefined || LINKS.some((link) => transaction[link]?.length)) return [];
+  const rows = legs.map(({ from }, at): Row => ['reversible', `${moneyText(reversible[at] ?? 0n, assets[from])} of leg ${at}`]);
+  return reversalOffsets === undefined ? rows : [...rows, ['reversal offsets', reversalOffsets.join(' ')]];
+}
+
+/** The fields that cluster formats from 3 on record. The value date is omitted if it is the timestamp. */
 export function annotationRows(transaction: Described, timeZone?: TimeZone): Row[] {
-  const { timestamp, effectiveAt = timestamp, tags = {}, caller, via, changed = [], reverses = [], reversedBy, closedBefore } = transaction;
+  const { timestamp, effectiveAt = timestamp, tags = {}, caller, via, changed = [], reversedBy, closedBefore } = transaction;
   const rows: Row[] = [];
   for (const { id, asset, min, max, status, metadata } of changed) {
     const [lower, upper] = [min, max].map((limit) => (limit === null ? 'none' : decimalText(limit, asset)));
     rows.push(['set', `${id} ${asset} min ${lower} max ${upper} ${status} ${JSON.stringify(metadata)}`]);
   }
-  for (const { key, offset } of reverses) rows.push(['reverses', `${keyText(key ?? HIDDEN)} at offset ${offset}`]);
+  for (const link of LINKS)
+    for (const { key, offset } of transaction[link] ?? []) rows.push([LINK_LABELS[link], `${keyText(key ?? HIDDEN)} at offset ${offset}`]);
   if (reversedBy !== undefined) rows.push(['reversed by', `${keyText(reversedBy.key ?? HIDDEN)} at offset ${reversedBy.offset}`]);
   if (closedBefore !== undefined) rows.push(['closed before', timeText(closedBefore, timeZone)]);
   if (effectiveAt !== timestamp) rows.push(['effective', timeText(effectiveAt, timeZone)]);
@@ -113,6 +125,7 @@ export function summaryText(transaction: Described, content: string, timeZone?: 
   const touched = Object.keys(transaction.balances ?? {});
   // An account update, or a request to open accounts that already exist.
   if (effects.length === 0 && touched.length > 0) effects.push(['account', touched.join(' ')]);
+  if (transaction.reversalOffsets !== undefined) effects.push(...reversibleRows(transaction));
   const parts = [effects, annotationRows(transaction, timeZone)].map((rows) => rows.map((row) => row.join(' ')).join(', '));
   return [...parts, content].filter((part) => part !== '').join('   ');
 }

@@ -208,15 +208,20 @@ function payloadLines(decoded: DecodedPayload | undefined, payload: Uint8Array, 
   const rows = batchRows(payload, decoded.transactions.length);
   return decoded.transactions.flatMap((transaction, at) => [
     `                ${transactionLine(transaction, timeZone)}`,
-    ...grantChanges(rows[at]).map((words) => `                          ${shellLine(words.map(textOf))}`),
+    ...postingLines(rows[at]).map((text) => `                          ${text}`),
   ]);
 }
 
-/** Each change as the words of a command. Only the postings record it, so a tail cannot print it. */
-function grantChanges(row: BatchRow | undefined): string[][] {
+/** Changes of grants, as commands, and what a refund leaves. Only the postings record these, so a tail lacks them. */
+function postingLines(row: BatchRow | undefined): string[] {
+  const command = (...words: string[]): string => shellLine(words.map(textOf));
   return (row === undefined ? [] : postedOf(row).postings()).flatMap((posting) => {
-    if (posting.kind === 'grant') return [['grants', 'set', posting.grant.name, ...grantFlags(posting.grant)]];
-    return posting.kind === 'revoke' ? [['grants', 'revoke', posting.name]] : [];
+    if (posting.kind === 'grant') return command('grants', 'set', posting.grant.name, ...grantFlags(posting.grant));
+    if (posting.kind === 'revoke') return command('grants', 'revoke', posting.name);
+    if (posting.kind !== 'step') return [];
+    const { offset, isEmpty, remaining } = posting;
+    const left = remaining.length === 0 ? 'everything' : `${remaining.join(', ')} units`;
+    return `reversible at offset ${offset}: ${isEmpty ? 'nothing' : left}`;
   });
 }
 

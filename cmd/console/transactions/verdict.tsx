@@ -147,7 +147,7 @@ export function Explanation({ outcome, assetOf }: { readonly outcome: Outcome; r
     return (
       <>
         It went through, and <TransactionLink to={reversedBy} partition={partition} /> later moved{' '}
-        {outcome.reversalOffsets === undefined ? 'the money' : 'all that was left'} back.
+        {outcome.reversalOffsets === undefined ? 'the money' : 'the rest'} back.
       </>
     );
   if (isPartlyRefunded(outcome)) return <>It went through, and part of the money was later moved back.</>;

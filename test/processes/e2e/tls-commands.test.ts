@@ -230,3 +230,27 @@ test('the health check of the image needs no certificate, and fails when the nod
   await cluster.kill('n1');
   assert.equal(await check(), 3);
 });
+
+test('a caller with only `reverseKeys` refunds a decimal amount, and the log records what is left', {
+  timeout: 120_000,
+}, async (context) => {
+  const admin = (line: string) => commandsOf(cluster).json(...line.split(' '));
+  const run = await scopedCaller('desk');
+  await admin('accounts open buyer seller --asset KWD/3 --min none');
+  await admin('transfer --key sale:1 --from buyer --to seller --amount 10.000');
+  await admin('grants set desk --key-prefix desk: --reverse-keys sale:');
+  for (const attempt of ['first', 'retry'])
+    assert.match((await run('reverse sale:1 --key desk:1 --amount 2.5')).out, /\nmoved 2.500 KWD\/3 from seller to buyer\n$/, attempt);
+  assert.match((await run('accounts transaction sale:1')).out, /reversible +7.500 KWD\/3 of leg 0/);
+  for (const flags of ['sale:1 --leg 0=1.000', 'desk:1 --reinstate'])
+    assert.match((await run(`reverse ${flags} --key desk:2`)).err, /FORBIDDEN/);
+  assert.match((await run('reverse other --key desk:2 --amount 1.000')).err, /FORBIDDEN: .*\n.*an earlier attempt may have committed/);
+  assert.match((await run('reverse sale:1 --key desk:2')).out, /moved 7500 units/);
+  await admin('reverse desk:1 --key undo --reinstate');
+
+  const copy = join(await temporaryDirectory(context), 'copy');
+  await cp(cluster.dataDirectory('n1'), copy, { recursive: true, filter: (path) => !/key-index|\/state$/.test(path) });
+  const { out, err } = await commandInProcess(['log', 'dump', copy, '--payload']);
+  assert.match(out, /grants set desk --key-prefix desk: --reverse-keys sale:\n.*partly reverses sale:1 .*reinstates desk:1 /s, err);
+  assert.deepEqual(out.match(/(?<=reversible at offset \d+: ).*/g), ['7500 units', 'nothing', '2500 units']);
+});

@@ -27,6 +27,23 @@ export async function openBank(context: TestContext) {
     /** The output of a command that must succeed. */
     out,
     json: async (line: string, ...more: string[]) => JSON.parse(await out(`${line} -o json`, ...more)),
+    /** Each command must be a usage error with its message, and none may write. */
+    async assertRefused(prefix: string, cases: readonly (readonly [flags: string, message: RegExp])[]): Promise<void> {
+      const before = await testing.ledger.committedOffset({ partition: 1 });
+      for (const [flags, message] of cases) {
+        const { code, err } = await run(`${prefix} ${flags}`);
+        assert.equal(code, 2, `${flags}: ${err}`);
+        assert.match(err, message, `${flags}: ${err}`);
+      }
+      assert.equal(await testing.ledger.committedOffset({ partition: 1 }), before);
+    },
+    /** The legs that a write posts, as `FROM>TO UNITS`, after checking that its retry is a duplicate with those legs. */
+    async posted(line: string, ...more: string[]): Promise<string[]> {
+      const write = async () => JSON.parse(await out(`${line} -o json`, ...more));
+      const [first, retry] = [await write(), await write()];
+      assert.deepEqual([retry.duplicate, retry.legs], [true, first.legs], line);
+      return first.legs.map(({ from, to, amount }: Record<string, string>) => `${from}>${to} ${amount}`);
+    },
     balance: async (id: string) => (await accounts.get(id))?.balance,
     offset: () => testing.ledger.committedOffset({ partition: 1 }),
     async file(content: string | Uint8Array, name = 'transfers.csv'): Promise<string> {

@@ -177,7 +177,7 @@ test('a transaction marks its forced legs, and only those', async (context) => {
   for (const read of ['accounts transaction mixed', `get ${offset}`]) {
     const found = await json(read);
     assert.deepEqual([found.forcedLegs, found.legs[1]], [[1], { from: 'bank', to: 'alice', amount: '32' }]);
-    assert.deepEqual((await out(read)).match(/(forced )?leg(?= )/g), ['leg', 'forced leg', 'leg']);
+    assert.deepEqual((await out(read)).match(/(?<=^ )(forced )?leg(?= )/gm), ['leg', 'forced leg', 'leg']);
   }
   await out(DEPOSIT);
   assert.equal((await json('accounts transaction deposit')).forcedLegs, undefined);

@@ -149,3 +149,33 @@ test('the error for one grant too many advises revoking another', async (context
   assert.match((await run(SET)).err, /TOO_LARGE: .* at most 1000 grants.*\n.*next step: find unused grants/);
   assert.deepEqual([(await run('grants revoke 7')).code, (await run(SET)).code], [0, 0]);
 });
+
+test('key prefixes to refund are set, listed, checked and kept', async (context) => {
+  const { run, out, json, assertRefused } = await openBank(context);
+  const flags = '--key-prefix r: --reverse-keys pay: --reverse-keys a,b';
+  assert.ok((await out(`grants set desk ${flags}`)).endsWith(`granted desk: ${flags}\n`));
+  assert.deepEqual((await json('grants list'))[0].reverseKeys, ['pay:', 'a,b']);
+  assert.match(await out('grants list'), /FORCE +REVERSE KEYS\ndesk .* pay: a,b\n$/);
+  const checked = await run('grants check desk --reverse-keys pay:1 --reverse-keys r:1');
+  assert.deepEqual(
+    [checked.code, ...checked.out.trimEnd().split('\n')],
+    [
+      1,
+      "allowed: reverse-keys pay:1: it matches 'pay:'",
+      "denied: reverse-keys r:1: it matches none of 'pay:', 'a,b'",
+      `to add what is missing: ledgerline grants set desk ${flags} --reverse-keys r:1`,
+    ],
+  );
+  const replaced = await run('grants set desk --partition 1 --key-prefix r: --reverse-keys pay:*');
+  assert.ok(replaced.out.endsWith(`replaced desk: ${flags}\n`));
+  assert.equal(replaced.err, "warning: in the key prefix 'pay:*', * is not a wildcard\n");
+  await out('grants set viewer --read a');
+  assert.match(
+    (await run('grants check viewer --reverse-keys p')).out,
+    /has no reverseKeys\n.* --key-prefix PREFIX --read a --reverse-keys p\n/,
+  );
+  await assertRefused('grants set desk', [
+    ['--reverse-keys pay:', /need --key-prefix/],
+    ['--key-prefix r: --reverse-keys ', /is empty/],
+  ]);
+});
