@@ -86,6 +86,7 @@ export const LONG = [
   'simulation/availability.test.ts',
   'chaos/archive.test.ts',
   'chaos/merchants.test.ts',
+  'chaos/marketplace.test.ts',
   'processes/e2e/upgrade-last-release.test.ts',
   'processes/e2e/cluster-format.test.ts',
   'processes/archive/recovery.test.ts',
