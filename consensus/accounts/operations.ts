@@ -8,7 +8,9 @@ import { REVERSE } from './reversal-rules.ts';
 
 type Kind = AccountOperation['kind'];
 
-const RULES: { readonly [One in Kind]: OperationRules<One> } = {
+export type RulesTable = { readonly [One in Kind]: OperationRules<One> };
+
+const RULES: RulesTable = {
   leg: LEG,
   open: OPEN,
   update: UPDATE,

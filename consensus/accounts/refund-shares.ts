@@ -5,9 +5,9 @@ import type { ByteString } from '../vocabulary/accounts.ts';
 import { clamp } from './movement-checks.ts';
 
 export interface SharedLeg {
-  /** Account numbers. */
+  /** Account numbers. A leg that moved nothing credits no account, so that it does not change who the payers are. */
   readonly from: number;
-  readonly to: number;
+  readonly to: number | undefined;
   readonly asset: ByteString;
   readonly amount: bigint;
 }
@@ -19,15 +19,23 @@ interface Pool {
 }
 
 /** Shares are defined only if money flows forward: no account is credited after it was debited. */
-export function flowsForward(legs: readonly Pick<SharedLeg, 'from' | 'to'>[]): boolean {
-  const debited = new Set<number>();
-  return legs.every(({ from, to }) => !debited.add(from).has(to));
+export function flowsForward(legs: readonly Omit<SharedLeg, 'asset'>[]): boolean {
+  const debited = new Set<number | undefined>();
+  return legs.every(({ from, to, amount }) => amount === 0n || !debited.add(from).has(to));
 }
 
 /** The sum of `amounts` over the legs of the payers: the accounts that are only debited, in the first leg's asset. */
-export function payersTotal(legs: readonly SharedLeg[], amounts: readonly bigint[], asset = legs[0]?.asset): bigint {
+export function payersTotal(legs: readonly SharedLeg[], amounts: readonly bigint[]): bigint {
+  return fundsByAsset(legs, amounts).get(legs[0]?.asset ?? '') ?? 0n;
+}
+
+/** The sums of `amounts` over the legs of the accounts that are only debited. */
+function fundsByAsset(legs: readonly SharedLeg[], amounts: readonly bigint[]): Map<ByteString, bigint> {
   const credited = new Set(legs.map(({ to }) => to));
-  return legs.reduce((sum, leg, at) => (leg.asset === asset && !credited.has(leg.from) ? sum + (amounts[at] ?? 0n) : sum), 0n);
+  const funds = new Map<ByteString, bigint>();
+  for (const [at, { from, asset }] of legs.entries())
+    if (!credited.has(from)) funds.set(asset, (funds.get(asset) ?? 0n) + (amounts[at] ?? 0n));
+  return funds;
 }
 
 /** What each leg has returned once the payers have got `refunded` back, which is from 1 to what they paid. */
@@ -35,11 +43,8 @@ export function cumulativeShares(legs: readonly SharedLeg[], refunded: bigint): 
   const amounts = legs.map(({ amount }) => amount);
   const paid = payersTotal(legs, amounts);
   // By account number. The accounts that are only debited share the pool of their asset.
-  const pools = new Map<number | ByteString, Pool>(legs.map(({ to }) => [to, { size: 0n, refund: 0n }]));
-  for (const asset of new Set(legs.map((leg) => leg.asset))) {
-    const size = payersTotal(legs, amounts, asset);
-    pools.set(asset, { size, refund: (size * refunded) / paid });
-  }
+  const pools = new Map<SharedLeg['to'] | ByteString, Pool>(legs.map(({ to }) => [to, { size: 0n, refund: 0n }]));
+  for (const [asset, size] of fundsByAsset(legs, amounts)) pools.set(asset, { size, refund: (size * refunded) / paid });
   return legs.map(({ from, to, asset, amount }) => {
     const source = (pools.get(from) ?? pools.get(asset)) as Pool;
     const target = pools.get(to) as Pool;

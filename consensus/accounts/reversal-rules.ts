@@ -14,6 +14,11 @@ import { declined, type Failure, LOOKUP_NEEDED, type OperationOf, type RuleConte
 
 /** The postings of originals that one request may read for a grant or for partial refunds. */
 const ORIGINAL_POSTINGS_MAX = 64 * 1024;
+/**
+ * Probes run for all waiting requests, outside the budget of an iteration. The originals of a refund with more postings
+ * are therefore looked up only when the rules reach its reinstatement.
+ */
+const PROBED_POSTINGS_MAX = 32;
 /** Each partial step logs amounts for every leg of its original. */
 export const PARTIAL_LEGS_MAX = 256;
 export const PARTIAL_STEPS_MAX = 255;
@@ -78,7 +83,7 @@ function stateOf(offset: number, { draft, lookups }: RuleContext): ReversalState
 
 /** Reversing a step would move its money without changing what its original can still return. */
 function isReversible({ postings, legs }: Original): boolean {
-  const hasStep = postings.some((posting) => posting.kind === 'step' && (posting.isRestoring || posting.returned.length > 0));
+  const hasStep = postings.some((posting) => posting.kind === 'step');
   return !hasStep && legs.some(({ isReversal }) => !isReversal);
 }
 
@@ -108,7 +113,7 @@ function refund(operation: Reverse, original: Original, context: RuleContext): F
   const { returned, shares } = planned;
   const remaining = left.map((amount, at) => amount - (returned[at] as bigint));
   const isEmpty = remaining.every((amount) => amount === 0n);
-  const isWhole = legs.every(({ amount }, at) => amount === returned[at]);
+  const isWhole = returnsWhole(legs, returned);
   const tooLarge = isEmpty ? undefined : checkPartialSize(original, draft);
   const failure = tooLarge ?? postOpposite(operation, original, isWhole ? undefined : returned, context);
   if (failure !== undefined) return failure;
@@ -118,10 +123,14 @@ function refund(operation: Reverse, original: Original, context: RuleContext): F
   return undefined;
 }
 
+function returnsWhole(legs: readonly LegPosting[], returned: readonly bigint[]): boolean {
+  return legs.every(({ amount }, at) => amount === returned[at]);
+}
+
 function checkPartialSize({ legs, state }: Original, draft: Draft): Undecided | undefined {
   if (legs.length > PARTIAL_LEGS_MAX) return 'too-many-refunded-legs';
   if (state.number >= PARTIAL_STEPS_MAX) return 'too-many-refunds';
-  return draft.postingsRead > ORIGINAL_POSTINGS_MAX ? 'too-large' : undefined;
+  return draft.postingsRead > ORIGINAL_POSTINGS_MAX ? 'too-many-originals' : undefined;
 }
 
 /** The remainders become the base of later shares. */
@@ -135,7 +144,12 @@ function listedRefund(returned: readonly bigint[], { legs, left }: Original, dra
 function sharedRefund(amount: bigint, original: Original, draft: Draft): Refund | Failure {
   const { legs, left, state } = original;
   const earlier = (at: number): bigint => state.shares[at] ?? 0n;
-  const base = legs.map(({ from, to }, at) => ({ from, to, asset: draft.assetOf(from), amount: (left[at] as bigint) + earlier(at) }));
+  const base = legs.map((leg, at) => ({
+    from: leg.from,
+    to: leg.amount === 0n ? undefined : leg.to,
+    asset: draft.assetOf(leg.from),
+    amount: (left[at] as bigint) + earlier(at),
+  }));
   const refundable = payersTotal(base, left);
   if (amount === refundable) return { returned: left, shares: [] };
   if (amount > refundable) {
@@ -150,10 +164,12 @@ function sharedRefund(amount: bigint, original: Original, draft: Draft): Refund 
 
 /** Undoes all legs of a transaction, and gives back to each of its originals what it had returned. */
 function reinstate(operation: Reverse, original: Original, context: RuleContext): Failure | undefined {
-  const { draft } = context;
+  const { draft, lookups } = context;
   const failure = postOpposite(operation, original, undefined, context);
   if (failure !== undefined) return failure;
-  for (const { offset, returned } of refundsIn(original.postings)) {
+  const refunds = refundsIn(original.postings);
+  if (original.postings.length > PROBED_POSTINGS_MAX) for (const { offset } of refunds) lookups.probeStateLater(offset);
+  for (const { offset, returned } of refunds) {
     const state = stateOf(offset, context);
     if (typeof state === 'string') return state;
     const remaining = returned.map((amount, at) => amount + (state.remaining[at] ?? 0n));
@@ -197,7 +213,7 @@ function opposite({ from, to }: LegPosting, draft: Draft): Movement {
 }
 
 function movements(operation: Reverse, { draft, lookups, grant }: RuleContext): Movement[] | Undecided {
-  if (draft.postingsRead > ORIGINAL_POSTINGS_MAX) return 'too-large';
+  if (draft.postingsRead > ORIGINAL_POSTINGS_MAX) return 'too-many-originals';
   const offset = lookups.offsetOf(operation.of);
   const postings = typeof offset === 'number' ? lookups.postingsAt(offset) : offset;
   if (postings === undefined || postings === 'compacted') return [];
@@ -205,7 +221,9 @@ function movements(operation: Reverse, { draft, lookups, grant }: RuleContext): 
   draft.postingsRead += postings.length;
   const legs = legsIn(postings);
   const isDelegated = grant !== undefined && isDelegatedRefund(grant, operation) && !hasReversals(legs);
-  return legs.filter((_, at) => operation.amounts?.[at] !== 0n).map((leg) => ({ ...opposite(leg, draft), isDelegated }));
+  const { amounts } = operation;
+  const posted = amounts === undefined || returnsWhole(legs, amounts) ? legs : legs.filter((_, at) => amounts[at] !== 0n);
+  return posted.map((leg) => ({ ...opposite(leg, draft), isDelegated }));
 }
 
 function probe(operation: Reverse, { pending, lookups }: ProbeContext): void {
@@ -213,7 +231,8 @@ function probe(operation: Reverse, { pending, lookups }: ProbeContext): void {
   const offset = lookups.offsetOf(operation.of);
   if (typeof offset !== 'number') return;
   probeState(offset);
-  lookups.probePostings(offset);
-  const postings = operation.reinstate && lookups.isFirstProbe(offset) ? lookups.postingsAt(offset) : [];
-  if (typeof postings !== 'string') for (const refunded of refundsIn(postings)) probeState(refunded.offset);
+  // The originals of a pending refund have pending states, and need no lookup.
+  const postings = lookups.probePostings(offset);
+  if (operation.reinstate && postings.length <= PROBED_POSTINGS_MAX)
+    for (const refunded of refundsIn(postings)) probeState(refunded.offset);
 }

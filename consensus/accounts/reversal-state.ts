@@ -1,6 +1,5 @@
 // How much of a transaction has been returned, as its last step records it (docs/internals/refunds.md). Admission and
 // reads both find that step in the key index.
-import { defined } from '../vocabulary/assert.ts';
 import type { Posting, ReversalStep } from '../vocabulary/effects.ts';
 
 /** `number` is 0 for a transaction without steps. */
@@ -22,8 +21,9 @@ export function lastStepNumber(exists: (step: number) => boolean): number {
   return found;
 }
 
-/** The last step of the transaction at `original` among the postings of a later one. */
-export function lastStepIn(postings: readonly Posting[], original: number): ReversalStep {
-  const isStep = (posting: Posting): posting is ReversalStep => posting.kind === 'step' && posting.offset === original;
-  return defined(postings.findLast(isStep), 'the posting of a recorded step');
+/** The last step of each original among the postings of a transaction, by the offset of that original. */
+export function lastStepsIn(postings: readonly Posting[]): Map<number, ReversalStep> {
+  const steps = new Map<number, ReversalStep>();
+  for (const posting of postings) if (posting.kind === 'step') steps.set(posting.offset, posting);
+  return steps;
 }

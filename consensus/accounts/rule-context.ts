@@ -23,11 +23,11 @@ export interface RuleLookups {
   offsetOf(key: Key): LookupOutcome<number | undefined | 'compacted'>;
   /** What applied transactions have returned of the one at this offset. */
   reversalState(offset: number): LookupOutcome<ReversalState | UnreadableLegs>;
-  /** True once for each offset, so that a request cannot repeat an expensive probe. */
-  isFirstProbe(offset: number): boolean;
+  /** Includes `reversalState` of this offset in the next round of lookups, if there is one. */
+  probeStateLater(offset: number): void;
   postingsAt(offset: number): LookupOutcome<readonly Posting[] | UnreadableLegs>;
-  /** Requests the postings at this offset, unless it is 0 or pending. */
-  probePostings(offset: number): void;
+  /** Requests the postings at this offset, unless it is 0 or pending. Returns those that are already loaded. */
+  probePostings(offset: number): readonly Posting[];
   /** The holds that an applied transaction changed, if any. `postingsAt` must have returned its postings. */
   holdsAt(offset: number): ReportedHolds | undefined;
 }
@@ -52,6 +52,7 @@ export type Undecided =
   | 'hold-compacted'
   | 'refunds-compacted'
   | 'too-many-clearings'
+  | 'too-many-originals'
   | DependentRefusal;
 
 /** A refusal that may depend on a pending transaction. */

@@ -3,9 +3,11 @@
 
 import { rulesOf } from '../accounts/operations.ts';
 import type { ReportedHolds } from '../accounts/reported-holds.ts';
+import { lastStepsIn } from '../accounts/reversal-state.ts';
 import type { UnreadableLegs } from '../accounts/rule-context.ts';
 import type { AccountOperation } from '../vocabulary/accounts.ts';
-import type { Posting } from '../vocabulary/effects.ts';
+import { defined } from '../vocabulary/assert.ts';
+import type { Posting, ReversalStep } from '../vocabulary/effects.ts';
 import type { NamedKeyLookup } from './admission.ts';
 
 export class AccountLookup {
@@ -17,10 +19,21 @@ export class AccountLookup {
   readonly holds = new Map<number, ReportedHolds>();
   /** Offsets whose postings the rules have missed. A probe cannot foresee a hold that ends in the same request. */
   readonly missed = new Set<number>();
+  /** The originals whose reversal states the rules need, and which no probe lists. */
+  readonly unprobed = new Set<number>();
+  readonly #steps = new Map<readonly Posting[], Map<number, ReversalStep>>();
+
+  /** One transaction can have steps of thousands of originals, so its postings are indexed once. */
+  lastStepIn(postings: readonly Posting[], original: number): ReversalStep {
+    const steps = this.#steps.get(postings) ?? lastStepsIn(postings);
+    this.#steps.set(postings, steps);
+    return defined(steps.get(original), 'the posting of a recorded step');
+  }
 
   forgetTransactions(): void {
     this.postings.clear();
     this.holds.clear();
+    this.#steps.clear();
   }
 }
 

@@ -6,9 +6,10 @@ import { clearedHoldId, endedHoldId, endedHoldOf, reversedId, stepId, stepIsEmpt
 import type { EndedHold } from '../accounts/holds.ts';
 import type { PendingAccounts } from '../accounts/pending-accounts.ts';
 import type { ReportedHolds } from '../accounts/reported-holds.ts';
-import { INTACT, lastStepIn, lastStepNumber, REVERSED, type ReversalState } from '../accounts/reversal-state.ts';
+import { INTACT, lastStepNumber, REVERSED, type ReversalState } from '../accounts/reversal-state.ts';
 import { LOOKUP_NEEDED, type LookupOutcome, type RuleLookups, type UnreadableLegs } from '../accounts/rule-context.ts';
 import type { ByteString } from '../vocabulary/accounts.ts';
+import { defined } from '../vocabulary/assert.ts';
 import type { Posting } from '../vocabulary/effects.ts';
 import type { Key } from '../vocabulary/types.ts';
 import type { AccountLookup, RequiredLookups } from './account-lookup.ts';
@@ -27,7 +28,6 @@ export class LedgerLookups implements RuleLookups {
   readonly #lookup: AccountLookup | undefined;
   /** If set, lookups that have no result yet are added to it. */
   readonly #wanted: RequiredLookups | undefined;
-  #probed: Set<number> | undefined;
 
   constructor(sources: LookupSources, lookup: AccountLookup | undefined, wanted?: RequiredLookups) {
     this.#sources = sources;
@@ -35,8 +35,9 @@ export class LedgerLookups implements RuleLookups {
     this.#wanted = wanted;
   }
 
-  probePostings(offset: number): void {
-    if (offset > 0 && offset <= this.#sources.appliedOffset()) this.postingsAt(offset);
+  probePostings(offset: number): readonly Posting[] {
+    const postings = offset > 0 && offset <= this.#sources.appliedOffset() ? this.postingsAt(offset) : [];
+    return typeof postings === 'string' ? [] : postings;
   }
 
   endedHold(digest: ByteString): LookupOutcome<EndedHold | undefined> {
@@ -66,6 +67,8 @@ export class LedgerLookups implements RuleLookups {
       if (typeof record === 'object') last = record;
       return typeof record === 'object';
     });
+    // The first step is usually the last. Any other is read from the log only once it is known to be.
+    if (!isComplete && number > 1) return LOOKUP_NEEDED;
     const state = last === undefined ? this.#stateWithoutSteps(offset) : this.#stateAfter(last, { offset, number });
     return isComplete ? state : LOOKUP_NEEDED;
   }
@@ -79,12 +82,11 @@ export class LedgerLookups implements RuleLookups {
   #stateAfter(step: KeyHolder, { offset, number }: { offset: number; number: number }): LookupOutcome<ReversalState | UnreadableLegs> {
     if (stepIsEmpty(step.content as Uint8Array)) return { ...REVERSED, number };
     const postings = this.postingsAt(step.offset);
-    return typeof postings === 'string' ? postings : lastStepIn(postings, offset);
+    return typeof postings === 'string' ? postings : defined(this.#lookup, 'the lookup of loaded postings').lastStepIn(postings, offset);
   }
 
-  isFirstProbe(offset: number): boolean {
-    this.#probed ??= new Set();
-    return this.#probed.size < this.#probed.add(offset).size;
+  probeStateLater(offset: number): void {
+    this.#lookup?.unprobed.add(offset);
   }
 
   postingsAt(offset: number): LookupOutcome<readonly Posting[] | UnreadableLegs> {

@@ -32,6 +32,9 @@ export const UNDECIDED: Readonly<Record<Exclude<Undecided, DependentRefusal>, Ad
   'too-many-clearings': answered(
     refused({ code: 'TOO_LARGE', detail: 'the ended holds of the transaction need too much of the log: split it' }),
   ),
+  'too-many-originals': answered(
+    refused({ code: 'TOO_LARGE', detail: 'the originals of the transaction need too much of the log: split it' }),
+  ),
   unavailable: answered(refused({ code: 'OVERLOADED', blockedBy: 'read' })),
   'archive-unavailable': answered(
     refused({

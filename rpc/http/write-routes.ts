@@ -332,7 +332,7 @@ export const WRITE_ROUTES: readonly Route[] = [
     description: 'Returns all or part of an earlier transaction, or undoes a refund. No leg ever returns more than it moved.',
     hints: {
       COMPACTED:
-        'post the opposite legs, less any earlier refunds, with `POST /v1/transfers`, under the same key: a new key could refund twice',
+        'check your records for earlier refunds, then post only what is due with `POST /v1/transfers`, under the same key: a new key could refund twice',
     },
   }),
   route({

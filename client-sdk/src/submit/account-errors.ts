@@ -134,7 +134,7 @@ export function maybeAccountRefusal(
     }
     case 'COMPACTED': {
       const hint = call.accountOperations?.some(({ kind }) => kind === 'reverse')
-        ? 'post the opposite legs, less any earlier refunds, with `transfer`, under the same key: a new key could refund twice'
+        ? 'check your records for earlier refunds, then post only what is due with `transfer`, under the same key: a new key could refund twice'
         : 'check that the hold was not cleared, then use `transfer` with `force`, under the same key: a new key could pay twice';
       return new LedgerlineError(code, detail ?? 'the transaction to reverse, or the history of the hold, is no longer retained', {
         ...details,

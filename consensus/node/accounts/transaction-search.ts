@@ -6,7 +6,7 @@ import type { Outcome } from '#model/outcome.js';
 import type { AccountTable } from '../../accounts/account-table.ts';
 import type { Grant } from '../../accounts/grant.ts';
 import { offsetInId, orderedId, tagPrefix } from '../../accounts/ordered-records.ts';
-import { lastStepIn } from '../../accounts/reversal-state.ts';
+import { lastStepsIn } from '../../accounts/reversal-state.ts';
 import { visibleReference } from '../../accounts/visible-outcome.ts';
 import type { AnswerOf, FoundTransaction, KeyedQuery, OffsetRange, SearchQuery } from '../../ports/account-reads.ts';
 import { LostHistoryError } from '../../ports/archive.ts';
@@ -192,7 +192,10 @@ export class TransactionSearch {
     if (last === undefined || !(showsKey || last.isEmpty)) return NO_REVERSALS;
     const { posted, offset } = await this.#read(last.offset);
     const reversalOffsets = showsKey ? last.offsets : [];
-    if (!last.isEmpty) return { reversedBy: undefined, reversible: lastStepIn(posted.postings(), original).remaining, reversalOffsets };
+    if (!last.isEmpty) {
+      const { remaining } = defined(lastStepsIn(posted.postings()).get(original), 'the posting of a recorded step');
+      return { reversedBy: undefined, reversible: remaining, reversalOffsets };
+    }
     const reversal = { key: posted.label().key, offset };
     return { reversedBy: grant === undefined ? reversal : visibleReference(grant, reversal), reversible: [], reversalOffsets };
   }
