@@ -21,6 +21,7 @@ import { AccountModel } from '../support/account-model.ts';
 import { AccountRequests } from '../support/account-requests.ts';
 import { CARD_CASES, cardCasesOf } from '../support/card-cases.ts';
 import { runsOf } from '../support/property-runs.ts';
+import { REFUND_CASES, refundCasesOf } from '../support/refund-operations.ts';
 import { compareHolds, compareReads } from './account-reads.ts';
 import { BookkeepingReads } from './bookkeeping-reads.ts';
 
@@ -31,6 +32,8 @@ const CARD_ROUNDS = 120;
 /** Some races are rare. `make sim` requires all of them. */
 const CARD_CASES_MISSING_MAX = 8;
 const CALLS_MAX = 12;
+/** More concurrent reads can miss their deadline on a loaded machine. */
+const READS_MAX = 32;
 const START_TIME = Date.UTC(2030, 0, 1);
 /** The clock advances by the same steps, so it often stops at an expiry time, or one millisecond before it. */
 const EXPIRIES_MS = [0, 1, 2, 3, 5, 20];
@@ -46,6 +49,11 @@ interface Committed {
   readonly failedOperation: number | undefined;
 }
 
+interface Features {
+  readonly hasCards?: boolean;
+  readonly hasRefunds?: boolean;
+}
+
 class History {
   readonly model = new AccountModel();
   /** By offset, from 1. */
@@ -58,7 +66,7 @@ class History {
   readonly #byKey = new Map<string, Committed>();
 
   /** `seen` collects the cases that have occurred. */
-  constructor(testing: MemoryLedger, random: Random, { seen, hasCards }: { readonly seen: Set<string>; readonly hasCards: boolean }) {
+  constructor(testing: MemoryLedger, random: Random, { seen, hasCards, hasRefunds }: Features & { readonly seen: Set<string> }) {
     this.#testing = testing;
     this.#random = random;
     this.#seen = seen;
@@ -67,6 +75,7 @@ class History {
       books: () => this.model.books,
       now: () => testing.clock.now(),
       expiriesMs: EXPIRIES_MS,
+      hasRefunds,
       cards: hasCards ? { clock: () => testing.clock.now(), format: () => 3 } : undefined,
     });
   }
@@ -97,20 +106,25 @@ class History {
   async checkKeys(): Promise<void> {
     const { ledger } = this.#testing;
     const keyed = [...this.#byKey].filter(([, { call }]) => call.call !== 'open');
-    const checks = keyed.map(async ([key, { offset, outcome }]) => {
+    const checks = keyed.map(([key, { offset, outcome }]) => async () => {
       const declined = 'declined' in outcome ? outcome : undefined;
       assert.deepEqual(await ledger.lookup(key), { kind: 'committed', offset, isVoid: declined !== undefined, ...declined });
       assert.deepEqual(await ledger.resolve(key), declined === undefined ? { kind: 'committed', offset } : { kind: 'void', ...declined });
     });
-    const orders = this.#calls.map(async (call) => {
+    const orders = this.#calls.map((call) => async () => {
       if (call.call !== 'mixed') return;
       const committed = this.#byKey.get(call.key);
       const isApplied = committed?.call === call && !('declined' in committed.outcome);
       assert.equal((await ledger.state().get(orderKeyOf(call))).value !== undefined, isApplied, `the put of ${show(call)}`);
     });
     const unused = this.#calls.filter(({ key }) => !this.#byKey.has(key));
-    const absences = unused.map(async ({ key }) => assert.equal(await ledger.accounts().transaction(key), undefined));
-    await Promise.all([...checks, ...orders, ...absences]);
+    const absences = unused.map(
+      ({ key }) =>
+        async () =>
+          assert.equal(await ledger.accounts().transaction(key), undefined),
+    );
+    const reads = [...checks, ...orders, ...absences];
+    while (reads.length > 0) await Promise.all(reads.splice(0, READS_MAX).map((read) => read()));
   }
 
   /** Returns a new call, or a retry of an earlier one. `open` has no key, so it is not retried. */
@@ -140,7 +154,7 @@ class History {
     this.model.add(version);
     const { outcome, failedOperation } = version;
     assert.ok(!version.isInvalid && timestamp < (call?.commitBefore ?? Number.POSITIVE_INFINITY), `${show(call)} commits at ${timestamp}`);
-    for (const what of cardCasesOf(this.model, version, known)) this.#seen.add(what);
+    for (const what of [...cardCasesOf(this.model, version, known), ...refundCasesOf(version)]) this.#seen.add(what);
     assertOutcome(logged, outcome, `offset ${offset}: ${show(operations)}`);
     assert.equal(brokenInvariant(before, this.model.books, operations), undefined);
     assert.equal(logged.isVoid, 'declined' in outcome);
@@ -150,7 +164,7 @@ class History {
       this.#seen.add(outcome.declined.reason);
       return;
     }
-    for (const field of ['effectiveAt', 'tags', 'changed', 'reverses'] as const)
+    for (const field of ['effectiveAt', 'tags', 'changed', 'reverses', 'partlyReverses', 'reinstates'] as const)
       assert.deepEqual({ request, [field]: logged[field] }, { request, [field]: version[field] });
     assert.deepEqual({ request, forcedLegs: logged.forcedLegs ?? [] }, { request, forcedLegs: version.forcedLegs });
     for (const operation of operations) this.#seen.add('force' in operation && operation.force ? 'forced' : operation.kind);
@@ -164,7 +178,8 @@ class History {
     const code = LedgerlineError.is(answer) ? answer.code : undefined;
     const committed = this.#byKey.get(call.key);
     if (code === 'INVALID' || code === 'TOO_LATE') {
-      const reason = code === 'TOO_LATE' ? 'too late' : isPremature(call, start.time) ? 'too early' : 'incomplete late clearing';
+      const invalid = this.model.hasInvalidRefund(call) ? 'invalid refund' : 'incomplete late clearing';
+      const reason = code === 'TOO_LATE' ? 'too late' : isPremature(call, start.time) ? 'too early' : invalid;
       if (reason === 'too late') assert.ok(this.#testing.clock.now() >= (call.commitBefore ?? Number.POSITIVE_INFINITY), what);
       if (reason === 'incomplete late clearing') assert.ok(this.#mayClearLate(call), what);
       assert.ok(committed === undefined || committed.offset > start.offset, `the key is checked first: ${what}`);
@@ -215,17 +230,17 @@ function show(value: unknown): string {
 }
 
 /** Returns the cases that have occurred. */
-async function runHistories(context: TestContext, { hasCards }: { readonly hasCards: boolean }): Promise<Set<string>> {
+async function runHistories(context: TestContext, { hasCards = false, hasRefunds = false }: Features): Promise<Set<string>> {
   const seen = new Set<string>();
   for (let seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES; seed++) {
     await using testing = await memoryLedger({ startTime: START_TIME });
     const random = new Random(seed);
-    const history = new History(testing, random, { seen, hasCards });
+    const history = new History(testing, random, { seen, hasCards, hasRefunds });
     const reads = new BookkeepingReads(testing, history, { random: random.fork('reads'), seen });
     try {
       for (let round = 0; round < (hasCards ? CARD_ROUNDS : ROUNDS); round++) {
         await history.round();
-        if (!hasCards && random.chance(0.6)) await reads.compareSome();
+        if (!hasCards && random.chance(hasRefunds ? 0.2 : 0.6)) await reads.compareSome();
       }
       await reads.compareAll();
       await history.checkKeys();
@@ -241,7 +256,7 @@ async function runHistories(context: TestContext, { hasCards }: { readonly hasCa
 
 test(`accounts behave as the model in ${HISTORIES} random histories, which reach every reason for a decline`, async (context) => {
   const seen = await runHistories(context, { hasCards: false });
-  const reasons = REASONS.filter((reason) => reason !== 'CONDITION_FAILED');
+  const reasons = REASONS.filter((reason) => reason !== 'CONDITION_FAILED' && reason !== 'EXCEEDS_ORIGINAL');
   const operations = ['open', 'update', 'leg', 'hold', 'capture', 'release', 'reverse', 'expire', 'closePeriod', 'forced'];
   const bookkeeping = ['dated before 1970', 'dated ahead', 'too early', 'expiry with tags', ...BookkeepingReads.CASES];
   const wanted = [...reasons, ...operations, ...bookkeeping, 'repeat', 'repeat of a decline', 'reused key'];
@@ -256,4 +271,12 @@ test(`card payments behave as the model in ${HISTORIES} random histories`, async
   const missing = [...CARD_CASES, 'too late', 'incomplete late clearing'].filter((what) => !seen.has(what));
   context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
   assert.ok(missing.length <= CARD_CASES_MISSING_MAX, missing.join('; '));
+});
+
+test('refunds and legs with sources behave as the model in random histories', async (context) => {
+  const seen = await runHistories(context, { hasRefunds: true });
+  assert.deepEqual(
+    [...REFUND_CASES, 'invalid refund'].filter((what) => !seen.has(what)),
+    [],
+  );
 });

@@ -14,12 +14,12 @@ import {
   type DatePosition,
   matchesOf,
   pastAccountsOf,
-  reversalOf,
   someTags,
   someTime,
   statementOf,
   treeOf,
 } from '../support/account-reports.ts';
+import { refundLinksOf, refundStatusOf } from '../support/refund-model.ts';
 import { comparableLine, expectedLine, PREFIXES, type ReplayedHistory } from './account-reads.ts';
 
 /** Compares one page, and returns the comparison of the next, if there may be one. */
@@ -143,7 +143,6 @@ export class BookkeepingReads {
     const expected = versions.map((version, at) => {
       const { offset, timestamp, outcome, legs, effectiveAt, tags, changed, reverses, attempt, operations, books } = version;
       const { place, type, data } = log[offset - 1] ?? assert.fail(`offset ${offset} is in the log`);
-      const reversedBy = reversalOf(model, offset);
       // The keys of `open` and of expiries are generated.
       const key = version.key.startsWith('key-') ? version.key : found[at]?.key;
       const details = {
@@ -157,6 +156,8 @@ export class BookkeepingReads {
         tags,
         changed,
         reverses,
+        ...refundLinksOf(version),
+        ...refundStatusOf(model.books, version),
         legs,
         assets: Object.fromEntries(Object.entries(assetsOf(version)).filter(([id]) => isMoved(version, id))),
       };
@@ -168,7 +169,7 @@ export class BookkeepingReads {
         status: 'committed',
         holds: outcome.holds,
         balances: outcome.balances,
-        ...(reversedBy && { reversedBy }),
+        ...(version.refundedLegs.length > 0 && { refundedLegs: version.refundedLegs }),
         ...(version.forcedLegs.length > 0 && { forcedLegs: version.forcedLegs }),
         ...closed,
       };

@@ -9,6 +9,7 @@ import {
   FIRST_GRANTS_SEED,
   FIRST_KEY_RUNS_SEED,
   FIRST_PACKS_SEED,
+  FIRST_REFUNDS_SEED,
   FIRST_SCOPED_TAILS_SEED,
 } from '../simulation/plan.ts';
 import { ACCOUNT_BUGS } from './account-bugs.ts';
@@ -29,8 +30,10 @@ import { GROUP_BUGS } from './group-bugs.ts';
 import { KEY_INDEX_BUGS } from './key-index-bugs.ts';
 import { LOG_BUGS } from './log-bugs.ts';
 import { NODE_BUGS } from './node-bugs.ts';
+import { OPERATION_BUGS } from './operation-bugs.ts';
 import { PACK_BUGS } from './pack-bugs.ts';
 import { RAFT_BUGS } from './raft-bugs.ts';
+import { REFUND_BUGS } from './refund-bugs.ts';
 import { SCOPED_READ_BUGS } from './scoped-read-bugs.ts';
 import { SCOPED_TAIL_BUGS } from './scoped-tail-bugs.ts';
 import { SDK_BUGS } from './sdk-bugs.ts';
@@ -64,10 +67,13 @@ export const BANK: readonly PlantedBug[] = [
   FITNESS_BUGS,
   FENCING_BUGS,
   BUNDLE_BUGS,
+  REFUND_BUGS,
+  OPERATION_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** The seed from which the simulator searches for this bug. */
 export function firstSeedOf({ name }: PlantedBug): number {
+  if (name in REFUND_BUGS) return FIRST_REFUNDS_SEED;
   if (name in FITNESS_BUGS) return FIRST_AVAILABILITY_SEED;
   if (name in PACK_BUGS) return FIRST_PACKS_SEED;
   if (name in CARD_BUGS) return FIRST_CARDS_SEED;

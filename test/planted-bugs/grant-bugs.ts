@@ -88,14 +88,14 @@ export const GRANT_BUGS = {
     unit: MODEL,
   },
   'debit-not-checked': {
-    story: 'A leg draws from an account without the right `debit`.',
+    story: 'A capture or reversal draws from an account without the right `debit`.',
     file: CHECKS,
     find: "(checkRight(grant, 'debit', from, debited) ??",
     replace: '(',
     unit: MODEL,
   },
   'credit-not-checked': {
-    story: 'A leg pays into an account without the right `credit`.',
+    story: 'A capture or reversal pays into an account without the right `credit`.',
     file: CHECKS,
     find: "checkRight(grant, 'credit', to,",
     replace: '(() => undefined)(',
@@ -123,7 +123,7 @@ export const GRANT_BUGS = {
     unit: MODEL,
   },
   'force-not-checked': {
-    story: 'A forced posting needs no right `force`.',
+    story: 'Neither a forced capture or reversal, nor its retry, needs the right `force`.',
     file: CHECKS,
     find: "checkRight(grant, 'force', from, debited)",
     replace: 'undefined',

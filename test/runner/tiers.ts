@@ -104,6 +104,7 @@ const SLOW = [
   'unit/consensus/node/accounts/account-reads.test.ts',
   'unit/consensus/node/accounts/admission-limits.test.ts',
   'unit/consensus/node/accounts/hold-reads.test.ts',
+  'unit/consensus/node/accounts/refunds.test.ts',
   'unit/consensus/node/accounts/scan-steps.test.ts',
   'unit/consensus/node/accounts/scoped-callers.test.ts',
   'unit/consensus/node/accounts/scoped-searches.test.ts',

@@ -20,6 +20,8 @@ import { brokenInvariant } from '../support/account-invariants.ts';
 import { AccountModel } from '../support/account-model.ts';
 import { cardCasesOf, cardNameOf, decidedOf } from '../support/card-cases.ts';
 import { Scope } from '../support/grant-model.ts';
+import { refundLinksOf } from '../support/refund-model.ts';
+import { refundCasesOf } from '../support/refund-operations.ts';
 import { detailsOf, keyOf } from './account-wire.ts';
 import type { Coverage } from './coverage.ts';
 import type { Report } from './violation.ts';
@@ -142,7 +144,7 @@ export class AccountChecker {
     if (scope !== undefined) this.#checkGrant(this.scopeAt(scope, offset), logged, operations);
     const version = this.#decide({ ...request, key, offset, timestamp, format: format === 2 ? 2 : 3, scope }, recorded);
     this.model.add(version);
-    if (version.isInvalid) return fail(`is a late clearing without an amount or with \`keepRest\`: ${show(operations)}`);
+    if (version.isInvalid) return fail(`has an invalid late clearing or refund: ${show(operations)}`);
     if (!isDeepStrictEqual(recorded, recordedOf(version)))
       return fail(`has ${show(recorded)}, but the model has ${show(recordedOf(version))} for ${show(operations)}`);
     const broken = brokenInvariant(before, this.model.books, operations);
@@ -151,6 +153,8 @@ export class AccountChecker {
     if (decline !== undefined) this.#coverage.hit(`accounts: declined ${decline.reason}`);
     else for (const event of eventsOf(request, version)) this.#coverage.hit(`accounts: ${event}`);
     if (requested !== undefined) for (const event of this.#cardCases(requested, version, before)) this.#coverage.hit(`cards: ${event}`);
+    for (const event of refundCasesOf(version)) this.#coverage.hit(`refunds: ${event}`);
+    if (version.partlyReverses !== undefined && requested?.term !== this.#term) this.#coverage.hit('refunds: across a failover');
     return { bytes, decline, isExpiry, version };
   }
 
@@ -207,13 +211,14 @@ export class AccountChecker {
   }
 
   /**
-   * Counts the derived records: one for each ended hold, late clearing, reversal and statement checkpoint, or those
-   * that store a decline.
+   * Counts the derived records: one for each ended hold, late clearing, reversal, reinstated refund and statement
+   * checkpoint, or those that store a decline.
    */
-  #recordsOf({ operations, outcome, format }: Version): number {
+  #recordsOf({ operations, outcome, format, reinstates = [] }: Version): number {
     if ('declined' in outcome)
       return Math.ceil((DECLINE_HEAD_BYTES[format] + Buffer.byteLength(outcome.declined.account ?? '')) / RECORD_BYTES);
     let records = outcome.holds.filter(({ state }) => state !== 'open').length + operations.filter(({ kind }) => kind === 'reverse').length;
+    for (const { key } of reinstates) records += this.model.committedWith(key)?.refunds.length ?? 0;
     for (const id of new Set(outcome.legs.flatMap(({ from, to }) => [from, to]))) {
       const transactions = (this.#transactions.get(id) ?? 0) + 1;
       this.#transactions.set(id, transactions);
@@ -223,9 +228,12 @@ export class AccountChecker {
   }
 }
 
-function recordedOf({ outcome, effectiveAt, tags, changed, reverses, forcedLegs, attempt, failedOperation, operations, books }: Version) {
+/** What the log must record for a version. */
+export function recordedOf(version: Version) {
+  const { outcome, effectiveAt, tags, changed, reverses, refundedLegs, forcedLegs, attempt, failedOperation, operations, books } = version;
+  const links = { reverses, refundedLegs, ...refundLinksOf(version) };
   const closedBefore = operations.some(({ kind }) => kind === 'closePeriod') ? books.closedBefore : undefined;
-  return { outcome, effectiveAt, tags, changed, reverses, forcedLegs, attempt, failedOperation, closedBefore };
+  return { outcome, effectiveAt, tags, changed, ...links, forcedLegs, attempt, failedOperation, closedBefore };
 }
 
 /** One record for each tag and each hold and, if the request has a value date, two for each account with a leg. */

@@ -1,4 +1,4 @@
-// Converts the keys, tags and details of account transactions between the client protocol and the model.
+// Converts the operations, keys, tags and details of account transactions between the client protocol and the model.
 import {
   byteStringOf,
   decodeAnnotations,
@@ -7,16 +7,27 @@ import {
   encodeTags,
   latin1,
   textOfBytes,
+  type WireAccountOperation,
   type WireKey,
   WireReader,
 } from '@ledgerline/client/internal';
 import type { HoldId } from '../../consensus/vocabulary/accounts.ts';
 import { shortDigest } from '../../rpc/protocol/digests.ts';
 import { envelopeKey } from '../../rpc/protocol/envelope.ts';
-import { type Details, NO_ATTEMPT, type Reference, type Tags } from '../support/account-books.ts';
+import {
+  CONDITION_AMOUNTS,
+  type Details,
+  NO_ATTEMPT,
+  type Operation,
+  type Reference,
+  RIGHTS,
+  type Tags,
+} from '../support/account-books.ts';
+import { refundLinksOf } from '../support/refund-model.ts';
 
 /** Field 4 of `AccountOutcome`, length-delimited. */
 const DECLINE_TAG = 0x22;
+const NO_BOUNDS = { eq: undefined, gte: undefined, lte: undefined };
 
 /** The same text as `CommittedTransaction.key`. */
 export function keyOf(key: WireKey): string {
@@ -52,15 +63,100 @@ function failedOperationOf(outcome: Uint8Array): number | undefined {
 
 /** Decodes the details of an `AccountOutcome`. */
 export function detailsOf(outcome: Uint8Array, timestamp: number): Details & { readonly closedBefore: number | undefined } {
-  const { effectiveAt = timestamp, tags, changed, reverses, forcedLegs, attempted, closedBefore } = decodeAnnotations(outcome);
+  const {
+    effectiveAt = timestamp,
+    tags,
+    changed,
+    reverses,
+    forcedLegs,
+    refundedLegs,
+    attempted,
+    closedBefore,
+    ...links
+  } = decodeAnnotations(outcome);
   return {
     effectiveAt,
     tags: tagsOf(tags),
     changed: changed.map((change) => ({ ...change, metadata: JSON.parse(change.metadata || '{}') })),
     reverses: reverses.map(referenceOf),
+    ...refundLinksOf(links, referenceOf),
+    refundedLegs,
     forcedLegs,
     attempt: { ...NO_ATTEMPT, ...attempted },
     failedOperation: failedOperationOf(outcome),
     closedBefore,
   };
+}
+
+export function wireOperationOf(operation: Operation, wireKeyOf = namedKey): WireAccountOperation {
+  switch (operation.kind) {
+    case 'open': {
+      const { kind, id, asset, min = 0n, max = null, metadata } = operation;
+      return {
+        kind,
+        id: byteStringOf(id),
+        asset: byteStringOf(asset),
+        min,
+        max,
+        metadata: metadata === undefined ? '' : byteStringOf(JSON.stringify(metadata)),
+      };
+    }
+    case 'update': {
+      const { kind, id, min, max, status, metadata } = operation;
+      return { kind, id: byteStringOf(id), min, max, status, metadata: metadata && byteStringOf(JSON.stringify(metadata)) };
+    }
+    case 'leg': {
+      const { kind, from, to, amount, upTo = false, force, atLeast } = operation;
+      const sources = operation.sources?.map(({ account, atMost, keep }) => ({ account: byteStringOf(account), atMost, keep }));
+      return { kind, from: byteStringOf(from), to: byteStringOf(to), amount, upTo, force, sources, atLeast };
+    }
+    case 'hold': {
+      const { kind, id, from, to, amount, expiresInMs, expiresAt, upTo, atLeast } = operation;
+      return {
+        kind,
+        hold: byteStringOf(id),
+        from: byteStringOf(from),
+        to: byteStringOf(to),
+        amount,
+        expiresInMs,
+        expiresAt,
+        upTo,
+        atLeast,
+      };
+    }
+    case 'adjust':
+      return { ...operation, hold: byteStringOf(operation.hold) };
+    case 'require': {
+      const [balance, available, heldDebits, heldCredits] = CONDITION_AMOUNTS.map(
+        (name) => operation[name] && { ...NO_BOUNDS, ...operation[name] },
+      );
+      return { ...operation, account: byteStringOf(operation.account), balance, available, heldDebits, heldCredits };
+    }
+    case 'capture':
+      return { ...operation, hold: byteStringOf(operation.hold), keepRest: operation.keepRest ?? false };
+    case 'release':
+      return { kind: 'release', hold: byteStringOf(operation.hold) };
+    case 'reverse':
+      return { ...operation, of: wireKeyOf(operation.of) };
+    case 'closePeriod':
+      return operation;
+    case 'grant': {
+      const lists = Object.fromEntries(RIGHTS.map((right) => [right, operation[right].map(byteStringOf)]));
+      const { name, keyPrefix, readTags = [], readKeys = [], reverseKeys = [], holdsMax } = operation;
+      const reads = {
+        readTags: readTags.map(byteStringOf),
+        readKeys: readKeys.map(byteStringOf),
+        reverseKeys: reverseKeys.map(byteStringOf),
+      };
+      return { ...operation, ...lists, ...reads, name: byteStringOf(name), keyPrefix: byteStringOf(keyPrefix), holdsMax };
+    }
+    case 'revoke':
+      return { ...operation, name: byteStringOf(operation.name) };
+    case 'expire':
+      throw new Error('clients do not expire holds');
+  }
+}
+
+export function namedKey(name: string): WireKey {
+  return { kind: 'named', bytes: Buffer.from(name) };
 }

@@ -1,11 +1,10 @@
 // Turns random account requests into the transactions of simulated clients, and registers them with the checker.
-import { byteStringOf, type WireAccountOperation } from '@ledgerline/client/internal';
 import type { Random } from '../../cmd/shared/random.ts';
-import { CONDITION_AMOUNTS, type Operation, RIGHTS } from '../support/account-books.ts';
+import type { Operation } from '../support/account-books.ts';
 import { type AccountRequest, AccountRequests } from '../support/account-requests.ts';
 import { GrantRequests } from '../support/grant-requests.ts';
 import type { AccountChecker } from './account-checker.ts';
-import { encodedTagsOf } from './account-wire.ts';
+import { encodedTagsOf, namedKey, wireOperationOf } from './account-wire.ts';
 import { type CommittedLog, textOf } from './committed-log.ts';
 import type { Plan } from './plan.ts';
 import { EPOCH_MS } from './timers.ts';
@@ -19,7 +18,6 @@ const EXPIRIES_MS = [0, 1, 2, 5, 20, 100, 400, 2_000, 86_400_000];
 const GRANT_CHANGES_SHARE = 0.45;
 /** The fraction of retries among the transfers of a group. */
 const GROUP_RETRIES_SHARE = 0.3;
-const NO_BOUNDS = { eq: undefined, gte: undefined, lte: undefined };
 
 /** What the ordinary workload contributes. */
 export interface OrdinaryParts {
@@ -41,7 +39,7 @@ export class AccountWorkload {
   readonly #composed: PreparedTransaction[] = [];
   readonly #grouped: PreparedTransaction[] = [];
 
-  constructor(committed: CommittedLog, random: Random, plan: Pick<Plan, 'hasCards' | 'hasGrants' | 'hasScopedTails'>) {
+  constructor(committed: CommittedLog, random: Random, plan: Pick<Plan, 'hasCards' | 'hasGrants' | 'hasScopedTails' | 'hasRefunds'>) {
     const { hasCards, hasGrants, hasScopedTails = false } = plan;
     const checker = committed.accounts;
     const now = () => committed.timestamp || EPOCH_MS;
@@ -53,6 +51,7 @@ export class AccountWorkload {
       now,
       expiriesMs: EXPIRIES_MS,
       cards,
+      hasRefunds: plan.hasRefunds,
       ...(hasScopedTails && { hasFormat4Fields: true }),
     });
   }
@@ -78,7 +77,7 @@ export class AccountWorkload {
       key,
       annotations,
       commitBefore,
-      accountOperations: operations.map((operation) => this.#encode(operation)),
+      accountOperations: operations.map((operation) => wireOperationOf(operation, (of) => this.#key(of))),
     });
     const withKeys = operations.map((operation) =>
       operation.kind === 'reverse' ? { ...operation, of: this.#checker.registerKey(this.#key(operation.of)) } : operation,
@@ -117,72 +116,4 @@ export class AccountWorkload {
   #key(name: string): WireKey {
     return this.#keys.get(name) ?? namedKey(name);
   }
-
-  #encode(operation: Operation): WireAccountOperation {
-    switch (operation.kind) {
-      case 'open': {
-        const { kind, id, asset, min = 0n, max = null, metadata } = operation;
-        return {
-          kind,
-          id: byteStringOf(id),
-          asset: byteStringOf(asset),
-          min,
-          max,
-          metadata: metadata === undefined ? '' : byteStringOf(JSON.stringify(metadata)),
-        };
-      }
-      case 'update': {
-        const { kind, id, min, max, status, metadata } = operation;
-        return { kind, id: byteStringOf(id), min, max, status, metadata: metadata && byteStringOf(JSON.stringify(metadata)) };
-      }
-      case 'leg': {
-        const { kind, from, to, amount, upTo = false, force } = operation;
-        return { kind, from: byteStringOf(from), to: byteStringOf(to), amount, upTo, force };
-      }
-      case 'hold': {
-        const { kind, id, from, to, amount, expiresInMs, expiresAt, upTo, atLeast } = operation;
-        return {
-          kind,
-          hold: byteStringOf(id),
-          from: byteStringOf(from),
-          to: byteStringOf(to),
-          amount,
-          expiresInMs,
-          expiresAt,
-          upTo,
-          atLeast,
-        };
-      }
-      case 'adjust':
-        return { ...operation, hold: byteStringOf(operation.hold) };
-      case 'require': {
-        const [balance, available, heldDebits, heldCredits] = CONDITION_AMOUNTS.map(
-          (name) => operation[name] && { ...NO_BOUNDS, ...operation[name] },
-        );
-        return { ...operation, account: byteStringOf(operation.account), balance, available, heldDebits, heldCredits };
-      }
-      case 'capture':
-        return { ...operation, hold: byteStringOf(operation.hold), keepRest: operation.keepRest ?? false };
-      case 'release':
-        return { kind: 'release', hold: byteStringOf(operation.hold) };
-      case 'reverse':
-        return { kind: 'reverse', of: this.#key(operation.of), force: operation.force };
-      case 'closePeriod':
-        return operation;
-      case 'grant': {
-        const lists = Object.fromEntries(RIGHTS.map((right) => [right, operation[right].map(byteStringOf)]));
-        const { name, keyPrefix, readTags = [], readKeys = [], holdsMax } = operation;
-        const reads = { readTags: readTags.map(byteStringOf), readKeys: readKeys.map(byteStringOf), reverseKeys: [] };
-        return { ...operation, ...lists, ...reads, name: byteStringOf(name), keyPrefix: byteStringOf(keyPrefix), holdsMax };
-      }
-      case 'revoke':
-        return { ...operation, name: byteStringOf(operation.name) };
-      case 'expire':
-        throw new Error('clients do not expire holds');
-    }
-  }
-}
-
-function namedKey(name: string): WireKey {
-  return { kind: 'named', bytes: Buffer.from(name) };
 }

@@ -1,4 +1,4 @@
-// Accounts, card payments, grants and scoped tails on the real node, under random faults.
+// Accounts, card payments, refunds, grants and scoped tails on the real node, under random faults.
 import assert from 'node:assert/strict';
 import { availableParallelism } from 'node:os';
 import { after, test } from 'node:test';
@@ -9,11 +9,19 @@ import {
   MUST_HAPPEN_TO_ACCOUNTS,
   MUST_HAPPEN_TO_CARDS,
   MUST_HAPPEN_TO_GRANTS,
+  MUST_HAPPEN_TO_REFUNDS,
   MUST_HAPPEN_TO_SCOPED_TAILS,
   missingOf,
 } from './coverage.ts';
 import { describeResult } from './describe.ts';
-import { FIRST_ACCOUNTS_SEED, FIRST_CARDS_SEED, FIRST_GRANTS_SEED, FIRST_KEY_RUNS_SEED, FIRST_SCOPED_TAILS_SEED } from './plan.ts';
+import {
+  FIRST_ACCOUNTS_SEED,
+  FIRST_CARDS_SEED,
+  FIRST_GRANTS_SEED,
+  FIRST_KEY_RUNS_SEED,
+  FIRST_REFUNDS_SEED,
+  FIRST_SCOPED_TAILS_SEED,
+} from './plan.ts';
 import { SeedWorkers } from './seeds.ts';
 import type { SimulationResult } from './simulation.ts';
 
@@ -31,6 +39,8 @@ const TAIL_SEEDS = runsOf(6);
 const TAIL_BATCHES_MAX = 5;
 const TAILS_MISSING_MAX = 3;
 const KEY_RUNS_SEEDS = runsOf(4);
+const REFUND_SEEDS = runsOf(8);
+const REFUNDS_MISSING_MAX = 2;
 
 const workers = new SeedWorkers();
 after(() => workers.close());
@@ -104,4 +114,17 @@ test('in random histories, a scoped tail delivers what the present grant shows, 
   assert.equal(failed.map(describeResult).join('\n\n'), '');
   context.diagnostic(`did not happen: ${missing().join('; ') || 'nothing'}`);
   assert.ok(missing().length <= TAILS_MISSING_MAX, missing().join('; '));
+});
+
+test('random histories with refunds and sources agree with the model, also across an upgrade', async (context) => {
+  const failed: SimulationResult[] = [];
+  const counts = new Map<string, { hits: number; runs: number }>();
+  await workers.run({ first: FIRST_REFUNDS_SEED, count: REFUND_SEEDS, jobs: availableParallelism() }, (result) => {
+    addCounts(counts, result.counts);
+    if (result.violation !== undefined) failed.push(result);
+  });
+  assert.equal(failed.map(describeResult).join('\n\n'), '');
+  const missing = missingOf(counts, MUST_HAPPEN_TO_REFUNDS);
+  context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
+  assert.ok(missing.length <= REFUNDS_MISSING_MAX, missing.join('; '));
 });

@@ -1,5 +1,7 @@
 // One client's random reads by tag, by key and by value date, with the model's result for each. A statement or a search
 // that has more pages is continued by a later read, on any node.
+
+import { isDeepStrictEqual } from 'node:util';
 import { byteStringOf, textOfBytes } from '@ledgerline/client/internal';
 import type { Random } from '../../cmd/shared/random.ts';
 import type {
@@ -11,7 +13,7 @@ import type {
   SearchQuery,
   StatementLine,
 } from '../../consensus/ports/account-reads.ts';
-import { AHEAD_MS_MAX, balanceOf, totalsOf, type Version } from '../support/account-books.ts';
+import { AHEAD_MS_MAX, balanceOf, type Reference, totalsOf, type Version } from '../support/account-books.ts';
 import type { AccountModel } from '../support/account-model.ts';
 import {
   anyOf,
@@ -20,21 +22,23 @@ import {
   compareBytes,
   matchesOf,
   pastAccountsOf,
-  reversalOf,
   someTags,
   someTime,
   statementOf,
   treeOf,
 } from '../support/account-reports.ts';
+import { amountsOf, refundLinksOf, refundStatusOf } from '../support/refund-model.ts';
 import type { AccountQueries, Read } from './account-queries.ts';
 import { encodedTagsOf, holdIdOf, referenceOf, tagsOf } from './account-wire.ts';
 import { type CommittedLog, textOf } from './committed-log.ts';
 
 type PastBounds = Pick<PastQuery, 'asOf' | 'effectiveBefore'>;
 type NextRead = (node: AccountQueries) => Promise<Read | undefined>;
+type Refunds = Pick<FoundTransaction, 'reversible' | 'reversalOffsets'> & { readonly reversedBy: Reference | undefined };
 
 const PAGE_LIMITS = [1, 2, 3, 10, 40];
 const RECENT_CURSORS = 4;
+const NO_REFUNDS: Refunds = { reversedBy: undefined, reversible: [], reversalOffsets: [] };
 
 export class BookkeepingReads {
   readonly #committed: CommittedLog;
@@ -227,19 +231,26 @@ export class BookkeepingReads {
     return { kind: hold === undefined ? 'search' : 'history of a hold', offset: end, found: transactions.map(transactionOf), expected };
   }
 
-  /** A reversal that commits during the call may be missing. */
   #expectedTransaction(node: AccountQueries, offset: number, found: FoundTransaction | undefined): ReturnType<typeof transactionOf> {
     const { bytes = '', outcome, index = 0 } = this.#committed.transactions[offset] ?? {};
     const version = this.#model.versions.find((other) => other.offset === offset);
-    const reversal = reversalOf(this.#model, offset);
-    const isReversed = reversal !== undefined && (reversal.offset <= node.floor || found?.reversedBy !== undefined);
     return {
       offset,
       timestamp: this.#committed.entries[index]?.timestamp ?? 0,
       bytes: bytes + (outcome === undefined ? '' : textOf(outcome.bytes)),
       assets: version === undefined ? {} : assetsOf(version),
-      reversedBy: isReversed ? reversal : undefined,
+      refunds: version === undefined ? NO_REFUNDS : this.#expectedRefunds(node, version, found && transactionOf(found).refunds),
     };
+  }
+
+  /** A refund that commits during the call may be missing. A node may omit `reversible` if all or nothing is left. */
+  #expectedRefunds({ floor }: AccountQueries, version: Version, found = NO_REFUNDS): Refunds {
+    const refundsAt = (offset: number): Refunds => {
+      const { reversedBy, reversible, reversalOffsets = [] } = refundStatusOf(this.#model.booksAt(offset), version);
+      const isImplied = (reversedBy ?? version.reinstates) !== undefined || isDeepStrictEqual(reversible, amountsOf(version.legs));
+      return { reversedBy, reversible: isImplied && found.reversible.length === 0 ? [] : reversible, reversalOffsets };
+    };
+    return refundsAt(Math.max(floor, found.reversedBy?.offset ?? 0, ...found.reversalOffsets));
   }
 
   /**
@@ -301,8 +312,9 @@ export function lineOf({
   counterparty,
   amount,
   balance,
+  ...links
 }: StatementLine) {
-  const details = { effectiveAt, tags: tagsOf(tags), reverses: reverses.map(referenceOf) };
+  const details = { effectiveAt, tags: tagsOf(tags), reverses: reverses.map(referenceOf), ...refundLinksOf(links, referenceOf) };
   return { ...referenceOf({ key, offset }), timestamp, ...details, leg, counterparty: textOfBytes(counterparty), amount, balance };
 }
 
@@ -312,13 +324,13 @@ export function assetTotalsOf(totals: readonly AssetTotal[]): ReturnType<typeof 
   );
 }
 
-function transactionOf({ offset, timestamp, transaction, outcome, assets, reversedBy }: FoundTransaction) {
+function transactionOf({ offset, timestamp, transaction, outcome, assets, reversedBy, reversible, reversalOffsets }: FoundTransaction) {
   return {
     offset,
     timestamp,
     bytes: textOf(transaction) + textOf(outcome),
     assets: Object.fromEntries(assets.map(({ id, asset }) => [textOfBytes(id), textOfBytes(asset)])),
-    reversedBy: reversedBy && referenceOf(reversedBy),
+    refunds: { reversedBy: reversedBy && referenceOf(reversedBy), reversible, reversalOffsets },
   };
 }
 

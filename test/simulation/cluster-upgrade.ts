@@ -26,7 +26,7 @@ export class ClusterUpgrade {
     const lastIndexes = new Map(ledTerms.map((term) => [term, Number.POSITIVE_INFINITY]));
     for (const { term, lastIndex } of leaders) lastIndexes.set(term, lastIndex);
     this.#lastIndexes.set(partition, lastIndexes);
-    this.#format = this.#initial === 2 ? 3 : 4;
+    this.#format = (this.#initial + 1) as Format;
   }
 
   formatOf(partition: number, { term, index }: LogPosition): Format {

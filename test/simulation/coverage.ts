@@ -5,6 +5,7 @@ import type { Message } from '../../consensus/vocabulary/messages.ts';
 import type { Role } from '../../consensus/vocabulary/types.ts';
 import { REASONS } from '../support/account-books.ts';
 import { CARD_CASES, CARD_OPERATIONS, UPGRADE_CASES } from '../support/card-cases.ts';
+import { REFUND_CASES } from '../support/refund-operations.ts';
 import { DIRECTIONS, DISTURBANCES, LINK_LOSSES, NODE_FAULTS, REPLACEMENTS, STORAGE_PARTS } from './availability-plan.ts';
 import { LASTING_FAULTS, SUDDEN_FAULTS } from './plan.ts';
 import { DAMAGE_KINDS } from './store-damage.ts';
@@ -245,7 +246,9 @@ export const GROUP_RECEIVED = 'accounts: a leader receives a group of transfers'
 export const MUST_HAPPEN_TO_ACCOUNTS: readonly string[] = [
   ...['open', 'update', 'leg', 'hold', 'capture', 'release', 'reverse', 'expire', 'closePeriod'].map((kind) => `accounts: ${kind}`),
   ...['forced', 'backdated', 'dated ahead', 'inherited tags', 'decline without its history'].map((what) => `accounts: ${what}`),
-  ...REASONS.filter((reason) => reason !== 'CONDITION_FAILED').map((reason) => `accounts: declined ${reason}`),
+  ...REASONS.filter((reason) => reason !== 'CONDITION_FAILED' && reason !== 'EXCEEDS_ORIGINAL').map(
+    (reason) => `accounts: declined ${reason}`,
+  ),
   ...['get', 'asOf', 'statement', 'holds', 'totals', 'below retention'].map((kind) => `accounts: read ${kind}`),
   ...['dated balances', 'dated statement', 'later page', 'past report', 'search', 'transaction'].map((kind) => `accounts: read ${kind}`),
   GROUP_RECEIVED,
@@ -280,6 +283,15 @@ export const MUST_HAPPEN_TO_CARDS: readonly string[] = [
   'accounts: read history of a hold',
   'refused: NOT_FINALIZED, none',
   'refused: TOO_LATE, none',
+];
+
+/** Events that must occur at least once in the workloads with refunds. */
+export const MUST_HAPPEN_TO_REFUNDS: readonly string[] = [
+  ...[...REFUND_CASES, 'across a failover', 'invalid'].map((what) => `refunds: ${what}`),
+  'driver: installed',
+  'grants: committed',
+  'refused: COMPACTED, none',
+  'refused: NOT_FINALIZED, none',
 ];
 
 /** Events that must occur at least once in the workloads with grants. */

@@ -472,6 +472,7 @@ export class Oracle {
         const request = this.#requestOf(transaction);
         if (isPremature(request, time)) return;
         if (this.#mayClearLate(request)) this.#coverage.hit('cards: incomplete late clearing');
+        else if (committed.accounts.model.hasInvalidRefund(request)) this.#coverage.hit('refunds: invalid');
         else fail(`the request is valid at ${time}`);
         return;
       }

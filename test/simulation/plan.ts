@@ -95,7 +95,9 @@ export interface Plan {
   readonly hasGrants?: true;
   /** The scoped callers also tail the log, and their grants have the fields of cluster format 4. */
   readonly hasScopedTails?: true;
-  /** When cluster format 3 is enabled or, with `hasScopedTails`, format 4. If absent, it is from the start. */
+  /** The account workload includes partial refunds, reinstatements and sources, which need cluster format 5. */
+  readonly hasRefunds?: true;
+  /** When the cluster format that the workload needs is enabled. If absent, it is from the start. */
   readonly finalizesAtMs?: number;
   /** Uses the real key index (sorted runs) on the simulated disk, instead of a model of LevelDB. */
   readonly hasKeyRuns?: true;
@@ -152,10 +154,13 @@ export const FIRST_SCOPED_TAILS_SEED = 6_000_000;
 export const FIRST_PACKS_SEED = 7_000_000;
 /** Seeds from this one on have permanent faults, and check availability. */
 export const FIRST_AVAILABILITY_SEED = 8_000_000;
+/** Seeds from this one on have partial refunds and sources. Some have scoped callers, an archive or an upgrade. */
+export const FIRST_REFUNDS_SEED = 9_000_000;
 
 /** The plan of a seed. Each range of seeds draws its additions from a generator of its own. */
 export function planOf(seed: number, random: Random): Plan {
   const usual = makePlan(random.fork('plan'));
+  if (seed >= FIRST_REFUNDS_SEED) return withRefunds(usual, random.fork('refunds'));
   if (seed >= FIRST_AVAILABILITY_SEED) return withPermanentFaults(usual, random.fork('availability'));
   if (seed >= FIRST_PACKS_SEED) return withPacks(usual, random.fork('packs'));
   if (seed >= FIRST_SCOPED_TAILS_SEED) return withScopedTails(usual, random.fork('scoped tails'));
@@ -231,6 +236,10 @@ function withScopedTails(usual: Plan, random: Random): Plan {
   // The archive exists from the start and is slow, so that grants change while a tail waits for it.
   const { startsAtMs: _, ...archive } = archived.archive;
   return { ...archived, archive: { ...archive, delayMs: 150 } };
+}
+
+function withRefunds(usual: Plan, random: Random): Plan {
+  return { ...(random.chance(0.35) ? withScopedTails(usual, random) : withCards(usual, random)), hasRefunds: true };
 }
 
 function withPacks(usual: Plan, random: Random): Plan {

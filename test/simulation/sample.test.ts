@@ -10,6 +10,7 @@ import {
   FIRST_GRANTS_SEED,
   FIRST_KEY_RUNS_SEED,
   FIRST_PACKS_SEED,
+  FIRST_REFUNDS_SEED,
   FIRST_SCOPED_TAILS_SEED,
 } from './plan.ts';
 import { SeedWorkers } from './seeds.ts';
@@ -26,6 +27,7 @@ const FIRST_SEEDS = {
   'scoped tails': FIRST_SCOPED_TAILS_SEED,
   'packs and stored balances': FIRST_PACKS_SEED,
   'permanent faults': FIRST_AVAILABILITY_SEED,
+  'refunds and sources': FIRST_REFUNDS_SEED,
 };
 
 const workers = new SeedWorkers();

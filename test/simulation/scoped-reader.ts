@@ -114,7 +114,7 @@ export class ScopedReader {
     const name = `${random.pick([KEY_PREFIXES[this.#caller], ...Object.values(KEY_PREFIXES)])}key-${random.integer(0, 50)}`;
     const key = envelopeReference({ kind: 'named', bytes: Buffer.from(name) });
     const answer = await node.query(random.chance(0.5) ? { kind: 'keyAccess', key } : { kind: 'transaction', key }, () => 1);
-    return { isAllowed: (scope) => scope.hasReadablePrefix(name), isAnswered: answer !== undefined };
+    return { isAllowed: (scope) => scope.forKeyedReads().hasReadablePrefix(name), isAnswered: answer !== undefined };
   }
 
   async #search(node: AccountQueries): Promise<ScopedRead> {

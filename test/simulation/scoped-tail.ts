@@ -8,6 +8,7 @@ import type { Entry, NodeId, Refusal } from '../../consensus/vocabulary/types.ts
 import { ScopedSelection } from '../../rpc/clients/scoped-selection.ts';
 import { withAssets } from '../../rpc/clients/tail-selection.ts';
 import type { Scope } from '../support/grant-model.ts';
+import { refundLinksOf } from '../support/refund-model.ts';
 import { FORBIDDEN } from '../support/scoped-results.ts';
 import { isDelivered, mayTail, someConditions, type TailConditions } from '../support/tail-model.ts';
 import { show } from './account-checker.ts';
@@ -177,7 +178,7 @@ function deliveriesOf({ firstOffset, timestamp, selection, transactions, outcome
   const delivered = fields.map((_, at) => {
     // Nothing may remain of an outcome, such as that of `closePeriod`.
     const outcome = outcomes[at] ?? new Uint8Array(0);
-    const { effectiveAt, tags, changed, reverses, forcedLegs, attempt } = detailsOf(outcome, timestamp);
+    const { effectiveAt, tags, changed, reverses, refundedLegs, forcedLegs, attempt, ...links } = detailsOf(outcome, timestamp);
     return {
       offset: firstOffset + (selection?.positions[at] ?? at),
       fields: fields[at],
@@ -185,6 +186,8 @@ function deliveriesOf({ firstOffset, timestamp, selection, transactions, outcome
       caller: decodeAnnotations(outcome).caller || undefined,
       ...{ effectiveAt, tags, changed, forcedLegs, attempt },
       reverses: reverses.map(({ key, offset }) => ({ key: key || undefined, offset })),
+      ...refundLinksOf(links, ({ key, offset }) => ({ key: key || undefined, offset })),
+      refundedLegs,
     };
   });
   const assetsById = Object.fromEntries(assets.map(({ id, asset }) => [textOfBytes(id), textOfBytes(asset)]));
@@ -211,6 +214,8 @@ function expectedOf(scope: Scope, logged: readonly (CommittedTransaction | undef
       outcome: 'declined' in outcome ? outcome : { legs, balances, holds, created },
       caller: isFull ? version.scope : undefined,
       ...{ effectiveAt, tags, changed, forcedLegs, attempt, reverses },
+      ...refundLinksOf(visible),
+      refundedLegs: visible.refundedLegs,
     };
   });
   if (delivered.length === 0) return [];

@@ -30,7 +30,7 @@ export interface SimNodeOptions {
   readonly clock: ClockOptions;
   readonly invariants: 'all' | 'cheap';
   readonly plan: Plan;
-  readonly clusterFormat: () => 2 | 3 | 4;
+  readonly clusterFormat: () => 2 | 3 | 4 | 5;
   readonly other: (node: NodeId) => SimNode | undefined;
   /** The addresses that it contacts if it has no genesis. */
   readonly joinAt: readonly string[];

@@ -38,6 +38,12 @@ export interface Leg {
   readonly amount: bigint;
 }
 
+export interface Source {
+  readonly account: string;
+  readonly atMost?: bigint;
+  readonly keep?: bigint;
+}
+
 export const CONDITION_AMOUNTS = ['balance', 'available', 'heldDebits', 'heldCredits'] as const;
 export type ConditionAmount = (typeof CONDITION_AMOUNTS)[number];
 export type Bounds = { readonly [Bound in 'eq' | 'gte' | 'lte']?: bigint };
@@ -50,21 +56,23 @@ export type Grant = {
   readonly keyPrefix: string;
   readonly readTags?: readonly string[];
   readonly readKeys?: readonly string[];
+  readonly reverseKeys?: readonly string[];
   readonly holdsMax?: number;
 } & { readonly [List in Right]: readonly string[] };
 
-/** The cluster formats with accounts. Format 4 adds only fields of a grant, so it logs outcomes as format 3 does. */
-export type Format = 2 | 3 | 4;
+/** The cluster formats with accounts. Formats 4 and 5 log the requests of format 3 as that format does. */
+export type Format = 2 | 3 | 4 | 5;
 
 export type Operation =
   | { readonly kind: 'open'; readonly id: string; readonly asset: string; min?: Limit; max?: Limit; metadata?: Metadata }
   | { readonly kind: 'update'; readonly id: string; min?: Limit; max?: Limit; status?: Status; metadata?: Metadata }
-  | ({ readonly kind: 'leg'; upTo?: boolean; force?: boolean } & Leg)
+  /** With `sources`, `from` is empty. */
+  | ({ readonly kind: 'leg'; upTo?: boolean; atLeast?: bigint; force?: boolean; sources?: readonly Source[] } & Leg)
   | ({ readonly kind: 'hold'; readonly id: string; expiresInMs?: number; expiresAt?: number; upTo?: boolean; atLeast?: bigint } & Leg)
   | { readonly kind: 'adjust'; readonly hold: string; readonly by: bigint; expiresAt?: number }
   | { readonly kind: 'capture'; readonly hold: string; amount?: bigint; keepRest?: boolean; excess?: 'checked' | 'forced' }
   | { readonly kind: 'release'; readonly hold: string }
-  | { readonly kind: 'reverse'; readonly of: string; force?: boolean }
+  | { readonly kind: 'reverse'; readonly of: string; force?: boolean; amount?: bigint; amounts?: readonly bigint[]; reinstate?: boolean }
   | ({ readonly kind: 'require'; readonly account: string; status?: Status } & { [Amount in ConditionAmount]?: Bounds })
   | { readonly kind: 'closePeriod'; readonly before: number }
   | ({ readonly kind: 'grant' } & Grant)
@@ -131,13 +139,39 @@ export type Reference = Pick<Transaction, 'key' | 'offset'>;
 /** The failing leg or hold of a decline, as far as it is known. */
 export type Attempt = { readonly [Field in keyof Leg]: Leg[Field] | undefined };
 
+/** A list is absent if it is empty. */
+export interface RefundLinks<Link = Reference> {
+  readonly partlyReverses?: readonly Link[];
+  readonly reinstates?: readonly Link[];
+}
+
+/** What one operation has returned of each leg of its original. */
+export interface Refund {
+  readonly of: string;
+  readonly amounts: readonly bigint[];
+  readonly isWhole: boolean;
+  /** The original had never been refunded. */
+  readonly isFirst: boolean;
+}
+
+/** What later transactions have done to one transaction. */
+export interface Reversals {
+  /** What each leg can still return. */
+  readonly left: readonly bigint[];
+  /** What was left after the last step other than a refund by `amount`. */
+  readonly base: readonly bigint[];
+  readonly reversedBy: Reference | undefined;
+  readonly steps: readonly { readonly offset: number; readonly isWhole?: boolean; readonly isRestoring?: boolean }[];
+}
+
 /** What the log records about a transaction besides its outcome. */
-export interface Details {
+export interface Details extends RefundLinks {
   readonly effectiveAt: number;
   /** Including the inherited ones. */
   readonly tags: Tags;
   readonly changed: readonly Pick<Account, 'id' | 'asset' | 'min' | 'max' | 'status' | 'metadata'>[];
   readonly reverses: readonly Reference[];
+  readonly refundedLegs: readonly { readonly leg: number; readonly offset: number; readonly originalLeg: number }[];
   /** Positions in `legs`. */
   readonly forcedLegs: readonly number[];
   readonly attempt: Attempt;
@@ -159,7 +193,8 @@ export interface Version extends Details, Omit<Transaction, 'tags' | 'effectiveA
   readonly outcome: Outcome;
   readonly legs: readonly Leg[];
   readonly captures: readonly Capture[];
-  /** Whether a late clearing lacks its amount or has `keepRest`. The request is then `INVALID`, and is not logged. */
+  readonly refunds: readonly Refund[];
+  /** Whether a late clearing or a refund is `INVALID`. The request is then not logged. */
   readonly isInvalid: boolean;
   readonly books: Books;
   /** The offsets of the originals and ended holds that it refers to, whose details are only in the log. */
@@ -172,8 +207,8 @@ export interface Books {
   readonly accounts: ReadonlyMap<string, Account>;
   /** Includes ended holds. In creation order. */
   readonly holds: ReadonlyMap<string, Hold>;
-  /** The keys of the transactions that were reversed. */
-  readonly reversed: ReadonlySet<string>;
+  /** By the key of a transaction that has been refunded or reinstated. */
+  readonly reversals: ReadonlyMap<string, Reversals>;
   /** The ids of the holds that have had their late clearing. */
   readonly clearedLate: ReadonlySet<string>;
   readonly closedBefore: number;
@@ -202,6 +237,7 @@ export function hasRight(grant: Grant, right: Right, id: string): boolean {
 
 /** The request is `NOT_FINALIZED` below this cluster format. */
 export function formatNeeded({ operations, tags = {}, effectiveAt }: Request): Format {
+  if (operations.some(hasFormat5Fields)) return 5;
   if (operations.some((operation) => operation.kind === 'grant' && hasFormat4Fields(operation))) return 4;
   const isNew = (operation: Operation): boolean => {
     if (operation.kind === 'leg' || operation.kind === 'reverse') return operation.force === true;
@@ -210,6 +246,12 @@ export function formatNeeded({ operations, tags = {}, effectiveAt }: Request): F
     return ['adjust', 'require', 'closePeriod', 'grant', 'revoke'].includes(operation.kind);
   };
   return effectiveAt !== undefined || Object.keys(tags).length > 0 || operations.some(isNew) ? 3 : 2;
+}
+
+function hasFormat5Fields(operation: Operation): boolean {
+  if (operation.kind === 'leg') return (operation.sources ?? operation.atLeast) !== undefined;
+  if (operation.kind === 'reverse') return (operation.amount ?? operation.amounts) !== undefined || operation.reinstate === true;
+  return operation.kind === 'grant' && operation.reverseKeys !== undefined;
 }
 
 function hasFormat4Fields({ keyPrefix, readTags, readKeys, holdsMax }: Grant): boolean {

@@ -46,8 +46,8 @@ async function alone(ledger: Ledgerline, call: SdkCall): Promise<SubmitReceipt> 
     case 'open':
       return accounts.open(operations.filter((operation) => operation.kind === 'open').map(inputOf), common);
     case 'leg': {
-      const legs = operations.filter((operation) => operation.kind === 'leg').map(inputOf);
-      const input = { key, ...common, ...annotationsOf(call), ...(legs.length === 1 && form % 2 === 0 ? inputOf(first) : { legs }) };
+      const legs = operations.filter((operation) => operation.kind === 'leg').map(legOf);
+      const input = { key, ...common, ...annotationsOf(call), ...(legs.length === 1 && form % 2 === 0 ? legOf(first) : { legs }) };
       if (form % 3 !== 0) return accounts.transfer(input);
       const [result] = await accounts.transferMany([input]);
       if (result?.ok !== true) throw result?.error;
@@ -99,8 +99,7 @@ async function withOrder(ledger: Ledgerline, call: SdkCall): Promise<SubmitRecei
 function add(transaction: AccountOperations, operation: Operation): void {
   if (operation.kind === 'open') transaction.open(inputOf(operation));
   else if (operation.kind === 'update') transaction.update(inputOf(operation));
-  else if (operation.kind === 'leg')
-    transaction.transfer({ from: operation.from, to: operation.to, amount: operation.amount, force: operation.force });
+  else if (operation.kind === 'leg') transaction.transfer({ ...payerOf(operation), to: operation.to, amount: operation.amount });
   else if (operation.kind === 'hold') transaction.hold(withDate(operation));
   else if (operation.kind === 'adjust') transaction.adjust(withDate(operation));
   else if (operation.kind === 'require') transaction.require(inputOf(operation));
@@ -119,6 +118,15 @@ function dateOf(time: number | undefined): Date | undefined {
 
 function withDate<T extends OperationOf<'hold' | 'adjust'>>({ kind: _, expiresAt, ...input }: T) {
   return { ...input, expiresAt: dateOf(expiresAt) };
+}
+
+function payerOf({ from, force, sources }: OperationOf<'leg'>) {
+  return sources === undefined ? { from, force } : { sources };
+}
+
+function legOf(leg: OperationOf<'leg'>) {
+  const { from: _from, force: _force, sources: _sources, ...input } = inputOf(leg);
+  return { ...input, ...payerOf(leg) };
 }
 
 function inputOf<T extends Operation>({ kind: _, ...input }: T): Omit<T, 'kind'> {

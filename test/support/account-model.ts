@@ -2,13 +2,14 @@
 // for every transaction and keeps each version, so "all or nothing" and past balances need no logic of their own.
 // Idempotency is left to the caller, which applies each key at most once. account-reports.ts has the model's reads,
 // and grant-model.ts the rights of scoped callers.
-import { type Books, type Hold, isDue, type Transaction, type Version } from './account-books.ts';
+import { type Books, type Hold, isDue, type Request, type Transaction, type Version } from './account-books.ts';
 import { Draft } from './account-rules.ts';
+import { isInvalidRefund } from './refund-model.ts';
 
 const NO_BOOKS: Books = {
   accounts: new Map(),
   holds: new Map(),
-  reversed: new Set(),
+  reversals: new Map(),
   clearedLate: new Set(),
   closedBefore: Number.NEGATIVE_INFINITY,
   grants: new Map(),
@@ -33,6 +34,11 @@ export class AccountModel {
   /** The transaction with this key, unless it was declined. */
   committedWith(key: string): Version | undefined {
     return this.#committed.get(key);
+  }
+
+  /** Whether the request has a refund that is `INVALID` for its committed original. */
+  hasInvalidRefund({ operations }: Request): boolean {
+    return operations.some((operation) => isInvalidRefund(operation, (key) => this.#committed.get(key)));
   }
 
   /** The transaction that placed a hold. */

@@ -1,10 +1,11 @@
 // The reads of the naive model: statements, past reports and searches. Each scans the whole history, without an index.
 import type { Random } from '../../cmd/shared/random.ts';
-import { type Account, type Reference, type Tags, totalsOf, type Version } from './account-books.ts';
+import { type Account, type RefundLinks, type Tags, totalsOf, type Version } from './account-books.ts';
 import { YEAR_1 } from './account-labels.ts';
 import type { AccountModel } from './account-model.ts';
+import { refundLinksOf } from './refund-model.ts';
 
-export interface StatementLine extends Pick<Version, 'offset' | 'timestamp' | 'key' | 'effectiveAt' | 'tags' | 'reverses'> {
+export interface StatementLine extends RefundLinks, Pick<Version, 'offset' | 'timestamp' | 'key' | 'effectiveAt' | 'tags' | 'reverses'> {
   /** The position among the legs of the transaction. */
   readonly leg: number;
   readonly counterparty: string;
@@ -31,11 +32,12 @@ export function compareByDate(one: DatePosition, other: DatePosition): number {
 /** One line for each posted leg of the account up to the offset `asOf`, oldest first. */
 export function statementOf(model: AccountModel, id: string, { asOf = Number.POSITIVE_INFINITY, isByDate = false } = {}): StatementLine[] {
   const lines: Omit<StatementLine, 'balance'>[] = [];
-  for (const { offset, timestamp, key, effectiveAt, tags, reverses, legs } of model.versions) {
+  for (const version of model.versions) {
+    const { offset, timestamp, key, effectiveAt, tags, reverses, legs } = version;
     for (const [leg, { from, to, amount }] of legs.entries()) {
       if (offset > asOf || (from !== id && to !== id)) continue;
       const side = from === id ? { counterparty: to, amount: -amount } : { counterparty: from, amount };
-      lines.push({ offset, timestamp, key, effectiveAt, tags, reverses, leg, ...side });
+      lines.push({ offset, timestamp, key, effectiveAt, tags, reverses, ...refundLinksOf(version), leg, ...side });
     }
   }
   let balance = 0n;
@@ -97,12 +99,6 @@ export function matchesOf(
   return (hold === undefined ? model.versions : model.historyOf(hold)).filter(
     (version) => (declined || !('declined' in version.outcome)) && wanted.every(([name, value]) => version.tags[name] === value),
   );
-}
-
-export function reversalOf(model: AccountModel, original: number): Reference | undefined {
-  const key = model.versions.find(({ offset }) => offset === original)?.key;
-  const reversal = key === undefined ? undefined : model.versions.find(({ books }) => books.reversed.has(key));
-  return reversal && { key: reversal.key, offset: reversal.offset };
 }
 
 /** The asset of each account that a transaction touches, which includes those of its legs and holds. */

@@ -18,6 +18,7 @@ import {
 } from './account-books.ts';
 import { AccountLabels } from './account-labels.ts';
 import { CardOperations } from './card-operations.ts';
+import { RefundOperations } from './refund-operations.ts';
 
 /** `mixed` needs `transact` or `begin()`, and so has no `upTo`. The others are one call of `ledger.accounts()`. */
 export type Call = BasicCall | 'adjust' | 'grant' | 'revoke';
@@ -40,6 +41,8 @@ export interface AccountRequestsOptions {
   readonly prefix?: string;
   /** Adds the operations of card-operations.ts, and `commitBefore`. */
   readonly cards?: { readonly clock: () => number; readonly format: () => Format } | undefined;
+  /** Adds the operations of refund-operations.ts. */
+  readonly hasRefunds?: boolean | undefined;
 }
 
 /** Amounts of this asset go up to the largest counter. */
@@ -52,6 +55,9 @@ const ACCOUNTS_MAX = 24;
 /** Requests usually refer to one of this many most recent keys or holds, which may still be pending. */
 const RECENT = 6;
 const CARDS_SHARE = 0.45;
+const REFUNDS_SHARE = 0.7;
+/** Before the cluster has their format. */
+const EARLY_REFUNDS_SHARE = 0.1;
 const TIME_LIMITS_MS = [0, 1, 2, 5, 20, 500, 5_000];
 
 const WEIGHTS: Readonly<Record<BasicCall, number>> = {
@@ -84,6 +90,7 @@ export class AccountRequests {
   readonly #prefix: string;
   readonly #labels: AccountLabels;
   readonly #cards: CardOperations | undefined;
+  readonly #refunds: RefundOperations | undefined;
   /** The operations of the next requests. */
   readonly #planned: Operation[][] = [];
   readonly #keys: string[] = [];
@@ -98,6 +105,8 @@ export class AccountRequests {
     this.#labels = new AccountLabels(random.fork('labels'), options);
     const choices = { newHold: () => this.#hold(), holdId: () => this.#holdId(), accountId: () => this.#idOf(this.#account()) };
     this.#cards = options.cards && new CardOperations(random.fork('cards'), { ...options, ...options.cards, ...choices });
+    const someKey = () => this.#reverse().of;
+    this.#refunds = options.hasRefunds ? new RefundOperations(random.fork('refunds'), { ...options, ...choices, someKey }) : undefined;
   }
 
   /** Returns a well-formed request, which occasionally reuses the key of an earlier one. */
@@ -107,8 +116,8 @@ export class AccountRequests {
     const key = this.#keys.length > 0 && random.chance(0.04) ? this.#oneOf(this.#keys) : `${this.#prefix}key-${this.#keys.length}`;
     // A few requests come too early for the cluster's format.
     const isOld = cards?.format() === 2 && random.chance(0.95);
-    let content = this.#content({ isOld });
-    while (isOld && (content.operations.length === 0 || formatNeeded(content) > 2)) content = this.#content({ isOld });
+    let content = this.#content(key, { isOld });
+    while (isOld && (content.operations.length === 0 || formatNeeded(content) > 2)) content = this.#content(key, { isOld });
     const { call, operations } = content;
     this.#keys.push(key);
     if (operations.some(({ kind }) => kind === 'leg' || kind === 'capture')) this.#payments.push(key);
@@ -119,9 +128,11 @@ export class AccountRequests {
     return { key, call, operations, tags, effectiveAt: DATED_CALLS.includes(call) ? this.#labels.valueDate() : undefined, commitBefore };
   }
 
-  #content({ isOld }: { readonly isOld: boolean }): Pick<AccountRequest, 'call' | 'operations'> {
+  #content(key: string, { isOld }: { readonly isOld: boolean }): Pick<AccountRequest, 'call' | 'operations'> {
     const random = this.#random;
     if (!this.#options.books().accounts.has('bank')) return { call: 'open', operations: FIRST_ACCOUNTS };
+    const isEarly = (this.#options.cards?.format() ?? 5) < 5;
+    if (this.#refunds !== undefined && random.chance(isEarly ? EARLY_REFUNDS_SHARE : REFUNDS_SHARE)) return this.#refunds.next(key);
     if (this.#cards !== undefined && !isOld && this.#planned.length === 0 && random.chance(CARDS_SHARE))
       this.#planned.push(...this.#cards.next());
     const planned = this.#planned.shift();

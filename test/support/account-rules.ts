@@ -22,13 +22,17 @@ import {
   type OperationOf,
   type Reason,
   type Reference,
+  type Refund,
+  type Reversals,
+  type Source,
   type Tags,
   type Transaction,
   type Version,
 } from './account-books.ts';
+import { amountsOf, isInvalidRefund, isTarget, payersPart, refundLinksOf, reversalsOf, sharesOf, sumOf } from './refund-model.ts';
 
 /** Format 2 records none of these. */
-const NO_DETAILS = { changed: [], reverses: [], forcedLegs: [], attempt: NO_ATTEMPT, failedOperation: undefined };
+const NO_DETAILS = { changed: [], reverses: [], refundedLegs: [], forcedLegs: [], attempt: NO_ATTEMPT, failedOperation: undefined };
 
 /** Thrown to abort a draft. It does not extend `Error`, because capturing stack traces would dominate the run time. */
 class Declined {
@@ -40,6 +44,7 @@ class Declined {
 }
 
 type HoldReference = { readonly hold: string; readonly amount?: bigint };
+type Link = 'reverses' | 'partlyReverses' | 'reinstates';
 type Counter = 'debits' | 'credits' | 'heldDebits' | 'heldCredits';
 
 interface History {
@@ -53,7 +58,7 @@ interface History {
 export class Draft {
   readonly accounts: Map<string, Account>;
   readonly holds: Map<string, Hold>;
-  readonly reversed: Set<string>;
+  readonly reversals: Map<string, Reversals>;
   readonly clearedLate: Set<string>;
   closedBefore: number;
   grants: ReadonlyMap<string, Grant>;
@@ -68,7 +73,9 @@ export class Draft {
   readonly #captures: Capture[] = [];
   readonly #created: string[] = [];
   readonly #changed: Details['changed'][number][] = [];
-  readonly #reverses: Reference[] = [];
+  readonly #links: Record<Link, Reference[]> = { reverses: [], partlyReverses: [], reinstates: [] };
+  readonly #refunds: Refund[] = [];
+  readonly #refundedLegs: Details['refundedLegs'][number][] = [];
   readonly #consulted: number[] = [];
   #tags: Tags;
   /** The legs or the hold that the current operation has tried so far. */
@@ -80,7 +87,7 @@ export class Draft {
   constructor(books: Books, history: History, transaction: Transaction) {
     this.accounts = new Map(books.accounts);
     this.holds = new Map(books.holds);
-    this.reversed = new Set(books.reversed);
+    this.reversals = new Map(books.reversals);
     this.clearedLate = new Set(books.clearedLate);
     this.closedBefore = books.closedBefore;
     this.grants = books.grants;
@@ -113,14 +120,15 @@ export class Draft {
     };
     if (declined !== undefined) {
       const details = format === 3 && { attempt: this.#attempts.at(isClosed ? 0 : -1) ?? NO_ATTEMPT, failedOperation: failed };
-      return { ...common, ...details, outcome: { declined }, legs: [], captures: [], books: this.#before };
+      return { ...common, ...details, outcome: { declined }, legs: [], captures: [], refunds: [], books: this.#before };
     }
-    const { accounts, holds, reversed, clearedLate, closedBefore, grants } = this;
+    const { accounts, holds, reversals, clearedLate, closedBefore, grants } = this;
     const balances = Object.fromEntries([...this.#touched].map((id) => [id, balanceOf(this.#account(id))]));
     const outcome = { legs: this.#legs, balances, holds: this.#changedHolds, created: this.#created };
-    const books = { accounts, holds, reversed, clearedLate, closedBefore, grants };
-    const details = format === 3 && { changed: this.#changed, reverses: this.#reverses, forcedLegs: this.#forcedLegs };
-    return { ...common, ...details, outcome, legs: this.#legs, captures: this.#captures, books };
+    const books = { accounts, holds, reversals, clearedLate, closedBefore, grants };
+    const links = { reverses: this.#links.reverses, ...refundLinksOf(this.#links), refundedLegs: this.#refundedLegs };
+    const details = format === 3 && { changed: this.#changed, ...links, forcedLegs: this.#forcedLegs };
+    return { ...common, ...details, outcome, legs: this.#legs, captures: this.#captures, refunds: this.#refunds, books };
   }
 
   #try(operation: Operation): Decline | undefined {
@@ -139,9 +147,10 @@ export class Draft {
       this.#reverse(operation);
       return;
     }
-    if ('from' in operation) this.#attempts.push({ from: operation.from, to: operation.to, amount: operation.amount });
+    if ('from' in operation) this.#attempts.push({ from: operation.from || undefined, to: operation.to, amount: operation.amount });
     if (operation.kind === 'open') this.#open(operation);
     else if (operation.kind === 'update') this.#update(operation);
+    else if (operation.kind === 'leg' && operation.sources !== undefined) this.#draw(operation, operation.sources);
     else if (operation.kind === 'leg') this.#post({ ...operation, amount: this.#check(operation) });
     else if (operation.kind === 'hold') this.#hold(operation);
     else if (operation.kind === 'adjust') this.#adjust(operation);
@@ -207,6 +216,31 @@ export class Draft {
     if (mayDebit !== undefined && amount > mayDebit && leg.force !== true) this.#decline('INSUFFICIENT_FUNDS', from.id);
     if (mayCredit !== undefined && amount > mayCredit) this.#decline('LIMIT_EXCEEDED', to.id);
     return amount;
+  }
+
+  /** A decline reports the whole amount, and the source that fails or else the last one. */
+  #draw({ to, amount, upTo = false, atLeast = 1n }: OperationOf<'leg'>, sources: readonly Source[]): void {
+    const attempt = (from: string): Account => {
+      this.#attempts.push({ from, to, amount });
+      return this.#account(from);
+    };
+    const payers = sources.map((source) => ({ ...source, ...attempt(source.account) }));
+    const payee = this.#account(to);
+    for (const { id } of payers) if (attempt(id).asset !== payee.asset) this.#decline('ASSET_MISMATCH', id);
+    if (payee.status === 'closed') this.#decline('ACCOUNT_CLOSED', to);
+    const offers = payers.map((payer) => {
+      const floors = [payer.min, payer.keep].filter((floor) => typeof floor === 'bigint');
+      const offer = leastOf([payer.atMost ?? amount, ...floors.map((floor) => availableOf(payer) - floor)]);
+      return payer.status === 'open' && offer > 0n ? offer : 0n;
+    });
+    const required = upTo ? atLeast : amount;
+    if (sumOf(offers) < required) this.#decline('INSUFFICIENT_FUNDS', payers.at(-1)?.id);
+    const room = payee.max === null ? amount : payee.max - balanceOf(payee) - payee.heldCredits;
+    const total = room < required ? required : leastOf([amount, room]);
+    for (const [at, { id }] of payers.entries()) {
+      const leg = { from: attempt(id).id, to, amount: leastOf([offers[at] as bigint, total - sumOf(offers.slice(0, at))]) };
+      if (leg.amount > 0n) this.#post({ ...leg, amount: this.#check(leg) });
+    }
   }
 
   #mayExceedMax(id: string): boolean {
@@ -301,20 +335,79 @@ export class Draft {
     this.#end(hold, 'expired');
   }
 
-  #reverse({ of: key, force = false }: OperationOf<'reverse'>): void {
-    const original = this.#history.committed.get(key);
+  #reverse(operation: OperationOf<'reverse'>): void {
+    const original = this.#history.committed.get(operation.of);
     if (original === undefined) this.#decline('UNKNOWN_TRANSFER');
-    const isReadable = this.#consult(original);
-    if (isReadable) this.#inherit(original);
-    if (!original.operations.some(({ kind }) => kind === 'leg' || kind === 'capture')) this.#decline('UNKNOWN_TRANSFER');
-    const legs = isReadable ? original.legs.toReversed().map(({ from, to, amount }) => ({ from: to, to: from, amount })) : [];
-    if (this.reversed.has(key)) {
-      this.#attempts = legs.slice(0, 1);
-      this.#decline('ALREADY_REVERSED');
+    const { reversedBy } = reversalsOf(this, original);
+    if (!this.#consult(original)) {
+      if (reversedBy !== undefined) this.#decline('ALREADY_REVERSED');
+      if (!isTarget(operation, original)) this.#decline('UNKNOWN_TRANSFER');
+      return;
     }
-    for (const leg of legs) this.#run({ kind: 'leg', ...leg, force });
-    this.reversed.add(key);
-    this.#reverses.push({ key, offset: original.offset });
+    this.#inherit(original);
+    if (!isTarget(operation, original)) this.#decline('UNKNOWN_TRANSFER');
+    if (isInvalidRefund(operation, () => original)) this.#isInvalid = true;
+    else if (reversedBy !== undefined) {
+      this.#attempts = original.legs.slice(-1).map((leg) => oppositeOf(leg));
+      this.#decline('ALREADY_REVERSED');
+    } else this.#return(operation, original);
+  }
+
+  #return(operation: OperationOf<'reverse'>, original: Version): void {
+    const { key, offset, legs } = original;
+    const before = reversalsOf(this, original);
+    const amounts = operation.amount === undefined ? (operation.amounts ?? before.left) : this.#divide(operation.amount, original);
+    const left = before.left.map((amount, at) => amount - (amounts[at] as bigint));
+    const isWhole = `${amounts}` === `${amountsOf(legs)}`;
+    const posted = legs
+      .map((leg, at) => ({ at, leg: oppositeOf(leg, amounts[at]) }))
+      .filter(({ leg }) => isWhole || leg.amount !== 0n)
+      .reverse();
+    for (const [position, { at, leg }] of posted.entries()) {
+      if ((left[at] as bigint) >= 0n) continue;
+      this.#attempts.push(leg);
+      this.#position += position;
+      this.#decline('EXCEEDS_ORIGINAL');
+    }
+    const { force = false } = operation;
+    for (const { at, leg } of posted) {
+      this.#attempts.push(leg);
+      if (leg.amount !== 0n) this.#check({ ...leg, force });
+      if (!isWhole) this.#refundedLegs.push({ leg: this.#legs.length, offset, originalLeg: at });
+      this.#post({ ...leg, force });
+      this.#position++;
+    }
+    const own = { key: this.#transaction.key, offset: this.#transaction.offset };
+    const reversedBy = sumOf(left) === 0n ? own : undefined;
+    const steps = [...before.steps, { offset: own.offset, isWhole }];
+    this.reversals.set(key, { left, base: operation.amount === undefined ? left : before.base, reversedBy, steps });
+    if (operation.reinstate) for (const refund of original.refunds) this.#restore(refund);
+    else this.#refunds.push({ of: key, amounts, isWhole, isFirst: before.steps.length === 0 });
+    const links = this.#links[operation.reinstate ? 'reinstates' : reversedBy ? 'reverses' : 'partlyReverses'];
+    if (!links.some((link) => link.key === key)) links.push({ key, offset });
+  }
+
+  #divide(amount: bigint, original: Version): bigint[] {
+    const { left, base } = reversalsOf(this, original);
+    const legs = original.legs.map((leg, at) => ({
+      from: leg.from,
+      to: leg.amount > 0n ? leg.to : '',
+      amount: base[at] as bigint,
+      asset: this.#account(leg.from).asset,
+    }));
+    if (amount > payersPart(legs, left)) {
+      this.#attempts.push(oppositeOf(original.legs[0] as Leg, amount));
+      this.#decline('EXCEEDS_ORIGINAL');
+    }
+    const returned = base.map((whole, at) => whole - (left[at] as bigint));
+    return sharesOf(legs, payersPart(legs, returned) + amount).map((share, at) => share - (returned[at] as bigint));
+  }
+
+  #restore({ of, amounts }: Refund): void {
+    const before = this.reversals.get(of) as Reversals;
+    const left = before.left.map((amount, at) => amount + (amounts[at] as bigint));
+    const steps = [...before.steps, { offset: this.#transaction.offset, isRestoring: true }];
+    this.reversals.set(of, { left, base: left, reversedBy: undefined, steps });
   }
 
   /** Earlier values take precedence, and the request's own come first. */
@@ -380,4 +473,12 @@ export class Draft {
   #decline(reason: Reason, account?: string): never {
     throw new Declined({ reason, leg: this.#position, account });
   }
+}
+
+function oppositeOf(leg: Leg, amount = leg.amount): Leg {
+  return { from: leg.to, to: leg.from, amount };
+}
+
+function leastOf(amounts: readonly bigint[]): bigint {
+  return amounts.find((amount) => amounts.every((other) => amount <= other)) as bigint;
 }

@@ -9,12 +9,14 @@ import {
   type Leg,
   type Operation,
   type Reference,
+  type RefundLinks,
   type Right,
   type Tags,
   type Version,
 } from './account-books.ts';
 import type { AccountModel } from './account-model.ts';
 import { matchesOf, type StatementLine } from './account-reports.ts';
+import { containsReversal, refundLinksOf } from './refund-model.ts';
 
 /** The first word of a rule occurs in the message of its FORBIDDEN. */
 export const WRITE_RULES = [
@@ -36,7 +38,7 @@ export const WRITE_RULES = [
   ),
   ...(['leg', 'hold', 'reversal', 'duplicate'] as const).map((what) => `force for a ${what}` as const),
 ] as const;
-export type WriteRule = (typeof WRITE_RULES)[number] | 'force for a new hold' | 'holdsMax';
+export type WriteRule = (typeof WRITE_RULES)[number] | 'force for a new hold' | 'holdsMax' | 'read for a source';
 
 /** The keys of the model that begin with this are generated. */
 export const GENERATED = 'generated:';
@@ -53,6 +55,8 @@ export interface ScopeOptions {
   readonly offset?: number;
   /** Returns the text of a named key of the model. Default: the key itself. */
   readonly nameOf?: (key: string) => string | undefined;
+  /** For `transaction` and `lookup`, in which `reverseKeys` reveal what `readKeys` do. */
+  readonly isKeyedRead?: boolean;
 }
 
 /** A hidden field is `undefined`. */
@@ -65,12 +69,20 @@ export class Scope {
   readonly #books: Books;
   readonly #options: Required<ScopeOptions>;
 
-  constructor(model: AccountModel, name: string, { offset = Number.POSITIVE_INFINITY, nameOf = (key) => key }: ScopeOptions = {}) {
+  constructor(
+    model: AccountModel,
+    name: string,
+    { offset = Number.POSITIVE_INFINITY, nameOf = (key) => key, isKeyedRead = false }: ScopeOptions = {},
+  ) {
     this.name = name;
     this.#model = model;
     this.#books = model.booksAt(offset);
-    this.#options = { offset, nameOf };
+    this.#options = { offset, nameOf, isKeyedRead };
     this.grant = this.#books.grants.get(name);
+  }
+
+  forKeyedReads(): Scope {
+    return new Scope(this.#model, this.name, { ...this.#options, isKeyedRead: true });
   }
 
   has(right: Right, id: string): boolean {
@@ -84,6 +96,7 @@ export class Scope {
 
   /** Whether it has the caller's prefix, or one of its `readKeys`. */
   hasReadablePrefix(text: string | undefined): boolean {
+    if (this.#options.isKeyedRead && this.grant?.reverseKeys?.some((prefix) => text?.startsWith(prefix))) return true;
     return this.hasPrefix(text) || (this.grant?.readKeys ?? []).some((prefix) => text?.startsWith(prefix));
   }
 
@@ -93,6 +106,15 @@ export class Scope {
 
   ownsNamedKey(key: string): boolean {
     return !key.startsWith(GENERATED) && this.hasPrefix(this.#options.nameOf(key));
+  }
+
+  #hasReverseKey(key: string): boolean {
+    return !key.startsWith(GENERATED) && (this.grant?.reverseKeys ?? []).some((prefix) => this.#options.nameOf(key)?.startsWith(prefix));
+  }
+
+  /** Whether `reverseKeys` allow the operation, unless its original contains a reversal. */
+  isRefundByKey(operation: Operation): boolean {
+    return operation.kind === 'reverse' && this.#hasReverseKey(operation.of) && !operation.amounts && !operation.reinstate;
   }
 
   /** A generated key belongs to the caller that sent it, or to the owner of the hold that it expires. */
@@ -122,7 +144,8 @@ export class Scope {
     if (named.length > 0 || 'declined' in outcome) return named;
     if (!this.owns(original)) return ['keyPrefix of the key'];
     const legs = outcome.legs.flatMap((leg, at) => this.#moves(leg, 'duplicate', forcedLegs.includes(at)));
-    return [...legs, ...outcome.holds.flatMap((hold) => this.#moves(hold, 'duplicate'))];
+    const isByKey = write.operations.some((operation) => this.isRefundByKey(operation));
+    return [...(isByKey ? legs.filter(isForceRule) : legs), ...outcome.holds.flatMap((hold) => this.#moves(hold, 'duplicate'))];
   }
 
   /** The rules that a write violates by the keys, holds and accounts that it names. */
@@ -162,6 +185,13 @@ export class Scope {
       }
       case 'leg':
       case 'hold':
+        if (operation.kind === 'leg' && operation.sources !== undefined) {
+          const { sources, to } = operation;
+          return sources.flatMap(({ account: from }) => [
+            ...this.#moves({ from, to }, 'leg'),
+            ...unless(this.has('read', from), 'read for a source'),
+          ]);
+        }
         return [
           ...(operation.kind === 'leg' ? this.#moves(operation, 'leg', operation.force) : this.#moves(operation, 'new hold')),
           ...unless(operation.kind === 'leg' || this.hasPrefix(operation.id), 'keyPrefix of a new hold'),
@@ -172,7 +202,7 @@ export class Scope {
       case 'release':
         return unless(this.hasPrefix(operation.hold), 'keyPrefix of a hold');
       case 'reverse':
-        return unless(this.ownsNamedKey(operation.of), 'keyPrefix of an original');
+        return unless(this.ownsNamedKey(operation.of) || this.#hasReverseKey(operation.of), 'keyPrefix of an original');
       case 'require':
         return unless(this.has('read', operation.account), 'read for a condition');
       default:
@@ -188,8 +218,11 @@ export class Scope {
     }
     if (operation.kind === 'reverse') {
       const original = this.#model.committedWith(operation.of);
-      const legs = original !== undefined && original.offset <= this.#options.offset ? original.legs : [];
-      return legs.flatMap(({ from, to }) => this.#moves({ from: to, to: from }, 'reversal', operation.force));
+      if (original === undefined || original.offset > this.#options.offset) return [];
+      const isWhole = original.legs.every(({ amount }, at) => amount === operation.amounts?.[at]);
+      const legs = original.legs.filter((_, at) => isWhole || operation.amounts?.[at] !== 0n);
+      const rules = legs.flatMap(({ from, to }) => this.#moves({ from: to, to: from }, 'reversal', operation.force));
+      return this.isRefundByKey(operation) && !containsReversal(original) ? rules.filter(isForceRule) : rules;
     }
     if (!('hold' in operation)) return [];
     const placed = earlier.flatMap((other) => (other.kind === 'hold' && other.id === operation.hold ? [other] : []));
@@ -240,13 +273,34 @@ export class Scope {
     if (!isFull && Object.keys(balances).length === 0) return undefined;
     const forcedLegs = version.forcedLegs.map((at) => legs.indexOf(all.legs[at] as Leg)).filter((at) => at >= 0);
     const reverses = version.reverses.map((original) => this.visibleReference(original));
-    return { isFull, tags: this.#visibleTags(version), legs, balances, holds, changed, forcedLegs, reverses };
+    return {
+      isFull,
+      tags: this.#visibleTags(version),
+      legs,
+      balances,
+      holds,
+      changed,
+      forcedLegs,
+      reverses,
+      refundedLegs: isFull ? version.refundedLegs : [],
+      ...this.#visibleLinks(version),
+    };
   }
 
   visibleLine(line: StatementLine) {
     const version = this.#model.versions.find(({ offset }) => offset === line.offset) as Version;
     const reverses = line.reverses.map((original) => this.visibleReference(original));
-    return { ...line, reverses, key: this.readsInFull(version) ? line.key : undefined, tags: this.#visibleTags(version) };
+    return {
+      ...line,
+      reverses,
+      ...this.#visibleLinks(line),
+      key: this.readsInFull(version) ? line.key : undefined,
+      tags: this.#visibleTags(version),
+    };
+  }
+
+  #visibleLinks(links: RefundLinks) {
+    return refundLinksOf(links, (reference) => this.visibleReference(reference));
   }
 
   /** A search matches only by the tags that are visible. */
@@ -271,4 +325,8 @@ export class Scope {
 
 function unless(isAllowed: boolean, rule: WriteRule): WriteRule[] {
   return isAllowed ? [] : [rule];
+}
+
+function isForceRule(rule: WriteRule): boolean {
+  return rule.startsWith('force');
 }

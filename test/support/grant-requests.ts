@@ -96,7 +96,7 @@ export class GrantRequests {
   /** Returns a request of the admin that sets or revokes a grant. */
   change(name = this.#random.pick(SCOPED_CALLERS)): AccountRequest {
     const isRevoked = this.#random.chance(this.#books().grants.has(name) ? 0.15 : 0.05);
-    return this.#changeOf(isRevoked ? { kind: 'revoke', name } : { kind: 'grant', ...this.#grant(name) });
+    return this.#changeOf(isRevoked ? { kind: 'revoke', name } : { kind: 'grant', ...this.#withReverseKeys(this.#grant(name)) });
   }
 
   /**
@@ -150,6 +150,14 @@ export class GrantRequests {
     const { hasFormat4Fields = false, cards } = this.#options;
     // A few grants come too early for the cluster's format.
     return hasFormat4Fields && random.chance(cards?.format() === 3 ? 0.1 : 0.9) ? this.#withFormat4Fields(grant) : grant;
+  }
+
+  #withReverseKeys(grant: Grant): Grant {
+    const random = this.#random;
+    const { hasRefunds, cards } = this.#options;
+    if (!hasRefunds || grant.keyPrefix === '' || random.chance(cards?.format() === 4 ? 0.9 : 0.4)) return grant;
+    const reverseKeys = [...new Set([random.pick(READ_KEYS), grant.keyPrefix])];
+    return { ...grant, reverseKeys, ...random.pick([{}, { debit: ['users:*'], credit: ['shop*'] }]) };
   }
 
   /** `holdsMax` is close to the number of the caller's open holds. */

@@ -1,8 +1,9 @@
 // What the naive model expects the SDK to return for each read of scoped-reads.ts, while no write is in flight.
 import { type Account, availableOf, balanceOf, openHoldsOf, totalsOf, type Version } from './account-books.ts';
 import type { AccountModel } from './account-model.ts';
-import { compareBytes, holdAt, pastAccountsOf, reversalOf, statementOf, treeOf } from './account-reports.ts';
+import { compareBytes, holdAt, pastAccountsOf, statementOf, treeOf } from './account-reports.ts';
 import { GENERATED, type Scope } from './grant-model.ts';
+import { refundStatusOf } from './refund-model.ts';
 import { type PastOptions, type ScopedRead, sortedHolds } from './scoped-reads.ts';
 
 export const FORBIDDEN = 'FORBIDDEN';
@@ -65,7 +66,7 @@ export function expectedResult(read: ScopedRead, scope: Scope, log: KnownLog): u
       if (read.hold !== undefined && !scope.hasReadablePrefix(read.hold)) return FORBIDDEN;
       return scope.matchesOf(read).flatMap((version) => (version.offset < read.since ? [] : [transactionOf(version, scope, log)]));
     default:
-      return resultForKey(read, scope, log);
+      return resultForKey(read, scope.forKeyedReads(), log);
   }
 }
 
@@ -79,7 +80,7 @@ function resultForKey({ kind, key }: Extract<ScopedRead, { kind: 'transaction' |
   if (kind === 'resolve') return isVoid ? { kind: 'void', ...declined } : { kind: 'committed', offset };
   if (kind === 'lookup') return offset === undefined ? { kind: 'not-yet' } : { kind: 'committed', offset, isVoid, ...declined };
   if (version !== undefined) return transactionOf(version, scope, log);
-  const nothing = { legs: [], holds: [], balances: {}, assets: {}, changed: [], reverses: [], tags: {}, data: 'data' };
+  const nothing = { legs: [], holds: [], balances: {}, assets: {}, changed: [], reverses: [], reversible: [], tags: {}, data: 'data' };
   return offset && { status: 'void', offset, key, ...nothing };
 }
 
@@ -101,17 +102,18 @@ export function transactionOf(version: Version, scope: Scope, { model, callerOf 
   const visible = scope.visibleVersion(version);
   if (visible === undefined) return undefined;
   const { isFull, forcedLegs, ...parts } = visible;
-  const reversal = reversalOf(model, offset);
+  const { reversedBy, ...refundStatus } = refundStatusOf(model.books, version);
   const ids = [...parts.legs, ...parts.holds].flatMap(({ from, to }) => [from, to]);
   return {
     status: 'declined' in outcome ? 'declined' : 'committed',
     offset,
     effectiveAt,
     ...parts,
-    ...(isFull && { key, data: 'data', caller: callerOf(version) }),
+    ...(isFull && { key, data: 'data', caller: callerOf(version), ...refundStatus }),
     assets: Object.fromEntries(ids.map((id) => [id, books.accounts.get(id)?.asset])),
     forcedLegs: forcedLegs.length > 0 ? forcedLegs : undefined,
-    reversedBy: reversal && scope.visibleReference(reversal),
+    reversedBy: reversedBy && scope.visibleReference(reversedBy),
+    refundedLegs: parts.refundedLegs.length > 0 ? parts.refundedLegs : undefined,
     declined: 'declined' in outcome ? { ...outcome.declined, ...attempt } : undefined,
   };
 }

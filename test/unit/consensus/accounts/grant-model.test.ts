@@ -16,6 +16,7 @@ import type { AccountRequest } from '../../../support/account-requests.ts';
 import { GENERATED, Scope, WRITE_RULES } from '../../../support/grant-model.ts';
 import { GrantRequests, KEY_PREFIXES, SCOPED_CALLERS } from '../../../support/grant-requests.ts';
 import { runsOf } from '../../../support/property-runs.ts';
+import { refundCasesOf } from '../../../support/refund-operations.ts';
 import { type ScopedRead, someRead, submitRead } from '../../../support/scoped-reads.ts';
 import { comparable, expectedResult, FORBIDDEN, type KnownLog, transactionOf } from '../../../support/scoped-results.ts';
 import { isDelivered, mayTail, someConditions } from '../../../support/tail-model.ts';
@@ -37,6 +38,8 @@ interface HistoryOptions {
   readonly cases: Set<string>;
   /** The callers also tail the log, and their grants have the fields of cluster format 4. */
   readonly hasTails: boolean;
+  /** Adds partial refunds, sources and `reverseKeys`. */
+  readonly hasRefunds?: boolean;
 }
 
 class History implements KnownLog {
@@ -52,15 +55,15 @@ class History implements KnownLog {
   readonly #calls: { readonly caller: Caller; readonly call: SdkCall }[] = [];
   readonly #generatedKeys = new Map<string, AccountTransaction['key']>();
 
-  constructor(testing: MemoryLedger, clients: ReadonlyMap<Caller, Ledgerline>, { random, cases, hasTails }: HistoryOptions) {
+  constructor(testing: MemoryLedger, clients: ReadonlyMap<Caller, Ledgerline>, { random, cases, hasTails, hasRefunds }: HistoryOptions) {
     const now = () => testing.clock.now();
     this.#testing = testing;
     this.#clients = clients;
     this.#random = random;
     this.#cases = cases;
     this.#hasTails = hasTails;
-    const options = { books: () => this.model.books, now, expiriesMs: EXPIRIES_MS, cards: { clock: now, format: () => 4 as const } };
-    this.#requests = new GrantRequests(random.fork('requests'), { ...options, hasFormat4Fields: hasTails });
+    const options = { books: () => this.model.books, now, expiriesMs: EXPIRIES_MS, cards: { clock: now, format: () => 5 as const } };
+    this.#requests = new GrantRequests(random.fork('requests'), { ...options, hasFormat4Fields: hasTails, hasRefunds });
   }
 
   readonly callerOf = ({ scope, operations }: Version) => (operations[0]?.kind === 'expire' ? undefined : (scope ?? ADMIN));
@@ -148,6 +151,8 @@ class History implements KnownLog {
         comparable([what, offset, original !== undefined, expected]),
       );
       if (original === undefined) await this.#add(version, call);
+      if (scope !== undefined) for (const name of refundCasesOf(version)) this.#cases.add(name);
+      if (scope !== undefined && version.legs.some(({ from }) => !scope.has('debit', from))) this.#cases.add('refund without debit');
       if (scope !== undefined) this.#count(version, { isDuplicate: original !== undefined });
     }
   }
@@ -256,6 +261,9 @@ const COMMON_FIELDS = [
   'caller',
   'changed',
   'reverses',
+  'partlyReverses',
+  'reinstates',
+  'refundedLegs',
   'forcedLegs',
   'declined',
   'assets',
@@ -299,13 +307,13 @@ async function runHistory(seed: number, options: Omit<HistoryOptions, 'random'>)
 async function runHistories(
   context: TestContext,
   wanted: readonly string[],
-  { hasTails }: Pick<HistoryOptions, 'hasTails'>,
+  features: Pick<HistoryOptions, 'hasTails' | 'hasRefunds'>,
 ): Promise<void> {
   const cases = new Set<string>();
   const missing = () => wanted.filter((what) => !cases.has(what));
   for (let count = 0; count < HISTORIES || (count < HISTORIES + 5 && missing().length > 0); count++) {
     context.diagnostic(`seed ${FIRST_SEED + count}${count < HISTORIES ? '' : `, for ${missing().join(', ')}`}`);
-    await runHistory(FIRST_SEED + count, { cases, hasTails });
+    await runHistory(FIRST_SEED + count, { cases, ...features });
   }
   assert.deepEqual(missing(), []);
 }
@@ -330,6 +338,11 @@ test('with the fields of cluster format 4, scoped callers can do, see and tail e
     ...['accounts', 'accountPrefixes', 'callers', 'tags', 'declined', 'assets'].map((name) => `tail with ${name}`),
   ];
   await runHistories(context, wanted, { hasTails: true });
+});
+
+test('with refunds and sources, scoped callers can do, see and tail exactly what the model allows', async (context) => {
+  const wanted = ['amount', 'amounts', 'reinstatement', 'several sources', 'refund without debit', 'read for a source', 'tail allowed'];
+  await runHistories(context, wanted, { hasTails: true, hasRefunds: true });
 });
 
 // Random histories rarely reach some of these cases without another violation.

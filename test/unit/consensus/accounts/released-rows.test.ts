@@ -24,8 +24,9 @@ import {
 
 const HISTORIES = runsOf(15);
 const MESSAGES = 10;
-/** A mutation can produce a grant of cluster format 4, which the release does not parse. */
-const FORMAT_4_REFUSAL = /the grant has the unknown field (8|9|10)\b|`key_prefix` has 0 bytes/;
+/** A mutation can produce a field of a later cluster format, which the release does not parse. */
+const LATER_FORMAT_REFUSAL =
+  /the grant has the unknown field (8|9|10|11)\b|the leg has the unknown field [67]\b|the reverse has the unknown field [345]\b|`key_prefix` has 0 bytes/;
 
 interface ReleasedModules {
   readonly Ledger: typeof Ledger;
@@ -79,7 +80,7 @@ test('mutated requests get the refusals and the retry identities of 0.3.0', { sk
   for (let round = 0; round < runsOf(200); round++) {
     const transactions = Array.from({ length: 50 }, () => mutated(requests.next(0.1), random));
     const expected = released.parsersOf(transactions).map(identityOf);
-    const isComparable = (_: string, at: number): boolean => !FORMAT_4_REFUSAL.test(expected[at] ?? '');
+    const isComparable = (_: string, at: number): boolean => !LATER_FORMAT_REFUSAL.test(expected[at] ?? '');
     assert.deepEqual(COLUMNS.parsersOf(transactions).map(identityOf).filter(isComparable), expected.filter(isComparable));
   }
 });

@@ -98,6 +98,17 @@ test('declined reversals count toward the limit of an admission round by the leg
   assert.equal(largestEntry(), Math.ceil(ITERATION_BYTES_MAX / (count * LEG_BYTES)));
 });
 
+test('accepted partial refunds count toward the limit of an admission round by the postings of their original', async (t) => {
+  const { request, submit, largestEntry } = await leaderOf(t);
+  const count = 4096;
+  const padding = times(count, (): AccountOperation => ({ kind: 'closePeriod', before: 0 }));
+  const payment = request([open('bank', null), open('shop', 0n), ...legs(20, 'bank', 'shop'), ...padding]);
+  await submit([payment]);
+  const codes = await submit(times(12, () => request([{ kind: 'reverse', of: { ...payment.key, bytes: payment.key.id }, amount: 1n }])));
+  assert.deepEqual(new Set(codes), new Set(['committed']));
+  assert.equal(largestEntry(), Math.ceil(ITERATION_BYTES_MAX / (count * LEG_BYTES)));
+});
+
 test('a message of large reversals keeps few originals in memory, and all of them commit', async (t) => {
   const { request, submit } = await leaderOf(t);
   await submit([request([open('bank', null), open('shop', 0n)])]);
