@@ -39,6 +39,7 @@ test('transaction returns a payment with its tags, assets and reversal', async (
     changed: [],
     reverses: [],
     reversedBy: { key: 'refund', offset: refund.offset },
+    reversible: [0n],
   });
   const reverses = [{ key: 'pay', offset: paid.offset }];
   const [line] = await collect(accounts.statement('shop', { newestFirst: true }));

@@ -137,7 +137,8 @@ test('the fast parser declines a leg with any other field', () => {
         } catch (error) {
           assert.ok(error instanceof EnvelopeError && error.message.startsWith('account operation 0: '), String(error));
         }
-        assert.equal(packed, undefined);
+        // An empty `at_least` is absent, so the canonical encoding is that of a plain leg.
+        assert.equal(packed !== undefined, number === codec.OPERATIONS.leg.fields.atLeast?.number && other[1] === 0);
       }
     }
   }

@@ -52,7 +52,22 @@ const differ = ({ from, to }: { readonly from: string; readonly to: string }): b
 const plainLeg = record({ kind: kind('leg'), from: ascii, to: ascii, amount: fc.bigInt(0n, 10n ** 15n - 1n), upTo: fc.boolean() }).filter(
   differ,
 );
+const source = record({ account: id, atMost: maybe(amount), keep: maybe(signed) });
+const sources = fc.uniqueArray(source, { minLength: 1, maxLength: 16, selector: ({ account }) => account });
+const boundedLeg = { kind: kind('leg'), to: id, amount, upTo: fc.boolean(), atLeast: maybe(amount) };
+const refund = { kind: kind('reverse'), of: kind({ kind: 'named', bytes: Buffer.from('k') }), force: fc.boolean() };
 const operation: fc.Arbitrary<Operation> = fc.oneof(
+  fc
+    .oneof(
+      record({ ...boundedLeg, from: id }).filter(differ),
+      record({ ...boundedLeg, from: kind(''), sources }).filter((leg) => leg.sources.every(({ account }) => account !== leg.to)),
+    )
+    .filter((leg) => (leg.upTo ? (leg.atLeast ?? 1n) <= leg.amount : leg.atLeast === undefined)),
+  fc.oneof(
+    record({ ...refund, amount: amount.filter(Boolean) }),
+    record({ ...refund, amounts: fc.array(amount).filter((list) => list.some(Boolean)) }),
+    record({ ...refund, reinstate: fc.boolean() }),
+  ),
   record({ kind: kind('leg'), from: id, to: id, amount, upTo: fc.boolean() }).filter(differ),
   record({ kind: kind('open'), id, asset: fc.constantFrom('EUR/2', codec.byteStringOf('€')), min, max, metadata }),
   record({
@@ -111,7 +126,9 @@ function messageOf(one: Operation): Message {
     switch (one.kind) {
       case 'leg':
         return {
-          from: utf8(one.from),
+          from: utf8(one.from) || undefined,
+          sources: one.sources?.map(({ account, atMost, keep }) => ({ account: utf8(account), atMost: limit(atMost), keep: limit(keep) })),
+          atLeast: limit(one.atLeast),
           to: utf8(one.to),
           amount: `${one.amount}`,
           upTo: one.upTo || undefined,
@@ -132,7 +149,13 @@ function messageOf(one: Operation): Message {
       case 'release':
         return { hold: utf8(one.hold) };
       case 'reverse':
-        return { of: { [one.of.kind]: one.of.bytes }, force: one.force || undefined };
+        return {
+          of: { [one.of.kind]: one.of.bytes },
+          force: one.force || undefined,
+          amount: limit(one.amount),
+          amounts: one.amounts?.map(String),
+          reinstate: one.reinstate || undefined,
+        };
       case 'closePeriod':
         return { before: one.before };
       case 'grant': {
@@ -275,6 +298,8 @@ describe('account operations', () => {
   test('are INVALID with the position and the field if a value is out of range', () => {
     const leg = (changes: object): Message => ({ leg: { from: 'a', to: 'b', amount: '1', ...changes } });
     const open = (changes: object): Message => ({ open: { id: 'a', asset: 'E', ...changes } });
+    const sourced = (...list: object[]): Message => leg({ from: '', sources: list });
+    const reverse = (fields: object): Message => ({ reverse: { of: { named: Buffer.from('k') }, ...fields } });
     const amounts = ['', '-1', '+1', '01', '1.5', '1e3', ' 1', '1\n', '0x1', `${MAX + 1n}`];
     const cases: readonly (readonly [Message, RegExp])[] = [
       [{}, /it is empty/],
@@ -300,6 +325,20 @@ describe('account operations', () => {
       [{ require: { account: 'a', balance: {} } }, /`balance` is empty/],
       [{ require: { account: 'a', heldDebits: { gte: '01' } } }, /`held_debits.gte` is "01"/],
       [{ release: {} }, /`hold` has 0 bytes/],
+      [leg({ sources: [{ account: 'c' }] }), /`sources` cannot be combined with `from`/],
+      [leg({ from: '', sources: [{ account: 'c' }], force: true }), /cannot be combined with `force`/],
+      [leg({ atLeast: '0' }), /`at_least` needs `up_to`/],
+      [leg({ upTo: true, atLeast: '2' }), /`at_least` \(2\) is above `amount`/],
+      [sourced({ account: 'a' }, {}), /`sources\[1\].account` has 0 bytes/],
+      [sourced({ account: 'x'.repeat(257) }), /`sources\[0\].account` has 257 bytes/],
+      [sourced({ account: 'a', atMost: '-1' }), /`sources\[0\].at_most` is "-1"/],
+      [sourced({ account: 'a', keep: '-0' }), /`sources\[0\].keep` is "-0"/],
+      ...['a', 'b'].map((account) => [sourced({ account: 'a' }, { account }), /occurs twice/] as const),
+      [sourced(...Array.from({ length: 17 }, (_, at) => ({ account: `${at}` }))), /`sources` has more than 16 accounts/],
+      ...amounts.map((value) => [reverse({ amounts: [value] }), /`amounts` (is ".*": expected an integer|has 0 bytes)/] as const),
+      ...[{ amount: '0' }, { amounts: ['0', '0'] }].map((fields) => [reverse(fields), /the refund is zero/] as const),
+      [reverse({ amount: '1', amounts: ['1'] }), /`amounts` cannot be combined with `amount`/],
+      ...[{ amount: '1' }, { amounts: ['1'] }].map((fields) => [reverse({ ...fields, reinstate: true }), /`reinstate` cannot/] as const),
       [{ reverse: {} }, /`of` is missing/],
       [{ reverse: { of: { named: Buffer.alloc(65) } } }, /a named key has 1 to 64 bytes/],
       [{ reverse: { of: { generated: Buffer.alloc(15) } } }, /a generated key has 16 bytes/],
@@ -316,6 +355,8 @@ describe('account operations', () => {
       ['7a030a0168', /it has the unknown field 15/],
       ['0a0b0a01611201621a01357801', /the leg has the unknown field 15/],
       ['0a080a01611201621805', /the leg has the unknown field 3 \(wire type 0\)/],
+      ['0a053203220131', /`sources` has the unknown field 4/],
+      ['0a0532030a01ff', /`sources` is not valid UTF-8/],
       ['3a050a031a016b', /`of` has the unknown field 3/],
       ['52080a01611a03220131', /`balance` has the unknown field 4/],
       ['0a090a01ff1201621a0135', /`from` is not valid UTF-8/],
