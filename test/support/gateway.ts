@@ -22,6 +22,8 @@ export interface TestGatewayOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Default: a free port on 127.0.0.1. */
   readonly listen?: string;
+  /** The command of another build. */
+  readonly program?: string;
 }
 
 /**
@@ -35,7 +37,7 @@ export async function startGateway(
 ): Promise<TestGateway> {
   const { args = [], listen = '127.0.0.1:0' } = options;
   const variables = typeof cluster === 'string' ? { LEDGERLINE_URL: cluster } : variablesFor(cluster);
-  const child = spawn(process.execPath, [MAIN, 'gateway', '--listen', listen, '-o', 'json', ...args], {
+  const child = spawn(process.execPath, [options.program ?? MAIN, 'gateway', '--listen', listen, '-o', 'json', ...args], {
     env: { XDG_CONFIG_HOME: join(tmpdir(), 'no-such-directory'), ...variables, ...options.env },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
