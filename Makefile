@@ -31,7 +31,7 @@ LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cut
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
   bench-clients bench-log bench-storage bench-webhook bank chaos-bank strangers chaos crash views replacement packages console-million \
-  bench-mirror bench-aged release compose-test systemd-test
+  bench-mirror bench-aged bench-refunds release compose-test systemd-test
 
 ### First steps
 
@@ -315,6 +315,11 @@ bench-aged: build
 ## The checkpoint is in PostgreSQL, or with SQLITE=1 in a file, which needs Node.js 22.13
 bench-webhook: build
 	@$(NODE) build/test/bench/webhook.js $(if $(SQLITE),--sqlite) $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
+
+## Partial refunds against whole reversals, and their memory: ONLY=rate or memory
+## PAYMENTS=20000 sizes each measurement. SHORT=1 is a smoke test
+bench-refunds: build
+	@$(NODE) build/test/bench/refunds.js $(if $(SHORT),--short) $(if $(ONLY),--only $(ONLY)) $(if $(PAYMENTS),--payments $(PAYMENTS))
 
 ## An HTTP client against a bare loop, and its memory: CLIENT=python, go or java; ONLY=rate or memory
 bench-clients: build
