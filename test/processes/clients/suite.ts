@@ -71,7 +71,7 @@ export function testConformance(language: Language): void {
     if (scenarios.includes(UNTYPED_REFUNDS))
       test(`${UNTYPED_REFUNDS.name}, with the first release`, { skip: needs('the release history') }, async (context) => {
         for (const command of await releasedDrivers())
-          await runScenario(context, await site(), startDriver(context, command), UNTYPED_REFUNDS);
+          await runScenario(context, await site(), startDriver(context, [...command, 'original-errors']), UNTYPED_REFUNDS);
       });
     if (!includesCutOff) return;
     test('cut-off-gateways, with this client and its first release', { skip: needs('the release history') }, async (context) => {

@@ -1,4 +1,4 @@
-"""The conformance driver of both Python clients. Its argument is the name of the client."""
+"""The conformance driver of both Python clients. Its first argument is the name of the client."""
 
 import asyncio
 import dataclasses
@@ -83,7 +83,7 @@ def deserialize(text):
 def outcome(result):
     if isinstance(result, LedgerlineError):
         serialized = json.dumps([type(result).__name__, pickle.loads(pickle.dumps(result)).args])
-        error = deserialize(serialized)
+        error = result if "original-errors" in sys.argv else deserialize(serialized)
         names = ("key", "partition", "code", "hint", "reason", "offset", "retryable")
         fields = {name: getattr(error, name, None) for name in names} | {"serialized": serialized}
         return {"error": {"kind": type(error).__name__.removeprefix("Ledgerline"), "message": str(error), **fields}}
