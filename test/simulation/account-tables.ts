@@ -13,13 +13,14 @@ export function differenceOf({ table, holds, closedBefore, grants }: AccountBook
   if (grants.size !== books.grants.size) return `${grants.size} grants, not ${books.grants.size}`;
   for (const { fields } of grants.values()) {
     const lists = Object.fromEntries(RIGHTS.map((right) => [right, fields[right].map(textOfBytes)]));
-    const { readTags, readKeys, holdsMax } = fields;
+    const { readTags, readKeys, reverseKeys, holdsMax } = fields;
     const found = {
       name: textOfBytes(fields.name),
       keyPrefix: textOfBytes(fields.keyPrefix),
       ...lists,
       ...(readTags.length > 0 && { readTags: readTags.map(textOfBytes) }),
       ...(readKeys.length > 0 && { readKeys: readKeys.map(textOfBytes) }),
+      ...(reverseKeys.length > 0 && { reverseKeys: reverseKeys.map(textOfBytes) }),
       ...(holdsMax !== undefined && { holdsMax }),
     };
     if (!isSame(found, books.grants.get(found.name))) return `the grant ${show(found)}, not ${show(books.grants.get(found.name))}`;

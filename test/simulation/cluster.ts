@@ -6,6 +6,7 @@ import { GENESIS_FORMAT_VERSION, genesisTextOf, parseGenesis } from '../../conse
 import type { Member, NodeId } from '../../consensus/vocabulary/types.ts';
 import { chainDigest } from '../../log/format/chain-digest.ts';
 import { clusterIdOf } from '../../log/identity/genesis-file.ts';
+import type { Format } from '../support/account-books.ts';
 import type { ArchiveStore } from './archive-store.ts';
 import type { PartitionChecker } from './checkers.ts';
 import { RIGHT_MS, wrongClocks } from './clocks.ts';
@@ -21,7 +22,7 @@ import type { Report } from './violation.ts';
 
 export interface ClusterOptions {
   readonly plan: Plan;
-  readonly clusterFormat: () => 2 | 3 | 4;
+  readonly clusterFormat: () => Format;
   /** The initial members. */
   readonly ids: readonly NodeId[];
   /** Nodes that may join later. */

@@ -4,6 +4,7 @@ import type { Random } from '../../cmd/shared/random.ts';
 import type { TraceRecord } from '../../consensus/core/trace.ts';
 import type { ChainDigest } from '../../consensus/ports/partition-storage.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
+import type { Format } from '../support/account-books.ts';
 import type { ArchiveStore } from './archive-store.ts';
 import type { PartitionChecker } from './checkers.ts';
 import type { Coverage } from './coverage.ts';
@@ -30,7 +31,7 @@ export interface SimNodeOptions {
   readonly clock: ClockOptions;
   readonly invariants: 'all' | 'cheap';
   readonly plan: Plan;
-  readonly clusterFormat: () => 2 | 3 | 4 | 5;
+  readonly clusterFormat: () => Format;
   readonly other: (node: NodeId) => SimNode | undefined;
   /** The addresses that it contacts if it has no genesis. */
   readonly joinAt: readonly string[];

@@ -16,7 +16,7 @@ export interface Refundable {
 
 /** The sum of `amounts` over the legs that debit a payer: an account that is only debited, in the first leg's asset. */
 export function payersTotal({ legs, assets }: Refundable, amounts: readonly bigint[]): bigint {
-  const credited = new Set(legs.map(({ to }) => to));
+  const credited = new Set(legs.filter(({ amount }) => BigInt(amount) > 0n).map(({ to }) => to));
   return legs.reduce((sum, { from }, at) => (credited.has(from) || assets[at] !== assets[0] ? sum : sum + (amounts[at] ?? 0n)), 0n);
 }
 
