@@ -9,7 +9,7 @@ import { Cleanups, commandInProcess, commandsOf, startCluster, temporaryDirector
 
 /** Commands that never connect to a cluster that the caller names. */
 const OFFLINE =
-  /^(?:serve|dev|demo|restore|backup verify|receipt verify|webhook secret|audit verify|certs .*|kubernetes .*|deploy .*|gateway token .*|chaos (?:check|faults)|log (?:ls|dump|verify|stats))$/;
+  /^(?:serve|dev|demo|restore|backup (?:verify|abandon-restore)|receipt verify|webhook secret|audit verify|certs .*|kubernetes .*|deploy .*|gateway token .*|chaos (?:check|faults)|log (?:ls|dump|verify|stats))$/;
 
 const cleanups = new Cleanups();
 let cluster: DevCluster;
@@ -218,19 +218,6 @@ test('the commands work for a scoped certificate, and print nothing in place of 
   });
 });
 
-test('the health check of the image needs no certificate, and fails when the node does not respond', async () => {
-  const [{ client, pid } = assert.fail()] = cluster.nodes();
-  const [, , ...args] = JSON.parse(/HEALTHCHECK[^[]*(\[.*\])/.exec(await readFile('deploy/Dockerfile', 'utf8'))?.[1] ?? '') as string[];
-  const check = async (changes: Readonly<Record<string, string>> = {}) =>
-    (await commandInProcess(args.map((word) => changes[word] ?? word.replace('127.0.0.1:7401', client)))).code;
-  assert.equal(await check(), 0);
-  assert.equal(await check({ liveness: 'readiness' }), 3);
-  process.kill(pid, 'SIGSTOP');
-  assert.equal(await check({ '4s': '300ms' }), 3);
-  await cluster.kill('n1');
-  assert.equal(await check(), 3);
-});
-
 test('a caller with only `reverseKeys` refunds a decimal amount, and the log records what is left', {
   timeout: 120_000,
 }, async (context) => {
@@ -253,4 +240,17 @@ test('a caller with only `reverseKeys` refunds a decimal amount, and the log rec
   const { out, err } = await commandInProcess(['log', 'dump', copy, '--payload']);
   assert.match(out, /grants set desk --key-prefix desk: --reverse-keys sale:\n.*partly reverses sale:1 .*reinstates desk:1 /s, err);
   assert.deepEqual(out.match(/(?<=reversible at offset \d+: ).*/g), ['7500 units', 'nothing', '2500 units']);
+});
+
+test('the health check of the image needs no certificate, and fails when the node does not respond', async () => {
+  const [{ client, pid } = assert.fail()] = cluster.nodes();
+  const [, , ...args] = JSON.parse(/HEALTHCHECK[^[]*(\[.*\])/.exec(await readFile('deploy/Dockerfile', 'utf8'))?.[1] ?? '') as string[];
+  const check = async (changes: Readonly<Record<string, string>> = {}) =>
+    (await commandInProcess(args.map((word) => changes[word] ?? word.replace('127.0.0.1:7401', client)))).code;
+  assert.equal(await check(), 0);
+  assert.equal(await check({ liveness: 'readiness' }), 3);
+  process.kill(pid, 'SIGSTOP');
+  assert.equal(await check({ '4s': '300ms' }), 3);
+  await cluster.kill('n1');
+  assert.equal(await check(), 3);
 });

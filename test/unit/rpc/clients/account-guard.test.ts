@@ -125,16 +125,21 @@ test('a writer is refused each privileged operation before admission, and the re
   assert.deepEqual(acts[0], { act: 'open-account', who: 'shop', role: 'writer', ...values, partition: 1, outcome: 'forbidden' });
 });
 
-test('the audit record of a grant has the fields of cluster format 4 only if they are set', async (t) => {
+test('the audit record of a grant has the fields of cluster formats 4 and 5 only if they are set', async (t) => {
   const world = await tlsWorldOf(t, 'admin');
   const rights = { debit: [], credit: [], read: ['a'], manage: [], force: [] };
   const plain = { kind: 'grant', name: 'shop', keyPrefix: 'shop:', ...rights, readTags: [], reverseKeys: [], readKeys: [] } as const;
   const lists = { readTags: ['order'], readKeys: ['pay:'] };
-  await submit(world, [withOperations(plain), withOperations({ ...plain, keyPrefix: '', ...lists, holdsMax: 0 })]);
+  await submit(world, [
+    withOperations(plain),
+    withOperations({ ...plain, keyPrefix: '', ...lists, holdsMax: 0 }),
+    withOperations({ ...plain, reverseKeys: ['pay:'] }),
+  ]);
   const common = { act: 'set-grant', who: 'operator', role: 'admin', grant: 'shop', partition: 1, outcome: 'done' };
   assert.deepEqual(actsOf(world), [
     { ...common, keyPrefix: 'shop:', rights, offset: 1 },
     { ...common, keyPrefix: '', rights: { ...rights, ...lists }, holdsMax: 0, offset: 2 },
+    { ...common, keyPrefix: 'shop:', rights: { ...rights, reverseKeys: ['pay:'] }, offset: 3 },
   ]);
 });
 

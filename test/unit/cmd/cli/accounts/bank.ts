@@ -37,7 +37,7 @@ export async function openBank(context: TestContext) {
       }
       assert.equal(await testing.ledger.committedOffset({ partition: 1 }), before);
     },
-    /** The legs that a write posts, as `FROM>TO UNITS`, after checking that its retry is a duplicate with those legs. */
+    /** The legs that a write posts, as `FROM>TO UNITS`. Its retry must be a duplicate with the same legs. */
     async posted(line: string, ...more: string[]): Promise<string[]> {
       const write = async () => JSON.parse(await out(`${line} -o json`, ...more));
       const [first, retry] = [await write(), await write()];
