@@ -71,7 +71,7 @@ export function copying(fixture: string): Fill {
   };
 }
 
-/** Omits the files that LevelDB creates when it opens a store, and the key index of a backup, which is only its lock. */
+/** Omits the files that LevelDB recreates at startup, and the key index of a backup, which is only its lock. */
 export function copyToFixture(source: string, target: string): Promise<void> {
   return cp(source, target, { recursive: true, filter: (path) => !/\/(LOCK|LOG|LOG\.old|data-0001\/key-index)$/.test(path) });
 }

@@ -2,8 +2,7 @@
 // wrote those of format 2: three accounts, a deposit, a reversed transfer, a decline, an open and a captured hold, a
 // snapshot, and one more transfer. Those of format 3 have the history of format-3-history.ts, as does
 // release-f47f8a6, which version 0.3.0 wrote together with an archive and the messages of its client. Those of
-// format 4 have the history of format-4-history.ts. The fixtures of 0.4.0 and later releases have both histories.
-// write-format-fixture.ts wrote those of format 5.
+// formats 4 and 5 have that of format-N-history.ts. The fixtures of 0.4.0 and 0.5.0 have the histories 3 and 4.
 
 import assert from 'node:assert/strict';
 import { cp, readFile } from 'node:fs/promises';
