@@ -1,7 +1,7 @@
 // Converts consecutive transactions to the rows of one database transaction. Every value comes from the log, so a batch
 // depends on no earlier one, and nothing in memory can disagree with the database after a rollback.
 import { type ByteString, byteStringOf, type RawTransaction } from '@ledgerline/client/internal';
-import type { Outcome, OutcomeAccount, OutcomeChange, OutcomeHold } from '#model/outcome.js';
+import type { Outcome, OutcomeAccount, OutcomeChange, OutcomeHold, TransactionRef } from '#model/outcome.js';
 import { ACCOUNT_STATUSES } from '../../../consensus/vocabulary/accounts.ts';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { decimalsOf } from '../../../rpc/formats/amounts.ts';
@@ -54,6 +54,9 @@ export class Batch {
     'data bytea',
     'data_json jsonb',
     'reverses bigints',
+    'partly_reverses bigints',
+    'reinstates bigints',
+    'refunded_legs jsonb',
   ]);
   readonly postings = new CopyRows([
     'partition integer',
@@ -176,7 +179,7 @@ export class Batch {
   }
 
   #addTransaction({ partition, offset, key, type, isVoid, timestamp, data, outcome }: RawTransaction): void {
-    const { decline, effectiveAt = timestamp, caller, tags = '', reverses = [] } = outcome ?? {};
+    const { decline, effectiveAt = timestamp, caller, tags = '', reverses, partlyReverses, reinstates } = outcome ?? {};
     this.transactions.add((row) =>
       row
         .integer('partition', partition)
@@ -191,7 +194,10 @@ export class Batch {
         .jsonb('tags', sqlTags(tags))
         .bytea('data', data)
         .jsonb('data_json', sqlJson(data))
-        .bigints('reverses', reverses.length === 0 ? null : reverses.map((original) => original.offset)),
+        .bigints('reverses', offsetsOf(reverses))
+        .bigints('partly_reverses', offsetsOf(partlyReverses))
+        .bigints('reinstates', offsetsOf(reinstates))
+        .jsonb('refunded_legs', refundedLegsJson(outcome)),
     );
   }
 
@@ -242,6 +248,18 @@ export class Batch {
     }
     this.#changeBytes += sizeOf() - sizeBefore;
   }
+}
+
+export function offsetsOf(links: readonly TransactionRef[] | undefined): number[] | null {
+  return links?.length ? links.map(({ offset }) => offset) : null;
+}
+
+/** The `refundedLegs` of the SDK. */
+export function refundedLegsJson(outcome: Outcome | undefined): string | null {
+  if (!outcome?.legs.some(({ original }) => original !== undefined)) return null;
+  return JSON.stringify(
+    outcome.legs.flatMap(({ original }, leg) => (original ? { leg, offset: original.offset, originalLeg: original.leg } : [])),
+  );
 }
 
 function accountAt({ accounts }: Outcome, position: number): OutcomeAccount {

@@ -7,11 +7,14 @@ import { type Difference, differencesOf } from './differences.ts';
 import { checkHistory, withNextStep } from './history.ts';
 import { LogComparison } from './log-comparison.ts';
 import type { MirrorConnections } from './prepare-mirror.ts';
+import { BACKFILLED_COLUMNS, needsBackfill } from './refund-backfill.ts';
 import { allCheckpoints, checkPrivileges, type Database, readMirror } from './schema.ts';
 
 /** The comparison stops after this many differences. */
 const DIFFERENCES_MAX = 1_000;
 const KEEP_HINT = 'keep these tables, and correct the rows or restore a backup of the database. The log cannot refill them';
+const BACKFILL_HINT =
+  'an earlier release wrote these rows: upgrade all instances of `ledgerline mirror run`, which fills the refund columns';
 const NEEDS_FULL = 'dates, postings that cancel each other, holds, account settings and the contents of transactions (use --full)';
 
 export interface Verdict {
@@ -34,6 +37,9 @@ export async function compareMirror(connections: MirrorConnections, options: { r
       throw usageError(`the schema ${schema} has no mirror`, 'check --database and --schema, or create it with `ledgerline mirror run`');
     const verdict = await store.read(schema, (db) => compare(db, connections, options));
     if (verdict.differences.length === 0) return { ...verdict, hint: undefined };
+    const isInRefunds = verdict.differences.every(({ message }) => BACKFILLED_COLUMNS.some((name) => message.endsWith(name)));
+    if (isInRefunds && (await store.read(schema, (_, records) => needsBackfill(records, verdict.partitions))))
+      return { ...verdict, hint: BACKFILL_HINT };
     return { ...verdict, hint: options.isFull && verdict.omitted.length > 0 ? KEEP_HINT : await repairHint(connections) };
   } catch (cause) {
     if (!store.isTransient(cause)) throw withNextStep(cause, schema);

@@ -4,21 +4,22 @@ import { LedgerlineError } from '@ledgerline/client';
 import { checkUnscoped, parseCursor, RAW_TRANSACTIONS, type RawTransaction } from '@ledgerline/client/internal';
 import { Batch } from './batch.ts';
 import type { Comparison, Difference } from './differences.ts';
-import type { Checkpoint } from './schema.ts';
+import { type Checkpoint, missingColumns } from './schema.ts';
 
 /** The compared columns of the rows that a later transaction can replace. */
 const REPLACED = {
   accounts: ['min', 'max', 'status', 'metadata'],
   holds: ['from_account', 'to_account', 'state', 'units', 'expires_at'],
 } as const;
+const ARRAYS = ['reverses', 'partly_reverses', 'reinstates'];
 const KEYS = { transactions: ['log_offset'], postings: ['log_offset', 'leg', 'side'] } as const;
 
 /** An SQL expression that lists the columns in which `stored` differs from `logged`. */
 function differingColumns(columns: readonly string[]): string {
-  // `reverses` arrives in its binary form, whose first eight bytes include a flag that the server recomputes.
+  // An array arrives in its binary form, whose first eight bytes include a flag that the server recomputes.
   const isDifferent = (name: string): string =>
-    name === 'reverses'
-      ? 'substr(array_send(stored.reverses), 9) IS DISTINCT FROM substr(logged.reverses, 9)'
+    ARRAYS.includes(name)
+      ? `substr(array_send(stored.${name}), 9) IS DISTINCT FROM substr(logged.${name}, 9)`
       : `stored.${name} IS DISTINCT FROM logged.${name}`;
   return `concat_ws(', ', ${columns.map((name) => `CASE WHEN ${isDifferent(name)} THEN '${name}' END`).join(', ')})`;
 }
@@ -107,12 +108,14 @@ export class LogComparison {
     const { partition } = this.#checkpoint;
     const { select, parameters } = batch[table].asParameters();
     const columns = differingColumns(batch[table].columns);
+    const missing = table === 'transactions' ? await missingColumns(db, schema) : [];
+    const selected = ['*', ...missing.map(([name, type]) => `NULL::${type} AS ${name}`)];
     const { rows } = await db.query(
       `SELECT ${KEYS[table]}, ${table === 'postings' ? 'ARRAY[coalesce(logged.account, stored.account)]' : "'{}'::text[]"} AS accounts,
          CASE WHEN stored.partition IS NULL THEN 'is missing' WHEN logged.partition IS NULL THEN 'is not in the log'
            ELSE 'differs in ' || ${columns} END AS problem
        FROM (${select}) AS logged FULL JOIN (
-         SELECT * FROM "${schema}".${table} WHERE partition = ${partition} AND log_offset BETWEEN ${from} AND ${to}
+         SELECT ${selected} FROM "${schema}".${table} WHERE partition = ${partition} AND log_offset BETWEEN ${from} AND ${to}
        ) AS stored USING (${KEYS[table]})
        WHERE ${columns} <> '' ORDER BY ${KEYS[table]}`,
       parameters,

@@ -1,6 +1,14 @@
 // One instance of a mirror. While it holds the lease, it writes batches until something fails, and then starts again
 // from the checkpoints in the database. Only the limit of a batch survives such a restart.
-import { type CallOptions, type FollowState, type FollowStatus, type Ledgerline, LedgerlineError, type Store } from '@ledgerline/client';
+import {
+  type CallOptions,
+  type FollowState,
+  type FollowStatus,
+  type Ledgerline,
+  LedgerlineError,
+  type Records,
+  type Store,
+} from '@ledgerline/client';
 import { isResponseTimeout, measureLag, StateReporter, StoreTimeouts, sleep, stateOf, withLease } from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { CommandError } from '../../shared/exit.ts';
@@ -8,6 +16,7 @@ import type { Feed } from '../run-feed.ts';
 import type { Batch } from './batch.ts';
 import { BatchReader } from './batch-reader.ts';
 import { checkHistory, type LogEnd } from './history.ts';
+import { type BackfillOptions, type BackfillStep, prepareBackfill, RefundBackfill } from './refund-backfill.ts';
 import { allCheckpoints, type Checkpoint, type Database, LEASE_NAME, prepareTables, readCheckpoints, readMirror } from './schema.ts';
 import { CheckpointMoved, writeBatch } from './write-batch.ts';
 
@@ -33,6 +42,7 @@ export interface MirrorOptions {
   /** The mirror closes when the tables have reached these offsets. Default: it never does. */
   readonly targets?: readonly LogEnd[] | undefined;
   readonly takeoverMs?: number;
+  readonly log?: BackfillOptions['log'];
   readonly onState: (state: FollowState) => void;
 }
 
@@ -112,28 +122,35 @@ export class Mirror implements Feed {
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
-    const { ledger, store, schema, timeoutMs, takeoverMs } = this.#options;
+    const { ledger, store, schema, timeoutMs, takeoverMs, log } = this.#options;
     const { cluster, partitions } = ledger;
     const stored = await this.#watch(store.write(schema, (db) => readMirror(db, schema)));
     // No partition is written before all are checked, so that the tables never mix two histories.
     const logEnds = await checkHistory(stored, { ledger, timeoutMs, signal, isFollowing: true });
-    await this.#watch(store.write(schema, (db, records) => prepareTables(db, records, { schema, cluster, partitions }), { takeoverMs }));
+    const prepare = async (db: Database, records: Records): Promise<string> => {
+      await prepareTables(db, records, { schema, cluster, partitions });
+      return prepareBackfill(db, records, schema);
+    };
+    const record = await this.#watch(store.write(schema, prepare, { takeoverMs }));
     // After a failure, the mirror counts as retrying until it has written again.
     if (this.#reporter.last?.kind !== 'retrying') this.#reporter.report({ kind: 'catching-up' });
+    const checkpoints = allCheckpoints(stored?.checkpoints ?? [], partitions);
+    using backfill = new RefundBackfill({ ledger, schema, record, checkpoints, log, signal });
     using reader = new BatchReader({
       ledger,
-      checkpoints: allCheckpoints(stored?.checkpoints ?? [], partitions),
+      checkpoints,
       logEnds,
       transactionsMax: () => Math.floor(this.#transactionsMax),
       signal,
     });
     while (!signal.aborted) {
       const { batch, state } = await reader.take();
-      if (!batch.isEmpty) await this.#watch(this.#write(batch));
+      const step = backfill.take(batch.checkpoints);
+      if (!batch.isEmpty || step.write !== undefined) await this.#watch(this.#write(batch, step));
       // A write that has outlasted the lease does not end a failure.
       const hasRecovered = !batch.isEmpty && !signal.aborted;
       if (hasRecovered || this.#reporter.last?.kind !== 'retrying' || state.kind === 'retrying') this.#reporter.report(state);
-      this.#closeAtTargets(batch.checkpoints);
+      if (step.isComplete) this.#closeAtTargets(batch.checkpoints);
     }
   }
 
@@ -144,11 +161,15 @@ export class Mirror implements Feed {
     return write.finally(() => clearTimeout(timer));
   }
 
-  async #write(batch: Batch): Promise<void> {
+  async #write(batch: Batch, backfill: BackfillStep): Promise<void> {
     const { store, schema, takeoverMs } = this.#options;
+    const write = async (db: Database): Promise<void> => {
+      if (!batch.isEmpty) await writeBatch(db, schema, batch);
+      await backfill.write?.(db);
+    };
     try {
       // With `takeoverMs`, the store aborts a previous lease holder that is paused within its transaction.
-      await store.write(schema, (db) => writeBatch(db, schema, batch), { takeoverMs });
+      await store.write(schema, write, { takeoverMs });
       this.#transactionsMax *= BATCH_GROWTH;
     } catch (cause) {
       const { count } = batch.transactions;

@@ -26,9 +26,9 @@ export async function prepareMirror(
   const logEnds = await checkHistory(await readMirror(pool, schema), { ledger, timeoutMs, signal, isFollowing: true });
   return {
     logEnds,
-    start: async (onState) => {
+    start: async (onState, log) => {
       await adoptSchema(pool, schema);
-      return new Mirror({ ledger, store: postgresStore({ pool }), schema, timeoutMs, targets: once ? logEnds : undefined, onState });
+      return new Mirror({ ledger, store: postgresStore({ pool }), schema, timeoutMs, targets: once ? logEnds : undefined, onState, log });
     },
   };
 }

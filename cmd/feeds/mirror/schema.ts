@@ -25,7 +25,7 @@ export interface StoredMirror {
 export const LEASE_NAME = 'mirror';
 /** The record that marks a schema as a mirror. Its value is JSON with `version` and `cluster`. */
 const MARKER = 'mirror';
-/** A release that adds a column raises this, so that an earlier one does not write rows without it. */
+/** Raising this stops earlier releases. A column that can be filled afterwards does not need that. */
 const VERSION = 1;
 /** SQLSTATEs of a table that another instance has created first. */
 const ALREADY_CREATED = ['42P07', '42710', '23505'];
@@ -45,6 +45,10 @@ const TABLES = {
     log_offset bigint NOT NULL, PRIMARY KEY (partition, id)`,
   progress: 'log_offset bigint NOT NULL, checked_at timestamptz, cursor text, PRIMARY KEY (partition)',
 };
+/** The columns of `transactions` that earlier releases lack. Without a default, adding them rewrites no row. */
+export const REFUND_COLUMNS = { partly_reverses: 'bigint[]', reinstates: 'bigint[]', refunded_legs: 'jsonb' };
+/** Queries queue behind a waiting ALTER TABLE. Autovacuum yields to it only after `deadlock_timeout`, by default 1 s. */
+const ALTER_LOCK_MS = 1_500;
 /** A batch may update every account of a page. With room for the new versions, the index stays unchanged. */
 const HALF_FULL = 'WITH (fillfactor = 50)';
 const TABLE_NAMES = Object.keys(TABLES);
@@ -119,6 +123,39 @@ export async function checkPrivileges(db: Queries, schema: string, access: 'read
     [needed.map(({ privilege }) => privilege), needed.map(({ table }) => `"${schema}".${table}`)],
   );
   if (lacking.length > 0) throw lacks(`${lacking[0].privilege} ON ${lacking[0].name}`);
+  if (access === 'write' && TABLE_NAMES.every((name) => relations.includes(name))) await checkMayAddColumns(db, { schema, login });
+}
+
+async function checkMayAddColumns(db: Queries, { schema, login }: { readonly schema: string; readonly login: string }): Promise<void> {
+  const statement = await maybeAlterStatement(db, schema);
+  if (statement === undefined) return;
+  const table = `"${schema}".transactions`;
+  const { rowCount } = await db.query("SELECT FROM pg_class WHERE oid = $1::regclass AND pg_has_role(relowner, 'USAGE')", [table]);
+  if (rowCount === 0)
+    throw usageError(
+      `the login ${login} does not own ${table}, so it cannot add the columns of this release`,
+      `as the owner, run \`${statement}; GRANT UPDATE ON ${table} TO ${login}\``,
+    );
+}
+
+/** The names and types of the `REFUND_COLUMNS` that the table lacks. */
+export async function missingColumns(db: Queries, schema: string): Promise<[name: string, type: string][]> {
+  const { rows } = await db.query('SELECT attname FROM pg_attribute WHERE attrelid = $1::regclass', [`"${schema}".transactions`]);
+  return Object.entries(REFUND_COLUMNS).filter(([name]) => !rows.some(({ attname }) => attname === name));
+}
+
+async function maybeAlterStatement(db: Queries, schema: string): Promise<string | undefined> {
+  const additions = (await missingColumns(db, schema)).map(([name, type]) => `ADD ${name} ${type}`);
+  return additions.length === 0 ? undefined : `ALTER TABLE "${schema}".transactions ${additions.join(', ')}`;
+}
+
+/** Returns whether a column was missing. Only then does it lock the table. */
+export async function addRefundColumns(db: Queries, schema: string): Promise<boolean> {
+  const statement = await maybeAlterStatement(db, schema);
+  if (statement === undefined) return false;
+  await db.query(`SET LOCAL lock_timeout = ${ALTER_LOCK_MS}`);
+  await db.query(statement);
+  return true;
 }
 
 /** Makes an existing empty schema a space. The store would refuse one whose name ends with a number. */

@@ -9,6 +9,10 @@ import type { Database } from './schema.ts';
 /** Another instance has written, or the database has lost commits. The mirror must read its checkpoints again. */
 export class CheckpointMoved extends Error {
   override readonly name = 'CheckpointMoved';
+
+  constructor() {
+    super('the checkpoint in the database has changed, so the mirror resumes from it');
+  }
 }
 
 /** The caller rolls back if this rejects. Accounts and transactions come first, for the foreign keys of users. */
@@ -20,7 +24,7 @@ export async function writeBatch(db: Database, schema: string, batch: Batch): Pr
      WHERE progress.partition = source.partition AND progress.cursor IS NOT DISTINCT FROM source.expected`,
     progress.parameters,
   );
-  if (rowCount !== progress.count) throw new CheckpointMoved('the checkpoint in the database has changed, so the mirror resumes from it');
+  if (rowCount !== progress.count) throw new CheckpointMoved();
 
   type Source = Pick<typeof progress, 'count' | 'names' | 'select' | 'parameters'>;
   const write = async (table: string, rows: Source, statement: string): Promise<void> => {

@@ -56,12 +56,12 @@ for (const commit of releasesFrom('2f08052')) {
     const rowVersions = () => database.rows('SELECT log_offset, xmin FROM ledger.transactions ORDER BY log_offset');
     const before = await rowVersions();
     assert.ok(before.length > 0 && before.length < (await ledger.committedOffset()));
-    await database.succeeds(cluster, 'verify');
+    await database.succeeds(cluster, 'verify --full');
 
     // This changes a hold and two accounts that the release has mirrored.
     const { offset } = await ledger.accounts().capture({ key: 'capture', hold: 'dated:hold' });
     await database.succeeds(cluster, 'run --once');
-    await database.succeeds(cluster, 'verify');
+    await database.succeeds(cluster, 'verify --full');
     const after = await rowVersions();
     assert.deepEqual([after.length, after.slice(0, before.length)], [offset, before]);
     await database.succeeds(cluster, 'run --once --schema rebuilt');

@@ -81,6 +81,7 @@ describe('reports from a mirror', { skip: needs('PostgreSQL') }, () => {
       ['expenses:rent|EUR/2|-20.00', 'income:fees|EUR/2|1.25'],
       ['2025-12-31|EUR/2|2|50.07', '2026-01-01|EUR/2|2|21.00', '2026-01-31|EUR/2|1|0.25', '2026-02-01|EUR/2|2|3.09'],
       ['old|alice|income:fees|42|2026-02-02 00:00:00+00'],
+      ['0|100'],
       ['deposit-2||3.00', 'interest|0.10|', 'rent|-20.50|-20.00'],
     ]);
   });
