@@ -90,6 +90,19 @@ test('the receiver of the page pays each order once, despite crashes, splits and
   await startReceiver();
   const last = shell(run);
   await last.logs(/"state":"live"/);
+  const accounts = memory.ledger.accounts();
+  await addOrders({ e: 100 });
+  await pay('refunded', 'e', 100n);
+  for (const [paid, step] of [
+    [1, { key: 'part', of: 'refunded', amount: 40n }],
+    [0, { key: 'rest', of: 'refunded' }],
+    [1, { key: 'failed', of: 'part', reinstate: true }],
+    [0, { key: 'again', of: 'refunded' }],
+  ] as const) {
+    const receipt = await accounts.reverse(step);
+    await until('the link is stored', async () => (await sql(`SELECT 1 FROM links WHERE position = ${receipt.offset}`)) !== '[]');
+    assert.equal(await sql("SELECT paid FROM orders WHERE id = 'e'"), `[(${paid},)]`);
+  }
   await last.stop();
   assert.equal(await sql("SELECT sum(paid) FROM orders WHERE id LIKE 'kill-%'"), '[(150,)]');
   assert.equal(await sql('SELECT order_id, cents FROM review'), "[('a', '500'), ('b', '1')]");
