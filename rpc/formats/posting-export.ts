@@ -3,20 +3,33 @@
 import type { AccountTransaction, TransactionRef } from '@ledgerline/client';
 import { assetCode, decimalText, hasKnownDecimals } from './amounts.ts';
 import { escapedLine } from './printable.ts';
-import { BYTE_ORDER_MARK, reversibleCell } from './statement-csv.ts';
-import { keyText } from './transaction-json.ts';
+import { BYTE_ORDER_MARK, referenceText, reversibleCell } from './statement-csv.ts';
 
 /** The columns that the export of every release has. */
 export const BASE_POSTING_COLUMNS = ['id', 'date', 'account', 'amount', 'units', 'asset', 'tags', 'type', 'offset', 'timestamp'] as const;
-const POSTING_COLUMNS = [...BASE_POSTING_COLUMNS, 'reverses', 'description'] as const;
+const POSTING_COLUMNS = [...BASE_POSTING_COLUMNS, 'reverses', 'description', 'partlyReverses', 'reinstates', 'refundedLeg'] as const;
+/**
+ * Marks partial refunds and reinstatements. A real tag cannot have a colon in its name, so an importer that would post
+ * them as plain transfers rejects the file, and prints this name.
+ */
+export const REFUND_MARKER = 'import:needs-0.6.0';
 /** Every posting of a transaction repeats its description, which must also fit in a cell of a spreadsheet. */
 export const DESCRIPTION_BYTES_MAX = 16_384;
 const NUMBER_COLUMNS: readonly string[] = ['amount', 'units', 'offset'];
 
+/** The leg whose money a refund returns. `leg` counts from 0, and skips legs of zero. */
+export interface OriginalLeg {
+  readonly original: TransactionRef;
+  readonly leg: number;
+}
+
+/** `originalLegs` is indexed by the position in `legs`. */
+type Exported = AccountTransaction & { readonly originalLegs?: ReadonlyMap<number, OriginalLeg> };
+
 export interface ExportFormat {
   readonly header: string;
   /** `day` is the calendar day of the transaction's value date. */
-  readonly text: (transaction: AccountTransaction, day: string) => string;
+  readonly text: (transaction: Exported, day: string) => string;
 }
 
 export const EXPORT_FORMATS: Readonly<Record<'csv' | 'ndjson' | 'hledger', ExportFormat>> = {
@@ -37,30 +50,37 @@ export function descriptionOf({ data }: AccountTransaction): string | undefined 
   return data.length > DESCRIPTION_BYTES_MAX || /\ufffd|[^\P{Cc}\t\r\n]/u.test(text) ? undefined : text;
 }
 
-function postingsOf(transaction: AccountTransaction) {
-  const { effectiveAt, legs, assets, tags = {}, type, offset, timestamp, reverses } = transaction;
-  // The id groups the rows of a transaction, so a key that is hidden from a scoped caller needs a substitute.
-  const idOf = (one: TransactionRef): string => keyText(one.key ?? `offset ${one.offset}`);
-  const head = { id: idOf(transaction), date: new Date(effectiveAt).toISOString() };
+function needsMarker({ partlyReverses, reinstates, refundedLegs }: AccountTransaction): boolean {
+  return (partlyReverses ?? reinstates ?? refundedLegs) !== undefined;
+}
+
+function postingsOf(transaction: Exported) {
+  const { effectiveAt, legs, assets, tags = {}, type, offset, timestamp, reverses, partlyReverses = [], reinstates = [] } = transaction;
+  const head = { id: referenceText(transaction), date: new Date(effectiveAt).toISOString() };
   const tail = {
-    tags,
+    tags: needsMarker(transaction) ? { ...tags, [REFUND_MARKER]: 'true' } : tags,
     type,
     offset,
     timestamp: new Date(timestamp).toISOString(),
-    reverses: reverses.map(idOf),
+    reverses: reverses.map(referenceText),
     description: descriptionOf(transaction) ?? '',
+    partlyReverses: partlyReverses.map(referenceText),
+    reinstates: reinstates.map(referenceText),
   };
-  const posting = (account: string, units: bigint) => {
+  const posting = (account: string, units: bigint, at: number) => {
+    const refunded = transaction.originalLegs?.get(at);
+    const refundedLeg = refunded === undefined ? null : { id: referenceText(refunded.original), leg: refunded.leg };
     const asset = assets[account] ?? '';
-    return { ...head, account, amount: hasKnownDecimals(asset) ? decimalText(units, asset) : null, units: String(units), asset, ...tail };
+    const amount = hasKnownDecimals(asset) ? decimalText(units, asset) : null;
+    return { ...head, account, amount, units: String(units), asset, ...tail, refundedLeg };
   };
-  return legs.flatMap(({ from, to, amount }) => [posting(from, -amount), posting(to, amount)]);
+  return legs.flatMap(({ from, to, amount }, at) => [posting(from, -amount, at), posting(to, amount, at)]);
 }
 
 function csvRow(posting: Posting): string {
-  const json = (value: object): string => (Object.keys(value).length === 0 ? '' : JSON.stringify(value));
-  const row = { ...posting, tags: json(posting.tags), reverses: json(posting.reverses) };
-  const cells = POSTING_COLUMNS.map((name) => (NUMBER_COLUMNS.includes(name) ? row[name] : reversibleCell(String(row[name]))));
+  const json = (value: unknown): string => (Object.keys(value ?? {}).length === 0 ? '' : JSON.stringify(value));
+  const text = (value: unknown): string => reversibleCell(typeof value === 'string' ? value : json(value));
+  const cells = POSTING_COLUMNS.map((name) => (NUMBER_COLUMNS.includes(name) ? posting[name] : text(posting[name])));
   return `${cells.join(',')}\r\n`;
 }
 
@@ -70,7 +90,11 @@ function jsonLine(posting: Posting): string {
 
 function journalEntry(transaction: AccountTransaction, day: string): string {
   const postings = postingsOf(transaction);
-  const tags = Object.entries(transaction.tags ?? {}).map(([name, value]) => `    ; ${encoded(name, /[ ,]/g)}:${encoded(value, /,/g)}\n`);
+  const names = needsMarker(transaction) ? (['reverses', 'partlyReverses', 'reinstates'] as const) : [];
+  const links = names.flatMap((name) => (postings[0]?.[name] ?? []).map((id) => [name, id] as const));
+  const tags = [...Object.entries(transaction.tags ?? {}), ...links].map(
+    ([name, value]) => `    ; ${encoded(name, /[ ,]/g)}:${encoded(value, /,/g)}\n`,
+  );
   const lines = postings.map(({ account, amount, units, asset }) => {
     const code = encoded(assetCode(asset), /[";]/g);
     return `    ${encoded(account, /^[([*!;]/g)}  ${amount ?? units} ${/^[\p{L}\p{Sc}]+$/u.test(code) ? code : `"${code}"`}\n`;

@@ -1,7 +1,7 @@
 // The columns of an account statement, and the CSV form of reports: RFC 4180 with a byte-order mark, and text
 // that cannot be evaluated as a formula.
 
-import type { AccountStatementLine } from '@ledgerline/client';
+import type { AccountStatementLine, TransactionRef } from '@ledgerline/client';
 import { decimalText } from './amounts.ts';
 import { type TimeZone, timeText } from './time-zone.ts';
 import { keyText } from './transaction-json.ts';
@@ -38,8 +38,15 @@ export function statementColumns(asset: string, timeZone?: TimeZone): readonly S
     { name: 'cursor', cell: ({ cursor }) => cursor },
     { name: 'effectiveAt', cell: ({ effectiveAt }) => timeText(effectiveAt, timeZone) },
     { name: 'tags', cell: ({ tags = {} }) => (Object.keys(tags).length === 0 ? '' : JSON.stringify(tags)) },
-    { name: 'reverses', cell: ({ reverses }) => reverses.map(({ key, offset }) => keyText(key ?? `offset ${offset}`)).join(', ') },
+    ...(['reverses', 'partlyReverses', 'reinstates'] as const).map(
+      (name): StatementColumn => ({ name, cell: (line) => (line[name] ?? []).map(referenceText).join(', ') }),
+    ),
   ];
+}
+
+/** The key, or a substitute if it is hidden from a scoped caller. */
+export function referenceText({ key, offset }: TransactionRef): string {
+  return keyText(key ?? `offset ${offset}`);
 }
 
 /** Yields nothing until the first row has been read, so that a failure does not look like an empty file. */

@@ -88,6 +88,7 @@ const SLOW = [
   'unit/cmd/cli/doctor/machine.test.ts',
   'unit/cmd/cli/kubernetes/restore.test.ts',
   'unit/cmd/cli/import/postings.test.ts',
+  'unit/cmd/cli/import/refunds.test.ts',
   'unit/cmd/cli/import/round-trip.test.ts',
   'unit/cmd/import/formats/statements.test.ts',
   'unit/cmd/cli/import/transfers.test.ts',

@@ -9,6 +9,7 @@ import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import { parseTags } from '../common/flags.ts';
 import type { EXPORT } from './account-commands.ts';
+import { OriginalLegs } from './export-refunds.ts';
 import { searchProgressText, withReport } from './report.ts';
 
 /** Output is written in chunks of this size, each after the previous one has been consumed. */
@@ -31,12 +32,15 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Comma
     const start = since > FUTURE_DATE_MS_MAX ? new Date(since - FUTURE_DATE_MS_MAX) : undefined;
     let text = format.header;
     let omitted = 0;
+    const originalLegs = new OriginalLegs(accounts, signal);
     for await (const transaction of accounts.transactions({ tags, since: start, signal })) {
       const { effectiveAt, legs } = transaction;
       progress.showText(() => searchProgressText(transaction, timeZone));
+      originalLegs.note(transaction);
       if (legs.length === 0 || effectiveAt < since || effectiveAt >= until) continue;
       if (descriptionOf(transaction) === undefined) omitted++;
-      text += format.text(transaction, wallClockAt(effectiveAt, timeZone).toISOString().slice(0, 10));
+      const exported = transaction.refundedLegs ? { ...transaction, originalLegs: await originalLegs.of(transaction) } : transaction;
+      text += format.text(exported, wallClockAt(effectiveAt, timeZone).toISOString().slice(0, 10));
       if (text.length < CHUNK_CHARACTERS) continue;
       if (isStdoutTerminal) progress.clear();
       await write(text);

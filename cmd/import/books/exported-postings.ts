@@ -1,19 +1,19 @@
 // Reads what only the rows of `accounts export` have, and names what their import loses.
-import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
+import { LINKS } from '#model/outcome.js';
+import { BASE_POSTING_COLUMNS, REFUND_MARKER } from '../../../rpc/formats/posting-export.ts';
 import type { ImportRecord } from '../formats/import-records.ts';
 import { trimmed } from '../records/import-key.ts';
-import { reversalLink, UNLINKED_REVERSAL } from './reversal-link.ts';
+import { REVERSAL_TYPE, reversalLink, UNLINKED_REVERSAL } from './reversal-link.ts';
 import type { RowFile } from './row-file.ts';
-import type { FileTransfer } from './transfer-rows.ts';
-
-const REVERSAL_TYPE = 'ledgerline.account.reverse';
+import type { RowReader } from './row-reader.ts';
+import type { FileTransfer, RefundedLeg, RefundLinks } from './transfer-rows.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 
 /** `record` is the first row of a transaction of any file of postings. */
 export function exportedFields(
   record: ImportRecord,
-  originalIds: readonly string[],
+  { originalIds = [], links }: Pick<FileTransfer, 'originalIds' | 'links'>,
   file: RowFile,
 ): Pick<FileTransfer, 'reverses' | 'losses'> {
   const row: Row = Object(record.value);
@@ -23,9 +23,35 @@ export function exportedFields(
   const losses = isExported ? lossesOf(row, file) : [];
   const { reverses } = reversalLink(originalIds, record, file);
   if (reverses !== undefined) return { losses, reverses };
+  if (links !== undefined) return { losses };
   // The exports of earlier releases show a reversal only by its type.
-  if (originalIds.length > 0 || row.type === REVERSAL_TYPE) losses.push(UNLINKED_REVERSAL);
+  if (originalIds.length > 0 || row.type === REVERSAL_TYPE || String(row.partlyReverses ?? '') || String(row.reinstates ?? ''))
+    losses.push(UNLINKED_REVERSAL);
   return { losses };
+}
+
+/** `debits` are the rows of a transaction that begin its legs. Throws a `RangeError`. */
+export function refundLinks(debits: readonly ImportRecord[], reader: RowReader, file: RowFile): RefundLinks | undefined {
+  const [first] = debits;
+  if (first === undefined || file.columns.get('refundedLeg') === undefined) return undefined;
+  const exported = debits.filter((record) => reader.hasRefundColumns(record));
+  const [reverses = [], partlyReverses = [], reinstates = []] = LINKS.map((link) => reader.linkedIds(exported, link));
+  const originalIds = [...reverses, ...partlyReverses];
+  const refundedLegs = debits.map((record) => refundedLegOf(reader.object(record, 'refundedLeg'), originalIds));
+  const needsLinks = partlyReverses.length + reinstates.length > 0 || refundedLegs.some((leg) => leg !== undefined);
+  if (!needsLinks && REFUND_MARKER in (reader.object(first, 'tags') ?? {}))
+    throw new RangeError(
+      "this refund needs the exported 'partlyReverses', 'reinstates' and 'refundedLeg' (to post it as a plain transfer, pass --column refundedLeg=)",
+    );
+  if (!needsLinks && reverses.length === 0) return undefined;
+  return { reverses, partlyReverses, reinstates, refundedLegs, needsLinks, keyOf: (id) => reversalLink([id], first, file).reverses };
+}
+
+function refundedLegOf(cell: object | undefined, originalIds: readonly string[]): RefundedLeg | undefined {
+  if (cell === undefined) return undefined;
+  const { id, leg } = cell as RefundedLeg;
+  if (originalIds.includes(id) && Number.isInteger(leg) && leg >= 0) return { id, leg };
+  throw new RangeError("'refundedLeg' needs an 'id' that is in 'reverses' or 'partlyReverses', and a 'leg' from 0");
 }
 
 function lossesOf(row: Row, file: RowFile): string[] {

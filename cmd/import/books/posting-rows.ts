@@ -5,7 +5,7 @@ import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { assetCode, decimalText } from '../../../rpc/formats/amounts.ts';
 import type { BadLine, ImportRecord } from '../formats/import-records.ts';
 import { untrimmedKeyParts, withoutPadding } from '../records/import-key.ts';
-import { exportedFields } from './exported-postings.ts';
+import { exportedFields, refundLinks } from './exported-postings.ts';
 import { withQuotientsAdded } from './hledger-quotients.ts';
 import { termsOf } from './posting-amounts.ts';
 import type { GroupPass, PostingGroup } from './posting-groups.ts';
@@ -121,10 +121,12 @@ function transferOf({ key, line, postings, warning }: ReadGroup, reading: Readin
   const records = postings.map(({ record }) => record);
   const moving = postings.filter(({ terms }) => terms.length > 0);
   const originalIds = reading.reader.reversedIds(records);
-  const exported = exportedFields(defined(records[0], 'a row with a date'), originalIds, reading.file);
+  const debits = moving.filter(({ terms }) => terms[0]?.sign === -1n).map(({ record }) => record);
+  const links = refundLinks(debits, reading.reader, reading.file);
+  const exported = exportedFields(defined(records[0], 'a row with a date'), { originalIds, links }, reading.file);
   const losses = [...(exported.losses ?? []), ...(moving.some(({ isVirtual }) => isVirtual) ? [VIRTUAL_POSTINGS] : [])];
   const [tags, data] = [reading.reader.tags(records), reading.reader.description(records)];
-  const head = { kind: 'row', line, key, warning, effectiveAt, tags, data, originalIds, ...exported, losses } as const;
+  const head = { kind: 'row', line, key, warning, effectiveAt, tags, data, originalIds, links, ...exported, losses } as const;
   const { assets } = reading.file;
   const readable = moving.map((posting) => entryOf(posting, reading));
   const found = moving.map((posting, at) => readable[at] ?? hiddenEntryOf(posting, readable, reading) ?? posting.account);
@@ -133,6 +135,8 @@ function transferOf({ key, line, postings, warning }: ReadGroup, reading: Readin
   if (unknownAccount === undefined) {
     checkNotMerged(moving, entries, reading.file);
     const legs = pair(entries, key, reading.file);
+    if (links?.needsLinks && legs.length !== debits.length)
+      throw new RangeError(`the rows of the refund '${key}' are not in the order of the export`);
     // The leader confirms the assumed asset of a hidden account only in a leg with a readable one.
     const unconfirmed = legs.find(({ from, to }) => assets.isHidden(from) && assets.isHidden(to));
     if (unconfirmed !== undefined) throw new RangeError(unreadableText([unconfirmed.from, unconfirmed.to]));

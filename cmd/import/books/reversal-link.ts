@@ -3,6 +3,7 @@ import type { ImportRecord } from '../formats/import-records.ts';
 import { trimmed } from '../records/import-key.ts';
 import type { RowFile } from './row-file.ts';
 
+export const REVERSAL_TYPE = 'ledgerline.account.reverse';
 export const UNLINKED_REVERSAL = 'a reversal is posted as a plain transfer, so its original can be reversed again';
 
 /** The link must follow from the row alone, so that the row gives the same request in every file. */

@@ -79,6 +79,12 @@ export class ReversedRows {
     return this.#originalsOf(row).find(({ key }) => !this.#isPaid.get(key));
   }
 
+  /** The key of the transaction that has this id in the file, if there is exactly one. */
+  keyOf(id: string): string | undefined {
+    const [original, other] = this.#originalsOf({ originalIds: [id] });
+    return other === undefined ? original?.key : undefined;
+  }
+
   /** The trimmed ids of the row's originals that the file lacks. */
   absentOriginalsOf({ originalIds = [] }: FileTransfer): string[] {
     return originalIds.map(trimmed).filter((id) => !this.#originals.get(id)?.length);
@@ -113,7 +119,7 @@ export class ReversedRows {
     yield [...delayed.values()];
   }
 
-  #originalsOf({ originalIds = [] }: FileTransfer): Original[] {
+  #originalsOf({ originalIds = [] }: Pick<FileTransfer, 'originalIds'>): Original[] {
     return originalIds.flatMap((id) => {
       const found = this.#originals.get(trimmed(id)) ?? [];
       // With another key column, ids that differ only in padding are separate transactions.

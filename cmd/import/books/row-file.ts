@@ -32,7 +32,7 @@ const COLUMNS = {
   postings: {
     required: ['account', 'date'],
     amounts: ['amount', 'units', 'debit', 'credit'],
-    optional: ['tags', 'commodity', 'reverses'],
+    optional: ['tags', 'commodity', 'reverses', 'partlyReverses', 'reinstates', 'refundedLeg'],
     mapped: ['direction', 'asset', 'description'],
   },
 } as const;

@@ -1,9 +1,10 @@
 // Reads the values of a record of `import --accounts`, `--transfers` or `--postings`: ids, amounts, dates and tags.
 // Everything here throws a `RangeError` that explains why the line is bad.
+import { LINKS, type Link } from '#model/outcome.js';
 import { ACCOUNT_ID_BYTES_MAX, TAG_NAME_BYTES_MAX, TAG_VALUE_BYTES_MAX, TAGS_MAX } from '#protocol';
 import { KEY_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { AmountError, type Decimal, decimalsOf, parseUnits, parseWithNumbersAsText, paymentUnitsOf } from '../../../rpc/formats/amounts.ts';
-import { DESCRIPTION_BYTES_MAX } from '../../../rpc/formats/posting-export.ts';
+import { DESCRIPTION_BYTES_MAX, REFUND_MARKER } from '../../../rpc/formats/posting-export.ts';
 import { isJson } from '../../../rpc/formats/transaction-json.ts';
 import { FUTURE_DATE_MS_MAX, parseDate } from '../../shared/written-dates.ts';
 import { type Field, fieldValues } from '../formats/field-path.ts';
@@ -131,7 +132,7 @@ export class RowReader {
     for (const record of records) {
       const cells = [...this.#file.tagColumns].map(([name, field]) => [name, this.#textOf(record, field)] as const);
       for (const [name, value] of [...Object.entries(this.object(record, 'tags') ?? {}), ...cells]) {
-        if (value === '') continue;
+        if (value === '' || name === REFUND_MARKER) continue;
         if (typeof value !== 'string') throw new RangeError(`the tag '${name}' is not a string`);
         if (/[:=]/.test(name)) throw new RangeError(`the name of the tag '${name}' contains : or =`);
         if ((tags.get(name) ?? value) !== value) throw new RangeError(`the tag '${name}' is both '${tags.get(name)}' and '${value}'`);
@@ -150,12 +151,23 @@ export class RowReader {
     return text === '' ? undefined : checkSize(text, { what: 'the description', bytesMax: DESCRIPTION_BYTES_MAX });
   }
 
-  /** The ids that the records of one transaction name in `reverses`. A cell has one id, or a JSON list. */
+  /** Only an export has `refundedLeg`. In another file, a column such as `reinstates` may mean anything. */
+  hasRefundColumns(record: ImportRecord): boolean {
+    return this.value(record, 'refundedLeg') !== undefined;
+  }
+
+  /** The ids of all transactions that the records reverse, refund or reinstate. */
   reversedIds(records: readonly ImportRecord[]): string[] {
-    const field = this.#file.columns.get('reverses');
+    const exported = records.filter((record) => this.hasRefundColumns(record));
+    return [...new Set(LINKS.flatMap((link) => this.linkedIds(link === 'reverses' ? records : exported, link)))];
+  }
+
+  /** A cell has one id, or a JSON list. */
+  linkedIds(records: readonly ImportRecord[], link: Link): string[] {
+    const field = this.#file.columns.get(link);
     const ids = records.flatMap((record) => {
       const value = this.#valueOf(record, field) ?? '';
-      if (field === undefined || value === '') return [];
+      if (field === undefined || value === '' || (Array.isArray(value) && value.length === 0)) return [];
       const cell = typeof value === 'string' ? value : fieldValues(parseWithNumbersAsText(record.data), field)[0];
       return typeof cell === 'string' && /^\s*\[/.test(cell) && isJson(cell) ? parseWithNumbersAsText(cell) : cell;
     });

@@ -1,4 +1,5 @@
 // Reads the file of `import --transfers`, in which each row is a transaction with one leg.
+import type { Link } from '#model/outcome.js';
 import type { Assets } from '../../shared/assets.ts';
 import type { BadLine, ImportRecord } from '../formats/import-records.ts';
 import { reversalLink } from './reversal-link.ts';
@@ -12,6 +13,22 @@ export interface Leg {
   readonly amount: bigint;
 }
 
+/** A leg of the transaction `id`. `leg` counts from 0, and skips legs of zero. */
+export interface RefundedLeg {
+  readonly id: string;
+  readonly leg: number;
+}
+
+/** The ids that an exported transaction refers to. */
+export interface RefundLinks extends Readonly<Record<Link, readonly string[]>> {
+  /** One for each leg of the transaction. */
+  readonly refundedLegs: readonly (RefundedLeg | undefined)[];
+  /** It has a partial refund or a reinstatement. */
+  readonly needsLinks: boolean;
+  /** `undefined` if the keys come from another column than `id`. */
+  readonly keyOf: (id: string) => string | undefined;
+}
+
 export interface FileTransfer extends ValidRow {
   readonly key: string;
   readonly legs: readonly Leg[];
@@ -22,8 +39,18 @@ export interface FileTransfer extends ValidRow {
   readonly reverses?: string;
   /** The ids that a reversal lists as its originals, even if it cannot be linked to them by `reverses`. */
   readonly originalIds?: readonly string[];
+  readonly links?: RefundLinks | undefined;
   /** An account that does not exist, if any. Such a transfer is not sent, so its id stays unused. */
   readonly unknownAccount: string | undefined;
+}
+
+export interface RequestOptions {
+  readonly type: string | undefined;
+  readonly force?: boolean | undefined;
+}
+
+export function requestOf({ key, legs, effectiveAt, tags, data }: FileTransfer, { type, force }: RequestOptions) {
+  return { key, legs, type, tags, data, force, effectiveAt: effectiveAt === undefined ? undefined : new Date(effectiveAt) };
 }
 
 /** One pass over the file, in order. */

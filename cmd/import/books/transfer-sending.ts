@@ -1,7 +1,7 @@
 // Sends the transfers of a file in chunks. `transferMany` keeps the order within a chunk, and a chunk is sent only
 // after every row of the previous one has a final result. Rows therefore commit in file order, even across failovers
 // and reruns, except that a reversal follows its originals. Also reports the totals.
-import { type AccountDeclineReason, type AccountTransferResult, LedgerlineError } from '@ledgerline/client';
+import type { AccountDeclineReason, LedgerlineError } from '@ledgerline/client';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { ignoring } from '../../shared/assets.ts';
 import { CommandError, describeError } from '../../shared/exit.ts';
@@ -10,11 +10,11 @@ import { RERUN } from '../records/import-sending.ts';
 import { DependentRows } from './dependent-rows.ts';
 import { checkProbe, EXPIRED } from './grant-probe.ts';
 import { isUnused, type PredictedDecline, type PredictedDeclines } from './predicted-declines.ts';
-import { UNLINKED_REVERSAL } from './reversal-link.ts';
+import { RefundSender, type RowResult } from './refund-sending.ts';
 import type { ReversedRows } from './reversed-rows.ts';
 import type { FileCheck } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
-import { type FileTransfer, legsText } from './transfer-rows.ts';
+import { type FileTransfer, type RequestOptions, requestOf } from './transfer-rows.ts';
 
 /** The error codes for a row whose id was already used by another transaction, or was voided by `resolve`. */
 const TAKEN_ID_CODES = ['KEY_REUSED', 'VOID'];
@@ -44,11 +44,9 @@ export interface CheckedFile {
   readonly send: (onTotals: OnTotals<TransferTotals>) => Promise<TransferTotals>;
 }
 
-export interface SenderOptions {
+export interface SenderOptions extends RequestOptions {
   readonly client: ImportClient;
   readonly totals: TransferTotals;
-  readonly type: string | undefined;
-  readonly force?: boolean | undefined;
 }
 
 export function noTotals(): TransferTotals {
@@ -74,10 +72,6 @@ export async function withTotals(
   }
 }
 
-function requestOf({ key, legs, effectiveAt, tags, data }: FileTransfer, { type, force }: Pick<SenderOptions, 'type' | 'force'>) {
-  return { key, legs, type, tags, data, force, effectiveAt: effectiveAt === undefined ? undefined : new Date(effectiveAt) };
-}
-
 /** Throws a `CommandError` for the first row that the caller's grant does not allow. It commits nothing. */
 export async function probeTransfers(
   transfers: AsyncIterable<readonly FileTransfer[]>,
@@ -97,6 +91,7 @@ export class TransferSender {
   readonly #options: SenderOptions;
   readonly #predicted: PredictedDeclines;
   readonly #reversed: ReversedRows;
+  readonly #refunds: RefundSender;
   readonly #dependents: DependentRows;
   /** New rows commit at ascending offsets, so a row at or below this offset is a duplicate. */
   #highestOffset = 0;
@@ -108,6 +103,7 @@ export class TransferSender {
     options: SenderOptions,
   ) {
     this.#reversed = reversed;
+    this.#refunds = new RefundSender(file, reversed, options);
     this.#predicted = predicted;
     this.#dependents = new DependentRows(file, { signal: options.client.signal, force: options.force });
     this.#file = file;
@@ -178,11 +174,11 @@ export class TransferSender {
         cause = await this.#unpaidOriginalCause(row);
       }
       if (cause === undefined && row.originalIds?.length) cause = await this.#absentOriginalCause(row);
-      if (cause === undefined) {
-        if (row.reverses === undefined) queued.push(row);
-        else for (const rows of [queued.splice(0), [row]]) await this.#send(rows);
-        continue;
-      }
+      if (cause === undefined && (row.reverses ?? row.links) !== undefined) {
+        await this.#send(queued.splice(0));
+        cause = await this.#sendRefund(row);
+      } else if (cause === undefined) queued.push(row);
+      if (cause === undefined) continue;
       this.#dependents.addUnsent(row, cause);
       this.#unsent++;
       totals.submitted++;
@@ -221,49 +217,35 @@ export class TransferSender {
     return { reason: 'UNKNOWN_TRANSFER', account: undefined };
   }
 
-  /** A row with `reverses` must be the only row. */
   async #send(chunk: readonly FileTransfer[]): Promise<void> {
-    const [first] = chunk;
-    if (first === undefined) return;
+    if (chunk.length === 0) return;
     const { client, totals } = this.#options;
     client.writes.record(() => RERUN);
     totals.submitted += chunk.length;
     const list = chunk.map((row) => requestOf(row, this.#options));
-    const reversal = await this.#maybeReverse(first);
-    if (first.reverses !== undefined && reversal === undefined)
-      client.note(`warning: ${this.#file.name}: line ${first.line}: ${UNLINKED_REVERSAL}`);
-    const results = reversal ? [reversal] : await this.#file.accounts.transferMany(list, { signal: client.signal });
+    this.#handleResults(chunk, await this.#file.accounts.transferMany(list, { signal: client.signal }));
+  }
+
+  /** Returns the cause if the row is not sent. */
+  async #sendRefund(row: FileTransfer): Promise<PredictedDecline | undefined> {
+    const { client, totals } = this.#options;
+    client.writes.record(() => RERUN);
+    const result = await this.#refunds.send(row);
+    if ('reason' in result) return result;
+    totals.submitted++;
+    this.#handleResults([row], [result]);
+    return undefined;
+  }
+
+  #handleResults(chunk: readonly FileTransfer[], results: readonly RowResult[]): void {
     this.#dependents.invalidate();
     const failures = chunk.flatMap((row, at) => this.#count(row, defined(results[at], 'a result for each row')) ?? []);
     const failure = failures.find(({ error }) => error.outcome === 'unknown') ?? failures[0];
     if (failure !== undefined) throw this.#failure(failure.row, failure.error);
   }
 
-  /** `undefined` if the row must be sent as a transfer: it does not mirror its original, or was imported as one. */
-  async #maybeReverse(row: FileTransfer): Promise<AccountTransferResult | undefined> {
-    if (row.reverses === undefined) return undefined;
-    const { accounts } = this.#file;
-    const { client } = this.#options;
-    const { signal } = client;
-    const { legs, ...request } = requestOf(row, this.#options);
-    const original = await accounts.transaction(row.reverses, { signal }).catch(ignoring('COMPACTED', 'FORBIDDEN', 'INVALID'));
-    const mirrored = original?.legs.toReversed().map(({ from, to, amount }) => ({ from: to, to: from, amount })) ?? [];
-    // A transfer would refund money that was never paid, whereas the reversal is declined.
-    const isUnpaid = original !== undefined && original.status !== 'committed';
-    // A used id may belong to a reversal whose original has been compacted since.
-    if (!isUnpaid && legsText(mirrored) !== legsText(legs) && (original !== undefined || (await isUnused(row.key, this.#file, client))))
-      return undefined;
-    try {
-      return { ok: true, receipt: await accounts.reverse({ ...request, of: row.reverses, signal }) };
-    } catch (error) {
-      if (!LedgerlineError.is(error)) throw error;
-      const isRefused = error.code === 'KEY_REUSED' || (!isUnpaid && ['FORBIDDEN', 'INVALID'].includes(error.code));
-      return isRefused && error.outcome === 'none' ? undefined : { ok: false, error };
-    }
-  }
-
   /** Adds the row's result to the totals. Returns the failure if it must stop the import. */
-  #count(row: FileTransfer, result: AccountTransferResult): { readonly row: FileTransfer; readonly error: LedgerlineError } | undefined {
+  #count(row: FileTransfer, result: RowResult): { readonly row: FileTransfer; readonly error: LedgerlineError } | undefined {
     const { totals, client } = this.#options;
     if (result.ok) {
       this.#reversed.addPaid(row);

@@ -50,6 +50,8 @@ test('a workbook keeps ids and keys as text, and has numbers and times as such',
     'effectiveAt',
     'tags',
     'reverses',
+    'partlyReverses',
+    'reinstates',
   ]);
   assert.deepEqual(
     rows.map((row) => row.slice(2, 8)),

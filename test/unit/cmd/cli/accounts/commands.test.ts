@@ -237,7 +237,7 @@ test('a CSV statement has a byte-order mark, CRLF, no formulas and negative numb
   await accounts.open({ id, asset: 'EUR/2' });
   assert.equal(
     await out('accounts statement bank -o csv'),
-    '\ufeffoffset,timestamp,key,type,counterparty,amount,balance,asset,cursor,effectiveAt,tags,reverses\r\n',
+    '\ufeffoffset,timestamp,key,type,counterparty,amount,balance,asset,cursor,effectiveAt,tags,reverses,partlyReverses,reinstates\r\n',
   );
   await accounts.transfer({ key: '-2+3', type: '@type', from: 'bank', to: id, amount: 1250n });
   const csv = await out('accounts statement bank -o csv');

@@ -1,0 +1,172 @@
+// An export with refunds, imported into another ledger, keeps what each payment can still return.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { type TestContext, test } from 'node:test';
+import { promisify } from 'node:util';
+import { parse } from 'csv-parse/sync';
+import { needs } from '../../../../support/prerequisites.ts';
+import { temporaryDirectory } from '../../../../support/processes.ts';
+import { runsOf } from '../../../../support/property-runs.ts';
+import { commitRefunds, postedTransactions } from '../../../../support/refund-history.ts';
+import { releasedVersion } from '../../../../support/released.ts';
+import { runImporter } from '../../import/books/run-importer.ts';
+import { openBank } from '../accounts/bank.ts';
+
+type Bank = Awaited<ReturnType<typeof openBank>>;
+
+const LEG = { from: 'bank', to: 'shop', amount: 100n };
+const FEE = { from: 'bank', to: 'fees', amount: 5n };
+
+/** Without the legs of zero, which an import drops. */
+async function books({ testing }: Bank) {
+  return (await postedTransactions(testing.ledger)).map(
+    ({ key, legs, reversible, reverses, partlyReverses, reinstates, reversedBy, tags }) => ({
+      key,
+      tags,
+      legs: legs.map((leg, at) => ({ ...leg, left: reversible?.[at] })).filter(({ amount }) => amount > 0n),
+      links: [reverses, partlyReverses, reinstates, [reversedBy]].map((list) => list?.map((link) => link?.key)),
+    }),
+  );
+}
+
+async function setUp(context: TestContext) {
+  const [source, copy] = [await openBank(context), await openBank(context)];
+  await source.accounts.transfer({ key: 'pay', legs: [{ ...LEG, amount: 0n }, LEG, LEG, FEE] });
+  await source.accounts.reverse({ key: 'part', of: 'pay', amounts: [0n, 30n, 0n, 1n], tags: { month: '2' }, type: 'shop.refund' });
+  /** The NDJSON of these transactions. */
+  const rows = async (...ids: string[]): Promise<string> =>
+    (await source.out('accounts export -o ndjson'))
+      .split('\n')
+      .filter((line) => line && ids.includes(JSON.parse(line).id))
+      .join('\n');
+  const load = async (content: string, flags = '') => {
+    const { committed, duplicates, declined, notes } = await runImporter(copy.testing.ledger, `--postings --force${flags}`, content);
+    return { totals: [committed, duplicates, ...declined.map(({ reason }) => reason)], notes };
+  };
+  const left = async (key = 'pay') => (await copy.accounts.transaction(key))?.reversible;
+  return { source, copy, rows, load, left };
+}
+
+for (const [at, format] of ['csv', 'ndjson'].entries())
+  test(`random histories keep their legs, links and remainders as ${format}, and a rerun changes nothing`, async (context) => {
+    const [source, copy] = [await openBank(context), await openBank(context)];
+    const first = 10_000 * Number(process.env.PROPERTY_SEED ?? 1) + at;
+    for (let run = 0; run < runsOf(10); run++) await commitRefunds(source.testing.ledger, { seed: first + 2 * run, steps: 30 });
+    const [expected, content] = [await books(source), await source.out(`accounts export -o ${format}`)];
+    for (const kind of [0, 1, 2]) assert.ok(expected.some(({ links }) => links[kind]?.length));
+    for (const counted of ['committed', 'duplicates'] as const) {
+      const result = await runImporter(copy.testing.ledger, '--postings --open-accounts', content);
+      assert.deepEqual([result[counted], result.declined], [expected.length, []], result.notes);
+      assert.doesNotMatch(result.notes, /plain transfer/);
+    }
+    assert.deepEqual(await books(copy), expected);
+  });
+
+test('equal legs are told apart although a leg of zero precedes them, and the original is in an earlier file', async (context) => {
+  const { source, rows, load, left } = await setUp(context);
+  await load(await rows('pay'));
+  await load(await source.out('accounts export --tag month=2'));
+  assert.deepEqual(await left(), [70n, 100n, 4n]);
+});
+
+test('combined operations keep their links and description, also with other keys', async (context) => {
+  const { source, copy, load, left } = await setUp(context);
+  const described = { type: 'shop.step', data: 'note' };
+  const begin = (key: string) => source.testing.ledger.begin({ key, ...described });
+  await begin('again').reverse({ of: 'part', reinstate: true }).transfer(FEE).reverse({ of: 'pay' }).commit();
+  const { offset } = await source.accounts.transfer({ key: 'second', legs: [LEG, FEE] });
+  await begin('halves')
+    .reverse({ of: 'second', amounts: [0n, 5n] })
+    .reverse({ of: 'second', amounts: [100n, 0n] })
+    .commit();
+  await source.accounts.reverse({ key: 'failed', of: 'halves', reinstate: true });
+  await source.accounts.reverse({ key: 'whole', of: 'second' });
+  const content = await source.out('accounts export');
+  await copy.out('import --postings --column description=description', await copy.file(content));
+  assert.deepEqual(await books(copy), await books(source));
+  assert.equal(String(Buffer.from((await copy.accounts.transaction('again'))?.data ?? [])), 'note');
+  await load(content, ' --column id=offset --key-prefix x:');
+  assert.deepEqual(await left(`x:${offset}`), [0n, 0n]);
+});
+
+test('a refund without its original is a plain transfer with a warning, and a complete export does not repeat it', async (context) => {
+  const { source, copy, rows, load, left } = await setUp(context);
+  await source.accounts.transfer({ key: 'second', ...LEG });
+  await source.testing.ledger
+    .begin({ key: 'both', type: 'shop.step' })
+    .reverse({ of: 'pay' })
+    .reverse({ of: 'second', amount: 1n })
+    .commit();
+  await source.accounts.reverse({ key: 'undo', of: 'part', reinstate: true });
+  const { totals, notes } = await load(await rows('part', 'second', 'both', 'undo'));
+  assert.deepEqual(
+    [totals, notes.match(/can be reversed again/g)?.length, await left('second'), await left('part')],
+    [[4, 0], 2, [99n], [0n, 0n]],
+  );
+  assert.deepEqual((await load(await source.out('accounts export'))).totals, [1, 4]);
+  assert.equal(await copy.balance('shop'), await source.balance('shop'));
+});
+
+test('a refund that needs a missing reinstatement keeps its id, and does not return the rest instead', async (context) => {
+  const { source, copy, rows, load, left } = await setUp(context);
+  await source.accounts.reverse({ key: 'undo', of: 'part', reinstate: true });
+  await source.accounts.reverse({ key: 'whole', of: 'pay' });
+  assert.deepEqual((await load(await rows('pay', 'part', 'whole'))).totals, [2, 0, 'EXCEEDS_ORIGINAL']);
+  assert.deepEqual((await load(await rows('whole'), ' --column refundedLeg=')).totals, [0, 0, 'EXCEEDS_ORIGINAL']);
+  assert.deepEqual(await left(), [70n, 100n, 4n]);
+  await load(await rows('undo', 'whole'));
+  assert.deepEqual(await books(copy), await books(source));
+});
+
+test('a refund of a skipped or different payment is not sent, and a taken id is a conflict', async (context) => {
+  const { copy, rows, load } = await setUp(context);
+  const skipped = (await rows('pay', 'part')).replace(/"date":"[^"]*"/, '"date":"never"');
+  assert.deepEqual((await load(skipped, ' --skip-bad')).totals, [0, 0, 'UNKNOWN_TRANSFER']);
+  await copy.accounts.transfer({ key: 'pay', ...LEG });
+  assert.deepEqual((await load(await rows('part'))).totals, [0, 0, 'UNKNOWN_TRANSFER']);
+  await copy.accounts.transfer({ key: 'part', ...LEG });
+  await assert.rejects(load(await rows('part')), { code: 'KEY_REUSED' });
+});
+
+test('damaged links are bad lines, and the columns of a file that is no export are not links', async (context) => {
+  const { rows, load, left } = await setUp(context);
+  const content = await rows('pay', 'part');
+  for (const [from, to] of [
+    ['"leg":0', '"leg":-1'],
+    ['"refundedLeg"', '"other"'],
+    ['"partlyReverses"', '"other"'],
+  ] as const)
+    await assert.rejects(load(content.replaceAll(from, to)), { code: 'BAD_LINE', message: /refundedLeg/ });
+  assert.match((await load(content, ' --column refundedLeg=')).notes, /can be reversed again/);
+  assert.deepEqual((await load('id,date,account,units,reinstates\nx,2020-01-01,bank,-1,pay\nx,2020-01-01,shop,1,pay\n')).totals, [1, 0]);
+  assert.deepEqual(await left(), [100n, 100n, 5n]);
+});
+
+test('statements and journals show the links', async (context) => {
+  const { source } = await setUp(context);
+  await source.accounts.reverse({ key: 'undo', of: 'part', reinstate: true });
+  const lines: string[][] = parse(await source.out('accounts statement fees -o csv'), { bom: true });
+  assert.deepEqual(
+    lines.map((cells) => cells.slice(11).join()),
+    ['reverses,partlyReverses,reinstates', ',,', ',pay,', ',,part'],
+  );
+  assert.match(await source.out('accounts export -o hledger'), /; partlyReverses:pay\n.*; reinstates:part\n/s);
+});
+
+test('a release without refunds refuses them, and its imports can be rerun', { skip: needs('the release history') }, async (context) => {
+  const { source, copy, rows, load } = await setUp(context);
+  const { main } = await releasedVersion('e106efe');
+  const env = { LEDGERLINE_URL: copy.testing.url, LEDGERLINE_TIMEOUT: '60s', XDG_CONFIG_HOME: await temporaryDirectory(context) };
+  const loadReleased = async (content: string) =>
+    promisify(execFile)(process.execPath, [main, 'import', '--postings', '--force', await copy.file(content, 'export')], { env });
+  for (const format of ['csv', 'ndjson'])
+    await assert.rejects(loadReleased(await source.out(`accounts export -o ${format}`)), /BAD_LINE: .*import:needs-0\.6\.0/);
+  assert.deepEqual(await books(copy), []);
+
+  for (const key of ['p', 'q']) await source.accounts.transfer({ key, ...LEG });
+  await source.accounts.reverse({ key: 'whole', of: 'p' });
+  await source.testing.ledger.begin({ key: 'mixed', type: 'shop.step' }).reverse({ of: 'q' }).transfer(FEE).commit();
+  const content = await rows('pay', 'p', 'q', 'whole', 'mixed');
+  await loadReleased(content);
+  for (const text of [content, content.replace(/,"partlyReverses".*/g, '}')]) assert.deepEqual((await load(text)).totals, [0, 5]);
+});
