@@ -58,7 +58,7 @@ export async function checkFormat5History(ledger: Ledgerline, url: string): Prom
   );
   await assert.rejects(accounts.reverse(TOO_MUCH), { reason: 'EXCEEDS_ORIGINAL', duplicate: true });
   const split = await accounts.transfer(SPLIT);
-  assert.deepEqual([split.duplicate, split.legs.map(({ amount }) => amount)], [true, [40n, 60n]]);
+  assert.deepEqual([split.duplicate, split.legs?.map(({ amount }) => amount)], [true, [40n, 60n]]);
   for (const of of ['refund:both', 'refund:disputed'])
     await assert.rejects(accounts.reverse({ key: `${of}:again`, of, reinstate: true }), { reason: 'ALREADY_REVERSED' });
 
@@ -82,7 +82,7 @@ export async function checkRefundsInParts(accounts: Accounts, of: string, amount
   assert.deepEqual(await reversible(), [paid - 2n, ...fees]);
   await assert.rejects(accounts.reverse({ key: `${of}:excess`, of, amount: paid - 1n }), { reason: 'EXCEEDS_ORIGINAL' });
   const rest = await accounts.reverse({ key: `${of}:rest`, of });
-  assert.deepEqual(rest.legs.map(({ amount }) => amount).reverse(), [paid - 2n, ...fees]);
+  assert.deepEqual(rest.legs?.map(({ amount }) => amount).reverse(), [paid - 2n, ...fees]);
   for (const refund of [`${of}:part`, `${of}:rest`]) await accounts.reverse({ key: `${refund}:undone`, of: refund, reinstate: true });
   assert.deepEqual(await reversible(), amounts);
 }

@@ -92,7 +92,7 @@ test('a cluster of 0.5.0 refuses the new fields and can be rolled back, until it
   });
 
   await context.test('a reversal by the client of 0.5.0 returns only what is left, and cannot undo a refund', async () => {
-    assert.equal((await old.accounts().reverse({ key: 'rest', of: 'pay' })).legs[0]?.amount, 70n);
+    assert.equal((await old.accounts().reverse({ key: 'rest', of: 'pay' })).legs?.[0]?.amount, 70n);
     await assert.rejects(old.accounts().reverse({ key: 'undo', of: 'amount' }), { reason: 'UNKNOWN_TRANSFER' });
     await assert.rejects(old.accounts().reverse({ key: 'amount', of: 'pay' }), { code: 'KEY_REUSED' });
   });
@@ -140,7 +140,7 @@ test('every copy of a partly refunded payment keeps its remainder, and 0.5.0 ser
     assert.equal(code, 0, text);
   }
   await cluster.stop();
-  const restOf = async (client: Ledgerline) => (await client.accounts().reverse({ key: 'rest', of: 'pay' })).legs[0]?.amount;
+  const restOf = async (client: Ledgerline) => (await client.accounts().reverse({ key: 'rest', of: 'pay' })).legs?.[0]?.amount;
 
   await context.test('0.5.0 refuses the data directory, the backup and the archive by their version', async () => {
     const data = cluster.dataDirectory('n1');
