@@ -7,6 +7,8 @@ import { z } from 'zod';
 import { connect } from './payment-service/connect.ts';
 import { adjust, authorise, cancel, chargeBack, clear, close } from './recipes/card-authorisation.ts';
 
+/** The `keyPrefix` of a scoped service, whose grant also needs `manage` on `suspense`. */
+const prefix = process.env.KEY_PREFIX ?? '';
 const ledger = await connect();
 const accounts = ledger.accounts();
 await accounts.open(['network:other', 'suspense'].map((id) => ({ id, asset: 'EUR/2' })));
@@ -18,12 +20,12 @@ const debit = z.strictObject({ id, user: id, amount });
 const at = z.iso.datetime().transform((text) => new Date(text));
 
 const routes = new Map<string | undefined, (body: unknown) => Promise<unknown>>([
-  ['/authorise', (body) => authorise(accounts, debit.extend({ at, dailyLimit: amount, allowsPartial: z.boolean() }).parse(body))],
-  ['/adjust', (body) => adjust(accounts, z.strictObject({ id, hold: id, by: signed.transform(BigInt) }).parse(body))],
-  ['/cancel', (body) => cancel(ledger, z.strictObject({ hold: id }).parse(body).hold)],
-  ['/clear', (body) => clear(accounts, debit.extend({ hold: id, isLast: z.boolean() }).parse(body))],
-  ['/chargeBack', (body) => chargeBack(accounts, debit.parse(body))],
-  ['/close', (body) => close(ledger, z.strictObject({ id, user: id }).parse(body))],
+  ['/authorise', (body) => authorise(accounts, debit.extend({ at, dailyLimit: amount, allowsPartial: z.boolean() }).parse(body), prefix)],
+  ['/adjust', (body) => adjust(accounts, z.strictObject({ id, hold: id, by: signed.transform(BigInt) }).parse(body), prefix)],
+  ['/cancel', (body) => cancel(ledger, z.strictObject({ hold: id }).parse(body).hold, prefix)],
+  ['/clear', (body) => clear(accounts, debit.extend({ hold: id, isLast: z.boolean() }).parse(body), prefix)],
+  ['/chargeBack', (body) => chargeBack(accounts, debit.parse(body), prefix)],
+  ['/close', (body) => close(ledger, z.strictObject({ id, user: id }).parse(body), prefix)],
 ]);
 
 createServer(async (request, response) => {

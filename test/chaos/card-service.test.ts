@@ -45,7 +45,7 @@ test('the check fails if the card recipe makes a new key on each retry', async (
   writeFileSync(join(examples, 'package.json'), '{"type":"module"}\n');
   const recipe = join(examples, 'recipes/card-authorisation.js');
   // The key of an authorisation stays, because `cancel` resolves it: without it, the check would fail without a retry.
-  writeFileSync(recipe, readFileSync(recipe, 'utf8').replace(/key: `(?!authorise)[^`]*`/g, 'key: crypto.randomUUID()'));
+  writeFileSync(recipe, readFileSync(recipe, 'utf8').replace(/key: `(?!\$\{prefix\}authorise)[^`]*`/g, 'key: crypto.randomUUID()'));
   const { verdict, failed, detail } = await run(examples, ['kill-service'], await temporaryDirectory(context));
   assert.deepEqual([verdict, failed], ['FAIL', ['service-outcomes', 'invariant']]);
   assert.match(detail, /in the ledger, but -?\d+ in the network's record/);

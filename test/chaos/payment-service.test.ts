@@ -20,7 +20,7 @@ const ROUTES = ['deposits', 'transfers', 'payments', 'holds', 'captures', 'relea
 /** The clients continue until every route has accepted a request, and both kinds of limit have declined one. */
 function missingOutcomes({ records }: Clients): string[] {
   const seen = new Set(records.map(({ route, answer }) => (answer.status === 200 ? route : answer.body)));
-  return [...ROUTES, 'INSUFFICIENT_FUNDS', 'LIMIT_EXCEEDED'].filter((outcome) => !seen.has(outcome));
+  return [...ROUTES, 'INSUFFICIENT_FUNDS', 'EXCEEDS_ORIGINAL'].filter((outcome) => !seen.has(outcome));
 }
 
 /** Starts PostgreSQL and a webhook receiver that fails one request in fifty. */
@@ -81,8 +81,8 @@ describe('the payment service under faults', { concurrency: true }, () => {
         }
         await context.test('every movement has one webhook', { skip: needs('PostgreSQL') }, async () => {
           assert.ok(webhooks !== undefined && clients !== undefined);
-          const expected = booksOf(clients)
-            .movements.filter(({ from, to }) => from !== 'bank' && from !== 'fees' && to !== 'fees')
+          const expected = (await booksOf(clients, ledger)).movements
+            .filter(({ from, to }) => from !== 'bank' && from !== 'fees' && to !== 'fees')
             .map(({ route, from, to, cents }) => JSON.stringify({ type: `${route.slice(0, -1)}.v1`, from, to, cents: `${cents}` }));
           await until('every webhook is delivered', () => webhooks.keyCount() >= expected.length, 120_000);
           assert.deepEqual(webhooks.received(), expected.sort());
@@ -209,9 +209,18 @@ describe('the routes of the payment service', () => {
     const answers = await Promise.all(
       Array.from({ length: 20 }, (_, at) => post('refunds', `part ${at}`, { payment: 'sale', cents: 100 })),
     );
-    assert.deepEqual(answers.sort(), [...Array(5).fill('200 refunded'), ...Array(15).fill('409 LIMIT_EXCEEDED')]);
-    assert.equal(await post('refunds', 'all', { payment: 'sale' }), '409 LIMIT_EXCEEDED');
+    assert.deepEqual(answers.sort(), [...Array(5).fill('200 refunded'), ...Array(15).fill('409 ALREADY_REVERSED')]);
+    assert.equal(await post('refunds', 'all', { payment: 'sale' }), '409 ALREADY_REVERSED');
     assert.deepEqual(await balanceOf('heidi'), { balance: '1000', available: '1000' });
+  });
+
+  test('pay from a gift card first, and refund both accounts with a share of the fee', async () => {
+    await fund('gift', 'lena', 'mike');
+    assert.equal(await post('payments', 'split', { from: 'lena', giftCard: 'gift', to: 'mike', cents: 1500 }), '200 paid');
+    assert.equal(await post('refunds', 'a fifth', { payment: 'split', cents: 300 }), '200 refunded');
+    assert.equal(await post('refunds', 'of a deposit', { payment: 'fund mike' }), '409 UNKNOWN_PAYMENT');
+    const expected = ['200', '600', '2164'].map((balance) => ({ balance, available: balance }));
+    assert.deepEqual(await Promise.all(['gift', 'lena', 'mike'].map(balanceOf)), expected);
   });
 
   test('return the fee with a full refund, and free the funds of an expired hold', async () => {

@@ -59,6 +59,7 @@ const SLOW = [
   'unit/client-sdk/read/slow-download.test.ts',
   'unit/client-sdk/read/snapshots.test.ts',
   'unit/client-sdk/read/status.test.ts',
+  'unit/client-sdk/recipes-memory.test.ts',
   'unit/client-sdk/recipes-restricted.test.ts',
   'unit/client-sdk/recipes-scoped.test.ts',
   'unit/client-sdk/submit/bulk-attempt.test.ts',

@@ -1,4 +1,4 @@
-// Parses the requests in the `http` blocks of a page, each with the response that the page shows for it.
+// Parses the requests in an `.http` file, each with the response that the file shows for it.
 import assert from 'node:assert/strict';
 
 export interface HttpExample {
@@ -14,9 +14,8 @@ export interface HttpExample {
 const EXAMPLE = /^(\w+) (\S+)(?:\nIdempotency-Key: (.+))?(?:\n\n([[{][^#]*?))?(?:\n# (\d{3})(?: (.+))?)?$/;
 
 /** Throws unless every line is a `###` comment or belongs to a request, so that no request is skipped. */
-export function httpExamplesOf(page: string): HttpExample[] {
-  const blocks = [...page.matchAll(/^```http\n(.*?)^```$/gms)].map(([, block]) => block);
-  const text = blocks.join('').replace(/^### .*\n/gm, '');
+export function httpExamplesOf(file: string): HttpExample[] {
+  const text = file.replace(/^### .*\n/gm, '').trim();
   return text.split(/^(?=[A-Z]+ \/)/m).map((example) => {
     const [, method = '', path = '', key, body, status = '200', fields = '{}'] =
       EXAMPLE.exec(example.trim()) ?? assert.fail(`not an HTTP request: "${example}"`);
@@ -24,7 +23,7 @@ export function httpExamplesOf(page: string): HttpExample[] {
   });
 }
 
-/** Reduces a response to the fields that a page shows. Lists keep all their elements. */
+/** Reduces a response to the fields that a file shows. Lists keep all their elements. */
 export function shownPart(actual: unknown, shown: unknown): unknown {
   if (typeof actual !== 'object' || actual === null || typeof shown !== 'object' || shown === null) return actual;
   if (Array.isArray(actual)) return actual.map((element, at) => shownPart(element, Reflect.get(shown, at)));

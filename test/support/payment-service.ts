@@ -161,8 +161,13 @@ export interface Movement {
   readonly cents: number;
 }
 
-/** The money that must have moved, and the holds that must be open, derived only from the clients' records. */
-export function booksOf({ records }: Clients): { movements: Movement[]; openHolds: Request['body'][] } {
+/**
+ * The money that must have moved, and the holds that must be open, derived from the clients' records. The ledger gives
+ * only the order of the refunds, on which the rounding of their fee shares depends.
+ */
+export async function booksOf({ records }: Clients, ledger: Ledgerline): Promise<{ movements: Movement[]; openHolds: Request['body'][] }> {
+  const offsets = new Map<unknown, number>();
+  for await (const { key, offset } of ledger.accounts().transactions()) offsets.set(key, offset);
   const accepted = new Map(records.filter(({ route, answer }) => route !== 'retry' && answer.status === 200).map((one) => [one.key, one]));
   /** Fills in what a capture takes from its hold, and a refund from its payment. */
   const termsOf = (key = ''): { from: string; to: string; cents: number } => {
@@ -174,20 +179,23 @@ export function booksOf({ records }: Clients): { movements: Movement[]; openHold
   const movements: Movement[] = [];
   const ended = new Set<string | undefined>();
   const refunded = new Map<string | undefined, number>();
-  for (const { key, route, body } of accepted.values()) {
+  for (const { key, route, body } of [...accepted.values()].sort((a, b) => (offsets.get(a.key) ?? 0) - (offsets.get(b.key) ?? 0))) {
     if (body.hold !== undefined) {
       assert.ok(!ended.has(body.hold), `${body.hold} was ended twice`);
       ended.add(body.hold);
     }
     if (route === 'holds' || route === 'releases') continue;
     const { from, to, cents } = termsOf(key);
-    const fee = Math.floor((cents * 3) / 100);
+    const paid = termsOf(body.payment ?? key).cents;
+    const fee = Math.floor((paid * 3) / 100);
     if (route === 'refunds') {
-      const paid = termsOf(body.payment).cents;
-      refunded.set(body.payment, (refunded.get(body.payment) ?? 0) + cents);
-      assert.ok((refunded.get(body.payment) ?? 0) <= paid, `${body.payment} was refunded by more than was paid`);
-      if (cents === paid) movements.push({ key, route, from: 'fees', to, cents: fee });
-      movements.push({ key, route, from: to, to: from, cents });
+      const before = refunded.get(body.payment) ?? 0;
+      const after = body.cents === undefined ? paid : before + cents;
+      refunded.set(body.payment, after);
+      assert.ok(before < after && after <= paid, `${body.payment} was refunded by more than was paid`);
+      const share = Math.floor((fee * after) / paid) - Math.floor((fee * before) / paid);
+      if (share > 0 || after - before === paid) movements.push({ key, route, from: 'fees', to, cents: share });
+      movements.push({ key, route, from: to, to: from, cents: after - before });
     } else movements.push({ key, route, from, to, cents });
     if (route === 'payments' || route === 'captures') movements.push({ key, route, from: to, to: 'fees', cents: fee });
   }
@@ -197,7 +205,7 @@ export function booksOf({ records }: Clients): { movements: Movement[]; openHold
 
 /** Throws unless the ledger holds each accepted request exactly once, and nothing else. */
 export async function audit(clients: Clients, ledger: Ledgerline): Promise<void> {
-  const { movements, openHolds } = booksOf(clients);
+  const { movements, openHolds } = await booksOf(clients, ledger);
   const get = async (path: string): Promise<unknown> => (await clients.answerOf((service) => service.fetch(path))).body;
   const sum = (list: readonly { readonly cents?: number }[]): number => list.reduce((total, { cents = 0 }) => total + cents, 0);
   const linesOf = (name: string) => [
@@ -237,7 +245,6 @@ export async function audit(clients: Clients, ledger: Ledgerline): Promise<void>
   const { assets } = await accounts.totals();
   const moved = BigInt(sum(movements));
   assert.deepEqual(assets['EUR/2'], { debits: moved, credits: moved, balance: 0n });
-  assert.equal(assets['REFUNDED-EUR/2']?.balance, 0n);
 
   const first = new Map<string, Answer>();
   for (const { key, answer } of clients.records) {

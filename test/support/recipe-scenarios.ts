@@ -1,4 +1,4 @@
-// For each page of docs/recipes, the calls of its TypeScript code that correspond to the HTTP requests that it shows.
+// For each page of docs/recipes, the calls of its TypeScript code that correspond to its file of HTTP requests.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,12 +8,15 @@ import * as remittances from '../../client-sdk/examples/recipes/between-partitio
 import * as cards from '../../client-sdk/examples/recipes/card-authorisation.ts';
 import * as credit from '../../client-sdk/examples/recipes/credit-line.ts';
 import { exchange } from '../../client-sdk/examples/recipes/currency-exchange.ts';
+import * as delayed from '../../client-sdk/examples/recipes/delayed-funds.ts';
+import { openDispute, winDispute } from '../../client-sdk/examples/recipes/disputes.ts';
 import * as erasure from '../../client-sdk/examples/recipes/erasure.ts';
 import { checkout } from '../../client-sdk/examples/recipes/marketplace-checkout.ts';
 import { closeMonth, postLine } from '../../client-sdk/examples/recipes/month-end-close.ts';
 import * as refunds from '../../client-sdk/examples/recipes/partial-refund.ts';
 import * as migration from '../../client-sdk/examples/recipes/postgres-migration.ts';
 import { expectedAtBank, owedToCustomers, reconcile } from '../../client-sdk/examples/recipes/reconciliation.ts';
+import { purchase, refundPurchase } from '../../client-sdk/examples/recipes/several-wallets.ts';
 import * as wallets from '../../client-sdk/examples/recipes/wallet-top-up.ts';
 import type { CleanupScope } from './processes.ts';
 
@@ -27,7 +30,7 @@ type Json = ReturnType<typeof JSON.parse>;
 export interface Scenario {
   /** Creates what the page assumes. Pages show offsets, so they depend on the number of its transactions. */
   readonly setUp: (accounts: Accounts) => Promise<unknown>;
-  readonly run: (ledger: Ledgerline, scope: CleanupScope) => Promise<unknown>;
+  readonly run: (ledger: Ledgerline, scope: CleanupScope, prefix?: string) => Promise<unknown>;
   /** Derives the result of `run` from the HTTP responses. Without it, only the writes are compared. */
   readonly resultOf?: (responses: readonly Json[]) => unknown;
 }
@@ -60,6 +63,24 @@ export async function contentsOf(ledger: Ledgerline, partitions: readonly number
   return contents;
 }
 
+export const PREFIX = 'shop:';
+
+/** The rights that docs/recipes/README.md lists for each page, in clauses such as "debit, credit `a` `b`; read `a`". */
+export function documentedRights(): Map<string, Record<string, string[]>> {
+  const [, section = ''] = readFileSync('docs/recipes/README.md', 'utf8').split('## Scoped services');
+  const text = section.replaceAll('PAYER', 'alice').replaceAll('PAYEE', 'shop').replaceAll('{prefix}', PREFIX);
+  const pages = new Map<string, Record<string, string[]>>();
+  for (const [, page = '', clauses = ''] of text.matchAll(/^- \[.*?\]\((\S+)\): (.*?)\.$/gms)) {
+    const rights: Record<string, string[]> = {};
+    for (const clause of clauses.split(';')) {
+      const [names = '', ...patterns] = clause.split('`').filter((part) => part.trim() !== '');
+      for (const name of names.trim().split(/,\s+/)) rights[name] = [...(rights[name] ?? []), ...patterns];
+    }
+    pages.set(page, rights);
+  }
+  return pages;
+}
+
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   // This page names the partitions 1 and 2, so it comes first.
   'between-partitions.md': {
@@ -78,52 +99,88 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   'wallet-top-up.md': {
     setUp: wallets.setUp,
-    run: async (ledger) => {
+    run: async (ledger, _scope, prefix) => {
       await wallets.openWallet(ledger.accounts(), 'alice');
-      await wallets.topUp(ledger.accounts(), { id: 'ch_3', user: 'alice', amount: 180_00n });
+      await wallets.topUp(ledger.accounts(), { id: 'ch_3', user: 'alice', amount: 180_00n }, prefix);
     },
   },
   'card-authorisation.md': {
     setUp: funded({ 'wallets:alice': 100_00n, 'network:other': 0n }),
-    run: async (ledger) => {
+    run: async (ledger, _scope, prefix) => {
       const [accounts, user, at] = [ledger.accounts(), 'alice', new Date('2026-02-02T09:00Z')];
-      const approved = await cards.authorise(accounts, { id: 'a1', user, amount: 90_00n, at, dailyLimit: 80_00n, allowsPartial: true });
-      await cards.adjust(accounts, { id: 'i1', hold: 'a1', by: -30_00n });
-      await cards.cancel(ledger, 'a1');
-      await cards.clear(accounts, { id: 'c1', user, hold: 'a1', amount: 55_00n, isLast: true });
-      await cards.chargeBack(accounts, { id: 'b1', user, amount: 45_00n });
-      await cards.close(ledger, { id: 'x1', user });
+      const approved = await cards.authorise(
+        accounts,
+        { id: 'a1', user, amount: 90_00n, at, dailyLimit: 80_00n, allowsPartial: true },
+        prefix,
+      );
+      await cards.adjust(accounts, { id: 'i1', hold: 'a1', by: -30_00n }, prefix);
+      await cards.cancel(ledger, 'a1', prefix);
+      await cards.clear(accounts, { id: 'c1', user, hold: 'a1', amount: 55_00n, isLast: true }, prefix);
+      await cards.chargeBack(accounts, { id: 'b1', user, amount: 45_00n }, prefix);
+      await cards.close(ledger, { id: 'x1', user }, prefix);
+      const later = { id: 'a2', user, amount: 1_00n, at: new Date('2026-02-10'), dailyLimit: 90_00n, allowsPartial: false };
+      await cards.authorise(accounts, later, prefix);
       return approved;
     },
-    resultOf: ([, authorised]) => BigInt(authorised.holds[0].amount),
+    resultOf: ([, , , , authorised]) => BigInt(authorised.holds[0].amount),
   },
   'marketplace-checkout.md': {
     setUp: funded({ 'wallets:alice': 100_00n, 'sellers:ann': 0n, tax: 0n, fees: 0n }),
-    run: (ledger) => checkout(ledger, 't1', { id: 'o1', buyer: 'alice', items: [{ seller: 'ann', price: 20_00n }] }),
+    run: async (ledger, _scope, prefix) => {
+      const order = { id: 'o1', buyer: 'alice', items: [{ seller: 'ann', price: 20_00n }] };
+      return [await checkout(ledger, 't1', order, prefix), await checkout(ledger, 't2', order, prefix)];
+    },
   },
   'partial-refund.md': {
     setUp: funded({ alice: 10_00n, shop: 0n, fees: 0n }),
-    run: async (ledger) => {
-      await refunds.pay(ledger, { id: 'p1', from: 'alice', to: 'shop', amount: 10_00n });
-      await refunds.refund(ledger, { id: 'r1', payment: 'p1', amount: 3_33n });
+    run: async (ledger, _scope, prefix) => {
+      await refunds.pay(ledger, { id: 'p1', from: 'alice', to: 'shop', amount: 10_00n }, prefix);
+      await refunds.refund(ledger, { id: 'r1', payment: 'p1', amount: 3_33n }, prefix);
+      await refunds.refund(ledger, { id: 'r2', payment: 'p1', amount: 7_00n }, prefix);
+      await refunds.refund(ledger, { id: 'r3', payment: 'p1' }, prefix);
+    },
+  },
+  'disputes.md': {
+    setUp: funded({ alice: 10_00n, shop: 0n, fees: 0n }),
+    run: async (ledger, _scope, prefix) => {
+      const dispute = { id: 'd1', payment: 'p1', merchant: 'shop', amount: 10_00n, fee: 15_00n };
+      await refunds.pay(ledger, { id: 'p1', from: 'alice', to: 'shop', amount: 10_00n }, prefix);
+      await openDispute(ledger, dispute, prefix);
+      await winDispute(ledger, dispute, prefix);
+    },
+  },
+  'several-wallets.md': {
+    setUp: funded({ 'wallets:ann:promo': 10_00n, 'wallets:ann:gift': 4_00n, 'wallets:ann:cash': 20_00n, shop: 0n }),
+    run: async (ledger, _scope, prefix) => {
+      await purchase(ledger.accounts(), { id: 'p1', user: 'ann', amount: 12_00n }, prefix);
+      await refundPurchase(ledger.accounts(), { id: 'r1', purchase: 'p1', amount: 3_00n }, prefix);
+    },
+  },
+  'delayed-funds.md': {
+    setUp: funded({ 'wallets:alice': 100_00n, 'sellers:ann': 5_00n, payouts: 0n }),
+    run: async (ledger, _scope, prefix) => {
+      const sale = { id: 's1', buyer: 'alice', seller: 'ann', amount: 20_00n, availableAt: new Date('2026-02-04T12:00Z') };
+      await delayed.sell(ledger, sale, prefix);
+      await delayed.payOut(ledger.accounts(), { id: 'o1', seller: 'ann' }, prefix);
+      await delayed.refundSale(ledger, { id: 'r1', sale: 's1' }, prefix);
     },
   },
   'currency-exchange.md': {
     setUp: funded({ 'wallets:alice:EUR': 50_00n, 'wallets:alice:JPY': 0n, 'liquidity:EUR': 0n, 'liquidity:JPY': 3_000n }),
-    run: (ledger) => {
+    run: (ledger, _scope, prefix) => {
       const amounts = { sell: { currency: 'EUR', amount: 12_34n }, buy: { currency: 'JPY', amount: 1_991n } };
-      return exchange(ledger.accounts(), { id: 'q1', user: 'alice', ...amounts, expiresAt: new Date(RUN_AT + 30_000) });
+      return exchange(ledger.accounts(), { id: 'q1', user: 'alice', ...amounts, expiresAt: new Date(RUN_AT + 30_000) }, prefix);
     },
   },
   'credit-line.md': {
     setUp: funded({ 'wallets:alice': 500_00n, 'loans:alice': -400_00n }, { 'loans:alice': { max: 0n } }),
-    run: async (ledger) => {
+    run: async (ledger, _scope, prefix) => {
       const [accounts, user] = [ledger.accounts(), 'alice'];
       await credit.openCreditLine(accounts, user);
-      await credit.setLimit(accounts, { id: 'l1', user, amount: 500_00n });
-      await credit.draw(accounts, { id: 'd1', user, amount: 50_00n });
-      await credit.chargeInterest(accounts, user, FEBRUARY);
-      await credit.repay(accounts, { id: 'r1', user, amount: 104_00n });
+      await credit.setLimit(accounts, { id: 'l1', user, amount: 500_00n }, prefix);
+      await credit.draw(accounts, { id: 'd1', user, amount: 50_00n }, prefix);
+      await credit.chargeInterest(accounts, user, FEBRUARY, prefix);
+      await credit.repay(accounts, { id: 'r1', user, amount: 104_00n }, prefix);
     },
   },
   'reconciliation.md': {
@@ -154,11 +211,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   'erasure.md': {
     setUp: funded({ 'wallets:u7': 100_00n, shop: 0n }),
-    run: async (ledger) => {
+    run: async (ledger, _scope, prefix) => {
       const payment = { id: 'p1', person: 'u7', amount: 30_00n, details: '1 Sample Street' };
       const keys = (secret: Uint8Array | 'erased') => ({ get: async () => secret, insert: assert.fail, erase: assert.fail });
-      await erasure.pay(ledger, keys(new Uint8Array(32)), payment);
-      return (await erasure.pay(ledger, keys('erased'), payment)) === 'paid';
+      await erasure.pay(ledger, keys(new Uint8Array(32)), payment, prefix);
+      return (await erasure.pay(ledger, keys('erased'), payment, prefix)) === 'paid';
     },
     resultOf: ([, resolved]) => resolved.kind === 'committed',
   },

@@ -1,11 +1,11 @@
 // The business logic of the payment service. The cluster keeps the balances and enforces every limit. Each write takes
 // the caller's idempotency key, which is also the id of the payment or hold that it creates.
-import type { Decision, Ledgerline } from '@ledgerline/client';
+import { type Decision, type Ledgerline, LedgerlineError } from '@ledgerline/client';
 
 const ASSET = 'EUR/2';
-/** The asset of the accounts that count refunds. It is not money. */
-const REFUNDS = 'REFUNDED-EUR/2';
 const FEE_PERCENT = 3n;
+/** The results that reject a request. */
+export const REFUSALS = ['UNKNOWN_HOLD', 'UNKNOWN_PAYMENT', 'LEGACY_PAYMENT', 'TOO_OLD'];
 
 interface Payment {
   readonly from: string;
@@ -24,7 +24,6 @@ export async function openPayments(ledger: Ledgerline) {
   await accounts.open([
     { id: 'bank', asset: ASSET, min: null },
     { id: 'fees', asset: ASSET },
-    { id: 'refunds', asset: REFUNDS, min: null },
   ]);
 
   return {
@@ -42,27 +41,32 @@ export async function openPayments(ledger: Ledgerline) {
       return 'paid';
     },
 
-    pay: (key: string, request: Payment) =>
+    /** The account `giftCard` pays as much as it can, and `from` pays the rest. */
+    pay: (key: string, request: Payment & { readonly giftCard?: string | undefined }) =>
       decide('payment.v1', key, request, async (decision) => {
-        decision.transfer({ from: accountOf(request.from), to: accountOf(request.to), amount: request.cents });
-        return completePayment(decision, key, request);
+        const { giftCard, cents: amount } = request;
+        const [from, to] = [accountOf(request.from), accountOf(request.to)];
+        if (giftCard === undefined) decision.transfer({ from, to, amount });
+        else decision.transfer({ sources: [{ account: accountOf(giftCard) }, { account: from }], to, amount });
+        decision.transfer({ from: to, to: 'fees', amount: feeOf(amount) });
+        return 'paid';
       }),
 
     hold: (key: string, request: Payment & { readonly expiresInMs?: number | undefined }) =>
       decide('hold.v1', key, request, async (decision) => {
         const { from, to, cents, expiresInMs = 7 * 24 * 3_600_000 } = request;
         decision.hold({ id: key, from: accountOf(from), to: accountOf(to), amount: cents, expiresInMs });
-        decision.put(`holds/${key}`, JSON.stringify({ from, to, cents: `${cents}` }));
         return 'held';
       }),
 
     /** Pays `cents`, by default the whole hold, and releases the rest. */
     capture: (key: string, request: { readonly hold: string; readonly cents?: bigint | undefined }) =>
       decide('capture.v1', key, request, async (decision) => {
-        const { from, to, cents: held } = JSON.parse((await decision.text(`holds/${request.hold}`)) ?? decision.refuse('UNKNOWN_HOLD'));
-        const cents = request.cents ?? BigInt(held);
-        decision.capture({ hold: request.hold, amount: cents });
-        return completePayment(decision, key, { from, to, cents });
+        const hold = await retained(decision, accounts.getHold(request.hold));
+        if (hold === undefined || nameOf(hold.to) === undefined) return decision.refuse('UNKNOWN_HOLD');
+        const amount = request.cents ?? hold.amount;
+        decision.capture({ hold: request.hold, amount }).transfer({ from: hold.to, to: 'fees', amount: feeOf(amount) });
+        return 'paid';
       }),
 
     async release(key: string, { hold }: { readonly hold: string }) {
@@ -70,16 +74,14 @@ export async function openPayments(ledger: Ledgerline) {
       return 'released';
     },
 
-    /** Returns `cents`, by default the whole payment. Only a full refund also returns the fee to the payee. */
+    /** Returns `cents`, by default all that is left. The payee gets that share of the fee back. */
     refund: (key: string, request: { readonly payment: string; readonly cents?: bigint | undefined }) =>
       decide('refund.v1', key, request, async (decision) => {
-        const paid = JSON.parse((await decision.text(`payments/${request.payment}`)) ?? decision.refuse('UNKNOWN_PAYMENT'));
-        const cents = request.cents ?? BigInt(paid.cents);
-        // This account counts the refunds of the payment. Its `max` declines any excess with LIMIT_EXCEEDED.
-        const refunded = `refunded:${request.payment}`;
-        decision.open({ id: refunded, asset: REFUNDS, max: paid.cents }).transfer({ from: 'refunds', to: refunded, amount: cents });
-        if (cents === BigInt(paid.cents)) decision.transfer({ from: 'fees', to: accountOf(paid.to), amount: paid.fee });
-        decision.transfer({ from: accountOf(paid.to), to: accountOf(paid.from), amount: cents });
+        const payment = await retained(decision, accounts.transaction(request.payment));
+        if (payment?.type !== 'payment.v1' && payment?.type !== 'capture.v1') decision.refuse('UNKNOWN_PAYMENT');
+        // This account exists only if a plain transfer has refunded the payment (docs/recipes/upgrading.md).
+        if ((await accounts.get(`refunded:${request.payment}`)) !== undefined) decision.refuse('LEGACY_PAYMENT');
+        decision.reverse({ of: request.payment, amount: request.cents });
         return 'refunded';
       }),
   };
@@ -90,10 +92,12 @@ export async function openPayments(ledger: Ledgerline) {
   }
 }
 
-/** Charges the fee to the payee, and stores the record that a refund needs, atomically with the payment. */
-function completePayment(decision: Decision, id: string, { from, to, cents }: Payment): string {
-  const fee = feeOf(cents);
-  decision.transfer({ from: accountOf(to), to: 'fees', amount: fee });
-  decision.put(`payments/${id}`, JSON.stringify({ from, to, cents: `${cents}`, fee: `${fee}` }));
-  return 'paid';
+/** Refuses a request whose hold or payment is compacted. A retry still gets its first result. */
+async function retained<Result>(decision: Decision, read: Promise<Result>): Promise<Result> {
+  try {
+    return await read;
+  } catch (error) {
+    if (LedgerlineError.is(error) && error.code === 'COMPACTED') decision.refuse('TOO_OLD');
+    throw error;
+  }
 }

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import { LedgerlineError } from '@ledgerline/client';
 import { z } from 'zod';
 import { connect } from './connect.ts';
-import { accountOf, nameOf, openPayments } from './payments.ts';
+import { accountOf, nameOf, openPayments, REFUSALS } from './payments.ts';
 import { postWebhooks } from './webhooks.ts';
 
 const { WEBHOOK_URL, PORT = '8080' } = process.env;
@@ -29,7 +29,7 @@ const page = z.strictObject({ after: z.string().optional(), since: z.coerce.date
 const writes = new Map<string, (key: string, body: unknown) => Promise<string>>([
   ['deposits', (key, body) => payments.deposit(key, z.strictObject({ to: name, cents }).parse(body))],
   ['transfers', (key, body) => payments.transfer(key, payment.parse(body))],
-  ['payments', (key, body) => payments.pay(key, payment.parse(body))],
+  ['payments', (key, body) => payments.pay(key, payment.safeExtend({ giftCard: name.optional() }).parse(body))],
   ['holds', (key, body) => payments.hold(key, hold.parse(body))],
   ['captures', (key, body) => payments.capture(key, z.strictObject({ hold: id, cents: cents.optional() }).parse(body))],
   ['releases', (key, body) => payments.release(key, z.strictObject({ hold: id }).parse(body))],
@@ -73,7 +73,7 @@ async function write(request: IncomingMessage): Promise<Reply> {
   for await (const chunk of request.setEncoding('utf8')) if (body.length <= BODY_CHARACTERS_MAX) body += chunk;
   if (body.length > BODY_CHARACTERS_MAX) return { status: 413, body: 'the request is too large' };
   const answer = await operation(key, JSON.parse(body));
-  return { status: answer === 'UNKNOWN_HOLD' || answer === 'UNKNOWN_PAYMENT' ? 409 : 200, body: answer };
+  return { status: REFUSALS.includes(answer) ? 409 : 200, body: answer };
 }
 
 /** A 4xx is final. After a 5xx the money may have moved, and only a retry with the same key is safe. */
@@ -84,10 +84,11 @@ function replyTo(request: IncomingMessage, error: unknown): Reply {
     if (error.code === 'DECLINED') return { status: 409, body: error.reason };
     // The hint warns if a lower strict level may have paid the key.
     if (error.code === 'INVALID') return { status: 400, body: `${error.message}; ${error.hint}` };
+    if (error.code === 'TOO_LARGE') return { status: 409, body: 'too many partial refunds: refund the rest at once' };
     if (error.code === 'KEY_REUSED') return { status: 422, body: 'this Idempotency-Key was used for a different request' };
     if (error.code === 'VOID') return { status: 410, body: 'this Idempotency-Key was cancelled, and nothing was paid' };
     if (error.code === 'COMPACTED' && request.method === 'GET') return { status: 410, body: 'no longer retained: pass a later `since`' };
-    if (error.code === 'COMPACTED') return { status: 410, body: 'this request was already processed; do not repeat it under a new key' };
+    if (error.code === 'COMPACTED') return { status: 410, body: 'this request may have been processed; do not repeat it under a new key' };
   }
   console.error(error);
   return { status: LedgerlineError.is(error) && error.retryable ? 503 : 500, body: 'retry with the same Idempotency-Key' };

@@ -15,10 +15,13 @@ export function postWebhooks(ledger: Ledgerline, url: string): void {
     types: ['transfer.v1', 'payment.v1', 'capture.v1', 'refund.v1'],
     attempts: 2_000, // about a day of retries
     handle: async ({ key, type, legs = [] }, { idempotencyKey, signal }) => {
-      const leg = legs.find(({ from, to }) => nameOf(from) !== undefined && nameOf(to) !== undefined);
+      const parts = legs
+        .map(({ from, to, amount }) => ({ from: nameOf(from), to: nameOf(to), cents: `${amount}` }))
+        .filter(({ from, to }) => from !== undefined && to !== undefined);
       // A grant hides the keys of other services, whose transactions are not this service's orders.
-      if (leg === undefined || key === undefined) return;
-      const body = JSON.stringify({ type, from: nameOf(leg.from), to: nameOf(leg.to), cents: `${leg.amount}` });
+      if (parts.length === 0 || key === undefined) return;
+      // A payment with a gift card, and its refunds, can have two parts.
+      const body = JSON.stringify({ type, ...(parts.length === 1 ? parts[0] : { parts }) });
       // The receiver also deduplicates by order, because `idempotencyKey` can change with the role or key prefix.
       const order = encodeURIComponent(`${key}`);
       const headers = { 'content-type': 'application/json', 'idempotency-key': idempotencyKey, 'order-id': order };

@@ -1,7 +1,11 @@
 // The code of docs/recipes/card-authorisation.md: one function for each message of a card network.
+import { hash } from 'node:crypto';
 import { type Accounts, type Ledgerline, LedgerlineError } from '@ledgerline/client';
 
-const WEEK_MS = 7 * 24 * 3_600_000;
+const DAY_MS = 24 * 3_600_000;
+const HOLD_DAYS = 7;
+/** The holds of a day have all expired when its account is used again. */
+const DAY_ACCOUNTS = HOLD_DAYS + 1;
 
 /** `id` identifies one message of the network, and `hold` is the `id` of an authorisation. */
 type Debit = { readonly id: string; readonly user: string; readonly amount: bigint };
@@ -9,14 +13,13 @@ type Authorisation = Debit & { readonly at: Date; readonly dailyLimit: bigint; r
 type Clearing = Debit & { readonly hold: string; readonly isLast: boolean };
 
 /** Returns the approved amount, or the reason for the decline. `at` is the time in the network's message. */
-export async function authorise(accounts: Accounts, request: Authorisation) {
-  const { id, user, amount, at, dailyLimit, allowsPartial } = request;
-  const day = `network:${user}:${at.toISOString().slice(0, 10)}`;
-  // If the account exists with another limit, this is declined, and the day keeps its first limit.
-  await resultOf(accounts.open({ id: day, asset: 'EUR/2', max: dailyLimit }));
-  const hold = { id, from: `wallets:${user}`, to: day, amount, expiresAt: new Date(at.getTime() + WEEK_MS) };
+export async function authorise(accounts: Accounts, request: Authorisation, prefix = '') {
+  const { id, user, amount, at, allowsPartial } = request;
+  const to = await dayAccount(accounts, request, prefix);
+  const expiresAt = new Date(at.getTime() + HOLD_DAYS * DAY_MS);
+  const hold = { id: prefix + id, from: `wallets:${user}`, to, amount, expiresAt };
   try {
-    const { holds } = await accounts.hold({ key: `authorise:${id}`, ...hold, upTo: allowsPartial });
+    const { holds } = await accounts.hold({ key: `${prefix}authorise:${id}`, ...hold, upTo: allowsPartial });
     if (holds?.[0] === undefined) throw new Error(`the authorisation ${id} is no longer retained`);
     return holds[0].amount;
   } catch (error) {
@@ -24,47 +27,81 @@ export async function authorise(accounts: Accounts, request: Authorisation) {
   }
 }
 
-/** An incremental authorisation, or with a negative `by` a partial reversal. */
-export function adjust(accounts: Accounts, { id, hold, by }: { id: string; hold: string; by: bigint }) {
-  return resultOf(accounts.adjust({ key: `adjust:${id}`, hold, by }));
+/** Returns the account whose `max` limits the day of `at`. The first authorisation of the day resets it. */
+async function dayAccount(accounts: Accounts, { user, at, dailyLimit }: Authorisation, prefix: string) {
+  const [date, day] = [at.toISOString().slice(0, 10), Math.floor(at.getTime() / DAY_MS)];
+  const id = `network:${user}:${day % DAY_ACCOUNTS}`;
+  const [legacy, existing] = await accounts.get([`network:${user}:${date}`, id]);
+  // A day that began under the legacy recipe keeps its account (docs/recipes/upgrading.md).
+  if (legacy !== undefined) return legacy.id;
+  if (existing === undefined) {
+    const ids = Array.from({ length: DAY_ACCOUNTS }, (_, number) => `network:${user}:${number}`);
+    await tryReset(accounts.open(ids.map((id) => ({ id, asset: 'EUR/2', max: dailyLimit }))));
+  }
+  const account = existing ?? (await accounts.get(id));
+  if (account === undefined || String(account.metadata.date ?? '') >= date) return id;
+  // The keys allow one reset for each day. `commitBefore` keeps a delayed message from resetting a later day.
+  const name = hash('sha256', `${user}:${date}`).slice(0, 32);
+  const commitBefore = new Date((day + HOLD_DAYS) * DAY_MS);
+  const sweep = { from: id, to: 'network:other', amount: account.balance };
+  if (sweep.amount > 0n) await tryReset(accounts.transfer({ key: `${prefix}sweep:${name}`, ...sweep, commitBefore }));
+  const max = account.max === dailyLimit ? undefined : dailyLimit;
+  await tryReset(accounts.update({ key: `${prefix}day:${name}`, id, max, metadata: { date }, commitBefore }));
+  return id;
 }
 
-export async function cancel(ledger: Ledgerline, hold: string) {
+/** A concurrent message may have done this step with other values. A declined sweep only leaves less to spend. */
+async function tryReset(step: Promise<unknown>) {
+  try {
+    await step;
+  } catch (error) {
+    if (!LedgerlineError.is(error) || !['DECLINED', 'KEY_REUSED', 'TOO_LATE'].includes(error.code)) throw error;
+  }
+}
+
+/** An incremental authorisation, or with a negative `by` a partial reversal. */
+export function adjust(accounts: Accounts, { id, hold, by }: { id: string; hold: string; by: bigint }, prefix = '') {
+  return resultOf(accounts.adjust({ key: `${prefix}adjust:${id}`, hold: prefix + hold, by }));
+}
+
+export async function cancel(ledger: Ledgerline, hold: string, prefix = '') {
   const accounts = ledger.accounts();
   // The authorisation may still be in flight. After `resolve`, it is either committed or never will be.
-  const { kind } = await ledger.resolve(`authorise:${hold}`, { partition: accounts.partition });
+  const { kind } = await ledger.resolve(`${prefix}authorise:${hold}`, { partition: accounts.partition });
   if (kind === 'void') return 'ok';
-  const result = await resultOf(accounts.release({ key: `cancel:${hold}`, hold }));
+  const result = await resultOf(accounts.release({ key: `${prefix}cancel:${hold}`, hold: prefix + hold }));
   return result === 'HOLD_EXPIRED' || result === 'HOLD_RELEASED' ? 'ok' : result;
 }
 
 /** The last clearing ends the hold. It can exceed the hold, as with a tip, and can arrive after the expiry. */
-export async function clear(accounts: Accounts, request: Clearing) {
+export async function clear(accounts: Accounts, request: Clearing, prefix = '') {
   const { id, hold, amount, isLast } = request;
   const rest = isLast ? { excess: 'forced' as const } : { keepRest: true };
-  const result = await resultOf(accounts.capture({ key: `clearing:${id}`, hold, amount, ...rest }));
-  return result === 'ok' ? result : forceDebit(accounts, 'clearing', request);
+  const result = await resultOf(
+    accounts.capture({ key: `${prefix}clearing:${id}`, hold: prefix + hold, amount, ...rest }),
+  );
+  return result === 'ok' ? result : forceDebit(accounts, `${prefix}clearing`, request);
 }
 
-export function chargeBack(accounts: Accounts, request: Debit) {
-  return forceDebit(accounts, 'chargeback', request);
+export function chargeBack(accounts: Accounts, request: Debit, prefix = '') {
+  return forceDebit(accounts, `${prefix}chargeback`, request);
 }
 
 /** `id` identifies one attempt. Returns CONDITION_FAILED if the wallet has a balance or an open hold. */
-export function close(ledger: Ledgerline, { id, user }: { id: string; user: string }) {
+export function close(ledger: Ledgerline, { id, user }: { id: string; user: string }, prefix = '') {
   const [account, zero] = [`wallets:${user}`, { eq: 0n }];
-  const closing = ledger.begin({ type: 'close.v1', key: `close:${id}` });
+  const closing = ledger.begin({ type: 'close.v1', key: `${prefix}close:${id}` });
   closing.require({ account, balance: zero, heldDebits: zero, heldCredits: zero });
   return resultOf(closing.update({ id: account, status: 'closed' }).commit());
 }
 
 /** Posts money that the network has already taken. If the wallet is closed or unknown, `suspense` pays. */
-async function forceDebit(accounts: Accounts, kind: string, { id, user, amount }: Debit) {
+async function forceDebit(accounts: Accounts, keyStart: string, { id, user, amount }: Debit) {
   // A decline is permanent under its key, so every call makes the same attempts, and at most one of them posts.
   for (let attempt = 0; ; attempt++) {
     const from = attempt === 0 ? `wallets:${user}` : 'suspense';
     try {
-      await accounts.transfer({ key: `${kind}${attempt}:${id}`, from, to: 'network:other', amount, force: true });
+      await accounts.transfer({ key: `${keyStart}${attempt}:${id}`, from, to: 'network:other', amount, force: true });
       return attempt === 0 ? 'ok' : 'in suspense';
     } catch (error) {
       if (!LedgerlineError.is(error) || error.code !== 'DECLINED' || (attempt > 0 && !error.duplicate)) throw error;

@@ -12,28 +12,28 @@ export async function openCreditLine(accounts: Accounts, user: string): Promise<
   ]);
 }
 
-export async function setLimit(accounts: Accounts, { id, user, amount }: Request): Promise<void> {
-  await accounts.update({ key: `limit:${id}`, id: `loans:${user}`, min: -amount });
+export async function setLimit(accounts: Accounts, { id, user, amount }: Request, prefix = ''): Promise<void> {
+  await accounts.update({ key: `${prefix}limit:${id}`, id: `loans:${user}`, min: -amount });
 }
 
 /** Rejects with DECLINED and the reason INSUFFICIENT_FUNDS if the loan would exceed the limit. */
-export async function draw(accounts: Accounts, { id, user, amount }: Request): Promise<void> {
-  await accounts.transfer({ key: `draw:${id}`, from: `loans:${user}`, to: `wallets:${user}`, amount });
+export async function draw(accounts: Accounts, { id, user, amount }: Request, prefix = ''): Promise<void> {
+  await accounts.transfer({ key: `${prefix}draw:${id}`, from: `loans:${user}`, to: `wallets:${user}`, amount });
 }
 
 /** Charges 1% of the debt at `periodEnd`, which must be in the past. */
-export async function chargeInterest(accounts: Accounts, user: string, periodEnd: Date): Promise<void> {
+export async function chargeInterest(accounts: Accounts, user: string, periodEnd: Date, prefix = ''): Promise<void> {
   const loan = await accounts.get(`loans:${user}`, { asOf: periodEnd });
   if (loan === undefined) return;
-  const key = `interest:${user}:${periodEnd.getTime()}`;
+  const key = `${prefix}interest:${user}:${periodEnd.getTime()}`;
   await accounts.transfer({ key, from: `interest:${user}`, to: 'income', amount: -loan.balance / 100n });
 }
 
 /** Pays the interest first, then the loan. Any excess returns to the wallet, as far as its `max` allows. */
-export async function repay(accounts: Accounts, { id, user, amount }: Request): Promise<void> {
+export async function repay(accounts: Accounts, { id, user, amount }: Request, prefix = ''): Promise<void> {
   const repayments = `repayments:${user}`;
   await accounts.transfer({
-    key: `repay:${id}`,
+    key: `${prefix}repay:${id}`,
     legs: [
       { from: `wallets:${user}`, to: repayments, amount },
       { from: repayments, to: `interest:${user}`, amount, upTo: true },
@@ -44,9 +44,9 @@ export async function repay(accounts: Accounts, { id, user, amount }: Request): 
 }
 
 /** Returns up to `amount` of an excess for which the wallet had no room. */
-export async function returnExcess(accounts: Accounts, { id, user, amount }: Request): Promise<void> {
+export async function returnExcess(accounts: Accounts, { id, user, amount }: Request, prefix = ''): Promise<void> {
   await accounts.transfer({
-    key: `excess:${id}`,
+    key: `${prefix}excess:${id}`,
     from: `repayments:${user}`,
     to: `wallets:${user}`,
     amount,

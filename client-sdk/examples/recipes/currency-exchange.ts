@@ -15,10 +15,14 @@ export function convert(amount: bigint, rate: { readonly sell: bigint; readonly 
 }
 
 /** Rejects with DECLINED if either side has insufficient funds, and with TOO_LATE if the quote has expired. */
-export async function exchange(accounts: Accounts, { id, user, sell, buy, expiresAt }: Quote): Promise<void> {
+export async function exchange(
+  accounts: Accounts,
+  { id, user, sell, buy, expiresAt }: Quote,
+  prefix = '',
+): Promise<void> {
   const legs = [
     { from: `wallets:${user}:${sell.currency}`, to: `liquidity:${sell.currency}`, amount: sell.amount },
     { from: `liquidity:${buy.currency}`, to: `wallets:${user}:${buy.currency}`, amount: buy.amount },
   ];
-  await accounts.transfer({ key: `exchange:${id}`, legs, commitBefore: expiresAt });
+  await accounts.transfer({ key: `${prefix}exchange:${id}`, legs, commitBefore: expiresAt });
 }

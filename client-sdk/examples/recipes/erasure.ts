@@ -53,12 +53,12 @@ export interface Payment {
 }
 
 /** If it rejects, call it again. `cancelled` means that the person was erased before the payment committed. */
-export async function pay(ledger: Ledgerline, keys: KeyStore, { id, person, amount, details }: Payment) {
-  const key = `pay:${id}`;
+export async function pay(ledger: Ledgerline, keys: KeyStore, { id, person, amount, details }: Payment, prefix = '') {
+  const key = `${prefix}pay:${id}`;
   const secret = await secretOf(keys, person);
   if (secret === 'erased') {
     // The request cannot be rebuilt. Get the result of an earlier attempt, or prevent it from ever committing.
-    const result = await ledger.resolve(key);
+    const result = await ledger.resolve(key, { partition: ledger.accounts().partition });
     if (result.kind === 'committed') return 'paid';
     return result.declined === undefined ? 'cancelled' : 'declined';
   }

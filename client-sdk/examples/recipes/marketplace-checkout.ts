@@ -1,5 +1,6 @@
-// The code of docs/recipes/marketplace-checkout.md: pays sellers, fees and tax atomically with the order record.
-import type { Ledgerline } from '@ledgerline/client';
+// The code of docs/recipes/marketplace-checkout.md: pays sellers, fees and tax atomically, once for each order.
+import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { earlierCheckout } from './earlier-results.ts';
 
 export interface Order {
   readonly id: string;
@@ -11,19 +12,28 @@ export interface Order {
 /** Rounds half up. */
 const percent = (amount: bigint, rate: bigint): bigint => (amount * rate + 50n) / 100n;
 
+/** The id of the hold that marks an order as paid. */
+export const orderMarker = (order: string, prefix = '') => `${prefix}checkout:order:${order}`;
+
 /** `attempt` identifies one click on "Pay". Rejects with DECLINED if the buyer has insufficient funds. */
-export async function checkout(ledger: Ledgerline, attempt: string, order: Order) {
-  const options = { type: 'checkout.v1', key: `checkout:${attempt}`, request: order };
-  const { value } = await ledger.transact(options, async (decision): Promise<'paid' | 'already paid'> => {
-    if ((await decision.text(`orders/${order.id}`)) !== undefined) decision.refuse('already paid');
-    const buyer = `wallets:${order.buyer}`;
-    for (const { seller, price } of order.items) {
-      decision.transfer({ from: buyer, to: `sellers:${seller}`, amount: price });
-      decision.transfer({ from: buyer, to: 'tax', amount: percent(price, 19n) });
-      decision.transfer({ from: `sellers:${seller}`, to: 'fees', amount: percent(price, 10n) });
-    }
-    decision.put(`orders/${order.id}`, JSON.stringify({ status: 'paid', buyer: order.buyer, attempt }));
+export async function checkout(ledger: Ledgerline, attempt: string, order: Order, prefix = '') {
+  const key = `${prefix}checkout:${attempt}`;
+  const [from, marker] = [`wallets:${order.buyer}`, orderMarker(order.id, prefix)];
+  const total = (rate: bigint) => order.items.reduce((sum, { price }) => sum + percent(price, rate), 0n);
+  const legs = [
+    ...order.items.map(({ seller, price }) => ({ from, to: `sellers:${seller}`, amount: price - percent(price, 10n) })),
+    { from, to: 'tax', amount: total(19n) },
+    { from, to: 'fees', amount: total(10n) },
+  ];
+  try {
+    const payment = ledger.begin({ type: 'checkout.v1', key });
+    payment.hold({ id: marker, from, to: 'fees', amount: 0n }).release({ hold: marker });
+    await payment.transfer({ legs }).commit();
     return 'paid';
-  });
-  return value;
+  } catch (error) {
+    if (!LedgerlineError.is(error)) throw error;
+    if (error.code === 'DECLINED' && error.reason === 'HOLD_EXISTS') return 'already paid';
+    if (error.code === 'KEY_REUSED') return earlierCheckout(ledger.accounts(), { key, marker, legs });
+    throw error;
+  }
 }

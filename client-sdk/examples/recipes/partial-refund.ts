@@ -1,29 +1,39 @@
 // The code of docs/recipes/partial-refund.md: refunds a payment in parts, with a proportional share of its fee.
-import type { Ledgerline } from '@ledgerline/client';
+import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { checkEarlierPayment, earlierRefund, isLegacyPayment } from './earlier-results.ts';
 
-export async function pay(ledger: Ledgerline, payment: { id: string; from: string; to: string; amount: bigint }) {
-  const { id, from, to, amount } = payment;
-  await ledger.transact({ type: 'payment.v1', key: `payment:${id}`, request: payment }, (decision) => {
-    const fee = (amount * 3n) / 100n;
-    decision.transfer({ from, to, amount }).transfer({ from: to, to: 'fees', amount: fee });
-    decision.put(`payments/${id}`, JSON.stringify({ from, to, amount: `${amount}`, fee: `${fee}`, refunded: '0' }));
-  });
+type Payment = { readonly id: string; readonly from: string; readonly to: string; readonly amount: bigint };
+type Refund = { readonly id: string; readonly payment: string; readonly amount?: bigint };
+
+/** The fee never passes through the payee's account, so an overdrawn payee can still be paid. */
+export async function pay(ledger: Ledgerline, { id, from, to, amount }: Payment, prefix = '') {
+  const [key, fee] = [`${prefix}payment:${id}`, (amount * 3n) / 100n];
+  const legs = [
+    { from, to, amount: amount - fee },
+    { from, to: 'fees', amount: fee },
+  ];
+  try {
+    await ledger.accounts().transfer({ type: 'payment.v1', key, legs });
+  } catch (error) {
+    if (!LedgerlineError.is(error) || error.code !== 'KEY_REUSED') throw error;
+    await checkEarlierPayment(ledger.accounts(), key, { from, to, amount });
+  }
 }
 
 /** Without `amount`, refunds all that is left. Rejects with DECLINED if the payee has insufficient funds. */
-export async function refund(ledger: Ledgerline, request: { id: string; payment: string; amount?: bigint }) {
-  const options = { type: 'refund.v1', key: `refund:${request.id}`, request };
-  const { value } = await ledger.transact(options, async (decision): Promise<string> => {
-    const name = `payments/${request.payment}`;
-    const record = JSON.parse((await decision.text(name)) ?? decision.refuse('unknown payment'));
-    const [paid, fee, before] = [BigInt(record.amount), BigInt(record.fee), BigInt(record.refunded)];
-    const amount = request.amount ?? paid - before;
-    const after = before + amount;
-    if (amount <= 0n || after > paid) decision.refuse('not refundable');
-    decision.transfer({ from: 'fees', to: record.to, amount: (fee * after) / paid - (fee * before) / paid });
-    decision.transfer({ from: record.to, to: record.from, amount });
-    decision.put(name, JSON.stringify({ ...record, refunded: `${after}` }));
+export async function refund(ledger: Ledgerline, { id, payment, amount }: Refund, prefix = ''): Promise<string> {
+  if (amount !== undefined && amount <= 0n) return 'not refundable';
+  const accounts = ledger.accounts();
+  const request = { key: `${prefix}refund:${id}`, of: `${prefix}payment:${payment}`, amount };
+  if (await isLegacyPayment(accounts, payment, prefix)) return earlierRefund(accounts, { ...request, isLegacy: true });
+  try {
+    await accounts.reverse({ type: 'refund.v1', ...request });
     return 'refunded';
-  });
-  return value;
+  } catch (error) {
+    if (!LedgerlineError.is(error)) throw error;
+    if (error.code === 'KEY_REUSED') return earlierRefund(accounts, { ...request, isLegacy: false });
+    if (error.reason === 'UNKNOWN_TRANSFER') return 'unknown payment';
+    if (error.reason === 'EXCEEDS_ORIGINAL' || error.reason === 'ALREADY_REVERSED') return 'not refundable';
+    throw error;
+  }
 }

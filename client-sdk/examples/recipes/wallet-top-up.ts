@@ -13,13 +13,13 @@ export async function openWallet(accounts: Accounts, user: string): Promise<void
 }
 
 /** Call this for every delivery of the provider's "charge succeeded" webhook. If it rejects, call it again. */
-export async function topUp(accounts: Accounts, charge: { id: string; user: string; amount: bigint }) {
+export async function topUp(accounts: Accounts, charge: { id: string; user: string; amount: bigint }, prefix = '') {
   const { id, user, amount } = charge;
   const post = (key: string, to: string) => declineOf(accounts.transfer({ key, from: 'provider', to, amount }));
-  if ((await post(`top-up:${id}`, `wallets:${user}`)) === undefined) return 'credited';
+  if ((await post(`${prefix}top-up:${id}`, `wallets:${user}`)) === undefined) return 'credited';
   // A decline is permanent under its key. Skip the attempts that earlier calls made, and make one more.
   for (let attempt = 0; ; attempt++) {
-    const decline = await post(`return${attempt || ''}:${id}`, 'to-return');
+    const decline = await post(`${prefix}return${attempt || ''}:${id}`, 'to-return');
     if (decline === undefined) return 'to be returned';
     if (!decline.duplicate) throw decline;
   }

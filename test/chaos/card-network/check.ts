@@ -38,7 +38,7 @@ for (const [hold, { account, amount }] of openHolds) {
 
 for await (const { legs, holds } of accounts.transactions()) {
   for (const { from, to, amount } of legs) {
-    if (to.startsWith('network:')) add('ledger', `the number of debits of ${amount} from ${from}`, 1);
+    if (to.startsWith('network:') && !from.startsWith('network:')) add('ledger', `the number of debits of ${amount} from ${from}`, 1);
   }
   for (const { id, to, state } of holds) {
     if (to.startsWith('network:') && state === 'open') add('ledger', `the number of changes that left ${id} open`, 1);

@@ -2,21 +2,33 @@
 // TypeScript code. The pages share one gateway and one node, whose clock stands at the date that they show.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { Ledgerline } from '@ledgerline/client';
+import { type Accounts, Ledgerline } from '@ledgerline/client';
 import { type MemoryLedger, memoryLedger } from '@ledgerline/client/testing';
 import { types } from '../../../client-sdk/examples/recipes/between-partitions.ts';
+import { createToken } from '../../../cmd/gateway/token-edits.ts';
 import { startGateway } from '../../support/gateway.ts';
 import { HttpClient } from '../../support/http-client.ts';
 import { type HttpExample, httpExamplesOf, shownPart } from '../../support/http-examples.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { Cleanups } from '../../support/processes.ts';
-import { contentsOf, RUN_AT, SCENARIOS, SET_UP_AT } from '../../support/recipe-scenarios.ts';
+import { Cleanups, temporaryDirectory } from '../../support/processes.ts';
+import { contentsOf, documentedRights, PREFIX, RUN_AT, SCENARIOS, SET_UP_AT } from '../../support/recipe-scenarios.ts';
 
-/** The first page has the partitions 1 and 2, and every other page has one of its own. */
-const PAGES = Object.entries(SCENARIOS).map(([page, scenario], at) => ({ page, scenario, partitions: at === 0 ? [1, 2] : [at + 2] }));
+/** A recipe with documented rights runs a second time, as a scoped caller. */
+const RUNS = [...Object.keys(SCENARIOS).map((page) => [page, undefined] as const), ...documentedRights()];
+/** The first run has the partitions 1 and 2, and every other run has one of its own. */
+const PAGES = RUNS.map(([page, rights], at) => {
+  const scenario = SCENARIOS[page] ?? assert.fail(page);
+  const setUp = async (accounts: Accounts): Promise<void> => {
+    await scenario.setUp(accounts);
+    if (rights !== undefined) await accounts.grant({ key: 'grant', name: 'scoped', keyPrefix: PREFIX, ...rights });
+  };
+  return { page, scenario: { ...scenario, setUp }, role: rights ? 'scoped' : 'admin', partitions: at === 0 ? [1, 2] : [at + 2] };
+});
 
 const cleanups = new Cleanups();
+const tokens = new Map<string, string>();
 let shared: MemoryLedger;
 let client: HttpClient;
 
@@ -25,29 +37,37 @@ before(async () => {
   cleanups.after(() => shared.close());
   for (const { scenario, partitions } of PAGES) await scenario.setUp(shared.ledger.accounts({ partition: partitions[0] }));
   await shared.clock.advance(RUN_AT - SET_UP_AT);
-  client = new HttpClient((await startGateway(cleanups, shared.url, { args: ['--strict-level', '2'] })).http);
+  const path = join(await temporaryDirectory(cleanups), 'tokens.txt');
+  for (const role of ['admin', 'scoped'] as const) tokens.set(role, await createToken(path, { name: role, role }));
+  client = new HttpClient((await startGateway(cleanups, shared.url, { args: ['--strict-level', '2', '--tokens', path] })).http);
 });
 after(() => cleanups.run());
 
 /** Sends the request as the page shows it, except that partition 1 becomes the page's own. */
-function send({ method, path, key, body }: HttpExample, partition = 1) {
+function send({ method, path, key, body }: HttpExample, role: string, partition = 1) {
   const url = new URL(path, 'http://gateway');
   if ((url.searchParams.get('partition') ?? '1') === '1') url.searchParams.set('partition', `${partition}`);
-  const headers = { ...(body && { 'content-type': 'application/json' }), ...(key && { 'idempotency-key': key }) };
+  const headers = {
+    authorization: `Bearer ${tokens.get(role)}`,
+    ...(body && { 'content-type': 'application/json' }),
+    ...(key && { 'idempotency-key': key }),
+  };
   return client.send(method, url.pathname + url.search, { ...(body && { body }), headers });
 }
 
 test('every recipe page has a scenario', () => {
-  assert.deepEqual(readdirSync('docs/recipes').sort(), ['README.md', ...Object.keys(SCENARIOS)].sort());
+  assert.deepEqual(readdirSync('docs/recipes').sort(), ['README.md', 'upgrading.md', ...Object.keys(SCENARIOS)].sort());
 });
 
-for (const { page, scenario, partitions } of PAGES) {
+for (const { page, scenario, role, partitions } of PAGES) {
   const skip = page === 'postgres-migration.md' && needs('PostgreSQL');
-  test(`${page}: the HTTP requests have the effects of the code, and are safe to repeat`, { skip }, async (context) => {
-    const examples = httpExamplesOf(readFileSync(`docs/recipes/${page}`, 'utf8'));
+  test(`${page}, as ${role}: the HTTP requests have the effects of the code, and are safe to repeat`, { skip }, async (context) => {
+    const prefix = role === 'scoped' ? PREFIX : '';
+    const file = readFileSync(`client-sdk/examples/recipes/${page.replace(/md$/, 'http')}`, 'utf8');
+    const examples = httpExamplesOf(file.replaceAll('{{prefix}}', prefix));
     const responses = [];
     for (const example of examples) {
-      const { status, json } = await send(example, partitions[0]);
+      const { status, json } = await send(example, role, partitions[0]);
       assert.deepEqual(
         [status, shownPart(json, example.fields)],
         [example.status, example.fields],
@@ -56,14 +76,14 @@ for (const { page, scenario, partitions } of PAGES) {
       responses.push(json);
     }
     for (const example of examples.filter(({ method }) => method !== 'GET')) {
-      assert.equal((await send(example, partitions[0])).status, example.status, `the retry of ${example.path}`);
+      assert.equal((await send(example, role, partitions[0])).status, example.status, `the retry of ${example.path}`);
     }
 
     await using reference = await memoryLedger({ partitions: partitions.length, startTime: SET_UP_AT });
     await using typed = await Ledgerline.connect(reference.url, partitions.length > 1 ? { types, strict: 2 } : { strict: 2 });
     await scenario.setUp(reference.ledger.accounts());
     await reference.clock.advance(RUN_AT - SET_UP_AT);
-    const result = await scenario.run(typed as unknown as Ledgerline, context);
+    const result = await scenario.run(typed as unknown as Ledgerline, context, prefix);
     if (scenario.resultOf !== undefined) assert.deepEqual(scenario.resultOf(responses), result);
     const expected = await contentsOf(reference.ledger, [1, 2].slice(0, partitions.length));
     assert.deepEqual(await contentsOf(shared.ledger, partitions), expected);

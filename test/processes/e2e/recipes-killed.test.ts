@@ -124,8 +124,8 @@ const PROGRAMS: Readonly<Record<string, Program>> = {
   },
 };
 
-/** The longest recipe has seven writes. */
-const KILLS_MAX = 7;
+/** The longest recipe has eleven writes. */
+const KILLS_MAX = 11;
 
 test('every recipe and program takes effect once across kills, unless a restart changes its key', async (context) => {
   // This key is the same in every first run, so only a kill exposes the bug.

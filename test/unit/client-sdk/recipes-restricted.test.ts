@@ -101,7 +101,7 @@ test('wallet top-up: every charge is credited or booked for return, exactly once
 async function cardWith(context: TestContext) {
   const world = await ledgerWith(context, ['wallets:alice', 'network:other', 'suspense']);
   const at = new Date(world.testing.clock.now());
-  const day = `network:alice:${at.toISOString().slice(0, 10)}`;
+  const day = `network:alice:${Math.floor(at.getTime() / 86_400_000) % 8}`;
   await world.accounts.open({ id: day, asset: 'EUR/2', max: FUNDS });
   const authorised = (id: string) =>
     authorise(world.accounts, { id, user: 'alice', amount: 10n, at, dailyLimit: FUNDS, allowsPartial: true });

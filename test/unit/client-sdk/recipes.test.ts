@@ -8,10 +8,13 @@ import { memoryLedger } from '@ledgerline/client/testing';
 import { adjust, authorise, cancel, chargeBack, clear, close } from '../../../client-sdk/examples/recipes/card-authorisation.ts';
 import { chargeInterest, draw, openCreditLine, repay, returnExcess, setLimit } from '../../../client-sdk/examples/recipes/credit-line.ts';
 import { convert, exchange, type Quote } from '../../../client-sdk/examples/recipes/currency-exchange.ts';
+import { payOut, refundSale, sell } from '../../../client-sdk/examples/recipes/delayed-funds.ts';
+import { openDispute, winDispute } from '../../../client-sdk/examples/recipes/disputes.ts';
 import { checkout } from '../../../client-sdk/examples/recipes/marketplace-checkout.ts';
 import { balanceSheet, closeMonth, postLine } from '../../../client-sdk/examples/recipes/month-end-close.ts';
 import { pay, refund } from '../../../client-sdk/examples/recipes/partial-refund.ts';
 import { expectedAtBank, owedToCustomers, reconcile } from '../../../client-sdk/examples/recipes/reconciliation.ts';
+import { purchase, refundPurchase } from '../../../client-sdk/examples/recipes/several-wallets.ts';
 import { openWallet, setUp, topUp } from '../../../client-sdk/examples/recipes/wallet-top-up.ts';
 
 const ROOT = join(import.meta.dirname, '../../../..');
@@ -43,17 +46,19 @@ const concurrently = <T>(count: number, call: (at: number) => Promise<T>): Promi
   Promise.all(Array.from({ length: count }, (_, at) => call(at)));
 
 test('each recipe page shows verbatim parts of its example, links to it, and is in the index', () => {
+  const unindented = (code: string) => code.replace(/^ +/gm, '');
   const index = readFileSync(join(ROOT, 'docs/recipes/README.md'), 'utf8');
-  const pages = readdirSync(join(ROOT, 'docs/recipes')).filter((page) => page !== 'README.md');
+  const pages = readdirSync(join(ROOT, 'docs/recipes')).filter((page) => page !== 'README.md' && page !== 'upgrading.md');
   for (const page of pages) {
     assert.ok(index.includes(`](${page})`), page);
     const markdown = readFileSync(join(ROOT, 'docs/recipes', page), 'utf8');
     const path = `client-sdk/examples/recipes/${page.replace(/md$/, 'ts')}`;
     assert.ok(markdown.includes(`](../../${path})`), `${page} links to ${path}`);
+    assert.ok(markdown.includes(`](../../${path.replace(/ts$/, 'http')})`), `${page} links to its HTTP requests`);
     const example = readFileSync(join(ROOT, path), 'utf8');
     const blocks = [...markdown.matchAll(/^```ts(\n.+?)^```$/gms)];
     assert.notEqual(blocks.length, 0, `${page} shows code`);
-    for (const [, code = ''] of blocks) assert.ok(example.includes(code), `${path} contains:${code}`);
+    for (const [, code = ''] of blocks) assert.ok(unindented(example).includes(unindented(code)), `${path} contains:${code}`);
   }
 });
 
@@ -97,7 +102,7 @@ describe('recipe: card authorisation', () => {
     const message = { user: 'alice', at, dailyLimit: 80_00n, allowsPartial: false };
     /** The last three columns of the page's table. */
     const row = async () => {
-      const [wallet, day] = await accounts.get(['wallets:alice', `network:alice:${at.toISOString().slice(0, 10)}`]);
+      const [wallet, day] = await accounts.get(['wallets:alice', `network:alice:${Math.floor(at.getTime() / DAY_MS) % 8}`]);
       return [wallet?.balance, wallet?.available, (day?.balance ?? 0n) + (day?.heldCredits ?? 0n)];
     };
     return {
@@ -151,6 +156,28 @@ describe('recipe: card authorisation', () => {
     assert.equal(await cleared('c1', 'full', 85_00n), 'ok');
     assert.equal(await authorised('tomorrow', 30_00n, { at: new Date(message.at.getTime() + DAY_MS), allowsPartial: true }), 15_00n);
     assert.deepEqual(await row(), [15_00n, 0n, 85_00n]);
+  });
+
+  test('a reused account starts its day empty and with its limit, whatever is retried or delayed', async (context) => {
+    const { testing, accounts, message, authorised, cleared, balances, row } = await card(context);
+    await authorised('a1', 30_00n);
+    await cleared('c1', 'a1', 30_00n);
+    await testing.clock.advance(16 * DAY_MS);
+    const on = (day: number, dailyLimit: bigint) => ({
+      at: new Date(message.at.getTime() + day * DAY_MS),
+      dailyLimit,
+      allowsPartial: true,
+    });
+    // A delayed message reads the account before today's reset, and writes after today's first clearing.
+    const today = testing.beforeNextCommit(async () => {
+      assert.deepEqual(await concurrently(2, (at) => authorised(`b${at}`, 20_00n, on(16, 40_00n))), [20_00n, 20_00n]);
+      await concurrently(2, (at) => cleared(`b${at}`, `b${at}`, 20_00n));
+    });
+    assert.equal(await authorised('delayed', 1n, on(8, 90_00n)), 'LIMIT_EXCEEDED');
+    await today;
+    assert.deepEqual([await authorised('a1', 30_00n), await authorised('b2', 1n, on(16, 90_00n))], [30_00n, 'LIMIT_EXCEEDED']);
+    assert.deepEqual([await row(), await balances('network:other')], [[30_00n, 30_00n, 40_00n], [30_00n]]);
+    assert.equal((await accounts.totals({ prefix: 'network:' })).assets['EUR/2']?.balance, 70_00n);
   });
 
   test('a cancellation leaves nothing reserved, even if it overtakes its authorisation', async (context) => {
@@ -223,12 +250,21 @@ describe('recipe: marketplace checkout', () => {
     assert.deepEqual(await balances('wallets:alice', ...Object.keys(others)), [100_00n - 35_69n, 18_00n, 8_99n, 5_70n, 3_00n]);
   });
 
+  test('an overdrawn and frozen seller does not block an order', async (context) => {
+    const { ledger, accounts, balances } = await ledgerWith(context, { 'wallets:alice': 100_00n, ...others });
+    await accounts.transfer({ key: 'chargeback', from: 'sellers:ann', to: 'bank', amount: 50_00n, force: true });
+    await accounts.update({ key: 'freeze', id: 'sellers:ann', status: 'frozen' });
+    assert.deepEqual([await checkout(ledger, 't1', order), await balances('sellers:ann')], ['paid', [-32_00n]]);
+    for (const other of [{ id: 'o2' }, { items: items.slice(1) }])
+      await assert.rejects(checkout(ledger, 't1', { ...order, ...other }), { code: 'KEY_REUSED' });
+  });
+
   test('a decline leaves no leg and no record, and a new attempt can pay', async (context) => {
     const { ledger, accounts, balances } = await ledgerWith(context, { 'wallets:alice': 35_68n, ...others });
     const declined = { code: 'DECLINED', reason: 'INSUFFICIENT_FUNDS', account: 'wallets:alice' };
     await assert.rejects(checkout(ledger, 'first', order), declined);
     assert.deepEqual(await balances('wallets:alice', ...Object.keys(others)), [35_68n, 0n, 0n, 0n, 0n]);
-    assert.equal((await ledger.state().get('orders/o1')).value, undefined);
+    assert.equal(await accounts.getHold('checkout:order:o1'), undefined);
     await accounts.transfer({ key: 'top-up', from: 'bank', to: 'wallets:alice', amount: 1n });
     await assert.rejects(checkout(ledger, 'first', order), declined);
     assert.equal(await checkout(ledger, 'second', order), 'paid');
@@ -250,7 +286,7 @@ describe('recipe: partial refund', () => {
     assert.deepEqual(await concurrently(2, () => refund(ledger, { id: 'r1', payment: 'p1', amount: 3_33n })), ['refunded', 'refunded']);
     assert.equal(await refund(ledger, { id: 'r2', payment: 'p1', amount: 7_00n }), 'not refundable');
     assert.equal(await refund(ledger, { id: 'r3', payment: 'p2' }), 'unknown payment');
-    assert.deepEqual(await all(), [3_33n, 6_46n, 21n]);
+    assert.deepEqual(await all(), [3_33n, 6_47n, 20n]);
     assert.equal(await refund(ledger, { id: 'r4', payment: 'p1' }), 'refunded');
     assert.equal(await refund(ledger, { id: 'r5', payment: 'p1' }), 'not refundable');
     assert.deepEqual(await all(), [10_00n, 0n, 0n]);
@@ -272,6 +308,48 @@ describe('recipe: partial refund', () => {
     assert.equal(await refund(ledger, { id: 'r2', payment: 'p1' }), 'refunded');
     assert.deepEqual(await all(), [10_00n, 0n, 0n]);
   });
+});
+
+test('recipe: a dispute overdraws the merchant, and a won dispute leaves the payment refundable', async (context) => {
+  const { ledger, balances } = await ledgerWith(context, { alice: 11_00n, shop: 0n, fees: 0n });
+  const all = () => balances('alice', 'shop', 'fees');
+  const dispute = { id: 'd1', payment: 'p1', merchant: 'shop', amount: 10_00n, fee: 15_00n };
+  await pay(ledger, { id: 'p1', from: 'alice', to: 'shop', amount: 10_00n });
+  await concurrently(2, () => openDispute(ledger, dispute));
+  assert.deepEqual([await refund(ledger, { id: 'r1', payment: 'p1' }), await all()], ['not refundable', [11_00n, -15_00n, 15_00n]]);
+  await pay(ledger, { id: 'while overdrawn', from: 'alice', to: 'shop', amount: 1_00n });
+  await concurrently(2, () => winDispute(ledger, dispute));
+  for (const handle of [winDispute, openDispute]) await handle(ledger, { ...dispute, id: 'out of order', amount: 3_33n });
+  assert.deepEqual(await all(), [0n, 10_67n, 33n]);
+  assert.equal(await refund(ledger, { id: 'r2', payment: 'p1', amount: 1_00n }), 'refunded');
+  await assert.rejects(openDispute(ledger, { ...dispute, id: 'd2' }), { reason: 'EXCEEDS_ORIGINAL' });
+});
+
+test('recipe: several wallets pay in order, and are refunded in proportion', async (context) => {
+  const funds = { 'wallets:ann:promo': 10_00n, 'wallets:ann:gift': 4_00n, 'wallets:ann:cash': 3_00n, shop: 0n };
+  const { accounts, balances } = await ledgerWith(context, funds);
+  await concurrently(2, () => purchase(accounts, { id: 'p1', user: 'ann', amount: 12_00n }));
+  await assert.rejects(purchase(accounts, { id: 'p2', user: 'ann', amount: 2_01n }), { reason: 'INSUFFICIENT_FUNDS' });
+  assert.deepEqual(await balances(...Object.keys(funds)), [4_00n, 0n, 1_00n, 12_00n]);
+  await refundPurchase(accounts, { id: 'r1', purchase: 'p1', amount: 3_00n });
+  assert.deepEqual(await balances(...Object.keys(funds)), [5_50n, 1_00n, 1_50n, 9_00n]);
+  await refundPurchase(accounts, { id: 'r2', purchase: 'p1' });
+  assert.deepEqual(await balances(...Object.keys(funds)), Object.values(funds));
+});
+
+test('recipe: delayed funds repay a debt, can be refunded, and are paid out only when due', async (context) => {
+  const { testing, ledger, accounts, balances } = await ledgerWith(context, { 'wallets:alice': 100_00n, 'sellers:ann': 0n, payouts: 0n });
+  await accounts.transfer({ key: 'chargeback', from: 'sellers:ann', to: 'bank', amount: 25_00n, force: true });
+  const sale = { buyer: 'alice', seller: 'ann', amount: 20_00n, availableAt: new Date(testing.clock.now() + DAY_MS) };
+  for (const id of ['s1', 's2', 's3', 's4']) await sell(ledger, { id, ...sale });
+  await concurrently(2, () => refundSale(ledger, { id: 'r1', sale: 's3' }));
+  await assert.rejects(refundSale(ledger, { id: 'r2', sale: 's3' }), { reason: 'ALREADY_REVERSED' });
+  await accounts.update({ key: 'overdraft', id: 'sellers:ann', min: -200_00n });
+  await assert.rejects(payOut(accounts, { id: 'early', seller: 'ann' }), { reason: 'INSUFFICIENT_FUNDS' });
+  await testing.clock.advance(DAY_MS);
+  await concurrently(2, () => refundSale(ledger, { id: 'r3', sale: 's4' }));
+  await payOut(accounts, { id: 'due', seller: 'ann' });
+  assert.deepEqual(await balances('wallets:alice', 'sellers:ann', 'payouts'), [60_00n, 0n, 15_00n]);
 });
 
 describe('recipe: currency exchange', () => {

@@ -1,0 +1,84 @@
+// Runs every TypeScript example of docs/accounts.md, docs/refunds.md and docs/grants.md, as the page shows it.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { inspect } from 'node:util';
+import { Ledgerline } from '@ledgerline/client';
+import { memoryLedger } from '@ledgerline/client/testing';
+import { funded } from '../../support/recipe-scenarios.ts';
+
+function examplesOf(page: string, count: number): string[] {
+  const examples = [...readFileSync(`docs/${page}`, 'utf8').matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code = '']) => code);
+  assert.equal(examples.length, count, `this test runs every example of ${page}`);
+  return examples;
+}
+
+/** Each `console.log` must print what the comment after it shows. */
+async function run(code: string | undefined, variables: Record<string, unknown>): Promise<void> {
+  assert.ok(code !== undefined);
+  const printed: string[] = [];
+  const scope = { ...variables, console: { log: (value: unknown) => printed.push(inspect(value)) } };
+  await new Function(...Object.keys(scope), `return (async () => { ${code} })()`)(...Object.values(scope));
+  assert.deepEqual(
+    printed,
+    [...code.matchAll(/console\.log.*; \/\/ (.*)/g)].map(([, shown]) => shown),
+  );
+}
+
+const balancesOf = async (ledger: Ledgerline, ...ids: string[]) => (await ledger.accounts().get(ids)).map((account) => account?.balance);
+
+test('the examples of docs/accounts.md open, close, split and sweep', async () => {
+  await using testing = await memoryLedger({ strict: 2 });
+  const { ledger } = testing;
+  const accounts = ledger.accounts();
+  const [opening, ...others] = examplesOf('accounts.md', 5).slice(0, -1);
+  await run(opening, { ledger });
+  await accounts.transfer({ key: 'spend', from: 'users:alice', to: 'shop', amount: 5000n });
+  const funds = { 'ann:promo': 900n, 'ann:cash': 400n, 'ann:credit': 0n, seller: 5000n, payouts: 0n };
+  await funded(funds, { bank: { min: null }, 'ann:credit': { min: -1000n }, seller: { min: -20_000n } })(accounts);
+  for (const code of others) await run(code, { ledger, accounts });
+  assert.equal((await accounts.get('users:alice'))?.status, 'closed');
+  assert.deepEqual(await balancesOf(ledger, ...Object.keys(funds), 'shop'), [400n, 100n, -400n, 0n, 5000n, 6200n]);
+});
+
+test('"Was it paid?" ships only while money has moved and has not been returned', async () => {
+  await using testing = await memoryLedger({ strict: 2 });
+  const accounts = testing.ledger.accounts();
+  await funded({ ann: 200n, empty: 0n, shop: 0n })(accounts);
+  const leg = { from: 'ann', to: 'shop', amount: 50n };
+  for (const key of ['paid', 'refunded', 'reinstated']) await accounts.transfer({ key, ...leg });
+  for (const of of ['refunded', 'reinstated']) await accounts.reverse({ key: `refund of ${of}`, of });
+  await accounts.reverse({ key: 'undo', of: 'refund of reinstated', reinstate: true });
+  await accounts.hold({ key: 'held', ...leg });
+  await accounts.transfer({ key: 'nothing', ...leg, from: 'empty', upTo: true });
+  await assert.rejects(accounts.transfer({ key: 'declined', ...leg, from: 'empty' }), { code: 'DECLINED' });
+  await testing.ledger.resolve('void');
+  const shipped: string[] = [];
+  for (const key of ['paid', 'refunded', 'reinstated', 'held', 'nothing', 'declined', 'void', 'unused'])
+    await run(examplesOf('accounts.md', 5).at(-1)?.replace('invoice-4711', key), { accounts, ship: () => shipped.push(key) });
+  assert.deepEqual(shipped, ['paid', 'reinstated']);
+});
+
+test('the example of docs/refunds.md leaves only the failed refund with the shop', async () => {
+  await using testing = await memoryLedger({ strict: 2 });
+  const accounts = testing.ledger.accounts();
+  await funded({ 'users:alice': 1000n, shop: 0n, fees: 0n })(accounts);
+  await run(examplesOf('refunds.md', 1)[0], { accounts });
+  assert.deepEqual(await balancesOf(testing.ledger, 'users:alice', 'shop', 'fees'), [667n, 324n, 9n]);
+});
+
+test('the examples of docs/grants.md give each caller the stated rights', async () => {
+  await using testing = await memoryLedger({ strict: 2 });
+  const { ledger } = testing;
+  const as = (name: string) => Ledgerline.connect(testing.url, { strict: 2, onBehalfOf: { name, role: 'scoped' } });
+  await funded({ 'wallets:7': 1000n, network: 0n })(ledger.accounts());
+  await using cards = await as('cards');
+  for (const code of examplesOf('grants.md', 3)) await run(code, { ledger, accounts: cards.accounts() });
+  await using support = await as('support');
+  assert.equal((await support.accounts().transaction('card:17'))?.status, 'committed');
+  await using refunds = await as('refunds');
+  await ledger.accounts().transfer({ key: 'shop:pay:1', from: 'wallets:7', to: 'network', amount: 100n });
+  await refunds.accounts().reverse({ key: 'refund:1', of: 'shop:pay:1', amount: 40n });
+  await assert.rejects(refunds.accounts().reverse({ key: 'refund:2', of: 'card:17' }), { code: 'FORBIDDEN' });
+  assert.deepEqual(await balancesOf(ledger, 'wallets:7'), [440n]);
+});
