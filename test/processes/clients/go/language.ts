@@ -27,7 +27,13 @@ export const language: Language = {
       planted: 'if field.IsZero() || field.Interface() == any(Units(0)) {',
       scenario: 'refund-of-nothing',
     },
-    { name: 'warning-for-every-key', file: 'key_warnings.go', correct: ' && w.claim(i)', planted: '', scenario: 'key-with-missing-value' },
+    {
+      name: 'warning-for-every-key',
+      file: 'key_warnings.go',
+      correct: ' && w.claim(i)',
+      planted: ' && i >= 0',
+      scenario: 'key-with-missing-value',
+    },
     {
       name: 'every-cancellation-moves',
       file: 'gateway_choice.go',
