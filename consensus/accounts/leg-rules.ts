@@ -1,3 +1,4 @@
+// The rules of a leg, which debits one account or draws from several sources in order.
 import type { LegSource } from '#model/account-operations.gen.js';
 import type { Decline, Right } from '../vocabulary/accounts.ts';
 import type { AccountState, Draft, DraftAccount } from './draft.ts';

@@ -26,7 +26,7 @@ export const REFUND_BUGS = {
     file: RULES,
     find: '{ isRestoring: true, remaining }',
     replace: '{ isRestoring: true }',
-    simulator: ['accounts'],
+    unit: `${REFUNDS}: after a change of leader, only the steps that committed count`,
   },
   'source-ignores-keep': {
     story: 'A source gives the money that it should keep.',

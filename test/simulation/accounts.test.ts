@@ -116,7 +116,7 @@ test('in random histories, a scoped tail delivers what the present grant shows, 
   assert.ok(missing().length <= TAILS_MISSING_MAX, missing().join('; '));
 });
 
-test('random histories with refunds and sources agree with the model, also across an upgrade', async (context) => {
+test('random histories with refunds and sources agree with the model', async (context) => {
   const failed: SimulationResult[] = [];
   const counts = new Map<string, { hits: number; runs: number }>();
   await workers.run({ first: FIRST_REFUNDS_SEED, count: REFUND_SEEDS, jobs: availableParallelism() }, (result) => {

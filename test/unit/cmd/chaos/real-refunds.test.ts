@@ -40,6 +40,7 @@ async function runOrder(order: string, ledger: Ledgerline, history: ChaosHistory
     { sources, to: 'escrow', amount: price },
     { from: 'escrow', to: 'shop', amount: price - fee + random.pick([0n, 0n, 7n]) },
     { from: 'escrow', to: 'fees', amount: fee },
+    ...(price % 5n === 0n ? [{ from: 'fees', to: 'bank', amount: 0n }] : []),
     ...(random.chance(0.5) ? [{ from: 'issuer', to: 'points', amount: cents(0, 9) << 100n }] : []),
   ];
   const pay = () => accounts.transfer({ key: order, legs, tags: { order } });

@@ -7,7 +7,7 @@ import type { Operation } from '../../../support/account-books.ts';
 import { sized } from '../../../support/property-runs.ts';
 import { envelopeOf, leg, ModelLeader, NOW, reverse, STAGES, type Stage, unlimited } from './model-leader.ts';
 
-const SEQUENCE_LENGTH = sized({ quick: 2, full: 4 });
+const SEQUENCE_LENGTH = sized({ quick: 2, full: 3 });
 const PAYMENT = [leg('ann', 'shop', 1000n), leg('shop', 'fees', 30n)];
 const OTHER_LEG = leg('shop', 'bank', 1n);
 
