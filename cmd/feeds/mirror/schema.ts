@@ -47,7 +47,7 @@ const TABLES = {
 };
 /** The columns of `transactions` that earlier releases lack. Without a default, adding them rewrites no row. */
 export const REFUND_COLUMNS = { partly_reverses: 'bigint[]', reinstates: 'bigint[]', refunded_legs: 'jsonb' };
-/** Queries queue behind a waiting ALTER TABLE. Autovacuum yields to it only after `deadlock_timeout`, by default 1 s. */
+/** Queries queue behind a waiting ALTER TABLE. Autovacuum yields only after `deadlock_timeout`, by default 1 s. */
 const ALTER_LOCK_MS = 1_500;
 /** A batch may update every account of a page. With room for the new versions, the index stays unchanged. */
 const HALF_FULL = 'WITH (fillfactor = 50)';

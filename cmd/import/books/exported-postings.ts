@@ -39,7 +39,10 @@ export function refundLinks(debits: readonly ImportRecord[], reader: RowReader, 
   const originalIds = [...reverses, ...partlyReverses];
   const refundedLegs = debits.map((record) => refundedLegOf(reader.object(record, 'refundedLeg'), originalIds));
   const needsLinks = partlyReverses.length + reinstates.length > 0 || refundedLegs.some((leg) => leg !== undefined);
-  if (!needsLinks && REFUND_MARKER in (reader.object(first, 'tags') ?? {}))
+  // A scoped caller exports a foreign transaction without its key and its refunded legs.
+  const isForeign = /^offset \d+$/.test(String(Object(first.value).id));
+  const isUnmapped = !isForeign && partlyReverses.some((id) => !refundedLegs.some((leg) => leg?.id === id));
+  if (isUnmapped || (!needsLinks && REFUND_MARKER in (reader.object(first, 'tags') ?? {})))
     throw new RangeError(
       "this refund needs the exported 'partlyReverses', 'reinstates' and 'refundedLeg' (to post it as a plain transfer, pass --column refundedLeg=)",
     );

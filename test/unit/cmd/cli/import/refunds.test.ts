@@ -132,6 +132,7 @@ test('damaged links are bad lines, and the columns of a file that is no export a
   const { rows, load, left } = await setUp(context);
   const content = await rows('pay', 'part');
   for (const [from, to] of [
+    ['"refundedLeg":', '"refundedLeg":null,"other":'],
     ['"leg":0', '"leg":-1'],
     ['"refundedLeg"', '"other"'],
     ['"partlyReverses"', '"other"'],
