@@ -58,7 +58,10 @@ function refundedLegOf(cell: object | undefined, originalIds: readonly string[])
 }
 
 function lossesOf(row: Row, file: RowFile): string[] {
-  const losses = ['only postings are imported, without their types, and without holds, grants and the closed period'];
+  const losses = [
+    'only postings are imported, without their types, and without holds, grants and the closed period',
+    'hold ids and void keys become unused, so a service that relies on them can pay or refund again: recreate them first, or restore a backup instead',
+  ];
   const id = String(row.id);
   if (id !== trimmed(id) || /^(?:generated|base64|offset) \S+$/.test(id))
     losses.push('keys that are padded or are not text change, so a retry under the original key pays again');

@@ -1,6 +1,7 @@
 // Sends a row that names its originals as reversals, refunds and reinstatements, so that the ledger knows what is left
 // of them. The request depends on which originals the ledger has, so a rerun may have to recognize the row by its legs.
 import { type AccountDeclineReason, type AccountTransaction, LedgerlineError } from '@ledgerline/client';
+import { LINKS } from '#model/outcome.js';
 import { ignoring } from '../../shared/assets.ts';
 import type { ImportClient } from '../records/import-client.ts';
 import { isUnused, type PredictedDecline } from './predicted-declines.ts';
@@ -44,7 +45,7 @@ export class RefundSender {
     const linked = operations?.some((operation) => 'original' in operation) ? await this.#commit(row, operations) : undefined;
     const isPlain = linked === undefined || isRefused(linked, mayBePlain ? ['KEY_REUSED', 'FORBIDDEN', 'INVALID'] : ['KEY_REUSED']);
     const result = isPlain ? await this.#commit(row, legs) : linked;
-    if (links !== undefined && isRefused(result, ['KEY_REUSED'])) return (await this.#findImported(row)) ?? result;
+    if (links !== undefined && isRefused(result, ['KEY_REUSED'])) return (await this.#findImported(row, links)) ?? result;
     if (isPlain || !isComplete) this.#warn(row, UNLINKED_REVERSAL);
     return result;
   }
@@ -104,19 +105,30 @@ export class RefundSender {
     return transaction.commit({ signal });
   }
 
-  /** Finds the row if an earlier run has committed it with other links. */
-  async #findImported(row: FileTransfer): Promise<RowResult | undefined> {
-    const { ledger, signal } = this.#options.client;
+  /** Finds the row if an earlier run has committed it with links to some or all of its originals. */
+  async #findImported(row: FileTransfer, links: RefundLinks): Promise<RowResult | undefined> {
     const found = await this.#read(row.key);
-    if (found !== undefined) {
-      const isSame =
-        found.effectiveAt === row.effectiveAt && legsText(found.legs.filter(({ amount }) => amount > 0n)) === legsText(row.legs);
-      return isSame ? { ok: true, receipt: found } : undefined;
+    if (found === undefined) {
+      this.#warn(row, 'its id belongs to a transaction that cannot be read and compared. If that is this refund, remove its rows');
+      return undefined;
     }
-    const used = await ledger.lookup(row.key, { partition: this.#file.accounts.partition, signal, linearizable: true });
-    if (used.kind !== 'committed' || used.isVoid) return undefined;
-    this.#warn(row, 'it counts as a duplicate, because its id is committed. That transaction is compacted, and was not compared');
-    return { ok: true, receipt: used };
+    const legs = found.legs.filter(({ amount }) => amount > 0n);
+    if (found.effectiveAt !== row.effectiveAt || legsText(legs) !== legsText(row.legs)) return undefined;
+    const linked = LINKS.flatMap((link) => found[link] ?? []);
+    const originals = await this.#originalOffsets(row, links);
+    return linked.length > 0 && linked.every(({ offset }) => originals.has(offset)) ? { ok: true, receipt: found } : undefined;
+  }
+
+  /** `lookup` also finds an original that is compacted. */
+  async #originalOffsets({ originalIds = [] }: FileTransfer, links: RefundLinks): Promise<Set<number>> {
+    const { ledger, signal } = this.#options.client;
+    const options = { partition: this.#file.accounts.partition, signal, linearizable: true };
+    const offsets = new Set<number>();
+    for (const key of originalIds.flatMap((id) => links.keyOf(id) ?? this.#reversed.keyOf(id) ?? [])) {
+      const used = await ledger.lookup(key, options).catch(ignoring('FORBIDDEN', 'INVALID'));
+      if (used?.kind === 'committed') offsets.add(used.offset);
+    }
+    return offsets;
   }
 
   #read(key: string): Promise<AccountTransaction | undefined> {

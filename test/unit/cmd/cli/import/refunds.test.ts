@@ -128,6 +128,20 @@ test('a refund of a skipped or different payment is not sent, and a taken id is 
   await assert.rejects(load(await rows('part')), { code: 'KEY_REUSED' });
 });
 
+test('a refund of another payment with the same id, date and legs is a conflict', async (context) => {
+  const { rows, load, left } = await setUp(context);
+  await load(await rows('pay'));
+  await load((await rows('pay', 'part')).replaceAll('"pay"', '"other"'));
+  await assert.rejects(load(await rows('part')), { code: 'KEY_REUSED' });
+  assert.deepEqual(
+    [await left(), await left('other')],
+    [
+      [100n, 100n, 5n],
+      [70n, 100n, 4n],
+    ],
+  );
+});
+
 test('damaged links are bad lines, and the columns of a file that is no export are not links', async (context) => {
   const { rows, load, left } = await setUp(context);
   const content = await rows('pay', 'part');
