@@ -147,6 +147,8 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       await refunds.pay(ledger, { id: 'p1', from: 'alice', to: 'shop', amount: 10_00n }, prefix);
       await openDispute(ledger, dispute, prefix);
       await winDispute(ledger, dispute, prefix);
+      await refunds.refund(ledger, { id: 'r1', payment: 'p1', amount: 3_00n }, prefix);
+      await openDispute(ledger, { ...dispute, id: 'd2' }, prefix);
     },
   },
   'several-wallets.md': {

@@ -81,6 +81,9 @@ export async function openPayments(ledger: Ledgerline) {
         if (payment?.type !== 'payment.v1' && payment?.type !== 'capture.v1') decision.refuse('UNKNOWN_PAYMENT');
         // This account exists only if a plain transfer has refunded the payment (docs/recipes/upgrading.md).
         if ((await accounts.get(`refunded:${request.payment}`)) !== undefined) decision.refuse('LEGACY_PAYMENT');
+        // Without its record, a legacy instance cannot refund the payment again.
+        const record = `payments/${request.payment}`;
+        if ((await decision.get(record)) !== undefined) decision.delete(record);
         decision.reverse({ of: request.payment, amount: request.cents });
         return 'refunded';
       }),

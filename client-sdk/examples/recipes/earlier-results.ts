@@ -62,7 +62,8 @@ function netOf(legs: readonly AccountLeg[], id: string) {
   return legs.reduce((sum, { from, to, amount }) => sum + (to === id ? amount : 0n) - (from === id ? amount : 0n), 0n);
 }
 
-function errorOf(key: string, first: AccountTransaction | undefined) {
+/** The error for a request whose key has this result. */
+export function errorOf(key: string, first: AccountTransaction | undefined) {
   const { offset, declined, status } = first ?? {};
   if (declined !== undefined) {
     return new LedgerlineError('DECLINED', `${key} was declined`, { offset, declined, duplicate: true });

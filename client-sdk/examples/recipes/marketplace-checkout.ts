@@ -1,6 +1,7 @@
 // The code of docs/recipes/marketplace-checkout.md: pays sellers, fees and tax atomically, once for each order.
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { earlierCheckout } from './earlier-results.ts';
+import { checkOrderMigrated } from './legacy-records.ts';
 
 export interface Order {
   readonly id: string;
@@ -25,6 +26,7 @@ export async function checkout(ledger: Ledgerline, attempt: string, order: Order
     { from, to: 'tax', amount: total(19n) },
     { from, to: 'fees', amount: total(10n) },
   ];
+  await checkOrderMigrated(ledger, { id: order.id, key, marker, prefix });
   try {
     const payment = ledger.begin({ type: 'checkout.v1', key });
     payment.hold({ id: marker, from, to: 'fees', amount: 0n }).release({ hold: marker });

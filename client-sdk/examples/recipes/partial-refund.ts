@@ -1,6 +1,7 @@
 // The code of docs/recipes/partial-refund.md: refunds a payment in parts, with a proportional share of its fee.
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { checkEarlierPayment, earlierRefund, isLegacyPayment } from './earlier-results.ts';
+import { checkPaymentMigrated } from './legacy-records.ts';
 
 type Payment = { readonly id: string; readonly from: string; readonly to: string; readonly amount: bigint };
 type Refund = { readonly id: string; readonly payment: string; readonly amount?: bigint };
@@ -26,6 +27,7 @@ export async function refund(ledger: Ledgerline, { id, payment, amount }: Refund
   const accounts = ledger.accounts();
   const request = { key: `${prefix}refund:${id}`, of: `${prefix}payment:${payment}`, amount };
   if (await isLegacyPayment(accounts, payment, prefix)) return earlierRefund(accounts, { ...request, isLegacy: true });
+  await checkPaymentMigrated(ledger, { id: payment, key: request.key, prefix });
   try {
     await accounts.reverse({ type: 'refund.v1', ...request });
     return 'refunded';

@@ -1,56 +1,58 @@
 // The code of docs/recipes/upgrading.md: marks the orders that the legacy recipes have paid, and the payments that they
 // have refunded. It moves no money and deletes nothing.
 import { randomUUID } from 'node:crypto';
-import { type Accounts, type Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { exists, legacyMarker } from './earlier-results.ts';
+import { type LegacyRecord, ORDERS, type Owner, ownerOfOrder, PAYMENTS, readPayment } from './legacy-records.ts';
 import { orderMarker } from './marketplace-checkout.ts';
 
 const BATCH_SIZE = 200;
 /** A buyer's wallet may be closed by now, so the markers use this empty one, which the service's grant also covers. */
 const MARKER_WALLET = 'wallets:~migration';
 
-/** Returns the number of paid orders, and the partly refunded payments. If it rejects, call it again. */
+/**
+ * `skipped` names the records of other prefixes. `unverified` counts the paid orders whose key cannot be read.
+ * Rejects if the keys have only other prefixes. After any other error, call it again.
+ */
 export async function migrate(ledger: Ledgerline, prefix = '') {
   const accounts = ledger.accounts();
-  const result = { paidOrders: 0, partlyRefunded: [] as { payment: string; left: bigint }[] };
-  await inBatches(paidOrders(ledger, prefix), async (order) => {
-    await markOrder(ledger, orderMarker(order, prefix));
-    result.paidOrders++;
+  const partlyRefunded: { payment: string; left: bigint }[] = [];
+  const skipped: string[] = [];
+  const owners = new Set<Owner | undefined>();
+  let [paidOrders, unverified] = [0, 0];
+  await inBatches(records(ledger, ORDERS), async (record) => {
+    const owner = await ownerOfOrder(accounts, record, prefix);
+    owners.add(owner);
+    if (owner === 'another service') skipped.push(`order ${record.id}`);
+    if (owner === 'another service' || owner === undefined) return;
+    await markOrder(ledger, record.id, prefix);
+    paidOrders++;
+    if (owner === 'unknown') unverified++;
   });
-  await inBatches(refundedPayments(ledger, prefix), async ({ marker, ...refunded }) => {
+  await inBatches(records(ledger, PAYMENTS), async (record) => {
+    const { owner, left } = await readPayment(accounts, record, prefix);
+    owners.add(owner);
+    if (owner === 'another service') skipped.push(`payment ${record.id}`);
+    if (left === undefined) return;
     // A fully refunded payment needs the marker too, because `reverse` would return all of it again.
-    await ledger.resolve(marker, { partition: accounts.partition });
-    if (refunded.left !== 0n) result.partlyRefunded.push(refunded);
+    await markPayment(ledger, record.id, prefix);
+    if (left !== 0n) partlyRefunded.push({ payment: record.id, left });
   });
-  result.partlyRefunded.sort((a, b) => (a.payment < b.payment ? -1 : 1));
-  return result;
-}
-
-/** A writer kept a record for each order, and a scoped service an account. */
-async function* paidOrders(ledger: Ledgerline, prefix: string) {
-  const accounts = ledger.accounts();
-  for await (const { id } of records(ledger, 'orders')) yield id;
-  let isPrefixChecked = false;
-  for await (const { id, credits } of accounts.list({ prefix: 'paid:' })) {
-    if (credits === 0n) continue;
-    if (!isPrefixChecked) {
-      const key = await unlessCompacted(firstKeyOf(accounts, id));
-      if (key?.startsWith(`${prefix}checkout:`) === false) throw wrongPrefix(id);
-      isPrefixChecked = key !== undefined;
-    }
-    yield id.slice('paid:'.length);
+  if (skipped.length > 0 && !owners.has('this service')) {
+    throw new Error(`no record was written with the prefix '${prefix}': pass the service's key prefix`);
   }
+  partlyRefunded.sort((a, b) => (a.payment < b.payment ? -1 : 1));
+  return { paidOrders, partlyRefunded, skipped: skipped.sort(), unverified };
 }
 
-async function firstKeyOf(accounts: Accounts, id: string) {
-  for await (const { key } of accounts.statement(id, { limit: 1 })) return `${key}`;
-  return undefined;
+/** Makes `refund` return `legacy payment`. */
+export async function markPayment(ledger: Ledgerline, payment: string, prefix = '') {
+  await ledger.resolve(legacyMarker(payment, prefix), { partition: ledger.accounts().partition });
 }
 
-/** Markers with another prefix than that of the service would have no effect. */
-const wrongPrefix = (what: string) => new Error(`${what} was paid under another key: pass the service's key prefix`);
-
-async function markOrder(ledger: Ledgerline, marker: string) {
+/** Makes `checkout` return `already paid`. */
+export async function markOrder(ledger: Ledgerline, order: string, prefix = '') {
+  const marker = orderMarker(order, prefix);
   if (await exists(ledger.accounts().getHold(marker))) return;
   // The id of the hold makes this idempotent. Under a fixed key, a decline would be permanent.
   const marking = ledger.begin({ type: 'order-marker.v1', key: `migration:${randomUUID()}` });
@@ -63,44 +65,11 @@ async function markOrder(ledger: Ledgerline, marker: string) {
   }
 }
 
-/** The payments that plain transfers have refunded. `left` is negative if a reversal has then returned too much. */
-async function* refundedPayments(ledger: Ledgerline, prefix: string) {
-  const accounts = ledger.accounts();
-  for await (const { id: payment, text } of records(ledger, 'payments')) {
-    const { to, amount, refunded } = JSON.parse(text);
-    if (BigInt(refunded) === 0n) continue;
-    // The service may have got its prefix after this payment.
-    const start = (await exists(accounts.transaction(`${prefix}payment:${payment}`))) ? prefix : '';
-    const reversible = (await reversibleOf(accounts, { key: `${start}payment:${payment}`, to })) ?? BigInt(amount);
-    yield { payment, left: reversible - BigInt(refunded), marker: legacyMarker(payment, start) };
-  }
-  for await (const { id, balance, credits, debits } of accounts.list({ prefix: 'refundable:' })) {
-    if (debits === 0n) continue;
-    const payment = id.slice('refundable:'.length);
-    // `reverse` debits this account too, but it also reduces what is reversible.
-    const reversible = (await reversibleOf(accounts, { key: `${prefix}payment:${payment}`, to: id })) ?? credits;
-    if (balance < reversible) yield { payment, left: balance, marker: legacyMarker(payment, prefix) };
-  }
-}
-
-/** What the payment's leg to this account can still return, or `undefined` if the payment is compacted. */
-async function reversibleOf(accounts: Accounts, { key, to }: { key: string; to: string }) {
-  const read = accounts.transaction(key).then((found) => found ?? Promise.reject(wrongPrefix(key)));
-  const payment = await unlessCompacted(read);
-  return payment?.reversible?.[payment.legs.findIndex((leg) => leg.to === to)];
-}
-
-async function unlessCompacted<Result>(read: Promise<Result>) {
-  try {
-    return await read;
-  } catch (error) {
-    if (LedgerlineError.is(error) && error.code === 'COMPACTED') return undefined;
-    throw error;
-  }
-}
-
 /** Reads each batch separately, because the migration can outlast a snapshot of the state. */
-async function* records(ledger: Ledgerline, folder: string) {
+async function* records(ledger: Ledgerline, { folder, accountPrefix }: typeof ORDERS): AsyncGenerator<LegacyRecord> {
+  for await (const account of ledger.accounts().list({ prefix: accountPrefix })) {
+    yield { id: account.id.slice(accountPrefix.length), account };
+  }
   const state = ledger.state({ partition: ledger.accounts().partition });
   for (let from = `${folder}/`; ; ) {
     const batch = [];

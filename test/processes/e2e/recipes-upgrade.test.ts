@@ -12,14 +12,16 @@ import * as cards from '../../../client-sdk/examples/recipes/card-authorisation.
 import { openDispute } from '../../../client-sdk/examples/recipes/disputes.ts';
 import * as marketplace from '../../../client-sdk/examples/recipes/marketplace-checkout.ts';
 import * as refunds from '../../../client-sdk/examples/recipes/partial-refund.ts';
-import { migrate } from '../../../client-sdk/examples/recipes/upgrading.ts';
+import { markOrder, markPayment, migrate } from '../../../client-sdk/examples/recipes/upgrading.ts';
 import { legacyExample, scopedAdvice } from '../../support/legacy-recipes.ts';
 import { needs } from '../../support/prerequisites.ts';
+import { commandInProcess, commandsOf, startCluster, until } from '../../support/processes.ts';
 import { documentedRights, funded, PREFIX, RUN_AT } from '../../support/recipe-scenarios.ts';
+import { runImporter } from '../../unit/cmd/import/books/run-importer.ts';
 
 const skip = needs('the release history');
 const FUNDS = { 'wallets:alice': 1000_00n, 'sellers:ann': 0n, tax: 0n, fees: 100_00n, alice: 100_00n, shop: 100_00n };
-const MIGRATED = { paidOrders: 1, partlyRefunded: [{ payment: 'part', left: 4_00n }] };
+const MIGRATED = { paidOrders: 1, partlyRefunded: [{ payment: 'part', left: 4_00n }], skipped: [], unverified: 0 };
 const order = (id: string, price = 9_99n) => ({ id, buyer: 'alice', items: [{ seller: 'ann', price }] });
 const payment = (id: string, amount = 10_00n) => ({ id, from: 'alice', to: 'shop', amount });
 const resultOf = (call: Promise<unknown>) => call.catch((error) => error.reason ?? error.code ?? Promise.reject(error));
@@ -121,6 +123,36 @@ for (const role of ['writer', 'scoped'] as const) {
       );
     });
 
+    test('a wrong prefix is refused, and so are new requests until the migration has run', async (context) => {
+      const { testing, admin, prefix, orders, writer } = await legacyLedger(context, role);
+      const name = 'marketplace-checkout.md';
+      await admin.grant({ key: 'read', name, keyPrefix: PREFIX, ...documentedRights().get(name), read: ['paid:*'] });
+      const before = await admin.totals();
+      await assert.rejects(migrate(writer, 'wrong:'), /pass the service's key prefix/);
+      const checkout = () => marketplace.checkout(orders, 't4', order('o1'), prefix);
+      const refund = () => refunds.refund(writer, { id: 'r5', payment: 'part' }, prefix);
+      const dispute = () => openDispute(testing.ledger, { id: 'd1', payment: 'all', merchant: 'shop', amount: 1n, fee: 0n }, prefix);
+      for (const call of [checkout, refund, dispute]) await assert.rejects(call, /run the migration/);
+      assert.deepEqual(await admin.totals(), before);
+      for (const id of ['o', 'unpaid']) assert.equal(await marketplace.checkout(orders, id, order(id), prefix), 'paid');
+      for (const id of ['r6', 'r7']) assert.equal(await refunds.refund(writer, { id, payment: 'kept', amount: 1_00n }, prefix), 'refunded');
+      await migrate(writer, prefix);
+      assert.deepEqual([await checkout(), await refund()], ['already paid', 'legacy payment']);
+    });
+
+    test('the migration skips and reports the records of another service', async (context) => {
+      const { admin, prefix, orders, writer } = await legacyLedger(context, role);
+      await admin.open(['paid:z', 'refundable:z'].map((id) => ({ id, asset: 'COUNT/0' })));
+      await admin.transfer({ key: 'b:checkout:t1', from: 'counter', to: 'paid:z', amount: 1n });
+      await admin.transfer({ key: 'b:payment:z', from: 'counter', to: 'refundable:z', amount: 5n });
+      await admin.transfer({ key: 'b:refund:z', from: 'refundable:z', to: 'counter', amount: 2n });
+      assert.deepEqual(await migrate(writer, prefix), { ...MIGRATED, skipped: ['order z', 'payment z'] });
+      const skipped = ['order o1', 'payment all', 'payment kept', 'payment part', 'payment whole'];
+      assert.deepEqual(await migrate(writer, 'b:'), { ...MIGRATED, partlyRefunded: [{ payment: 'z', left: 3n }], skipped });
+      assert.equal(await marketplace.checkout(writer, 't4', order('z'), 'b:'), 'already paid');
+      assert.equal(await marketplace.checkout(orders, 't4', order('z'), prefix), 'paid');
+    });
+
     test('an interrupted migration of several batches resumes, although the buyer is closed', async (context) => {
       const { testing, admin, legacy, old, prefix, orders, writer } = await legacyLedger(context, role);
       const more = Array.from({ length: 210 }, (_, at) => order(`more${at}`, 10n));
@@ -185,4 +217,67 @@ test('the example service repeats its results, captures an earlier hold, and ref
   assert.equal(await payments.refund('r3', { payment: 'p1' }), 'LEGACY_PAYMENT');
   assert.deepEqual([await payments.refund('r4', { payment: 'c1' }), await payments.capture('c2', { hold: 'h2' })], ['refunded', 'paid']);
   assert.equal((await testing.ledger.accounts().get('users:ann'))?.balance, 86_00n);
+});
+
+test('a legacy instance of the example service cannot repeat the refund of a new one', { skip }, async () => {
+  await using testing = await memoryLedger({ strict: 2 });
+  const old = await (await legacyExample<typeof service>('payment-service/payments')).openPayments(testing.ledger);
+  for (const to of ['ann', 'ben']) await old.deposit(to, { to, cents: 100_00n });
+  for (const key of ['p1', 'p2']) await old.pay(key, { from: 'ann', to: 'ben', cents: 10_00n });
+  const current = await service.openPayments(testing.ledger);
+  assert.equal(await current.refund('r1', { payment: 'p1', cents: 6_00n }), 'refunded');
+  assert.equal(await old.refund('r2', { payment: 'p1' }), 'UNKNOWN_PAYMENT');
+  assert.equal(await current.refund('r3', { payment: 'p1' }), 'refunded');
+  assert.equal((await testing.ledger.accounts().get('users:ann'))?.balance, 90_00n);
+  assert.deepEqual(await migrate(testing.ledger), { ...MIGRATED, paidOrders: 0, partlyRefunded: [] });
+});
+
+test('an import warns that the markers are lost, and they can be recreated', { skip }, async (context) => {
+  const { testing, writer } = await legacyLedger(context, 'writer');
+  await migrate(writer);
+  await using copy = await memoryLedger();
+  const { out } = await commandInProcess(['accounts', 'export'], { url: testing.url });
+  assert.match((await runImporter(copy.ledger, '--postings --open-accounts', out)).notes, /can pay or refund again: recreate them/);
+  await markOrder(copy.ledger, 'o1');
+  await markPayment(copy.ledger, 'part');
+  assert.equal(await marketplace.checkout(copy.ledger, 't4', order('o1')), 'already paid');
+  assert.equal(await refunds.refund(copy.ledger, { id: 'r5', payment: 'part' }), 'legacy payment');
+});
+
+test("a writer can authorise a card, but only an admin can change the card's limit", async () => {
+  await using testing = await memoryLedger({ strict: 2, startTime: RUN_AT });
+  await using writer = await Ledgerline.connect(testing.url, { strict: 2, onBehalfOf: { name: 'cards', role: 'writer' } });
+  await funded({ 'wallets:alice': 500_00n, 'network:other': 0n })(testing.ledger.accounts());
+  const message = { id: 'a1', user: 'alice', amount: 100_00n, at: new Date(RUN_AT), dailyLimit: 80_00n, allowsPartial: true };
+  assert.equal(await cards.authorise(writer.accounts(), message), 80_00n);
+  const raised = { ...message, id: 'a2', at: new Date(RUN_AT + 86_400_000), dailyLimit: 90_00n };
+  await assert.rejects(cards.authorise(writer.accounts(), raised), { code: 'FORBIDDEN' });
+  assert.equal(await cards.authorise(testing.ledger.accounts(), raised), 90_00n);
+});
+
+test('after compaction, the migration still checks keys, and an import does not guess a duplicate', { skip }, async (context) => {
+  const cluster = await startCluster(context, { storage: { retention: 'snapshot' } });
+  await using ledger = await Ledgerline.connect(cluster.url);
+  const accounts = ledger.accounts();
+  await funded(FUNDS)(accounts);
+  await accounts.open({ id: 'counter', asset: 'COUNT/0', min: null });
+  await (await legacyExample<typeof marketplace>('recipes/marketplace-checkout')).checkout(ledger, 't1', order('o1'));
+  await scopedAdvice.checkout(ledger, 't2', order('o2'));
+  await accounts.transfer({ key: 'refund:r1', from: 'alice', to: 'shop', amount: 1n });
+  await until('the transactions are compacted', async () => {
+    for (let at = 0; at < 20; at++) await ledger.submit({ type: 'filler', data: 'v'.repeat(50_000) });
+    await commandsOf(cluster).json('snapshot', 'now');
+    const { partitions } = await ledger.status();
+    return partitions[0]?.nodes.every(({ storage }) => (storage?.firstIndex ?? 1) > 1) === true;
+  });
+  await assert.rejects(accounts.transaction('refund:r1'), { code: 'COMPACTED' });
+  await assert.rejects(migrate(ledger, 'wrong:'), /pass the service's key prefix/);
+  assert.deepEqual(await migrate(ledger), { paidOrders: 2, partlyRefunded: [], skipped: [], unverified: 1 });
+
+  await using source = await memoryLedger();
+  await source.ledger.accounts().open(['alice', 'shop', 'fees'].map((id) => ({ id, asset: 'EUR/2', min: null })));
+  await refunds.pay(source.ledger, payment('p1'));
+  await refunds.refund(source.ledger, { id: 'r1', payment: 'p1', amount: 3_00n });
+  const { out } = await commandInProcess(['accounts', 'export'], { url: source.url });
+  await assert.rejects(runImporter(ledger, '--postings', out), { code: 'KEY_REUSED' });
 });

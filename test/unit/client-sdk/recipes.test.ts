@@ -322,8 +322,43 @@ test('recipe: a dispute overdraws the merchant, and a won dispute leaves the pay
   for (const handle of [winDispute, openDispute]) await handle(ledger, { ...dispute, id: 'out of order', amount: 3_33n });
   assert.deepEqual(await all(), [0n, 10_67n, 33n]);
   assert.equal(await refund(ledger, { id: 'r2', payment: 'p1', amount: 1_00n }), 'refunded');
-  await assert.rejects(openDispute(ledger, { ...dispute, id: 'd2' }), { reason: 'EXCEEDS_ORIGINAL' });
 });
+
+for (const [earlier, concurrent] of [
+  [3_00n, 0n],
+  [10_00n, 0n],
+  [3_00n, 2_00n],
+  [3_00n, 7_00n],
+] as const) {
+  test(`recipe: a dispute after refunds of ${earlier} and ${concurrent} posts once, and a win undoes all of it`, async (context) => {
+    const { testing, ledger, balances } = await ledgerWith(context, { alice: 10_00n, shop: 0n, fees: 0n });
+    const all = () => balances('alice', 'shop', 'fees');
+    const dispute = { id: 'd1', payment: 'p1', merchant: 'shop', amount: 10_00n, fee: 15_00n };
+    const refunded = earlier + concurrent;
+    await pay(ledger, { id: 'p1', from: 'alice', to: 'shop', amount: 10_00n });
+    await refund(ledger, { id: 'r1', payment: 'p1', amount: earlier });
+    // The second refund commits after the dispute has read what is left.
+    await using racing = await Ledgerline.connect(testing.url);
+    const begin = racing.begin.bind(racing);
+    context.mock.method(racing, 'begin', (options: Parameters<typeof begin>[0]) => {
+      if (options.key === 'dispute1:d1')
+        void testing.beforeNextCommit(() => refund(ledger, { id: 'r2', payment: 'p1', amount: concurrent }));
+      return begin(options);
+    });
+    const first = await openDispute(racing, dispute);
+    assert.equal(first.key, concurrent === 0n ? 'dispute1:d1' : 'dispute2:d1');
+    assert.deepEqual(await concurrently(2, () => openDispute(ledger, dispute)), [first, first]);
+    await assert.rejects(openDispute(ledger, { ...dispute, amount: 9_00n }), { code: 'KEY_REUSED' });
+    assert.equal(await refund(ledger, { id: 'r3', payment: 'p1' }), 'not refundable');
+    assert.deepEqual(await all(), [10_00n + refunded, -15_00n - refunded, 15_00n]);
+    await concurrently(2, () => winDispute(ledger, dispute));
+    await openDispute(ledger, dispute);
+    assert.deepEqual(await balances('alice'), [refunded]);
+    await refund(ledger, { id: 'r4', payment: 'p1' });
+    await winDispute(ledger, dispute);
+    assert.deepEqual(await all(), [10_00n, 0n, 0n]);
+  });
+}
 
 test('recipe: several wallets pay in order, and are refunded in proportion', async (context) => {
   const funds = { 'wallets:ann:promo': 10_00n, 'wallets:ann:gift': 4_00n, 'wallets:ann:cash': 3_00n, shop: 0n };
