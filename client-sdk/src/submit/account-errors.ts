@@ -36,7 +36,7 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
   ],
   INSUFFICIENT_FUNDS: (account) => [
     `account ${account} has insufficient funds`,
-    'fund the account, release its holds, lower its `min`, or use a smaller amount',
+    'fund the account, release its holds, lower its `min`, or use a smaller amount. With `sources`, this is the last one, and `atMost` and `keep` count too',
   ],
   LIMIT_EXCEEDED: (account) => [`account ${account} would exceed its \`max\``, 'raise the `max` of the account, or use a smaller amount'],
   CONDITION_FAILED: (account) => [
@@ -63,7 +63,7 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
     'the hold is unchanged: use a smaller amount, or capture with `excess`',
   ],
   UNKNOWN_TRANSFER: (_, partition) => [
-    'no transfer is committed under the key in `of`',
+    'the key in `of` names no transfer that can be reversed in this way',
     `\`of\` must be the key of a transfer, capture or \`transact\` that posted legs in partition ${partition}. Pass \`reinstate: true\` if, and only if, it is a refund`,
   ],
   ALREADY_REVERSED: () => [

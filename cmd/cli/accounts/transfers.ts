@@ -73,13 +73,18 @@ function legsOfFlags(args: Flags): TypedLeg[] {
 }
 
 /** An id can contain any character, so `--source` has no syntax, and the id in a limit ends at the last `=`. */
-function sourcesOfFlags({ source = [], atMost = [], keep = [] }: Flags): TypedSource[] {
+function sourcesOfFlags({ source = [], atMost = [], keep = [], units }: Flags): TypedSource[] {
   const bySource = (values: readonly string[], flag: string): Map<string, string> => {
     const amounts = new Map<string, string>();
     for (const value of values) {
       const [, account = '', amount = ''] = /^(.+)=(.*)$/s.exec(value) ?? [];
       if (!source.includes(account)) throw usageError(`${flag} '${value}' names no --source`, `write --source ID ${flag} ID=5.00`);
       if (amounts.has(account)) throw usageError(`${flag} names '${account}' twice`, 'give it once');
+      if (units !== undefined && /^-?[1-9]\d*$/.test(amount))
+        throw usageError(
+          `${flag} '${value}' could be in units, but is always a decimal`,
+          'write its decimals, or use --amount instead of --units',
+        );
       amounts.set(account, amount);
     }
     return amounts;

@@ -82,9 +82,10 @@ export function checkFoundHold(grant: Grant, hold: FoundHold): Violation {
 }
 
 export function checkReadableKey(grant: Grant, key: TransactionKey): Violation {
-  return key.kind === 'named' && grant.forKeyedReads.readsKey(key.bytes)
-    ? undefined
-    : withoutPrefix(grant, 'the idempotency key', checkKey(grant, key));
+  if (key.kind === 'named' && grant.forKeyedReads.readsKey(key.bytes)) return undefined;
+  if (grant.fields.reverseKeys.length > 0)
+    return 'the key to read must begin with its `keyPrefix`, or with one of its `readKeys` or `reverseKeys`';
+  return withoutPrefix(grant, 'the idempotency key', checkKey(grant, key));
 }
 
 function checkReadableHold(grant: Grant, { id }: HoldId): Violation {

@@ -49,12 +49,14 @@ test('"Was it paid?" ships only while money has moved and has not been returned'
   for (const key of ['paid', 'refunded', 'reinstated']) await accounts.transfer({ key, ...leg });
   for (const of of ['refunded', 'reinstated']) await accounts.reverse({ key: `refund of ${of}`, of });
   await accounts.reverse({ key: 'undo', of: 'refund of reinstated', reinstate: true });
+  await accounts.transfer({ key: 'fee kept', legs: [leg, { from: 'shop', to: 'bank', amount: 1n }] });
+  await accounts.reverse({ key: 'all but the fee', of: 'fee kept', amounts: [50n, 0n] });
   await accounts.hold({ key: 'held', ...leg });
   await accounts.transfer({ key: 'nothing', ...leg, from: 'empty', upTo: true });
   await assert.rejects(accounts.transfer({ key: 'declined', ...leg, from: 'empty' }), { code: 'DECLINED' });
   await testing.ledger.resolve('void');
   const shipped: string[] = [];
-  for (const key of ['paid', 'refunded', 'reinstated', 'held', 'nothing', 'declined', 'void', 'unused'])
+  for (const key of ['paid', 'refunded', 'reinstated', 'fee kept', 'held', 'nothing', 'declined', 'void', 'unused'])
     await run(examplesOf('accounts.md', 5).at(-1)?.replace('invoice-4711', key), { accounts, ship: () => shipped.push(key) });
   assert.deepEqual(shipped, ['paid', 'reinstated']);
 });

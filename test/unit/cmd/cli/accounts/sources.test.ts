@@ -55,10 +55,10 @@ test('a limit that cannot apply is refused instead of ignored', async (context) 
   const { assertRefused } = await openBank(context);
   await assertRefused('transfer --key k --to shop --units 500 --source bank', [
     ...['--source=', '--at-most=', '--keep ', '--keep bank=', '--up-to --at-least='].map((flags) => [flags, /USAGE/] as const),
+    ['--at-most bank=100', /could be in units/],
     ['--at-most 1.00', /names no --source/],
     ['--keep alice=1.00', /names no --source/],
     ['--keep bank=1.00 --keep bank=2.00', /twice/],
-    ['--at-most bank=100', /needs a decimal point/],
     ['--at-most bank=-1.00', /negative/],
     ['--at-least 1.00', /needs --up-to/],
     ['--up-to --at-least 5.01', /is above/],
