@@ -33,7 +33,7 @@ function keyOf(given: z.infer<typeof key>): AccountKey {
   return 'base64' in given ? Buffer.from(given.base64, 'base64') : { generated: Buffer.from(given.generated, 'hex') };
 }
 
-/** Some generated clients send `[]` for an unset list. Reading it as absent could turn a partial refund into a full one. */
+/** Some generated clients send `[]` for an unset list. As an absent field, it could make a partial refund whole. */
 function nonEmptyList(item: z.ZodType, max: number): z.ZodType {
   return list(item, max)
     .refine((items) => items.length > 0, 'is empty: send at least one element, or omit the field')
