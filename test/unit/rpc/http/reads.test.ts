@@ -159,7 +159,7 @@ test('the CSV export has every line, with text that a spreadsheet does not evalu
   assert.equal(rows.length, 5);
   const [{ cursor }] = (await api.get('/v1/accounts/user:a/statement')).json.items;
   assert.match(cursor, /^s1-1-2-0-e~[0-9a-f]{16}-\d+-[0-9a-f]{32}$/);
-  assert.equal(rows[1], `2,${START},t1,ledgerline.account.transfer,'=bank,0.01,0.01,EUR/2,${cursor},${START},,`);
+  assert.equal(rows[1], `2,${START},t1,ledgerline.account.transfer,'=bank,0.01,0.01,EUR/2,${cursor},${START},,,,`);
   assert.equal((await api.get('/v1/accounts/user:c/statement?format=csv')).text, `${rows[0]}\r\n`);
 });
 
