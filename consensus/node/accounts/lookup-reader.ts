@@ -6,8 +6,9 @@ import type { PartitionContext } from '../background/context.ts';
 import { sharedWait } from '../log/archive-fetches.ts';
 import type { AccountHistory } from './account-history.ts';
 
-/** The maximum number of reversal targets that one lookup round reads for a message. Bounds the client's delay. */
-const REVERSAL_TARGETS_MAX = 64;
+/** The most log entries and transactions that one lookup round reads for a message. They bound the client's delay. */
+const ENTRIES_MAX = 64;
+const TRANSACTIONS_MAX = 512;
 /** Once a message has this many postings cached, a round reads only one transaction. No reversal has that many. */
 const CACHED_POSTINGS_MAX = 32 * 1024;
 /**
@@ -30,12 +31,16 @@ export async function runAccountLookups(context: PartitionContext, history: Acco
   let cached = 0;
   for (const postings of into.postings.values()) if (typeof postings !== 'string') cached += postings.length;
   const wait = sharedWait(context.timers, ARCHIVE_WAIT_MS);
-  for (const offset of [...wanted.offsets].slice(0, REVERSAL_TARGETS_MAX)) {
+  const entries = new Set<number>();
+  for (const offset of [...wanted.offsets].slice(0, TRANSACTIONS_MAX)) {
+    if (entries.size === ENTRIES_MAX) return;
     const logged = await history.transactionAt(offset, wait).catch((error: unknown) => {
       if (error instanceof LostHistoryError) return 'compacted' as const;
       if (error instanceof ArchiveUnavailableError) return 'archive-unavailable' as const;
       throw error;
     });
+    // A failed read counts as an entry of its own.
+    entries.add(typeof logged === 'string' ? -offset : logged.entry.index);
     // The rules do not read settings, which may be large.
     const postings = typeof logged === 'string' ? logged : logged.posted.postings().filter((posting) => !('settings' in posting));
     into.postings.set(offset, postings);
