@@ -53,6 +53,7 @@ export function openKeyIndex(
     seed: randomBytes(4).readUInt32LE(),
     scrub: { bytesPerSecond: storage.scrubBytesPerSecond, roundMs: storage.scrubRoundMs ?? SCRUB_ROUND_MS },
     onFailure,
+    observe: ({ kind, ...fields }) => log(kind, fields),
     onMigrated: (partition) => log('keys-migrated', { partition }),
   });
 }

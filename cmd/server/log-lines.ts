@@ -60,6 +60,7 @@ const PROCESS_LINES = {
     'this node has accounts, and its retention deletes history without an archive: older statements and reversals will fail',
   ],
   'format-raised': ['info', 'this node has a higher cluster format: versions without that format cannot open its data'],
+  'key-filter-repaired': ['warn', 'derived a corrupt filter of the key index again from its keys; check the disk'],
   'keys-migrated': ['info', 'moved the named keys of this partition from LevelDB to sorted runs'],
   'format-not-raised': ['error', 'cannot write the cluster format to the data directory: free space or repair the disk'],
   'other-initial-members': ['info', 'cluster.initialMembers differs from the bootstrap members: using the current membership'],

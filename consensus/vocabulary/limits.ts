@@ -467,6 +467,8 @@ export const SNAPSHOT_COMPARE_MS = 1_000;
 export const SNAPSHOT_COMPARE_ATTEMPTS = 5;
 /** Maximum size of one chunk of a snapshot transfer. */
 export const SNAPSHOT_FETCH_BYTES = 1 * MiB;
+/** A download of more than this is worth resuming, and could use up the reserve of disk space. */
+export const SNAPSHOT_LARGE_BYTES = 16 * 1024 * 1024;
 /** Buffered changes are flushed to the state store at this size, or at the latest after this delay. */
 export const STATE_WRITE_BYTES = 4 * MiB;
 export const STATE_WRITE_MS = 50;

@@ -12,7 +12,7 @@ import { listIfExists } from '../data-directory.ts';
 import { corrupt, hasCode, LogError } from '../format/errors.ts';
 import { runFiles } from '../inspect/run-files.ts';
 import { readBinding } from '../keys/binding-file.ts';
-import { mergeRows } from '../keys/row-order.ts';
+import { mergeAsTree } from '../keys/row-streams.ts';
 import { Run } from '../keys/run.ts';
 import { manifestName } from '../keys/run-directory.ts';
 import { type Manifest, readManifest } from '../keys/run-manifest.ts';
@@ -21,8 +21,6 @@ import { openLevelKeyIndex } from '../level/level-key-index.ts';
 import { createScratchCopy } from '../level/scratch-copy.ts';
 import type { SalvagedLog } from './salvaged-log.ts';
 
-/** A merge compares all of its inputs for each row, so the hundreds of runs of a large index are merged as a tree. */
-const MERGE_WIDTH = 8;
 /** How LevelDB reports a missing or unreadable file. Other I/O errors, such as a full disk, are not corruption. */
 const LOST_FILE = /No such file|Input\/output error/;
 
@@ -102,9 +100,7 @@ function checkLevelOffset({ levelOffset }: Manifest, { found, path }: { readonly
 async function* runKeys(...[location, info]: Parameters<typeof Run.open>): AsyncGenerator<KeyRows, void, undefined> {
   const run = await Run.open(location, info);
   try {
-    for await (const _ of run.file.summaryPieces(info.summaryCrc)) {
-      // Only the checksum of the summary proves that this file is the run that the manifest lists.
-    }
+    await run.checkIdentity();
     yield* run.file.chunks();
   } finally {
     await run.release();
@@ -131,14 +127,4 @@ async function* levelKeys(path: string, partition: number, check: (offset: numbe
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }
-}
-
-function mergeAsTree(sources: readonly AsyncIterable<KeyRows>[]): AsyncIterable<KeyRows> {
-  let level = sources;
-  while (level.length > MERGE_WIDTH) {
-    const inputs = level;
-    const length = Math.ceil(inputs.length / MERGE_WIDTH);
-    level = Array.from({ length }, (_, group) => mergeRows(inputs.slice(group * MERGE_WIDTH, (group + 1) * MERGE_WIDTH)));
-  }
-  return mergeRows(level);
 }

@@ -15,16 +15,21 @@ export async function writeSmallFile(
 ): Promise<void> {
   const path = `${location.directory}/${location.name}`;
   await orNoSpace(disk, path + TEMPORARY_SUFFIX, async () => {
-    const file = await disk.open(path + TEMPORARY_SUFFIX, { create: true });
-    try {
-      await file.write(0, contents instanceof Uint8Array ? [contents] : contents);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
+    await writeSynced(disk, path + TEMPORARY_SUFFIX, contents instanceof Uint8Array ? [contents] : contents);
     await disk.rename(path + TEMPORARY_SUFFIX, path);
   });
   await disk.syncDirectory(location.directory);
+}
+
+/** Creates a file whose contents are durable. Its name is not. */
+export async function writeSynced(disk: Disk, path: string, parts: readonly Uint8Array[]): Promise<void> {
+  const file = await disk.open(path, { create: true });
+  try {
+    await file.write(0, parts);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
 }
 
 /**

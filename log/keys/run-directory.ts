@@ -7,6 +7,11 @@ import { asLogError, isNoSpace, LogError } from '../format/errors.ts';
 
 const SPACE_RETRY_MS = 500;
 
+/** Runs of this size are no longer merged whole. This bounds the disk space and the memory that a merge needs. */
+const FINAL_RUN_KEYS = 2 ** 24;
+
+export type KeyIndexEvent = { readonly kind: 'key-filter-repaired'; readonly partition: number; readonly file: string };
+
 export interface RunDirectoryOptions {
   readonly disk: Disk;
   /** Its parent directory must exist. The caller holds the lock of the data directory. */
@@ -15,6 +20,9 @@ export interface RunDirectoryOptions {
   readonly freeBytes: FreeBytes;
   /** Called when background work fails with `CORRUPT` or `IO`. The node must stop. */
   readonly onFailure: (error: Error) => void;
+  readonly observe?: (event: KeyIndexEvent) => void;
+  /** Only tests and benchmarks lower it. */
+  readonly finalRunKeys?: number;
 }
 
 /** The index was closed, or the keys were replaced, so the work is no longer needed. */
@@ -38,13 +46,26 @@ export function isDiskFull(error: unknown): boolean {
   return error instanceof NoSpaceError || isNoSpace(error);
 }
 
+/** Runs a write that may be omitted. Returns false if the disk is full. */
+export async function unlessFull(write: () => Promise<void>): Promise<boolean> {
+  try {
+    await write();
+    return true;
+  } catch (error) {
+    if (!isDiskFull(error)) throw error;
+    return false;
+  }
+}
+
 /** The part of the directory that reading needs. Offline tools provide it without opening the index. */
-export type RunFiles = Pick<RunDirectory, 'disk' | 'path' | 'damaged' | 'checkOpen'>;
+export type RunFiles = Pick<RunDirectory, 'disk' | 'path' | 'damaged' | 'checkOpen' | 'observe'>;
 
 export class RunDirectory {
   readonly disk: Disk;
   readonly path: string;
   readonly freeBytes: FreeBytes;
+  readonly observe?: RunDirectoryOptions['observe'];
+  readonly finalRunKeys: number;
   readonly #options: RunDirectoryOptions;
   /** The cancel functions of the active pauses. */
   readonly #pauses = new Set<() => void>();
@@ -56,6 +77,8 @@ export class RunDirectory {
     this.disk = options.disk;
     this.path = options.path;
     this.freeBytes = options.freeBytes;
+    this.observe = options.observe;
+    this.finalRunKeys = options.finalRunKeys ?? FINAL_RUN_KEYS;
   }
 
   /** Throws `CancelledError` once the index is closing. */

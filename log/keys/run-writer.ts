@@ -1,31 +1,17 @@
 // Writes a stream of sorted rows as a new run, in short steps. The size of the filter depends on the number of keys. If
 // that is not known in advance, a second pass reads the blocks back to build the summary.
+
 import type { DiskFile } from '../../consensus/ports/disk.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
-import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
-import { isAscending, KEY_ROW_BYTES, type KeyRows, keyCountOf, lastRowOf } from '../../consensus/vocabulary/key-rows.ts';
+import { isAscending, keyCountOf, lastRowOf } from '../../consensus/vocabulary/key-rows.ts';
 import { checksum } from '../format/bytes.ts';
+import { type Chunks, cutRows } from './row-streams.ts';
 import { Run } from './run.ts';
-import {
-  BLOCK_BYTES,
-  BLOCK_ROW_BYTES,
-  BLOCK_ROWS,
-  pathOf,
-  RunFile,
-  type RunLocation,
-  type RunSummary,
-  STEP_BLOCKS,
-  STEP_BYTES,
-  sealBlock,
-} from './run-file.ts';
-import { FilterBuilder } from './run-filter.ts';
+import { BLOCK_BYTES, BLOCK_ROW_BYTES, pathOf, RunFile, type RunLocation, STEP_BLOCKS, STEP_BYTES, sealBlock } from './run-file.ts';
+import { SummaryBuilder, summarize } from './run-summary.ts';
 
 /** A large run is fsynced every 8 MiB, so that its dirty pages never delay an fsync of the log for long. */
 const STEPS_PER_SYNC = 32;
-/** Runs up to this size get fingerprints. They cause most false positives of a large index, but hold few keys. */
-const FINGERPRINT_KEYS_MAX = 2 ** 22;
-/** If a smaller share of the rows is in the filter, it has few false positives even without fingerprints. */
-const FINGERPRINT_SHARE_MIN = 2 / 3;
 
 export interface WritePolicy {
   /** Runs each call that needs disk space, and decides whether to retry it if the disk is full. */
@@ -33,8 +19,6 @@ export interface WritePolicy {
   /** Awaited between steps to throttle the write. A rejection cancels the write. */
   readonly pace: () => Promise<void>;
 }
-
-export type Chunks = AsyncIterable<KeyRows> | Iterable<KeyRows>;
 
 /** The file and its name are durable when this resolves. Leaves no file if it rejects, or if there are no rows. */
 export async function writeRun(location: RunLocation, chunks: Chunks, policy: WritePolicy, knownKeys?: number): Promise<Run | undefined> {
@@ -50,7 +34,7 @@ export async function writeRun(location: RunLocation, chunks: Chunks, policy: Wr
     const keys = await writer.writeBlocks(chunks, summary);
     assert(keys === (knownKeys ?? keys), 'a run has the expected number of keys');
     if (keys > 0) {
-      const run = await writer.writeSummary(summary ?? (await writer.summarize(keys)));
+      const run = await writer.writeSummary(summary ?? (await summarize(new RunFile(location, handle, keys), policy.pace)));
       await handle.sync();
       await disk.syncDirectory(path);
       return run;
@@ -62,6 +46,25 @@ export async function writeRun(location: RunLocation, chunks: Chunks, policy: Wr
   }
   await remove();
   return undefined;
+}
+
+/**
+ * Like `writeRun`, but starts another run after about `rowsMax` rows. Their ranges of ids are disjoint. Only the last
+ * keeps its summary in memory. Leaves no file if it rejects.
+ */
+export async function writeRuns(nextLocation: () => RunLocation, chunks: Chunks, policy: WritePolicy, rowsMax: number): Promise<Run[]> {
+  const runs: Run[] = [];
+  try {
+    for await (const piece of cutRows(chunks, rowsMax)) {
+      runs.at(-1)?.dropSummary();
+      const run = await writeRun(nextLocation(), piece, policy);
+      if (run !== undefined) runs.push(run);
+    }
+    return runs;
+  } catch (error) {
+    await Promise.allSettled(runs.map((run) => run.discard()));
+    throw error;
+  }
 }
 
 class RunWriter {
@@ -103,16 +106,6 @@ class RunWriter {
     return keys;
   }
 
-  /** Builds the summary from the written blocks. */
-  async summarize(keys: number): Promise<SummaryBuilder> {
-    const builder = new SummaryBuilder(new RunFile(this.#location, this.#handle, keys));
-    for await (const rows of builder.file.chunks()) {
-      builder.add(rows);
-      await this.#policy.pace();
-    }
-    return builder;
-  }
-
   async writeSummary({ file, bytes, summary }: SummaryBuilder): Promise<Run> {
     let summaryCrc = 0;
     for (let at = 0; at < bytes.length; at += STEP_BYTES) {
@@ -137,42 +130,5 @@ class RunWriter {
     this.#position += bytes.length;
     if (++this.#steps % STEPS_PER_SYNC === 0) await this.#handle.sync();
     await this.#policy.pace();
-  }
-}
-
-/** Allocates the fingerprints of a run, unless it is too large for them. */
-export function maybeFingerprints(keys: number): Uint16Array | undefined {
-  return keys <= FINGERPRINT_KEYS_MAX ? new Uint16Array(keys) : undefined;
-}
-
-class SummaryBuilder {
-  readonly file: RunFile;
-  /** The stored form of `summary`. */
-  readonly bytes: Uint8Array;
-  readonly #summary: RunSummary;
-  readonly #filter: FilterBuilder;
-  #count = 0;
-
-  constructor(file: RunFile) {
-    this.file = file;
-    this.bytes = new Uint8Array(file.summaryBytes);
-    this.#summary = { ...file.split(this.bytes), fingerprints: maybeFingerprints(file.keys) };
-    this.#filter = new FilterBuilder(this.#summary.filter, file.location.seed);
-  }
-
-  get summary(): RunSummary {
-    return this.#filter.keys < FINGERPRINT_SHARE_MIN * this.#count ? this.file.split(this.bytes) : this.#summary;
-  }
-
-  /** Adds the next rows of the run. */
-  add(rows: KeyRows): void {
-    const { fences, fingerprints } = this.#summary;
-    const first = this.#count;
-    this.#count += keyCountOf(rows);
-    this.#filter.add(rows, fingerprints?.subarray(first));
-    for (let block = Math.ceil(first / BLOCK_ROWS); block * BLOCK_ROWS < this.#count; block++) {
-      const at = (block * BLOCK_ROWS - first) * KEY_ROW_BYTES;
-      fences.set(rows.subarray(at, at + ID_BYTES), block * ID_BYTES);
-    }
   }
 }

@@ -14,10 +14,11 @@ import {
 } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { hasCode } from '../format/errors.ts';
-import { runName } from './run-directory.ts';
+import { runName, unlessFull } from './run-directory.ts';
 import { BLOCK_ROWS, pathOf, RunFile, type RunLocation, type RunSummary } from './run-file.ts';
 import type { FilterProbe } from './run-filter.ts';
 import type { RunInfo } from './run-manifest.ts';
+import { maybeDeriveSummary } from './run-summary.ts';
 
 export class Run {
   readonly info: RunInfo;
@@ -50,15 +51,49 @@ export class Run {
     return this.file.summaryBytes + (this.#summary?.fingerprints?.byteLength ?? 0);
   }
 
+  /** Repairs a corrupt summary. Throws `CORRUPT` if that is impossible. */
   async loadSummary(): Promise<void> {
-    const bytes = new Uint8Array(this.file.summaryBytes);
-    let at = 0;
-    for await (const piece of this.file.summaryPieces(this.info.summaryCrc)) {
-      this.file.location.directory.checkOpen();
-      bytes.set(piece, at);
-      at += piece.length;
+    let bytes: Uint8Array = new Uint8Array(this.file.summaryBytes);
+    try {
+      let at = 0;
+      for await (const piece of this.file.summaryPieces(this.info.summaryCrc)) {
+        this.file.location.directory.checkOpen();
+        bytes.set(piece, at);
+        at += piece.length;
+      }
+    } catch (error) {
+      bytes = await this.repairSummary(error);
     }
     this.#summary = this.file.split(bytes);
+  }
+
+  dropSummary(): void {
+    this.#summary = undefined;
+  }
+
+  /** Throws `CORRUPT` unless the stored or the derived summary proves that this is the run that the manifest lists. */
+  async checkIdentity(): Promise<void> {
+    try {
+      for await (const _ of this.file.summaryPieces(this.info.summaryCrc)) this.file.location.directory.checkOpen();
+    } catch (error) {
+      await this.#deriveSummary(error);
+    }
+  }
+
+  /** Handles the error of reading the summary. It writes the original bytes, so an interrupted repair does no harm. */
+  async repairSummary(cause: unknown): Promise<Uint8Array> {
+    const { handle, summaryAt, location } = this.file;
+    const bytes = await this.#deriveSummary(cause);
+    // On a full disk, the next scrub or start repeats the repair.
+    await unlessFull(() => handle.write(summaryAt, [bytes]).then(() => handle.sync()));
+    location.directory.observe?.({ kind: 'key-filter-repaired', partition: location.partition, file: pathOf(location) });
+    return bytes;
+  }
+
+  async #deriveSummary(cause: unknown): Promise<Uint8Array> {
+    const bytes = hasCode(cause, 'CORRUPT') ? await maybeDeriveSummary(this.file, this.info.summaryCrc) : undefined;
+    if (bytes === undefined) throw cause;
+    return bytes;
   }
 
   /** Undefined until the summary is loaded. */

@@ -98,6 +98,10 @@ export function memoryKeyIndex(keysOf = perPartition(() => new PartitionKeys()))
       keys.add(await collectAscendingRows(chunks), appliedOffset);
     },
     binding: async (partition) => keysOf(partition).binding,
+    async putBound(partition: number, rows: KeyRows, binding: Binding): Promise<void> {
+      await this.put(partition, rows, binding.offset);
+      await this.bind(partition, binding);
+    },
     async bind(partition, binding) {
       keysOf(partition).binding = binding;
     },

@@ -27,9 +27,16 @@ export const KEY_INDEX_BUGS = {
     replace: 'if (crc < 0)',
     unit: `${FAULTS}: a flipped bit in a manifest, a block, a fence or a filter is detected`,
   },
+  'foreign-run-repaired': {
+    story: 'A run of another history gets a new filter, and passes for the listed one.',
+    file: 'log/keys/run-summary.js',
+    find: 'checksum(bytes) === expectedCrc',
+    replace: 'true',
+    unit: `${FAULTS}: an intact run with other keys is not taken for the listed one`,
+  },
   'fingerprints-misplaced': {
     story: 'Each chunk of a run overwrites the fingerprints of the first, so a lookup denies a key that is in the run.',
-    file: 'log/keys/run-writer.js',
+    file: 'log/keys/run-summary.js',
     find: 'fingerprints?.subarray(first)',
     replace: 'fingerprints',
     unit: 'unit/log/keys/run-key-index: the fingerprints of a new run rule out the false positives of its filter, and none of its keys',

@@ -348,8 +348,8 @@ export const NODE_BUGS = {
   'named-keys-dropped-before-indexed': {
     story: 'Memory drops named keys when their write to the index begins, not when it is durable.',
     file: 'consensus/node/state/applier.js',
-    find: 'await this.#context.keyIndex.put(',
-    replace: 'void this.#context.keyIndex.put(',
+    find: 'await this.#put(rows',
+    replace: 'void this.#put(rows',
     simulator: ['exactly-once', 'answer', 'node-failed'],
   },
   'snapshot-state-too-late': {

@@ -83,6 +83,11 @@ export class SimKeyIndex implements KeyIndex {
     return this.#level.partition(partition).binding;
   }
 
+  async putBound(partition: number, rows: KeyRows, binding: Binding): Promise<void> {
+    await this.put(partition, rows, binding.offset);
+    await this.bind(partition, binding);
+  }
+
   async bind(partition: number, binding: Binding | undefined): Promise<void> {
     this.#level.partition(partition).binding = binding;
   }

@@ -66,7 +66,7 @@ export class StorageFaults {
       isLoading: () => this.isLoadingKeys,
       mayContain: (partition, id) => this.isLoadingKeys || index.mayContain(partition, id),
       getMany: (partition, ids) => index.getMany(partition, ids).finally(() => wait('key-read', partition)),
-      put: (partition, ...args) => index.put(partition, ...args).finally(() => wait('key-write', partition)),
+      putBound: (partition, ...args) => index.putBound(partition, ...args).finally(() => wait('key-write', partition)),
       load: (partition, ...args) => wait('snapshot-load', partition).then(() => index.load(partition, ...args)),
     });
   }

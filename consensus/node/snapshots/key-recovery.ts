@@ -212,8 +212,7 @@ export class KeyRecovery {
   async #flush({ ledger, index, digest }: Replay): Promise<void> {
     const { partition, genesis, keyIndex } = this.#context;
     const { rows, appliedOffset } = ledger.namedKeysToIndex(Number.POSITIVE_INFINITY);
-    await keyIndex.put(partition, rows, appliedOffset);
-    await keyIndex.bind(partition, { cluster: genesis.clusterId, index, digest, offset: appliedOffset });
+    await keyIndex.putBound(partition, rows, { cluster: genesis.clusterId, index, digest, offset: appliedOffset });
     ledger.namedKeysIndexed(appliedOffset);
   }
 }

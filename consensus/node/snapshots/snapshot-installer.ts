@@ -2,11 +2,12 @@
 // verified and durable before the core is notified. One fetch runs at a time. A failed attempt is not retried here,
 // because the core repeats its request.
 
-import { REPAIR_RETRY_MS } from '../../vocabulary/limits.ts';
+import { REPAIR_RETRY_MS, SNAPSHOT_LARGE_BYTES } from '../../vocabulary/limits.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import type { LogPosition, NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext, ReplicaHost } from '../background/context.ts';
 import { membershipOfSnapshot } from '../membership/stored-memberships.ts';
+import { BegunDownload } from './begun-download.ts';
 import { fetchSnapshot } from './snapshot-fetching.ts';
 
 /** The core's request (`Ready.install`). */
@@ -18,6 +19,7 @@ export interface WantedSnapshot {
 export class SnapshotInstaller {
   readonly #context: PartitionContext;
   readonly #host: ReplicaHost;
+  readonly #begun: BegunDownload;
   #fetching: Promise<void> | undefined;
   /** The snapshot index and the failure that were last reported. */
   #reportedIndex = 0;
@@ -28,6 +30,7 @@ export class SnapshotInstaller {
   constructor(context: PartitionContext, host: ReplicaHost) {
     this.#context = context;
     this.#host = host;
+    this.#begun = new BegunDownload(context);
   }
 
   /** Fetches the snapshot that the core requests, unless a fetch is in progress. */
@@ -44,6 +47,7 @@ export class SnapshotInstaller {
     const { partition, snapshots, genesis, closableTimers, observe } = this.#context;
     try {
       const info = (await this.#findStored(wanted)) ?? (await this.#fetch(wanted));
+      this.#begun.forget();
       const membership = await membershipOfSnapshot(snapshots, info.index, genesis.clusterId);
       if (closableTimers.isClosed) return;
       this.#reportedFailure = '';
@@ -77,10 +81,12 @@ export class SnapshotInstaller {
     }
   }
 
-  /** Fetches the snapshot at the requested position, or the leader's newest one if that has replaced it. */
+  /** Finishes a download, or fetches the requested snapshot, or the leader's newest one if that has replaced it. */
   async #fetch({ from: leader, position }: WantedSnapshot): Promise<SnapshotInfo> {
-    const { partition, snapshots, peers, peerRequests, space, observe } = this.#context;
+    const { partition, peers, peerRequests, space } = this.#context;
     if (space.isFull) throw new Error('not enough free disk space');
+    const begun = await this.#begun.find(leader, position.index);
+    if (begun !== undefined) return this.#download(begun.from, begun.info);
     // Snapshots at one position are byte-identical on all nodes, so any peer's copy can replace a corrupt or deleted
     // one. Every other attempt uses the leader, because it is known to be up, while other peers may stay down.
     const others = peers.all().filter((peer) => peer !== leader);
@@ -92,10 +98,20 @@ export class SnapshotInstaller {
     const info = wanted ?? (from === leader && (newest?.index ?? 0) > position.index ? newest : undefined);
     if (info === undefined) throw new Error(`${from} has no snapshot of entry ${position.index}`);
     if (info.partition !== partition) throw new Error(`${from} lists a snapshot of partition ${info.partition}`);
+    return this.#download(from, info);
+  }
+
+  async #download(from: NodeId, info: SnapshotInfo): Promise<SnapshotInfo> {
+    const { partition, snapshots, observe } = this.#context;
     // This snapshot is newer than the requested one and was already fetched. It is kept until the leader offers it.
     if (snapshots.list().some(({ index }) => index === info.index)) return info;
     if (this.#reportedIndex !== info.index) observe({ kind: 'installing', partition, from, index: info.index, bytes: info.bytes });
     this.#reportedIndex = info.index;
-    return fetchSnapshot(this.#context, from, info);
+    return fetchSnapshot(this.#context, from, info, (received) => {
+      // An offer can be in flight while the log continues from an earlier snapshot.
+      const isNeedless = received > SNAPSHOT_LARGE_BYTES && (this.#context.replica()?.status().commitIndex ?? 0) >= info.index;
+      if (isNeedless) throw new Error(`the log has reached entry ${info.index} without the snapshot`);
+      this.#begun.handleProgress(info, received);
+    });
   }
 }

@@ -143,7 +143,8 @@ test('a flipped bit in a manifest, a block, a fence or a filter is detected', as
       // One checksum covers a whole block, so a sample of its rows and padding is enough.
       if (path === RUN && at < 8192 && at % 4096 < 4088 && at % 13 !== 0) continue;
       disk.plant(path, sound.with(at, byte ^ (1 << (at % 8))));
-      assert.equal((await rejectsWith(lookUp(disk), 'CORRUPT')).file, path);
+      if (at < 8192) assert.equal((await rejectsWith(lookUp(disk), 'CORRUPT')).file, path);
+      else assert.deepEqual(await lookUp(disk).then(() => contentsOf(disk, path)), sound, 'a summary is repaired');
     }
     disk.plant(path, sound);
   }
@@ -152,7 +153,7 @@ test('a flipped bit in a manifest, a block, a fence or a filter is detected', as
 
 const DAMAGES: Record<string, [(disk: MemoryDisk) => void, RegExp]> = {
   'a missing run': [(disk) => disk.plant(RUN, undefined), /a run is missing.*Remove the directory/],
-  'a truncated run': [(disk) => disk.plant(RUN, contentsOf(disk, RUN).slice(0, -1)), /truncated/],
+  'a truncated run': [(disk) => disk.plant(RUN, contentsOf(disk, RUN).slice(0, 8191)), /truncated/],
   'an empty manifest': [(disk) => disk.plant(MANIFEST, new Uint8Array(0)), /manifest does not match/],
   'an unreadable block': [(disk) => disk.unreadable.push({ file: disk.file(RUN), from: 0, to: 1 }), /cannot read a run/],
   'a block in the place of another': [(disk) => disk.plant(RUN, contentsOf(disk, RUN).copyWithin(0, 4096, 8192)), /block does not match/],
@@ -170,14 +171,37 @@ for (const [what, [damage, message]] of Object.entries(DAMAGES)) {
   });
 }
 
-test('a damaged filter is reported without a lookup, and denies no key', async () => {
+test('a damaged filter is repaired and reported without a lookup, and denies no key', async () => {
   const disk = await diskWithRun();
   disk.plant(RUN, contentsOf(disk, RUN).fill(0, 8192));
-  const failures: Error[] = [];
-  const index = await RunKeyIndex.open(runOptions(disk, { onFailure: (error) => failures.push(error) }));
-  await yieldUntil(() => failures.length > 0);
-  assert.match(String(failures), /CORRUPT.*a filter does not match/);
-  assert.ok(IDS.every((id) => index.mayContain(1, id)));
+  const events: unknown[] = [];
+  const index = await RunKeyIndex.open(runOptions(disk, { observe: (event) => events.push(event) }));
+  await yieldUntil(() => !index.isLoading(1));
+  assert.deepEqual(events, [{ kind: 'key-filter-repaired', partition: 1, file: RUN }]);
+  assert.ok(IDS.slice(0, 120).every((id) => index.mayContain(1, id)));
+  await index.close();
+});
+
+test('an intact run with other keys is not taken for the listed one', async () => {
+  const [disk, other] = [await diskWithRun(), new MemoryDisk()];
+  const index = await RunKeyIndex.open(runOptions(other));
+  await index.put(1, packKeys(KEYS.slice(120)), 240);
+  await index.close();
+  disk.plant(RUN, contentsOf(other, RUN));
+  assert.match((await rejectsWith(lookUp(disk), 'CORRUPT')).message, /a filter does not match/);
+});
+
+test('the scrubber repairs a filter that is damaged while the node runs', async () => {
+  const [disk, timers] = [await diskWithRun(), new RunTimers()];
+  const sound = contentsOf(disk, RUN);
+  const index = await RunKeyIndex.open(runOptions(disk, { timers, scrub: SCRUB }));
+  await index.getMany(1, []);
+  const file = await disk.open(RUN, { create: false });
+  await file.write(8300, [Uint8Array.of(~(sound[8300] as number))]);
+  await file.sync();
+  timers.fire();
+  await yieldUntil(() => timers.waiting.size === 1);
+  assert.deepEqual(contentsOf(disk, RUN), sound);
   await index.close();
 });
 
@@ -224,7 +248,6 @@ test('a refusal of the file system is an IO error, not damage', async () => {
 
 for (const [what, path, at] of [
   ['a block', RUN, 5000],
-  ['a filter', RUN, 8300],
   ['a manifest', MANIFEST, 20],
 ] as const) {
   test(`the scrubber finds ${what} that is damaged while the node runs`, async () => {

@@ -6,7 +6,7 @@ import type { Disk } from '../../../../consensus/ports/disk.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
 import { KEY_FLAG_ORDERED, KEY_FLAGS_AT, KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
 import { RunKeyIndex } from '../../../../log/keys/run-key-index.ts';
-import { maybeFingerprints } from '../../../../log/keys/run-writer.ts';
+import { maybeFingerprints } from '../../../../log/keys/run-summary.ts';
 import { chunksOf, keysOf, type NamedKey, packKeys } from '../../../support/key-rows.ts';
 import { hashedKeys, RUNS_PATH, RunTimers, runOptions, sortedById, yieldUntil } from '../../../support/key-runs.ts';
 import { rejectsWith } from '../../../support/log-fixture.ts';

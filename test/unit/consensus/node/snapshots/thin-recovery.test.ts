@@ -253,7 +253,7 @@ test('a replay writes the keys of many small chunks at once', async (t) => {
   const { cluster } = site;
   const { host, peer } = await withoutRecentSnapshots(site);
   await cluster.stop(peer);
-  const put = t.mock.method(host.ports.keyIndex, 'put');
+  const put = t.mock.method(host.ports.keyIndex, 'putBound');
   await cluster.start(host);
   await cluster.time.pass(REPLAY_MS);
   const thin = host.snapshots.thin.list()[0] ?? assert.fail();
