@@ -61,6 +61,7 @@ const PROCESS_LINES = {
   ],
   'format-raised': ['info', 'this node has a higher cluster format: versions without that format cannot open its data'],
   'key-filter-repaired': ['warn', 'derived a corrupt filter of the key index again from its keys; check the disk'],
+  'key-index-near-limit': ['warn', 'the key index of this partition has reached half of a hard limit; see docs/operating/sizing.md'],
   'keys-migrated': ['info', 'moved the named keys of this partition from LevelDB to sorted runs'],
   'format-not-raised': ['error', 'cannot write the cluster format to the data directory: free space or repair the disk'],
   'other-initial-members': ['info', 'cluster.initialMembers differs from the bootstrap members: using the current membership'],

@@ -16,6 +16,7 @@ import { mergeAsTree } from '../keys/row-streams.ts';
 import { Run } from '../keys/run.ts';
 import { manifestName } from '../keys/run-directory.ts';
 import { type Manifest, readManifest } from '../keys/run-manifest.ts';
+import { RunSet } from '../keys/run-set.ts';
 import { KEY_INDEX_DIRECTORY, KEY_RUNS_DIRECTORY } from '../level/directories.ts';
 import { openLevelKeyIndex } from '../level/level-key-index.ts';
 import { createScratchCopy } from '../level/scratch-copy.ts';
@@ -56,7 +57,8 @@ export async function* salvagedKeys(wanted: WantedKeys): AsyncGenerator<KeyRows,
   }
   const manifest = await readManifest(directory, partition);
   checkReaches(manifest.appliedOffset, throughOffset);
-  const sources = manifest.runs.map((info) => runKeys({ directory, partition, number: info.number, seed: manifest.seed }, info));
+  const runs = new RunSet(manifest.runs.map((info) => ({ info })));
+  const sources = [runs.rows(({ info }) => runKeys({ directory, partition, number: info.number, seed: manifest.seed }, info))];
   if (manifest.levelOffset > 0) sources.push(levelKeys(path, partition, (found) => checkLevelOffset(manifest, { found, path })));
   yield* mergeAsTree(sources);
 }

@@ -1,16 +1,34 @@
 // The directory that holds the runs and manifests of all partitions, with shared helpers for file names, errors,
 // cancellable delays, and retries on a full disk.
+
 import type { Disk, FreeBytes } from '../../consensus/ports/disk.ts';
 import { NoSpaceError } from '../../consensus/ports/errors.ts';
 import type { Timers } from '../../consensus/ports/timers.ts';
 import { asLogError, isNoSpace, LogError } from '../format/errors.ts';
+import { FilePool } from './file-pool.ts';
 
 const SPACE_RETRY_MS = 500;
 
 /** Runs of this size are no longer merged whole. This bounds the disk space and the memory that a merge needs. */
 const FINAL_RUN_KEYS = 2 ** 24;
 
-export type KeyIndexEvent = { readonly kind: 'key-filter-repaired'; readonly partition: number; readonly file: string };
+/** The open files of the runs in levels. */
+const POOLED_FILES_MAX = 512;
+
+export type KeyIndexEvent = { readonly partition: number } & (
+  | { readonly kind: 'key-filter-repaired'; readonly file: string }
+  | { readonly kind: 'key-index-near-limit'; readonly limit: string; readonly used: number; readonly max: number }
+);
+
+/** The memory for the summaries of all partitions. */
+export interface KeyMemory {
+  readonly bytes: number;
+  /**
+   * At least `bytes`. Final runs that are not in a level yet may use this much, because each would cost two reads for
+   * every new key. An upgraded node can have hundreds.
+   */
+  readonly backlogBytes: number;
+}
 
 export interface RunDirectoryOptions {
   readonly disk: Disk;
@@ -21,8 +39,11 @@ export interface RunDirectoryOptions {
   /** Called when background work fails with `CORRUPT` or `IO`. The node must stop. */
   readonly onFailure: (error: Error) => void;
   readonly observe?: (event: KeyIndexEvent) => void;
-  /** Only tests and benchmarks lower it. */
+  /** Random and secret, so that clients cannot choose ids that defeat the filters. Used for new partitions and salts. */
+  readonly seed: number;
+  /** Only tests and benchmarks lower these two. */
   readonly finalRunKeys?: number;
+  readonly pooledFilesMax?: number;
 }
 
 /** The index was closed, or the keys were replaced, so the work is no longer needed. */
@@ -58,7 +79,7 @@ export async function unlessFull(write: () => Promise<void>): Promise<boolean> {
 }
 
 /** The part of the directory that reading needs. Offline tools provide it without opening the index. */
-export type RunFiles = Pick<RunDirectory, 'disk' | 'path' | 'damaged' | 'checkOpen' | 'observe'>;
+export type RunFiles = Pick<RunDirectory, 'disk' | 'path' | 'damaged' | 'checkOpen' | 'observe' | 'pool'>;
 
 export class RunDirectory {
   readonly disk: Disk;
@@ -66,6 +87,10 @@ export class RunDirectory {
   readonly freeBytes: FreeBytes;
   readonly observe?: RunDirectoryOptions['observe'];
   readonly finalRunKeys: number;
+  readonly pool?: FilePool;
+  readonly salt: number;
+  /** Set once the cluster format allows levels. */
+  hasLevels = false;
   readonly #options: RunDirectoryOptions;
   /** The cancel functions of the active pauses. */
   readonly #pauses = new Set<() => void>();
@@ -79,6 +104,8 @@ export class RunDirectory {
     this.freeBytes = options.freeBytes;
     this.observe = options.observe;
     this.finalRunKeys = options.finalRunKeys ?? FINAL_RUN_KEYS;
+    this.pool = new FilePool(options.pooledFilesMax ?? POOLED_FILES_MAX);
+    this.salt = Math.imul(options.seed, 0xc2b2ae35) >>> 0;
   }
 
   /** Throws `CancelledError` once the index is closing. */

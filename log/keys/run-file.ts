@@ -1,10 +1,11 @@
 // The layout of a run's file (log/FORMAT.md): checksummed blocks of sorted rows, then the summary, which consists of
 // the fences (the first id of each block) and the Bloom filter. Every read is verified.
-import type { DiskFile } from '../../consensus/ports/disk.ts';
+
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
 import { KEY_ROW_BYTES, type KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import { checksum, getUint32, viewOf } from '../format/bytes.ts';
 import { hasCode } from '../format/errors.ts';
+import type { RunHandle } from './file-pool.ts';
 import { type RunFiles, runName } from './run-directory.ts';
 import { filterBytesFor } from './run-filter.ts';
 
@@ -23,6 +24,8 @@ export interface RunLocation {
   readonly partition: number;
   readonly number: number;
   readonly seed: number;
+  /** Set for a run in a level. */
+  readonly placement?: { readonly level: number; readonly salt: number } | undefined;
 }
 
 export interface RunSummary {
@@ -42,26 +45,26 @@ export function sealBlock(block: Uint8Array, location: RunLocation, { number, ro
   viewOf(block).setUint32(CRC_AT, blockCrc(block, location, number), true);
 }
 
-function blockCrc(block: Uint8Array, { seed, partition, number }: RunLocation, blockNumber: number): number {
-  const salt = seed ^ Math.imul(partition, 0x85ebca6b) ^ Math.imul(number, 0x9e3779b1);
+function blockCrc(block: Uint8Array, { seed, partition, number, placement }: RunLocation, blockNumber: number): number {
+  const salt = seed ^ (placement?.salt ?? 0) ^ Math.imul(partition, 0x85ebca6b) ^ Math.imul(number, 0x9e3779b1);
   return checksum(block.subarray(0, CRC_AT), (salt + blockNumber) >>> 0);
 }
 
 export class RunFile {
   readonly location: RunLocation;
-  readonly handle: DiskFile;
+  readonly handle: RunHandle;
   readonly keys: number;
   readonly blocks: number;
   readonly summaryAt: number;
   readonly summaryBytes: number;
 
-  constructor(location: RunLocation, handle: DiskFile, keys: number) {
+  constructor(location: RunLocation, handle: RunHandle, keys: number, filterKeys = keys) {
     this.location = location;
     this.handle = handle;
     this.keys = keys;
     this.blocks = Math.ceil(keys / BLOCK_ROWS);
     this.summaryAt = this.blocks * BLOCK_BYTES;
-    this.summaryBytes = this.blocks * ID_BYTES + filterBytesFor(keys);
+    this.summaryBytes = this.blocks * ID_BYTES + filterBytesFor(filterKeys);
   }
 
   /** The rows of `count` blocks starting at block `from`, without padding. May reuse `buffer`. Throws `CORRUPT`. */
@@ -78,10 +81,10 @@ export class RunFile {
     return bytes.subarray(0, Math.min(count * BLOCK_ROWS, this.keys - from * BLOCK_ROWS) * KEY_ROW_BYTES);
   }
 
-  /** Yields all rows. Each chunk starts at a block boundary, and is valid until the next one is requested. */
-  async *chunks(): AsyncGenerator<KeyRows, void, undefined> {
+  /** Yields the rows from a block on. Each chunk starts at a block boundary, and is valid until the next one. */
+  async *chunks(firstBlock = 0): AsyncGenerator<KeyRows, void, undefined> {
     const buffer = new Uint8Array(Math.min(STEP_BLOCKS, this.blocks) * BLOCK_BYTES);
-    for (let from = 0; from < this.blocks; from += STEP_BLOCKS)
+    for (let from = firstBlock; from < this.blocks; from += STEP_BLOCKS)
       yield await this.readBlocks(from, Math.min(STEP_BLOCKS, this.blocks - from), buffer);
   }
 
@@ -95,6 +98,14 @@ export class RunFile {
       yield piece;
     }
     if (crc !== expectedCrc) throw this.#damaged('a filter does not match its checksum', this.summaryAt);
+  }
+
+  /** The stored fences of `count` blocks, without verification. They are zeros if they cannot be read. */
+  readFences(from: number, count: number): Promise<Uint8Array> {
+    return this.#read(this.summaryAt + from * ID_BYTES, count * ID_BYTES, undefined).catch((error: unknown) => {
+      if (!hasCode(error, 'CORRUPT')) throw error;
+      return new Uint8Array(count * ID_BYTES);
+    });
   }
 
   /** Splits a summary into its fences and its filter, without copying. */

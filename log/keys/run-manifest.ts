@@ -2,24 +2,41 @@
 // is the only commit point of the index.
 import { NoSpaceError } from '../../consensus/ports/errors.ts';
 import { readSmallFile, writeSmallFile } from '../disk/small-file.ts';
-import { checksum, getUint64, setUint64, viewOf } from '../format/bytes.ts';
+import { checksum, getUint32, getUint64, setUint64, viewOf } from '../format/bytes.ts';
 import { ioFailed, isNoSpace, unknownVersion } from '../format/errors.ts';
 import { manifestName, type RunDirectory, type RunFiles } from './run-directory.ts';
 
 /** `LLKM` */
 const MAGIC = 0x4d4b4c4c;
-const VERSION = 1;
+/** Version 2 adds the placement of each run. */
+const VERSION_MAX = 2;
 const HEADER_BYTES = 32;
 const RUN_BYTES = 20;
+const PLACED_RUN_BYTES = 64;
 const CRC_BYTES = 4;
-/** Enough for 50,000 runs. */
-const BYTES_MAX = 1024 * 1024;
+/** A million runs. Ten years of 1,000 payments a second with two tags need about 60,000. */
+const BYTES_MAX = 64 * 1024 * 1024;
+export const MANIFEST_RUNS_MAX = BYTES_MAX / PLACED_RUN_BYTES - 1;
+
+/** The position of a run in the levels. */
+export interface Placement {
+  /** From 1. */
+  readonly level: number;
+  /** A random number on which the checksums of its blocks depend. */
+  readonly salt: number;
+  /** The number of keys for which its filter is sized. */
+  readonly filterKeys: number;
+  /** The ids of its first and last row. */
+  readonly first: Uint8Array;
+  readonly last: Uint8Array;
+}
 
 export interface RunInfo {
   readonly number: number;
   readonly keys: number;
   /** CRC of the fences and the filter. */
   readonly summaryCrc: number;
+  readonly placement?: Placement;
 }
 
 export interface Manifest {
@@ -33,20 +50,22 @@ export interface Manifest {
 
 /** Atomic and durable. Rejects with `NoSpaceError`, having changed nothing, if the disk is full. */
 export async function writeManifest(directory: RunDirectory, partition: number, manifest: Manifest): Promise<void> {
-  const bytes = new Uint8Array(HEADER_BYTES + manifest.runs.length * RUN_BYTES + CRC_BYTES);
+  const version = manifest.runs.some(({ placement }) => placement !== undefined) ? 2 : 1;
+  const bytes = new Uint8Array(HEADER_BYTES + manifest.runs.length * runBytesOf(version) + CRC_BYTES);
   const view = viewOf(bytes);
   view.setUint32(0, MAGIC, true);
-  view.setUint32(4, VERSION, true);
+  view.setUint32(4, version, true);
   view.setUint32(8, partition, true);
   view.setUint32(12, manifest.seed, true);
   setUint64(view, 16, manifest.appliedOffset);
   setUint64(view, 24, manifest.levelOffset);
   let at = HEADER_BYTES;
-  for (const { number, keys, summaryCrc } of manifest.runs) {
+  for (const { number, keys, summaryCrc, placement } of manifest.runs) {
     setUint64(view, at, number);
     setUint64(view, at + 8, keys);
     view.setUint32(at + 16, summaryCrc, true);
-    at += RUN_BYTES;
+    if (placement !== undefined) writePlacement(bytes.subarray(at + RUN_BYTES), placement);
+    at += runBytesOf(version);
   }
   view.setUint32(at, checksum(bytes.subarray(0, at)), true);
   try {
@@ -71,11 +90,38 @@ export async function readManifest(directory: RunFiles, partition: number): Prom
   const isOwn = view.getUint32(0, true) === MAGIC && view.getUint32(8, true) === partition;
   if (!isOwn) throw directory.damaged(name, `this is not the manifest of partition ${partition}`);
   const version = view.getUint32(4, true);
-  if (version !== VERSION)
-    throw unknownVersion(`the key index has a manifest of format ${version}, this version supports ${VERSION}`, { file });
+  if (version < 1 || version > VERSION_MAX)
+    throw unknownVersion(`the key index has a manifest of format ${version}, this version supports up to ${VERSION_MAX}`, { file });
   const runs: RunInfo[] = [];
-  for (let at = HEADER_BYTES; at < end; at += RUN_BYTES) {
-    runs.push({ number: getUint64(view, at), keys: getUint64(view, at + 8), summaryCrc: view.getUint32(at + 16, true) });
+  for (let at = HEADER_BYTES; at < end; at += runBytesOf(version)) {
+    const info = { number: getUint64(view, at), keys: getUint64(view, at + 8), summaryCrc: view.getUint32(at + 16, true) };
+    const placement = version === 1 ? undefined : readPlacement(bytes.subarray(at + RUN_BYTES));
+    runs.push(placement === undefined ? info : { ...info, placement });
   }
   return { seed: view.getUint32(12, true), appliedOffset: getUint64(view, 16), levelOffset: getUint64(view, 24), runs };
+}
+
+function runBytesOf(version: number): number {
+  return version === 1 ? RUN_BYTES : PLACED_RUN_BYTES;
+}
+
+function writePlacement(bytes: Uint8Array, { level, salt, filterKeys, first, last }: Placement): void {
+  const view = viewOf(bytes);
+  view.setUint32(0, level, true);
+  view.setUint32(4, salt, true);
+  view.setUint32(8, filterKeys, true);
+  bytes.set(first, 12);
+  bytes.set(last, 28);
+}
+
+function readPlacement(bytes: Uint8Array): Placement | undefined {
+  const level = getUint32(bytes, 0);
+  if (level === 0) return undefined;
+  return {
+    level,
+    salt: getUint32(bytes, 4),
+    filterKeys: getUint32(bytes, 8),
+    first: new Uint8Array(bytes.subarray(12, 28)),
+    last: new Uint8Array(bytes.subarray(28, 44)),
+  };
 }

@@ -3,11 +3,13 @@
 
 import type { DiskFile } from '../../consensus/ports/disk.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
-import { isAscending, keyCountOf, lastRowOf } from '../../consensus/vocabulary/key-rows.ts';
+import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
+import { isAscending, isOrderedRow, KEY_ROW_BYTES, type KeyRows, keyCountOf, lastRowOf } from '../../consensus/vocabulary/key-rows.ts';
 import { checksum } from '../format/bytes.ts';
 import { type Chunks, cutRows } from './row-streams.ts';
 import { Run } from './run.ts';
 import { BLOCK_BYTES, BLOCK_ROW_BYTES, pathOf, RunFile, type RunLocation, STEP_BLOCKS, STEP_BYTES, sealBlock } from './run-file.ts';
+import type { Placement } from './run-manifest.ts';
 import { SummaryBuilder, summarize } from './run-summary.ts';
 
 /** A large run is fsynced every 8 MiB, so that its dirty pages never delay an fsync of the log for long. */
@@ -34,7 +36,9 @@ export async function writeRun(location: RunLocation, chunks: Chunks, policy: Wr
     const keys = await writer.writeBlocks(chunks, summary);
     assert(keys === (knownKeys ?? keys), 'a run has the expected number of keys');
     if (keys > 0) {
-      const run = await writer.writeSummary(summary ?? (await summarize(new RunFile(location, handle, keys), policy.pace)));
+      const run = await writer.writeSummary(
+        summary ?? (await summarize(new RunFile(location, handle, keys, writer.placement?.filterKeys), policy.pace)),
+      );
       await handle.sync();
       await disk.syncDirectory(path);
       return run;
@@ -49,8 +53,8 @@ export async function writeRun(location: RunLocation, chunks: Chunks, policy: Wr
 }
 
 /**
- * Like `writeRun`, but starts another run after about `rowsMax` rows. Their ranges of ids are disjoint. Only the last
- * keeps its summary in memory. Leaves no file if it rejects.
+ * Like `writeRun`, but starts another run after about `rowsMax` rows. Their ranges of ids are disjoint. At most the
+ * last keeps its summary in memory. Leaves no file if it rejects.
  */
 export async function writeRuns(nextLocation: () => RunLocation, chunks: Chunks, policy: WritePolicy, rowsMax: number): Promise<Run[]> {
   const runs: Run[] = [];
@@ -58,7 +62,7 @@ export async function writeRuns(nextLocation: () => RunLocation, chunks: Chunks,
     for await (const piece of cutRows(chunks, rowsMax)) {
       runs.at(-1)?.dropSummary();
       const run = await writeRun(nextLocation(), piece, policy);
-      if (run !== undefined) runs.push(run);
+      if (run !== undefined) runs.push(run.info.placement === undefined ? run : await pooled(run));
     }
     return runs;
   } catch (error) {
@@ -67,12 +71,19 @@ export async function writeRuns(nextLocation: () => RunLocation, chunks: Chunks,
   }
 }
 
+async function pooled(run: Run): Promise<Run> {
+  await run.release();
+  return Run.open(run.file.location, run.info);
+}
+
 class RunWriter {
   readonly #location: RunLocation;
   readonly #handle: DiskFile;
   readonly #policy: WritePolicy;
   #position = 0;
   #steps = 0;
+  /** Of the rows that are written so far, if the run is in a level. */
+  placement: Placement | undefined;
 
   constructor(location: RunLocation, handle: DiskFile, policy: WritePolicy) {
     this.#location = location;
@@ -91,6 +102,7 @@ class RunWriter {
       assert(isAscending(rows, previous), 'the ids of a run ascend');
       previous = lastRowOf(rows) ?? previous;
       summary?.add(rows);
+      this.#extendPlacement(rows);
       for (let from = 0; from < rows.length; ) {
         const inBlock = rowBytes % BLOCK_ROW_BYTES;
         const part = rows.subarray(from, from + BLOCK_ROW_BYTES - inBlock);
@@ -113,7 +125,25 @@ class RunWriter {
       summaryCrc = checksum(piece, summaryCrc);
       await this.#append(piece);
     }
-    return new Run({ number: this.#location.number, keys: file.keys, summaryCrc }, file, summary);
+    return new Run(
+      { number: this.#location.number, keys: file.keys, summaryCrc, ...(this.placement && { placement: this.placement }) },
+      file,
+      summary,
+    );
+  }
+
+  /** The pieces of `cutRows` have no empty chunk. The count of keys starts at 1, because a filter is never empty. */
+  #extendPlacement(rows: KeyRows): void {
+    if (this.#location.placement === undefined) return;
+    const idAt = (at: number): Uint8Array => new Uint8Array(rows.subarray(at, at + ID_BYTES));
+    let filterKeys = this.placement?.filterKeys ?? 1;
+    for (let at = 0; at < rows.length; at += KEY_ROW_BYTES) if (!isOrderedRow(rows, at)) filterKeys++;
+    this.placement = {
+      ...this.#location.placement,
+      filterKeys,
+      first: this.placement?.first ?? idAt(0),
+      last: idAt(rows.length - KEY_ROW_BYTES),
+    };
   }
 
   #sealed(buffer: Uint8Array, rowBytes: number): Uint8Array {

@@ -1,30 +1,28 @@
 // One immutable sorted run: lookups through its filter and fences, and the lifetime of its file, which is deleted when
 // the manifest no longer lists it and the last reader has finished.
 
-import type { RangeRead } from '../../consensus/ports/key-index.ts';
+import type { RangeRead, RangeRows } from '../../consensus/ports/key-index.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
-import {
-  compareIds,
-  type IdBounds,
-  isOrderedRow,
-  KEY_ROW_BYTES,
-  type KeyRows,
-  keyRecordAt,
-  orderedRowsIn,
-} from '../../consensus/vocabulary/key-rows.ts';
+import { compareIds, isOrderedRow, KEY_ROW_BYTES, keyRecordAt, orderedRowsIn } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { hasCode } from '../format/errors.ts';
+import { BlockSearch, sampleBytesOf } from './block-search.ts';
 import { runName, unlessFull } from './run-directory.ts';
 import { BLOCK_ROWS, pathOf, RunFile, type RunLocation, type RunSummary } from './run-file.ts';
 import type { FilterProbe } from './run-filter.ts';
 import type { RunInfo } from './run-manifest.ts';
 import { maybeDeriveSummary } from './run-summary.ts';
 
+/** What the memory budget allows a run to keep. */
+type Residence = 'summary' | 'samples' | 'none';
+
 export class Run {
   readonly info: RunInfo;
   readonly file: RunFile;
   /** Undefined until it is loaded and verified. */
   #summary: RunSummary | undefined;
+  #samples: Uint8Array | undefined;
+  #residence: Residence = 'summary';
   /** The partition holds one reference while the run is in its manifest. */
   #references = 1;
   #isObsolete = false;
@@ -35,19 +33,37 @@ export class Run {
     this.#summary = summary;
   }
 
-  /** Opens the file without reading it. Throws `CORRUPT` if the file is missing. */
+  /** Does not read the file. Throws `CORRUPT` if it is missing: now, or for a pooled file when it is first used. */
   static async open(location: RunLocation, info: RunInfo): Promise<Run> {
-    const handle = await location.directory.disk.open(pathOf(location), { create: false }).catch((error: unknown) => {
-      throw hasCode(error, 'ENOENT') ? location.directory.damaged(runName(location.partition, location.number), 'a run is missing') : error;
-    });
-    return new Run(info, new RunFile(location, handle, info.keys));
+    const { directory } = location;
+    const { placement } = info;
+    const open = () =>
+      directory.disk.open(pathOf(location), { create: false }).catch((error: unknown) => {
+        throw hasCode(error, 'ENOENT') ? missingRun(location) : error;
+      });
+    const handle = (placement && directory.pool?.add(open)) ?? (await open());
+    return new Run(info, new RunFile({ ...location, placement }, handle, info.keys, placement?.filterKeys));
   }
 
   get isObsolete(): boolean {
     return this.#isObsolete;
   }
 
+  get residence(): Residence {
+    return this.#residence;
+  }
+
+  set residence(residence: Residence) {
+    this.#residence = residence;
+    if (residence !== 'summary') this.#summary = undefined;
+    if (residence !== 'samples') this.#samples = undefined;
+  }
+
   get memoryBytes(): number {
+    return (this.#residence === 'summary' ? this.summaryMemoryBytes : 0) + (this.#samples?.length ?? 0);
+  }
+
+  get summaryMemoryBytes(): number {
     return this.file.summaryBytes + (this.#summary?.fingerprints?.byteLength ?? 0);
   }
 
@@ -64,7 +80,7 @@ export class Run {
     } catch (error) {
       bytes = await this.repairSummary(error);
     }
-    this.#summary = this.file.split(bytes);
+    if (this.#residence === 'summary') this.#summary = this.file.split(bytes);
   }
 
   dropSummary(): void {
@@ -111,17 +127,20 @@ export class Run {
     return first >= 0 && fingerprints.subarray(first, first + BLOCK_ROWS).includes(probe.fingerprint);
   }
 
-  /** Reads at most one block. The summary must be loaded. */
-  async get(id: Uint8Array): Promise<NamedKeyRecord | undefined> {
-    const block = floorIndex(this.#fences, ID_BYTES, id);
-    if (block < 0) return undefined;
-    const rows = await this.file.readBlocks(block, 1);
-    const at = floorIndex(rows, KEY_ROW_BYTES, id) * KEY_ROW_BYTES;
-    return compareIds(rows, at, id, 0) === 0 && !isOrderedRow(rows, at) ? keyRecordAt(rows, at) : undefined;
+  /** Prepares a lookup. With the summary, it reads at most one block, even if the summary is evicted meanwhile. */
+  lookupOf(id: Uint8Array): () => Promise<NamedKeyRecord | undefined> {
+    const block = this.#summary && floorIndex(this.#fences, ID_BYTES, id);
+    return async () => {
+      if (block === -1) return undefined;
+      const rows = await (block === undefined ? this.#search().rowsAround(id) : this.file.readBlocks(block, 1));
+      const at = Math.max(0, floorIndex(rows, KEY_ROW_BYTES, id)) * KEY_ROW_BYTES;
+      return compareIds(rows, at, id, 0) === 0 && !isOrderedRow(rows, at) ? keyRecordAt(rows, at) : undefined;
+    };
   }
 
-  /** Shortens a read to its number of blocks of this run. The summary must be loaded. */
+  /** Shortens a read to its number of blocks of this run. Without the summary, `range` does that. */
   narrow(read: RangeRead): RangeRead {
+    if (this.#summary === undefined) return read;
     const [first, end] = [this.#blocksBelow(read.from), this.#blocksBelow(read.to)];
     if (end - first <= read.blocks) return read;
     const block = read.isDescending ? end - read.blocks : first + read.blocks;
@@ -129,10 +148,17 @@ export class Run {
     return read.isDescending ? { ...read, from: fence } : { ...read, to: fence };
   }
 
-  /** The summary must be loaded. */
-  async orderedRows(bounds: IdBounds): Promise<KeyRows> {
-    const [first, end] = [Math.max(0, this.#blocksBelow(bounds.from) - 1), this.#blocksBelow(bounds.to)];
-    return end > first ? orderedRowsIn(await this.file.readBlocks(first, end - first), bounds) : new Uint8Array(0);
+  /** Must be called in the same synchronous step as `narrow`. */
+  async range(read: RangeRead): Promise<RangeRows> {
+    if (this.#summary === undefined) return this.#search().range(read);
+    const { from, to } = read;
+    const [first, end] = [Math.max(0, this.#blocksBelow(from) - 1), this.#blocksBelow(to)];
+    return { from, to, parts: end > first ? [orderedRowsIn(await this.file.readBlocks(first, end - first), read)] : [] };
+  }
+
+  #search(): BlockSearch {
+    if (this.#residence === 'samples') this.#samples ??= new Uint8Array(sampleBytesOf(this.file));
+    return new BlockSearch(this.file, this.#samples);
   }
 
   get #fences(): Uint8Array {
@@ -160,8 +186,13 @@ export class Run {
   /** Releases the partition's reference and marks the file for deletion. The run must not be in a durable manifest. */
   discard(): Promise<void> {
     this.#isObsolete = true;
+    this.residence = 'none';
     return this.release();
   }
+}
+
+export function missingRun({ directory, partition, number }: Omit<RunLocation, 'seed'>): Error {
+  return directory.damaged(runName(partition, number), 'a run is missing');
 }
 
 /** Retains the runs synchronously, and releases them when `work` settles. */

@@ -12,6 +12,7 @@ import { compareIds, KEY_ROW_BYTES, type KeyRows, orderedRowsIn } from '../../vo
 import { type Posted, postedOf } from '../../vocabulary/posted.ts';
 import type { Entry, NamedKeyRecord } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
+import { readKeys } from '../background/key-reads.ts';
 import type { ReplicaCore } from '../core/replica-core.ts';
 import type { ArchiveWait } from '../log/archive-fetches.ts';
 import type { HistoryReader } from '../log/history-reader.ts';
@@ -105,12 +106,11 @@ export class AccountHistory {
 
   /** Reads derived records by id. It finds the records of all transactions that were applied before the call. */
   records(ids: readonly Uint8Array[]): Promise<Available<(NamedKeyRecord | undefined)[]>> {
-    const { keyIndex, partition } = this.#context;
     return this.#readIfAvailable(async () => {
       // Check the memtable first, because it drops a record only after the index has it.
       const recent = ids.map((id) => this.#parts.ledger.recentRecord(id));
       if (!recent.includes(undefined)) return recent;
-      const indexed = await this.#context.fitness.trackKeyRead(keyIndex.getMany(partition, ids));
+      const indexed = await readKeys(this.#context, ids);
       return recent.map((record, at) => record ?? indexed[at]);
     });
   }

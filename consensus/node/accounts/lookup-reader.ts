@@ -1,8 +1,10 @@
 // Reads the key index records and log entries that the leader needs to decide reversals and operations on holds.
+
 import { reportedHolds } from '../../accounts/reported-holds.ts';
 import type { AccountLookup, RequiredLookups } from '../../ledger/account-lookup.ts';
 import { ArchiveUnavailableError, LostHistoryError } from '../../ports/archive.ts';
 import type { PartitionContext } from '../background/context.ts';
+import { readKeys } from '../background/key-reads.ts';
 import { sharedWait } from '../log/archive-fetches.ts';
 import type { AccountHistory } from './account-history.ts';
 
@@ -26,7 +28,7 @@ export interface AccountLookupRequest {
 
 export async function runAccountLookups(context: PartitionContext, history: AccountHistory, request: AccountLookupRequest): Promise<void> {
   const { wanted, appliedOffset, into } = request;
-  const records = await context.fitness.trackKeyRead(context.keyIndex.getMany(context.partition, [...wanted.ids.values()]));
+  const records = await readKeys(context, [...wanted.ids.values()]);
   for (const [at, text] of [...wanted.ids.keys()].entries()) into.records.set(text, { record: records[at], appliedOffset });
   let cached = 0;
   for (const postings of into.postings.values()) if (typeof postings !== 'string') cached += postings.length;

@@ -51,7 +51,7 @@ export async function loadSnapshot(
     if (wants.keys) {
       // Thin snapshots rely on the keys that are about to be replaced.
       if (wants.keepsThin !== true) await snapshots.thin.removeBelow(Number.POSITIVE_INFINITY);
-      await keyIndex.load(info.partition, namedKeys(sections.take('named-keys')), offset);
+      await keyIndex.load(info.partition, namedKeys(sections.take('named-keys')), offset, info.namedKeys);
       await keyIndex.bind(info.partition, binding);
     }
     if (!wants.state) return { tables, membership };

@@ -1,0 +1,92 @@
+// Lookups by id and by range in the runs of one partition. Each call retains the runs that it needs synchronously, so
+// it sees one manifest whatever is merged meanwhile.
+import type { RangeRead, RangeRows } from '../../consensus/ports/key-index.ts';
+import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
+import { compareIds, orderedRowsIn } from '../../consensus/vocabulary/key-rows.ts';
+import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
+import { ReadQueue } from './read-queue.ts';
+import { type Run, withRuns } from './run.ts';
+import { FilterProbe } from './run-filter.ts';
+import { firstReaching, type RunSet } from './run-set.ts';
+
+/** The maximum of concurrent lookups. Each buffers a block, and they share the thread pool with log writes. */
+const READS_MAX = 16;
+/** A call with at most this many ids has a queue of its own, so that a payment does not wait for a batch. */
+const FEW_IDS = 8;
+
+export class RunReads {
+  readonly #probe: FilterProbe;
+  readonly #queues = { few: new ReadQueue(READS_MAX), many: new ReadQueue(READS_MAX) };
+
+  constructor(seed: number) {
+    this.#probe = new FilterProbe(seed);
+  }
+
+  screen(runs: RunSet<Run>, ids: Uint8Array, isAbsent: Uint8Array): void {
+    this.#probe.screen(runs.unleveled, ids, isAbsent);
+    if (runs.levels.length === 0) return;
+    for (let at = 0; at < ids.length; at += ID_BYTES) {
+      this.#probe.select(ids, at);
+      if (this.#mayBeInLevels(runs, ids, at)) isAbsent[at / ID_BYTES] = 0;
+    }
+  }
+
+  mayContain(runs: RunSet<Run>, id: Uint8Array): boolean {
+    const probe = this.#probe;
+    probe.select(id, 0);
+    if (probe.pretest(runs.unleveled)) for (const run of runs.unleveled) if (run.mayContain(probe, id)) return true;
+    return this.#mayBeInLevels(runs, id, 0);
+  }
+
+  getMany(runs: RunSet<Run>, ids: readonly Uint8Array[]): Promise<(NamedKeyRecord | undefined)[]> {
+    const queue = ids.length <= FEW_IDS ? this.#queues.few : this.#queues.many;
+    const lookups = ids.map((id) => {
+      this.#probe.select(id, 0);
+      const candidates = runs.unleveled.concat(runs.leveledAt(id)).filter((run) => run.mayContain(this.#probe, id));
+      return candidates.length === 0
+        ? undefined
+        : withRuns(candidates, () =>
+            this.#find(
+              queue,
+              candidates.map((run) => run.lookupOf(id)),
+            ),
+          );
+    });
+    return Promise.all(lookups);
+  }
+
+  /** The filters cannot rule out a range, so it reads at least one block of most runs in the tiers, and of each level. */
+  async range(all: RunSet<Run>, wanted: RangeRead): Promise<RangeRows> {
+    const { runs, read } = all.select(wanted);
+    const narrowed = runs.reduce((bounds, run) => run.narrow(bounds), read);
+    const results = await withRuns(runs, () => Promise.all(runs.map((run) => run.range(narrowed))));
+    let { from, to } = narrowed;
+    for (const result of results) {
+      if (compareIds(result.from, 0, from, 0) > 0) from = result.from;
+      if (compareIds(result.to, 0, to, 0) < 0) to = result.to;
+    }
+    const parts = results.flatMap((result) => result.parts);
+    return {
+      from,
+      to,
+      parts: from === narrowed.from && to === narrowed.to ? parts : parts.map((rows) => orderedRowsIn(rows, { from, to })),
+    };
+  }
+
+  /** The probe must have selected the id at byte `at`. */
+  #mayBeInLevels({ levels }: RunSet<Run>, ids: Uint8Array, at: number): boolean {
+    for (const level of levels) {
+      const run = level[firstReaching(level, ids, at)];
+      if (run !== undefined && (run.filter === undefined || this.#probe.mayBeIn(run.filter))) return true;
+    }
+    return false;
+  }
+
+  #find(queue: ReadQueue, lookups: readonly (() => Promise<NamedKeyRecord | undefined>)[]): Promise<NamedKeyRecord | undefined> {
+    return queue.run(async () => {
+      let record: NamedKeyRecord | undefined;
+      for (const lookup of lookups) record ??= await lookup();
+      return record;
+    });
+  }
+}
