@@ -35,6 +35,7 @@ storage:
   retention: everything # or snapshot, { bytes: 10GiB }, { age: 30d }
   snapshotInterval: 24MiB # the minimum log growth between two snapshots
   spaceReserve: 256MiB # with less free space, the node refuses transactions
+  # keyMemory: 512MiB # for the filters of the key index; by default a fifth of the node's memory
   scrubRate: 1MiB # bytes per second that are reread to detect corruption
 
 # Uploads the log and its snapshots continuously. Entries that retention drops stay readable: docs/operating/archive.md.

@@ -167,6 +167,11 @@ const storage = z.strictObject({
         'The free space to reserve on the file system. Below it, the node refuses transactions and transfers its leaderships, but still serves reads. It resumes automatically when space is available again.',
       defaultText: sizeText(DEFAULT_STORAGE_OPTIONS.spaceReserveBytes),
     }),
+  keyMemory: byteSize(1024, '512MiB').optional().meta({
+    description:
+      'The memory for the filters of the key index, for all partitions together. Beyond it, each new idempotency key costs disk reads. See [sizing](../operating/sizing.md#memory-for-the-key-index).',
+    defaultText: 'a fifth of the memory of the machine or its cgroup',
+  }),
   // A scrub rate may be small, so any plain number is accepted as bytes.
   scrubRate: inUnits('expected a size, e.g. 1MiB', (value) => parseBytes(value, { plainMin: 0 }))
     .default(DEFAULT_STORAGE_OPTIONS.scrubBytesPerSecond)

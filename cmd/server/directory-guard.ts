@@ -10,8 +10,10 @@ import { withoutSystemFiles } from '../../log/format/system-files.ts';
 import { IDENTITY_FILE } from '../../log/identity/identity-file.ts';
 import { NodeKeyIndex } from '../../log/keys/node-key-index.ts';
 import { KEY_INDEX_DIRECTORY } from '../../log/level/directories.ts';
+import { descriptorBudget } from '../shared/descriptor-budget.ts';
 import { FreeSpace } from './free-bytes.ts';
 import type { Log } from './log-lines.ts';
+import { keyMemoryOf, memoryLimitOf } from './memory-limit.ts';
 import { NodeTimers } from './node-timers.ts';
 import type { ServerConfig } from './server-config.ts';
 
@@ -52,6 +54,8 @@ export function openKeyIndex(
     freeBytes: () => space.bytes(),
     seed: randomBytes(4).readUInt32LE(),
     scrub: { bytesPerSecond: storage.scrubBytesPerSecond, roundMs: storage.scrubRoundMs ?? SCRUB_ROUND_MS },
+    memory: keyMemoryOf(storage, memoryLimitOf('self')),
+    pooledFilesMax: descriptorBudget().keyFiles,
     onFailure,
     observe: ({ kind, ...fields }) => log(kind, fields),
     onMigrated: (partition) => log('keys-migrated', { partition }),

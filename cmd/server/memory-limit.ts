@@ -1,9 +1,10 @@
-// Finds the memory limit of a node's process, and derives the default of `accounts.memory` from it.
+// Finds the memory limit of a node's process, and derives the defaults of its memory budgets from it.
 import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
 import { ACCOUNTS_MEMORY_BYTES } from '../../consensus/vocabulary/limits.ts';
+import type { KeyMemory } from '../../log/keys/run-directory.ts';
 
 /** Reserved for the runtime, the caches and the queues. */
 const BASE_BYTES = 256 * 1024 ** 2;
@@ -11,6 +12,8 @@ const BASE_BYTES = 256 * 1024 ** 2;
 const HOLDS_SHARE = 1 / 16;
 /** Above that share, holds are admitted while the process uses less than this share of its limits. */
 const USAGE_MAX = 3 / 4;
+/** The default share of the key index. Accounts take less than half, which leaves 30% for everything else. */
+const KEYS_SHARE = 1 / 5;
 
 /** The lowest of the machine's memory and the limits of the process's cgroups. `root` contains `proc` and `sys`. */
 export function memoryLimitOf(pid: number | 'self', root = ''): number {
@@ -60,4 +63,21 @@ export function fitToMemory(storage: StorageOptions, limitBytes: number): Storag
     return process.memoryUsage.rss() < USAGE_MAX * limitBytes && heap.used_heap_size < USAGE_MAX * heap.heap_size_limit;
   };
   return { ...storage, accountsMemoryBytes, hasRoomForHolds };
+}
+
+/**
+ * The budget of the key index. A configured value is strict. By default, final runs that are not in a level yet may
+ * exceed it, because an upgraded node held all of their filters, and would be far slower without them.
+ */
+export function keyMemoryOf({ keyMemoryBytes }: { readonly keyMemoryBytes?: number }, limitBytes: number): KeyMemory {
+  return {
+    bytes: keyMemoryBytes ?? Math.floor(KEYS_SHARE * limitBytes),
+    backlogBytes: keyMemoryBytes ?? Math.floor(USAGE_MAX * limitBytes),
+  };
+}
+
+/** The largest `storage.keyMemory` that is safe beside full accounts. It is never below the default. */
+export function keyMemoryWithin(limitBytes: number, { accountsMemoryBytes }: { readonly accountsMemoryBytes: number }): number {
+  const budgetsBytes = Math.min(USAGE_MAX * limitBytes, limitBytes - BASE_BYTES);
+  return Math.floor(Math.max(budgetsBytes - accountsMemoryBytes, KEYS_SHARE * limitBytes));
 }

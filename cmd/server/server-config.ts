@@ -78,7 +78,7 @@ export interface ServerConfig {
   readonly pod?: PodIdentity | undefined;
   /** Absent for the default timing. */
   readonly raft?: RaftTiming;
-  readonly storage: StorageOptions;
+  readonly storage: StorageOptions & { readonly keyMemoryBytes?: number };
   /** The capacity of new segments, if it differs from the default. */
   readonly segmentBytes?: number | undefined;
   readonly archive?: ArchiveConfig | undefined;
@@ -181,6 +181,7 @@ function configOf(document: Record<string, unknown>, { file, env, running }: Par
       ...sizing,
       spaceReserveBytes: storage.spaceReserve,
       scrubBytesPerSecond: storage.scrubRate,
+      ...(storage.keyMemory === undefined ? {} : { keyMemoryBytes: storage.keyMemory }),
       ...(accounts.hideCompactedTags && { hideCompactedTags: true }),
       ...(accounts.memory === undefined ? {} : { accountsMemoryBytes: accounts.memory }),
     },

@@ -19,6 +19,8 @@ export interface DescriptorBudget {
   /** The part of `client` that a single client may use. */
   readonly oneClient: number;
   readonly segmentFiles: number;
+  /** The runs in the levels of the key index. */
+  readonly keyFiles: number;
 }
 
 export function descriptorBudget(openFilesMax = openFileLimit()): DescriptorBudget {
@@ -28,7 +30,7 @@ export function descriptorBudget(openFilesMax = openFileLimit()): DescriptorBudg
   const metrics = Math.min(METRICS_CONNECTIONS_MAX, peer);
   const client = incoming - peer - metrics;
   const segmentFiles = Math.min(SEGMENT_FILES_OPEN_MAX, Math.ceil(reserved / 2));
-  return { incoming, client, peer, metrics, oneClient: Math.ceil((client * 3) / 4), segmentFiles };
+  return { incoming, client, peer, metrics, oneClient: Math.ceil((client * 3) / 4), segmentFiles, keyFiles: Math.ceil(segmentFiles / 2) };
 }
 
 /** The soft limit, which Node.js raises to the hard limit at startup. Infinite on a system without `/proc`. */

@@ -16,6 +16,7 @@ import { clusterVersionFindings, configurationFindings, machineVersionFindings }
 import { openFilesFindings, spaceFindings, syncFindings } from './disk.ts';
 import type { DoctorArguments } from './doctor-commands.ts';
 import { type Check, type Diagnosis, diagnosisJson, type Finding, fail } from './finding.ts';
+import { keyIndexFindings } from './key-index.ts';
 import { clusterLogFindings, logFileFindings, machineLogFindings } from './log.ts';
 import { memoryFindings } from './memory.ts';
 import { fitnessFindings, lagFindings, leaderFindings, reachabilityFindings, votersFindings } from './nodes.ts';
@@ -31,6 +32,7 @@ export const MACHINE_CHECKS: readonly Check<Machine>[] = [
   { name: 'free space', run: (machine) => unlessStalled(spaceFindings(machine)) },
   { name: 'disk speed', run: (machine) => unlessStalled(syncFindings(machine)) },
   { name: 'log', run: machineLogFindings },
+  { name: 'key index', run: (machine) => unlessStalled(keyIndexFindings(machine)) },
   { name: 'archive', run: machineArchiveFindings },
   { name: 'retention', run: machineRetentionFindings },
   { name: 'messages', run: (machine) => unlessStalled(logFileFindings(machine)) },

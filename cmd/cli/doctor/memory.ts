@@ -1,6 +1,6 @@
-// The memory check: whether a node refuses new accounts before the kernel kills it.
+// The memory check: whether a node reaches its memory budgets before the kernel kills it.
 import { ACCOUNTS_MEMORY_BYTES } from '../../../consensus/vocabulary/limits.ts';
-import { accountsMemoryWithin, fitToMemory, memoryLimitOf } from '../../server/memory-limit.ts';
+import { accountsMemoryWithin, fitToMemory, keyMemoryWithin, memoryLimitOf } from '../../server/memory-limit.ts';
 import { bytesAmount } from '../../shared/units.ts';
 import { type Finding, fail, ok, warn } from './finding.ts';
 import type { Machine } from './subjects.ts';
@@ -11,7 +11,27 @@ export function memoryFindings({ config, pid }: Pick<Machine, 'config' | 'pid'>)
   const { accountsMemoryBytes = ACCOUNTS_MEMORY_BYTES } = fitToMemory(config.storage, limitBytes);
   const safeBytes = accountsMemoryWithin(limitBytes);
   const summary = `accounts.memory is ${bytesAmount(accountsMemoryBytes)}, and the node can use ${bytesAmount(limitBytes)}`;
-  if (accountsMemoryBytes <= safeBytes) return [ok(summary)];
+  const keys = keyBudgetFindings(limitBytes, { ...config.storage, accountsMemoryBytes });
+  if (accountsMemoryBytes <= safeBytes) return keys.length > 0 ? keys : [ok(summary)];
   const remedy = `add memory, or lower accounts.memory to ${Math.floor(safeBytes / 1024 ** 2)}MiB: docs/operating/sizing.md`;
-  return [(accountsMemoryBytes >= limitBytes ? fail : warn)(`${summary}, so it may be killed before it refuses new accounts`, remedy)];
+  return [
+    (accountsMemoryBytes >= limitBytes ? fail : warn)(`${summary}, so it may be killed before it refuses new accounts`, remedy),
+    ...keys,
+  ];
+}
+
+function keyBudgetFindings(
+  limitBytes: number,
+  budgets: { readonly accountsMemoryBytes: number; readonly keyMemoryBytes?: number },
+): Finding[] {
+  const { accountsMemoryBytes, keyMemoryBytes } = budgets;
+  const safeBytes = keyMemoryWithin(limitBytes, budgets);
+  if (keyMemoryBytes === undefined || keyMemoryBytes <= safeBytes) return [];
+  const summary = `storage.keyMemory is ${bytesAmount(keyMemoryBytes)} and accounts.memory is ${bytesAmount(accountsMemoryBytes)}`;
+  return [
+    (keyMemoryBytes >= limitBytes ? fail : warn)(
+      `${summary}, but the node can use ${bytesAmount(limitBytes)}, so it may be killed as the ledger grows`,
+      `add memory, or lower storage.keyMemory to ${Math.floor(safeBytes / 1024 ** 2)}MiB: docs/operating/sizing.md`,
+    ),
+  ];
 }

@@ -270,6 +270,12 @@ function keyIndexMetrics(registry: Registry): (stats: KeyIndexStats | undefined)
     gauge('runs', 'ledgerline_key_index_runs', 'Sorted runs of the key index. The number keeps growing if merges lack disk space.'),
     gauge('diskBytes', 'ledgerline_key_index_disk_bytes', 'Size of the sorted runs on disk.'),
     gauge('memoryBytes', 'ledgerline_key_index_memory_bytes', 'Memory of the filters and block indexes of the sorted runs.'),
+    gauge('memoryLimitBytes', 'ledgerline_key_index_memory_limit_bytes', 'The setting storage.keyMemory, or its default.'),
+    gauge(
+      'memoryNeededBytes',
+      'ledgerline_key_index_memory_needed_bytes',
+      'Memory that all filters and block indexes would take. While it exceeds the memory in use, new keys cost disk reads.',
+    ),
     gauge('levelKeys', 'ledgerline_key_index_level_keys', 'Keys in the index of cluster format 1; 0 once they have migrated to runs.'),
   ];
   return (stats) => {

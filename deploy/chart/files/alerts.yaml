@@ -151,6 +151,15 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: accounts and open holds use more than 90% of accounts.memory on {{ $labels.node }}"
           description: "At the limit, new accounts and holds are refused: docs/operating/runbook.md, account memory is nearly full."
+      - alert: LedgerlineKeyMemory
+        expr: >-
+          ledgerline_key_index_memory_needed_bytes > ledgerline_key_index_memory_bytes
+          or ledgerline_key_index_memory_needed_bytes > ledgerline_key_index_memory_limit_bytes
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: the key index of {{ $labels.node }} has outgrown storage.keyMemory"
+          description: "Beyond it, payments cost disk reads: docs/operating/runbook.md, the key index exceeds its memory."
       - alert: LedgerlineDamage
         expr: ledgerline_damaged_ranges > 0 or increase(ledgerline_damage_repaired_total[1d]) > 0
         labels: { severity: warning }

@@ -107,9 +107,9 @@ test('the shares of the open-file limit are those of the sizing guide', () => {
   assert.deepEqual(
     [1_024, 4_096, 65_536].map((limit) => descriptorBudget(limit)),
     [
-      { incoming: 512, client: 384, oneClient: 288, peer: 64, metrics: 64, segmentFiles: 256 },
-      { incoming: 2_048, client: 1_728, oneClient: 1_296, peer: 256, metrics: 64, segmentFiles: 1_024 },
-      { incoming: 61_440, client: 61_120, oneClient: 45_840, peer: 256, metrics: 64, segmentFiles: 1_024 },
+      { incoming: 512, client: 384, oneClient: 288, peer: 64, metrics: 64, segmentFiles: 256, keyFiles: 128 },
+      { incoming: 2_048, client: 1_728, oneClient: 1_296, peer: 256, metrics: 64, segmentFiles: 1_024, keyFiles: 512 },
+      { incoming: 61_440, client: 61_120, oneClient: 45_840, peer: 256, metrics: 64, segmentFiles: 1_024, keyFiles: 512 },
     ],
   );
 });

@@ -37,8 +37,9 @@ test('named keys survive the migration, a kill, and the rebuilding of a damaged 
   await enableMetrics(cluster, 'n1');
   await start();
   await submit(250);
-  // No key is stored where the release would miss it. The release ignores the binding.
-  assert.deepEqual(await readdir(join(index, 'runs')), ['0001.binding']);
+  // No key is stored where the release would miss it. The release ignores the binding and its temporary file.
+  const files = (await readdir(join(index, 'runs'))).filter((name) => name !== '0001.binding.tmp');
+  assert.deepEqual(files, ['0001.binding']);
 
   assert.equal((await commandInProcess(['upgrade', 'finalize'], { url: cluster.url })).code, 0);
   await submit(300);
@@ -49,11 +50,18 @@ test('named keys survive the migration, a kill, and the rebuilding of a damaged 
   await start();
   await submit(350);
 
-  await cluster.kill('n1', 'SIGTERM');
-  for (const name of (await readdir(join(index, 'runs'))).filter((each) => each.endsWith('.run'))) {
-    const bytes = await readFile(join(index, 'runs', name));
-    await writeFile(join(index, 'runs', name), bytes.fill(0, bytes.length - 64));
-  }
+  const corruptRuns = async (change: (bytes: Buffer) => Buffer): Promise<void> => {
+    await cluster.kill('n1', 'SIGTERM');
+    for (const name of (await readdir(join(index, 'runs'))).filter((each) => each.endsWith('.run')))
+      await writeFile(join(index, 'runs', name), change(await readFile(join(index, 'runs', name))));
+  };
+  await corruptRuns((bytes) => bytes.fill(0, bytes.length - 64));
+  await start();
+  await logged(/key-filter-repaired/);
+  await submit(375);
+
+  // A filter cannot be derived from a corrupt block.
+  await corruptRuns((bytes) => bytes.fill(0, 0, 64).fill(0, bytes.length - 64));
   cluster.startNode('n1');
   await logged(/CORRUPT.*the key index is damaged.*Remove the directory/);
   await until('n1 has exited', () => !cluster.isRunning('n1'));

@@ -100,6 +100,13 @@ const CASES: Readonly<Record<string, Case>> = {
   LedgerlineArchiveFails: ['ledgerline_archive_failing{node="n1"}', '0x112 1x2 0x5', '0 1x119'],
   LedgerlineDiskFilling: ['ledgerline_disk_free_bytes', '900000-1x120', '900000-300x120'],
   LedgerlineAccountMemory: ['ledgerline_account_memory_bytes', '900x120', '900 901x119', 'ledgerline_account_memory_limit_bytes 1000'],
+  LedgerlineKeyMemory: [
+    'ledgerline_key_index_memory_needed_bytes',
+    '900x120',
+    '900 990x119',
+    'ledgerline_key_index_memory_bytes 900',
+    'ledgerline_key_index_memory_limit_bytes 1000',
+  ],
   LedgerlineDamage: ['ledgerline_damage_repaired_total', '3x120', '0x60 1x60'],
   LedgerlineFollowerBehind: ['ledgerline_follower_lag_entries', '500x120', '0+1000x120'],
   LedgerlineEvenVoters: ['ledgerline_voters{partition="1"}', '3x120', '3 4x119'],

@@ -4,7 +4,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { fitToMemory, memoryLimitOf } from '../../../../cmd/server/memory-limit.ts';
+import { fitToMemory, keyMemoryOf, memoryLimitOf } from '../../../../cmd/server/memory-limit.ts';
 import { DEFAULT_STORAGE_OPTIONS } from '../../../../consensus/ports/storage-options.ts';
 import type { AccountOperation } from '../../../../consensus/vocabulary/accounts.ts';
 import type { SubmitResult } from '../../../../consensus/vocabulary/types.ts';
@@ -45,6 +45,11 @@ test('the default fits the limit, and a configured value is kept', () => {
   assert.deepEqual(defaults, [32 * MiB, 384 * MiB, 896 * MiB, undefined]);
   const configured = { ...DEFAULT_STORAGE_OPTIONS, accountsMemoryBytes: 2048 * MiB };
   assert.equal(fitToMemory(configured, 1024 * MiB), configured);
+});
+
+test('only the default budget of the key index lets final runs exceed it', () => {
+  assert.deepEqual(keyMemoryOf({}, 2000 * MiB), { bytes: 400 * MiB, backlogBytes: 1500 * MiB });
+  assert.deepEqual(keyMemoryOf({ keyMemoryBytes: MiB }, 2000 * MiB), { bytes: MiB, backlogBytes: MiB });
 });
 
 test('a ledger above the default starts, refuses accounts, and places holds while memory is free', async (t) => {

@@ -217,6 +217,12 @@ test('retention keeps everything, or is bounded by a snapshot, a size or an age'
   });
 });
 
+test('storage.keyMemory is a size, and 0 cannot be mistaken for no limit', () => {
+  assert.equal(parse(`${GOOD}storage: { keyMemory: 8GiB }\n`).storage.keyMemoryBytes, 8 * 1024 ** 3);
+  for (const value of ['0', '512', '20%'])
+    assert.match(refusal(`${GOOD}storage: { keyMemory: ${value} }\n`), /storage\.keyMemory: expected/);
+});
+
 test('a duration or size without a unit is rejected with a suggestion, unless it is unambiguous', () => {
   const storage = (text: string): string => `${GOOD}storage: { ${text} }\n`;
   assert.match(

@@ -14,6 +14,7 @@ import { configurationFindings, machineVersionFindings } from '../../../../../cm
 import { openFilesFindings, spaceFindings, syncFindings } from '../../../../../cmd/cli/doctor/disk.ts';
 import { diagnoseMachine, MACHINE_CHECKS } from '../../../../../cmd/cli/doctor/doctor.ts';
 import type { Finding } from '../../../../../cmd/cli/doctor/finding.ts';
+import { keyIndexFindings } from '../../../../../cmd/cli/doctor/key-index.ts';
 import { logFileFindings, machineLogFindings } from '../../../../../cmd/cli/doctor/log.ts';
 import { memoryFindings } from '../../../../../cmd/cli/doctor/memory.ts';
 import { portFindings, protectionFindings } from '../../../../../cmd/cli/doctor/ports.ts';
@@ -23,7 +24,10 @@ import { ensureCertificates } from '../../../../../cmd/shared/authority.ts';
 import { freePorts } from '../../../../../cmd/testkit/dev-cluster.ts';
 import type { Disk } from '../../../../../consensus/ports/disk.ts';
 import { nodeDisk } from '../../../../../log/disk/node-disk.ts';
+import { RunDirectory } from '../../../../../log/keys/run-directory.ts';
+import { writeManifest } from '../../../../../log/keys/run-manifest.ts';
 import { ClientServer } from '../../../../../rpc/clients/client-server.ts';
+import { runOptions } from '../../../../support/key-runs.ts';
 import { has, needs } from '../../../../support/prerequisites.ts';
 import { temporaryDirectory } from '../../../../support/processes.ts';
 
@@ -75,7 +79,7 @@ test('before the first start, a healthy machine fails no check, every check repo
     found.filter(({ check, result }) => result === 'FAIL' && check !== 'disk speed'),
     [],
   );
-  const applicable = MACHINE_CHECKS.map(({ name }) => name).filter((name) => name !== 'archive' && name !== 'retention');
+  const applicable = MACHINE_CHECKS.map(({ name }) => name).filter((name) => !['key index', 'archive', 'retention'].includes(name));
   assert.deepEqual([...new Set(found.map(({ check }) => check))], ['configuration', ...applicable]);
   assert.deepEqual(await readdir(directory), ['node.yaml']);
 });
@@ -252,6 +256,35 @@ test('accounts.memory is compared with the memory limit', async (context) => {
   for (const memory of [undefined, '384MiB']) assert.match(await found(memory), /^OK accounts\.memory is 384/);
   assert.match(await found('385MiB'), /^WARN .*lower accounts\.memory to 384MiB/);
   assert.match(await found('1GiB'), /^FAIL /);
+});
+
+test('storage.keyMemory must fit beside accounts.memory', async (context) => {
+  context.mock.method(process, 'constrainedMemory', () => 1024 ** 3);
+  const found = async (keyMemory: string, memory?: string) =>
+    summary(memoryFindings(await machineIn(context, { sections: { storage: { keyMemory }, accounts: { memory } } })));
+  assert.match(await found('384MiB'), /^OK /);
+  assert.match(await found('385MiB'), /^WARN .*lower storage\.keyMemory to 384MiB/);
+  assert.match(await found('700MiB', '64MiB'), /^OK /);
+  assert.match(await found('1GiB'), /^FAIL /);
+});
+
+test('the filters of all partitions are compared with the budget of the key index', async (context) => {
+  context.mock.method(process, 'constrainedMemory', () => 1024 ** 3);
+  assert.deepEqual(await keyIndexFindings(await machineIn(context)), []);
+  /** Each of two partitions has `length` final runs, whose summaries take 22.6 MiB each. */
+  const found = async (length: number, keyMemory?: string): Promise<string> => {
+    const machine = await machineIn(context, { sections: { storage: { keyMemory } } });
+    const path = join(machine.config.node.data, 'key-index', 'runs');
+    await mkdir(path, { recursive: true });
+    const directory = new RunDirectory(runOptions(machine.disk, { path }));
+    const runs = Array.from({ length }, (_, at) => ({ number: at + 1, keys: 2 ** 24, summaryCrc: 0 }));
+    for (const partition of [1, 2]) await writeManifest(directory, partition, { seed: 1, appliedOffset: 1, levelOffset: 0, runs });
+    return summary(await keyIndexFindings(machine));
+  };
+  assert.match(await found(4), /^OK /);
+  assert.match(await found(5), /^WARN .*exceeds it until.*upgrade finalize/);
+  assert.match(await found(5, '205MiB'), /^WARN .*payments cost disk reads/);
+  assert.match(await found(20), /^WARN .*payments cost disk reads/);
 });
 
 test('directories that systemd has yet to create cause warnings, but an unwritable one fails', async (context) => {
