@@ -333,8 +333,9 @@ bench-mirror: build
 ## A large ledger against one of a million transfers: TRANSFERS=100000000 NODES=1 RETENTION=1GiB
 ## DIR=PATH keeps the large ledger. STEP=fill only fills it, resumably. STEP=measure only measures
 ## ONLY=size omits the part on tags and value dates, and ONLY=books the rest. SHORT=1 is a smoke test
+## ONLY=age compares a large key index with that of 0.5.0: RECORDS=70000000 needs 5 GB of disk
 bench-growth: build
-	@$(NODE) build/test/bench/growth/main.js $(if $(SHORT),--short) $(if $(TRANSFERS),--transfers $(TRANSFERS)) $(if $(NODES),--nodes $(NODES)) $(if $(RETENTION),--retention $(RETENTION)) $(if $(DIR),--directory '$(DIR)') $(if $(STEP),--step $(STEP)) $(if $(ONLY),--only $(ONLY))
+	@$(NODE) build/test/bench/growth/main.js $(if $(SHORT),--short) $(if $(TRANSFERS),--transfers $(TRANSFERS)) $(if $(NODES),--nodes $(NODES)) $(if $(RETENTION),--retention $(RETENTION)) $(if $(DIR),--directory '$(DIR)') $(if $(RECORDS),--records $(RECORDS)) $(if $(STEP),--step $(STEP)) $(if $(ONLY),--only $(ONLY))
 
 ## The log engine against the raw disk: GIB=2
 bench-log: build

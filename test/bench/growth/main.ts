@@ -1,14 +1,15 @@
 // `make bench-growth`: compares a large ledger with one of a million transfers, in alternating rounds. The large one
 // can be kept and filled separately. The small one is created for each measurement, because measuring adds transfers.
-// It then runs books.ts on a ledger of tagged transfers.
+// It then runs books.ts on a ledger of tagged transfers. `ONLY=age` runs age.ts instead.
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Cleanups, temporaryDirectory } from '../../support/processes.ts';
 import { figure, markdownTable } from '../markdown-table.ts';
 import { MiB, median, whole } from '../measure.ts';
 import { machineText } from '../server-usage.ts';
+import { type AgePlan, measureAge } from './age.ts';
 import { type BooksPlan, measureBooks } from './books.ts';
 import { BooksLedger } from './books-ledger.ts';
 import { diskMiB, IN_FLIGHT, loadRound, restartRound, snapshotRound } from './measurements.ts';
@@ -18,6 +19,7 @@ const { values } = parseArgs({
   options: {
     short: { type: 'boolean', default: false },
     transfers: { type: 'string' },
+    records: { type: 'string' },
     nodes: { type: 'string', default: '1' },
     retention: { type: 'string' },
     directory: { type: 'string' },
@@ -32,6 +34,9 @@ const PLAN = values.short
 const BOOKS: BooksPlan = values.short
   ? { accounts: 2000, transfers: 40_000, samples: 50, seconds: 0.2 }
   : { accounts: 1_000_000, transfers: 10_000_000, samples: 2000, seconds: 5 };
+const AGE: AgePlan = values.short
+  ? { records: 2_000_000, scanRuns: [3, 30], scanRecords: 30_000, rounds: 1, seconds: 0.3 }
+  : { records: 70_000_000, scanRuns: [26, 2570], scanRecords: 1_000_000, rounds: 5, seconds: 1.5 };
 /** The progress of a fill is saved and printed after this many transfers. */
 const FILL_STEP = 1_000_000;
 
@@ -113,7 +118,8 @@ const { step, retention, only } = values;
 const nodes = positive(values.nodes, 'NODES');
 const options = { nodes, retention, snapshotInterval: values.short ? '1MiB' : undefined };
 const transfers = positive(values.transfers ?? `${PLAN.large}`, 'TRANSFERS');
-if (only !== undefined && only !== 'size' && only !== 'books') throw new Error(`ONLY must be size or books, not '${only}'`);
+if (only !== undefined && !['size', 'books', 'age'].includes(only)) throw new Error(`ONLY must be size, books or age, not '${only}'`);
+if (only === 'age' && step !== undefined) throw new Error('ONLY=age keeps no ledger, so it has no STEP');
 if (step !== undefined && step !== 'fill' && step !== 'measure') throw new Error(`STEP must be fill or measure, not '${step}'`);
 if (step !== undefined && values.directory === undefined) throw new Error(`STEP=${step} needs DIR, the directory of the large ledger`);
 // The nodes exit with this process.
@@ -147,10 +153,19 @@ async function runBooks(directory: string): Promise<void> {
   if (step !== 'fill') console.log(`\n${machineText()}; one node\n\n${await measureBooks(ledger, plan)}`);
 }
 
+async function runAge(parent: string): Promise<void> {
+  const records = positive(values.records ?? `${AGE.records}`, 'RECORDS');
+  await mkdir(parent, { recursive: true });
+  const directory = await mkdtemp(join(parent, 'age-'));
+  cleanups.after(() => rm(directory, { recursive: true, force: true }));
+  console.log(`${machineText()}; one node\n\n${await measureAge(cleanups, directory, { ...AGE, records })}`);
+}
+
 try {
   const directory = resolve(values.directory ?? (await temporaryDirectory(directories)));
-  if (only !== 'books') await runSize(directory);
-  if (only !== 'size') await runBooks(directory);
+  if (only === 'age') await runAge(directory);
+  if (only === undefined || only === 'size') await runSize(directory);
+  if (only === undefined || only === 'books') await runBooks(directory);
 } finally {
   await cleanups.run();
   await directories.run();

@@ -1,0 +1,102 @@
+// Ages the key index of a stopped node: the product's writer adds runs of random records, in the layout that merges
+// would leave. A third of the records are named keys and the rest are tags, as for payments with two tags.
+import assert from 'node:assert/strict';
+import { link, mkdir } from 'node:fs/promises';
+import { KEY_FLAG_ORDERED, KEY_FLAGS_AT, KEY_OFFSET_AT, KEY_ROW_BYTES } from '../../../consensus/vocabulary/key-rows.ts';
+import { nodeDisk } from '../../../log/disk/node-disk.ts';
+import { loadTarget } from '../../../log/keys/merge-plan.ts';
+import { RunDirectory } from '../../../log/keys/run-directory.ts';
+import { pathOf, type RunLocation } from '../../../log/keys/run-file.ts';
+import { type Manifest, type RunInfo, readManifest, writeManifest } from '../../../log/keys/run-manifest.ts';
+import { type WritePolicy, writeRun, writeRuns } from '../../../log/keys/run-writer.ts';
+import { runOptions } from '../../support/key-runs.ts';
+import { callWhile } from '../measure.ts';
+
+const UNTHROTTLED: WritePolicy = { attempt: (call) => call(), pace: async () => undefined };
+const CHUNK_ROWS = 4096;
+
+/** Fills one level after another, as in cluster format 5. */
+export function addLevels(path: string, records: number): Promise<void> {
+  return extend(path, async (nextLocation, { finalRunKeys, salt }) => {
+    const added: RunInfo[] = [];
+    for (let left = records, capacity = 2 * finalRunKeys; left > 0; left -= capacity, capacity *= 16) {
+      const { level, rowsMax } = loadTarget(capacity, { finalRunKeys, hasLevels: true }) ?? assert.fail('no level has this size');
+      const nextInLevel = () => ({ ...nextLocation(), placement: { level, salt } });
+      for (const run of await writeRuns(nextInLevel, sortedRows(Math.min(left, capacity)), UNTHROTTLED, rowsMax)) {
+        added.push(run.info);
+        await run.release();
+      }
+    }
+    return added;
+  });
+}
+
+/**
+ * Adds final runs, as in 0.5.0. They are hard links to one file, because run numbers that are equal modulo 2^32 have
+ * the same checksums. Each costs its own memory and reads, but the node must not take a snapshot.
+ */
+export function addFinalRuns(path: string, records: number): Promise<void> {
+  return extend(path, async (nextLocation, { finalRunKeys }) => {
+    const length = Math.max(1, Math.floor(records / finalRunKeys));
+    const location = nextLocation();
+    const info = await writeOne(location, Math.ceil(records / length));
+    const added = Array.from({ length }, (_, copy) => ({ ...info, number: info.number + copy * 2 ** 32 }));
+    for (const { number } of added.slice(1)) await link(pathOf(location), pathOf({ ...location, number }));
+    return added;
+  });
+}
+
+/** Creates an index of small runs that all overlap. */
+export async function createRuns(path: string, { runs, records }: { readonly runs: number; readonly records: number }): Promise<void> {
+  await mkdir(path);
+  const empty: Manifest = { seed: 1, appliedOffset: 1, levelOffset: 0, runs: [] };
+  await writeManifest(directoryAt(path), 1, empty);
+  await extend(path, async (nextLocation) => {
+    const added: RunInfo[] = [];
+    let left = runs;
+    const call = async () => added.push(await writeOne(nextLocation(), Math.ceil(records / runs)));
+    await callWhile({ outstanding: 16, condition: () => left-- > 0, call });
+    return added;
+  });
+}
+
+function directoryAt(path: string): RunDirectory {
+  return new RunDirectory(runOptions(nodeDisk(), { path }));
+}
+
+async function extend(
+  path: string,
+  write: (nextLocation: () => RunLocation, directory: RunDirectory) => Promise<RunInfo[]>,
+): Promise<void> {
+  const directory = directoryAt(path);
+  const manifest = await readManifest(directory, 1);
+  let number = Math.max(0, ...manifest.runs.map((run) => run.number));
+  const added = await write(() => ({ directory, partition: 1, number: ++number, seed: manifest.seed }), directory);
+  await writeManifest(directory, 1, { ...manifest, runs: manifest.runs.concat(added) });
+}
+
+async function writeOne(location: RunLocation, records: number): Promise<RunInfo> {
+  const run = (await writeRun(location, sortedRows(records), UNTHROTTLED, records)) ?? assert.fail('the run is empty');
+  await run.release();
+  return run.info;
+}
+
+/** Named keys are spread over all ids, and tags over the upper half. Each id is random within its own interval. */
+function* sortedRows(count: number): Generator<Uint8Array> {
+  const bytes = new Uint8Array(CHUNK_ROWS * KEY_ROW_BYTES);
+  const view = new DataView(bytes.buffer);
+  const lowerRows = Math.floor(count / 6);
+  for (let first = 0; first < count; first += CHUNK_ROWS) {
+    const length = Math.min(CHUNK_ROWS, count - first);
+    for (let row = first, at = 0; row < first + length; row++, at += KEY_ROW_BYTES) {
+      const position = row + 0.99 * Math.random();
+      const prefix = 2 ** 31 * (row < lowerRows ? position / lowerRows : 1 + (position - lowerRows) / (count - lowerRows));
+      view.setUint32(at, prefix);
+      view.setUint32(at + 4, (prefix - Math.floor(prefix)) * 2 ** 32);
+      view.setFloat64(at + 8, Math.random());
+      bytes[at + KEY_OFFSET_AT] = 1;
+      bytes[at + KEY_FLAGS_AT] = row >= lowerRows && row % 5 !== 0 ? KEY_FLAG_ORDERED : 0;
+    }
+    yield bytes.subarray(0, length * KEY_ROW_BYTES);
+  }
+}
