@@ -13,6 +13,12 @@ import { runFiles } from './run-files.ts';
 
 const NEXT_KEY_INDEX = `Keep a copy of the data directory. If another node is healthy, remove ${KEY_INDEX_DIRECTORY} and start the node: it fetches a snapshot. Otherwise recover the keys from the archive: ledgerline backup save NEW --from-data DIR --from-data ARCHIVE_URL.`;
 
+const CORRUPT_SUMMARY = {
+  severity: 'note',
+  what: 'a filter of the key index is corrupt, but all of its keys are intact',
+  next: 'No action is needed: the node rebuilds the filter when it loads or scrubs it.',
+} as const;
+
 export interface KeyIndexNeed {
   /** The data directory. */
   readonly path: string;
@@ -39,13 +45,15 @@ export async function* checkKeyIndex(disk: Disk, { path, partition, offset }: Ke
     return;
   }
   for (const info of manifest.runs) {
+    const file = `${directory.path}/${runName(partition, info.number)}`;
     try {
-      await verifyRun({ directory, partition, number: info.number, seed: manifest.seed }, info);
+      const summary = await verifyRun({ directory, partition, number: info.number, seed: manifest.seed }, info);
+      if (summary === 'derived') yield { ...about, ...CORRUPT_SUMMARY, file };
     } catch (error) {
       // A running node deletes the runs that it has merged.
       const current = await manifestOf(directory, partition).catch(() => undefined);
       if (current !== undefined && !current.runs.some(({ number }) => number === info.number)) continue;
-      yield findingOf(error, { ...about, file: `${directory.path}/${runName(partition, info.number)}` });
+      yield findingOf(error, { ...about, file });
     }
   }
 }
@@ -55,14 +63,12 @@ export async function manifestOf(directory: RunFiles, partition: number): Promis
   return names?.includes(manifestName(partition)) ? readManifest(directory, partition) : undefined;
 }
 
-/** Reads a whole run, and passes its rows to `onRows`. */
-export async function verifyRun(location: RunLocation, info: RunInfo, onRows?: (rows: KeyRows) => void): Promise<void> {
+/** Reads a whole run, and passes its rows to `onRows`. Returns and throws as `Run.checkIdentity` does. */
+export async function verifyRun(location: RunLocation, info: RunInfo, onRows?: (rows: KeyRows) => void): Promise<'stored' | 'derived'> {
   const run = await Run.open(location, info);
   try {
     for await (const rows of run.file.chunks()) onRows?.(rows);
-    for await (const _ of run.file.summaryPieces(info.summaryCrc)) {
-      // Reading verifies the checksum.
-    }
+    return await run.checkIdentity();
   } finally {
     await run.release();
   }

@@ -41,14 +41,14 @@ export class RunScrubber {
     const { roundMs } = this.#options;
     for (let delayMs = Math.min(START_DELAY_MS, roundMs); ; delayMs = roundMs) {
       await this.#directory.pause(delayMs);
-      await this.round(partitions);
+      await this.#round(partitions);
     }
     /* c8 ignore next: the loop never falls through */
   }
 
-  async round(partitions: ReadonlyMap<number, PartitionRuns>): Promise<void> {
+  async #round(partitions: ReadonlyMap<number, PartitionRuns>): Promise<void> {
     const { disk, path } = this.#directory;
-    const text = this.#isStored ? Buffer.from(await readSmallFile(disk, `${path}/${SCRUB_FILE}`, POSITION_BYTES_MAX)).toString() : '';
+    const text = this.#isStored ? await this.#readPosition() : '';
     const [firstPartition = 0, firstRun = 0, firstBlock = 0, storedLastRun = 0] = POSITION.exec(text)?.slice(1).map(Number) ?? [];
     for (const [partition, runs] of [...partitions].sort(([left], [right]) => left - right)) {
       await runs.verifyManifest();
@@ -64,6 +64,14 @@ export class RunScrubber {
     if (this.#isStored) await removeIfExists(disk, `${path}/${SCRUB_FILE}`);
     this.#isStored = false;
     this.#unsavedMs = 0;
+  }
+
+  #readPosition(): Promise<string> {
+    const { disk, path } = this.#directory;
+    return readSmallFile(disk, `${path}/${SCRUB_FILE}`, POSITION_BYTES_MAX).then(
+      (bytes) => Buffer.from(bytes).toString(),
+      () => '',
+    );
   }
 
   /** Stops when the run is replaced, so that its disk space is freed. */

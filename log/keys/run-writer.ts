@@ -91,7 +91,7 @@ class RunWriter {
     this.#policy = policy;
   }
 
-  /** Returns the number of keys. */
+  /** No chunk is empty. Returns the number of keys. */
   async writeBlocks(chunks: Chunks, summary: SummaryBuilder | undefined): Promise<number> {
     const buffer = new Uint8Array(STEP_BYTES);
     let rowBytes = 0;
@@ -100,7 +100,7 @@ class RunWriter {
     for await (const rows of chunks) {
       keys += keyCountOf(rows);
       assert(isAscending(rows, previous), 'the ids of a run ascend');
-      previous = lastRowOf(rows) ?? previous;
+      previous = lastRowOf(rows);
       summary?.add(rows);
       this.#extendPlacement(rows);
       for (let from = 0; from < rows.length; ) {

@@ -87,12 +87,14 @@ export class Run {
     this.#summary = undefined;
   }
 
-  /** Throws `CORRUPT` unless the stored or the derived summary proves that this is the run that the manifest lists. */
-  async checkIdentity(): Promise<void> {
+  /** Returns the summary that proves that this is the run that the manifest lists. Throws `CORRUPT` if neither does. */
+  async checkIdentity(): Promise<'stored' | 'derived'> {
     try {
       for await (const _ of this.file.summaryPieces(this.info.summaryCrc)) this.file.location.directory.checkOpen();
+      return 'stored';
     } catch (error) {
       await this.#deriveSummary(error);
+      return 'derived';
     }
   }
 

@@ -2,6 +2,8 @@
 import type { Bug } from './bug.ts';
 
 const FAULTS = 'unit/log/keys/run-faults';
+const LEVELS = 'unit/log/keys/levels';
+const DISK_SEARCH = 'unit/log/keys/block-search: a disk search finds every key and range if the fences are';
 const DERIVED = 'unit/consensus/node/state/derived-data';
 const POWER_CUT = `${FAULTS}: a power cut in any call of a put, a merge or a load loses no acknowledged key`;
 
@@ -61,6 +63,48 @@ export const KEY_INDEX_BUGS = {
     find: 'return !hasManifest || levelOffset > 0;',
     replace: 'return !hasManifest;',
     unit: 'unit/log/keys/node-key-index: the fixture of an unfinished migration opens whole, and finishes',
+  },
+  'late-hint-trusted': {
+    story: 'A disk search trusts corrupt fences that point past the block of a key.',
+    file: 'log/keys/block-search.js',
+    find: '!isTooLate && !isTooEarly',
+    replace: '!isTooEarly',
+    unit: `${DISK_SEARCH} one block late`,
+  },
+  'early-hint-trusted': {
+    story: 'A disk search trusts corrupt fences that point before the block of a key.',
+    file: 'log/keys/block-search.js',
+    find: '!isTooLate && !isTooEarly',
+    replace: '!isTooLate',
+    unit: `${DISK_SEARCH} one block early`,
+  },
+  'screen-skips-level': {
+    story: 'The screen of a batch ignores the deepest level, and takes its keys for new ones.',
+    file: 'log/keys/run-reads.js',
+    find: 'this.#mayBeInLevels(runs, ids, at)',
+    replace: 'this.#mayBeInLevels({ levels: runs.levels.slice(0, -1) }, ids, at)',
+    unit: `${LEVELS}: the screen rules out new ids, and no key of any level`,
+  },
+  'cut-between-equal-ids': {
+    story: 'A run ends between an ordered record and the key with the same id, so two runs of a level overlap.',
+    file: 'log/keys/row-streams.js',
+    find: 'compareIds(last, 0, rows, 0) < 0',
+    replace: 'compareIds(last, 0, rows, 0) <= 0',
+    unit: `${LEVELS}: a key stays in one run with the ordered record of the same id, which takes no room in the filter`,
+  },
+  'level-without-salt': {
+    story: 'The blocks of a level have no salt, so a file from a diverged copy passes for the listed run.',
+    file: 'log/keys/run-file.js',
+    find: '(placement?.salt ?? 0)',
+    replace: '0',
+    unit: 'unit/log/keys/level-faults: beyond the budget, a file from a diverged copy of the directory does not pass for a run in a level',
+  },
+  'levels-before-format-5': {
+    story: 'A node writes levels before the upgrade is finalized, so the previous release cannot read its keys.',
+    file: 'log/keys/node-key-index.js',
+    find: 'this.format >= 5',
+    replace: 'this.format >= 4',
+    unit: 'unit/log/keys/node-key-index: levels are used from cluster format 5 on, and also after a restart',
   },
   'key-index-of-another-history': {
     story: 'A node trusts a key index without comparing its chain digest with the log, and forgets its own keys.',

@@ -138,6 +138,8 @@ const SLOW = [
   'unit/log/backup/salvaged-source.test.ts',
   'unit/log/inspect/verify.test.ts',
   'unit/log/journal/crash.test.ts',
+  'unit/log/keys/level-faults.test.ts',
+  'unit/log/keys/level-model.test.ts',
   'unit/log/keys/node-key-index.test.ts',
   'unit/log/keys/run-faults.test.ts',
   'unit/log/level/key-filter.test.ts',

@@ -17,6 +17,8 @@ export class BegunDownload {
 
   /** Bytes that are downloaded again, after a failed verification, are no progress. */
   handleProgress(info: SnapshotInfo, received: number): void {
+    // The store deletes a partial file when it starts to receive a newer snapshot.
+    if (this.#begun !== undefined && this.#begun.info.index < info.index) this.forget();
     const before = this.#begun?.info.index === info.index ? this.#begun.received : SNAPSHOT_LARGE_BYTES;
     if (received > before) this.#begun = { info, received };
   }

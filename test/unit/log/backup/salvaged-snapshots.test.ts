@@ -151,7 +151,6 @@ describe('no thin snapshot of a directory is used, and another directory supplie
     'a run is missing': [/a run is missing/, (path) => rm(join(path, RUN))],
     'a run is truncated': [/a run is truncated/, (path) => truncate(join(path, RUN), 8192)],
     'a block of a run is corrupt': [/a block does not match its checksum/, (path) => flipBit(join(path, RUN), 9000)],
-    'the summary of a run is corrupt': [/a filter does not match its checksum/, (path) => flipBit(join(path, RUN), -1)],
     'a run is from another version of the index': [
       /a filter does not match its checksum/,
       async (path) => cp(join(await survivor({ flushes: [9, 24] }), RUN), join(path, RUN)),

@@ -8,6 +8,7 @@ import { chunksOf, packKeys } from '../../../support/key-rows.ts';
 import { hashedKeys, runOptions, sortedById } from '../../../support/key-runs.ts';
 import { damage, entriesAfter, ROOT } from '../../../support/log-fixture.ts';
 import type { MemoryDisk } from '../../../support/memory-disk.ts';
+import { levelsOf, loadKeys, openLeveled } from '../keys/leveled-index.ts';
 import { appendAll, directoryOf, snapshotAt, verify } from './directory.ts';
 
 const RUNS = `${ROOT}/key-index/runs`;
@@ -54,11 +55,10 @@ test('a missing key index is damage, unless the node can rebuild it', async () =
   assert.equal(await problems(await thinDirectory({ isCompacted: false })), '');
 });
 
-test('a corrupt manifest, block or filter is damage, and so is a missing run', async () => {
+test('a corrupt manifest or block is damage, and so is a missing run', async () => {
   for (const [part, position] of [
     ['manifest', 16],
     ['block', 0],
-    ['filter', 4096],
   ] as const) {
     const disk = await withKeys(await thinDirectory(), NEEDED);
     damage(disk, part === 'manifest' ? `${RUNS}/0001.manifest` : await runOf(disk), (bytes) =>
@@ -84,4 +84,34 @@ test('a run that a running node replaces during the check is not damage', async 
   };
   assert.equal(await problems(disk), '');
   assert.notEqual(await runOf(disk), run);
+});
+
+async function withLevels(keys = hashedKeys(1, NEEDED)): Promise<MemoryDisk> {
+  const disk = await thinDirectory();
+  await disk.makeDirectory(`${ROOT}/key-index`);
+  const index = await openLeveled(disk, { path: RUNS, finalRunKeys: 8 });
+  await loadKeys(index, keys);
+  assert.deepEqual(levelsOf(index), [2]);
+  await index.close();
+  return disk;
+}
+
+test('the runs of a level are verified, and an intact run with other keys is damage', async () => {
+  const [disk, other] = [await withLevels(), await withLevels(hashedKeys(1001, 1000 + NEEDED))];
+  assert.equal(await problems(disk), '');
+  const run = await runOf(disk);
+  damage(disk, run, (bytes) => bytes.with(0, (bytes[0] ?? 0) ^ 1));
+  assert.match(await problems(disk), /^damage KEY_INDEX: .* a block does not match its checksum .*$/);
+  disk.plant(run, other.file(run).durable());
+  assert.match(await problems(disk), /^damage KEY_INDEX: .* a filter does not match its checksum .*$/);
+});
+
+test('a corrupt summary that the node can derive again needs no action, and is not modified', async () => {
+  for (const disk of [await withKeys(await thinDirectory(), NEEDED), await withLevels()]) {
+    const run = await runOf(disk);
+    damage(disk, run, (bytes) => bytes.with(4096, (bytes[4096] ?? 0) ^ 1));
+    const { calls } = disk;
+    const found = (await verify(disk)).findings.map(({ severity, file, next }) => [severity, file, next.split(':')[0]]);
+    assert.deepEqual([found, disk.calls], [[['note', run, 'No action is needed']], calls]);
+  }
 });

@@ -2,7 +2,7 @@
 // puts and lookups. A copy of the directory simulates a kill at that moment.
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
-import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
 import type { Disk } from '../../../../consensus/ports/disk.ts';
@@ -73,7 +73,9 @@ test('a new cluster writes runs from its first key on', async () => {
   const { index, migrated } = await open('new');
   await index.raiseFormat(2);
   await index.put(1, packKeys(KEYS), 1500);
-  assert.deepEqual([index.stats(), migrated], [{ keys: 1500, runs: 1, diskBytes: 68_480, memoryBytes: 2944 + 2 * 1500, levelKeys: 0 }, []]);
+  const memoryBytes = 2944 + 2 * 1500;
+  const memory = { memoryBytes, memoryNeededBytes: memoryBytes, memoryLimitBytes: Number.POSITIVE_INFINITY };
+  assert.deepEqual([index.stats(), migrated], [{ keys: 1500, runs: 1, diskBytes: 68_480, ...memory, levelKeys: 0 }, []]);
   assert.equal(index.batching.keysMax, 131_072);
   await index.close();
 });
@@ -171,4 +173,27 @@ test('the fixture of an unfinished migration opens whole, and finishes', async (
   await yieldUntil(() => migrated.length === 1);
   assert.deepEqual([await checkedOffset(index), index.stats().levelKeys], [250, 0]);
   await index.close();
+});
+
+test('levels are used from cluster format 5 on, and also after a restart', async () => {
+  const options = {
+    ...runOptions(nodeDisk(), { finalRunKeys: 100, pooledFilesMax: 2 }),
+    path: `${root}/levels`,
+    onMigrated: () => undefined,
+  };
+  const versionAfterLoad = async (index: NodeKeyIndex) => {
+    await index.load(1, chunksOf(sortedById(KEYS.slice(0, 300))), 300, 300);
+    assert.equal(await checkedOffset(index), 300);
+    return (await readFile(`${options.path}/runs/0001.manifest`))[4];
+  };
+  const first = await NodeKeyIndex.open(options);
+  await first.raiseFormat(4);
+  const versions = [await versionAfterLoad(first)];
+  await first.raiseFormat(5);
+  versions.push(await versionAfterLoad(first));
+  await first.close();
+  const second = await NodeKeyIndex.open({ ...options, memory: { bytes: 0, backlogBytes: 0 } });
+  versions.push(await versionAfterLoad(second));
+  await second.close();
+  assert.deepEqual(versions, [1, 2, 2]);
 });

@@ -221,7 +221,7 @@ test('a merge or a view that meets a damaged block fails instead of dropping its
 
 test('a manifest of a later version is refused', async () => {
   const disk = await diskWithRun();
-  const bytes = Buffer.from(contentsOf(disk, MANIFEST).with(4, 2));
+  const bytes = Buffer.from(contentsOf(disk, MANIFEST).with(4, 3));
   bytes.writeUInt32LE(crc32(bytes.subarray(0, -4)), bytes.length - 4);
   disk.plant(MANIFEST, bytes);
   await rejectsWith(lookUp(disk), 'VERSION');
@@ -269,16 +269,3 @@ for (const [what, path, at] of [
     await index.close();
   });
 }
-
-test('the scrubber leaves runs that are replaced while it reads', async () => {
-  const disk = await diskWithRun();
-  const index = await RunKeyIndex.open(runOptions(disk));
-  await index.put(1, packKeys(KEYS.slice(120)), 240);
-  let pieces = 0;
-  await index.partition(1).verify(async () => {
-    pieces++;
-    await index.load(1, chunksOf([]), 240);
-  });
-  assert.deepEqual([pieces, await disk.list(RUNS_PATH)], [1, ['0001.manifest']]);
-  await index.close();
-});

@@ -1,13 +1,16 @@
 // A node installs a snapshot if the leader has compacted the entries that it needs. If the installation is interrupted
 // at any point, the next start recovers.
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Ledger } from '../../../../../consensus/ledger/ledger.ts';
+import { SNAPSHOT_FETCH_BYTES, SNAPSHOT_LARGE_BYTES } from '../../../../../consensus/vocabulary/limits.ts';
 import { packKeys } from '../../../../support/key-rows.ts';
 import { type Host, TestCluster, valuesOf } from '../../../../support/node-cluster.ts';
+import { sized } from '../../../../support/property-runs.ts';
 
 /** Three or more nodes, one of which has missed entries that the others have compacted. */
 async function lagging(nodes = 3, { hasSnapshot = false } = {}): Promise<{ cluster: TestCluster; behind: Host }> {
@@ -233,3 +236,66 @@ test('after a failure the leader is retried before each of the other nodes, whic
   assert.deepEqual(asked.slice(0, 3), ['leader', 'other', 'leader']);
   await cluster.close();
 });
+
+/** The peers serve their newest snapshot with padding that makes it large. They fail from `stopsAt` on. */
+async function enlarged(cluster: TestCluster, behind: Host) {
+  const { snapshots } = await cluster.leading();
+  const { index, bytes: length } = snapshots.list()[0] ?? assert.fail();
+  const file = Buffer.alloc(SNAPSHOT_LARGE_BYTES + 2 * SNAPSHOT_FETCH_BYTES, ' ');
+  file.set(await snapshots.readBytes({ index, position: 0, length }));
+  const padded = { bytes: file.length, fileDigest: new Uint8Array(createHash('sha256').update(file).digest()) };
+  const transfer = { index, bytes: file.length, sent: 0, stopsAt: file.length };
+  for (const host of cluster.hosts.filter((each) => each !== behind)) {
+    host.snapshots.kept = host.snapshots.kept.map((kept) =>
+      kept.info.index === index ? { ...kept, info: { ...kept.info, ...padded } } : kept,
+    );
+    cluster.peerStubs.set(host.id, {
+      snapshotBytes: async (request) => {
+        if (request.index !== index) return host.snapshots.readBytes(request);
+        if (request.position >= transfer.stopsAt) throw new Error('away');
+        transfer.sent += request.length;
+        return file.subarray(request.position, request.position + request.length);
+      },
+    });
+  }
+  return transfer;
+}
+
+if (sized({ quick: false, full: true })) {
+  test('a large download is finished after a restart of the leader, although a newer snapshot is offered', async () => {
+    const { cluster, behind } = await lagging();
+    const [leader, transfer] = [await cluster.leading(), await enlarged(cluster, behind)];
+    transfer.stopsAt -= SNAPSHOT_FETCH_BYTES;
+    await cluster.start(behind);
+    await cluster.time.until(() => transfer.sent === transfer.stopsAt);
+    const newer = await cluster.snapshot(cluster.hosts.filter((host) => host !== behind));
+    await cluster.stop(leader);
+    let offered = 0;
+    cluster.onSend = (_, { message }) => {
+      if (message.kind === 'install-snapshot') offered = message.index;
+    };
+    await cluster.start(leader);
+    await cluster.time.until(() => offered === newer);
+    await cluster.time.pass(3000);
+    transfer.stopsAt = transfer.bytes;
+    await checkWhole(cluster, behind);
+    assert.deepEqual([cluster.logged(behind, 'installed').map(({ index }) => index), transfer.sent], [[transfer.index], transfer.bytes]);
+    await cluster.close();
+  });
+
+  test('a large download starts only when it fits beside the reserve of disk space', async () => {
+    const { cluster, behind } = await lagging();
+    const transfer = await enlarged(cluster, behind);
+    behind.freeBytes = cluster.storage.spaceReserveBytes + transfer.bytes - 1;
+    await cluster.start(behind);
+    await cluster.time.pass(3000);
+    assert.deepEqual(
+      [cluster.logged(behind, 'install-failed').map(({ why }) => why), transfer.sent],
+      [[`not enough free disk space for the remaining ${transfer.bytes} bytes of the snapshot`], 0],
+    );
+    behind.freeBytes += SNAPSHOT_FETCH_BYTES;
+    await checkWhole(cluster, behind);
+    assert.equal(transfer.sent, transfer.bytes);
+    await cluster.close();
+  });
+}
