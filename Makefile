@@ -138,8 +138,8 @@ clean:
 ### Long forms (simulation and model checking)
 
 ## Simulate random histories: SEEDS=5000 SEED=1. Also runs a fifth as many each with accounts,
-## groups of transfers, archives, packs, grants, cards and sick nodes, and a tenth as many with
-## rolled-back disks
+## groups of transfers, archives, packs, grants, cards, sick nodes, refunds and key levels, and a
+## tenth as many with rolled-back disks
 sim: build
 	@$(NODE) build/test/simulation/main.js --seeds $(SEEDS) --first $(SEED)
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 1000000))
@@ -151,6 +151,7 @@ sim: build
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 7000000))
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 8000000))
 	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 9000000))
+	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 10000000))
 	@$(NODE) build/test/simulation/main.js --old-copies --seeds $$(($(SEEDS) / 10 + 1)) --first $(SEED)
 
 # Plain histories have seeds below 1,000,000, so the ranges repeat after 999,999 / SEEDS days.

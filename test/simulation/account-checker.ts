@@ -189,8 +189,10 @@ export class AccountChecker {
   #decide(transaction: Transaction, recorded: unknown): Version {
     const complete = this.model.decide(transaction);
     const mayLack = ({ outcome, captures }: Version) => 'declined' in outcome || captures.some(({ isLate }) => isLate);
-    if (!mayLack(complete) || isDeepStrictEqual(recorded, recordedOf(complete))) return complete;
-    this.#coverage.hit('declined' in complete.outcome ? 'accounts: decline without its history' : 'cards: late clearing without its tags');
+    // A refund of an unreadable original is declined as `ALREADY_REVERSED`, even if its legs would make it invalid.
+    if (!complete.isInvalid && (!mayLack(complete) || isDeepStrictEqual(recorded, recordedOf(complete)))) return complete;
+    const isDeclined = complete.isInvalid || 'declined' in complete.outcome;
+    this.#coverage.hit(isDeclined ? 'accounts: decline without its history' : 'cards: late clearing without its tags');
     const subsets: number[][] = [[]];
     for (const offset of complete.consulted) subsets.push(...subsets.map((subset) => [...subset, offset]));
     const partial = subsets.map((unreadable) => this.model.decide(transaction, unreadable));

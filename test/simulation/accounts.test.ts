@@ -9,6 +9,7 @@ import {
   MUST_HAPPEN_TO_ACCOUNTS,
   MUST_HAPPEN_TO_CARDS,
   MUST_HAPPEN_TO_GRANTS,
+  MUST_HAPPEN_TO_KEY_LEVELS,
   MUST_HAPPEN_TO_REFUNDS,
   MUST_HAPPEN_TO_SCOPED_TAILS,
   missingOf,
@@ -18,6 +19,7 @@ import {
   FIRST_ACCOUNTS_SEED,
   FIRST_CARDS_SEED,
   FIRST_GRANTS_SEED,
+  FIRST_KEY_LEVELS_SEED,
   FIRST_KEY_RUNS_SEED,
   FIRST_REFUNDS_SEED,
   FIRST_SCOPED_TAILS_SEED,
@@ -39,6 +41,7 @@ const TAIL_SEEDS = runsOf(6);
 const TAIL_BATCHES_MAX = 5;
 const TAILS_MISSING_MAX = 3;
 const KEY_RUNS_SEEDS = runsOf(4);
+const KEY_LEVELS_SEEDS = runsOf(6);
 const REFUND_SEEDS = runsOf(8);
 const REFUNDS_MISSING_MAX = 2;
 
@@ -127,4 +130,15 @@ test('random histories with refunds and sources agree with the model', async (co
   const missing = missingOf(counts, MUST_HAPPEN_TO_REFUNDS);
   context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
   assert.ok(missing.length <= REFUNDS_MISSING_MAX, missing.join('; '));
+});
+
+test('random histories with levels and a tiny memory budget forget no key', async () => {
+  const failed: SimulationResult[] = [];
+  const counts = new Map<string, { hits: number; runs: number }>();
+  await workers.run({ first: FIRST_KEY_LEVELS_SEED + 7, count: KEY_LEVELS_SEEDS, jobs: availableParallelism() }, (result) => {
+    addCounts(counts, result.counts);
+    if (result.violation !== undefined) failed.push(result);
+  });
+  assert.equal(failed.map(describeResult).join('\n\n'), '');
+  assert.deepEqual(missingOf(counts, MUST_HAPPEN_TO_KEY_LEVELS), []);
 });

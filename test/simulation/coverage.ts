@@ -294,6 +294,12 @@ export const MUST_HAPPEN_TO_REFUNDS: readonly string[] = [
   'refused: NOT_FINALIZED, none',
 ];
 
+/** Events that must occur at least once in the seeds whose key index has levels. */
+export const MUST_HAPPEN_TO_KEY_LEVELS: readonly string[] = [
+  ...['a tier', 'level 1', 'level 2'].map((where) => `keys: a disk search in ${where}`),
+  'driver: installed',
+];
+
 /** Events that must occur at least once in the workloads with grants. */
 export const MUST_HAPPEN_TO_GRANTS: readonly string[] = [
   ...['submit', 'duplicate', 'resolve', 'read', 'read on a follower'].flatMap((call) => [

@@ -8,9 +8,12 @@ import { checkInteger } from '../../consensus/vocabulary/assert.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
 import { compareIds, type KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
+import type { Run } from '../../log/keys/run.ts';
+import type { RunFile } from '../../log/keys/run-file.ts';
 import { RunKeyIndex, type RunKeyIndexOptions } from '../../log/keys/run-key-index.ts';
 import { collectAscendingRows, MEMORY_KEY_BATCHING } from '../../log/memory/memory-key-index.ts';
 import { TestKeys } from '../support/memory-stores.ts';
+import type { Coverage } from './coverage.ts';
 import { type LevelDelays, LevelImage, OpenLevel } from './level-image.ts';
 import type { SimProcess } from './process.ts';
 
@@ -22,9 +25,35 @@ export function keyIndexImage(random: Random, delays: LevelDelays): LevelImage<T
 }
 
 /** The real index, with small batches so that a short history has many flushes and merges. */
-export async function openKeyRuns(options: Omit<RunKeyIndexOptions, 'freeBytes' | 'scrub'>): Promise<KeyIndex> {
+export async function openKeyRuns(options: Omit<RunKeyIndexOptions, 'freeBytes' | 'scrub'>): Promise<RunKeyIndex> {
   const index = await RunKeyIndex.open({ ...options, freeBytes: async () => 2 ** 40, scrub: { bytesPerSecond: 100_000, roundMs: 2000 } });
-  return Object.assign(index, { batching: { keysMax: 8, delayMs: 500 } });
+  const keysMax = Math.max(8, (options.finalRunKeys ?? 0) / 4);
+  return Object.assign(index, { batching: { keysMax, delayMs: 500 } });
+}
+
+/** Enables the levels as soon as a call finds them allowed, and counts what the reads meet. */
+export function useLevels(index: RunKeyIndex, isAllowed: () => boolean, coverage: Coverage): void {
+  const watched = new WeakSet<RunFile>();
+  const partitionOf = index.partition.bind(index);
+  let lastRuns: readonly Run[] | undefined;
+  index.partition = (number) => {
+    if (!index.directory.hasLevels && isAllowed()) index.enableLevels();
+    const partition = partitionOf(number);
+    if (partition.runs === lastRuns) return partition;
+    lastRuns = partition.runs;
+    for (const { file, info } of lastRuns) {
+      if (watched.has(file)) continue;
+      watched.add(file);
+      const where = info.placement === undefined ? 'a tier' : `level ${info.placement.level}`;
+      coverage.hit(`keys: a run in ${where}`);
+      const readFences = file.readFences.bind(file);
+      file.readFences = (from, count) => {
+        coverage.hit(`keys: a disk search in ${where}`);
+        return readFences(from, count);
+      };
+    }
+    return partition;
+  };
 }
 
 export class SimKeyIndex implements KeyIndex {

@@ -5,6 +5,7 @@ import type { Random } from '../../cmd/shared/random.ts';
 import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { ClusterLimits } from '../../consensus/vocabulary/types.ts';
+import type { RunKeyIndexOptions } from '../../log/keys/run-key-index.ts';
 import { SCOPED_CALLERS } from '../support/grant-requests.ts';
 import { type AvailabilityPlan, faultsOf, planAvailability } from './availability-plan.ts';
 import { DAMAGE_KINDS, type DamageKind } from './store-damage.ts';
@@ -101,6 +102,8 @@ export interface Plan {
   readonly finalizesAtMs?: number;
   /** Uses the real key index (sorted runs) on the simulated disk, instead of a model of LevelDB. */
   readonly hasKeyRuns?: true;
+  /** If set, the real key index has these tiny limits, and uses levels from cluster format 5 on. */
+  readonly keyLimits?: KeyLimits;
   /** The transactions that a client submits together are all transfers, so that leaders often admit groups. */
   readonly hasTransferGroups?: true;
   /** If absent, the nodes have no archive. */
@@ -108,6 +111,8 @@ export interface Plan {
   /** Permanent faults, which replace those of the nemesis. */
   readonly availability?: AvailabilityPlan;
 }
+
+export type KeyLimits = Required<Pick<RunKeyIndexOptions, 'finalRunKeys' | 'pooledFilesMax' | 'memory'>>;
 
 export interface ArchivePlan {
   /** The mean latency of a request to the store. */
@@ -156,10 +161,13 @@ export const FIRST_PACKS_SEED = 7_000_000;
 export const FIRST_AVAILABILITY_SEED = 8_000_000;
 /** Seeds from this one on have partial refunds and sources. Some have scoped callers, an archive or an upgrade. */
 export const FIRST_REFUNDS_SEED = 9_000_000;
+/** Seeds from this one on have the real key index with levels and a tiny memory budget. Some of them have refunds. */
+export const FIRST_KEY_LEVELS_SEED = 10_000_000;
 
 /** The plan of a seed. Each range of seeds draws its additions from a generator of its own. */
 export function planOf(seed: number, random: Random): Plan {
   const usual = makePlan(random.fork('plan'));
+  if (seed >= FIRST_KEY_LEVELS_SEED) return withKeyLevels(usual, random.fork('key levels'));
   if (seed >= FIRST_REFUNDS_SEED) return withRefunds(usual, random.fork('refunds'));
   if (seed >= FIRST_AVAILABILITY_SEED) return withPermanentFaults(usual, random.fork('availability'));
   if (seed >= FIRST_PACKS_SEED) return withPacks(usual, random.fork('packs'));
@@ -240,6 +248,25 @@ function withScopedTails(usual: Plan, random: Random): Plan {
 
 function withRefunds(usual: Plan, random: Random): Plan {
   return { ...(random.chance(0.35) ? withScopedTails(usual, random) : withCards(usual, random)), hasRefunds: true };
+}
+
+/** Plain transactions repeat old keys. Accounts add reversals, searches and the upgrade that enables the levels. */
+function withKeyLevels(usual: Plan, random: Random): Plan {
+  const keyed: Plan = { ...usual, namedShare: random.pick([0.6, 1]), faultEveryMs: Math.max(usual.faultEveryMs, 400) };
+  const busy: Plan = { ...keyed, blindShare: 0.8, faultEveryMs: Math.max(usual.faultEveryMs, 1000) };
+  const plain = random.chance(0.4) ? withArchive(busy, random) : busy;
+  const bytes = random.pick([0, 300, 1500]);
+  const plan = random.chance(0.25) ? withRefunds(keyed, random) : plain;
+  return {
+    ...plan,
+    hasKeyRuns: true,
+    keyLimits: {
+      // With smaller runs, the merges would fall behind, and few keys would reach a level.
+      finalRunKeys: random.pick(plan.hasAccounts ? [96, 160] : [16, 24]),
+      pooledFilesMax: random.pick([1, 4]),
+      memory: { bytes, backlogBytes: bytes * random.pick([1, 2]) },
+    },
+  };
 }
 
 function withPacks(usual: Plan, random: Random): Plan {

@@ -8,6 +8,7 @@ import {
   FIRST_AVAILABILITY_SEED,
   FIRST_CARDS_SEED,
   FIRST_GRANTS_SEED,
+  FIRST_KEY_LEVELS_SEED,
   FIRST_KEY_RUNS_SEED,
   FIRST_PACKS_SEED,
   FIRST_REFUNDS_SEED,
@@ -28,6 +29,7 @@ const FIRST_SEEDS = {
   'packs and stored balances': FIRST_PACKS_SEED,
   'permanent faults': FIRST_AVAILABILITY_SEED,
   'refunds and sources': FIRST_REFUNDS_SEED,
+  'levels in the key index': FIRST_KEY_LEVELS_SEED,
 };
 
 const workers = new SeedWorkers();
@@ -51,6 +53,7 @@ const REGRESSION_SEEDS = {
   'readers leave a slow follower that receives no heartbeats': 8_002_364,
   'readers leave a follower only if it is far behind, if all disks are equally slow': 8_002_386,
   'a leader resigns if its slow key index keeps blocking the applier': 8_002_640,
+  'an invalid refund of a reversed original is declined if the original is compacted': 10_000_015,
 };
 
 for (const [behaviour, first] of sized({ quick: [], full: Object.entries(REGRESSION_SEEDS) })) {

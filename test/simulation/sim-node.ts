@@ -15,7 +15,7 @@ import { Belonging } from './belonging.ts';
 import type { Door } from './client-link.ts';
 import { SimDisk } from './disk.ts';
 import { isFailedSync, saysWhatIsLost } from './failures.ts';
-import { keyIndexImage, openKeyRuns, SimKeyIndex } from './key-index.ts';
+import { keyIndexImage, openKeyRuns, SimKeyIndex, useLevels } from './key-index.ts';
 import { type Judging, ReportedLogEnds } from './log-ends.ts';
 import { NodeArchive } from './node-archive.ts';
 import { ObservedFiles } from './observed-files.ts';
@@ -311,7 +311,9 @@ export class SimNode {
     const genesis = await this.belonging.begin({ process, directory, incarnation: this.incarnation });
     const runs = { disk: this.disk.mount(process), path: this.#keyRunsPath, timers: new SimTimers(process, clock), seed: this.crashes };
     const onFailure = (error: Error) => this.#fail('node-failed', error);
-    const keyIndex = plan.hasKeyRuns ? await openKeyRuns({ ...runs, onFailure }) : new SimKeyIndex(this.#keys, process);
+    const keyRuns = plan.hasKeyRuns && (await openKeyRuns({ ...runs, ...plan.keyLimits, onFailure }));
+    if (keyRuns && plan.keyLimits) useLevels(keyRuns, () => this.#options.clusterFormat() >= 5, this.#options.coverage);
+    const keyIndex = keyRuns ?? new SimKeyIndex(this.#keys, process);
     const stateStore = new SimStateStore(this.#state, process);
     const { lanes } = network;
     const peerRequests = simPeerRequests({

@@ -305,8 +305,8 @@ export class World {
   }
 }
 
-function initialFormatOf({ hasRefunds, hasScopedTails, finalizesAtMs }: Plan): Format {
-  if (hasRefunds) return finalizesAtMs === undefined ? 5 : 4;
+function initialFormatOf({ hasRefunds, keyLimits, hasScopedTails, finalizesAtMs }: Plan): Format {
+  if (hasRefunds || keyLimits) return finalizesAtMs === undefined ? 5 : 4;
   if (hasScopedTails) return finalizesAtMs === undefined ? 4 : 3;
   return finalizesAtMs === undefined ? 3 : 2;
 }
