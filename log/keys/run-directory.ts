@@ -39,7 +39,7 @@ export interface RunDirectoryOptions {
   /** Called when background work fails with `CORRUPT` or `IO`. The node must stop. */
   readonly onFailure: (error: Error) => void;
   readonly observe?: (event: KeyIndexEvent) => void;
-  /** Random and secret, so that clients cannot choose ids that defeat the filters. Used for new partitions and salts. */
+  /** Random and secret, so that clients cannot choose ids that defeat the filters. Seeds new partitions and salts. */
   readonly seed: number;
   /** Only tests and benchmarks lower these two. */
   readonly finalRunKeys?: number;

@@ -55,7 +55,7 @@ export class RunReads {
     return Promise.all(lookups);
   }
 
-  /** The filters cannot rule out a range, so it reads at least one block of most runs in the tiers, and of each level. */
+  /** Filters cannot rule out a range, so it reads at least one block of most runs in the tiers, and of each level. */
   async range(all: RunSet<Run>, wanted: RangeRead): Promise<RangeRows> {
     const { runs, read } = all.select(wanted);
     const narrowed = runs.reduce((bounds, run) => run.narrow(bounds), read);

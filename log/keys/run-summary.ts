@@ -26,8 +26,8 @@ export async function summarize(file: RunFile, pace: () => Promise<void>): Promi
 }
 
 /**
- * The stored form of the summary, if the blocks yield one with this checksum. Otherwise the file is not the run that the
- * manifest lists, and may lack keys. Throws `CORRUPT`.
+ * The stored form of the summary, if the blocks yield one with this checksum. Otherwise the file is not the run that
+ * the manifest lists, and may lack keys. Throws `CORRUPT`.
  */
 export async function maybeDeriveSummary(file: RunFile, expectedCrc: number): Promise<Uint8Array | undefined> {
   const { bytes } = await summarize(file, async () => file.location.directory.checkOpen());
