@@ -257,7 +257,7 @@ test('a replay writes the keys of many small chunks at once', async (t) => {
   await cluster.start(host);
   await cluster.time.pass(REPLAY_MS);
   const thin = host.snapshots.thin.list()[0] ?? assert.fail();
-  assert.equal(put.mock.calls[0]?.arguments[2], thin.nextOffset - 1);
+  assert.equal(put.mock.calls[0]?.arguments[2]?.offset, thin.nextOffset - 1);
 });
 
 /** Makes the archive serve a history with the same offsets, but other keys and digests, until the result is called. */
