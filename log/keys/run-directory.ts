@@ -41,7 +41,7 @@ export interface RunDirectoryOptions {
   readonly observe?: (event: KeyIndexEvent) => void;
   /** Random and secret, so that clients cannot choose ids that defeat the filters. Seeds new partitions and salts. */
   readonly seed: number;
-  /** Only tests and benchmarks lower these two. */
+  /** Only tests and benchmarks lower it. */
   readonly finalRunKeys?: number;
   readonly pooledFilesMax?: number;
 }

@@ -27,7 +27,7 @@ export const SITE_LOSS_BUGS = {
   'restore-drops-named-keys': {
     story: 'A restored node does not load the named keys of its snapshot, so a repeated payment commits again.',
     file: 'consensus/node/snapshots/snapshot-loading.js',
-    find: "namedKeys(sections.take('named-keys')), offset);",
+    find: "namedKeys(sections.take('named-keys')), offset, info.namedKeys);",
     replace: '(async function* () {})(), offset);',
     siteLoss: { test: 'is restored', message: 'is a duplicate' },
     chaos: { anomalies: ['restore'], flags: { archive: true, faults: 'archive-lost-chunk' } },

@@ -99,6 +99,7 @@ function world(options: {
       range: async (_, { from, to }) => ({ from, to, parts: [] }),
       getMany: async (_, ids) => ids.map(() => undefined),
       put: async () => undefined,
+      putBound: async () => undefined,
       binding: async () => ({ cluster: genesis.clusterId, index: 0, digest: new Uint8Array(32), offset: options.indexedThrough }),
       bind: async () => undefined,
       appliedOffset: async () => options.indexedThrough,
