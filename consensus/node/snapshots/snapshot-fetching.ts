@@ -3,9 +3,15 @@
 
 import type { ArchivedSnapshot } from '../../ports/archive.ts';
 import { skipBytes } from '../../ports/skip-bytes.ts';
-import { SNAPSHOT_FETCH_BYTES, SNAPSHOT_LARGE_BYTES } from '../../vocabulary/limits.ts';
+import { SNAPSHOT_FETCH_BYTES } from '../../vocabulary/limits.ts';
 import type { NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
+
+/** Both get the bytes that are stored so far, and may throw to end the download. */
+interface DownloadChecks {
+  onStart(received: number): void;
+  onProgress(received: number): void;
+}
 
 /**
  * Fetches a snapshot that `from` has listed. Rejects if the peer is unreachable or the data does not match `info`, and
@@ -15,13 +21,13 @@ export async function fetchSnapshot(
   context: PartitionContext,
   from: NodeId,
   info: SnapshotInfo,
-  onProgress?: (received: number) => void,
+  checks?: DownloadChecks,
 ): Promise<SnapshotInfo> {
   const { partition, snapshots, peerRequests, closableTimers, space } = context;
   const receiver = await snapshots.receive(info);
   try {
     let position = receiver.received;
-    checkSpace(context, info.bytes - position);
+    checks?.onStart(position);
     while (position < info.bytes) {
       const length = Math.min(SNAPSHOT_FETCH_BYTES, info.bytes - position);
       const bytes = await peerRequests.snapshotBytes(from, { partition, index: info.index, position, length });
@@ -31,20 +37,12 @@ export async function fetchSnapshot(
       await receiver.write(position, bytes);
       space.wrote(bytes.length);
       position += bytes.length;
-      onProgress?.(position);
+      checks?.onProgress(position);
     }
     return await receiver.finish();
   } finally {
     await receiver.close();
   }
-}
-
-/** A download that cannot finish would fill the disk for the other partitions too. */
-function checkSpace({ space }: PartitionContext, bytes: number): void {
-  if (bytes <= SNAPSHOT_LARGE_BYTES) return;
-  const release = space.setAside(bytes);
-  if (release === undefined) throw new Error(`not enough free disk space for the remaining ${bytes} bytes of the snapshot`);
-  release();
 }
 
 /** Like `fetchSnapshot`, for a snapshot in the archive. */
