@@ -77,9 +77,8 @@ export async function cancel(ledger: Ledgerline, hold: string, prefix = '') {
 export async function clear(accounts: Accounts, request: Clearing, prefix = '') {
   const { id, hold, amount, isLast } = request;
   const rest = isLast ? { excess: 'forced' as const } : { keepRest: true };
-  const result = await resultOf(
-    accounts.capture({ key: `${prefix}clearing:${id}`, hold: prefix + hold, amount, ...rest }),
-  );
+  const key = `${prefix}clearing:${id}`;
+  const result = await resultOf(accounts.capture({ key, hold: prefix + hold, amount, ...rest }));
   return result === 'ok' ? result : forceDebit(accounts, `${prefix}clearing`, request);
 }
 
