@@ -91,7 +91,10 @@ describe('ledgerline mirror', { skip: needs('PostgreSQL') }, () => {
 
     child.kill('SIGTERM');
     assert.deepEqual(await exitOf(child), [0, null], log);
-    assert.deepEqual(await db.rows('SELECT key FROM ledger.ledgerline_records WHERE value IS NOT NULL'), [['mirror']]);
+    assert.deepEqual(await db.rows('SELECT key FROM ledger.ledgerline_records WHERE value IS NOT NULL ORDER BY key'), [
+      ['mirror'],
+      ['refunds-mirrored'],
+    ]);
   });
 
   test('on a terminal, it shows progress while it catches up, and clears the bar before it logs', async (context) => {
