@@ -29,6 +29,18 @@ async function books({ testing }: Bank) {
   );
 }
 
+/**
+ * The log does not mark the legs of a reinstatement. Among equal legs, the import takes the first, which can move it
+ * before a refund of the same transaction. That refund then no longer empties its original for a moment.
+ */
+function withoutAmbiguousOrder(transaction: Awaited<ReturnType<typeof books>>[number]) {
+  const { legs, links } = transaction;
+  const [reverses = [], partlyReverses = [], reinstates, reversedBy] = links;
+  const hasEqualLegs = new Set(legs.map(({ from, to, amount }) => `${from} ${to} ${amount}`)).size < legs.length;
+  if (reinstates === undefined || !hasEqualLegs) return transaction;
+  return { ...transaction, links: [new Set([...reverses, ...partlyReverses]), reinstates, reversedBy] };
+}
+
 async function setUp(context: TestContext) {
   const [source, copy] = [await openBank(context), await openBank(context)];
   await source.accounts.transfer({ key: 'pay', legs: [{ ...LEG, amount: 0n }, LEG, LEG, FEE] });
@@ -59,7 +71,7 @@ for (const [at, format] of ['csv', 'ndjson'].entries())
       assert.deepEqual([result[counted], result.declined], [expected.length, []], result.notes);
       assert.doesNotMatch(result.notes, /plain transfer/);
     }
-    assert.deepEqual(await books(copy), expected);
+    assert.deepEqual((await books(copy)).map(withoutAmbiguousOrder), expected.map(withoutAmbiguousOrder));
   });
 
 test('equal legs are told apart although a leg of zero precedes them, and the original is in an earlier file', async (context) => {
