@@ -94,31 +94,60 @@ export async function checkNotRenamed(own: OwnRelease, record: BootstrapRecord, 
  */
 export async function checkFenced(own: OwnRelease, request: RestoreRequest, archived: readonly string[]) {
   const records = await otherRecords(own);
-  const owners = request.fromClaims?.flatMap((claim) => /^data-(.+)-\d+$/.exec(claim)?.[1] ?? []) ?? [];
-  const named = [...owners, ...(request.release === undefined ? [] : [request.release])];
+  const named = releasesNamedBy(request);
   const ids = [...archived, ...named.map((name) => records.find(({ release }) => release === name)?.id ?? name)];
-  const related = records.filter(({ id, ancestors }) => [id, ...ancestors].some((one) => ids.includes(one)));
-  const releases = new Set([...named, ...related.map(({ release }) => release)]);
-  if (releases.size === 0)
-    throw usageError('the old nodes are unknown', 'set restore.release to their StatefulSet, as NAME or NAMESPACE/NAME');
-  for (const release of releases) if (release !== own.name) await checkStopped(own, release);
-  for (const { release, id, isRestoring } of related) {
-    if (isRestoring) throw usageError(`${release} is already restoring this ledger`, `finish that restore, or ${abandonHint(release)}`);
-    const isLatest = !related.some(({ ancestors }) => ancestors.includes(id));
-    const isSource = id === ids[0] || id === release;
-    if (!isLatest || isSource || (request.release === release && hasTarget(request))) continue;
-    throw usageError(
-      `${release} is the latest release of this ledger, and the source lacks its transactions`,
-      'restore from its archive and claims. To discard those transactions, name it in restore.release, and set restore.to or restore.until',
-    );
+  const [sourceId] = ids;
+  const ledger = records.filter(({ id, ancestors }) => [id, ...ancestors].some((one) => ids.includes(one)));
+
+  await checkAllStopped(own, [...named, ...ledger.map(({ release }) => release)]);
+  for (const other of ledger) {
+    checkNotRestoring(other);
+    if (!isReplaced(other, ledger)) checkRestoredOrDiscarded(other, request, sourceId);
   }
-  const namedId = related.find(({ release }) => release === request.release)?.id;
-  if (namedId !== undefined && related.some(({ ancestors }) => ancestors.includes(namedId)))
+  checkCaIsLatest(request, ledger);
+
+  const source = ledger.find(({ id }) => id === sourceId)?.release ?? named.find((name) => name !== own.name && !name.includes('/'));
+  const cluster = archived[0] ?? ledger.find(({ release }) => release === source)?.record.cluster;
+  const ancestors = [...new Set([...ids, ...ledger.flatMap((one) => one.ancestors)])];
+  return { source, cluster, ancestors, records: ledger.map(({ record }) => record) };
+}
+
+/** The owners of `restore.fromClaims`, followed by `restore.release`. */
+function releasesNamedBy({ fromClaims, release }: RestoreRequest): string[] {
+  const owners = fromClaims?.flatMap((claim) => /^data-(.+)-\d+$/.exec(claim)?.[1] ?? []) ?? [];
+  return release === undefined ? owners : [...owners, release];
+}
+
+function isReplaced({ id }: Lineage, ledger: readonly Lineage[]): boolean {
+  return ledger.some(({ ancestors }) => ancestors.includes(id));
+}
+
+async function checkAllStopped(own: OwnRelease, releases: readonly string[]): Promise<void> {
+  if (releases.length === 0)
+    throw usageError('the old nodes are unknown', 'set restore.release to their StatefulSet, as NAME or NAMESPACE/NAME');
+  for (const release of new Set(releases)) if (release !== own.name) await checkStopped(own, release);
+}
+
+function checkNotRestoring({ release, isRestoring }: Lineage): void {
+  if (isRestoring) throw usageError(`${release} is already restoring this ledger`, `finish that restore, or ${abandonHint(release)}`);
+}
+
+/** Throws if the restore would lose the transactions of the latest release, unless the request asks for that. */
+function checkRestoredOrDiscarded(latest: Lineage, request: RestoreRequest, sourceId: string | undefined): void {
+  const hasRecordedCluster = latest.id !== latest.release;
+  const isDiscarded = request.release === latest.release && hasTarget(request);
+  if (latest.id === sourceId || !hasRecordedCluster || isDiscarded) return;
+  throw usageError(
+    `${latest.release} is the latest release of this ledger, and the source lacks its transactions`,
+    'restore from its archive and claims. To discard those transactions, name it in restore.release, and set restore.to or restore.until',
+  );
+}
+
+/** The restore copies the CA of `restore.release`. */
+function checkCaIsLatest(request: RestoreRequest, ledger: readonly Lineage[]): void {
+  const named = ledger.find(({ release }) => release === request.release);
+  if (named !== undefined && isReplaced(named, ledger))
     throw usageError(`${request.release} was replaced, so its CA lacks later revocations`, 'set restore.release to the latest release');
-  const source = related.find(({ id }) => id === ids[0])?.release ?? named.find((name) => name !== own.name && !name.includes('/'));
-  const cluster = archived[0] ?? related.find(({ release }) => release === source)?.record.cluster;
-  const ancestors = [...new Set([...ids, ...related.flatMap((one) => one.ancestors)])];
-  return { source, cluster, ancestors, records: related.map(({ record }) => record) };
 }
 
 /** Returns the URL of the new archive. If that holds a ledger, this restore may have run before. */

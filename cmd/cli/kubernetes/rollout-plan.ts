@@ -42,34 +42,62 @@ export type Step =
   | { readonly kind: 'waiting' | 'failing' | 'restoring'; readonly reason: string }
   | { readonly kind: 'evict' | 'delete' | 'force'; readonly pod: Pod };
 
+type DescribedNode = ReturnType<typeof describeNode>;
+
 export function nextNodeStep(workload: Workload, cluster: Cluster): Step {
   const { replicas, pods, isOutdated } = workload;
   if (replicas === 0) return { kind: 'done' };
-  const unstarted = pods.find((pod) => isOutdated(pod) && pod.status?.phase === 'Pending' && !isTerminating(pod));
-  if (unstarted !== undefined) return replace(unstarted);
-  const changing = pendingChange(workload);
-  if (changing !== undefined) return changing;
-  const stopped = pods.filter((pod) => !isOutdated(pod) && !isRunning(pod)).map((pod) => blockedBy(pod, unreadiness(pod)));
-  if (stopped[0] !== undefined) return stopped.find(({ kind }) => kind === 'failing') ?? stopped[0];
+  const podStep = replaceUnstartedPod(workload) ?? pendingChange(workload) ?? waitForUpdatedPods(workload);
+  if (podStep !== undefined) return podStep;
 
   const nodes = pods
     .map((pod) => describeNode(pod, cluster))
     .sort((left, right) => left.rank - right.rank || left.leaderships - right.leaderships);
-  const outdated = nodes.filter(({ pod }) => isOutdated(pod));
-  const problems = nodes.filter(({ pod }) => !isOutdated(pod)).flatMap(({ pod, problems }) => problems.map((one) => ({ pod, ...one })));
+  const updated = nodes.filter(({ pod }) => !isOutdated(pod));
+  const next = nextToReplace(nodes.filter(({ pod }) => isOutdated(pod)));
+  const blocked = blockOnNewProblem(updated, next);
+  if (blocked !== undefined) return blocked;
+  if (next === undefined) return waitForSurplusMember(nodes, cluster) ?? { kind: 'done' };
+  if (canStop(next)) return replace(next.pod);
+  if (mayHaveQuorum(pods, cluster)) return waiting(`${next.pod.metadata.name} cannot be stopped: ${next.blocker}`);
+  return { kind: 'force', pod: next.pod };
+}
+
+/** A pod that has never started is not part of any quorum. */
+function replaceUnstartedPod({ pods, isOutdated }: Workload): Step | undefined {
+  const unstarted = pods.find((pod) => isOutdated(pod) && pod.status?.phase === 'Pending' && !isTerminating(pod));
+  return unstarted && replace(unstarted);
+}
+
+function waitForUpdatedPods({ pods, isOutdated }: Workload): Step | undefined {
+  const stopped = pods.filter((pod) => !isOutdated(pod) && !isRunning(pod)).map((pod) => blockedBy(pod, unreadiness(pod)));
+  return stopped.find(({ kind }) => kind === 'failing') ?? stopped[0];
+}
+
+/** Chooses among the least healthy nodes, which come first in `outdated`, and prefers one that can stop. */
+function nextToReplace(outdated: readonly DescribedNode[]): DescribedNode | undefined {
   const candidates = outdated.filter(({ rank }) => rank === outdated[0]?.rank);
-  const next = candidates.find(({ pod, blocker }) => blocker === undefined || !isRunning(pod)) ?? candidates[0];
+  return candidates.find(canStop) ?? candidates[0];
+}
+
+/** The update may have caused any problem that `next` does not have yet, so continuing could spread it. */
+function blockOnNewProblem(updated: readonly DescribedNode[], next: DescribedNode | undefined): Step | undefined {
+  const problems = updated.flatMap(({ pod, problems }) => problems.map((one) => ({ pod, ...one })));
   const worst = newProblem(problems, next?.problems ?? []);
-  if (worst !== undefined) return blockedBy(worst.pod, worst);
-  const mayHaveQuorum =
-    pods.some(isReady) || (typeof cluster !== 'string' && cluster.status.partitions.some(({ committed }) => committed !== undefined));
-  if (next?.blocker !== undefined && isRunning(next.pod))
-    return mayHaveQuorum ? waiting(`${next.pod.metadata.name} cannot be stopped: ${next.blocker}`) : { kind: 'force', pod: next.pod };
-  if (next !== undefined) return replace(next.pod);
+  return worst && blockedBy(worst.pod, worst);
+}
+
+function waitForSurplusMember(nodes: readonly DescribedNode[], cluster: Cluster): Step | undefined {
   const surplus = typeof cluster === 'string' ? undefined : cluster.members.members.find(({ id }) => !nodes.some((node) => node.id === id));
-  return surplus === undefined
-    ? { kind: 'done' }
-    : waiting(`the member ${surplus.id} has no pod; if this persists, run \`ledgerline members remove ${surplus.id}\``);
+  return surplus && waiting(`the member ${surplus.id} has no pod; if this persists, run \`ledgerline members remove ${surplus.id}\``);
+}
+
+function canStop({ pod, blocker }: DescribedNode): boolean {
+  return blocker === undefined || !isRunning(pod);
+}
+
+function mayHaveQuorum(pods: readonly Pod[], cluster: Cluster): boolean {
+  return pods.some(isReady) || (typeof cluster !== 'string' && cluster.status.partitions.some(({ committed }) => committed !== undefined));
 }
 
 /** The step for gateways or a feed. Their Deployment replaces the pods of an old revision itself. */
