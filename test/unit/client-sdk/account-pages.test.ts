@@ -1,11 +1,14 @@
-// Runs every TypeScript example of docs/accounts.md, docs/refunds.md and docs/grants.md, as the page shows it.
+// Runs every TypeScript example of the pages on concepts, retries, accounts, refunds and grants, as they show it.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { inspect } from 'node:util';
+import { format } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
+import { memoryStore } from '@ledgerline/client/memory';
 import { memoryLedger } from '@ledgerline/client/testing';
+import { readPage } from '../../support/page.ts';
 import { funded } from '../../support/recipe-scenarios.ts';
+import { useSteadyTime } from '../../support/steady-time.ts';
 
 function examplesOf(page: string, count: number): string[] {
   const examples = [...readFileSync(`docs/${page}`, 'utf8').matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code = '']) => code);
@@ -17,7 +20,7 @@ function examplesOf(page: string, count: number): string[] {
 async function run(code: string | undefined, variables: Record<string, unknown>): Promise<void> {
   assert.ok(code !== undefined);
   const printed: string[] = [];
-  const scope = { ...variables, console: { log: (value: unknown) => printed.push(inspect(value)) } };
+  const scope = { ...variables, console: { log: (value: unknown) => printed.push(format(value)) } };
   await new Function(...Object.keys(scope), `return (async () => { ${code} })()`)(...Object.values(scope));
   assert.deepEqual(
     printed,
@@ -26,6 +29,40 @@ async function run(code: string | undefined, variables: Record<string, unknown>)
 }
 
 const balancesOf = async (ledger: Ledgerline, ...ids: string[]) => (await ledger.accounts().get(ids)).map((account) => account?.balance);
+
+test('the examples of docs/concepts.md pay and ship once, although they run twice', async () => {
+  await using testing = await memoryLedger({ strict: 2 });
+  const { ledger } = testing;
+  const examples = examplesOf('concepts.md', 2).map((code) => code.replace("import { memoryStore } from '@ledgerline/client/memory';", ''));
+  for (const code of [...examples, ...examples]) await run(code, { ledger, memoryStore });
+  assert.deepEqual(await balancesOf(ledger, 'bank', 'alice'), [-5000n, 3800n]);
+});
+
+test('the examples of docs/retries.md pay once despite a lost response', async (context) => {
+  useSteadyTime(context);
+  await using testing = await memoryLedger({ strict: 2 });
+  const { ledger } = testing;
+  await funded({ alice: 5000n, shop: 0n })(ledger.accounts());
+  for (const code of examplesOf('retries.md', 2)) await run(code, { testing, ledger, Ledgerline });
+  assert.deepEqual(await balancesOf(ledger, 'alice', 'shop'), [3800n, 1200n]);
+});
+
+test('`transaction`, `resolve` and `lookup` report each kind of key as docs/retries.md states', async () => {
+  await using testing = await memoryLedger({ strict: 2 });
+  const { ledger } = testing;
+  const accounts = ledger.accounts();
+  await funded({ alice: 1n, shop: 0n })(accounts);
+  const leg = { from: 'alice', to: 'shop', amount: 1n };
+  await accounts.transfer({ key: 'Applied', ...leg });
+  await assert.rejects(accounts.transfer({ key: 'Declined', ...leg }), { code: 'DECLINED' });
+  await ledger.resolve('Voided');
+  const table = readPage('docs/retries.md#giving-up').replace(/ +/g, ' ').replaceAll('`', '');
+  for (const key of ['Applied', 'Declined', 'Voided', 'Not received yet']) {
+    const [transaction, found] = [await accounts.transaction(key), await ledger.lookup(key)];
+    const row = `| ${key} | ${transaction?.status} | ${(await ledger.resolve(key)).kind} | ${found.kind} |`;
+    assert.ok(table.includes(row), row);
+  }
+});
 
 test('the examples of docs/accounts.md open, close, split and sweep', async () => {
   await using testing = await memoryLedger({ strict: 2 });
