@@ -1,4 +1,4 @@
-// The Prometheus metrics of a feed (docs/operating/metrics.md).
+// The Prometheus metrics of a feed (docs/reference/metrics.md).
 import type { FollowState, PartitionLag } from '@ledgerline/client';
 import { Counter, Gauge, Registry } from 'prom-client';
 
@@ -6,7 +6,7 @@ type PartitionGauge = readonly [name: string, help: string, read: (lag: Partitio
 
 const PARTITION_GAUGES: readonly PartitionGauge[] = [
   ['ledgerline_feed_offset', 'The stored checkpoint.', ({ checkpoint }) => checkpoint],
-  ['ledgerline_feed_lag_transactions', 'Committed transactions after the checkpoint.', ({ lag }) => lag],
+  ['ledgerline_feed_lag_transactions', 'Committed transactions after the checkpoint, including those filtered out.', ({ lag }) => lag],
   ['ledgerline_feed_lag_seconds', 'Age of the first transaction after the checkpoint.', ({ lagMs }) => lagMs && lagMs / 1000],
 ];
 

@@ -14,7 +14,7 @@ export interface GatewayReading extends ApiUsage {
   readonly isReady: boolean;
 }
 
-export const GAUGES: readonly (readonly [name: string, help: string, field: keyof GatewayReading])[] = [
+const GAUGES: readonly (readonly [name: string, help: string, field: keyof GatewayReading])[] = [
   ['ledgerline_gateway_ready', '1 if /readyz succeeds, else 0.', 'isReady'],
   ['ledgerline_gateway_connections', 'Open connections of callers.', 'connections'],
   ['ledgerline_gateway_requests_in_flight', 'Requests to the API whose responses are not yet sent, including streams.', 'requests'],
@@ -23,13 +23,8 @@ export const GAUGES: readonly (readonly [name: string, help: string, field: keyo
   ['ledgerline_gateway_issuers_failing', 'Issuers whose latest fetch of keys failed.', 'failingIssuers'],
 ];
 
-/** Must precede the routes whose responses it counts. */
-export function addMetrics(app: FastifyInstance, read: () => Promise<GatewayReading>): void {
-  const registry = new Registry();
+export function registerGatewayMetrics(registry: Registry) {
   const registers = [registry];
-  collectDefaultMetrics({ register: registry });
-  // These are gauges, but Prometheus reserves `_total` for counters.
-  for (const kind of ['handles', 'requests', 'resources']) registry.removeSingleMetric(`nodejs_active_${kind}_total`);
   const gauges = GAUGES.map(([name, help, field]) => ({ field, gauge: new Gauge({ name, help, registers }) }));
   const responses = new Counter({
     name: 'ledgerline_gateway_responses_total',
@@ -44,6 +39,16 @@ export function addMetrics(app: FastifyInstance, read: () => Promise<GatewayRead
     buckets: DURATION_BUCKETS,
     registers,
   });
+  return { gauges, responses, durations };
+}
+
+/** Must precede the routes whose responses it counts. */
+export function addMetrics(app: FastifyInstance, read: () => Promise<GatewayReading>): void {
+  const registry = new Registry();
+  collectDefaultMetrics({ register: registry });
+  // These are gauges, but Prometheus reserves `_total` for counters.
+  for (const kind of ['handles', 'requests', 'resources']) registry.removeSingleMetric(`nodejs_active_${kind}_total`);
+  const { gauges, responses, durations } = registerGatewayMetrics(registry);
   app.addHook('onResponse', ({ method, routeOptions: { url: route = 'unknown' } }, { statusCode, elapsedTime }, done) => {
     responses.inc({ method, route, status: statusCode });
     durations.observe({ method, route }, elapsedTime / 1000);

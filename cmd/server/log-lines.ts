@@ -1,5 +1,5 @@
 // Every event that a node can log, with its stable name, level and message. `error` needs immediate attention; `warn`
-// can wait until working hours. docs/operating/logs.md documents each event.
+// can wait until working hours. log-meanings.ts explains each event.
 import type { NodeEvent } from '../../consensus/node/background/events.ts';
 import type { FormingEvent } from '../../consensus/ports/forming-protocol.ts';
 import { type RpcEvent, SCOPED_ROLE_IGNORED } from '../../rpc/events.ts';

@@ -20,6 +20,10 @@ export interface Version {
 
 /** Kind, file, and a pattern whose first group is the name. Tests keep the pages equal to the code. */
 const NAMES_IN_FILES = [
+  ['metric', 'docs/reference/metrics.md', /\*\*`(ledgerline_\w+)/g],
+  // Some events of a gateway have the name of a node's event, and must not hide its removal.
+  ['log event', 'docs/reference/log-events.md', /\*\*`([\w-]+)`\*\*(?=.*\n## Gateways)/gs],
+  // Releases up to 0.5.0 list them on these two pages.
   ['metric', 'docs/operating/metrics.md', /\*\*`(ledgerline_\w+)/g],
   ['log event', 'docs/operating/logs.md', /\*\*`([\w-]+)`\*\*/g],
   ['route', 'docs/http-api.md', /^\| `([A-Z]+ \/[^`]*)`/gm],

@@ -5,7 +5,6 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { LINE_TABLES, LOG_LINES } from '../../cmd/server/log-lines.ts';
 import { VERSION } from '../../rpc/version.ts';
 import {
   assertsMatchesDirectly,
@@ -210,24 +209,6 @@ test('the runbook has a next step for every code with which a node exits', () =>
   ];
   for (const code of codes.filter((one) => !ofCalls.includes(one)))
     assert.match(runbook, new RegExp(`^- .*\\*\\*\`${code}\`\\*\\*`, 'm'), code);
-});
-
-/** The events that a page lists, each with the level from its heading. */
-function eventsOn(page: string): string[] {
-  const sections = page.split(/^### /m).slice(1);
-  const eventsIn = (section: string) => {
-    const level = /\w+/.exec(section)?.[0];
-    return [...section.matchAll(/\*\*`([\w-]+)`\*\*/g)].map(([, event]) => `${level} ${event}`);
-  };
-  return sections.flatMap(eventsIn).sort();
-}
-
-test('logs.md explains every event of the log, under its level', () => {
-  const page = read('docs/operating/logs.md');
-  const events = LINE_TABLES.flatMap((lines) => Object.entries(lines).map(([event, [level]]) => `${level} ${event}`)).sort();
-  assert.deepEqual(eventsOn(page), events);
-  assert.equal(events.length, Object.keys(LOG_LINES).length, 'event names are unique');
-  assert.notDeepEqual(eventsOn(page.replace('**`outage`**', 'an outage')), events, 'a missing one is found');
 });
 
 test('every make target that the documents name exists', () => {

@@ -31,7 +31,7 @@ export interface MetricSources {
 }
 
 export class NodeMetrics {
-  /** The node's own metrics, from which docs/operating/metrics.md is generated. */
+  /** The node's own metrics, from which docs/reference/metrics.md is generated. */
   readonly registry = new Registry();
   /** The standard Node.js process metrics. */
   readonly #processRegistry = new Registry();

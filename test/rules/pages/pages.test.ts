@@ -9,7 +9,9 @@ import { sdkReference } from './sdk.ts';
 
 /** For each page, a fact that comes from the code. */
 const FACTS: Readonly<Record<string, string>> = {
-  'docs/operating/metrics.md': '**`ledgerline_has_leader',
+  'docs/reference/audit-log.md': '**`force-capture`**',
+  'docs/reference/log-events.md': '**`outage`** (error)',
+  'docs/reference/metrics.md': '**`ledgerline_has_leader',
   'docs/reference/cli.md': '**`--skip-bad`**',
   'docs/reference/configuration.md': 'Default: `256MiB`',
   'docs/reference/errors.md': '**Retryable:** no. **Exit code:** 8',

@@ -1,13 +1,10 @@
 // Checks the PromQL expressions of the alerts and the dashboard against the metrics of nodes, gateways and feeds.
-import { FeedMetrics } from '../../../cmd/feeds/feed-metrics.ts';
-import { GAUGES } from '../../../cmd/gateway/gateway-metrics.ts';
-import { NodeMetrics } from '../../../cmd/server/metrics/node-metrics.ts';
+import { metricRegistries } from '../../support/metric-registries.ts';
 
 /** Returns the metrics that do not exist or have the wrong type. Only counters have a rate. */
 export function mistakesIn(expr: string): string[] {
-  const metrics = [new NodeMetrics('n1'), new FeedMetrics('mirror/ledger')].flatMap(({ registry }) => registry.getMetricsAsArray());
+  const metrics = Object.values(metricRegistries()).flatMap((registry) => registry.getMetricsAsArray());
   const kinds = new Map(metrics.map(({ name, type }) => [name, String(type)]));
-  for (const [name] of GAUGES) kinds.set(name, 'gauge');
   return [...expr.matchAll(/(\w*)\(?(?<!\w)(ledgerline_\w+)/g)].flatMap(([, around = '', name = '']) => {
     const isRate = around === 'rate' || around === 'increase';
     const histogram = kinds.get(name.replace(/_(bucket|sum|count)$/, '')) === 'histogram';
