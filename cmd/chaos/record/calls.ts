@@ -1,4 +1,4 @@
-// The format of `history.ndjson`: one call per line. docs/chaos-service.md specifies it for other languages.
+// The format of `history.ndjson`: one call per line. docs/reference/chaos-history.md specifies it.
 import { z } from 'zod';
 
 /** The type of the transactions of the `log` workload. It identifies those whose generated key has no prefix. */

@@ -7,7 +7,8 @@ import { type Ledgerline, LedgerlineError, type Records, type TailPage } from '@
 import { ConditionVariable, checkUnscoped, RAW_TRANSACTIONS, type RawTransaction, recordsTableOf } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import { offsetsOf, refundedLegsJson } from './batch.ts';
-import { addRefundColumns, type Checkpoint, type Database, REFUND_COLUMNS } from './schema.ts';
+import { addRefundColumns, type Checkpoint, type Database } from './schema.ts';
+import { REFUND_COLUMNS } from './tables.ts';
 import { CheckpointMoved } from './write-batch.ts';
 
 /** Its value is a JSON list with an offset for each partition. */

@@ -1,10 +1,11 @@
-// The tables of a mirror (docs/mirror.md): creates them, and checks that an existing schema is a usable mirror.
+// Creates the tables of a mirror (docs/mirror.md), and checks that an existing schema is a usable mirror.
 // The schema is also a space of the SDK's store, whose records have the lease and the version of the tables.
 import type { Records } from '@ledgerline/client';
 import { adoptAsSpace, leaseRecordKey, RECORDS_TABLE, recordsTableOf, stateOf } from '@ledgerline/client/internal';
 import type pg from 'pg';
 import { CommandError, usageError } from '../../shared/exit.ts';
 import type { DatabasePool } from '../database-pool.ts';
+import { definitionOf, REFUND_COLUMNS, TABLES } from './tables.ts';
 
 export type Database = Pick<pg.Pool, 'query'>;
 type Queries = Pick<DatabasePool, 'query'>;
@@ -30,23 +31,6 @@ const VERSION = 1;
 /** SQLSTATEs of a table that another instance has created first. */
 const ALREADY_CREATED = ['42P07', '42710', '23505'];
 
-/** Ids sort by their bytes, as in the ledger. Their indexes are then also independent of the system's locales. */
-const ID = 'text COLLATE "C" NOT NULL';
-const TABLES = {
-  transactions: `log_offset bigint NOT NULL, key ${ID}, type text NOT NULL, status text NOT NULL, decline_reason text,
-    committed_at timestamptz NOT NULL, effective_at timestamptz NOT NULL, caller text, tags jsonb NOT NULL, reverses bigint[],
-    data bytea NOT NULL, data_json jsonb, PRIMARY KEY (partition, log_offset)`,
-  postings: `log_offset bigint NOT NULL, leg integer NOT NULL, side ${ID}, account ${ID}, counterparty ${ID}, asset text NOT NULL,
-    units numeric NOT NULL, amount numeric NOT NULL, effective_at timestamptz NOT NULL, forced boolean NOT NULL,
-    PRIMARY KEY (partition, log_offset, leg, side)`,
-  accounts: `id ${ID}, asset text NOT NULL, balance numeric NOT NULL, min numeric, max numeric, status text, metadata jsonb,
-    PRIMARY KEY (partition, id)`,
-  holds: `id ${ID}, from_account ${ID}, to_account ${ID}, state text NOT NULL, units numeric NOT NULL, expires_at timestamptz,
-    log_offset bigint NOT NULL, PRIMARY KEY (partition, id)`,
-  progress: 'log_offset bigint NOT NULL, checked_at timestamptz, cursor text, PRIMARY KEY (partition)',
-};
-/** The columns of `transactions` that earlier releases lack. Without a default, adding them rewrites no row. */
-export const REFUND_COLUMNS = { partly_reverses: 'bigint[]', reinstates: 'bigint[]', refunded_legs: 'jsonb' };
 /** Queries queue behind a waiting ALTER TABLE. Autovacuum yields only after `deadlock_timeout`, by default 1 s. */
 const ALTER_LOCK_MS = 1_500;
 /** A batch may update every account of a page. With room for the new versions, the index stays unchanged. */
@@ -141,7 +125,9 @@ async function checkMayAddColumns(db: Queries, { schema, login }: { readonly sch
 /** The names and types of the `REFUND_COLUMNS` that the table lacks. */
 export async function missingColumns(db: Queries, schema: string): Promise<[name: string, type: string][]> {
   const { rows } = await db.query('SELECT attname FROM pg_attribute WHERE attrelid = $1::regclass', [`"${schema}".transactions`]);
-  return Object.entries(REFUND_COLUMNS).filter(([name]) => !rows.some(({ attname }) => attname === name));
+  return Object.entries(REFUND_COLUMNS)
+    .filter(([name]) => !rows.some(({ attname }) => attname === name))
+    .map(([name, [type]]) => [name, type]);
 }
 
 async function maybeAlterStatement(db: Queries, schema: string): Promise<string | undefined> {
@@ -176,8 +162,8 @@ export async function prepareTables(
   // The lock on the record serializes instances.
   await records.get(MARKER);
   if ((await readMirror(db, schema)) === undefined)
-    for (const [name, columns] of Object.entries(TABLES))
-      await db.query(`CREATE TABLE "${schema}".${name} (partition integer NOT NULL, ${columns}) ${name === 'accounts' ? HALF_FULL : ''}`);
+    for (const [name, table] of Object.entries(TABLES))
+      await db.query(`CREATE TABLE "${schema}".${name} (${definitionOf(table)}) ${name === 'accounts' ? HALF_FULL : ''}`);
   const addPartitions = `INSERT INTO "${schema}".progress (partition, log_offset) SELECT generate_series(1, $1), 0 ON CONFLICT DO NOTHING`;
   await db.query(addPartitions, [partitions]);
   await records.set(MARKER, JSON.stringify({ version: VERSION, cluster }));

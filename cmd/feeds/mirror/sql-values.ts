@@ -1,5 +1,5 @@
 // Converts the text and JSON of the log to values that PostgreSQL accepts, so that no transaction can stop a mirror.
-// docs/mirror.md ("Unusual values") specifies the results, which must never change. Text is a `ByteString`: UTF-8, with
+// docs/reference/mirror.md specifies the results, which must never change. Text is a `ByteString`: UTF-8, with
 // one character for each byte.
 import { isUtf8 } from 'node:buffer';
 import type { KeyInput } from '@ledgerline/client';

@@ -1,9 +1,11 @@
 // The pages that contain a section generated from the code. `make pages` runs this file to update them, and
 // pages.test.ts fails if one is out of date.
 import { readFileSync, writeFileSync } from 'node:fs';
+import { anomalyReference } from './anomalies.ts';
 import { cliReference } from './cli.ts';
 import { configurationReference } from './configuration.ts';
 import { errorReference } from './errors.ts';
+import { mirrorReference } from './mirror.ts';
 import { auditReference, logEventReference, metricReference } from './monitoring.ts';
 import { sdkReference } from './sdk.ts';
 
@@ -14,9 +16,11 @@ export const PAGES: Readonly<Record<string, () => string>> = {
   'docs/reference/audit-log.md': auditReference,
   'docs/reference/log-events.md': logEventReference,
   'docs/reference/metrics.md': metricReference,
+  'docs/reference/chaos-history.md': anomalyReference,
   'docs/reference/cli.md': cliReference,
   'docs/reference/configuration.md': configurationReference,
   'docs/reference/errors.md': errorReference,
+  'docs/reference/mirror.md': mirrorReference,
   'docs/reference/sdk.md': sdkReference,
 };
 

@@ -1,6 +1,5 @@
 // Doctors one thing in a valid run for every anomaly class, and expects that class with its minimal witness.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { checkEvidence } from '../../../../cmd/chaos/check/check-run.ts';
 import { ANOMALIES, type Anomaly } from '../../../../cmd/chaos/check/findings.ts';
@@ -547,14 +546,5 @@ it('only the receipt of a scoped caller may omit a balance, and none may state a
   assert.deepEqual(
     [verdictOf('shop', () => ({})), verdictOf('operator', () => ({})), verdictOf('shop', (run) => ({ [run.id('a')]: '-1' }))],
     ['PASS', 'FAIL', 'FAIL'],
-  );
-});
-
-it('the manual lists every anomaly class', () => {
-  const page = readFileSync(new URL('../../../../../docs/chaos-service.md', import.meta.url), 'utf8');
-  const rows = page.match(/^\| .*/gm)?.join('') ?? '';
-  assert.deepEqual(
-    Object.keys(ANOMALIES).filter((anomaly) => !rows.includes(`\`${anomaly}\``)),
-    [],
   );
 });
