@@ -274,7 +274,7 @@ chaos-planted-bugs: build
 chaos-service: build
 	@$(NODE) build/test/planted-bugs/service-main.js --first $(SEED) $(if $(RATE),--rate $(RATE)) $(if $(BUG),--only $(BUG))
 
-### Benchmarks (docs/performance.md)
+### Benchmarks (test/bench/README.md)
 
 ## Throughput, latency, failover, event-loop stalls and CPU use. JSON=FILE saves the results
 ## ONLY is a list of speed, received, tls, turns, idle, cost, partitions, faults, saturation, profile

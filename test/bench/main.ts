@@ -1,6 +1,6 @@
 // `make bench`: runs real nodes and the load on this machine, with durable acknowledgements. It prints medians and
 // ratios, and asserts nothing, because machines differ. The arguments select the parts to run; the default is all.
-// `--json FILE` also writes the figures to a file. docs/performance.md explains them.
+// `--json FILE` also writes the figures to a file.
 
 import { mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -62,7 +62,7 @@ function featureRow(fields: Omit<RateRow, 'kind' | 'baseline'>, baseline: System
   return { kind: 'rate', ...fields, baseline: { system: baseline, load: fields.load } };
 }
 
-/** The rows of the first three tables of docs/performance.md, which `--only sizing` selects. */
+/** The rows of docs/performance.md and the costs of features, which `--only sizing` selects. */
 export const SIZING_ROWS = 'steady,many,pairs-1,pairs-1024,checkout-1024,http,instrumented,jwt-256,scoped-1024';
 
 export const ROWS: readonly Row[] = [
