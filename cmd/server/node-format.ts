@@ -1,5 +1,5 @@
 // The cluster format of a running node. Raises it on disk first, then in memory, and then notifies the peer
-// connections. See docs/compatibility.md.
+// connections. See docs/internals/cluster-format.md.
 import { type ClusterFormat, highestFormat, type LocalFormat } from '../../consensus/ports/cluster-format.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { DataDirectory } from '../../log/data-directory.ts';

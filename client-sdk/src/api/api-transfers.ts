@@ -90,7 +90,48 @@ export type PaymentResult =
   | 'under way';
 
 /**
- * Makes payments between partitions, and completes those that a crashed instance left pending.
+ * Makes payments between partitions, and completes those that a crashed instance left pending. The service keeps the
+ * balances in the key-value state.
+ *
+ * ```ts
+ * const transfers = ledger.transfers({
+ *   debit: async (decision, { account, amount }) => {
+ *     const balance = BigInt((await decision.text(account)) ?? 0) - BigInt(amount);
+ *     if (balance < 0n || BigInt(amount) <= 0n) return false; // a negative amount would take money from the receiver
+ *     decision.put(account, `${balance}`);
+ *     return true;
+ *   },
+ *   credit: async (decision, { account, amount }) => {
+ *     const balance = await decision.text(account);
+ *     if (balance === undefined) return false;
+ *     decision.put(account, `${BigInt(balance) + BigInt(amount)}`);
+ *     return true;
+ *   },
+ * });
+ * console.log(await transfers.pay({ key: 'invoice-4712', from: 'alice', to: 'carol', amount: '100' }));
+ * ```
+ *
+ * - Call `ledger.transfers()` at startup, and keep the result open, because each instance completes the payments that
+ *   others left pending.
+ * - Never change `name`: pending payments would be orphaned.
+ * - Monitor `onStuck`, which reports payments that stay pending.
+ * - Pass the routes that you use in `transact` as `fromRoute` and `toRoute`. With a different `from` or `fromRoute`,
+ *   the same key may start a second payment.
+ * - Keep secrets and the current time out of extra fields. They are logged, and compared between retries.
+ * - If `pay` rejects, retry the same payment, even after `outcome: 'none'`. Only two codes are final. After `VOID`,
+ *   nothing was or will be paid under the key. After `COMPACTED`, the payment was made or declined: determine which
+ *   before you use another key.
+ *
+ * The saga keeps a record of each pending payment in the state, because a consumer of the debits would need a database,
+ * and would lose payments to compaction.
+ *
+ * Its transactions have the types `transfer.debit`, `transfer.credit`, and `transfer.end` or, for a refund,
+ * `transfer.return`. When you read balances, skip the records: state keys that start with `ledgerline/transfer/` or
+ * `ledgerline/transfer-NAME/`, with `.routed` before the last slash for routed payments.
+ *
+ * A backup captures each partition at a different moment, so a restored payment may lack its debit or its credit. Call
+ * `pay` again for the payments of that period that were `paid`: only the missing steps run. If one is now `declined`,
+ * its sender has since spent the money while the receiver keeps it. Reconcile that manually.
  *
  * @deprecated Use `accounts().transfer()`.
  */

@@ -25,7 +25,7 @@ export class BatchBuilder {
   /**
    * The transaction that opens the first account must end its batch. Versions up to 0.1.0 reject effects only if the
    * batch has the effects mark, which their `restore --to` drops when it truncates a batch
-   * (docs/compatibility.md).
+   * (docs/internals/cluster-format.md).
    */
   #endsAfterEffects: boolean;
 

@@ -15,7 +15,7 @@ import { FakeCluster } from '../../support/fake-server.ts';
 import { until } from '../../support/until.ts';
 
 const ROOT = join(import.meta.dirname, '../../../..');
-/** The program of docs/compatibility.md, relative to the examples. Its deprecated API excludes it from them. */
+/** The example of api-transfers.ts, relative to the examples. Its deprecated API excludes it from them. */
 const SAGA_PROGRAM = '../../test/unit/client-sdk/transfers/saga-program';
 
 test('the tutorial and every example use strict level 2, and can connect while one node is down', () => {
@@ -155,8 +155,8 @@ describe('examples', () => {
     assert.equal(text((await ledger.state({ partition: 2 }).get('carol')).value), '100');
   });
 
-  test('the page on transfers shows the example as it is run', () => {
-    const page = readFileSync(join(ROOT, 'docs/compatibility.md'), 'utf8');
+  test('the doc comment of `Transfers` shows the example as it is run', () => {
+    const page = readFileSync(join(ROOT, 'client-sdk/src/api/api-transfers.ts'), 'utf8').replace(/^ \* /gm, '');
     const example = readFileSync(join(ROOT, 'test/unit/client-sdk/transfers/saga-program.ts'), 'utf8');
     assert.ok(page.includes(example.slice(example.indexOf('const transfers'), example.indexOf('\n\nawait transfers.close'))));
   });

@@ -1,4 +1,4 @@
-// The program of docs/compatibility.md. It pays between partitions exactly once, even if this process crashes midway.
+// The example of api-transfers.ts. It pays between partitions exactly once, even if this process crashes midway.
 import { Ledgerline } from '@ledgerline/client';
 
 const ledger = await Ledgerline.connect(process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401');
