@@ -1,5 +1,5 @@
 // Runs the commands of `--service`, `--load` and `--check`, and records their results as events.
-// docs/chaos-service.md specifies their environment variables and their life cycle.
+// docs/chaos-service.md describes their life cycle, and links to their environment variables.
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

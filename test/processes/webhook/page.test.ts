@@ -1,8 +1,8 @@
 // Runs the commands and the Python receiver of docs/webhooks.md.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { Webhook } from 'standardwebhooks';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
@@ -38,14 +38,13 @@ test('the receiver of the page pays each order once, despite crashes, splits and
     );
   };
   const startReceiver = async (): Promise<Instance> => {
-    const receiver = startPython(context, ['receiver.py', String(port)], cwd);
+    const receiver = startPython(context, [resolve('docs/webhook-receiver.py'), String(port)], cwd);
     await until('the receiver refuses another secret', async () => (await post(SECRET)) === 401);
     return receiver;
   };
   const accepts = (receiver: Instance, count: number) => receiver.logs(new RegExp(`(" 204 [^]*?){${count}}`));
 
   const page = new Page(PAGE);
-  await writeFile(join(cwd, 'receiver.py'), /^```python\n([\s\S]*?)^```$/m.exec(readPage(PAGE))?.[1] ?? '');
   await shell(page.next('ledgerline webhook secret')).exits(0);
   await openShop(memory.ledger);
   const first = await startReceiver();
