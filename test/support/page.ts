@@ -21,16 +21,19 @@ export function commandsIn(markdown: string): string[] {
   });
 }
 
+/** The anchor that GitHub derives from a heading. */
+export function anchorOf(title: string): string {
+  return title
+    .toLowerCase()
+    .replace(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+}
+
 /** Reads a page. With `#anchor` after the path, it returns only that section, with its subsections. */
 export function readPage(location: string): string {
   const [path = '', anchor] = location.split('#');
   const markdown = readFileSync(path, 'utf8');
   if (anchor === undefined) return markdown;
-  const anchorOf = (title: string) =>
-    title
-      .toLowerCase()
-      .replace(/[^\w -]/g, '')
-      .replaceAll(' ', '-');
   const headings = [...markdown.matchAll(/^(##+) (.*)/gm)].map(({ index, 1: marks = '', 2: title = '' }) => ({ index, marks, title }));
   const first = headings.find(({ title }) => anchorOf(title) === anchor) ?? assert.fail(`${location} does not exist`);
   const next = headings.find(({ index, marks }) => index > first.index && marks.length <= first.marks.length);

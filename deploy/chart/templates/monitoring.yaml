@@ -61,7 +61,7 @@ spec:
           labels: { severity: warning }
           annotations:
             summary: {{ quote "{{ $labels.namespace }}: the last run of {{ $labels.cronjob }} failed, or has taken a day" }}
-            description: "The log or the events of its pod have the reason: docs/operating/kubernetes.md, monitoring."
+            description: "The log or the events of its pod have the reason: docs/operating/runbook.md#a-cronjob-failed"
 {{- end }}
 {{- if $settings.dashboard }}
 {{- /* Grafana needs a separate file name, uid and title for the copy of each release. */}}

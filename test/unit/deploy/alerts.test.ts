@@ -15,7 +15,6 @@ const FILE = 'deploy/monitoring/alerts.yaml';
 interface Alert {
   readonly alert: string;
   readonly expr: string;
-  readonly annotations: Readonly<Record<string, string>>;
 }
 
 const { groups } = parse(readFileSync(FILE, 'utf8')) as { groups: readonly { readonly rules: readonly Alert[] }[] };
@@ -138,25 +137,11 @@ const FURTHER_CASES: readonly (readonly [alert: string, Case])[] = [
   ['LedgerlineFeedStopped', ['ledgerline_feed_active', '0x3 1x117', '0x120']],
 ];
 
-test('alerts refer to existing metrics and existing pages', () => {
+test('alerts refer to existing metrics', () => {
   assert.deepEqual(
     alerts.flatMap(({ expr }) => mistakesIn(expr)),
     [],
   );
-  for (const { annotations } of alerts)
-    for (const [page] of (annotations.description ?? '').matchAll(/docs\/[\w/-]+\.md/g))
-      assert.ok(readFileSync(page, 'utf8').length > 0, page);
-});
-
-test('the documentation lists each alert, with the page that it links to', () => {
-  const text = readFileSync('docs/operating/metrics.md', 'utf8');
-  const told = new Set<string>();
-  for (const [row, name, page] of text.matchAll(/^- \[`(\w+)`\]\(([\w.]+)/gm)) {
-    const { annotations } = alerts.find(({ alert }) => alert === `Ledgerline${name}`) ?? assert.fail(row);
-    assert.ok(annotations.description?.includes(`docs/operating/${page}`), row);
-    told.add(`Ledgerline${name}`);
-  }
-  assert.deepEqual([...told].sort(), alerts.map(({ alert }) => alert).sort());
 });
 
 test('each alert has a test case', () => {
