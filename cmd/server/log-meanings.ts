@@ -16,7 +16,7 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
   'log-settings-refused': 'After SIGHUP, the configuration or the log file was unusable. Correct `error` before the next restart.',
   'signal-ignored': 'The node received a `signal` that it does not use. SIGHUP reopens the log files.',
   'connection-limit':
-    'A `port` is at its [connection limit](../operating/sizing.md#connections-and-open-files). Find the source of the connections, or raise the open-file limit.',
+    'A `port` is at its [connection limit](limits.md#connections-and-open-files). Find the source of the connections, or raise the open-file limit.',
   'trace-failed': 'The `--trace` file cannot be written, so the node continues without recording. Check its volume.',
   'tracing-failed': 'The node cannot export spans, and drops them. Transactions are not affected. Check the collector.',
   'tracing-setting-ignored': 'An `OTEL_*` variable has an invalid value. Correct the one in `error`, and restart the node.',
