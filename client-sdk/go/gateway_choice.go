@@ -1,4 +1,4 @@
-// Chooses the gateway on which calls start, by the rule under "Failover" in docs/http-api.md.
+// Chooses the gateway on which calls start, as docs/reference/http-clients.md specifies.
 
 package ledgerline
 

@@ -1,5 +1,6 @@
-// The tags and the value date of a transaction: their limits and their canonical encoding (docs/grpc.md). They have
-// the same field numbers in a `Transaction` and in an `AccountOutcome`, so the leader copies them without decoding.
+// The tags and the value date of a transaction: their limits and their canonical encoding
+// (docs/reference/encodings.md). They have the same field numbers in a `Transaction` and in an `AccountOutcome`, so the
+// leader copies them without decoding.
 import { isUtf8 } from 'node:buffer';
 import type { EncodedTags } from '../model/annotations.ts';
 import { unzigzag, zigzag } from '../model/bytes.ts';

@@ -1,5 +1,5 @@
-// Converts any valid protobuf encoding of a Transaction to the canonical one (docs/grpc.md). This is the slow path,
-// for bytes that the strict parser in transaction.ts has rejected. That parser validates the result.
+// Converts any valid protobuf encoding of a Transaction to the canonical one (docs/reference/encodings.md). This is the
+// slow path, for bytes that the strict parser in transaction.ts has rejected. That parser validates the result.
 
 import { LegColumns } from '../model/leg-columns.ts';
 import { parseAccountOperation } from './account-operation-parser.ts';

@@ -1,5 +1,5 @@
-// The compact encoding of the legs of a request ("Packed legs" in docs/grpc.md), and its conversion to the
-// canonical encoding, which defines the size and the content hash of a transaction.
+// The compact encoding of the legs of a request ("Packed legs" in docs/reference/encodings.md), and its conversion to
+// the canonical encoding, which defines the size and the content hash of a transaction.
 import { isUtf8 } from 'node:buffer';
 import type { LegColumns, LegRange } from '../model/leg-columns.ts';
 import { isAsciiRange } from '../model/words.ts';

@@ -1,5 +1,5 @@
-// The canonical encoding of a transaction (docs/grpc.md): its writer, and a strict parser that accepts exactly what
-// the writer produces. canonical.ts converts other encodings; rpc/protocol/envelope.ts applies the limits.
+// The canonical encoding of a transaction (docs/reference/encodings.md): its writer, and a strict parser that accepts
+// exactly what the writer produces. canonical.ts converts other encodings; rpc/protocol/envelope.ts applies the limits.
 
 import { isUtf8 } from 'node:buffer';
 import { accountOperationsBytes, writeAccountOperations } from './account-operation-writer.ts';

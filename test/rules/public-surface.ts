@@ -27,6 +27,7 @@ const NAMES_IN_FILES = [
   ['metric', 'docs/operating/metrics.md', /\*\*`(ledgerline_\w+)/g],
   ['log event', 'docs/operating/logs.md', /\*\*`([\w-]+)`\*\*/g],
   ['route', 'docs/http-api.md', /^\| `([A-Z]+ \/[^`]*)`/gm],
+  ['route', 'docs/reference/http.md', /^`([A-Z]+ \/[^`]*)`$/gm],
   ['alert', 'deploy/monitoring/alerts.yaml', /alert: (\w+)/g],
   ['diagnostics channel', 'client-sdk/src/api/api-events.ts', /'(ledgerline:[\w-]+)'/g],
 ] as const;

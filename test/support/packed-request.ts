@@ -1,4 +1,5 @@
-// Encodes a request with packed legs from the text of docs/grpc.md, without the product's writer of that field.
+// Encodes a request with packed legs from the text of docs/reference/encodings.md, without the product's writer of that
+// field.
 import protobuf from 'protobufjs/minimal.js';
 import { encodeAnnotations, encodeTransaction, isPackable, TRANSFER_TYPE, type WireLeg, WireReader } from '#protocol';
 

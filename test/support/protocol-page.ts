@@ -1,8 +1,8 @@
-// The test vectors and the sample code of docs/grpc.md.
+// The test vectors and the sample code of docs/reference/encodings.md.
 import assert from 'node:assert/strict';
 import { readPage } from './page.ts';
 
-const PAGE = readPage('docs/grpc.md#encodings-and-hashes');
+const PAGE = readPage('docs/reference/encodings.md');
 
 export const CONTENT_VECTORS = [...PAGE.matchAll(/^submitted (\w+)\ncanonical (\w+)\nhash +(\w+)$/gm)].map(
   ([, submitted = '', canonical = '', hash = '']) => ({ submitted, canonical, hash }),

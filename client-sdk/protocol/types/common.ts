@@ -1,6 +1,12 @@
 // The public types that responses to several calls share.
 
-/** Whether a failed call may have written: `none` if it did not and never will, `unknown` if it is in doubt. */
+/**
+ * Whether a failed call may have written: `none` if it did not and never will, `unknown` if it is in doubt.
+ *
+ * After `unknown`, the client reports later failures under that key as `unknown` too, until a response settles the
+ * outcome. To get the same behaviour from another client, pass `key: error.key` in every retry. Once more than 40,000
+ * keys of a partition have been in doubt together, the client may also report `unknown` for an unrelated key.
+ */
 export type Outcome = 'none' | 'unknown';
 
 /** The limits of a cluster, which are fixed at bootstrap. */
@@ -23,6 +29,13 @@ export interface ClusterLimits {
  * A key that the client returns converts to a string: its name, `[base64:…]` if the name is not UTF-8, or
  * `[generated:…]`. That text omits the partition, and calls accept a bracketed form only as part of a longer key. To
  * store a key, use `JSON.stringify`: every call accepts the parsed JSON.
+ *
+ * A named key never expires. A generated key is cheaper, but expires, and a retry under it gets the first receipt even
+ * if its content differs.
+ *
+ * If `lookup` or `resolve` finds commits in several partitions, it reports that of partition 1, and fails with INVALID
+ * if partition 1 has none. If nothing is committed, `resolve` voids the key in every partition. Without a partition,
+ * `lookup` reports a void only if it is in partition 1.
  */
 export type KeyInput =
   | { readonly named: string | Uint8Array; readonly partition?: number | undefined }

@@ -3,7 +3,12 @@
 import { type Channel, channel } from 'node:diagnostics_channel';
 import type { ErrorCode, KeyInput } from './api.ts';
 
-/** The message type of each diagnostics channel, by channel name. */
+/**
+ * The message type of each diagnostics channel, by channel name.
+ *
+ * Each item that `transferMany` sends has its own event and span. Both also report a duplicate as `committed`, so they
+ * count calls rather than payments. A span whose `isRecording()` returns false at its start is ended at once.
+ */
 export interface LedgerlineEvents {
   /** A submit has completed. Published in the asynchronous context of the call, so a tracer sees the caller's span. */
   readonly 'ledgerline:submit': {

@@ -4,6 +4,19 @@ import type { CommittedTransaction, KeyInput, TransactionInput } from './api.ts'
 /**
  * A schema from any library that implements Standard Schema (https://standardschema.dev), such as Zod, Valibot or
  * ArkType. It must validate synchronously.
+ *
+ * With Zod 3, a rejected asynchronous refinement terminates the process.
+ *
+ * A write is `INVALID` if its payload does not match, JSON would change a value such as a `Date`, or two runs of the
+ * schema differ. The last check misses a default that changes slowly and does not come from `Date`.
+ *
+ * For a deadline, prefer `commitBefore` to a rule of the schema. A schema also validates retries, so a late retry is
+ * INVALID even if the first attempt committed. Call `resolve` on its key before you use a new one.
+ *
+ * A reader parses a payload with `Date` set to the transaction's timestamp. On failure, it tries times within a minute,
+ * and then its own clock. A rule must therefore call `Date.now()` or `new Date()` each time it runs, and must not use
+ * `Temporal` or a saved time. The exception is a Zod 4 lower bound such as `min(new Date())`, which a reader skips if
+ * it lies between the timestamp and the present.
  */
 export interface PayloadSchema<Input = unknown, Output = Input> {
   /** The properties that Standard Schema defines. */

@@ -1,5 +1,5 @@
 // The receipt file: an inclusion proof that holds the log entries from one transaction up to a later entry. This module
-// writes, parses and verifies it without a cluster. docs/receipts.md defines the format.
+// writes, parses and verifies it without a cluster. docs/reference/receipt-format.md defines the format.
 
 import { createHash } from 'node:crypto';
 import { ENTRY_TYPES } from '../../protocol/codec-snapshots.ts';

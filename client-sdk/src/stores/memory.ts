@@ -7,6 +7,8 @@ import { WriteGuard } from './write-guard.ts';
 /**
  * The `db` of `apply` and `read`. A write receives its own copies of plain objects, arrays, maps and sets. Never modify
  * any other object in place, because a rollback cannot undo that.
+ *
+ * Replace class instances and buffers with `set`, and never modify a value in a read.
  */
 export interface MemoryTable<Value> extends Iterable<readonly [string, Value]> {
   /** Returns the row with this key, or `undefined`. */

@@ -309,6 +309,24 @@ async function beginWrite(
  * Stores views and consumers in the service's own PostgreSQL, 11 or newer. Their functions receive a client of `pool`
  * inside a transaction. Unqualified table names resolve to the view's schema first, then to the service's.
  * Throws INVALID for invalid options.
+ *
+ * - A build skips a schema name that is already in use. Unlogged tables that `clear` creates become logged.
+ * - Dropping a build drops dependent SQL views and foreign keys. If another table would lose data, the build is kept.
+ * - The store discards a connection to a standby, and rolls back a transaction that was left open in the pool.
+ * - A server or database with `default_transaction_read_only = on` counts as a standby, even in open sessions. A role
+ *   or session that turns it off is exempt. The store overrides a read-only default of a role or connection. Such a
+ *   default hides the server's setting, so in that case set the option on the database.
+ * - The server aborts a write that is idle for ten seconds, so do not wait for other systems in `apply`.
+ * - A statement has no time limit. After each `timeoutMs`, the store checks on a separate connection that the server is
+ *   still executing it, and retries if it is not. A wait for a lock is retried after 80% of `timeoutMs`.
+ * - A lease holder whose writes repeatedly get no response yields to another instance, even if it can still renew its
+ *   lease.
+ * - A new lease holder terminates a blocking idle writer, if it has the same login or `pg_signal_backend`.
+ *
+ * The login needs `GRANT CREATE ON DATABASE app TO service`. If it runs only consumers, it needs only an empty schema
+ * `ledgerline`. That schema has one owner, so unrelated logins need separate databases. If logins rotate, grant the
+ * privilege only to their group role, which then owns new schemas. `REASSIGN OWNED BY old_login TO the_group` transfers
+ * earlier ones.
  */
 export function postgresStore<Pool extends PostgresPool>(options: PostgresStoreOptions<Pool>): Store<ConnectionOf<Pool>> {
   const { pool, timeoutMs = TIMEOUT_MS, sharedTables = [] } = options;

@@ -205,6 +205,20 @@ async function dropAll(session: Session, space: string): Promise<void> {
 /**
  * Stores views and consumers in SQLite, through `better-sqlite3` if it is installed, and otherwise through
  * `node:sqlite`. Pass that library's database class as `Db` to get its full types. Throws INVALID without `file`.
+ *
+ * A space is a file next to the one you name, such as `data/views.balances_1.db`, in a directory that must exist.
+ * Always delete it together with its `-wal` and `-shm` files. While a process has it open, copy it only with `.backup`
+ * of `sqlite3`.
+ *
+ * - Pass amounts as `bigint`. A `number` is bound as a floating-point value, so `cents + ?` would round a large sum.
+ * - `db` changes after a rollback and with each build, and a prepared statement of an earlier `db` stops the view.
+ *   Cache statements in a `WeakMap` keyed by `db`.
+ * - Await all statements, even before you throw. A late one can join a later transaction undetected.
+ * - Each commit waits for fsync, and blocks the event loop meanwhile.
+ * - Processes on one machine may share the files, but not over a network file system. A process that is paused inside a
+ *   write blocks the other writers.
+ * - With `file: ':memory:'`, reads wait for a write in progress, and a write copies the database if it overlaps a read
+ *   or follows a rollback.
  */
 export function sqliteStore<Db = SqliteDatabase>(options: SqliteStoreOptions): SqliteStore<Db> {
   const { file } = new Guards().checkNames('sqliteStore', options, namesOf<SqliteStoreOptions>()('file'));

@@ -1,5 +1,5 @@
 // Calls that must commit in order. They are sent in one message, which a leader admits in order and without gaps
-// (docs/grpc.md). Those that need a retry are resent together, once none is in flight.
+// (docs/reference/encodings.md). Those that need a retry are resent together, once none is in flight.
 
 import type { ErrorCode } from '../api/api.ts';
 import { isOutOfScope, type LedgerlineError } from '../api/errors.ts';

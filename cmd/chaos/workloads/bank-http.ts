@@ -1,4 +1,4 @@
-// The calls of the `bank` workload through the HTTP API. They retry as docs/http-api.md prescribes. Each attempt is a
+// The calls of the `bank` workload through the HTTP API. They retry as docs/retries.md prescribes. Each attempt is a
 // line of the history, so the checker judges every response of the gateway and not only the last one.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CallOptions } from '@ledgerline/client';

@@ -1,5 +1,6 @@
 // `ledgerline dev --memory`: serves an in-memory ledger over HTTP, for tests in other languages. The parent controls it
-// through standard input (docs/http-api.md), so no gateway has a route that drops responses or moves the clock.
+// through standard input (docs/reference/http-clients.md), so no gateway has a route that drops responses or moves the
+// clock.
 import { fstatSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,5 +1,5 @@
 // Checks the protocol against independent implementations: Google's protobuf for Python, and the Python code of
-// docs/grpc.md.
+// docs/reference/encodings.md.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -41,7 +41,7 @@ test("the leader reads a re-encoded transaction as Google's protobuf does", { sk
   );
 });
 
-test('the Python code of docs/grpc.md computes the request hashes of its test vectors', { skip: needs('Python') }, () => {
+test('the Python code of docs/reference/encodings.md computes the request hashes of its test vectors', { skip: needs('Python') }, () => {
   const lines = REQUEST_VECTORS.map(({ json }) => json);
   const expected = REQUEST_VECTORS.map(({ hash }) => hash);
   assert.deepEqual(python(PYTHON_REQUEST_HASH, { expression: 'request_hash(json.loads(line))', lines }), expected);

@@ -1,4 +1,5 @@
-// The commands and the program of docs/receipts.md run verbatim, and `receipt` has the documented exit codes.
+// The commands of docs/receipts.md and the program of its file format run verbatim, and `receipt` has the documented
+// exit codes.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
@@ -11,7 +12,7 @@ import { EXIT } from '../../../cmd/shared/exit.ts';
 import { commandInProcess, MAIN, temporaryDirectory } from '../../support/processes.ts';
 
 const ROOT = process.cwd();
-const PAGE = readFileSync(join(ROOT, 'docs/receipts.md'), 'utf8');
+const PAGE = ['receipts.md', 'reference/receipt-format.md'].map((page) => readFileSync(join(ROOT, 'docs', page), 'utf8')).join('\n');
 const FIXTURE = join(ROOT, 'test/fixtures/receipt-format-1/receipt.txt');
 const HELD = '15a9a4db1a06d59fff2267aacd54b3d14e67244e147e3375c10efe7c19112194';
 const execute = promisify(execFile);

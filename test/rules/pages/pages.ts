@@ -5,6 +5,7 @@ import { anomalyReference } from './anomalies.ts';
 import { cliReference } from './cli.ts';
 import { configurationReference } from './configuration.ts';
 import { errorReference } from './errors.ts';
+import { httpReference } from './http.ts';
 import { mirrorReference } from './mirror.ts';
 import { auditReference, logEventReference, metricReference } from './monitoring.ts';
 import { sdkReference } from './sdk.ts';
@@ -20,6 +21,7 @@ export const PAGES: Readonly<Record<string, () => string>> = {
   'docs/reference/cli.md': cliReference,
   'docs/reference/configuration.md': configurationReference,
   'docs/reference/errors.md': errorReference,
+  'docs/reference/http.md': httpReference,
   'docs/reference/mirror.md': mirrorReference,
   'docs/reference/sdk.md': sdkReference,
 };

@@ -38,6 +38,11 @@ test('the examples of docs/concepts.md pay and ship once, although they run twic
   assert.deepEqual(await balancesOf(ledger, 'bank', 'alice'), [-5000n, 3800n]);
 });
 
+test("the README's example of the log prints what it shows", async () => {
+  await using testing = await memoryLedger({ strict: 2 });
+  await run(/```js\n(.*?)```/s.exec(readPage('README.md#use-the-log-by-itself'))?.[1], { ledger: testing.ledger, memoryStore });
+});
+
 test('the examples of docs/retries.md pay once despite a lost response', async (context) => {
   useSteadyTime(context);
   await using testing = await memoryLedger({ strict: 2 });

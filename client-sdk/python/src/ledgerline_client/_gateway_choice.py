@@ -1,4 +1,4 @@
-"""Chooses the gateway on which calls start, by the rule under "Failover" in docs/http-api.md.
+"""Chooses the gateway on which calls start, as docs/reference/http-clients.md specifies.
 
 It takes no lock, which a signal handler or a fork could leave held. A race between threads costs at most an attempt.
 """

@@ -123,7 +123,7 @@ describe('a request', () => {
   });
 });
 
-describe('the test vectors of docs/grpc.md', () => {
+describe('the test vectors of docs/reference/encodings.md', () => {
   test('match the canonical encoding and the content hash', () => {
     for (const { submitted, canonical, hash } of CONTENT_VECTORS) {
       const { bytes, content } = parse(submitted);

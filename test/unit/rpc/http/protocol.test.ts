@@ -129,10 +129,10 @@ test('the check of responses detects a wrong type and an undocumented field', ()
 });
 
 test('the manual lists every route and every code of the gateway', () => {
-  const page = readFileSync(new URL('../../../../../docs/http-api.md', import.meta.url), 'utf8');
-  for (const { method, path } of ROUTES) assert.ok(page.includes(`| \`${method} ${path}\``), path);
-  assert.equal(page.match(/^\| `[A-Z]+ \//gm)?.length, ROUTES.length, 'the manual lists no other route');
-  for (const [code, [status]] of Object.entries(GATEWAY_CODES)) assert.match(page, new RegExp(`\\| \`${code}\` +\\| ${status} `));
+  const page = readFileSync(new URL('../../../../../docs/reference/http.md', import.meta.url), 'utf8');
+  for (const { method, path } of ROUTES) assert.ok(page.includes(`\n\`${method} ${path}\`\n`), path);
+  assert.equal(page.match(/^`[A-Z]+ \/\S*`$/gm)?.length, ROUTES.length, 'the manual lists no other route');
+  for (const [code, [status]] of Object.entries(GATEWAY_CODES)) assert.ok(page.includes(`**\`${code}\`** (${status})`), code);
 });
 
 const VALID_BODIES: Readonly<Record<string, object>> = {

@@ -1,6 +1,6 @@
 package ledgerline;
 
-/** Chooses the gateway on which calls start, by the rule under "Failover" in docs/http-api.md. */
+/** Chooses the gateway on which calls start, as docs/reference/http-clients.md specifies. */
 final class GatewayChoice {
   /** Bounds what one attempt counts, and so the delay of a return to a gateway that has recovered. */
   private static final long WAIT_NANOS_MAX = 2_000_000_000L;
