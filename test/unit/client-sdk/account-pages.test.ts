@@ -1,4 +1,5 @@
-// Runs every TypeScript example of the pages on concepts, retries, accounts, refunds and grants, as they show it.
+// Runs every TypeScript example of the pages on concepts, retries, accounts, holds, refunds and grants as printed, and
+// the README's example of the log.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -101,6 +102,16 @@ test('"Was it paid?" ships only while money has moved and has not been returned'
   for (const key of ['paid', 'refunded', 'reinstated', 'fee kept', 'held', 'nothing', 'declined', 'void', 'unused'])
     await run(examplesOf('accounts.md', 5).at(-1)?.replace('invoice-4711', key), { accounts, ship: () => shipped.push(key) });
   assert.deepEqual(shipped, ['paid', 'reinstated']);
+});
+
+test('the examples of docs/holds.md capture a part of one hold, and clear a released one', async () => {
+  await using testing = await memoryLedger({ strict: 2 });
+  const accounts = testing.ledger.accounts();
+  await funded({ 'users:alice': 2500n, shop: 0n })(accounts);
+  await accounts.hold({ key: 'auth-8', from: 'users:alice', to: 'shop', amount: 2000n });
+  await accounts.release({ key: 'release-8', hold: 'auth-8' });
+  for (const code of examplesOf('holds.md', 2)) await run(code, { accounts });
+  assert.deepEqual(await balancesOf(testing.ledger, 'users:alice', 'shop'), [-1000n, 3500n]);
 });
 
 test('the example of docs/refunds.md leaves only the failed refund with the shop', async () => {
