@@ -16,6 +16,7 @@ const FACTS: Readonly<Record<string, string>> = {
   'docs/reference/cli.md': '**`--skip-bad`**',
   'docs/reference/configuration.md': 'Default: `256MiB`',
   'docs/reference/errors.md': '**Retryable:** no. **Exit code:** 8',
+  'docs/reference/http.md': '`POST /v1/transfers`',
   'docs/reference/mirror.md': '**`refunded_legs`** (`jsonb`)',
   'docs/reference/sdk.md': '`SetAside`: Use `DeadLetter`.',
 };
