@@ -52,6 +52,8 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
   'format-not-raised': 'The node cannot record a new cluster format. [Free space](../operating/runbook.md#full-disk), or repair the disk.',
   'key-filter-repaired':
     'A filter in `file` of the key index was corrupt, and the node rebuilt it. [Check the disk](../operating/runbook.md#disk-corruption).',
+  'key-blocks-repaired':
+    'Blocks in `file` of the key index were corrupt, and the node fetched their keys from a peer. [Check the disk](../operating/runbook.md#disk-corruption).',
   'key-index-near-limit':
     '`used` has reached half of `max`, a [hard limit](../operating/sizing.md#hard-limits) of `partition`. Estimate when the rest will be used.',
   'keys-migrated': 'After an upgrade, the named keys of `partition` have moved to the current format of the key index.',
@@ -155,6 +157,10 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
   'claim-dropped':
     "The node discarded an unreadable log tail that no voter has. If several disks were corrupted at once, it may have held acknowledged transactions. Reconcile with your services' records.",
   'store-rebuilding': 'The key index or the state, as named in `store`, may not match the log. Wait while the node rebuilds it.',
+  'key-fetch-started': 'The node lacks keys of `partition`, and fetches them from its peers. Keep the other nodes running.',
+  'key-fetch-stalled':
+    'No keys have arrived for 10 seconds. Correct the cause in `why`, or see [a lost key index](../operating/runbook.md#a-lost-key-index).',
+  'key-fetch-finished': 'The node has all keys of `partition` again, after fetching `bytes`.',
   'key-rebuild-stalled':
     'The node cannot rebuild [a lost key index](../operating/runbook.md#a-lost-key-index) from the archive. Correct the cause in `why`, or start the other nodes.',
   diverged:

@@ -163,6 +163,7 @@ const NO_PEERS: PeerRequests = {
   committedOffset: noPeers,
   snapshots: noPeers,
   snapshotBytes: noPeers,
+  keys: noPeers,
 };
 
 /** Rethrows an internal error outside any promise chain, so that it cannot be caught and terminates the process. */

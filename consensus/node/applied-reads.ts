@@ -2,10 +2,11 @@
 // Corrupt entries are treated as not yet available.
 
 import { LostHistoryError, lossIn } from '../ports/archive.ts';
-import { DamagedEntriesError } from '../ports/errors.ts';
+import { DamagedEntriesError, KeysUnavailableError } from '../ports/errors.ts';
 import type { AppliedRange, EntriesRefusal, ReleaseBudget } from '../ports/service.ts';
-import { type Entry, type Key, type LookupResult, type Refusal, ZERO_DIGEST } from '../vocabulary/types.ts';
+import { type Entry, type Key, type LookupResult, type NamedKeyRecord, type Refusal, ZERO_DIGEST } from '../vocabulary/types.ts';
 import type { PartitionContext } from './background/context.ts';
+import { MISSING_KEYS } from './background/key-reads.ts';
 import type { ArchiveWait } from './log/archive-fetches.ts';
 import type { Replica } from './replica.ts';
 
@@ -39,7 +40,13 @@ export class AppliedReads {
     if (first.kind !== 'lookup-needed') return first;
     for (;;) {
       const { appliedOffset } = ledger;
-      const [record] = (await this.#ignoreIfHalted(this.#context.fitness.trackKeyRead(keyIndex.getMany(partition, [key.id])))) ?? [];
+      let record: NamedKeyRecord | undefined;
+      try {
+        [record] = (await this.#ignoreIfHalted(this.#context.fitness.trackKeyRead(keyIndex.getMany(partition, [key.id])))) ?? [];
+      } catch (error) {
+        if (error instanceof KeysUnavailableError) return MISSING_KEYS;
+        throw error;
+      }
       if (this.#replica.isHalted) return SHUTTING_DOWN;
       if (this.#replica.restorer.isActive) return OVERLOADED;
       const answer = ledger.lookup(key, { record, appliedOffset });

@@ -4,11 +4,12 @@
 import { type TraceSink, traceTo } from '../core/trace.ts';
 import type { PartitionArchive } from '../ports/archive.ts';
 import type { FreeBytes } from '../ports/disk.ts';
+import type { KeyPage, KeyRange } from '../ports/key-transfer.ts';
 import type { LogEnds, Rollback } from '../ports/log-ends.ts';
 import type { MembershipAt, MembersView, Sender } from '../ports/members-view.ts';
 import { genesisMembership, type IntendedSet, type MemberRecord, type Membership } from '../ports/membership.ts';
 import type { PartitionStorage } from '../ports/partition-storage.ts';
-import type { PeerLogEnd, PeerRequestHandler } from '../ports/peer-requests.ts';
+import type { PeerLogEnd, PeerRequestHandler, SnapshotBytesRequest } from '../ports/peer-requests.ts';
 import type { ClockStatus, MembersChange, MembersRefusal, MembersResult, NodeService, PartitionService } from '../ports/service.ts';
 import type { SnapshotStores } from '../ports/snapshot-store.ts';
 import type { StorageOptions } from '../ports/storage-options.ts';
@@ -385,12 +386,11 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
     return this.#requirePartition(partition).peerResponder.snapshots(kind);
   }
 
-  async snapshotBytes(request: {
-    readonly partition: number;
-    readonly index: number;
-    readonly position: number;
-    readonly length: number;
-  }): Promise<Uint8Array> {
+  async keys({ partition, ...range }: KeyRange & { readonly partition: number }): Promise<KeyPage> {
+    return this.#requirePartition(partition).keyExchange.serve(range);
+  }
+
+  async snapshotBytes(request: SnapshotBytesRequest & { readonly partition: number }): Promise<Uint8Array> {
     return this.#requirePartition(request.partition).peerResponder.snapshotBytes(request);
   }
 

@@ -1,5 +1,6 @@
 // The components that exist only while a partition is participating: the replica and its helpers. Forwards replica
 // events to the rest of the partition.
+
 import type { Ready } from '../core/interface.ts';
 import type { Membership } from '../ports/membership.ts';
 import type { PartitionService } from '../ports/service.ts';
@@ -24,6 +25,7 @@ import type { Compactor } from './snapshots/compactor.ts';
 import { SnapshotInstaller } from './snapshots/snapshot-installer.ts';
 import { reliesOnArchive } from './snapshots/snapshot-kinds.ts';
 import { scrubSnapshots } from './snapshots/snapshot-scrubber.ts';
+import { isThinPrepared } from './snapshots/thin-offers.ts';
 import type { StateComparison } from './state/state-comparison.ts';
 import { StateReads } from './state/state-reads.ts';
 
@@ -149,6 +151,7 @@ export class Participation implements ReplicaHost {
     const { storage, closableTimers, initialMembership } = this.#context;
     const isAhead = this.replica.status().lastIndex < info.index;
     if (isAhead && continuesAfter(storage, info)) await this.#partition.usable.restartAfterSnapshot(closableTimers);
+    if (info.isThin && !isThinPrepared(this.#context, info)) return;
     if (!closableTimers.isClosed) this.replica.installed(info, membership ?? initialMembership);
   }
 

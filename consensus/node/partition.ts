@@ -22,6 +22,7 @@ import { UsableLog } from './repair/usable-log.ts';
 import type { Replica } from './replica.ts';
 import { Compactor } from './snapshots/compactor.ts';
 import { CoveringSnapshot } from './snapshots/covering-snapshot.ts';
+import { KeyExchange, type KeyExchangeHost } from './snapshots/key-exchange.ts';
 import { type FailedStart, SnapshotRecovery } from './snapshots/snapshot-recovery.ts';
 import { restoreAtStart } from './start.ts';
 import { StateComparison } from './state/state-comparison.ts';
@@ -29,7 +30,7 @@ import { StateComparison } from './state/state-comparison.ts';
 /** Milliseconds between attempts to start the replica of a partition with corruption. */
 const START_RETRY_MS = 50;
 
-export class Partition implements ParticipationHost, RepairListener, ServedPartition {
+export class Partition implements KeyExchangeHost, ParticipationHost, RepairListener, ServedPartition {
   readonly clientRequests: ClientRequests;
   readonly peerResponder: PeerResponder;
   readonly memberships: PartitionMemberships;
@@ -38,6 +39,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
   readonly usable: UsableLog;
   readonly comparison: StateComparison;
   readonly snapshotRecovery: SnapshotRecovery;
+  readonly keyExchange: KeyExchange;
   readonly #context: PartitionContext;
   /** The last start attempt, if it failed because a snapshot was missing. */
   #missing: FailedStart | undefined;
@@ -56,6 +58,8 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
       timeoutMs: fitnessTimeoutMs(timing),
       monotonic: () => timers.monotonic(),
       isLoading: () => this.replica === undefined || this.replica.restorer.isActive || keyIndex.isLoading?.(partition) === true,
+      keyTransfer: () => keyIndex.transfer?.(partition),
+      isRestoring: () => this.replica?.restorer.isActive === true,
       observe,
     });
     const context: PartitionContext = {
@@ -74,7 +78,8 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
     this.compactor = new Compactor(context, this.repairer);
     const cover = new CoveringSnapshot(context);
     this.usable = new UsableLog(context, { repairer: this.repairer, compactor: this.compactor, cover }, () => this.#restart());
-    this.snapshotRecovery = new SnapshotRecovery(context, cover, this.repairer);
+    this.keyExchange = new KeyExchange(context, this);
+    this.snapshotRecovery = new SnapshotRecovery(context, cover, this.repairer, this.keyExchange);
     this.comparison = new StateComparison(context);
     this.peerResponder = new PeerResponder(context, this.repairer, this.memberships, {
       isMissing: () => this.#missing !== undefined,
@@ -118,6 +123,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
     this.#context.fitness.hasStaleMembership = first !== this && first.#context.fitness.isLongBehind;
     const hasChanged = this.#context.fitness.check(interval, this.replica?.status());
     this.replica?.resignation.check();
+    this.keyExchange.check();
     if (hasChanged) this.clientRequests.applied();
   }
 
@@ -151,6 +157,15 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
   /** See `SnapshotCompleter.completeIfDue`. */
   completeIfDue(): void {
     this.replica?.completer.completeIfDue(this.compactor.hold.isHeld);
+  }
+
+  handleKeysFetched(): void {
+    this.replica?.admission.schedule();
+    this.completeIfDue();
+  }
+
+  handleKeysUnavailable(): void {
+    this.usable.requestRestart();
   }
 
   handleUnrepairable(): void {
@@ -191,7 +206,7 @@ export class Partition implements ParticipationHost, RepairListener, ServedParti
     if (log === undefined) return false;
     const damage = [...storage.damage];
     try {
-      const start = await restoreAtStart(this.#context, log);
+      const start = await restoreAtStart(this.#context, log, this.keyExchange);
       if (log.claim !== undefined && log.claim !== storage.claim) await storage.raiseClaim(log.claim);
       if (closableTimers.isClosed) return true;
       this.#running = new Participation(this.#context, this, start);

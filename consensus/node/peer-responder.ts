@@ -1,7 +1,7 @@
 // Serves peer requests for one partition (`PeerRequestHandler`) from its log and snapshots, both while it is
 // participating and while it is still waiting for a repair itself.
 import { DamagedEntriesError } from '../ports/errors.ts';
-import type { PeerLogEnd } from '../ports/peer-requests.ts';
+import type { PeerLogEnd, SnapshotBytesRequest } from '../ports/peer-requests.ts';
 import { READ_BYTES_MAX, SNAPSHOT_FETCH_BYTES } from '../vocabulary/limits.ts';
 import type { DamagedCopy, EntryBody, SnapshotInfo } from '../vocabulary/types.ts';
 import type { PartitionContext } from './background/context.ts';
@@ -134,11 +134,13 @@ export class PeerResponder {
   }
 
   /** See `PeerRequests.snapshotBytes`. */
-  async snapshotBytes(request: { readonly index: number; readonly position: number; readonly length: number }): Promise<Uint8Array> {
+  async snapshotBytes(request: SnapshotBytesRequest): Promise<Uint8Array> {
     const { snapshots } = this.#context;
+    const bounded = { ...request, length: Math.min(request.length, SNAPSHOT_FETCH_BYTES) };
+    if (request.isThin) return snapshots.thin.readBytes(bounded);
     const isRequested = ({ index }: SnapshotInfo): boolean => index === request.index;
     if (snapshots.list().some(isRequested)) this.#supply.handleRead();
     else if (snapshots.thin.list().some(isRequested) && this.#supply.complete(request.index)) return new Uint8Array(0);
-    return snapshots.readBytes({ ...request, length: Math.min(request.length, SNAPSHOT_FETCH_BYTES) });
+    return snapshots.readBytes(bounded);
   }
 }

@@ -189,6 +189,11 @@ export class Replica implements RunningReplica {
     });
   }
 
+  async flushKeys(offset: number): Promise<void> {
+    if (this.isHalted || this.restorer.isActive || offset > this.ledger.appliedOffset) return;
+    await this.#applier.indexThrough(offset).catch(this.#context.fatal);
+  }
+
   compacted(base: LogBase): void {
     this.#core.bases.compactedTo(base);
     // Wake the readers that are waiting because their range was compacted during the read.

@@ -7,6 +7,7 @@ import type { Membership } from '../ports/membership.ts';
 import type { PartitionStorage } from '../ports/partition-storage.ts';
 import { allSnapshots, storeOf } from '../ports/snapshot-store.ts';
 import type { StateProgress } from '../ports/state-store.ts';
+import { assert } from '../vocabulary/assert.ts';
 import { READ_BYTES_MAX } from '../vocabulary/limits.ts';
 import { messageOf } from '../vocabulary/message-of.ts';
 import type { SnapshotInfo } from '../vocabulary/types.ts';
@@ -15,14 +16,17 @@ import { MissingKeysError, MissingSnapshotError } from './background/events.ts';
 import { isSnapshotInLog, type StartingLog } from './log/starting-log.ts';
 import type { StartingPoint } from './log/starting-point.ts';
 import { membershipsInLog } from './membership/stored-memberships.ts';
-import { clearKeyIndex, loadSnapshot, progressOf, UnusableSnapshotError } from './snapshots/snapshot-loading.ts';
+import type { KeyExchange } from './snapshots/key-exchange.ts';
+import { clearKeyIndex, isAheadOfKeys, loadSnapshot, progressOf, skipKeysTo, UnusableSnapshotError } from './snapshots/snapshot-loading.ts';
 import { type CheckedStores, checkSnapshots, checkStores } from './state/derived-data.ts';
+
+const NO_SOURCE = 'no peer supplies its missing keys';
 
 /**
  * Restores the newest usable snapshot. Rejects with `MissingSnapshotError`, `LostEntriesError`, store errors, or
  * `DamagedEntriesError` if a repair is required first.
  */
-export async function restoreAtStart(context: PartitionContext, log: StartingLog): Promise<StartingPoint> {
+export async function restoreAtStart(context: PartitionContext, log: StartingLog, exchange: KeyExchange): Promise<StartingPoint> {
   const { partition, genesis, initialMembership, storage, snapshots, keyIndex, stateStore, observe } = context;
   await checkSnapshots(context);
   for (const { index, why } of [...snapshots.thin.damaged(), ...snapshots.damaged()])
@@ -30,9 +34,15 @@ export async function restoreAtStart(context: PartitionContext, log: StartingLog
   const { base, lastIndex } = log;
   const last = lastIndex === base.index ? undefined : (await storage.read({ from: lastIndex, to: lastIndex, bytesMax: 1 }))[0];
   const lastOffset = last === undefined ? base.nextOffset - 1 : last.firstOffset + last.count - 1;
-  const checked = await checkStores(context, log, lastOffset);
+  exchange.isVerified = false;
+  if (snapshots.thin.list().some((info) => isAheadOfKeys(context, info))) await finishInstallation(context, log);
+  let checked = await checkStores(context, log, lastOffset);
   const committed = { index: await appliedIndex(storage, checked.applied), termMax: log.claim?.term ?? storage.hardState.term };
+  if (exchange.needsRebuild && context.fitness.keys.isMissing)
+    checked = { ...checked, applied: { ...checked.applied, indexedThrough: 0 }, keysWhy: NO_SOURCE };
   await dropThinSnapshotsWithoutKeys(context, log, checked);
+  // A peer may need these keys in order to complete the snapshot that this node lacks.
+  exchange.isVerified = checked.keysWhy === undefined && checked.applied.indexedThrough >= base.nextOffset - 1;
   // The state may be the last intact copy, so it stays until its replacement has been verified.
   if (checked.stateWhy !== undefined && !(await canReplay(context, log, allSnapshots(snapshots)))) throw missingSnapshot(context);
   await clearStores(context, checked);
@@ -47,7 +57,20 @@ export async function restoreAtStart(context: PartitionContext, log: StartingLog
   });
   const progress = await stateStore.progress(partition);
   const indexedThrough = await keyIndex.appliedOffset(partition);
+  exchange.isVerified = true;
+  exchange.needsRebuild = false;
   return { log, snapshot, committed, progress, indexedThrough, membership, laterMemberships, last };
+}
+
+/** Handles the thin snapshots that were downloaded before a crash, and whose gap the key index has not recorded. */
+async function finishInstallation(context: PartitionContext, log: StartingLog): Promise<void> {
+  const { partition, storage, snapshots, keyIndex } = context;
+  for (const info of snapshots.thin.list()) {
+    if (!isAheadOfKeys(context, info)) return;
+    const isExpected = keyIndex.transfer?.(partition)?.isExpected(info.digest) === true;
+    if (isExpected && isSnapshotInLog(log, info)) await skipKeysTo(context, info);
+    else if (isExpected || info.index > Math.max(storage.lastIndex, storage.claim?.index ?? 0)) await snapshots.thin.remove(info.index);
+  }
 }
 
 /** Empties the stores that failed the check. They are then rebuilt as if they had been deleted. */
@@ -81,7 +104,8 @@ async function dropThinSnapshotsWithoutKeys(
     isSnapshotInLog(log, info) || (isSnapshotInLog(storage, info) && skipped.every(({ to }) => to <= info.index));
   const complete = await firstValid(context, snapshots.list().filter(isUsable));
   if (complete === undefined && log.base.index > 0) {
-    const problem = keysWhy === undefined ? 'lacks the keys of the thin snapshots' : `belongs to another history (${keysWhy})`;
+    const problem =
+      keysWhy === undefined || keysWhy === NO_SOURCE ? 'lacks the keys of the thin snapshots' : `belongs to another history (${keysWhy})`;
     throw new MissingKeysError(
       `partition ${partition}: the key index ${problem}, and cannot be rebuilt from this node: ` +
         `the usable log begins after entry ${log.base.index}, and there is no complete snapshot at or after that entry`,
@@ -142,6 +166,7 @@ async function restoreNewest(
     // regardless of its offset.
     const isResetIncomplete = !info.isThin && state && index === log.base.index;
     const wants = { keys: isResetIncomplete || (await keyIndex.appliedOffset(partition)) < offset, state };
+    assert(!(info.isThin && wants.keys), 'the key index has reached every thin snapshot');
     try {
       const { tables, membership } = await loadSnapshot(context, info, wants);
       return { snapshot: { info, tables }, membership };

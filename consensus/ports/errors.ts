@@ -15,6 +15,11 @@ export class DamagedEntriesError extends Error {
   }
 }
 
+/** The key index has a gap or a corrupt block. Another node can answer, and this one once it has fetched the keys. */
+export class KeysUnavailableError extends Error {
+  override readonly name = 'KeysUnavailableError';
+}
+
 /** The disk is full. The write changed nothing and left nothing behind, so it can be retried. */
 export class NoSpaceError extends Error {
   override readonly name = 'NoSpaceError';

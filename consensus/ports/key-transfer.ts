@@ -36,6 +36,8 @@ export interface KeyTransfer {
   readonly isMissing: boolean;
   /** The error of a block that is not repaired yet. */
   readonly corruption: Error | undefined;
+  /** See `KeyStore.appliedOffset`. */
+  readonly appliedOffset: number;
   /** The offset up to which the runs have no gap. */
   readonly flushedOffset: number;
   /** Durably records that the runs belong to the history of this chain digest, until the next `skipTo` or load. */
@@ -46,8 +48,8 @@ export interface KeyTransfer {
   /** Rejects with `KeysUnavailableError` unless the runs have the whole range. */
   read(range: KeyRange): Promise<KeyPage>;
   /**
-   * Repairs corrupt blocks, and commits a part of a gap. Returns whether it made progress. Rejects with `NoSpaceError`
-   * or `KeysUnavailableError` if a later call may succeed.
+   * Repairs corrupt blocks, and commits a part of a gap. Returns whether it made progress. Rejects with
+   * `KeysUnavailableError` if this node is the obstacle, and a later call may succeed.
    */
   fetchMissing(source: KeySource): Promise<boolean>;
 }

@@ -1,7 +1,9 @@
 // The ports for communication with peers: Raft messages, and requests for log ends, repair data and snapshots.
+
 import type { PeerMessage } from '../vocabulary/messages.ts';
 import type { DamagedCopy, EntryBody, LogPosition, NodeId, SnapshotInfo } from '../vocabulary/types.ts';
 import type { ArchiveReport } from './archive.ts';
+import type { KeyPage, KeyRange } from './key-transfer.ts';
 
 /** The end of a node's log. It is available even before the partition participates in Raft. */
 export interface PeerLogEnd {
@@ -22,11 +24,18 @@ export interface PeerLogEnd {
   readonly archive?: ArchiveReport;
 }
 
+export interface SnapshotBytesRequest {
+  readonly index: number;
+  readonly position: number;
+  readonly length: number;
+  readonly isThin?: boolean;
+}
+
 /**
  * Requests between nodes outside Raft, used to repair, resolve a claim, install a snapshot, and read at the leader's
  * commit index. The peer's driver serves them even before its partition participates. A call rejects if the peer is
- * unreachable or refuses it. A transfer (`entries`, `damagedCopy`, `snapshotBytes`) times out only when it makes no
- * progress, the other calls after a fixed time.
+ * unreachable or refuses it. A transfer (`entries`, `damagedCopy`, `snapshotBytes`, `keys`) times out only when it
+ * makes no progress, the other calls after a fixed time.
  */
 export interface PeerRequests {
   logEnd(node: NodeId, partition: number): Promise<PeerLogEnd>;
@@ -42,16 +51,15 @@ export interface PeerRequests {
   damagedCopy(node: NodeId, request: { readonly partition: number; readonly index: number }): Promise<DamagedCopy | undefined>;
   /** The committed offset, confirmed by ReadIndex. Returns `undefined` if the peer is not the leader. */
   committedOffset(node: NodeId, partition: number): Promise<number | undefined>;
-  /** The complete snapshots of the peer, or its thin ones, which cannot be fetched. */
+  /** The complete snapshots of the peer, or its thin ones. */
   snapshots(node: NodeId, partition: number, kind?: 'thin'): Promise<readonly SnapshotInfo[]>;
   /**
-   * Reads a complete snapshot. If the peer has only a thin one at that index, it completes it, and returns no bytes
-   * while a completion is running.
+   * Reads a snapshot. If the peer has only a thin one instead of the complete one, it completes it, and returns no
+   * bytes while a completion is running.
    */
-  snapshotBytes(
-    node: NodeId,
-    request: { readonly partition: number; readonly index: number; readonly position: number; readonly length: number },
-  ): Promise<Uint8Array>;
+  snapshotBytes(node: NodeId, request: SnapshotBytesRequest & { readonly partition: number }): Promise<Uint8Array>;
+  /** Calls `KeyTransfer.read` on the peer. */
+  keys(node: NodeId, request: KeyRange & { readonly partition: number }): Promise<KeyPage>;
 }
 
 /** The server side of `PeerRequests`: the same calls without the `node` argument. */

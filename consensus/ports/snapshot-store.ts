@@ -86,9 +86,11 @@ export interface SnapshotStore {
   keepNewest(count: number): Promise<void>;
   /** Removes all finished snapshots below `index`, damaged ones included. A `read` in progress continues. */
   removeBelow(index: number): Promise<void>;
+  /** Like `removeBelow`, for one snapshot. */
+  remove(index: number): Promise<void>;
 }
 
-/** The complete snapshots of a partition, which peers and backups can fetch, and its thin snapshots. */
+/** The complete snapshots of a partition, which backups can fetch, and its thin snapshots. */
 export interface SnapshotStores extends SnapshotStore {
   readonly thin: SnapshotStore;
 }

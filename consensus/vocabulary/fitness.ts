@@ -17,6 +17,7 @@ export const UNFIT_REASONS = {
   'slow-disk': { rank: 2, canServe: true, canAcknowledge: true },
   lagging: { rank: 3, canServe: false, canAcknowledge: true },
   loading: { rank: 4, canServe: false, canAcknowledge: true },
+  'missing-keys': { rank: 4, canServe: false, canAcknowledge: true },
   'stalled-network': { rank: 5, canServe: false, canAcknowledge: false },
   'stalled-disk': { rank: 5, canServe: false, canAcknowledge: false },
   'full-disk': { rank: 5, canServe: false, canAcknowledge: false },
@@ -61,8 +62,19 @@ export interface BrokenLinks {
   readonly downPeers: readonly NodeId[];
 }
 
+/** The condition of a key index that supports transfers (docs/internals/key-transfer.md). */
+export interface KeyReport {
+  /** It has a gap or a corrupt block, or a snapshot is being installed. */
+  readonly isMissing: boolean;
+  /** It has flushed all keys up to this offset. */
+  readonly flushedOffset: number;
+  /** A majority of the voters has flushed all keys up to this offset. */
+  readonly replicatedOffset: number;
+}
+
 /** The condition of a replica, which it piggybacks on its Raft messages. */
 export interface FitnessReport extends StorageTimes, BrokenLinks {
   readonly reason: UnfitReason | undefined;
   readonly appliedIndex: number;
+  readonly keys?: KeyReport;
 }

@@ -57,6 +57,9 @@ export async function* salvagedKeys(wanted: WantedKeys): AsyncGenerator<KeyRows,
   }
   const manifest = await readManifest(directory, partition);
   checkReaches(manifest.appliedOffset, throughOffset);
+  const gap = manifest.transfer?.gaps.find(({ after }) => after < throughOffset);
+  if (gap !== undefined)
+    throw new KeysMissingError(`the node had not finished fetching the keys of offsets ${gap.after + 1} to ${gap.through}`);
   const runs = new RunSet(manifest.runs.map((info) => ({ info })));
   const sources = [runs.rows(({ info }) => runKeys({ directory, partition, number: info.number, seed: manifest.seed }, info))];
   if (manifest.levelOffset > 0) sources.push(levelKeys(path, partition, (found) => checkLevelOffset(manifest, { found, path })));

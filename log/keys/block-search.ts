@@ -1,8 +1,10 @@
 // Searches a run whose summary is not in memory. Its stored fences have no checksum of their own, so they are only
 // hints: every result is proved by the verified blocks around it (docs/internals/key-index.md).
+
 import type { RangeRead, RangeRows } from '../../consensus/ports/key-index.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
 import { compareIds, KEY_ROW_BYTES, type KeyRows, orderedRowsIn } from '../../consensus/vocabulary/key-rows.ts';
+import { idAt } from './row-streams.ts';
 import { BLOCK_BYTES, type RunFile } from './run-file.ts';
 
 /** The fences that one read fetches. */
@@ -38,6 +40,11 @@ export class BlockSearch {
     return (await this.#find((ids, at) => compareIds(ids, at, id, 0) <= 0)).rows;
   }
 
+  /** The number of the last block that starts below the id, or with it if `isInclusive`. It is 0 if none does. */
+  async blockBefore(id: Uint8Array, { isInclusive }: { readonly isInclusive: boolean }): Promise<number> {
+    return (await this.#find((ids, at) => compareIds(ids, at, id, 0) < Number(isInclusive))).number;
+  }
+
   /** Like `KeyIndex.range`. */
   async range({ from, to, blocks, isDescending }: RangeRead): Promise<RangeRows> {
     const isBeforeEnd: IsBefore = (ids, at) => compareIds(ids, at, to, 0) < 0;
@@ -47,8 +54,8 @@ export class BlockSearch {
     const count = Math.min(last.number + 1 - first.number, blocks + 2);
     const rows = await this.#file.readBlocks(isDescending ? last.number + 1 - count : first.number, count);
     // Two rows can share an id, so the third row is the first whose id is certainly not in an earlier block.
-    const idAt = (at: number): Uint8Array => new Uint8Array(rows.subarray(at, at + ID_BYTES));
-    const shortened = () => (isDescending ? { from: idAt(2 * KEY_ROW_BYTES), to } : { from, to: idAt(rows.length - KEY_ROW_BYTES) });
+    const shortened = () =>
+      isDescending ? { from: idAt(rows, 2 * KEY_ROW_BYTES), to } : { from, to: idAt(rows, rows.length - KEY_ROW_BYTES) };
     const bounds = first.number + count > last.number ? { from, to } : shortened();
     return { ...bounds, parts: [orderedRowsIn(rows, bounds)] };
   }

@@ -1,4 +1,5 @@
 // Combines and divides streams of sorted rows. A chunk is valid only until the next one is requested.
+import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
 import { compareIds, KEY_ROW_BYTES, type KeyRows, lastRowOf } from '../../consensus/vocabulary/key-rows.ts';
 import { mergeRows } from './row-order.ts';
 
@@ -54,4 +55,21 @@ export async function* cutRows(chunks: Chunks, rowsMax: number): AsyncGenerator<
   } finally {
     await source.return();
   }
+}
+
+/** A copy of the rows that pass the test, which gets the position of each. */
+export function filterRows(rows: KeyRows, isWanted: (at: number) => boolean): KeyRows {
+  const kept = new Uint8Array(rows);
+  let length = 0;
+  for (let at = 0; at < rows.length; at += KEY_ROW_BYTES) {
+    if (!isWanted(at)) continue;
+    if (length < at) kept.copyWithin(length, at, at + KEY_ROW_BYTES);
+    length += KEY_ROW_BYTES;
+  }
+  return kept.subarray(0, length);
+}
+
+/** A copy of the id of the row at this position. */
+export function idAt(rows: KeyRows, at: number): Uint8Array {
+  return new Uint8Array(rows.subarray(at, at + ID_BYTES));
 }

@@ -2,7 +2,7 @@
 // cancellable delays, and retries on a full disk.
 
 import type { Disk, FreeBytes } from '../../consensus/ports/disk.ts';
-import { NoSpaceError } from '../../consensus/ports/errors.ts';
+import { KeysUnavailableError, NoSpaceError } from '../../consensus/ports/errors.ts';
 import type { Timers } from '../../consensus/ports/timers.ts';
 import { asLogError, isNoSpace, LogError } from '../format/errors.ts';
 import { FilePool } from './file-pool.ts';
@@ -17,6 +17,7 @@ const POOLED_FILES_MAX = 512;
 
 export type KeyIndexEvent = { readonly partition: number } & (
   | { readonly kind: 'key-filter-repaired'; readonly file: string }
+  | { readonly kind: 'key-blocks-repaired'; readonly file: string; readonly blocks: number }
   | { readonly kind: 'key-index-near-limit'; readonly limit: string; readonly used: number; readonly max: number }
 );
 
@@ -89,7 +90,7 @@ export class RunDirectory {
   readonly finalRunKeys: number;
   readonly pool?: FilePool;
   readonly salt: number;
-  /** Set once the cluster format allows levels. */
+  /** Set once the cluster format allows levels and gaps. */
   hasLevels = false;
   readonly #options: RunDirectoryOptions;
   /** The cancel functions of the active pauses. */
@@ -126,6 +127,16 @@ export class RunDirectory {
       this.#pauses.add(end);
     });
     this.checkOpen();
+  }
+
+  /** Waits for a peer. Rejects with `CancelledError` as soon as the index closes. */
+  unlessClosed<T>(response: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const end = (): void => reject(new CancelledError('the key index is closed'));
+      if (this.#isClosed) end();
+      this.#pauses.add(end);
+      void response.then(resolve, reject).finally(() => this.#pauses.delete(end));
+    });
   }
 
   /** Retries `work` for as long as the disk is full. */
@@ -170,7 +181,7 @@ export class RunDirectory {
 
   damaged(name: string, why: string, position = 0): LogError {
     const parent = this.path.slice(0, this.path.lastIndexOf('/'));
-    const next = `Remove the directory ${parent} and start the node: the key index is rebuilt from a snapshot and the log. With an archive, that snapshot comes from another node. Keep a copy outside the data directory until the node serves.`;
+    const next = `Remove the directory ${parent} and start the node: the key index is rebuilt from a snapshot and the log. With an archive, the keys come from another node. Keep a copy outside the data directory until the node serves.`;
     return new LogError('CORRUPT', {
       what: `the key index is damaged: ${why}`,
       next,
@@ -186,6 +197,6 @@ export class RunDirectory {
   }
 
   #wrapError(error: unknown): Error {
-    return asLogError('cannot use the key index', this.path, error);
+    return error instanceof KeysUnavailableError ? error : asLogError('cannot use the key index', this.path, error);
   }
 }

@@ -35,6 +35,13 @@ export interface RunSummary {
   readonly fingerprints?: Uint16Array | undefined;
 }
 
+/** At least one of these blocks is corrupt. */
+export interface CorruptBlocks {
+  readonly from: number;
+  readonly count: number;
+  readonly error: Error;
+}
+
 export function pathOf({ directory, partition, number }: RunLocation): string {
   return `${directory.path}/${runName(partition, number)}`;
 }
@@ -57,6 +64,8 @@ export class RunFile {
   readonly blocks: number;
   readonly summaryAt: number;
   readonly summaryBytes: number;
+  /** Set once a manifest lists the run. It returns the error that a read of corrupt blocks throws. */
+  onCorrupt: ((blocks: CorruptBlocks) => Error) | undefined;
 
   constructor(location: RunLocation, handle: RunHandle, keys: number, filterKeys = keys) {
     this.location = location;
@@ -69,7 +78,24 @@ export class RunFile {
 
   /** The rows of `count` blocks starting at block `from`, without padding. May reuse `buffer`. Throws `CORRUPT`. */
   async readBlocks(from: number, count: number, buffer?: Uint8Array): Promise<KeyRows> {
-    const bytes = await this.#read(from * BLOCK_BYTES, count * BLOCK_BYTES, buffer);
+    try {
+      return this.#verified(await this.#read(from * BLOCK_BYTES, count * BLOCK_BYTES, buffer), from, count);
+    } catch (error) {
+      throw hasCode(error, 'CORRUPT') ? (this.onCorrupt?.({ from, count, error: error as Error }) ?? error) : error;
+    }
+  }
+
+  /** The rows of a block, or `undefined` if it is corrupt. */
+  async maybeReadBlock(number: number): Promise<KeyRows | undefined> {
+    try {
+      return this.#verified(await this.#read(number * BLOCK_BYTES, BLOCK_BYTES, undefined), number, 1);
+    } catch (error) {
+      if (!hasCode(error, 'CORRUPT')) throw error;
+      return undefined;
+    }
+  }
+
+  #verified(bytes: Uint8Array, from: number, count: number): KeyRows {
     for (let next = 0; next < count; next++) {
       const at = next * BLOCK_BYTES;
       const block = bytes.subarray(at, at + BLOCK_BYTES);

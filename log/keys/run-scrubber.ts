@@ -57,8 +57,8 @@ export class RunScrubber {
         .filter(({ info }) => info.number <= lastRun)
         .sort((left, right) => left.info.number - right.info.number)) {
         const order = partition - firstPartition || run.info.number - firstRun;
-        if (order >= 0 && !run.isObsolete)
-          await withRuns([run], () => this.#verify(run, { firstBlock: order === 0 ? firstBlock : 0, lastRun }));
+        const verify = () => this.#verify(run, { firstBlock: order === 0 ? firstBlock : 0, lastRun });
+        if (order >= 0 && !run.isObsolete) await withRuns([run], () => runs.retryAfterRepair(run, verify));
       }
     }
     if (this.#isStored) await removeIfExists(disk, `${path}/${SCRUB_FILE}`);

@@ -1,10 +1,14 @@
 // The runs of one manifest, arranged for reads. A lookup considers every run outside the levels, and one run of each
 // level, because the ranges of ids within a level are disjoint.
+
 import type { RangeRead } from '../../consensus/ports/key-index.ts';
+import { type KeyRange, spansOverlap } from '../../consensus/ports/key-transfer.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { compareIds, type KeyRows } from '../../consensus/vocabulary/key-rows.ts';
 import { concatRows, mergeAsTree } from './row-streams.ts';
 import type { Placement, RunInfo } from './run-manifest.ts';
+
+const PAGE_RUNS_MAX = 16;
 
 interface Listed {
   readonly info: RunInfo;
@@ -46,6 +50,18 @@ export class RunSet<Run extends Listed> {
       else read.to = placementOf(runs[1] as Run).first;
     }
     return { read, runs: this.unleveled.concat(...this.levels.map((level) => within(level, read))) };
+  }
+
+  /** Shortens a range to a few runs of each level, so that a page does not retain and sort all of them. */
+  lastIdOfPage({ first, last }: KeyRange): Uint8Array {
+    const ends = this.levels.flatMap((level) => level[firstReaching(level, first, 0) + PAGE_RUNS_MAX - 1] ?? []);
+    return ends.map((run) => placementOf(run).last).reduce((least, id) => (compareIds(id, 0, least, 0) < 0 ? id : least), last);
+  }
+
+  /** The runs that can have rows of the range. */
+  within(range: KeyRange): RunSet<Run> {
+    const runs = this.unleveled.concat(...this.levels.map((level) => overlapping(level, range)));
+    return new RunSet(runs.filter(({ info }) => spansOverlap(info.span, range)));
   }
 
   /** All rows in order. It reads one run of each level at a time. */

@@ -3,10 +3,17 @@
 
 import type { DiskFile } from '../../consensus/ports/disk.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
-import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
-import { isAscending, isOrderedRow, KEY_ROW_BYTES, type KeyRows, keyCountOf, lastRowOf } from '../../consensus/vocabulary/key-rows.ts';
-import { checksum } from '../format/bytes.ts';
-import { type Chunks, cutRows } from './row-streams.ts';
+import {
+  isAscending,
+  isOrderedRow,
+  KEY_OFFSET_AT,
+  KEY_ROW_BYTES,
+  type KeyRows,
+  keyCountOf,
+  lastRowOf,
+} from '../../consensus/vocabulary/key-rows.ts';
+import { checksum, viewOf } from '../format/bytes.ts';
+import { type Chunks, cutRows, idAt } from './row-streams.ts';
 import { Run } from './run.ts';
 import { BLOCK_BYTES, BLOCK_ROW_BYTES, pathOf, RunFile, type RunLocation, STEP_BLOCKS, STEP_BYTES, sealBlock } from './run-file.ts';
 import type { Placement } from './run-manifest.ts';
@@ -82,6 +89,7 @@ class RunWriter {
   readonly #policy: WritePolicy;
   #position = 0;
   #steps = 0;
+  #span = { after: Number.MAX_SAFE_INTEGER, through: 0 };
   /** Of the rows that are written so far, if the run is in a level. */
   placement: Placement | undefined;
 
@@ -103,6 +111,7 @@ class RunWriter {
       previous = lastRowOf(rows);
       summary?.add(rows);
       this.#extendPlacement(rows);
+      this.#extendSpan(rows);
       for (let from = 0; from < rows.length; ) {
         const inBlock = rowBytes % BLOCK_ROW_BYTES;
         const part = rows.subarray(from, from + BLOCK_ROW_BYTES - inBlock);
@@ -126,23 +135,39 @@ class RunWriter {
       await this.#append(piece);
     }
     return new Run(
-      { number: this.#location.number, keys: file.keys, summaryCrc, ...(this.placement && { placement: this.placement }) },
+      {
+        number: this.#location.number,
+        keys: file.keys,
+        summaryCrc,
+        span: this.#span,
+        ...(this.placement && { placement: this.placement }),
+      },
       file,
       summary,
     );
   }
 
+  #extendSpan(rows: KeyRows): void {
+    const view = viewOf(rows);
+    let { after, through } = this.#span;
+    for (let at = KEY_OFFSET_AT; at < rows.length; at += KEY_ROW_BYTES) {
+      const offset = view.getUint32(at, true) + view.getUint32(at + 4, true) * 2 ** 32;
+      if (offset <= after) after = offset - 1;
+      if (offset > through) through = offset;
+    }
+    this.#span = { after: Math.max(0, after), through };
+  }
+
   /** The pieces of `cutRows` have no empty chunk. The count of keys starts at 1, because a filter is never empty. */
   #extendPlacement(rows: KeyRows): void {
     if (this.#location.placement === undefined) return;
-    const idAt = (at: number): Uint8Array => new Uint8Array(rows.subarray(at, at + ID_BYTES));
     let filterKeys = this.placement?.filterKeys ?? 1;
     for (let at = 0; at < rows.length; at += KEY_ROW_BYTES) if (!isOrderedRow(rows, at)) filterKeys++;
     this.placement = {
       ...this.#location.placement,
       filterKeys,
-      first: this.placement?.first ?? idAt(0),
-      last: idAt(rows.length - KEY_ROW_BYTES),
+      first: this.placement?.first ?? idAt(rows, 0),
+      last: idAt(rows, rows.length - KEY_ROW_BYTES),
     };
   }
 

@@ -2,13 +2,14 @@
 // the manifest no longer lists it and the last reader has finished.
 
 import type { RangeRead, RangeRows } from '../../consensus/ports/key-index.ts';
+import { HIGHEST_ID, type KeyRange, LOWEST_ID } from '../../consensus/ports/key-transfer.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
-import { compareIds, isOrderedRow, KEY_ROW_BYTES, keyRecordAt, orderedRowsIn } from '../../consensus/vocabulary/key-rows.ts';
+import { compareIds, isOrderedRow, KEY_ROW_BYTES, type KeyRows, keyRecordAt, orderedRowsIn } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { hasCode } from '../format/errors.ts';
 import { BlockSearch, sampleBytesOf } from './block-search.ts';
 import { runName, unlessFull } from './run-directory.ts';
-import { BLOCK_ROWS, pathOf, RunFile, type RunLocation, type RunSummary } from './run-file.ts';
+import { BLOCK_ROWS, pathOf, RunFile, type RunLocation, type RunSummary, STEP_BLOCKS } from './run-file.ts';
 import type { FilterProbe } from './run-filter.ts';
 import type { RunInfo } from './run-manifest.ts';
 import { maybeDeriveSummary } from './run-summary.ts';
@@ -156,6 +157,19 @@ export class Run {
     const { from, to } = read;
     const [first, end] = [Math.max(0, this.#blocksBelow(from) - 1), this.#blocksBelow(to)];
     return { from, to, parts: end > first ? [orderedRowsIn(await this.file.readBlocks(first, end - first), read)] : [] };
+  }
+
+  /** Yields the blocks that can have ids of the range. The reads start small, because the caller may stop early. */
+  async *chunksOf({ first, last }: KeyRange): AsyncGenerator<KeyRows, void, undefined> {
+    const start = compareIds(first, 0, LOWEST_ID, 0) === 0 ? 0 : await this.#blockBefore(first, false);
+    const end = compareIds(last, 0, HIGHEST_ID, 0) === 0 ? this.file.blocks : (await this.#blockBefore(last, true)) + 1;
+    for (let from = start, count = 1; from < end; from += count, count = Math.min(2 * count, STEP_BLOCKS))
+      yield await this.file.readBlocks(from, Math.min(count, end - from));
+  }
+
+  async #blockBefore(id: Uint8Array, isInclusive: boolean): Promise<number> {
+    if (this.#summary === undefined) return this.#search().blockBefore(id, { isInclusive });
+    return Math.max(0, isInclusive ? floorIndex(this.#fences, ID_BYTES, id) : this.#blocksBelow(id) - 1);
   }
 
   #search(): BlockSearch {

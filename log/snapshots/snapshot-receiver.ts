@@ -17,7 +17,7 @@ import type { SnapshotDestination } from './snapshot-writer.ts';
 /** Resumes a partial transfer of the same snapshot, or starts a new one. */
 export async function receiveSnapshot(location: SnapshotDestination, info: SnapshotInfo): Promise<SnapshotReceiver> {
   const { disk, directory } = location;
-  const path = `${directory}/${snapshotName(info.index)}${RECEIVING_SUFFIX}`;
+  const path = `${directory}/${snapshotName(info.index, info)}${RECEIVING_SUFFIX}`;
   const partial = await openIfExists(location, path);
   if (partial !== undefined) {
     const received = await validPrefixOrZero(partial, path, info);
@@ -95,7 +95,7 @@ class SnapshotFileReceiver implements SnapshotReceiver {
         await this.#file.sync();
         await this.#verify();
         await this.#file.close();
-        await disk.rename(this.#path, `${directory}/${snapshotName(this.#info.index)}`);
+        await disk.rename(this.#path, `${directory}/${snapshotName(this.#info.index, this.#info)}`);
         await disk.syncDirectory(directory);
       });
     } catch (error) {

@@ -48,8 +48,9 @@ export async function openSnapshotStore(options: SnapshotStoreOptions): Promise<
       if (name.kind === 'writing') await disk.remove(`${directory}/${snapshotName(name.index, name)}${WRITING_SUFFIX}`);
     // Renames by a previous process may not be durable yet.
     await disk.syncDirectory(directory);
-    const store = new DirectorySnapshotStore(options, {});
-    const thin = new DirectorySnapshotStore(options, { isThin: true });
+    const inFlight = new Set<string>();
+    const store = new DirectorySnapshotStore(options, {}, inFlight);
+    const thin = new DirectorySnapshotStore(options, { isThin: true }, inFlight);
     for (const { index, kind, isThin } of found) if (kind === 'whole') await (isThin ? thin : store).admit(index);
     const stores = Object.assign(store, { thin });
     await store.removeReceivedUpTo(allSnapshots(stores)[0]?.index ?? 0);
@@ -74,10 +75,11 @@ class DirectorySnapshotStore implements SnapshotStore {
   readonly #kind: SnapshotKind;
   readonly #valid = new Map<number, SnapshotInfo>();
   readonly #damaged = new Map<number, string>();
-  /** Indexes of the snapshots that are being written or received. */
-  readonly #inFlight = new Set<number>();
+  /** The paths of the snapshots that are being written or received. The stores of both kinds share it. */
+  readonly #inFlight: Set<string>;
 
-  constructor({ disk, directory, partition }: SnapshotStoreOptions, kind: SnapshotKind) {
+  constructor({ disk, directory, partition }: SnapshotStoreOptions, kind: SnapshotKind, inFlight: Set<string>) {
+    this.#inFlight = inFlight;
     this.#kind = kind;
     this.#disk = disk;
     this.#directory = directory;
@@ -103,20 +105,19 @@ class DirectorySnapshotStore implements SnapshotStore {
       await removeIfExists(this.#disk, this.#pathOf(header.index) + WRITING_SUFFIX);
       return await createSnapshot(location, header);
     } catch (error) {
-      this.#inFlight.delete(header.index);
+      this.#inFlight.delete(this.#pathOf(header.index));
       throw asLogError('cannot begin a snapshot', this.#directory, error);
     }
   }
 
   async receive(info: SnapshotInfo): Promise<SnapshotReceiver> {
-    assert(info.isThin === undefined, 'only complete snapshots are transferred');
     const location = this.#begin(info);
     try {
       // Delete partial transfers of older snapshots to free their space.
       await this.removeReceivedUpTo(info.index - 1);
       return await receiveSnapshot(location, info);
     } catch (error) {
-      this.#inFlight.delete(info.index);
+      this.#inFlight.delete(this.#pathOf(info.index));
       throw asLogError('cannot begin to receive a snapshot', this.#directory, error);
     }
   }
@@ -160,8 +161,15 @@ class DirectorySnapshotStore implements SnapshotStore {
     await this.removeBelow(valid[Math.min(count, valid.length) - 1]?.index ?? 0);
   }
 
-  async removeBelow(oldestKept: number): Promise<void> {
-    const obsolete = [...this.#valid.keys(), ...this.#damaged.keys()].filter((index) => index < oldestKept).sort(ascending);
+  removeBelow(oldestKept: number): Promise<void> {
+    return this.#remove([...this.#valid.keys(), ...this.#damaged.keys()].filter((index) => index < oldestKept).sort(ascending));
+  }
+
+  remove(index: number): Promise<void> {
+    return this.#remove([index]);
+  }
+
+  async #remove(obsolete: readonly number[]): Promise<void> {
     if (obsolete.length === 0) return;
     try {
       for (const index of obsolete) {
@@ -192,12 +200,13 @@ class DirectorySnapshotStore implements SnapshotStore {
     }
   }
 
-  /** Deletes the partial transfers of snapshots up to `throughIndex`, which are obsolete. */
+  /** Deletes the partial transfers of snapshots of either kind up to `throughIndex`, which are obsolete. */
   async removeReceivedUpTo(throughIndex: number): Promise<void> {
-    for (const { index, kind, isThin } of await snapshotNames(this.#disk, this.#directory)) {
-      if (kind !== 'receiving' || isThin || index > throughIndex || this.#inFlight.has(index)) continue;
+    for (const name of await snapshotNames(this.#disk, this.#directory)) {
+      const path = `${this.#directory}/${snapshotName(name.index, name)}`;
+      if (name.kind !== 'receiving' || name.index > throughIndex || this.#inFlight.has(path)) continue;
       // Since the listing, a concurrent transfer may have completed this file, or deleted it too.
-      await removeIfExists(this.#disk, this.#pathOf(index) + RECEIVING_SUFFIX);
+      await removeIfExists(this.#disk, path + RECEIVING_SUFFIX);
     }
   }
 
@@ -205,10 +214,10 @@ class DirectorySnapshotStore implements SnapshotStore {
     assert(isThin === this.#kind.isThin, 'a snapshot goes into the store of its kind');
     assert(partition === this.#partition, 'a snapshot belongs to the partition of its store');
     assert(!this.#valid.has(index), `there is no valid snapshot of index ${index} yet`);
-    if (this.#inFlight.has(index)) throw busy(this.#pathOf(index));
-    this.#inFlight.add(index);
+    if (this.#inFlight.has(this.#pathOf(index))) throw busy(this.#pathOf(index));
+    this.#inFlight.add(this.#pathOf(index));
     const onEnd = (info: SnapshotInfo | undefined): void => {
-      this.#inFlight.delete(index);
+      this.#inFlight.delete(this.#pathOf(index));
       if (info === undefined) return;
       this.#damaged.delete(index);
       this.#valid.set(index, info);

@@ -269,6 +269,7 @@ export namespace ledgerline {
 				stateWriteMs: number;
 				stalledPeers: string[];
 				downPeers: string[];
+				keys: ledgerline.peer.v1.KeyReport;
 				static encode(message: ledgerline.peer.v1.Fitness.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.Fitness & ledgerline.peer.v1.Fitness.$Shape;
 			}
@@ -281,9 +282,28 @@ export namespace ledgerline {
 					stateWriteMs?: number;
 					stalledPeers?: string[];
 					downPeers?: string[];
+					keys?: ledgerline.peer.v1.KeyReport.$Properties;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.peer.v1.Fitness.$Properties;
+			}
+			class KeyReport {
+				constructor(properties?: ledgerline.peer.v1.KeyReport.$Properties);
+				$unknowns?: Uint8Array[];
+				missing: boolean;
+				flushedOffset: number;
+				replicatedOffset: number;
+				static encode(message: ledgerline.peer.v1.KeyReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.KeyReport & ledgerline.peer.v1.KeyReport.$Shape;
+			}
+			namespace KeyReport {
+				interface $Properties {
+					missing?: boolean;
+					flushedOffset?: number;
+					replicatedOffset?: number;
+					$unknowns?: Uint8Array[];
+				}
+				type $Shape = ledgerline.peer.v1.KeyReport.$Properties;
 			}
 			class Clock {
 				constructor(properties?: ledgerline.peer.v1.Clock.$Properties);
@@ -507,7 +527,8 @@ export namespace ledgerline {
 				snapshots: (ledgerline.peer.v1.SnapshotsQuestion|null);
 				snapshotBytes: (ledgerline.peer.v1.SnapshotBytesQuestion|null);
 				damagedCopy: (ledgerline.peer.v1.DamagedCopyQuestion|null);
-				question?: ("logEnd"|"entries"|"committedOffset"|"snapshots"|"snapshotBytes"|"damagedCopy");
+				keys: (ledgerline.peer.v1.KeysQuestion|null);
+				question?: ("logEnd"|"entries"|"committedOffset"|"snapshots"|"snapshotBytes"|"damagedCopy"|"keys");
 				static encode(message: ledgerline.peer.v1.AskRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.AskRequest & ledgerline.peer.v1.AskRequest.$Shape;
 			}
@@ -521,7 +542,8 @@ export namespace ledgerline {
 					snapshots?: (ledgerline.peer.v1.SnapshotsQuestion.$Properties|null);
 					snapshotBytes?: (ledgerline.peer.v1.SnapshotBytesQuestion.$Properties|null);
 					damagedCopy?: (ledgerline.peer.v1.DamagedCopyQuestion.$Properties|null);
-					question?: ("logEnd"|"entries"|"committedOffset"|"snapshots"|"snapshotBytes"|"damagedCopy");
+					keys?: (ledgerline.peer.v1.KeysQuestion.$Properties|null);
+					question?: ("logEnd"|"entries"|"committedOffset"|"snapshots"|"snapshotBytes"|"damagedCopy"|"keys");
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = {
@@ -533,9 +555,10 @@ export namespace ledgerline {
 				  snapshots?: ledgerline.peer.v1.SnapshotsQuestion.$Shape|null;
 				  snapshotBytes?: ledgerline.peer.v1.SnapshotBytesQuestion.$Shape|null;
 				  damagedCopy?: ledgerline.peer.v1.DamagedCopyQuestion.$Shape|null;
+				  keys?: ledgerline.peer.v1.KeysQuestion.$Shape|null;
 				  $unknowns?: Uint8Array[];
 				} & (
-				  ({ question?: undefined; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null }|{ question?: "logEnd"; logEnd: ledgerline.peer.v1.LogEndQuestion.$Shape; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null }|{ question?: "entries"; logEnd?: null; entries: ledgerline.peer.v1.EntriesQuestion.$Shape; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null }|{ question?: "committedOffset"; logEnd?: null; entries?: null; committedOffset: ledgerline.peer.v1.CommittedOffsetQuestion.$Shape; snapshots?: null; snapshotBytes?: null; damagedCopy?: null }|{ question?: "snapshots"; logEnd?: null; entries?: null; committedOffset?: null; snapshots: ledgerline.peer.v1.SnapshotsQuestion.$Shape; snapshotBytes?: null; damagedCopy?: null }|{ question?: "snapshotBytes"; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes: ledgerline.peer.v1.SnapshotBytesQuestion.$Shape; damagedCopy?: null }|{ question?: "damagedCopy"; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy: ledgerline.peer.v1.DamagedCopyQuestion.$Shape })
+				  ({ question?: undefined; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null; keys?: null }|{ question?: "logEnd"; logEnd: ledgerline.peer.v1.LogEndQuestion.$Shape; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null; keys?: null }|{ question?: "entries"; logEnd?: null; entries: ledgerline.peer.v1.EntriesQuestion.$Shape; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null; keys?: null }|{ question?: "committedOffset"; logEnd?: null; entries?: null; committedOffset: ledgerline.peer.v1.CommittedOffsetQuestion.$Shape; snapshots?: null; snapshotBytes?: null; damagedCopy?: null; keys?: null }|{ question?: "snapshots"; logEnd?: null; entries?: null; committedOffset?: null; snapshots: ledgerline.peer.v1.SnapshotsQuestion.$Shape; snapshotBytes?: null; damagedCopy?: null; keys?: null }|{ question?: "snapshotBytes"; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes: ledgerline.peer.v1.SnapshotBytesQuestion.$Shape; damagedCopy?: null; keys?: null }|{ question?: "damagedCopy"; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy: ledgerline.peer.v1.DamagedCopyQuestion.$Shape; keys?: null }|{ question?: "keys"; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null; keys: ledgerline.peer.v1.KeysQuestion.$Shape })
 				);
 			}
 			class AskReply {
@@ -549,7 +572,8 @@ export namespace ledgerline {
 				snapshots: (ledgerline.peer.v1.SnapshotsAnswer|null);
 				snapshotBytes: (ledgerline.peer.v1.SnapshotBytesAnswer|null);
 				damagedCopy: (ledgerline.peer.v1.DamagedCopyAnswer|null);
-				reply?: ("refusal"|"failure"|"logEnd"|"entries"|"committedOffset"|"snapshots"|"snapshotBytes"|"damagedCopy");
+				keys: (ledgerline.peer.v1.KeysAnswer|null);
+				reply?: ("refusal"|"failure"|"logEnd"|"entries"|"committedOffset"|"snapshots"|"snapshotBytes"|"damagedCopy"|"keys");
 				static encode(message: ledgerline.peer.v1.AskReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.AskReply & ledgerline.peer.v1.AskReply.$Shape;
 			}
@@ -563,7 +587,8 @@ export namespace ledgerline {
 					snapshots?: (ledgerline.peer.v1.SnapshotsAnswer.$Properties|null);
 					snapshotBytes?: (ledgerline.peer.v1.SnapshotBytesAnswer.$Properties|null);
 					damagedCopy?: (ledgerline.peer.v1.DamagedCopyAnswer.$Properties|null);
-					reply?: ("refusal"|"failure"|"logEnd"|"entries"|"committedOffset"|"snapshots"|"snapshotBytes"|"damagedCopy");
+					keys?: (ledgerline.peer.v1.KeysAnswer.$Properties|null);
+					reply?: ("refusal"|"failure"|"logEnd"|"entries"|"committedOffset"|"snapshots"|"snapshotBytes"|"damagedCopy"|"keys");
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = {
@@ -575,9 +600,10 @@ export namespace ledgerline {
 				  snapshots?: ledgerline.peer.v1.SnapshotsAnswer.$Shape|null;
 				  snapshotBytes?: ledgerline.peer.v1.SnapshotBytesAnswer.$Shape|null;
 				  damagedCopy?: ledgerline.peer.v1.DamagedCopyAnswer.$Shape|null;
+				  keys?: ledgerline.peer.v1.KeysAnswer.$Shape|null;
 				  $unknowns?: Uint8Array[];
 				} & (
-				  ({ reply?: undefined; refusal?: null; failure?: null; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null }|{ reply?: "refusal"; refusal: ledgerline.peer.v1.Refusal.$Shape; failure?: null; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null }|{ reply?: "failure"; refusal?: null; failure: string; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null }|{ reply?: "logEnd"; refusal?: null; failure?: null; logEnd: ledgerline.peer.v1.LogEndAnswer.$Shape; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null }|{ reply?: "entries"; refusal?: null; failure?: null; logEnd?: null; entries: ledgerline.peer.v1.EntriesAnswer.$Shape; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null }|{ reply?: "committedOffset"; refusal?: null; failure?: null; logEnd?: null; entries?: null; committedOffset: ledgerline.peer.v1.CommittedOffsetAnswer.$Shape; snapshots?: null; snapshotBytes?: null; damagedCopy?: null }|{ reply?: "snapshots"; refusal?: null; failure?: null; logEnd?: null; entries?: null; committedOffset?: null; snapshots: ledgerline.peer.v1.SnapshotsAnswer.$Shape; snapshotBytes?: null; damagedCopy?: null }|{ reply?: "snapshotBytes"; refusal?: null; failure?: null; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes: ledgerline.peer.v1.SnapshotBytesAnswer.$Shape; damagedCopy?: null }|{ reply?: "damagedCopy"; refusal?: null; failure?: null; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy: ledgerline.peer.v1.DamagedCopyAnswer.$Shape })
+				  ({ reply?: undefined; refusal?: null; failure?: null; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null; keys?: null }|{ reply?: "refusal"; refusal: ledgerline.peer.v1.Refusal.$Shape; failure?: null; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null; keys?: null }|{ reply?: "failure"; refusal?: null; failure: string; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null; keys?: null }|{ reply?: "logEnd"; refusal?: null; failure?: null; logEnd: ledgerline.peer.v1.LogEndAnswer.$Shape; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null; keys?: null }|{ reply?: "entries"; refusal?: null; failure?: null; logEnd?: null; entries: ledgerline.peer.v1.EntriesAnswer.$Shape; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null; keys?: null }|{ reply?: "committedOffset"; refusal?: null; failure?: null; logEnd?: null; entries?: null; committedOffset: ledgerline.peer.v1.CommittedOffsetAnswer.$Shape; snapshots?: null; snapshotBytes?: null; damagedCopy?: null; keys?: null }|{ reply?: "snapshots"; refusal?: null; failure?: null; logEnd?: null; entries?: null; committedOffset?: null; snapshots: ledgerline.peer.v1.SnapshotsAnswer.$Shape; snapshotBytes?: null; damagedCopy?: null; keys?: null }|{ reply?: "snapshotBytes"; refusal?: null; failure?: null; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes: ledgerline.peer.v1.SnapshotBytesAnswer.$Shape; damagedCopy?: null; keys?: null }|{ reply?: "damagedCopy"; refusal?: null; failure?: null; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy: ledgerline.peer.v1.DamagedCopyAnswer.$Shape; keys?: null }|{ reply?: "keys"; refusal?: null; failure?: null; logEnd?: null; entries?: null; committedOffset?: null; snapshots?: null; snapshotBytes?: null; damagedCopy?: null; keys: ledgerline.peer.v1.KeysAnswer.$Shape })
 				);
 			}
 			class LogEndQuestion {
@@ -842,6 +868,7 @@ export namespace ledgerline {
 				index: number;
 				position: number;
 				length: number;
+				thin: boolean;
 				static encode(message: ledgerline.peer.v1.SnapshotBytesQuestion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.SnapshotBytesQuestion & ledgerline.peer.v1.SnapshotBytesQuestion.$Shape;
 			}
@@ -850,6 +877,7 @@ export namespace ledgerline {
 					index?: number;
 					position?: number;
 					length?: number;
+					thin?: boolean;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.peer.v1.SnapshotBytesQuestion.$Properties;
@@ -867,6 +895,50 @@ export namespace ledgerline {
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.peer.v1.SnapshotBytesAnswer.$Properties;
+			}
+			class KeysQuestion {
+				constructor(properties?: ledgerline.peer.v1.KeysQuestion.$Properties);
+				$unknowns?: Uint8Array[];
+				after: number;
+				through: number;
+				first: Uint8Array;
+				last: Uint8Array;
+				static encode(message: ledgerline.peer.v1.KeysQuestion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.KeysQuestion & ledgerline.peer.v1.KeysQuestion.$Shape;
+			}
+			namespace KeysQuestion {
+				interface $Properties {
+					after?: number;
+					through?: number;
+					first?: Uint8Array;
+					last?: Uint8Array;
+					$unknowns?: Uint8Array[];
+				}
+				type $Shape = ledgerline.peer.v1.KeysQuestion.$Properties;
+			}
+			class KeysAnswer {
+				constructor(properties?: ledgerline.peer.v1.KeysAnswer.$Properties);
+				$unknowns?: Uint8Array[];
+				rows: Uint8Array;
+				count: number;
+				next: Uint8Array;
+				end: boolean;
+				checksum: number;
+				spanRows: number;
+				static encode(message: ledgerline.peer.v1.KeysAnswer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.KeysAnswer & ledgerline.peer.v1.KeysAnswer.$Shape;
+			}
+			namespace KeysAnswer {
+				interface $Properties {
+					rows?: Uint8Array;
+					count?: number;
+					next?: Uint8Array;
+					end?: boolean;
+					checksum?: number;
+					spanRows?: number;
+					$unknowns?: Uint8Array[];
+				}
+				type $Shape = ledgerline.peer.v1.KeysAnswer.$Properties;
 			}
 		}
 	}

@@ -1138,6 +1138,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				Fitness.prototype.stateWriteMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 				Fitness.prototype.stalledPeers = $util.emptyArray;
 				Fitness.prototype.downPeers = $util.emptyArray;
+				Fitness.prototype.keys = null;
 				Fitness.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -1161,6 +1162,8 @@ export const ledgerline = $root.ledgerline = (() => {
 					if (message.downPeers != null && message.downPeers.length)
 						for (let i = 0; i < message.downPeers.length; ++i)
 							writer.uint32(58).string(message.downPeers[i]);
+					if (message.keys != null && $Object.hasOwnProperty.call(message, "keys"))
+						$root.ledgerline.peer.v1.KeyReport.encode(message.keys, writer.uint32(66).fork(), _depth + 1).ldelim();
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -1254,6 +1257,12 @@ export const ledgerline = $root.ledgerline = (() => {
 								message.downPeers.push(reader.stringVerify());
 								continue;
 							}
+						case 8: {
+								if (wireType !== 2)
+									break;
+								message.keys = $root.ledgerline.peer.v1.KeyReport.decode(reader, reader.size(), $undefined, _depth + 1, message.keys);
+								continue;
+							}
 						}
 						reader.skipType(wireType, _depth, tag);
 						if (!reader.discardUnknown) {
@@ -1271,6 +1280,106 @@ export const ledgerline = $root.ledgerline = (() => {
 					return message;
 				};
 				return Fitness;
+			})();
+			v1.KeyReport = (function() {
+				const KeyReport = function (properties) {
+					if (properties)
+						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+							if (properties[keys[i]] != null && keys[i] !== "__proto__")
+								this[keys[i]] = properties[keys[i]];
+				};
+				KeyReport.prototype.missing = false;
+				KeyReport.prototype.flushedOffset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				KeyReport.prototype.replicatedOffset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				KeyReport.encode = function (message, writer, _depth) {
+					if (!writer)
+						writer = $Writer.create();
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $util.recursionLimit)
+						throw $Error("max depth exceeded");
+					if (message.missing != null && $Object.hasOwnProperty.call(message, "missing") && message.missing !== false)
+						writer.uint32(8).bool(message.missing);
+					if (message.flushedOffset != null && $Object.hasOwnProperty.call(message, "flushedOffset") && (typeof message.flushedOffset === "object" ? message.flushedOffset.low || message.flushedOffset.high : message.flushedOffset !== 0))
+						writer.uint32(16).uint64(message.flushedOffset);
+					if (message.replicatedOffset != null && $Object.hasOwnProperty.call(message, "replicatedOffset") && (typeof message.replicatedOffset === "object" ? message.replicatedOffset.low || message.replicatedOffset.high : message.replicatedOffset !== 0))
+						writer.uint32(24).uint64(message.replicatedOffset);
+					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+						for (let i = 0; i < message.$unknowns.length; ++i)
+							writer.raw(message.$unknowns[i]);
+					return writer;
+				};
+				KeyReport.decode = function (reader, length, _end, _depth, _target) {
+					if (!(reader instanceof $Reader))
+						reader = $Reader.create(reader);
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $Reader.recursionLimit)
+						throw $Error("max depth exceeded");
+					let end, message, value;
+					if (length === $undefined)
+						end = reader.len;
+					else {
+						end = reader.pos + length;
+						if (end > reader.len)
+							throw $RangeError("index out of range");
+						length = reader.len;
+						reader.len = end;
+					}
+					message = _target || new $root.ledgerline.peer.v1.KeyReport();
+					while (reader.pos < end) {
+						let start = reader.pos;
+						let tag = reader.tag();
+						if (tag === _end) {
+							_end = $undefined;
+							break;
+						}
+						let wireType = tag & 7;
+						switch (tag >>>= 3) {
+						case 1: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.bool())
+									message.missing = value;
+								else
+									delete message.missing;
+								continue;
+							}
+						case 2: {
+								if (wireType !== 0)
+									break;
+								if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+									message.flushedOffset = value;
+								else
+									delete message.flushedOffset;
+								continue;
+							}
+						case 3: {
+								if (wireType !== 0)
+									break;
+								if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+									message.replicatedOffset = value;
+								else
+									delete message.replicatedOffset;
+								continue;
+							}
+						}
+						reader.skipType(wireType, _depth, tag);
+						if (!reader.discardUnknown) {
+							$util.makeProp(message, "$unknowns", false);
+							(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+						}
+					}
+					if (length !== $undefined) {
+						if (reader.pos !== end)
+							throw $RangeError("index out of range");
+						reader.len = length;
+					}
+					if (_end !== $undefined)
+						throw $Error("missing end group");
+					return message;
+				};
+				return KeyReport;
 			})();
 			v1.Clock = (function() {
 				const Clock = function (properties) {
@@ -2422,10 +2531,11 @@ export const ledgerline = $root.ledgerline = (() => {
 				AskRequest.prototype.snapshots = null;
 				AskRequest.prototype.snapshotBytes = null;
 				AskRequest.prototype.damagedCopy = null;
+				AskRequest.prototype.keys = null;
 				// OneOf field names bound to virtual getters and setters
 				let $oneOfFields;
 				$Object.defineProperty(AskRequest.prototype, "question", {
-					get: $util.oneOfGetter($oneOfFields = ["logEnd", "entries", "committedOffset", "snapshots", "snapshotBytes", "damagedCopy"]),
+					get: $util.oneOfGetter($oneOfFields = ["logEnd", "entries", "committedOffset", "snapshots", "snapshotBytes", "damagedCopy", "keys"]),
 					set: $util.oneOfSetter($oneOfFields)
 				});
 				AskRequest.encode = function (message, writer, _depth) {
@@ -2451,6 +2561,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						$root.ledgerline.peer.v1.SnapshotBytesQuestion.encode(message.snapshotBytes, writer.uint32(58).fork(), _depth + 1).ldelim();
 					if (message.damagedCopy != null && $Object.hasOwnProperty.call(message, "damagedCopy"))
 						$root.ledgerline.peer.v1.DamagedCopyQuestion.encode(message.damagedCopy, writer.uint32(66).fork(), _depth + 1).ldelim();
+					if (message.keys != null && $Object.hasOwnProperty.call(message, "keys"))
+						$root.ledgerline.peer.v1.KeysQuestion.encode(message.keys, writer.uint32(74).fork(), _depth + 1).ldelim();
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -2540,6 +2652,13 @@ export const ledgerline = $root.ledgerline = (() => {
 								message.question = "damagedCopy";
 								continue;
 							}
+						case 9: {
+								if (wireType !== 2)
+									break;
+								message.keys = $root.ledgerline.peer.v1.KeysQuestion.decode(reader, reader.size(), $undefined, _depth + 1, message.keys);
+								message.question = "keys";
+								continue;
+							}
 						}
 						reader.skipType(wireType, _depth, tag);
 						if (!reader.discardUnknown) {
@@ -2573,10 +2692,11 @@ export const ledgerline = $root.ledgerline = (() => {
 				AskReply.prototype.snapshots = null;
 				AskReply.prototype.snapshotBytes = null;
 				AskReply.prototype.damagedCopy = null;
+				AskReply.prototype.keys = null;
 				// OneOf field names bound to virtual getters and setters
 				let $oneOfFields;
 				$Object.defineProperty(AskReply.prototype, "reply", {
-					get: $util.oneOfGetter($oneOfFields = ["refusal", "failure", "logEnd", "entries", "committedOffset", "snapshots", "snapshotBytes", "damagedCopy"]),
+					get: $util.oneOfGetter($oneOfFields = ["refusal", "failure", "logEnd", "entries", "committedOffset", "snapshots", "snapshotBytes", "damagedCopy", "keys"]),
 					set: $util.oneOfSetter($oneOfFields)
 				});
 				AskReply.encode = function (message, writer, _depth) {
@@ -2602,6 +2722,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						$root.ledgerline.peer.v1.SnapshotBytesAnswer.encode(message.snapshotBytes, writer.uint32(58).fork(), _depth + 1).ldelim();
 					if (message.damagedCopy != null && $Object.hasOwnProperty.call(message, "damagedCopy"))
 						$root.ledgerline.peer.v1.DamagedCopyAnswer.encode(message.damagedCopy, writer.uint32(66).fork(), _depth + 1).ldelim();
+					if (message.keys != null && $Object.hasOwnProperty.call(message, "keys"))
+						$root.ledgerline.peer.v1.KeysAnswer.encode(message.keys, writer.uint32(74).fork(), _depth + 1).ldelim();
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -2688,6 +2810,13 @@ export const ledgerline = $root.ledgerline = (() => {
 									break;
 								message.damagedCopy = $root.ledgerline.peer.v1.DamagedCopyAnswer.decode(reader, reader.size(), $undefined, _depth + 1, message.damagedCopy);
 								message.reply = "damagedCopy";
+								continue;
+							}
+						case 9: {
+								if (wireType !== 2)
+									break;
+								message.keys = $root.ledgerline.peer.v1.KeysAnswer.decode(reader, reader.size(), $undefined, _depth + 1, message.keys);
+								message.reply = "keys";
 								continue;
 							}
 						}
@@ -4128,6 +4257,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				SnapshotBytesQuestion.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 				SnapshotBytesQuestion.prototype.position = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 				SnapshotBytesQuestion.prototype.length = 0;
+				SnapshotBytesQuestion.prototype.thin = false;
 				SnapshotBytesQuestion.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -4141,6 +4271,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						writer.uint32(16).uint64(message.position);
 					if (message.length != null && $Object.hasOwnProperty.call(message, "length") && message.length !== 0)
 						writer.uint32(24).uint32(message.length);
+					if (message.thin != null && $Object.hasOwnProperty.call(message, "thin") && message.thin !== false)
+						writer.uint32(32).bool(message.thin);
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -4198,6 +4330,15 @@ export const ledgerline = $root.ledgerline = (() => {
 									message.length = value;
 								else
 									delete message.length;
+								continue;
+							}
+						case 4: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.bool())
+									message.thin = value;
+								else
+									delete message.thin;
 								continue;
 							}
 						}
@@ -4293,6 +4434,254 @@ export const ledgerline = $root.ledgerline = (() => {
 					return message;
 				};
 				return SnapshotBytesAnswer;
+			})();
+			v1.KeysQuestion = (function() {
+				const KeysQuestion = function (properties) {
+					if (properties)
+						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+							if (properties[keys[i]] != null && keys[i] !== "__proto__")
+								this[keys[i]] = properties[keys[i]];
+				};
+				KeysQuestion.prototype.after = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				KeysQuestion.prototype.through = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				KeysQuestion.prototype.first = $util.newBuffer([]);
+				KeysQuestion.prototype.last = $util.newBuffer([]);
+				KeysQuestion.encode = function (message, writer, _depth) {
+					if (!writer)
+						writer = $Writer.create();
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $util.recursionLimit)
+						throw $Error("max depth exceeded");
+					if (message.after != null && $Object.hasOwnProperty.call(message, "after") && (typeof message.after === "object" ? message.after.low || message.after.high : message.after !== 0))
+						writer.uint32(8).uint64(message.after);
+					if (message.through != null && $Object.hasOwnProperty.call(message, "through") && (typeof message.through === "object" ? message.through.low || message.through.high : message.through !== 0))
+						writer.uint32(16).uint64(message.through);
+					if (message.first != null && $Object.hasOwnProperty.call(message, "first") && message.first.length)
+						writer.uint32(26).bytes(message.first);
+					if (message.last != null && $Object.hasOwnProperty.call(message, "last") && message.last.length)
+						writer.uint32(34).bytes(message.last);
+					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+						for (let i = 0; i < message.$unknowns.length; ++i)
+							writer.raw(message.$unknowns[i]);
+					return writer;
+				};
+				KeysQuestion.decode = function (reader, length, _end, _depth, _target) {
+					if (!(reader instanceof $Reader))
+						reader = $Reader.create(reader);
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $Reader.recursionLimit)
+						throw $Error("max depth exceeded");
+					let end, message, value;
+					if (length === $undefined)
+						end = reader.len;
+					else {
+						end = reader.pos + length;
+						if (end > reader.len)
+							throw $RangeError("index out of range");
+						length = reader.len;
+						reader.len = end;
+					}
+					message = _target || new $root.ledgerline.peer.v1.KeysQuestion();
+					while (reader.pos < end) {
+						let start = reader.pos;
+						let tag = reader.tag();
+						if (tag === _end) {
+							_end = $undefined;
+							break;
+						}
+						let wireType = tag & 7;
+						switch (tag >>>= 3) {
+						case 1: {
+								if (wireType !== 0)
+									break;
+								if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+									message.after = value;
+								else
+									delete message.after;
+								continue;
+							}
+						case 2: {
+								if (wireType !== 0)
+									break;
+								if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+									message.through = value;
+								else
+									delete message.through;
+								continue;
+							}
+						case 3: {
+								if (wireType !== 2)
+									break;
+								if ((value = reader.bytes()).length)
+									message.first = value;
+								else
+									delete message.first;
+								continue;
+							}
+						case 4: {
+								if (wireType !== 2)
+									break;
+								if ((value = reader.bytes()).length)
+									message.last = value;
+								else
+									delete message.last;
+								continue;
+							}
+						}
+						reader.skipType(wireType, _depth, tag);
+						if (!reader.discardUnknown) {
+							$util.makeProp(message, "$unknowns", false);
+							(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+						}
+					}
+					if (length !== $undefined) {
+						if (reader.pos !== end)
+							throw $RangeError("index out of range");
+						reader.len = length;
+					}
+					if (_end !== $undefined)
+						throw $Error("missing end group");
+					return message;
+				};
+				return KeysQuestion;
+			})();
+			v1.KeysAnswer = (function() {
+				const KeysAnswer = function (properties) {
+					if (properties)
+						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+							if (properties[keys[i]] != null && keys[i] !== "__proto__")
+								this[keys[i]] = properties[keys[i]];
+				};
+				KeysAnswer.prototype.rows = $util.newBuffer([]);
+				KeysAnswer.prototype.count = 0;
+				KeysAnswer.prototype.next = $util.newBuffer([]);
+				KeysAnswer.prototype.end = false;
+				KeysAnswer.prototype.checksum = 0;
+				KeysAnswer.prototype.spanRows = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				KeysAnswer.encode = function (message, writer, _depth) {
+					if (!writer)
+						writer = $Writer.create();
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $util.recursionLimit)
+						throw $Error("max depth exceeded");
+					if (message.rows != null && $Object.hasOwnProperty.call(message, "rows") && message.rows.length)
+						writer.uint32(10).bytes(message.rows);
+					if (message.count != null && $Object.hasOwnProperty.call(message, "count") && message.count !== 0)
+						writer.uint32(16).uint32(message.count);
+					if (message.next != null && $Object.hasOwnProperty.call(message, "next") && message.next.length)
+						writer.uint32(26).bytes(message.next);
+					if (message.end != null && $Object.hasOwnProperty.call(message, "end") && message.end !== false)
+						writer.uint32(32).bool(message.end);
+					if (message.checksum != null && $Object.hasOwnProperty.call(message, "checksum") && message.checksum !== 0)
+						writer.uint32(45).fixed32(message.checksum);
+					if (message.spanRows != null && $Object.hasOwnProperty.call(message, "spanRows") && (typeof message.spanRows === "object" ? message.spanRows.low || message.spanRows.high : message.spanRows !== 0))
+						writer.uint32(48).uint64(message.spanRows);
+					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+						for (let i = 0; i < message.$unknowns.length; ++i)
+							writer.raw(message.$unknowns[i]);
+					return writer;
+				};
+				KeysAnswer.decode = function (reader, length, _end, _depth, _target) {
+					if (!(reader instanceof $Reader))
+						reader = $Reader.create(reader);
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $Reader.recursionLimit)
+						throw $Error("max depth exceeded");
+					let end, message, value;
+					if (length === $undefined)
+						end = reader.len;
+					else {
+						end = reader.pos + length;
+						if (end > reader.len)
+							throw $RangeError("index out of range");
+						length = reader.len;
+						reader.len = end;
+					}
+					message = _target || new $root.ledgerline.peer.v1.KeysAnswer();
+					while (reader.pos < end) {
+						let start = reader.pos;
+						let tag = reader.tag();
+						if (tag === _end) {
+							_end = $undefined;
+							break;
+						}
+						let wireType = tag & 7;
+						switch (tag >>>= 3) {
+						case 1: {
+								if (wireType !== 2)
+									break;
+								if ((value = reader.bytes()).length)
+									message.rows = value;
+								else
+									delete message.rows;
+								continue;
+							}
+						case 2: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.uint32())
+									message.count = value;
+								else
+									delete message.count;
+								continue;
+							}
+						case 3: {
+								if (wireType !== 2)
+									break;
+								if ((value = reader.bytes()).length)
+									message.next = value;
+								else
+									delete message.next;
+								continue;
+							}
+						case 4: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.bool())
+									message.end = value;
+								else
+									delete message.end;
+								continue;
+							}
+						case 5: {
+								if (wireType !== 5)
+									break;
+								if (value = reader.fixed32())
+									message.checksum = value;
+								else
+									delete message.checksum;
+								continue;
+							}
+						case 6: {
+								if (wireType !== 0)
+									break;
+								if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+									message.spanRows = value;
+								else
+									delete message.spanRows;
+								continue;
+							}
+						}
+						reader.skipType(wireType, _depth, tag);
+						if (!reader.discardUnknown) {
+							$util.makeProp(message, "$unknowns", false);
+							(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+						}
+					}
+					if (length !== $undefined) {
+						if (reader.pos !== end)
+							throw $RangeError("index out of range");
+						reader.len = length;
+					}
+					if (_end !== $undefined)
+						throw $Error("missing end group");
+					return message;
+				};
+				return KeysAnswer;
 			})();
 			return v1;
 		})();

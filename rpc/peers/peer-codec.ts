@@ -6,7 +6,7 @@ import { ledgerline } from '#gen/peer.js';
 import { asBuffer, checkUint, ENTRY_TYPES, varintBytes, writeVarint } from '#protocol';
 import { MembershipError, readMembership } from '../../consensus/ports/membership.ts';
 import { isBatch } from '../../consensus/vocabulary/batch.ts';
-import { type FitnessReport, UNFIT_REASONS, type UnfitReason } from '../../consensus/vocabulary/fitness.ts';
+import { type FitnessReport, type KeyReport, UNFIT_REASONS, type UnfitReason } from '../../consensus/vocabulary/fitness.ts';
 import {
   ENTRY_OVERHEAD_BYTES,
   ENTRY_PAYLOAD_BYTES_MAX,
@@ -34,6 +34,7 @@ const TAG_MESSAGE_FITNESS = (18 << 3) | 2;
 const TAG_FITNESS_REASON = (1 << 3) | 2;
 const TAG_FITNESS_STALLED_PEER = (6 << 3) | 2;
 const TAG_FITNESS_DOWN_PEER = (7 << 3) | 2;
+const TAG_FITNESS_KEYS = (8 << 3) | 2;
 const TAG_APPEND_DIGEST = (4 << 3) | 2;
 const TAG_APPEND_ENTRY = (5 << 3) | 2;
 const TAG_ENTRY_PAYLOAD = (6 << 3) | 2;
@@ -167,6 +168,15 @@ function pushFitness(parts: Parts, report: FitnessReport): void {
   pushUint(parts, 5, report.stateWriteMs, 'stateWriteMs');
   for (const node of report.stalledPeers) pushAscii(parts, TAG_FITNESS_STALLED_PEER, node);
   for (const node of report.downPeers) pushAscii(parts, TAG_FITNESS_DOWN_PEER, node);
+  if (report.keys !== undefined) pushKeyReport(parts, report.keys);
+  endNested(parts, lengthAt);
+}
+
+function pushKeyReport(parts: Parts, report: KeyReport): void {
+  const lengthAt = beginNested(parts, TAG_FITNESS_KEYS);
+  pushUint(parts, 1, Number(report.isMissing), 'isMissing');
+  pushUint(parts, 2, report.flushedOffset, 'flushedOffset');
+  pushUint(parts, 3, report.replicatedOffset, 'replicatedOffset');
   endNested(parts, lengthAt);
 }
 
@@ -294,6 +304,15 @@ function readFitness(report: ledgerline.peer.v1.Fitness.$Properties): FitnessRep
     stateWriteMs: readInteger(report.stateWriteMs, 0, 'state_write_ms'),
     stalledPeers: (report.stalledPeers ?? []).map((node) => readNodeId(node, 'a stalled peer')),
     downPeers: (report.downPeers ?? []).map((node) => readNodeId(node, 'a down peer')),
+    ...(report.keys && { keys: readKeyReport(report.keys) }),
+  };
+}
+
+function readKeyReport({ missing, flushedOffset, replicatedOffset }: ledgerline.peer.v1.KeyReport.$Properties): KeyReport {
+  return {
+    isMissing: missing === true,
+    flushedOffset: readInteger(flushedOffset, 0, 'flushed_offset'),
+    replicatedOffset: readInteger(replicatedOffset, 0, 'replicated_offset'),
   };
 }
 

@@ -5,7 +5,8 @@
 import type { ledgerline } from '#gen/peer.js';
 import { description, type Field, scalars } from '#protocol';
 import type { ArchiveReport, ChunkEnd } from '../../consensus/ports/archive.ts';
-import type { PeerLogEnd } from '../../consensus/ports/peer-requests.ts';
+import type { KeyPage, KeyRange } from '../../consensus/ports/key-transfer.ts';
+import type { PeerLogEnd, SnapshotBytesRequest } from '../../consensus/ports/peer-requests.ts';
 import {
   DAMAGED_COPY_BYTES_MAX,
   MEMBERSHIP_NODES_MAX,
@@ -17,6 +18,7 @@ import {
 } from '../../consensus/vocabulary/limits.ts';
 import type { DamagedCopy, EntryBody, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import type { PeerRefusal } from '../events.ts';
+import { keyPage, keyRange } from './key-page-codec.ts';
 import { readEntries, readNodeId, wireEntryOf } from './peer-codec.ts';
 import { digest, integer, peerCodec, validated } from './peer-fields.ts';
 import { detailField, helloField, type PeerHello, refusalField } from './peer-service.ts';
@@ -31,7 +33,8 @@ export type PeerRequest = { readonly partition: number } & (
   | { readonly kind: 'snapshots'; readonly isThin?: boolean }
   | { readonly kind: 'entries'; readonly from: number; readonly to: number; readonly bytesMax: number }
   | { readonly kind: 'damaged-copy'; readonly index: number }
-  | { readonly kind: 'snapshot-bytes'; readonly index: number; readonly position: number; readonly length: number }
+  | ({ readonly kind: 'snapshot-bytes' } & SnapshotBytesRequest)
+  | ({ readonly kind: 'keys' } & KeyRange)
 );
 
 export type PeerResponse =
@@ -40,7 +43,8 @@ export type PeerResponse =
   | { readonly kind: 'committed-offset'; readonly offset: number | undefined }
   | { readonly kind: 'snapshots'; readonly snapshots: readonly SnapshotInfo[] }
   | { readonly kind: 'damaged-copy'; readonly copy: DamagedCopy | undefined }
-  | { readonly kind: 'snapshot-bytes'; readonly bytes: Uint8Array };
+  | { readonly kind: 'snapshot-bytes'; readonly bytes: Uint8Array }
+  | { readonly kind: 'keys'; readonly page: KeyPage };
 
 /** A response or an error. `refused`: the peer does not accept this node. `failed`: it could not serve the request. */
 export type AskReply =
@@ -55,19 +59,21 @@ function sizeUpTo(max: number): Field<number> {
   return convert(integer(1, { max }), { decode: (size) => size, encode: (size) => Math.min(size, max) });
 }
 
+const isThin = named('thin', omitted(nonDefault(bool)));
 const entryRange = checked(message({ from: integer(1), to: integer(0), bytesMax: sizeUpTo(PEER_FRAME_BYTES_MAX) }), ({ from, to }) =>
   to < from ? `to is ${to}, less than from` : undefined,
 );
-const byteRange = checked(message({ index: integer(1), position: integer(0), length: sizeUpTo(SNAPSHOT_FETCH_BYTES) }), (range) =>
+const byteRange = checked(message({ index: integer(1), position: integer(0), length: sizeUpTo(SNAPSHOT_FETCH_BYTES), isThin }), (range) =>
   Number.isSafeInteger(range.position + range.length) ? undefined : 'a chunk that ends past byte 2^53 - 1',
 );
 const questions = {
   'log-end': named('logEnd', message({})),
   'committed-offset': named('committedOffset', message({})),
-  snapshots: message({ isThin: named('thin', omitted(nonDefault(bool))) }),
+  snapshots: message({ isThin }),
   entries: entryRange,
   'damaged-copy': named('damagedCopy', message({ index: integer(1) })),
   'snapshot-bytes': named('snapshotBytes', byteRange),
+  keys: keyRange,
 };
 const askCodec = peerCodec(
   'AskRequest',
@@ -174,6 +180,7 @@ const replies = optionalOneof({
   snapshots: message({ snapshots }),
   'damaged-copy': named('damagedCopy', message({ copy: damagedCopy })),
   'snapshot-bytes': named('snapshotBytes', message({ bytes })),
+  keys: group({ page: named('keys', keyPage) }),
 });
 const replyCodec = peerCodec('AskReply', replies);
 

@@ -2,7 +2,8 @@
 // connections, so that a query never waits behind megabytes of data. The server side is in peer-server.ts.
 
 import { type ChannelCredentials, status as Status } from '@grpc/grpc-js';
-import type { PeerLogEnd, PeerRequests } from '../../consensus/ports/peer-requests.ts';
+import type { KeyPage, KeyRange } from '../../consensus/ports/key-transfer.ts';
+import type { PeerLogEnd, PeerRequests, SnapshotBytesRequest } from '../../consensus/ports/peer-requests.ts';
 import { PEER_REQUEST_TIMEOUT_MS } from '../../consensus/vocabulary/limits.ts';
 import type { DamagedCopy, EntryBody, NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { GrpcFailure } from './grpc-connection.ts';
@@ -44,7 +45,7 @@ export interface PeerRequestsOptions extends DialingNode {
 }
 
 /** The requests whose replies can be large. */
-const TRANSFERS: ReadonlySet<PeerRequest['kind']> = new Set(['entries', 'damaged-copy', 'snapshot-bytes']);
+const TRANSFERS: ReadonlySet<PeerRequest['kind']> = new Set(['entries', 'damaged-copy', 'snapshot-bytes', 'keys']);
 
 type PeerChannels = { readonly peer: Peer } & Readonly<Record<RequestKind, RequestChannel>>;
 
@@ -88,10 +89,11 @@ export class GrpcPeerRequests implements PeerRequests {
     return (await this.#ask(node, { kind: 'snapshots', partition, ...(kind === 'thin' ? { isThin: true } : {}) })).snapshots;
   }
 
-  async snapshotBytes(
-    node: NodeId,
-    request: { readonly partition: number; readonly index: number; readonly position: number; readonly length: number },
-  ): Promise<Uint8Array> {
+  async keys(node: NodeId, request: KeyRange & { readonly partition: number }): Promise<KeyPage> {
+    return (await this.#ask(node, { kind: 'keys', ...request })).page;
+  }
+
+  async snapshotBytes(node: NodeId, request: SnapshotBytesRequest & { readonly partition: number }): Promise<Uint8Array> {
     return (await this.#ask(node, { kind: 'snapshot-bytes', ...request })).bytes;
   }
 

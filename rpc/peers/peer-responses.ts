@@ -42,9 +42,13 @@ async function dispatch(request: PeerRequest, handler: PeerRequestHandler): Prom
       const snapshots = await (request.isThin ? handler.snapshots(partition, 'thin') : handler.snapshots(partition));
       return { kind: 'snapshots', snapshots: snapshots.slice(0, PEER_SNAPSHOTS_MAX) };
     }
+    case 'keys': {
+      const { after, through, first, last } = request;
+      return { kind: 'keys', page: await handler.keys({ partition, after, through, first, last }) };
+    }
     case 'snapshot-bytes': {
-      const { index, position, length } = request;
-      const bytes = await handler.snapshotBytes({ partition, index, position, length });
+      const { index, position, length, isThin } = request;
+      const bytes = await handler.snapshotBytes({ partition, index, position, length, ...(isThin && { isThin }) });
       return { kind: 'snapshot-bytes', bytes: bytes.subarray(0, length) };
     }
   }

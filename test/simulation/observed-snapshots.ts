@@ -71,6 +71,10 @@ export class ObservedSnapshots implements SnapshotStore {
     return this.#inner.keepNewest(count);
   }
 
+  remove(index: number): Promise<void> {
+    return this.#inner.remove(index);
+  }
+
   removeBelow(index: number): Promise<void> {
     return this.#inner.removeBelow(index);
   }

@@ -72,6 +72,7 @@ export function simPeerRequests(options: {
     damagedCopy: (node, request) => ask(node, (handler) => handler.damagedCopy(request)),
     committedOffset: (node, partition) => ask(node, (handler) => handler.committedOffset(partition)),
     snapshots: (node, partition, kind) => ask(node, (handler) => handler.snapshots(partition, kind)),
+    keys: (node, request) => ask(node, (handler) => handler.keys(request)),
     snapshotBytes: (node, request) =>
       ask(
         node,

@@ -189,6 +189,10 @@ class MemorySnapshotStore implements SnapshotStore {
     this.kept = this.kept.filter(({ info }) => info.index >= index);
   }
 
+  async remove(index: number): Promise<void> {
+    this.kept = this.kept.filter(({ info }) => info.index !== index);
+  }
+
   #find(index: number): Kept {
     const kept = this.kept.find(({ info }) => info.index === index);
     if (kept === undefined) throw new Error(`the snapshot at entry ${index} does not exist`);

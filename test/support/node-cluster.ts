@@ -364,6 +364,7 @@ export class TestCluster {
       damagedCopy: async (to, request) => handlerOf(to, request.partition).damagedCopy(request),
       committedOffset: async (to, partition) => handlerOf(to, partition).committedOffset(partition),
       snapshots: async (to, partition, kind) => handlerOf(to, partition).snapshots(partition, kind),
+      keys: async (to, request) => handlerOf(to, request.partition).keys(request),
       snapshotBytes: async (to, request) => handlerOf(to, request.partition).snapshotBytes(request),
     };
   }
@@ -417,6 +418,7 @@ function handler(node: Node): PeerRequestHandler {
     damagedCopy: (request) => node.damagedCopy(request),
     committedOffset: (partition) => node.committedOffset(partition),
     snapshots: (partition, kind) => node.snapshots(partition, kind),
+    keys: (request) => node.keys(request),
     snapshotBytes: (request) => node.snapshotBytes(request),
   };
 }

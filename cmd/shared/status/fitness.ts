@@ -17,6 +17,7 @@ const REASONS = new Map(
     'stalled-disk': { text: 'has a stalled disk', remedy: 'check its volume and the kernel log, or replace the node' },
     'stalled-network': { text: 'has stalled links to its peers', remedy: NETWORK_REMEDY },
     loading: { text: 'is loading its keys or a snapshot', remedy: 'wait, and check its log and its free disk space' },
+    'missing-keys': { text: 'is fetching missing keys', remedy: 'keep the other nodes running, and check its log and its free disk space' },
     lagging: { text: 'is lagging behind its peers', remedy: 'unless it is catching up, check its log, CPU and bandwidth' },
     'slow-disk': { text: 'has a much slower disk than its peers', remedy: 'check its volume for throttling and other workloads' },
     'wrong-clock': { text: 'has a wrong clock', remedy: 'set up NTP' },

@@ -3,7 +3,7 @@
 
 import { declineOfParts, declinePartCount, declinePartId } from '../../accounts/derived-records.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
-import { DamagedEntriesError } from '../../ports/errors.ts';
+import { DamagedEntriesError, KeysUnavailableError } from '../../ports/errors.ts';
 import type { RangeRead, RangeRows } from '../../ports/key-index.ts';
 import type { Decline } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
@@ -18,7 +18,8 @@ import type { ArchiveWait } from '../log/archive-fetches.ts';
 import type { HistoryReader } from '../log/history-reader.ts';
 
 /**
- * The node is closing or restoring a snapshot, or the entry is damaged. Another node, or a later attempt, may succeed.
+ * The node is closing, restoring a snapshot or missing keys, or the entry is damaged. Another node, or a later attempt,
+ * may succeed.
  */
 export const UNAVAILABLE = 'unavailable';
 export type Available<T> = T | typeof UNAVAILABLE;
@@ -158,7 +159,7 @@ export class AccountHistory {
       const value = await read();
       return isUsable() ? value : UNAVAILABLE;
     } catch (error) {
-      if (error instanceof DamagedEntriesError || !isUsable()) return UNAVAILABLE;
+      if (error instanceof DamagedEntriesError || error instanceof KeysUnavailableError || !isUsable()) return UNAVAILABLE;
       throw error;
     }
   }

@@ -165,6 +165,8 @@ export interface RunningReplica {
   input(input: PlainInput): void;
   /** Reports that this snapshot is verified and durable locally. `membership` is the membership at its entry. */
   installed(info: SnapshotInfo, membership: Membership): void;
+  /** Flushes the keys up to this offset, if it is applied. */
+  flushKeys(offset: number): Promise<void>;
   /** Reports that the log now starts after `base`. */
   compacted(base: LogBase): void;
   /**
@@ -184,6 +186,8 @@ export interface MembershipStatus {
 export interface Restorer {
   /** While this is true, the tables, the key index and the state store do not match the log. */
   readonly isActive: boolean;
+  /** Whether the log is being reset to this snapshot, or has been. */
+  isInstalling(info: SnapshotInfo): boolean;
   /** Skips unrepairable corruption by restoring a snapshot that covers it. */
   skipTo(info: SnapshotInfo): void;
 }

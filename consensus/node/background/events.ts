@@ -60,6 +60,11 @@ export type NodeEvent =
   | { readonly kind: 'snapshot-damaged'; readonly partition: number; readonly index: number; readonly why: string }
   /** At startup, a store is not known to match the log. It is emptied, and rebuilt from a snapshot and the log. */
   | { readonly kind: 'store-rebuilding'; readonly partition: number; readonly store: 'key-index' | 'state'; readonly why: string }
+  /** The key index has a gap or a corrupt block, which the node fetches from its peers. */
+  | { readonly kind: 'key-fetch-started'; readonly partition: number }
+  /** It is retried. Emitted again if the cause changes. */
+  | { readonly kind: 'key-fetch-stalled'; readonly partition: number; readonly why: string }
+  | { readonly kind: 'key-fetch-finished'; readonly partition: number; readonly bytes: number }
   /** The archive cannot be replayed into a lost key index. Emitted again if the cause changes. */
   | { readonly kind: 'key-rebuild-stalled'; readonly partition: number; readonly code: ArchiveFailureCode; readonly why: string }
   /**

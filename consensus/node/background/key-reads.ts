@@ -1,9 +1,16 @@
 // Looks up ids in the key index, and reports the progress to the fitness rule.
-import type { NamedKeyRecord } from '../../vocabulary/types.ts';
+import type { NamedKeyRecord, Refusal } from '../../vocabulary/types.ts';
 import type { PartitionContext } from './context.ts';
 
 /** Beyond the memory budget, each id costs disk reads. One long lookup would count as a hung disk. */
 const SLICE_IDS = 64;
+
+export const MISSING_KEYS: Refusal = {
+  kind: 'refused',
+  code: 'OVERLOADED',
+  outcome: 'none',
+  detail: 'the node is fetching missing idempotency keys from its peers: see `ledgerline status`',
+};
 
 /** Like `KeyStore.getMany`. All lookups start synchronously. */
 export function readKeys(

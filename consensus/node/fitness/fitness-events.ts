@@ -32,7 +32,8 @@ export class FitnessEvents {
       this.#reported.clear();
       this.#observe({ kind: 'fit', partition });
     }
-    if (reason === undefined || this.#reported.has(reason) || (reason === 'loading' && this.unfitMs < SETTLED_MS)) return;
+    const isRoutine = reason === 'loading' || reason === 'missing-keys';
+    if (reason === undefined || this.#reported.has(reason) || (isRoutine && this.unfitMs < SETTLED_MS)) return;
     this.#reported.add(reason);
     this.#observe({ kind: 'unfit', partition, reason, ...(reason === 'stalled-disk' && operation !== undefined && { operation }) });
   }

@@ -17,6 +17,8 @@ export function isAcknowledgement({ kind }: Message): boolean {
 }
 
 export class PeerReports {
+  /** The highest `KeyReport.replicatedOffset` so far. It does not expire. */
+  replicatedKeysOffset = 0;
   /** How much longer `lacksHeartbeats` holds without another append. */
   #lacksHeartbeatsMs = 0;
   /** The time since the first append that no heartbeat has followed. */
@@ -81,6 +83,7 @@ export class PeerReports {
       this.#lacksHeartbeatsMs = 0;
     }
     if (message.fitness?.reason === 'slow-disk') this.#sinceSlowMs.set(from, 0);
+    this.replicatedKeysOffset = Math.max(this.replicatedKeysOffset, message.fitness?.keys?.replicatedOffset ?? 0);
     const known = this.#peers.get(from);
     if (known !== undefined && message.fitness === undefined && isAcknowledgement(message.message)) known.ageMs = 0;
     else this.#peers.set(from, { report: message.fitness, ageMs: 0 });

@@ -10,6 +10,7 @@ import type { PeerMessage } from '../../vocabulary/messages.ts';
 import type { NodeId } from '../../vocabulary/types.ts';
 import { ArchiveWatch } from './archive-watch.ts';
 import { type FitnessEvent, FitnessEvents } from './fitness-events.ts';
+import { KeyCopies, type KeyCopiesOptions } from './key-copies.ts';
 import { LagWatch } from './lag-watch.ts';
 import { isAcknowledgement, PeerReports } from './peer-reports.ts';
 import { StorageWatch } from './storage-watch.ts';
@@ -25,8 +26,7 @@ export interface NodeConditions {
   readonly isClockSkewed: (node: NodeId) => boolean;
 }
 
-export interface ReplicaFitnessOptions extends NodeConditions {
-  readonly id: NodeId;
+export interface ReplicaFitnessOptions extends NodeConditions, KeyCopiesOptions {
   readonly partition: number;
   /** See `fitnessTimeoutMs`. */
   readonly timeoutMs: number;
@@ -42,6 +42,7 @@ export class ReplicaFitness {
   readonly meters: StorageWatch['meters'];
   readonly archive: ArchiveWatch;
   readonly reports: PeerReports;
+  readonly keys: KeyCopies;
   /** The sum of the intervals between checks: a clock that stops while the process is paused. */
   nowMs = 0;
   /** Whether `stalled-network` applies, even if another reason precedes it. */
@@ -66,6 +67,7 @@ export class ReplicaFitness {
     this.meters = this.#storage.meters;
     this.archive = new ArchiveWatch(options.archive);
     this.reports = new PeerReports(timeoutMs);
+    this.keys = new KeyCopies(options, this.reports);
     this.#report = this.#newReport(undefined, 0);
   }
 
@@ -76,6 +78,7 @@ export class ReplicaFitness {
     if (this.#storage.stalled !== undefined) return 'stalled-disk';
     if (this.isCutOff) return 'stalled-network';
     if (isLoading()) return 'loading';
+    if (this.keys.isMissing) return 'missing-keys';
     if (this.#lag.isLagging || this.hasStaleMembership) return 'lagging';
     if (this.#storage.isSlow) return 'slow-disk';
     if (isClockSkewed(id)) return 'wrong-clock';
@@ -98,7 +101,7 @@ export class ReplicaFitness {
   /** Whether this replica has long been unable to keep up with a fitter peer. One that is loading will catch up. */
   get isLongBehind(): boolean {
     const unfit = this.#lastChecked;
-    if (unfit === undefined || unfit.reason === 'loading') return false;
+    if (unfit === undefined || unfit.reason === 'loading' || unfit.reason === 'missing-keys') return false;
     return unfit.hasFitterPeer && unfit.forMs >= LONG_BEHIND_MS && !consequencesOf(unfit.reason).canServe;
   }
 
@@ -114,6 +117,7 @@ export class ReplicaFitness {
     const lacksArchive = (node: NodeId) => this.reasonOf(node) === 'unreachable-archive';
     this.archive.check(elapsedMs, () => status?.role !== 'leader' && this.reports.senders.some(lacksArchive));
     this.isCutOff = status !== undefined && this.#isNetworkStalled(status);
+    if (status?.role === 'leader') this.keys.advance(status.configuration);
 
     const before = this.#lastChecked;
     const { unfit } = this;
@@ -134,7 +138,7 @@ export class ReplicaFitness {
     if ('entries' in message) return message;
     // A snapshot is acknowledged before it is loaded, so the reason cannot wait for the next check.
     const { reason } = this;
-    if (reason !== this.#report.reason) this.#report = { ...this.#report, reason };
+    if (reason !== this.#report.reason) this.#report = { ...this.#report, reason, ...this.#keysField() };
     if (isAcknowledgement(message.message)) {
       if (reason === undefined && this.#lastAcknowledged === this.#report) return message;
       this.#lastAcknowledged = this.#report;
@@ -215,7 +219,12 @@ export class ReplicaFitness {
 
   #newReport(reason: UnfitReason | undefined, appliedIndex: number): FitnessReport {
     const { stalledPeers, downPeers } = this.#options.links;
-    return { reason, appliedIndex, stalledPeers, downPeers, ...this.#storage.times };
+    return { reason, appliedIndex, stalledPeers, downPeers, ...this.#storage.times, ...this.#keysField() };
+  }
+
+  #keysField(): Pick<FitnessReport, 'keys'> {
+    const keys = this.keys.of(this.#options.id);
+    return keys === undefined ? {} : { keys };
   }
 }
 

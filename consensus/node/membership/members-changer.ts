@@ -40,6 +40,7 @@ export function planMembers(options: {
   readonly intended: IntendedSet;
   readonly known: readonly MemberRecord[];
   readonly isActive: (node: NodeId) => boolean;
+  readonly lacksKeys?: (node: NodeId) => boolean;
 }): MembersPlan {
   const { change, intended, known, isActive } = options;
   const { voters, learners, retired } = intended;
@@ -64,7 +65,7 @@ export function planMembers(options: {
       if (voters.includes(id)) return { kind: 'unchanged' };
       if (!learners.includes(id)) return unknown(id);
       const next = { ...intended, voters: [...voters, id], learners: learners.filter((learner) => learner !== id) };
-      return lacksQuorum(next) ? noQuorum(next, isActive) : { kind: 'change', intended: next, candidate: undefined };
+      return lacksQuorum(next) ? noQuorum(next, options) : { kind: 'change', intended: next, candidate: undefined };
     }
     case 'remove': {
       const { id, force } = change;
@@ -74,7 +75,7 @@ export function planMembers(options: {
       if (next.voters.length === 0) return refused('LAST_VOTER', `${id} is the only voter: add another node and promote it first`);
       // Removing a learner does not affect the quorum.
       const isHarmless = force || learners.includes(id);
-      const refusal = !isHarmless && lacksQuorum(next) ? noQuorum(next, isActive) : refusedRetirement(next);
+      const refusal = !isHarmless && lacksQuorum(next) ? noQuorum(next, options) : refusedRetirement(next);
       return refusal ?? { kind: 'change', intended: next, candidate: undefined };
     }
     case 'replace': {
@@ -85,7 +86,7 @@ export function planMembers(options: {
       const next = { voters: voters.map(instead), learners: learners.map(instead), retired: [...retired, id] };
       const refusal = refusedCandidate(by, options) ?? refusedRetirement(next);
       if (refusal !== undefined) return refusal;
-      return lacksQuorum(next, by.id) ? noQuorum(next, isActive) : { kind: 'change', intended: next, candidate: by };
+      return lacksQuorum(next, by.id) ? noQuorum(next, options) : { kind: 'change', intended: next, candidate: by };
     }
   }
 }
@@ -98,7 +99,13 @@ function unknown(id: NodeId): MembersRefusal {
   return refused('UNKNOWN_MEMBER', `${id} is not a member: see \`ledgerline members list\``);
 }
 
-function noQuorum({ voters }: IntendedSet, isActive: (node: NodeId) => boolean): MembersRefusal {
+function noQuorum({ voters }: IntendedSet, { isActive, lacksKeys }: Parameters<typeof planMembers>[0]): MembersRefusal {
+  const fetching = voters.filter((id) => lacksKeys?.(id));
+  if (fetching.length > 0)
+    return refused(
+      'NO_QUORUM',
+      `too few of the voters ${voters.join(', ')} would be running with all keys: wait for ${fetching.join(', ')} to fetch them`,
+    );
   const silent = voters.filter((id) => !isActive(id));
   return refused(
     'NO_QUORUM',
@@ -218,7 +225,7 @@ export class MembersChanger {
     if (isJoint(current)) return this.#blockedRefusal('in-progress');
     const intended = defined(current.intended, 'the intended set of partition 1');
     const isActive = (node: NodeId) => membership.countsForQuorum(node);
-    const plan = planMembers({ change, intended, known: known(), isActive });
+    const plan = planMembers({ change, intended, known: known(), isActive, lacksKeys: (node) => membership.lacksKeys(node) });
     if (plan.kind === 'unchanged') return { kind: 'members-changed', changed: false, intended };
     if (plan.kind === 'members-refused') return plan;
     const named = new Set([...current.members.map((member) => member.id), ...(plan.candidate === undefined ? [] : [plan.candidate.id])]);

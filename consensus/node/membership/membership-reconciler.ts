@@ -142,8 +142,14 @@ export class MembershipReconciler {
       return;
     }
     const followers = membership.followers();
+    const leaving = current.voters.filter((voter) => !target.intended.voters.includes(voter));
+    // A voter without keys is better than a dead one, but worse than a healthy one.
+    const replacesDead = leaving.length > 0 && !leaving.some((voter) => membership.isRunning(voter));
+    const canVote = (learner: NodeId) =>
+      fitness.ofFollower(learner).canServe ||
+      (replacesDead && fitness.reasonOf(learner) === 'missing-keys' && membership.isRunning(learner));
     const isCaughtUp = (learner: NodeId) =>
-      followers.some((one) => one.id === learner && one.isCaughtUp && one.isActive) && fitness.ofFollower(learner).canServe;
+      followers.some((one) => one.id === learner && one.isCaughtUp && one.isActive) && canVote(learner);
     const isActive = (node: NodeId) => membership.countsForQuorum(node);
     const step = reconcileStep({
       id,

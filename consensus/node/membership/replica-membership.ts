@@ -58,8 +58,20 @@ export class ReplicaMembership implements MembershipStatus {
     return this.#core.raft.followers();
   }
 
-  /** Whether a new configuration can rely on this node: it is this leader, or it responds and its log can grow. */
+  /** Whether a new configuration can rely on this node: it is running, and has all keys. */
   countsForQuorum(node: NodeId): boolean {
+    return this.isRunning(node) && !this.lacksKeys(node);
+  }
+
+  /** A follower that needs a snapshot is about to have a gap. */
+  lacksKeys(node: NodeId): boolean {
+    const keys = this.#fitness.keys.of(node);
+    if (keys === undefined) return false;
+    return keys.isMissing || this.followers().some(({ id, matchIndex }) => id === node && matchIndex < this.#core.bases.core.index);
+  }
+
+  /** Whether the node is this leader, or responds and has a log that can grow. */
+  isRunning(node: NodeId): boolean {
     if (node === this.#id) return true;
     if (!this.followers().some(({ id, isActive }) => id === node && isActive)) return false;
     if (this.#fitness.isLinkStalled(node)) return false;

@@ -21,6 +21,7 @@ export class UsableLog {
   readonly #truncation: TruncationGuard;
   /** The unrepairable ranges that no peer's snapshot covers. */
   readonly #unrecoverable = new WeakSet<DamagedRange>();
+  readonly #toRestart = new WeakSet<RunningReplica>();
   #isCheckingRestart = false;
   /** Whether another restart check was requested, possibly during the current one. */
   #isCheckRequested = false;
@@ -63,6 +64,13 @@ export class UsableLog {
   /** Called after each repair pass. */
   handleAttempt(): void {
     this.#maybeLeadFromSnapshot();
+    this.checkRestart();
+  }
+
+  /** Restarts the running replica, although its log has not changed. */
+  requestRestart(): void {
+    const replica = this.#context.replica();
+    if (replica !== undefined) this.#toRestart.add(replica);
     this.checkRestart();
   }
 
@@ -177,7 +185,7 @@ export class UsableLog {
     const { commitIndex, lastIndex } = replica.status();
     const log = this.atStart();
     if (log === undefined || replica.queuedBytes > 0 || replica.restorer.isActive) return false;
-    if (log.lastIndex > lastIndex) return true;
+    if (log.lastIndex > lastIndex || this.#toRestart.has(replica)) return true;
     const { damage } = this.#context.storage;
     return log.lastIndex >= commitIndex && damage.some(({ from }) => from === log.lastIndex + 1 && from <= lastIndex);
   }

@@ -11,6 +11,7 @@ import { FollowerHold } from './follower-hold.ts';
 import { OutdatedSnapshots } from './outdated-snapshots.ts';
 import { compactThrough, isFallbackLost } from './retention.ts';
 import { reliesOnArchive } from './snapshot-kinds.ts';
+import { isAheadOfKeys } from './snapshot-loading.ts';
 import { removeOlderSnapshots } from './snapshot-removal.ts';
 
 export class Compactor {
@@ -62,7 +63,7 @@ export class Compactor {
   usable(among: readonly SnapshotInfo[] = this.#context.snapshots.list()): SnapshotInfo[] {
     const { storage, replica } = this.#context;
     const appliedIndex = replica()?.appliedIndex ?? 0;
-    return among.filter((info) => info.index <= appliedIndex && isSnapshotInLog(storage, info));
+    return among.filter((info) => info.index <= appliedIndex && isSnapshotInLog(storage, info) && !isAheadOfKeys(this.#context, info));
   }
 
   /** One usable snapshot of either kind for each snapshot-point, newest first. */

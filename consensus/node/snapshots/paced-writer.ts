@@ -1,6 +1,6 @@
 // Writes one snapshot file in the background, throttled so that it does not slow down submissions.
 
-import { NoSpaceError } from '../../ports/errors.ts';
+import { KeysUnavailableError, NoSpaceError } from '../../ports/errors.ts';
 import { namedKeyRecords } from '../../ports/snapshot-records.ts';
 import { type SnapshotSection, type SnapshotWriter, storeOf } from '../../ports/snapshot-store.ts';
 import { AssertionError, assert } from '../../vocabulary/assert.ts';
@@ -88,7 +88,7 @@ export class PacedWriter {
  * full disk invalidates the views of the state and the key index.
  */
 export function reportFailure({ partition, observe }: PartitionContext, index: number, error: unknown): void {
-  if (!(error instanceof SnapshotWriteError || error instanceof NoSpaceError)) throw error;
+  if (!(error instanceof SnapshotWriteError || error instanceof NoSpaceError || error instanceof KeysUnavailableError)) throw error;
   observe({ kind: 'snapshot-failed', partition, index, why: messageOf(error instanceof SnapshotWriteError ? error.cause : error) });
 }
 

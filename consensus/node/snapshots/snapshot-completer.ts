@@ -1,5 +1,6 @@
 // Completes a thin snapshot: copies it and adds the named keys from the key index. The result has the same bytes as a
 // complete snapshot taken at that point. It runs concurrently with the snapshot taker, so periodic snapshots continue.
+
 import { hasSnapshot } from '../../ports/snapshot-store.ts';
 import { KEY_ROW_BYTES } from '../../vocabulary/key-rows.ts';
 import { ENTRY_OVERHEAD_BYTES, SNAPSHOT_COMPLETION_RETRY_MS, SNAPSHOT_TAKEOVER_MS } from '../../vocabulary/limits.ts';
@@ -12,11 +13,14 @@ import { canCatchUp } from './follower-hold.ts';
 import { PacedWriter, reportFailure, SnapshotWriteError, writing } from './paced-writer.ts';
 import type { SnapshotFallback } from './snapshot-fallback.ts';
 import { isCompletionDue } from './snapshot-kinds.ts';
+import { isAheadOfKeys } from './snapshot-loading.ts';
+import { ThinOffers } from './thin-offers.ts';
 
 export class SnapshotCompleter {
   readonly #context: PartitionContext;
   readonly #host: ReplicaHost;
   readonly #fallback: SnapshotFallback;
+  readonly #thinOffers: ThinOffers;
   #running: Promise<void> | undefined;
   #isCancelled = false;
   /** Cancels the timer that ends the retry delay after a failure. */
@@ -30,6 +34,7 @@ export class SnapshotCompleter {
 
   constructor(context: PartitionContext, host: ReplicaHost, fallback: SnapshotFallback) {
     this.#fallback = fallback;
+    this.#thinOffers = new ThinOffers(context);
     this.#context = context;
     this.#host = host;
   }
@@ -74,8 +79,8 @@ export class SnapshotCompleter {
   }
 
   /**
-   * Rewrites the core's `install-snapshot` message, which may name a thin snapshot, to name the newest complete
-   * snapshot at or after `baseIndex`. If there is none, it returns `undefined`, and starts a completion if the
+   * Rewrites the core's `install-snapshot` message to name a snapshot at or after `baseIndex`: a thin one if that is
+   * allowed, or else the newest complete one. If there is none, it returns `undefined`, and starts a completion if the
    * follower can use it. The core resends the message with every heartbeat.
    */
   offerFor(offer: InstallSnapshot, baseIndex: number): InstallSnapshot | undefined {
@@ -83,7 +88,10 @@ export class SnapshotCompleter {
     const followers = replica()?.membership.followers() ?? [];
     const isWaiting = followers.some((follower) => follower.id === offer.to && canCatchUp(this.#context, follower));
     if (isWaiting) this.#fallback.handleFollowerWaiting();
-    const thin = this.#inLog(snapshots.thin.list()).find(({ index }) => index >= baseIndex);
+    const allThin = this.#inLog(snapshots.thin.list()).filter(({ index }) => index >= baseIndex);
+    const chosen = this.#thinOffers.choose(offer.to, allThin);
+    if (chosen !== 'complete') return chosen === 'wait' ? undefined : { ...offer, index: chosen.index, indexTerm: chosen.term };
+    const [thin] = allThin;
     const complete = this.#inLog(snapshots.list()).find(({ index }) => index >= baseIndex);
     if (complete !== undefined) return { ...offer, index: complete.index, indexTerm: complete.term };
     // All snapshots are damaged. The follower may fetch the offered one from another node.
@@ -112,12 +120,12 @@ export class SnapshotCompleter {
   #inLog(snapshots: readonly SnapshotInfo[]): SnapshotInfo[] {
     const { storage, replica } = this.#context;
     const appliedIndex = replica()?.appliedIndex ?? 0;
-    return snapshots.filter((info) => info.index <= appliedIndex && isSnapshotInLog(storage, info));
+    return snapshots.filter((info) => info.index <= appliedIndex && isSnapshotInLog(storage, info) && !isAheadOfKeys(this.#context, info));
   }
 
   #start(thin: SnapshotInfo): void {
-    const { space, replica, closableTimers, fatal } = this.#context;
-    if (this.#running !== undefined || this.#cancelRetryDelay !== undefined) return;
+    const { space, replica, closableTimers, fitness, fatal } = this.#context;
+    if (this.#running !== undefined || this.#cancelRetryDelay !== undefined || fitness.keys.isMissing) return;
     if (closableTimers.isClosed || space.isFull || replica()?.restorer.isActive !== false) return;
     this.#isCancelled = false;
     this.#running = this.#complete(thin)

@@ -3,6 +3,7 @@
 
 import type { ArchivedSnapshot } from '../../ports/archive.ts';
 import { skipBytes } from '../../ports/skip-bytes.ts';
+import { storeOf } from '../../ports/snapshot-store.ts';
 import { SNAPSHOT_FETCH_BYTES } from '../../vocabulary/limits.ts';
 import type { NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
@@ -24,13 +25,19 @@ export async function fetchSnapshot(
   checks?: DownloadChecks,
 ): Promise<SnapshotInfo> {
   const { partition, snapshots, peerRequests, closableTimers, space } = context;
-  const receiver = await snapshots.receive(info);
+  const receiver = await storeOf(snapshots, info).receive(info);
   try {
     let position = receiver.received;
     checks?.onStart(position);
     while (position < info.bytes) {
       const length = Math.min(SNAPSHOT_FETCH_BYTES, info.bytes - position);
-      const bytes = await peerRequests.snapshotBytes(from, { partition, index: info.index, position, length });
+      const bytes = await peerRequests.snapshotBytes(from, {
+        partition,
+        index: info.index,
+        position,
+        length,
+        ...(info.isThin && { isThin: true }),
+      });
       closableTimers.check();
       if (bytes.length === 0 || bytes.length > length)
         throw new Error(`${from} sent ${bytes.length} bytes of its snapshot, but ${length} were requested`);

@@ -2,6 +2,8 @@
 // verified and durable before the core is notified. One fetch runs at a time. A failed attempt is not retried here,
 // because the core repeats its request.
 
+import type { KeyTransfer } from '../../ports/key-transfer.ts';
+import { storeOf } from '../../ports/snapshot-store.ts';
 import { REPAIR_RETRY_MS, SNAPSHOT_LARGE_BYTES } from '../../vocabulary/limits.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import type { LogPosition, NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
@@ -9,6 +11,8 @@ import type { PartitionContext, ReplicaHost } from '../background/context.ts';
 import { membershipOfSnapshot } from '../membership/stored-memberships.ts';
 import { BegunDownload } from './begun-download.ts';
 import { fetchSnapshot } from './snapshot-fetching.ts';
+import { isAheadOfKeys } from './snapshot-loading.ts';
+import { canInstallThin } from './thin-offers.ts';
 
 /** The core's request (`Ready.install`). */
 export interface WantedSnapshot {
@@ -35,6 +39,9 @@ export class SnapshotInstaller {
 
   /** Fetches the snapshot that the core requests, unless a fetch is in progress. */
   want(wanted: WantedSnapshot): void {
+    const { keyIndex, partition, replica } = this.#context;
+    // The key index expects one thin snapshot at a time.
+    if (keyIndex.transfer?.(partition) !== undefined && replica()?.restorer.isActive) return;
     this.#fetching ??= this.#run(wanted);
   }
 
@@ -48,7 +55,7 @@ export class SnapshotInstaller {
     try {
       const info = (await this.#findStored(wanted)) ?? (await this.#fetch(wanted));
       this.#begun.forget();
-      const membership = await membershipOfSnapshot(snapshots, info.index, genesis.clusterId);
+      const membership = await membershipOfSnapshot(storeOf(snapshots, info), info.index, genesis.clusterId);
       if (closableTimers.isClosed) return;
       this.#reportedFailure = '';
       this.#failures = 0;
@@ -61,8 +68,17 @@ export class SnapshotInstaller {
       this.#failures++;
       await closableTimers.wait(REPAIR_RETRY_MS);
     } finally {
+      const unused = this.#unusedThin();
+      if (unused !== undefined) await snapshots.thin.remove(unused.index).catch(this.#context.fatal);
       this.#fetching = undefined;
     }
+  }
+
+  /** A thin snapshot that was downloaded, but not installed. It is not valid without its keys or their gap. */
+  #unusedThin(): SnapshotInfo | undefined {
+    const { snapshots, closableTimers, replica } = this.#context;
+    if (closableTimers.isClosed) return undefined;
+    return snapshots.thin.list().find((info) => isAheadOfKeys(this.#context, info) && replica()?.restorer.isInstalling(info) === false);
   }
 
   /**
@@ -83,7 +99,7 @@ export class SnapshotInstaller {
 
   /** Finishes a download, or fetches the requested snapshot, or the leader's newest one if that has replaced it. */
   async #fetch({ from: leader, position }: WantedSnapshot): Promise<SnapshotInfo> {
-    const { partition, peers, peerRequests, space } = this.#context;
+    const { partition, peers, peerRequests, space, keyIndex } = this.#context;
     if (space.isFull) throw new Error('not enough free disk space');
     const begun = await this.#begun.find(leader, position.index);
     if (begun !== undefined) return this.#download(begun.from, begun.info);
@@ -92,19 +108,42 @@ export class SnapshotInstaller {
     const others = peers.all().filter((peer) => peer !== leader);
     const other = this.#failures % 2 === 0 ? undefined : others[((this.#failures - 1) / 2) % others.length];
     const from = other ?? leader;
+    const transfer = keyIndex.transfer?.(partition);
+    const thin = this.#context.fitness.keys.of(leader) ? await this.#findThin(from, position) : undefined;
+    if (thin !== undefined && transfer !== undefined && canInstallThin(this.#context, thin))
+      return this.#downloadThin(from, thin, transfer);
     const listed = await peerRequests.snapshots(from, partition);
     const wanted = listed.find(({ index, term }) => index === position.index && term === position.term);
     const newest = listed.toSorted((a, b) => b.index - a.index)[0];
     const info = wanted ?? (from === leader && (newest?.index ?? 0) > position.index ? newest : undefined);
+    // This node cannot use the thin snapshot, so it asks the peer to complete it.
+    if (info === undefined && thin !== undefined)
+      await peerRequests.snapshotBytes(from, { partition, index: thin.index, position: 0, length: 1 });
     if (info === undefined) throw new Error(`${from} has no snapshot of entry ${position.index}`);
     if (info.partition !== partition) throw new Error(`${from} lists a snapshot of partition ${info.partition}`);
+    return this.#download(from, info);
+  }
+
+  async #findThin(from: NodeId, position: LogPosition): Promise<SnapshotInfo | undefined> {
+    const listed = await this.#context.peerRequests.snapshots(from, this.#context.partition, 'thin');
+    const info = listed.find(({ index, term }) => index === position.index && term === position.term);
+    return info && { ...info, isThin: true };
+  }
+
+  async #downloadThin(from: NodeId, info: SnapshotInfo, transfer: KeyTransfer): Promise<SnapshotInfo> {
+    if (!transfer.isExpected(info.digest)) await transfer.expect(info.digest);
     return this.#download(from, info);
   }
 
   async #download(from: NodeId, info: SnapshotInfo): Promise<SnapshotInfo> {
     const { partition, snapshots, observe } = this.#context;
     // This snapshot is newer than the requested one and was already fetched. It is kept until the leader offers it.
-    if (snapshots.list().some(({ index }) => index === info.index)) return info;
+    if (
+      storeOf(snapshots, info)
+        .list()
+        .some(({ index }) => index === info.index)
+    )
+      return info;
     if (this.#reportedIndex !== info.index) observe({ kind: 'installing', partition, from, index: info.index, bytes: info.bytes });
     this.#reportedIndex = info.index;
     return fetchSnapshot(this.#context, from, info, {
@@ -113,7 +152,7 @@ export class SnapshotInstaller {
         // An offer can be in flight while the log continues from an earlier snapshot.
         const isNeedless = received > SNAPSHOT_LARGE_BYTES && (this.#context.replica()?.status().commitIndex ?? 0) >= info.index;
         if (isNeedless) throw new Error(`the log has reached entry ${info.index} without the snapshot`);
-        this.#begun.handleProgress(info, received);
+        if (!info.isThin) this.#begun.handleProgress(info, received);
       },
     });
   }

@@ -1,10 +1,11 @@
 // Loads a snapshot into the tables and, as needed, the key index and the state store, in one pass over its records.
 
 import { type RestoredTables, TablesReader } from '../../ledger/tables.ts';
+import type { Binding } from '../../ports/binding.ts';
 import { decodeMembership, type Membership, MembershipError } from '../../ports/membership.ts';
 import { namedKeys, SnapshotRecordError, statePairs } from '../../ports/snapshot-records.ts';
 import { type SnapshotRecord, type SnapshotSection, storeOf } from '../../ports/snapshot-store.ts';
-import { assert } from '../../vocabulary/assert.ts';
+import { defined } from '../../vocabulary/assert.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import type { SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
@@ -38,8 +39,7 @@ export async function loadSnapshot(
 ): Promise<LoadedSnapshot> {
   const { snapshots, keyIndex, stateStore, genesis } = context;
   const { index, offset } = progressOf(info);
-  assert(!(info.isThin && wants.keys), 'the key index is loaded only from a complete snapshot');
-  const binding = { cluster: genesis.clusterId, index, digest: info.digest, offset };
+  const binding = bindingOf(context, info);
   const sections = new Sections(storeOf(snapshots, info).read(index));
   try {
     let membership: Membership | undefined;
@@ -48,7 +48,9 @@ export async function loadSnapshot(
     for await (const record of sections.take('tables')) reader.add(record);
     const tables = reader.finish();
     if (tables.appliedOffset !== offset) throw new UnusableSnapshotError(`its tables are at offset ${tables.appliedOffset}, not ${offset}`);
-    if (wants.keys) {
+    if (wants.keys && info.isThin) {
+      await skipKeysTo(context, info);
+    } else if (wants.keys) {
       // Thin snapshots rely on the keys that are about to be replaced.
       if (wants.keepsThin !== true) await snapshots.thin.removeBelow(Number.POSITIVE_INFINITY);
       await keyIndex.load(info.partition, namedKeys(sections.take('named-keys')), offset, info.namedKeys);
@@ -68,6 +70,20 @@ export async function loadSnapshot(
   } finally {
     await sections.close();
   }
+}
+
+/** Advances the key index to a thin snapshot, with a gap for the keys in between. */
+export function skipKeysTo(context: PartitionContext, info: SnapshotInfo): Promise<void> {
+  return defined(context.keyIndex.transfer?.(context.partition), 'a key index that supports gaps').skipTo(bindingOf(context, info));
+}
+
+/** Whether this is a thin snapshot beyond the key index, because it is being installed or the index is lost. */
+export function isAheadOfKeys({ keyIndex, partition }: PartitionContext, info: SnapshotInfo): boolean {
+  return info.isThin === true && progressOf(info).offset > (keyIndex.transfer?.(partition)?.appliedOffset ?? Number.POSITIVE_INFINITY);
+}
+
+function bindingOf({ genesis }: PartitionContext, info: SnapshotInfo): Binding {
+  return { cluster: genesis.clusterId, ...progressOf(info), digest: info.digest };
 }
 
 /** Empties the key index, so that it can be rebuilt from entry 1. */

@@ -50,7 +50,7 @@ export class SnapshotPoints {
       this.#core.guard(() => {
         if (this.#core.leadership !== 'ready') refuse('NOT_LEADER', this.#core.leaderHint());
         else if (this.#context.space.isFull) refuse('NO_SPACE');
-        else if (this.#pendingIndex !== 0 || !this.#taker.canTake) refuse('OVERLOADED');
+        else if (this.#pendingIndex !== 0 || !this.#taker.canTake || this.#context.fitness.keys.isMissing) refuse('OVERLOADED');
         else this.#propose(resolve);
       });
       if (this.#core.isHalted) refuse('SHUTTING_DOWN');

@@ -8,8 +8,11 @@ import type { DamagedRange, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { KnownDamage, PartitionContext } from '../background/context.ts';
 import { MissingKeysError, type MissingSnapshotError } from '../background/events.ts';
 import { ArchiveFetches } from '../log/archive-fetches.ts';
+import { isSnapshotInLog } from '../log/starting-log.ts';
 import type { CoveringSnapshot } from './covering-snapshot.ts';
+import type { KeyExchange } from './key-exchange.ts';
 import { KeyRecovery } from './key-recovery.ts';
+import { clearKeyIndex, isAheadOfKeys, progressOf, skipKeysTo } from './snapshot-loading.ts';
 
 /** How long a node that lacks only its keys waits for a snapshot, which is faster, before it replays the archive. */
 const KEY_RECOVERY_DELAY_MS = 15_000;
@@ -32,11 +35,13 @@ export class SnapshotRecovery {
   readonly #context: PartitionContext;
   readonly #cover: CoveringSnapshot;
   readonly #repairer: Repairs;
+  readonly #exchange: KeyExchange;
   readonly #fetches: ArchiveFetches;
   #hasReported = false;
   #keys: KeyRecovery | undefined;
 
-  constructor(context: PartitionContext, cover: CoveringSnapshot, repairer: Repairs) {
+  constructor(context: PartitionContext, cover: CoveringSnapshot, repairer: Repairs, exchange: KeyExchange) {
+    this.#exchange = exchange;
     this.#context = context;
     this.#cover = cover;
     this.#repairer = repairer;
@@ -60,7 +65,7 @@ export class SnapshotRecovery {
   }
 
   async #recover(failed: FailedStart): Promise<void> {
-    const { partition, archive, storage, timers, closableTimers, peers, observe } = this.#context;
+    const { partition, archive, storage, keyIndex, timers, closableTimers, peers, observe } = this.#context;
     const { error } = failed;
     const damage = this.#canRepairSuffice(error) ? failed.damage : [];
     const canReplay = error instanceof MissingKeysError && archive !== undefined;
@@ -72,6 +77,7 @@ export class SnapshotRecovery {
     for (;;) {
       closableTimers.check();
       if (this.#hasChanged(damage)) return;
+      if (error instanceof MissingKeysError && keyIndex.transfer?.(partition) && (await this.#maybeStartWithGap())) return;
       // The replay may have found corruption.
       void this.#repairer.repairInBackground();
       const lost = storage.damage.filter((range) => this.#repairer.isUnrepairable(range));
@@ -102,6 +108,22 @@ export class SnapshotRecovery {
       if (timers.monotonic() >= replayAt && (await this.#keys?.step()) === true) return;
       await closableTimers.wait(REPAIR_RETRY_MS);
     }
+  }
+
+  /** Replaces a lost key index with one gap up to the newest thin snapshot, if a peer can fill it. */
+  async #maybeStartWithGap(): Promise<boolean> {
+    const { snapshots, storage, closableTimers } = this.#context;
+    const [thin] = snapshots.thin.list();
+    if (thin === undefined || !isSnapshotInLog(storage, thin)) return false;
+    if (!(await this.#exchange.isAvailableThrough(progressOf(thin).offset))) return false;
+    closableTimers.check();
+    const isKept = this.#exchange.needsRebuild && !isAheadOfKeys(this.#context, thin);
+    this.#exchange.needsRebuild = false;
+    // The peer has returned before the rebuild has replaced the runs.
+    if (isKept) return true;
+    await clearKeyIndex(this.#context);
+    await skipKeysTo(this.#context, thin);
+    return true;
   }
 
   /** Whether the partition might start with an intact log. If not, a repair must not interrupt the replay. */

@@ -40,6 +40,7 @@ export class SnapshotRestorer implements Restorer {
   readonly #resets: Reset[] = [];
   /** The number of restores that are queued or running. Only the last one takes effect. */
   #pending = 0;
+  #lastResetIndex = 0;
   #restoring: Promise<void> = Promise.resolve();
 
   constructor(context: PartitionContext, parts: SnapshotRestorerParts) {
@@ -52,11 +53,18 @@ export class SnapshotRestorer implements Restorer {
     return this.#resets.length > 0 || this.#pending > 0;
   }
 
+  isInstalling({ index }: SnapshotInfo): boolean {
+    return index === this.#lastResetIndex;
+  }
+
   /** Prepares for the write `sequence`, which resets the log to the snapshot at `position`. Returns that snapshot. */
   begin(sequence: number, position: LogPosition): SnapshotInfo {
     const { snapshots, fatal } = this.#context;
-    const found = snapshots.list().find(({ index, term }) => index === position.index && term === position.term);
+    const found = [...snapshots.list(), ...snapshots.thin.list()].find(
+      ({ index, term }) => index === position.index && term === position.term,
+    );
     const info = defined(found, 'the snapshot to which the log is reset');
+    this.#lastResetIndex = info.index;
     this.#parts.reader.resetBegins();
     const paused = this.#pause();
     paused.catch(fatal);

@@ -78,7 +78,8 @@ export class SnapshotTaker {
       return;
     }
     const { index, term, firstOffset, digest, timestamp } = entry;
-    const kind = takesThinSnapshots(this.#context) && !isCompletePoint(entry.payload) ? { isThin: true as const } : {};
+    const isThin = this.#context.fitness.keys.isMissing || (takesThinSnapshots(this.#context) && !isCompletePoint(entry.payload));
+    const kind = isThin ? { isThin: true as const } : {};
     const header: SnapshotHeader = { partition, index, term, nextOffset: firstOffset, digest, timestamp, ...kind };
     // The membership in effect at the snapshot-point.
     const encodedMembership = encodeMembership(membership.log.at(index).membership, genesis.clusterId);
@@ -128,7 +129,7 @@ export class SnapshotTaker {
       await this.#parts.applier.indexThrough(header.nextOffset - 1);
       this.#check();
       // A peer may have sent this snapshot meanwhile, if it was requested before the log reached the point.
-      const existing = this.#context.snapshots.list().find(({ index }) => index === header.index);
+      const existing = allSnapshots(this.#context.snapshots).find(({ index }) => index === header.index);
       if (existing !== undefined) return existing;
       writer = await PacedWriter.create(this.#context, header, () => this.#check());
       await writer.add('membership', membership);

@@ -3,8 +3,9 @@
 
 import { equalBytes } from '#model/bytes.js';
 import { whyForeign } from '../../ports/binding.ts';
-import { DamagedEntriesError } from '../../ports/errors.ts';
+import { DamagedEntriesError, KeysUnavailableError } from '../../ports/errors.ts';
 import { KeyComparison } from '../../ports/key-comparison.ts';
+import type { NamedKeysView } from '../../ports/key-index.ts';
 import { allSnapshots, storeOf } from '../../ports/snapshot-store.ts';
 import type { StateProgress } from '../../ports/state-store.ts';
 import { READ_BYTES_MAX } from '../../vocabulary/limits.ts';
@@ -91,11 +92,15 @@ async function adoptKeys(context: PartitionContext, log: StartingLog, offset: nu
     // A concurrent compaction has removed the next entry. The next startup compares the keys.
     if (last.index < storage.base.index) return undefined;
   }
-  const view = await keyIndex.all(partition);
+  let view: NamedKeysView | undefined;
   try {
+    view = await keyIndex.all(partition, Math.max(comparison.from, log.base.nextOffset) - 1);
     for await (const rows of view) comparison.addRows(rows);
+  } catch (error) {
+    if (!(error instanceof KeysUnavailableError)) throw error;
+    return `it cannot be compared with the log: ${error.message}`;
   } finally {
-    await view.close();
+    await view?.close();
   }
   if (comparison.difference === undefined) await keyIndex.bind(partition, { ...last, cluster: genesis.clusterId, offset });
   return comparison.difference;

@@ -59,6 +59,7 @@ const NO_SNAPSHOTS: SnapshotStore = {
   receive: () => assert.fail('no snapshot is installed'),
   keepNewest: async () => undefined,
   removeBelow: async () => undefined,
+  remove: async () => undefined,
 };
 
 async function nobody(): Promise<never> {
@@ -126,6 +127,7 @@ function world(options: {
       committedOffset: nobody,
       snapshots: nobody,
       snapshotBytes: nobody,
+      keys: nobody,
     },
     deltasOf: () => [],
     freeBytes: async () => Number.MAX_SAFE_INTEGER,

@@ -83,6 +83,7 @@ const HANDLER: PeerRequestHandler = {
   damagedCopy: async ({ index }) => (index === 5 ? { seed: 7, bytes: Uint8Array.of(1, 2, 3) } : undefined),
   committedOffset: async (partition) => (partition === 1 ? 77 : undefined),
   snapshots: async () => [SNAPSHOT],
+  keys: async () => ({ rows: new Uint8Array(0), next: undefined, spanRows: 0 }),
   snapshotBytes: async ({ length }) => new Uint8Array(length).fill(9),
 };
 

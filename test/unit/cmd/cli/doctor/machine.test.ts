@@ -277,7 +277,7 @@ test('the filters of all partitions are compared with the budget of the key inde
     const path = join(machine.config.node.data, 'key-index', 'runs');
     await mkdir(path, { recursive: true });
     const directory = new RunDirectory(runOptions(machine.disk, { path }));
-    const runs = Array.from({ length }, (_, at) => ({ number: at + 1, keys: 2 ** 24, summaryCrc: 0 }));
+    const runs = Array.from({ length }, (_, at) => ({ number: at + 1, keys: 2 ** 24, summaryCrc: 0, span: { after: 0, through: 1 } }));
     for (const partition of [1, 2]) await writeManifest(directory, partition, { seed: 1, appliedOffset: 1, levelOffset: 0, runs });
     return summary(await keyIndexFindings(machine));
   };

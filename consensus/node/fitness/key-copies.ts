@@ -1,0 +1,57 @@
+// Tracks which replicas have all keys, and the offset up to which a majority has flushed them
+// (docs/internals/key-transfer.md).
+import { isQuorum } from '../../core/quorum.ts';
+import type { KeyTransfer } from '../../ports/key-transfer.ts';
+import type { Configuration } from '../../vocabulary/configuration.ts';
+import type { KeyReport } from '../../vocabulary/fitness.ts';
+import type { NodeId } from '../../vocabulary/types.ts';
+import type { PeerReports } from './peer-reports.ts';
+
+export interface KeyCopiesOptions {
+  readonly id: NodeId;
+  /** See `KeyIndex.transfer`. */
+  readonly keyTransfer?: () => KeyTransfer | undefined;
+  readonly isRestoring?: () => boolean;
+}
+
+export class KeyCopies {
+  readonly #options: KeyCopiesOptions;
+  readonly #reports: PeerReports;
+  #replicatedOffset = 0;
+  #report: KeyReport | undefined;
+
+  constructor(options: KeyCopiesOptions, reports: PeerReports) {
+    this.#options = options;
+    this.#reports = reports;
+  }
+
+  /** See `KeyTransfer.isMissing`. */
+  get isMissing(): boolean {
+    return this.#options.keyTransfer?.()?.isMissing === true;
+  }
+
+  /** See `KeyReport`. It never decreases. */
+  get replicatedOffset(): number {
+    return Math.max(this.#replicatedOffset, this.#reports.replicatedKeysOffset);
+  }
+
+  /** The report of this node or a peer. This node's is the same object until its content changes. */
+  of(node: NodeId): KeyReport | undefined {
+    const { id, keyTransfer, isRestoring } = this.#options;
+    if (node !== id) return this.#reports.of(node)?.keys;
+    const transfer = keyTransfer?.();
+    if (transfer === undefined) return undefined;
+    const isMissing = transfer.isMissing || isRestoring?.() === true;
+    const [{ flushedOffset }, { replicatedOffset }, last] = [transfer, this, this.#report];
+    if (last?.isMissing !== isMissing || last.flushedOffset !== flushedOffset || last.replicatedOffset !== replicatedOffset)
+      this.#report = { isMissing, flushedOffset, replicatedOffset };
+    return this.#report;
+  }
+
+  /** Called periodically on the leader. */
+  advance(configuration: Configuration): void {
+    const flushedAt = (node: NodeId): number => this.of(node)?.flushedOffset ?? 0;
+    for (const offset of configuration.voters.map(flushedAt))
+      if (offset > this.#replicatedOffset && isQuorum(configuration, (node) => flushedAt(node) >= offset)) this.#replicatedOffset = offset;
+  }
+}

@@ -1,0 +1,161 @@
+// Fetches the missing keys of a partition from its peers, and serves theirs (docs/internals/key-transfer.md). The key
+// index decides which ranges it needs, and this class whom to ask.
+
+import { KeysUnavailableError } from '../../ports/errors.ts';
+import { HIGHEST_ID, type KeyPage, type KeyRange, type KeyTransfer, whyInvalidPage } from '../../ports/key-transfer.ts';
+import { REPAIR_RETRY_MS } from '../../vocabulary/limits.ts';
+import { messageOf } from '../../vocabulary/message-of.ts';
+import type { NodeId } from '../../vocabulary/types.ts';
+import type { PartitionContext } from '../background/context.ts';
+import { isSnapshotInLog } from '../log/starting-log.ts';
+
+/** A shorter stall is normal while a peer restarts. */
+const STALL_REPORT_MS = 10_000;
+/** For this long, a peer that has failed or was slow is asked last. */
+const AVOID_MS = 60_000;
+/** A healthy peer serves a page in a small part of this time. */
+const SLOW_PAGE_MS = 2_000;
+/** How long a leader waits for keys that no running peer has. A rebuild takes much longer than a peer's restart. */
+const REBUILD_DELAY_MS = 60_000;
+
+export interface KeyExchangeHost {
+  handleKeysFetched(): void;
+  /** The replica must restart, so that startup rebuilds the index. */
+  handleKeysUnavailable(): void;
+}
+
+export class KeyExchange {
+  /** Whether startup must treat an index with missing keys as lost, because no peer supplies them. */
+  needsRebuild = false;
+  /** Whether startup has checked the index against the log. Until then, it may belong to another history. */
+  isVerified = false;
+  readonly #context: PartitionContext;
+  readonly #host: KeyExchangeHost;
+  /** The monotonic time until which each peer is asked last. */
+  readonly #avoidedUntil = new Map<NodeId, number>();
+  #isFetching = false;
+  #bytes = 0;
+  #failure = '';
+  /** The monotonic time since which this node leads, and all peers fail. */
+  #unservedSince: number | undefined;
+
+  constructor(context: PartitionContext, host: KeyExchangeHost) {
+    this.#context = context;
+    this.#host = host;
+  }
+
+  /** Starts fetching if keys are missing. It is called periodically. */
+  check(): void {
+    const transfer = this.#transfer;
+    if (this.#isFetching || transfer?.isMissing !== true) return;
+    this.#isFetching = true;
+    this.#context.background(() => this.#fetchAll(transfer));
+  }
+
+  /** See `PeerRequests.keys`. */
+  async serve(range: KeyRange): Promise<KeyPage> {
+    if (this.#transfer !== undefined) await this.#context.replica()?.flushKeys(range.through);
+    const transfer = this.#transfer;
+    if (transfer === undefined) throw new KeysUnavailableError('its key index is not ready');
+    return transfer.read(range);
+  }
+
+  /** Whether a peer has all keys up to this offset. Every gap includes the highest id. */
+  async isAvailableThrough(through: number): Promise<boolean> {
+    return through === 0 || (await this.#fetchPage({ after: 0, through, first: HIGHEST_ID, last: HIGHEST_ID })) !== undefined;
+  }
+
+  get #transfer(): KeyTransfer | undefined {
+    return this.isVerified ? this.#context.keyIndex.transfer?.(this.#context.partition) : undefined;
+  }
+
+  async #fetchAll(transfer: KeyTransfer): Promise<void> {
+    const { partition, timers, closableTimers, peers, replica, observe } = this.#context;
+    observe({ kind: 'key-fetch-started', partition });
+    this.#bytes = 0;
+    let reported = '';
+    for (let progressAt = timers.monotonic(); transfer.isMissing; ) {
+      if (transfer.corruption !== undefined && replica() !== undefined && peers.all().length === 0) throw transfer.corruption;
+      const result = await this.#step(transfer);
+      this.#checkRebuild(result === 'no-source');
+      if (result === 'progress') progressAt = timers.monotonic();
+      else await closableTimers.wait(REPAIR_RETRY_MS);
+      closableTimers.check();
+      if (timers.monotonic() - progressAt < STALL_REPORT_MS || reported === this.#failure) continue;
+      reported = this.#failure;
+      observe({ kind: 'key-fetch-stalled', partition, why: reported });
+    }
+    this.#isFetching = false;
+    observe({ kind: 'key-fetch-finished', partition, bytes: this.#bytes });
+    this.#host.handleKeysFetched();
+  }
+
+  async #step(transfer: KeyTransfer): Promise<'progress' | 'no-source' | 'blocked'> {
+    try {
+      return (await transfer.fetchMissing((range) => this.#fetchPage(range))) ? 'progress' : 'no-source';
+    } catch (error) {
+      if (!(error instanceof KeysUnavailableError)) throw error;
+      this.#failure = error.message;
+      return 'blocked';
+    }
+  }
+
+  /** A leader without keys shows that a majority is running, and that none of it can accept transactions. */
+  #checkRebuild(lacksSource: boolean): void {
+    const { replica, fitness, timers, archive, storage, snapshots } = this.#context;
+    const isPeerLoading = fitness.reports.senders.some((peer) => fitness.reasonOf(peer) === 'loading');
+    const isUnserved = lacksSource && replica()?.status().role === 'leader' && !isPeerLoading;
+    const now = timers.monotonic();
+    this.#unservedSince = isUnserved ? (this.#unservedSince ?? now) : undefined;
+    if (now - (this.#unservedSince ?? now) < REBUILD_DELAY_MS) return;
+    const hasLocalCopy = storage.base.index === 0 || snapshots.list().some((info) => isSnapshotInLog(storage, info));
+    if (!hasLocalCopy && archive === undefined) return;
+    this.needsRebuild = true;
+    this.#host.handleKeysUnavailable();
+  }
+
+  /** See `KeySource`. */
+  async #fetchPage(range: KeyRange): Promise<KeyPage | undefined> {
+    const { partition, peerRequests, timers, closableTimers } = this.#context;
+    const failures: string[] = [];
+    for (const peer of this.#peersInOrder()) {
+      if (closableTimers.isClosed) break;
+      const startedAt = timers.monotonic();
+      try {
+        const page = await peerRequests.keys(peer, { partition, ...range });
+        const why = whyInvalidPage(range, page);
+        if (why !== undefined) throw new Error(`${peer} sent an invalid page: ${why}`);
+        if (timers.monotonic() - startedAt > SLOW_PAGE_MS) this.#avoid(peer);
+        this.#bytes += page.rows.length;
+        return page;
+      } catch (error) {
+        this.#avoid(peer);
+        failures.push(messageOf(error));
+      }
+    }
+    this.#failure = failures.sort().join('; ') || 'the node has no peers';
+    return undefined;
+  }
+
+  #avoid(peer: NodeId): void {
+    this.#avoidedUntil.set(peer, this.#context.timers.monotonic() + AVOID_MS);
+  }
+
+  /** A reachable follower comes first, which spares the leader. */
+  #peersInOrder(): NodeId[] {
+    const { peers, conditions, timers, replica } = this.#context;
+    const { downPeers, stalledPeers } = conditions.links;
+    const leader = replica()?.status().leader;
+    const isUnreachable = (peer: NodeId) => Number(downPeers.includes(peer) || stalledPeers.includes(peer));
+    const now = timers.monotonic();
+    const avoidedUntil = (peer: NodeId) => Math.max(now, this.#avoidedUntil.get(peer) ?? now);
+    return peers
+      .all()
+      .toSorted(
+        (left, right) =>
+          isUnreachable(left) - isUnreachable(right) ||
+          avoidedUntil(left) - avoidedUntil(right) ||
+          Number(left === leader) - Number(right === leader),
+      );
+  }
+}
