@@ -17,8 +17,19 @@ const BLOCK_BYTES = 4096;
 /** A snapshot or a scrub would read the whole index during a measurement. */
 const STORAGE = { snapshotInterval: '64GiB', scrubRate: 0 };
 
-function paymentOf(number: number) {
+export function paymentOf(number: number) {
   return { key: `pay-${number}`, from: 'bank', to: 'shop', amount: 1n, tags: { order: `${number}`, store: `${number % 50}` } };
+}
+
+export function runsPathOf(cluster: DevCluster, id: string): string {
+  return join(cluster.dataDirectory(id), 'key-index', 'runs');
+}
+
+/** Sets a key in the configuration file of a node. */
+export async function configure(file: string, key: readonly string[], value: unknown): Promise<void> {
+  const document = parseDocument(await readFile(file, 'utf8'));
+  document.setIn(key, value);
+  await writeFile(file, document.toString());
 }
 
 export class AgedNode {
@@ -43,15 +54,12 @@ export class AgedNode {
   }
 
   get runsPath(): string {
-    return join(this.#cluster.dataDirectory('n1'), 'key-index', 'runs');
+    return runsPathOf(this.#cluster, 'n1');
   }
 
   /** Takes effect at the next start. */
   async setKeyMemory(kibibytes: number): Promise<void> {
-    const file = this.#cluster.configFile('n1');
-    const document = parseDocument(await readFile(file, 'utf8'));
-    document.setIn(['storage', 'keyMemory'], `${kibibytes}KiB`);
-    await writeFile(file, document.toString());
+    await configure(this.#cluster.configFile('n1'), ['storage', 'keyMemory'], `${kibibytes}KiB`);
   }
 
   /** Resolves once the node has recognized an old key. A new key would add a run in every round. */

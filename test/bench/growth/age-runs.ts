@@ -46,6 +46,19 @@ export function addFinalRuns(path: string, records: number): Promise<void> {
   });
 }
 
+/** Like `addFinalRuns`, but every record has its own id, so the node can take a snapshot. */
+export function addDistinctRuns(path: string, records: number): Promise<void> {
+  return extend(path, async (nextLocation, { finalRunKeys }) => {
+    const added: RunInfo[] = [];
+    for (let left = records; left > 0; left -= finalRunKeys) added.push(await writeOne(nextLocation(), Math.min(left, finalRunKeys)));
+    return added;
+  });
+}
+
+export async function recordsIn(path: string): Promise<number> {
+  return (await readManifest(directoryAt(path), 1)).runs.reduce((sum, { keys }) => sum + keys, 0);
+}
+
 /** Creates an index of small runs that all overlap. */
 export async function createRuns(path: string, { runs, records }: { readonly runs: number; readonly records: number }): Promise<void> {
   await mkdir(path);

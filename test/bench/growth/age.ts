@@ -1,5 +1,5 @@
-// `make bench-growth ONLY=age`: what ten times the keys cost, in 0.5.0 and in this build, in alternating
-// rounds. A wrong balance or search result makes it exit with 1. A missed goal does not.
+// `make bench-growth ONLY=age PART=node`: what ten times the keys cost one node, in 0.5.0 and in this build, in
+// alternating rounds. A wrong balance or search result makes it exit with 1. A missed goal does not.
 import { join } from 'node:path';
 import { RunKeyIndex } from '../../../log/keys/run-key-index.ts';
 import { type CleanupScope, MAIN } from '../../support/processes.ts';
@@ -11,7 +11,7 @@ import { addFinalRuns, addLevels, createRuns } from './age-runs.ts';
 import { releasedIndex, scanCost } from './age-scan.ts';
 
 /** The last release without levels. */
-const BASELINE = 'e106efe';
+export const BASELINE = 'e106efe';
 const RESTARTS_MAX = 3;
 
 export interface AgePlan {
@@ -107,6 +107,6 @@ function growthRow(title: string, values: number[], ratioMax: number): string[] 
   return [title, ...figures, `<= ${ratioMax}`, verdict(large / small <= ratioMax)];
 }
 
-function verdict(isMet: boolean): string {
+export function verdict(isMet: boolean): string {
   return isMet ? 'yes' : 'no';
 }

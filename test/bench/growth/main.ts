@@ -1,6 +1,6 @@
 // `make bench-growth`: compares a large ledger with one of a million transfers, in alternating rounds. The large one
 // can be kept and filled separately. The small one is created for each measurement, because measuring adds transfers.
-// It then runs books.ts on a ledger of tagged transfers. `ONLY=age` runs age.ts instead.
+// It then runs books.ts on a ledger of tagged transfers. `ONLY=age` runs age.ts and age-recovery.ts instead.
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -10,6 +10,7 @@ import { figure, markdownTable } from '../markdown-table.ts';
 import { MiB, median, whole } from '../measure.ts';
 import { machineText } from '../server-usage.ts';
 import { type AgePlan, measureAge } from './age.ts';
+import { BUILDS, measureRecovery, RECOVERY_PARTS } from './age-recovery.ts';
 import { type BooksPlan, measureBooks } from './books.ts';
 import { BooksLedger } from './books-ledger.ts';
 import { diskMiB, IN_FLIGHT, loadRound, restartRound, snapshotRound } from './measurements.ts';
@@ -25,6 +26,8 @@ const { values } = parseArgs({
     directory: { type: 'string' },
     step: { type: 'string' },
     only: { type: 'string' },
+    part: { type: 'string' },
+    build: { type: 'string' },
   },
 });
 /** `changed` is the number of transfers before each restart. */
@@ -37,6 +40,7 @@ const BOOKS: BooksPlan = values.short
 const AGE: AgePlan = values.short
   ? { records: 2_000_000, scanRuns: [3, 30], scanRecords: 30_000, rounds: 1, seconds: 0.3 }
   : { records: 70_000_000, scanRuns: [26, 2570], scanRecords: 1_000_000, rounds: 5, seconds: 1.5 };
+const RECOVERY_RECORDS = values.short ? 3_000_000 : 30_000_000;
 /** The progress of a fill is saved and printed after this many transfers. */
 const FILL_STEP = 1_000_000;
 
@@ -46,6 +50,14 @@ type Both<Round> = readonly [Round[], Round[]];
 function positive(text: string, name: string): number {
   if (!/^[1-9]\d*$/.test(text)) throw new Error(`${name} must be a whole number above 0, not '${text}'`);
   return Number(text);
+}
+
+/** Parses a list with commas. The default is all choices. */
+function selection<Choice extends string>(text: string | undefined, choices: readonly Choice[], name: string): Choice[] {
+  const words = text?.split(',') ?? choices;
+  const unknown = words.find((word) => !choices.some((choice) => choice === word));
+  if (unknown !== undefined) throw new Error(`${name} must list some of ${choices.join(',')}, not '${unknown}'`);
+  return choices.filter((choice) => words.some((word) => word === choice));
 }
 
 async function fillTo(ledger: NumberedLedger, count: number): Promise<void> {
@@ -154,11 +166,16 @@ async function runBooks(directory: string): Promise<void> {
 }
 
 async function runAge(parent: string): Promise<void> {
-  const records = positive(values.records ?? `${AGE.records}`, 'RECORDS');
+  const recordsOr = (fallback: number): number => positive(values.records ?? `${fallback}`, 'RECORDS');
+  const selected = selection(values.part, ['node', ...RECOVERY_PARTS], 'PART');
+  const parts = selected.filter((part) => part !== 'node');
+  const recovery = { parts, builds: selection(values.build, BUILDS, 'BUILDS'), records: recordsOr(RECOVERY_RECORDS) };
   await mkdir(parent, { recursive: true });
   const directory = await mkdtemp(join(parent, 'age-'));
   cleanups.after(() => rm(directory, { recursive: true, force: true }));
-  console.log(`${machineText()}; one node\n\n${await measureAge(cleanups, directory, { ...AGE, records })}`);
+  if (parts.length > 0) console.log(`${machineText()}; three nodes\n\n${await measureRecovery(directory, recovery)}\n`);
+  if (selected.includes('node'))
+    console.log(`${machineText()}; one node\n\n${await measureAge(cleanups, directory, { ...AGE, records: recordsOr(AGE.records) })}`);
 }
 
 try {
