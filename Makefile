@@ -24,14 +24,14 @@ RUN_TESTS = $(NODE) build/test/run-all.js $(if $(STRICT),--strict)
 ONLY_PATHS = $(subst $(comma), ,$(ONLY))
 LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cuts kill-test kill-points-test \
   chaos-run chaos-planted-bugs chaos-service view-test soak replacement-test upgrade-test bad-clients-test \
-  console-test archive-test package-test
+  upgrade-keys-test console-test archive-test package-test
 
 .PHONY: build help demo dev test test-slow test-all test-long coverage lint fix verify proto pages models pack clean sim \
   sim-daily shrink model exhaustive crash-states bit-sweep kill-test kill-points-test chaos-run power-cuts view-test \
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
   bench-clients bench-log bench-storage bench-webhook bank chaos-bank strangers chaos crash views replacement packages console-million \
-  bench-mirror bench-aged bench-refunds release compose-test systemd-test
+  bench-mirror bench-aged bench-refunds release compose-test systemd-test upgrade-keys-test
 
 ### First steps
 
@@ -218,6 +218,10 @@ replacement-test: build
 upgrade-test: build
 	@LEDGERLINE_UPGRADE_SECONDS=$(or $(SECONDS),300) LEDGERLINE_UPGRADE_SEED=$(SEED) $(NODE) --test --test-concurrency=1 build/test/processes/e2e/upgrade*.test.js
 
+## Upgrade a large ledger of the last release under load, replace a node, and resend every key: KEYS=10000000
+upgrade-keys-test: build
+	@LEDGERLINE_UPGRADE_KEYS=$(or $(KEYS),10000000) $(NODE) --test build/test/processes/e2e/large-upgrade.test.js
+
 ## Run well-behaved clients alongside fifty misbehaving connections: SECONDS=60
 bad-clients-test: build
 	@LEDGERLINE_STRANGERS_SECONDS=$(or $(SECONDS),60) $(NODE) --test --test-name-pattern 'fifty connections' build/test/processes/e2e/serve.test.js
@@ -334,9 +338,10 @@ bench-mirror: build
 ## A large ledger against one of a million transfers: TRANSFERS=100000000 NODES=1 RETENTION=1GiB
 ## DIR=PATH keeps the large ledger. STEP=fill only fills it, resumably. STEP=measure only measures
 ## ONLY=size omits the part on tags and value dates, and ONLY=books the rest. SHORT=1 is a smoke test
-## ONLY=age compares a large key index with that of 0.5.0: RECORDS=70000000 needs 5 GB of disk
+## ONLY=age compares a large key index with that of 0.5.0: it needs 10 GB of disk. RECORDS=N sets its size
+## PART=node,vote,follower,block,resume selects its parts, and BUILDS=0.5.0,current the builds of the last four
 bench-growth: build
-	@$(NODE) build/test/bench/growth/main.js $(if $(SHORT),--short) $(if $(TRANSFERS),--transfers $(TRANSFERS)) $(if $(NODES),--nodes $(NODES)) $(if $(RETENTION),--retention $(RETENTION)) $(if $(DIR),--directory '$(DIR)') $(if $(RECORDS),--records $(RECORDS)) $(if $(STEP),--step $(STEP)) $(if $(ONLY),--only $(ONLY))
+	@$(NODE) build/test/bench/growth/main.js $(if $(SHORT),--short) $(if $(TRANSFERS),--transfers $(TRANSFERS)) $(if $(NODES),--nodes $(NODES)) $(if $(RETENTION),--retention $(RETENTION)) $(if $(DIR),--directory '$(DIR)') $(if $(RECORDS),--records $(RECORDS)) $(if $(PART),--part $(PART)) $(if $(BUILDS),--build $(BUILDS)) $(if $(STEP),--step $(STEP)) $(if $(ONLY),--only $(ONLY))
 
 ## The log engine against the raw disk: GIB=2
 bench-log: build
