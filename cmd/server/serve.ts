@@ -453,6 +453,7 @@ async function startNode(
     openPartition: (partition) => files.openStorage(partition),
     openSnapshots: (partition) => files.openSnapshots(partition),
     keyIndex,
+    scrubPosition: (partition, subject) => keyIndex.scrubPosition(partition, subject),
     stateStore,
     peerRequests: peers.requests,
     deltasOf,

@@ -23,6 +23,12 @@ export interface SnapshotRecord {
   readonly bytes: Uint8Array;
 }
 
+/** The first records of a snapshot: their number, and the sum of their lengths. */
+export interface RecordPrefix {
+  readonly records: number;
+  readonly bytes: number;
+}
+
 /** A snapshot being written under a temporary name. */
 export interface SnapshotWriter {
   /**
@@ -74,8 +80,11 @@ export interface SnapshotStore {
   /**
    * Yields every record. Each chunk is verified, and so is the whole file before the last record. If the snapshot is
    * corrupt, quarantines it and rejects.
+   *
+   * `skipped` resumes a scrub. Only the later chunks are then verified, and not the digest of the whole file. If no
+   * chunk starts there, nothing is yielded.
    */
-  read(index: number): AsyncIterable<SnapshotRecord>;
+  read(index: number, skipped?: RecordPrefix): AsyncIterable<SnapshotRecord>;
   /** Reads and verifies the whole file. If it is corrupt, quarantines it and rejects. */
   verify(index: number): Promise<SnapshotInfo>;
   /** Reads up to `length` raw bytes from `position`, for another node. The receiver verifies them. */

@@ -1,18 +1,13 @@
 // Slowly rereads all runs, in the order of their partitions and numbers. A round can take weeks, so it stores its
 // position, and resumes there after a restart. Losing the position is safe.
-import { readSmallFile, removeIfExists, writeSmallFile } from '../disk/small-file.ts';
 import type { PartitionRuns } from './partition-runs.ts';
 import { type Run, withRuns } from './run.ts';
-import { type RunDirectory, unlessFull } from './run-directory.ts';
+import type { RunDirectory } from './run-directory.ts';
 import { STEP_BLOCKS } from './run-file.ts';
+import { SCRUB_FILE, ScrubPositionFile } from './scrub-position-file.ts';
 
-export const SCRUB_FILE = 'scrub-position';
 /** Delays the first round, so that it does not compete with startup for the disk. */
 const START_DELAY_MS = 10_000;
-/** The position is stored whenever the scrubber has read as much as its rate allows in this time. */
-const SAVE_INTERVAL_MS = 60_000;
-const POSITION = /^(\d+) (\d+) (\d+) (\d+)\n$/;
-const POSITION_BYTES_MAX = 64;
 
 export interface ScrubOptions {
   /** There is no scrubbing if it is 0. */
@@ -27,13 +22,12 @@ type Position = readonly [partition: number, run: number, block: number, lastRun
 export class RunScrubber {
   readonly #directory: RunDirectory;
   readonly #options: ScrubOptions;
-  #isStored: boolean;
-  #unsavedMs = 0;
+  readonly #position: ScrubPositionFile;
 
   constructor(directory: RunDirectory, options: ScrubOptions & { readonly hasPosition: boolean }) {
     this.#directory = directory;
     this.#options = options;
-    this.#isStored = options.hasPosition;
+    this.#position = new ScrubPositionFile(directory, { name: SCRUB_FILE, mayExist: options.hasPosition });
   }
 
   /** Runs until the index closes. Throws `CORRUPT`. */
@@ -47,9 +41,7 @@ export class RunScrubber {
   }
 
   async #round(partitions: ReadonlyMap<number, PartitionRuns>): Promise<void> {
-    const { disk, path } = this.#directory;
-    const text = this.#isStored ? await this.#readPosition() : '';
-    const [firstPartition = 0, firstRun = 0, firstBlock = 0, storedLastRun = 0] = POSITION.exec(text)?.slice(1).map(Number) ?? [];
+    const [firstPartition = 0, firstRun = 0, firstBlock = 0, storedLastRun = 0] = await this.#position.read();
     for (const [partition, runs] of [...partitions].sort(([left], [right]) => left - right)) {
       await runs.verifyManifest();
       const lastRun = partition === firstPartition ? storedLastRun : runs.runs.reduce((last, { info }) => Math.max(last, info.number), 0);
@@ -61,17 +53,7 @@ export class RunScrubber {
         if (order >= 0 && !run.isObsolete) await withRuns([run], () => runs.retryAfterRepair(run, verify));
       }
     }
-    if (this.#isStored) await removeIfExists(disk, `${path}/${SCRUB_FILE}`);
-    this.#isStored = false;
-    this.#unsavedMs = 0;
-  }
-
-  #readPosition(): Promise<string> {
-    const { disk, path } = this.#directory;
-    return readSmallFile(disk, `${path}/${SCRUB_FILE}`, POSITION_BYTES_MAX).then(
-      (bytes) => Buffer.from(bytes).toString(),
-      () => '',
-    );
+    await this.#position.clear();
   }
 
   /** Stops when the run is replaced, so that its disk space is freed. */
@@ -90,13 +72,8 @@ export class RunScrubber {
   }
 
   async #pace(bytes: number, position: Position): Promise<void> {
-    const { disk, path } = this.#directory;
     const pauseMs = Math.ceil((bytes * 1000) / this.#options.bytesPerSecond);
     await this.#directory.pause(pauseMs);
-    this.#unsavedMs += pauseMs;
-    if (this.#unsavedMs < SAVE_INTERVAL_MS) return;
-    this.#unsavedMs = 0;
-    this.#isStored = true;
-    await unlessFull(() => writeSmallFile(disk, { directory: path, name: SCRUB_FILE }, Buffer.from(`${position.join(' ')}\n`)));
+    await this.#position.advance(position, pauseMs);
   }
 }

@@ -3,7 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Disk, DiskFile } from '../../consensus/ports/disk.ts';
-import type { SnapshotRecord } from '../../consensus/ports/snapshot-store.ts';
+import type { RecordPrefix, SnapshotRecord } from '../../consensus/ports/snapshot-store.ts';
 import { SNAPSHOT_IO_BYTES } from '../../consensus/vocabulary/limits.ts';
 import type { SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { checksum, equalBytes } from '../format/bytes.ts';
@@ -82,6 +82,23 @@ export async function* readSnapshotRecords(
   if (!isSame) throw snapshotDamaged('its trailer does not match its contents', source.path, trailer.position);
   if (held !== undefined) yield held;
   return info;
+}
+
+/** Yields the records after a prefix, each verified by its own checksums. Throws `CORRUPT`, `VERSION`. */
+export async function* readRecordsAfter(source: SnapshotFile, skipped: RecordPrefix): AsyncGenerator<SnapshotRecord, void, undefined> {
+  const { trailer, seed } = await readEnds(source);
+  const position = SNAPSHOT_HEADER_BYTES + skipped.records * CHUNK_HEADER_BYTES + skipped.bytes;
+  if (position >= trailer.position) return;
+  const header = await source.file.read(position, CHUNK_HEADER_BYTES);
+  try {
+    decodeChunkHeader(header, { position, seed, bytesLeft: trailer.position - position, file: source.path });
+  } catch {
+    // The prefix may be wrong, so only a read from the start can prove that this header is corrupt.
+    return;
+  }
+  const reader = new SequentialReader(source);
+  reader.position = position;
+  while (reader.position < trailer.position) yield (await readChunk(reader, { seed, end: trailer.position, path: source.path })).chunk;
 }
 
 /** Verifies the whole file, and that it is the `expected` snapshot. Throws `CORRUPT`, `VERSION`. */

@@ -4,6 +4,7 @@
 import type { Disk, DiskFile } from '../../consensus/ports/disk.ts';
 import {
   allSnapshots,
+  type RecordPrefix,
   type SnapshotReceiver,
   type SnapshotRecord,
   type SnapshotStore,
@@ -24,7 +25,7 @@ import {
   WRITING_SUFFIX,
   whyMisplaced,
 } from './snapshot-format.ts';
-import { readSnapshotInfo, readSnapshotRecords, verifySnapshot } from './snapshot-reader.ts';
+import { readRecordsAfter, readSnapshotInfo, readSnapshotRecords, verifySnapshot } from './snapshot-reader.ts';
 import { receiveSnapshot } from './snapshot-receiver.ts';
 import { createSnapshot, type SnapshotDestination } from './snapshot-writer.ts';
 
@@ -122,10 +123,10 @@ class DirectorySnapshotStore implements SnapshotStore {
     }
   }
 
-  async *read(index: number): AsyncGenerator<SnapshotRecord, void, undefined> {
+  async *read(index: number, skipped?: RecordPrefix): AsyncGenerator<SnapshotRecord, void, undefined> {
     const { file, path, info } = await this.#open(index);
     try {
-      yield* readSnapshotRecords({ file, path }, info);
+      yield* skipped === undefined ? readSnapshotRecords({ file, path }, info) : readRecordsAfter({ file, path }, skipped);
     } catch (error) {
       throw this.#readError(info, path, error);
     } finally {

@@ -11,6 +11,7 @@ import type { MembershipAt } from '../../ports/members-view.ts';
 import type { IntendedSet, MemberRecord, Membership } from '../../ports/membership.ts';
 import type { ChainDigest, PartitionStorage } from '../../ports/partition-storage.ts';
 import type { PeerRequests, PeerTransport } from '../../ports/peer-requests.ts';
+import type { ScrubPosition } from '../../ports/scrub-position.ts';
 import type { SnapshotStores } from '../../ports/snapshot-store.ts';
 import type { DeltasOf, StateStore } from '../../ports/state-store.ts';
 import type { StorageOptions } from '../../ports/storage-options.ts';
@@ -41,6 +42,8 @@ export interface NodeContext {
    */
   readonly onUnmarkedData?: ((needed: ClusterFormat) => void) | undefined;
   readonly keyIndex: KeyIndex;
+  /** If it is absent, scrubs start over after a restart. */
+  readonly scrubPosition?: ((partition: number, subject: 'log' | 'snapshot') => ScrubPosition) | undefined;
   readonly stateStore: StateStore;
   readonly timers: Timers;
   readonly transport: PeerTransport;

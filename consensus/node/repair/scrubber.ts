@@ -1,6 +1,7 @@
 // Slowly rereads the sealed segments of one log in the background, to detect bit rot before the data is needed. The
-// repairer fixes what it finds.
+// repairer fixes what it finds. After a restart, a round resumes at the segment that it had reached.
 
+import type { ScrubPosition } from '../../ports/scrub-position.ts';
 import type { Cancel } from '../../ports/timers.ts';
 import { BATCH_BYTES_MAX, SCRUB_ROUND_MS, SCRUB_STEP_MS } from '../../vocabulary/limits.ts';
 import type { PartitionContext, RunningReplica } from '../background/context.ts';
@@ -14,6 +15,8 @@ export class Scrubber {
   readonly #replica: RunningReplica;
   readonly #repairer: Repairer;
   readonly #cancel: Cancel;
+  readonly #position: ScrubPosition | undefined;
+  #isFirstStep = true;
   #isReading = false;
   #closed = false;
   /** Whether a round has started but not finished. */
@@ -29,6 +32,7 @@ export class Scrubber {
     this.#context = context;
     this.#replica = replica;
     this.#repairer = repairer;
+    this.#position = context.scrubPosition?.(context.partition, 'log');
     this.#cancel = context.timers.every(SCRUB_STEP_MS, () => context.background(() => this.#step()));
   }
 
@@ -48,6 +52,8 @@ export class Scrubber {
     if (!this.#isRoundActive && now < this.#nextRoundAt) return;
     this.#isReading = true;
     try {
+      if (this.#isFirstStep && this.#position !== undefined) this.index = (await this.#position.read())[0] ?? this.index;
+      this.#isFirstStep = false;
       const from = Math.max(this.index, storage.base.index + 1);
       const { bytes, next, damage } = await storage.verify({ from, bytesMax: Math.ceil((bytesPerSecond * SCRUB_STEP_MS) / 1000) });
       if (this.#closed) return;
@@ -57,6 +63,7 @@ export class Scrubber {
       this.index = next ?? storage.base.index + 1;
       if (next === undefined) this.endedAt = timers.wallClock();
       if (damage.length > 0) void this.#repairer.repairInBackground();
+      await (next === undefined ? this.#position?.clear() : this.#position?.advance([next], SCRUB_STEP_MS));
     } catch (error) {
       if (!this.#closed) throw error;
     } finally {
