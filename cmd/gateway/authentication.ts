@@ -73,7 +73,7 @@ export function authenticate(request: FastifyRequest, { tokens, issuers, certifi
     throw unauthenticated('the request has no credentials that this gateway accepts', `send ${accepted.filter(Boolean).join(', or ')}`);
   }
   const hint = 'use a valid client certificate, such as one from `ledgerline certs issue`';
-  if ('why' in owner) throw unauthenticated(owner.why.replace('this node', 'the gateway'), hint);
+  if ('why' in owner) throw unauthenticated(owner.why, hint);
   if (owner.name === '' || Buffer.byteLength(owner.name) > NAME_BYTES_MAX)
     throw unauthenticated(`the common name (CN) of the certificate must have 1 to ${NAME_BYTES_MAX} bytes`, hint);
   if (issuers?.isReserved(owner.name))

@@ -50,6 +50,7 @@ export class HttpsPort {
       this.#authorities = certificatesIn(String(ca));
     });
     this.#connections = new Connections({
+      verifier: 'the gateway',
       log: ({ kind, ...fields }) =>
         log.warn(
           { event: kind, ...fields },

@@ -6,12 +6,13 @@ const NO_ISSUER = ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'UNABLE_TO_GET_ISSUER_CERT
 
 /**
  * Returns the rest of an error message that starts with "the certificate", or `undefined` if the certificate is valid.
- * `side` is the role of its owner on this connection.
+ * `side` is the role of its owner on this connection, and `verifier` names the process that checks it.
  */
 export function certificateFault(
   { authorized, authorizationError }: Pick<TLSSocket, 'authorized' | 'authorizationError'>,
   { valid_to: end = '' }: Partial<Pick<PeerCertificate, 'valid_to'>>,
   side: 'client' | 'server',
+  verifier = 'this node',
 ): string | undefined {
   if (authorized) return undefined;
   const code = String(authorizationError);
@@ -24,5 +25,5 @@ export function certificateFault(
   if (code === 'UNSPECIFIED')
     return 'is rejected by OpenSSL, for example for a weak key or hash: `openssl verify -auth_level 2` names the cause';
   const hint = NO_ISSUER.includes(code) ? ', or its file lacks an intermediate CA of the chain' : '';
-  return `is from a CA that this node does not trust (${code})${hint}`;
+  return `is from a CA that ${verifier} does not trust (${code})${hint}`;
 }

@@ -48,6 +48,8 @@ interface OpenConnection extends Verified {
 }
 
 export interface ConnectionsOptions {
+  /** The name of this process in a refusal. Default: `this node`. */
+  readonly verifier?: string;
   readonly log?: LogRpc;
   readonly isRevoked?: IsRevoked;
   readonly isIdRevoked?: (id: CertificateId) => boolean;
@@ -58,6 +60,7 @@ export interface ConnectionsOptions {
 export class Connections {
   readonly #isRevoked: IsRevoked;
   readonly #isIdRevoked: (id: CertificateId) => boolean;
+  readonly #verifier: string;
   readonly #log: LogRpc;
   readonly #authorities: () => readonly X509Certificate[] | undefined;
   readonly #accepted = new Map<string, Connection>();
@@ -67,11 +70,13 @@ export class Connections {
   #refusals = 0;
 
   constructor({
+    verifier = 'this node',
     log = () => undefined,
     isRevoked = () => false,
     isIdRevoked = () => false,
     authorities = () => undefined,
   }: ConnectionsOptions = {}) {
+    this.#verifier = verifier;
     this.#log = log;
     this.#authorities = authorities;
     this.#isRevoked = isRevoked;
@@ -169,15 +174,15 @@ export class Connections {
     // Without a certificate, Node.js returns an empty object.
     const certificate: Partial<PeerCertificate> = socket.getPeerCertificate() ?? {};
     const { subject } = certificate;
-    if (subject === undefined) return { why: 'this node requires a client certificate, and none was presented' };
+    if (subject === undefined) return { why: `${this.#verifier} requires a client certificate, and none was presented` };
     const name = commonNameOf({ subject });
     const refusal = (fault: string) => ({ why: `the certificate of '${name}' ${fault}` });
-    const handshakeFault = certificateFault(socket, certificate, 'client');
+    const handshakeFault = certificateFault(socket, certificate, 'client', this.#verifier);
     if (handshakeFault !== undefined) return refusal(handshakeFault);
     const trustedBy = this.#authorities();
     const presented = presentedBy(socket, trustedBy);
     const path = trustedBy === undefined ? presented : pathOf(presented, trustedBy);
-    if (path === undefined) return refusal('is from a CA that this node does not trust');
+    if (path === undefined) return refusal(`is from a CA that ${this.#verifier} does not trust`);
     const pathFault = revocationFault(path, this.#isRevoked) ?? authorityFault(path, Date.now());
     if (pathFault !== undefined) return refusal(pathFault);
     const organizations = organizationsOf({ subject });

@@ -50,19 +50,26 @@ export async function restoreInto(
   return owner.warning;
 }
 
-/** The end of the command's output. `flags` select the same history on the other nodes. */
-export function nextStepsText(
-  { file, node }: ServerConfig,
-  { others, digest, flags }: { readonly others: readonly string[]; readonly digest: string; readonly flags: string },
-): string {
+interface NextSteps {
+  readonly others: readonly string[];
+  readonly digest: string;
+  /** They select the same history on the other nodes. */
+  readonly flags: string;
+  /** Whether the calling command starts the node, so that the operator need not. */
+  readonly startsNode: boolean;
+}
+
+/** The end of the command's output. */
+export function nextStepsText({ file, node }: ServerConfig, { others, digest, flags, startsNode }: NextSteps): string {
   const same = flags === '' ? '' : `, up to the same offsets: ${flags}`;
   const restoreOthers =
     others.length === 0
       ? ''
       : `Restore ${others.join(', ')}, too, each with its own configuration and from this same backup (${digest})${same}\n`;
-  const start = shellLine(['ledgerline', 'serve', '--config', file]);
+  const serve = shellLine(['ledgerline', 'serve', '--config', file]);
+  const start = startsNode ? '' : `Then start ${others.length === 0 ? 'it' : 'them all'}: ${serve}\n`;
   return (
-    `${node.data} is restored for node ${node.id}.\n${restoreOthers}Then start ${others.length === 0 ? 'it' : 'them all'}: ${start}\n` +
+    `${node.data} is restored for node ${node.id}.\n${restoreOthers}${start}` +
     `They form a new cluster${others.length === 0 ? '' : '. If one of them was not restored from this backup, the cluster does not bootstrap, and their logs name that node'}.`
   );
 }

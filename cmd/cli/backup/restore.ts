@@ -33,7 +33,7 @@ interface Restore {
   readonly bytes: number | undefined;
 }
 
-export async function runRestore(args: RestoreArguments, context: Context): Promise<ExitCode> {
+export async function runRestore(args: RestoreArguments, context: Context, { startsNode = false } = {}): Promise<ExitCode> {
   const render = rendererOf(args, context);
   const output = { context, render };
   const location = locationToRead({ dir: args.dir });
@@ -42,7 +42,7 @@ export async function runRestore(args: RestoreArguments, context: Context): Prom
     : restoreFromBackup(location.directory, args, output));
   if (archive !== undefined) warnAboutArchiveSettings(archive, config, output);
   warnAboutMissingDirectory(config, output);
-  const nextSteps = nextStepsText(config, { others, digest: historyDigest(plan.history), flags: toFlags(plan.to) });
+  const nextSteps = nextStepsText(config, { others, digest: historyDigest(plan.history), flags: toFlags(plan.to), startsNode });
   render.document({ node: config.node.id, data: config.node.data, ...plan.json }, () => `${plan.text}\n${nextSteps}`);
   return EXIT.ok;
 }

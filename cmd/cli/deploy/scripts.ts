@@ -106,12 +106,11 @@ export async function runRestore(args: ArgumentsOf<typeof RESTORE>, context: Con
   await installation.writeFiles();
   await mkdir(installation.path(DATA), { recursive: true, mode: 0o700 });
   await chown(installation.path(DATA), await installation.ensureUser('ledgerline'), -1);
-  // systemd starts the node, so the advice to run `serve` does not apply.
-  const streams = { ...context.streams, out: (text: string) => context.streams.out(text.replace(/^Then start .*\n/m, '')) };
   const { runRestore: restoreNode } = await import('../backup/restore.ts');
   await restoreNode(
     { ...args, dir: args.backup ?? from, config: installation.path(NODE_CONFIG) },
-    { ...context, streams, env: nodeVariables(installation) },
+    { ...context, env: nodeVariables(installation) },
+    { startsNode: true },
   );
   return runInstall(args, context, machine);
 }
