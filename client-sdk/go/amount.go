@@ -4,6 +4,7 @@ package ledgerline
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math/big"
 	"strconv"
@@ -76,6 +77,29 @@ func (a Amount) MarshalText() ([]byte, error) {
 func (a *Amount) UnmarshalText(text []byte) (err error) {
 	*a, err = ParseAmount(string(text))
 	return err
+}
+
+// Part is the amount of a partial refund. The zero value is omitted from a request, which returns all that is left.
+type Part struct {
+	amount  Amount
+	isGiven bool
+}
+
+// PartOf returns a part of the given amount. If the amount is unset, the refund fails with INVALID.
+func PartOf(amount Amount) Part { return Part{amount, true} }
+
+// MarshalJSON returns a string of digits. It fails if the amount is unset.
+func (p Part) MarshalJSON() ([]byte, error) {
+	if !p.amount.IsSet() {
+		return nil, errors.New("the amount of the partial refund is unset")
+	}
+	return p.amount.MarshalJSON()
+}
+
+// UnmarshalJSON parses a string of digits. For null, the result is the part of an unset amount.
+func (p *Part) UnmarshalJSON(data []byte) error {
+	*p = PartOf(Amount{})
+	return json.Unmarshal(data, &p.amount)
 }
 
 // Limit is the minimum or maximum balance in a request. The zero value keeps the current or default limit.

@@ -388,7 +388,7 @@ type Reversal struct {
 	Force bool `json:"force"`
 
 	// What the payers get back together, above zero. Every other leg returns its proportion.
-	Amount Amount `json:"amount"`
+	Amount Part `json:"amount"`
 
 	// Instead of Amount: what each posted leg of the original returns, in their order. Not all may be zero.
 	Amounts *[]Amount `json:"amounts"`
@@ -574,7 +574,7 @@ type ReverseOperation struct {
 	Force bool `json:"force"`
 
 	// What the payers get back together, above zero. Every other leg returns its proportion.
-	Amount Amount `json:"amount"`
+	Amount Part `json:"amount"`
 
 	// Instead of Amount: what each posted leg of the original returns, in their order. Not all may be zero.
 	Amounts *[]Amount `json:"amounts"`

@@ -45,8 +45,13 @@ func TestAScopedCallerRefundsOnlyWhatItNames(t *testing.T) {
 			t.Errorf("%#v: got %v, want %s", test.amounts, err, test.code)
 		}
 	}
+	unset := ledgerline.PartOf(ledgerline.Amount{})
+	_, err = support.Reverse(ctx, "support:1", ledgerline.Reversal{Of: sale, Amount: unset})
+	if failure := new(ledgerline.Error); !errors.As(err, &failure) || failure.Code != "INVALID" {
+		t.Errorf("an unset part: got %v, want INVALID", err)
+	}
 	ledger.DropNextResponse()
-	check(support.Reverse(ctx, "support:1", ledgerline.Reversal{Of: sale, Amount: ledgerline.Units(4)}))
+	check(support.Reverse(ctx, "support:1", ledgerline.Reversal{Of: sale, Amount: ledgerline.PartOf(ledgerline.Units(4))}))
 	if found, err := support.Transaction(ctx, sale.Name); err != nil || found.Reversible[0] != ledgerline.Units(5) {
 		t.Errorf("got %v, %v, want 5 left", found, err)
 	}

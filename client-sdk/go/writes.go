@@ -52,8 +52,8 @@ func (c *Client) Release(ctx context.Context, key string, release Release) (*Rec
 	return c.post(ctx, "/v1/releases", key, release)
 }
 
-// Reverse refunds all or part of an earlier transaction, or undoes a refund. If Amount is unset and Amounts is nil, it
-// returns all that is left.
+// Reverse refunds all or part of an earlier transaction, or undoes a refund. For a part, set Amount with PartOf, or
+// Amounts. Without either, it returns all that is left.
 func (c *Client) Reverse(ctx context.Context, key string, reversal Reversal) (*Receipt, error) {
 	return c.post(ctx, "/v1/reversals", key, reversal)
 }

@@ -1,7 +1,7 @@
 // The hints of SDK errors for HTTP callers, who have routes and headers instead of methods and options. A hint follows
 // from the code and the fields of the error. The SDK's own hint is used where it names nothing of the SDK.
 import type { AccountDeclineReason, ErrorCode, LedgerlineError } from '@ledgerline/client';
-import { ABSENT_PART_HINT, EARLIER_ATTEMPT, keyReusedHint, REFUND_HINT } from '@ledgerline/client/internal';
+import { ABSENT_PART_HINT, EARLIER_ATTEMPT, isInvalidRefund, keyReusedHint } from '@ledgerline/client/internal';
 import type { Role } from '../roles.ts';
 
 export const RETRY_WRITE =
@@ -64,11 +64,12 @@ function declineAdvice(reason: AccountDeclineReason | undefined, partition: numb
   }
 }
 
-export function invalidHint(sdkHint: string): string {
-  return sdkHint.startsWith(REFUND_HINT) ? CORRECT_REFUND : CORRECT_REQUEST;
+export function invalidHint(error: LedgerlineError): string {
+  return isInvalidRefund(error) ? CORRECT_REFUND : CORRECT_REQUEST;
 }
 
-function generalHint({ code, reason, declined, offset, hint }: LedgerlineError, partition: number): string | undefined {
+function generalHint(error: LedgerlineError, partition: number): string | undefined {
+  const { code, reason, declined, offset } = error;
   const query = partition === 1 ? '' : `?partition=${partition}`;
   switch (code) {
     case 'DECLINED': {
@@ -81,7 +82,7 @@ function generalHint({ code, reason, declined, offset, hint }: LedgerlineError, 
     case 'COMPACTED':
       return `the log begins at \`offset\` on this node: start from the state, \`GET /v1/state${query}\`, and read the log after it`;
     case 'INVALID':
-      return invalidHint(hint);
+      return invalidHint(error);
     case 'FORBIDDEN':
       return 'use a token or a certificate with the role admin, or ask the operator to check the permissions of writers and of the gateway';
     case 'TOO_LATE':

@@ -46,7 +46,7 @@ function add(transaction: AccountOperations, operation: Operation, at: number): 
     throw new Problem(
       'INVALID',
       `\`operations[${at}]\`: ${error.message}`,
-      error instanceof Problem ? error : { hint: invalidHint(error.hint) },
+      error instanceof Problem ? error : { hint: invalidHint(error) },
     );
   }
 }

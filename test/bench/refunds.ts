@@ -75,7 +75,9 @@ async function measureRates(bench: Bench): Promise<void> {
       const group = `${round}:${at}`;
       await forEachPayment(bench, group, (key) => accounts.transfer({ key, legs: LEGS }));
       for (const [step, { amount, rates }] of rows.entries()) {
-        const rate = await forEachPayment(bench, group, (of) => accounts.reverse({ key: `${of}:${step}`, of, amount }));
+        const rate = await forEachPayment(bench, group, (of) =>
+          accounts.reverse({ key: `${of}:${step}`, of, ...(amount !== undefined && { amount }) }),
+        );
         if (round > 0) rates.push(rate);
       }
     }

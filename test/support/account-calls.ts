@@ -130,5 +130,6 @@ function legOf(leg: OperationOf<'leg'>) {
 }
 
 function inputOf<T extends Operation>({ kind: _, ...input }: T): Omit<T, 'kind'> {
-  return input;
+  // `reverse` refuses an amount that is present but undefined.
+  return Object.fromEntries(Object.entries(input).filter(([, value]) => value !== undefined)) as Omit<T, 'kind'>;
 }

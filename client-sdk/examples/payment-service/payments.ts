@@ -84,7 +84,7 @@ export async function openPayments(ledger: Ledgerline) {
         // Without its record, a legacy instance cannot refund the payment again.
         const record = `payments/${request.payment}`;
         if ((await decision.get(record)) !== undefined) decision.delete(record);
-        decision.reverse({ of: request.payment, amount: request.cents });
+        decision.reverse({ of: request.payment, ...('cents' in request && { amount: request.cents }) });
         return 'refunded';
       }),
   };

@@ -3,7 +3,7 @@
 import { type AccountLeg, type Accounts, type AccountTransaction, LedgerlineError } from '@ledgerline/client';
 
 type Checkout = { readonly key: string; readonly marker: string; readonly legs: readonly AccountLeg[] };
-type Refund = { readonly key: string; readonly of: string; readonly amount: bigint | undefined };
+type Refund = { readonly key: string; readonly of: string; readonly amount?: bigint | undefined };
 
 /** The migration voids this key if a plain transfer has refunded the payment. It is as long as the payment's key. */
 export const legacyMarker = (payment: string, prefix: string) => `${prefix}refund:~${payment}`;

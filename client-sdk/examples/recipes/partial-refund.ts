@@ -22,10 +22,10 @@ export async function pay(ledger: Ledgerline, { id, from, to, amount }: Payment,
 }
 
 /** Without `amount`, refunds all that is left. Rejects with DECLINED if the payee has insufficient funds. */
-export async function refund(ledger: Ledgerline, { id, payment, amount }: Refund, prefix = ''): Promise<string> {
-  if (amount !== undefined && amount <= 0n) return 'not refundable';
+export async function refund(ledger: Ledgerline, { id, payment, ...part }: Refund, prefix = ''): Promise<string> {
+  if (part.amount !== undefined && part.amount <= 0n) return 'not refundable';
   const accounts = ledger.accounts();
-  const request = { key: `${prefix}refund:${id}`, of: `${prefix}payment:${payment}`, amount };
+  const request = { ...part, key: `${prefix}refund:${id}`, of: `${prefix}payment:${payment}` };
   if (await isLegacyPayment(accounts, payment, prefix)) return earlierRefund(accounts, { ...request, isLegacy: true });
   await checkPaymentMigrated(ledger, { id: payment, key: request.key, prefix });
   try {

@@ -14,6 +14,6 @@ export async function purchase(accounts: Accounts, { id, user, amount }: Purchas
 }
 
 /** Returns `amount`, by default all that is left, to the wallets in proportion to what each paid. */
-export async function refundPurchase(accounts: Accounts, { id, purchase, amount }: Refund, prefix = '') {
-  await accounts.reverse({ key: `${prefix}purchase-refund:${id}`, of: `${prefix}purchase:${purchase}`, amount });
+export async function refundPurchase(accounts: Accounts, { id, purchase, ...part }: Refund, prefix = '') {
+  await accounts.reverse({ ...part, key: `${prefix}purchase-refund:${id}`, of: `${prefix}purchase:${purchase}` });
 }

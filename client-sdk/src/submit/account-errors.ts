@@ -12,8 +12,19 @@ type Explain = (account: string, partition: number) => readonly [message: string
 
 const AFTER_HOLD = "place a new hold, use `transfer`, or capture a late clearing with `excess: 'forced'`";
 
-export const REFUND_HINT =
+const REFUND_HINT =
   'pass one of `amount`, `amounts` with an entry for each posted leg of the original, and `reinstate`, or none to return the rest. Keep the key';
+/** Registered, because a process can have several copies of the SDK. */
+const INVALID_REFUND = Symbol.for('ledgerline.invalidRefund');
+
+/** The error for the amounts of a refund. It has a hidden mark, from which the gateway selects its own hint. */
+export function invalidRefund(message: string, details: ErrorDetails = {}): LedgerlineError {
+  return Object.defineProperty(new LedgerlineError('INVALID', message, { ...details, hint: REFUND_HINT }), INVALID_REFUND, { value: true });
+}
+
+export function isInvalidRefund(error: LedgerlineError): boolean {
+  return INVALID_REFUND in error;
+}
 
 const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
   PERIOD_CLOSED: () => [
@@ -55,7 +66,7 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
     'the hold does not exist',
     `partition ${partition} has no such hold: pass its \`id\`, which defaults to the key of the \`hold\` call`,
   ],
-  HOLD_CAPTURED: () => ['the hold is already captured', 'to return the money, `reverse` the capture or transfer it back'],
+  HOLD_CAPTURED: () => ['the hold is already captured', 'to return all or part of the money, `reverse` the capture'],
   HOLD_RELEASED: () => ['the hold is already released', AFTER_HOLD],
   HOLD_EXPIRED: () => ['the hold has expired', `its funds are freed automatically: ${AFTER_HOLD}`],
   EXCEEDS_HOLD: () => [
@@ -141,13 +152,16 @@ export function maybeAccountRefusal(
         hint,
       });
     }
-    case 'TOO_LARGE':
-    case 'INVALID': {
-      const isFull = /at most \d+ grants/.test(detail ?? '');
-      const isRefund = call.accountOperations?.some((one) => one.kind === 'reverse' && (one.amount ?? one.amounts) !== undefined);
-      const otherHint = isRefund && code === 'INVALID' ? REFUND_HINT : undefined;
-      const hint = isFull ? 'find unused grants with `ledgerline grants list`, revoke one, then retry with the same key' : otherHint;
+    case 'TOO_LARGE': {
+      // A grant that the SDK has sent can exceed only the number of grants, or the logged size, which has no detail.
+      const isFull = detail !== undefined && call.accountOperations?.some(({ kind }) => kind === 'grant');
+      const hint = isFull ? 'find unused grants with `ledgerline grants list`, revoke one, then retry with the same key' : undefined;
       return new LedgerlineError(code, detail ?? `refused: ${code}`, { ...details, hint });
+    }
+    case 'INVALID': {
+      const message = detail ?? `refused: ${code}`;
+      const isRefund = call.accountOperations?.some((one) => one.kind === 'reverse' && (one.amount ?? one.amounts) !== undefined);
+      return isRefund ? invalidRefund(message, details) : new LedgerlineError(code, message, details);
     }
     default:
       return undefined;

@@ -28,7 +28,7 @@ import { type ByteString, byteStringOf, type WireAccountOperation } from '../../
 import { latin1 } from '../../protocol/wire.ts';
 import type { AccountKey, AccountLegInput, AccountOpen, AccountSource } from '../api/api-account-inputs.gen.ts';
 import type { AccountSourcedLeg, AccountTransferInput } from '../api/api-accounts.ts';
-import { invalid, LedgerlineError } from '../api/errors.ts';
+import { invalid } from '../api/errors.ts';
 import { checkTime } from '../input/annotations.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
 import type { OriginalKey } from '../input/guards.ts';
@@ -36,7 +36,7 @@ import { hasText } from '../input/key-forms.ts';
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
 import { bytesOf, isAscii, namedKey } from '../input/transaction-input.ts';
 import { canonicalJson, hasBigint } from '../payload/json.ts';
-import { REFUND_HINT } from './account-errors.ts';
+import { invalidRefund } from './account-errors.ts';
 
 /** The fields that an argument may have in addition to those of its operation. */
 type OtherFields = readonly string[];
@@ -122,10 +122,17 @@ function operationOf(kind: OperationKind, input: object, what: string, context: 
       throw invalid(`${what}: \`${name}\` (${value}) is below \`${notBelow}\` (${bound})`);
   }
   const error = OPERATIONS[kind].check?.(operation, (name) => `\`${name}\``);
-  if (error !== undefined)
-    throw new LedgerlineError('INVALID', `${what}: ${error}`, { hint: kind === 'reverse' ? REFUND_HINT : undefined });
+  if (error !== undefined) throw (kind === 'reverse' ? invalidRefund : invalid)(`${what}: ${error}`);
+  if (kind === 'reverse') checkRefundAmount(input, what);
   // The type is generated from the same description.
   return operation as WireAccountOperation;
+}
+
+/** Elsewhere, `undefined` means absent. Here, a misspelled property of the caller would refund the whole payment. */
+function checkRefundAmount(input: Partial<Record<'amount' | 'amounts' | 'reinstate', unknown>>, what: string): void {
+  if (input.amount !== undefined || input.amounts !== undefined || input.reinstate === true) return;
+  for (const name of ['amount', 'amounts'])
+    if (name in input) throw invalidRefund(`${what}: \`${name}\` is undefined: omit the property to return all that is left`);
 }
 
 function checkValue(value: unknown, field: Field, what: string, { key, partition = 1 }: OperationContext): FieldValue {

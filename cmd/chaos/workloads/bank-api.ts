@@ -54,7 +54,7 @@ export function batchItemOf(request: TransferRequest) {
 }
 
 export function reversalOf({ of, amount, amounts, reinstate }: Extract<AccountRequest, { op: 'reverse' }>) {
-  return { of, amount, amounts, reinstate };
+  return { of, ...(amount !== undefined && { amount }), ...(amounts && { amounts }), reinstate };
 }
 
 function sendRequest(accounts: Accounts, request: AccountRequest, options: CallOptions): Promise<SubmitReceipt> {

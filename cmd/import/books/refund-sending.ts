@@ -92,14 +92,16 @@ export class RefundSender {
     const { ledger, signal } = this.#options.client;
     const { legs, force, ...request } = requestOf(row, this.#options);
     const inputs = operations.map((one) =>
-      'original' in one ? { of: one.original.key, amounts: one.amounts, reinstate: one.reinstate, force } : { ...one, force },
+      'original' in one
+        ? { of: one.original.key, ...(one.amounts && { amounts: one.amounts }), reinstate: one.reinstate, force }
+        : { ...one, force },
     );
-    const reversal = inputs.find((input) => input.of !== undefined);
+    const reversal = inputs.find((input) => 'of' in input);
     if (reversal === undefined) return accounts.transfer({ ...request, legs, force, signal });
     if (inputs.length === 1) return accounts.reverse({ ...request, ...reversal, signal });
     const transaction = ledger.begin({ ...request, type: request.type ?? REVERSAL_TYPE, partition: accounts.partition });
     for (const input of inputs) {
-      if (input.of !== undefined) transaction.reverse(input);
+      if ('of' in input) transaction.reverse(input);
       else transaction.transfer(input);
     }
     return transaction.commit({ signal });

@@ -24,7 +24,7 @@ export const language: Language = {
       name: 'zero-amount-omitted',
       file: 'encoding.go',
       correct: 'if field.IsZero() {',
-      planted: 'if field.IsZero() || field.Interface() == any(Units(0)) {',
+      planted: 'if field.IsZero() || field.Interface() == any(PartOf(Units(0))) {',
       scenario: 'refund-of-nothing',
     },
     {

@@ -22,6 +22,9 @@ test('an empty, zero or malformed amount is INVALID, and never becomes a whole r
       amounts,
     })),
     ...[null, 0, 'true'].map((reinstate) => ({ reinstate })),
+    { amount: undefined },
+    { amounts: undefined },
+    { amount: undefined, amounts: undefined, reinstate: false },
     { amount: 1n, amounts: [1n, 0n] },
     { amount: 1n, amounts: [] },
     { amount: 1n, reinstate: true },
@@ -114,4 +117,12 @@ test('a refund whose response is lost counts once, and one that is overtaken is 
   assert.match(hint ?? '', /`reversible`/);
   const { place = '' } = (await ledger.get(offset)) ?? assert.fail();
   assert.equal(verifyReceipt(await ledger.receipt(place), place).declined?.reason, 'EXCEEDS_ORIGINAL');
+});
+
+test('the hint for a captured hold advises only `reverse`, because a transfer back does not count as a refund', async (t) => {
+  const { accounts } = await bankOf(t);
+  await accounts.hold({ key: 'auth', ...PAY });
+  await accounts.capture({ key: 'capture', hold: 'auth' });
+  const hint = /^to return all or part of the money, `reverse` the capture\. /;
+  await assert.rejects(accounts.release({ key: 'release', hold: 'auth' }), { reason: 'HOLD_CAPTURED', hint });
 });
