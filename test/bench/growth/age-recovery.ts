@@ -123,9 +123,18 @@ async function interruptedMB(cluster: AgedCluster): Promise<number> {
   const { nodes, meter } = cluster;
   const { id, replace } = await prepareReplacement(cluster);
   const threshold = 0.9 * (await cluster.keyBytes());
+  const interrupt = async (): Promise<void> => {
+    // As in a cluster under load, the next leader has a newer snapshot than the one with which the transfer began.
+    nodes.pause(id);
+    await cluster.pay(LOG_PAYMENTS / 2);
+    await nodes.kill(LEADER);
+    nodes.resume(id);
+    await sleep(2 * ELECTION_TIMEOUT_MS);
+    nodes.startNode(LEADER);
+  };
   let restart: Promise<void> | undefined;
   meter.onData = () => {
-    if (meter.receivedBytes(id) >= threshold) restart ??= nodes.kill(LEADER).then(() => nodes.startNode(LEADER));
+    if (meter.receivedBytes(id) >= threshold) restart ??= interrupt();
   };
   await replace();
   const bytes = await cluster.recovered(id);
