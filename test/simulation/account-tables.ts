@@ -42,7 +42,7 @@ export function differenceOf({ table, holds, closedBefore, grants }: AccountBook
       metadata: metadata === '' ? {} : JSON.parse(textOfBytes(metadata)),
       openedWith: { min: minAtOpening, max: maxAtOpening },
     };
-    if (!isSame(found, expected) || table.find(id) !== number) return `${show(found)}, not ${show(expected)}`;
+    if (!isSameAccount(found, expected) || table.find(id) !== number) return `${show(found)}, not ${show(expected)}`;
   }
   for (const { id, tags } of holds.all()) {
     const expected = model.placementOf(textOfBytes(id))?.tags ?? {};
@@ -61,6 +61,24 @@ export function differenceOf({ table, holds, closedBefore, grants }: AccountBook
   );
   const expected = [...books.holds.values()].filter(({ state }) => state === 'open');
   return isSame(found, expected) ? undefined : `the open holds ${show(found)}, not ${show(expected)}`;
+}
+
+/** Much faster than `isSame`. The type of `matches` ensures that no field is left out. */
+function isSameAccount(left: Account, right: Account): boolean {
+  const matches: Record<keyof Account, boolean> = {
+    id: left.id === right.id,
+    asset: left.asset === right.asset,
+    debits: left.debits === right.debits,
+    credits: left.credits === right.credits,
+    heldDebits: left.heldDebits === right.heldDebits,
+    heldCredits: left.heldCredits === right.heldCredits,
+    min: left.min === right.min,
+    max: left.max === right.max,
+    status: left.status === right.status,
+    metadata: isSame(left.metadata, right.metadata),
+    openedWith: left.openedWith.min === right.openedWith.min && left.openedWith.max === right.openedWith.max,
+  };
+  return !Object.values(matches).includes(false);
 }
 
 /** Deep equality of primitives, arrays and plain objects. `isDeepStrictEqual` is too slow to run after every entry. */

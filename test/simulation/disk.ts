@@ -37,6 +37,8 @@ export class SimDisk {
   onCall: ((durationMs: number) => void) | undefined;
   readonly #random: Random;
   readonly #inFlight = new Set<InFlightWrite>();
+  /** The directories of earlier matches. `durablyContains` searches them before the many files of the key index. */
+  readonly #matchedPaths = new Set<string>();
 
   constructor(random: Random, delays: DiskDelays) {
     this.#random = random;
@@ -86,7 +88,15 @@ export class SimDisk {
 
   /** Whether some file would contain these bytes after a worst-case power loss. */
   durablyContains(bytes: Uint8Array): boolean {
-    return contains(this.root, bytes, 'synced-last') || contains(this.root, bytes, 'anywhere');
+    for (const where of ['synced-last', 'anywhere'] as const) {
+      for (const path of this.#matchedPaths) {
+        const directory = this.directory(path);
+        if (directory !== undefined && findDurable(directory, bytes, where) !== undefined) return true;
+      }
+    }
+    const path = findDurable(this.root, bytes, 'anywhere');
+    if (path !== undefined) this.#matchedPaths.add(path);
+    return path !== undefined;
   }
 
   /** The directory at an absolute path, if it exists durably. */
@@ -157,7 +167,7 @@ class MountedDisk implements Disk {
       closed ? Promise.reject(systemError('EBADF', 'a closed file')) : this.#call(delay, effect);
     return {
       size: () => checked(this.#disk.delays.readMs, () => image.size),
-      read: (position, length) => checked(this.#disk.delays.readMs, () => image.read(position, length).slice()),
+      read: (position, length, spare) => checked(this.#disk.delays.readMs, () => readFrom(image, { position, length, spare })),
       write: (position, parts) => (closed ? checked(0, () => undefined) : this.#write({ file: image, position, parts })),
       sync: () => {
         const covered = image.beginSync();
@@ -211,10 +221,23 @@ class MountedDisk implements Disk {
   }
 }
 
-function contains(directory: DirectoryImage, bytes: Uint8Array, where: 'anywhere' | 'synced-last'): boolean {
+/** Like the real disk, uses the caller's buffer if it is large enough for the requested length. */
+function readFrom(image: FileImage, read: { position: number; length: number; spare: Uint8Array | undefined }): Uint8Array {
+  const { position, length, spare } = read;
+  const bytes = image.read(position, length);
+  if (spare === undefined || spare.length < length) return bytes.slice();
+  spare.set(bytes);
+  return spare.subarray(0, bytes.length);
+}
+
+/** The relative path of a directory in which a file durably contains `bytes`. */
+function findDurable(directory: DirectoryImage, bytes: Uint8Array, where: 'anywhere' | 'synced-last'): string | undefined {
   // Search the newest files first, because they were written most recently.
-  for (const node of [...directory.durable().values()].reverse()) {
-    if (node.kind === 'directory' ? contains(node, bytes, where) : node.durablyContains(bytes, where)) return true;
+  for (const [name, node] of [...directory.durable()].reverse()) {
+    if (node.kind === 'directory') {
+      const path = findDurable(node, bytes, where);
+      if (path !== undefined) return `${name}/${path}`;
+    } else if (node.durablyContains(bytes, where)) return '';
   }
-  return false;
+  return undefined;
 }

@@ -11,6 +11,9 @@ const V8_FLAGS = [
   '--initial-old-space-size=256',
   '--single-threaded-gc',
   '--no-flush-bytecode',
+  // Without this flag, the short-lived buffers of the key index force a full collection every few seconds. With it, a
+  // worker uses about 1 GB. Node.js exits on an unknown flag, so it is set only for a version that is known to have it.
+  ...(process.versions.node.startsWith('26.') ? ['--external-memory-accounted-in-global-limit'] : []),
 ];
 
 /** `root` is the URL of the build to run, with a trailing slash. */
