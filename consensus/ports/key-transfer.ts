@@ -40,6 +40,8 @@ export interface KeyTransfer {
   readonly appliedOffset: number;
   /** The offset up to which the runs have no gap. */
   readonly flushedOffset: number;
+  /** See `KeyReport`. It is stored with the next write, and a load resets it. */
+  replicatedOffset: number;
   /** Durably records that the runs belong to the history of this chain digest, until the next `skipTo` or load. */
   expect(digest: Uint8Array): Promise<void>;
   isExpected(digest: Uint8Array): boolean;

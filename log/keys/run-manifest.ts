@@ -17,8 +17,9 @@ const HEADER_BYTES = 32;
 const RUN_BYTES = 20;
 const SPAN_AT = 64;
 const PLACED_RUN_BYTES = 80;
-const GAP_COUNT_AT = 64;
-const GAPS_AT = 68;
+const REPLICATED_AT = 64;
+const GAP_COUNT_AT = 72;
+const GAPS_AT = 76;
 const GAP_BYTES = 32;
 const CRC_BYTES = 4;
 /** A million runs. Ten years of 1,000 payments a second with two tags need about 60,000. */
@@ -73,6 +74,8 @@ export interface Manifest {
   readonly runs: readonly RunInfo[];
   /** Absent in version 1. */
   readonly transfer?: TransferState | undefined;
+  /** See `KeyTransfer`. Version 1 does not store it. */
+  readonly replicatedOffset?: number;
 }
 
 /** Atomic and durable. Rejects with `NoSpaceError`, having changed nothing, if the disk is full. */
@@ -87,7 +90,10 @@ export async function writeManifest(directory: RunDirectory, partition: number, 
   view.setUint32(12, manifest.seed, true);
   setUint64(view, 16, manifest.appliedOffset);
   setUint64(view, 24, manifest.levelOffset);
-  if (transfer !== undefined) writeTransfer(bytes, transfer);
+  if (transfer !== undefined) {
+    writeTransfer(bytes, transfer);
+    setUint64(view, REPLICATED_AT, manifest.replicatedOffset ?? 0);
+  }
   let at = runsAt(transfer);
   for (const { number, keys, summaryCrc, placement, span } of manifest.runs) {
     setUint64(view, at, number);
@@ -131,7 +137,13 @@ export async function readManifest(directory: RunFiles, partition: number): Prom
     const placement = version === 1 ? undefined : readPlacement(bytes.subarray(at + RUN_BYTES));
     runs.push(placement === undefined ? info : { ...info, placement });
   }
-  return { seed: view.getUint32(12, true), appliedOffset, levelOffset: getUint64(view, 24), runs, ...(transfer && { transfer }) };
+  return {
+    seed: view.getUint32(12, true),
+    appliedOffset,
+    levelOffset: getUint64(view, 24),
+    runs,
+    ...(transfer && { transfer, replicatedOffset: getUint64(view, REPLICATED_AT) }),
+  };
 }
 
 function runsAt(transfer: TransferState | undefined): number {
@@ -154,7 +166,7 @@ function readTransfer(bytes: Uint8Array): TransferState {
     const at = GAPS_AT + number * GAP_BYTES;
     return { ...readSpan(viewOf(bytes), at), first: new Uint8Array(bytes.subarray(at + 16, at + GAP_BYTES)) };
   });
-  return { gaps, expectedDigest: new Uint8Array(bytes.subarray(HEADER_BYTES, GAP_COUNT_AT)) };
+  return { gaps, expectedDigest: new Uint8Array(bytes.subarray(HEADER_BYTES, REPLICATED_AT)) };
 }
 
 function writeSpan(view: DataView, at: number, { after, through }: OffsetSpan): void {

@@ -58,6 +58,14 @@ export class RunTransfer implements KeyTransfer {
     return this.#runs.transfer.gaps[0]?.after ?? this.appliedOffset;
   }
 
+  get replicatedOffset(): number {
+    return this.#runs.replicatedOffset;
+  }
+
+  set replicatedOffset(offset: number) {
+    this.#runs.replicatedOffset = offset;
+  }
+
   expect(expectedDigest: Uint8Array): Promise<void> {
     return this.#directory.call(() => this.#runs.update({ transfer: ({ gaps }) => ({ gaps, expectedDigest }) }));
   }
@@ -95,10 +103,14 @@ export class RunTransfer implements KeyTransfer {
     const runs = this.#runs;
     let hasProgress = false;
     let failure: Error | undefined;
+    /** The repairs that need a corrupt block of another run. */
+    let blocked = 0;
     const attempt = async (work: Promise<boolean>): Promise<boolean> => {
       const isDone = await work.catch((error: unknown) => {
-        if (error instanceof KeysUnavailableError) failure = error;
-        else if (isDiskFull(error)) failure = new KeysUnavailableError('there is not enough free disk space', { cause: error });
+        if (error instanceof KeysUnavailableError) {
+          failure = error;
+          blocked++;
+        } else if (isDiskFull(error)) failure = new KeysUnavailableError('there is not enough free disk space', { cause: error });
         else if (!(error instanceof CancelledError)) throw error;
         return false;
       });
@@ -107,6 +119,7 @@ export class RunTransfer implements KeyTransfer {
     };
     for (const [run, blocks] of runs.corrupt)
       if (await attempt(repairBlocks({ run, blocks, runs: runs.runs, gaps: runs.transfer.gaps, source }))) runs.corrupt.delete(run);
+    if (!hasProgress && blocked > 1 && blocked === runs.corrupt.size) throw this.corruption;
     for (const gap of runs.transfer.gaps) if (await attempt(this.#fillPart(gap, source))) break;
     runs.startMerges();
     if (!hasProgress && failure !== undefined) throw failure;

@@ -101,7 +101,8 @@ class RunWriter {
 
   /** No chunk is empty. Returns the number of keys. */
   async writeBlocks(chunks: Chunks, summary: SummaryBuilder | undefined): Promise<number> {
-    const buffer = new Uint8Array(STEP_BYTES);
+    // Most flushes of a quiet partition have one block.
+    let buffer: Uint8Array = new Uint8Array(BLOCK_BYTES);
     let rowBytes = 0;
     let keys = 0;
     let previous: Uint8Array | undefined;
@@ -113,6 +114,7 @@ class RunWriter {
       this.#extendPlacement(rows);
       this.#extendSpan(rows);
       for (let from = 0; from < rows.length; ) {
+        if (rowBytes === BLOCK_ROW_BYTES && buffer.length < STEP_BYTES) buffer = Buffer.concat([buffer], STEP_BYTES);
         const inBlock = rowBytes % BLOCK_ROW_BYTES;
         const part = rows.subarray(from, from + BLOCK_ROW_BYTES - inBlock);
         buffer.set(part, Math.floor(rowBytes / BLOCK_ROW_BYTES) * BLOCK_BYTES + inBlock);

@@ -1,5 +1,6 @@
 // Tracks which replicas have all keys, and the offset up to which a majority has flushed them
 // (docs/internals/key-transfer.md).
+import type { Status } from '../../core/interface.ts';
 import { isQuorum } from '../../core/quorum.ts';
 import type { KeyTransfer } from '../../ports/key-transfer.ts';
 import type { Configuration } from '../../vocabulary/configuration.ts';
@@ -30,9 +31,9 @@ export class KeyCopies {
     return this.#options.keyTransfer?.()?.isMissing === true;
   }
 
-  /** See `KeyReport`. It never decreases. */
+  /** See `KeyReport`. */
   get replicatedOffset(): number {
-    return Math.max(this.#replicatedOffset, this.#reports.replicatedKeysOffset);
+    return Math.max(this.#replicatedOffset, this.#reports.replicatedKeysOffset, this.#options.keyTransfer?.()?.replicatedOffset ?? 0);
   }
 
   /** The report of this node or a peer. This node's is the same object until its content changes. */
@@ -48,8 +49,15 @@ export class KeyCopies {
     return this.#report;
   }
 
-  /** Called periodically on the leader. */
-  advance(configuration: Configuration): void {
+  /** Called periodically while the partition participates. */
+  check({ role, configuration }: Pick<Status, 'role' | 'configuration'>): void {
+    const transfer = this.#options.keyTransfer?.();
+    if (transfer === undefined) return;
+    if (role === 'leader') this.#advance(configuration);
+    transfer.replicatedOffset = this.replicatedOffset;
+  }
+
+  #advance(configuration: Configuration): void {
     const flushedAt = (node: NodeId): number => this.of(node)?.flushedOffset ?? 0;
     for (const offset of configuration.voters.map(flushedAt))
       if (offset > this.#replicatedOffset && isQuorum(configuration, (node) => flushedAt(node) >= offset)) this.#replicatedOffset = offset;

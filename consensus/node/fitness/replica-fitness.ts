@@ -117,7 +117,7 @@ export class ReplicaFitness {
     const lacksArchive = (node: NodeId) => this.reasonOf(node) === 'unreachable-archive';
     this.archive.check(elapsedMs, () => status?.role !== 'leader' && this.reports.senders.some(lacksArchive));
     this.isCutOff = status !== undefined && this.#isNetworkStalled(status);
-    if (status?.role === 'leader') this.keys.advance(status.configuration);
+    if (status !== undefined) this.keys.check(status);
 
     const before = this.#lastChecked;
     const { unfit } = this;

@@ -2,7 +2,7 @@
 // index decides which ranges it needs, and this class whom to ask.
 
 import { KeysUnavailableError } from '../../ports/errors.ts';
-import { HIGHEST_ID, type KeyPage, type KeyRange, type KeyTransfer, whyInvalidPage } from '../../ports/key-transfer.ts';
+import { HIGHEST_ID, type KeyPage, type KeyRange, type KeySource, type KeyTransfer, whyInvalidPage } from '../../ports/key-transfer.ts';
 import { REPAIR_RETRY_MS } from '../../vocabulary/limits.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import type { NodeId } from '../../vocabulary/types.ts';
@@ -36,6 +36,8 @@ export class KeyExchange {
   #isFetching = false;
   #bytes = 0;
   #failure = '';
+  /** The last range that the index needed, and that no peer supplied. */
+  #failedRange: KeyRange | undefined;
   /** The monotonic time since which this node leads, and all peers fail. */
   #unservedSince: number | undefined;
 
@@ -62,6 +64,7 @@ export class KeyExchange {
 
   /** Whether a peer has all keys up to this offset. Every gap includes the highest id. */
   async isAvailableThrough(through: number): Promise<boolean> {
+    if (this.needsRebuild && this.#failedRange !== undefined && (await this.#fetchPage(this.#failedRange)) === undefined) return false;
     return through === 0 || (await this.#fetchPage({ after: 0, through, first: HIGHEST_ID, last: HIGHEST_ID })) !== undefined;
   }
 
@@ -91,8 +94,13 @@ export class KeyExchange {
   }
 
   async #step(transfer: KeyTransfer): Promise<'progress' | 'no-source' | 'blocked'> {
+    const source: KeySource = async (range) => {
+      const page = await this.#fetchPage(range);
+      if (page === undefined) this.#failedRange = range;
+      return page;
+    };
     try {
-      return (await transfer.fetchMissing((range) => this.#fetchPage(range))) ? 'progress' : 'no-source';
+      return (await transfer.fetchMissing(source)) ? 'progress' : 'no-source';
     } catch (error) {
       if (!(error instanceof KeysUnavailableError)) throw error;
       this.#failure = error.message;

@@ -23,6 +23,7 @@ import type { PartitionContext } from '../background/context.ts';
 import type { ArchiveFetches } from '../log/archive-fetches.ts';
 import { isSnapshotInLog } from '../log/starting-log.ts';
 import type { CoveringSnapshot } from './covering-snapshot.ts';
+import type { KeyExchange } from './key-exchange.ts';
 import { fetchArchivedSnapshot } from './snapshot-fetching.ts';
 import { clearKeyIndex, loadSnapshot, UnusableSnapshotError } from './snapshot-loading.ts';
 
@@ -36,6 +37,12 @@ interface Replay {
   digest: Uint8Array;
 }
 
+interface KeyRecoveryParts {
+  readonly cover: CoveringSnapshot;
+  readonly fetches: ArchiveFetches;
+  readonly exchange: KeyExchange;
+}
+
 export class KeyRecovery {
   /** Why the replay is stalled, until it advances. */
   failure: ArchiveStatus['failure'];
@@ -43,11 +50,15 @@ export class KeyRecovery {
   readonly #history: ArchivedHistory;
   readonly #cover: CoveringSnapshot;
   readonly #fetches: ArchiveFetches;
+  readonly #exchange: KeyExchange;
   #replay: Replay | undefined;
+  /** How far the entries after the index `start` are known to be readable. */
+  #readable: { readonly start: number; index: number; digest: Uint8Array } | undefined;
   /** The indexes of the archive's snapshots that have been used, or have proved unusable. */
   readonly #tried = new Set<number>();
 
-  constructor(context: PartitionContext, history: ArchivedHistory, cover: CoveringSnapshot, fetches: ArchiveFetches) {
+  constructor(context: PartitionContext, history: ArchivedHistory, { cover, fetches, exchange }: KeyRecoveryParts) {
+    this.#exchange = exchange;
     this.#context = context;
     this.#history = history;
     this.#cover = cover;
@@ -61,6 +72,7 @@ export class KeyRecovery {
     if (thin === undefined || !isSnapshotInLog(storage, thin)) return false;
     try {
       const replay = await this.#advanceStart(thin);
+      if (replay === 'later') return false;
       if (replay === undefined) {
         // The read reveals why the start of the archive is unknown.
         if (this.#history.startBefore(storage.base) === undefined) await this.#read(1, 1);
@@ -95,7 +107,7 @@ export class KeyRecovery {
   }
 
   /** Skips to a snapshot if that is ahead of the replay. Returns `undefined` if no replay can start yet. */
-  async #advanceStart(thin: SnapshotInfo): Promise<Replay | undefined> {
+  async #advanceStart(thin: SnapshotInfo): Promise<Replay | 'later' | undefined> {
     const { partition, storage, genesis, seed, closableTimers, observe } = this.#context;
     const isAhead = async (info: SnapshotInfo) => info.index > (this.#replay?.index ?? 0) && (await this.#isArchived(info));
     const found = (await this.#fetchFromArchive(thin)) ?? (await this.#cover.findMatching(isAhead));
@@ -104,6 +116,12 @@ export class KeyRecovery {
     if (snapshot === undefined && (this.#replay !== undefined || this.#history.startBefore(storage.base)?.index !== 0)) return this.#replay;
 
     const index = snapshot?.index ?? 0;
+    // An index with only some missing keys may have the last copy of the others.
+    if (this.#exchange.needsRebuild && this.#replay === undefined) {
+      this.#tried.delete(index);
+      if (!(await this.#checkReadable({ index, digest: snapshot?.digest ?? ZERO_DIGEST }, thin))) return 'later';
+      this.#tried.add(index);
+    }
     const why = `no peer supplies a snapshot for this log, so the archive is replayed from entry ${index + 1}`;
     observe({ kind: 'store-rebuilding', partition, store: 'key-index', why });
     this.#replay = undefined;
@@ -117,6 +135,25 @@ export class KeyRecovery {
       this.#replay = { index, digest: snapshot.digest, ledger };
     }
     return this.#replay;
+  }
+
+  /** Reads on for a limited time. Returns whether the entries after `start` have led to the thin snapshot. */
+  async #checkReadable(start: Pick<LogBase, 'index' | 'digest'>, thin: SnapshotInfo): Promise<boolean> {
+    const { timers, closableTimers } = this.#context;
+    if (this.#readable?.start !== start.index) this.#readable = { start: start.index, ...start };
+    const readable = this.#readable;
+    for (const endsAt = timers.monotonic() + STEP_MS; readable.index < thin.index; ) {
+      if (timers.monotonic() >= endsAt) return false;
+      const entries = await this.#read(readable.index + 1, thin.index);
+      closableTimers.check();
+      const [first, last] = [entries[0], entries.at(-1)];
+      if (first === undefined || last === undefined || !equalBytes(first.previousDigest, readable.digest)) break;
+      readable.index = last.index;
+      readable.digest = last.digest;
+    }
+    if (equalBytes(readable.digest, thin.digest)) return true;
+    this.#reportStall('OTHER_HISTORY', `the archived entries after ${readable.index} do not lead to this log`);
+    return false;
   }
 
   /**

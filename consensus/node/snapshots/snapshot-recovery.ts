@@ -69,7 +69,9 @@ export class SnapshotRecovery {
     const { error } = failed;
     const damage = this.#canRepairSuffice(error) ? failed.damage : [];
     const canReplay = error instanceof MissingKeysError && archive !== undefined;
-    this.#keys = canReplay ? new KeyRecovery(this.#context, archive.history, this.#cover, this.#fetches) : undefined;
+    this.#keys = canReplay
+      ? new KeyRecovery(this.#context, archive.history, { cover: this.#cover, fetches: this.#fetches, exchange: this.#exchange })
+      : undefined;
     const replayAt = timers.monotonic() + KEY_RECOVERY_DELAY_MS;
     const repairDeadline = timers.monotonic() + REPAIR_WAIT_MS;
     if (!this.#hasReported) observe({ kind: 'waiting-for-snapshot', partition, why: error.message });

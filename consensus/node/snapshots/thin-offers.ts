@@ -41,6 +41,8 @@ export class ThinOffers {
     const { keys, reports } = fitness;
     const configuration = replica()?.status().configuration;
     if (thin.length === 0 || configuration === undefined || keys.of(id) === undefined) return 'complete';
+    // The follower is still migrating its keys from LevelDB.
+    if (reports.of(follower) !== undefined && keys.of(follower) === undefined) return 'complete';
     const replicated = thin.find((info) => progressOf(info).offset <= keys.replicatedOffset);
     if (replicated !== undefined) return replicated;
     const isWorking = (node: NodeId) =>
