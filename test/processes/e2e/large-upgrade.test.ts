@@ -14,6 +14,8 @@ const KEYS = Number(process.env.LEDGERLINE_UPGRADE_KEYS ?? 40_000);
 /** The log is compacted at any size, so the new node cannot get the old keys by replaying it. */
 const STORAGE = { retention: 'snapshot', snapshotInterval: `${Math.max(256, Math.ceil(KEYS / 400))}KiB` };
 const BATCH_PAYMENTS = Math.min(8000, Math.ceil(KEYS / 40));
+/** The keys that are resent between two checks of the leader. */
+const RANGE_PAYMENTS = 10 * BATCH_PAYMENTS;
 const WAIT_MS = SETTLE_MS + KEYS / 10;
 const PAUSE_MS = 50;
 
@@ -29,15 +31,15 @@ class Payments {
 
   async add(count: number): Promise<void> {
     this.count += count;
-    await this.sendFrom(this.count - count);
+    await this.send({ first: this.count - count, end: this.count });
   }
 
-  /** Sends the keys from this number on, with two batches in flight. Returns the number of duplicates. */
-  async sendFrom(first: number): Promise<number> {
+  /** Sends the keys from `first` to before `end`, with two batches in flight. Returns the number of duplicates. */
+  async send({ first, end }: { readonly first: number; readonly end: number }): Promise<number> {
     let [next, duplicates] = [first, 0];
     const send = async (): Promise<void> => {
-      while (next < this.count) {
-        const length = Math.min(BATCH_PAYMENTS, this.count - next);
+      while (next < end) {
+        const length = Math.min(BATCH_PAYMENTS, end - next);
         const batch = Array.from({ length }, () => ({ key: `pay-${next++}`, from: 'bank', to: 'shop', amount: 1n }));
         for (const result of await this.#accounts.transferMany(batch, { receipts: false })) {
           if (!result.ok) throw result.error;
@@ -103,8 +105,12 @@ test(`after an upgrade under load, a new node recognizes all ${KEYS} keys of the
   await ledger.accounts().open(['bank', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: null })));
   const payments = new Payments(ledger.accounts());
   await payments.add(KEYS);
-  const isCompacted = async () => (await status()).nodes.every(({ storage }) => (storage?.firstIndex ?? 0) > 1);
-  await payments.during(until('every log is compacted', isCompacted, WAIT_MS));
+  const isCompacted = async (): Promise<boolean> => {
+    // Compaction advances only while the log grows.
+    await ledger.submit({ type: 'padding', data: Buffer.alloc(256 * 1024) });
+    return (await status()).nodes.every(({ storage }) => (storage?.firstIndex ?? 0) > 1);
+  };
+  await until('every log is compacted', isCompacted, WAIT_MS);
   report('filled');
 
   program = MAIN;
@@ -114,14 +120,17 @@ test(`after an upgrade under load, a new node recognizes all ${KEYS} keys of the
   await payments.during(replaceLostNode(cluster, ledger));
   report('replaced');
 
-  // After an election, another node may have answered, so the check is repeated.
-  const isAnsweredByNewNode = async (): Promise<boolean> => {
-    await makeLeader(cluster, 'n4');
-    const { leader, term } = await status();
-    assert.equal(await payments.sendFrom(0), payments.count);
-    return leader === 'n4' && (await status()).term === term;
-  };
-  await until('n4 leads while every key is resent', isAnsweredByNewNode, WAIT_MS);
+  for (let first = 0; first < payments.count; first += RANGE_PAYMENTS) {
+    const end = Math.min(first + RANGE_PAYMENTS, payments.count);
+    // After an election, another node may have answered, so the range is repeated.
+    const isAnsweredByNewNode = async (): Promise<boolean> => {
+      if ((await status()).leader !== 'n4') await makeLeader(cluster, 'n4');
+      const { leader, term } = await status();
+      assert.equal(await payments.send({ first, end }), end - first);
+      return leader === 'n4' && (await status()).term === term;
+    };
+    await until('n4 leads while the keys are resent', isAnsweredByNewNode, WAIT_MS);
+  }
   assert.equal((await ledger.accounts().get('shop'))?.balance, BigInt(payments.count));
   assert.deepEqual(exits, []);
   report(`recognized ${payments.count} keys`);
