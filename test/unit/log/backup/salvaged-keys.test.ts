@@ -8,6 +8,7 @@ import { hashedKeys, sortedById } from '../../../support/key-runs.ts';
 import { damage, rejectsWith } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
 import { levelsOf, loadKeys, openLeveled, settle, watchRuns } from '../keys/leveled-index.ts';
+import { bindingAt, transferOf } from '../keys/transfers.ts';
 
 const KEYS = hashedKeys(1, 100);
 const WANTED = { path: '/data', partition: 1, throughOffset: 100 };
@@ -48,4 +49,13 @@ test('a corrupt block or a missing file is detected in every run', async () => {
     disk.plant(run, undefined);
     await rejectsWith(keysOf(salvagedKeys({ ...WANTED, disk })), 'CORRUPT');
   }
+});
+
+test('the keys before a gap are read, and those within it are reported as missing', async () => {
+  const { disk } = await stoppedNode();
+  const index = await openLeveled(disk, { path: '/data/key-index/runs' });
+  await transferOf(index).skipTo(bindingAt(120));
+  await index.close();
+  assert.deepEqual(await keysOf(salvagedKeys({ ...WANTED, disk })), sortedById(KEYS));
+  await assert.rejects(keysOf(salvagedKeys({ ...WANTED, disk, throughOffset: 101 })), /the keys of offsets 101 to 120/);
 });

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { Random } from '../../../../cmd/shared/random.ts';
+import { KeysUnavailableError } from '../../../../consensus/ports/errors.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
 import { pathOf } from '../../../../log/keys/run-file.ts';
 import { RunKeyIndex } from '../../../../log/keys/run-key-index.ts';
@@ -13,6 +14,7 @@ import { rejectsWith } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
 import { powerCuts } from '../../../support/power-cuts.ts';
 import { checkLookups, isMerged, levelsOf, loadKeys, NO_MEMORY, openLeveled, settle } from './leveled-index.ts';
+import { fetchAll } from './transfers.ts';
 
 const KEYS = hashedKeys(1, 48);
 const RUN = `${RUNS_PATH}/0001-0000000001.run`;
@@ -23,6 +25,14 @@ async function loadedDisk(keys = KEYS, finalRunKeys = 16): Promise<MemoryDisk> {
   await loadKeys(index, keys);
   await index.close();
   return disk;
+}
+
+/** Rejects with the reason why the keys are unavailable. */
+function causeOf(read: Promise<unknown>): Promise<unknown> {
+  return read.catch((error: unknown) => {
+    assert.ok(error instanceof KeysUnavailableError);
+    throw error.cause;
+  });
 }
 
 /** Cuts the power in each call of `change` and of its merges. Returns each applied offset and levels that remain. */
@@ -108,7 +118,8 @@ for (const [where, finalRunKeys, message] of [
     const disk = await diverge(1);
     disk.plant(RUN, (await diverge(100)).file(RUN).durable());
     const index = await openLeveled(disk, { finalRunKeys, memory: NO_MEMORY, onFailure: () => undefined });
-    assert.match((await rejectsWith(checkLookups(index, KEYS), 'CORRUPT')).message, message);
+    const lookups = checkLookups(index, KEYS);
+    assert.match((await rejectsWith(where === 'a level' ? causeOf(lookups) : lookups, 'CORRUPT')).message, message);
     await index.close();
   });
 }
@@ -119,10 +130,11 @@ test('a missing run of a level is detected at the start, or when it is opened', 
   const path = pathOf(defined(index.partition(1).runs[1], 'a run').file.location);
   const contents = disk.file(path).durable();
   disk.plant(path, undefined);
-  assert.match((await rejectsWith(checkLookups(index, KEYS), 'CORRUPT')).message, /a run is missing/);
+  assert.match((await rejectsWith(causeOf(checkLookups(index, KEYS)), 'CORRUPT')).message, /a run is missing/);
   assert.match((await rejectsWith(openLeveled(disk.clone(), { memory: NO_MEMORY }), 'CORRUPT')).message, /a run is missing/);
   await setImmediate();
   disk.plant(path, contents);
+  await fetchAll(index, () => assert.fail('a page was requested'));
   assert.equal(await checkLookups(index, KEYS), 48, 'the failure is not remembered');
   await index.close();
 });

@@ -11,7 +11,8 @@ import { readManifest, writeManifest } from '../../../../log/keys/run-manifest.t
 import { packKeys } from '../../../support/key-rows.ts';
 import { hashedKeys, RUNS_PATH, runOptions, sortedById } from '../../../support/key-runs.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
-import { checkLookups, levelsOf, loadKeys, NO_MEMORY, openLeveled, settle, watchRuns } from './leveled-index.ts';
+import { checkLookups, hexRows, levelsOf, loadKeys, NO_MEMORY, openLeveled, settle, watchRuns } from './leveled-index.ts';
+import { bindingAt, checkComplete, checkUnavailable, donorOf, fetchAll, rowsIn, span, transferOf } from './transfers.ts';
 
 const KEYS = hashedKeys(1, 300);
 const versionOf = (disk: MemoryDisk) => disk.file(`${RUNS_PATH}/0001.manifest`).durable()[4];
@@ -37,13 +38,19 @@ test('a run of over sixteen times the final size stays outside the levels', asyn
   await index.close();
 });
 
-test('the fixture of manifest version 2 opens whole, with and without its summaries', async () => {
+test('the fixture of manifest version 2 resumes its gap, with and without its summaries', async (t) => {
   const [disk, fixture] = [new MemoryDisk(), `${process.cwd()}/test/fixtures/key-runs-2`];
   await disk.makeDirectory(RUNS_PATH);
   for (const name of readdirSync(fixture)) disk.plant(`${RUNS_PATH}/${name}`, new Uint8Array(readFileSync(`${fixture}/${name}`)));
   for (const options of [{}, { memory: NO_MEMORY }]) {
-    const index = await RunKeyIndex.open(runOptions(disk, { ...options, observe: () => assert.fail('a summary was repaired') }));
-    assert.deepEqual([versionOf(disk), levelsOf(index), await checkLookups(index, KEYS)], [2, [0, 2], 280]);
+    const index = await RunKeyIndex.open(runOptions(disk.clone(), { ...options, observe: () => assert.fail('a summary was repaired') }));
+    const transfer = transferOf(index);
+    assert.deepEqual([versionOf(disk), levelsOf(index), transfer.flushedOffset], [2, [0, 2], 170]);
+    assert.ok(transfer.isExpected(bindingAt(250).digest));
+    await checkUnavailable(index);
+    await fetchAll(index, await donorOf(t, { through: 200, pageRows: 300 }));
+    await checkComplete(index, 200);
+    assert.deepEqual(hexRows((await transfer.read(span(100, 190))).rows), hexRows(rowsIn(span(100, 190))));
     await index.close();
   }
 });

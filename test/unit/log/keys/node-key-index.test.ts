@@ -12,6 +12,7 @@ import { openLevelKeyIndex } from '../../../../log/level/level-key-index.ts';
 import { chunksOf, keysOf, packKeys } from '../../../support/key-rows.ts';
 import { hashedKeys, RunTimers, runOptions, sortedById, yieldUntil } from '../../../support/key-runs.ts';
 import { rejectsWith } from '../../../support/log-fixture.ts';
+import { span, transferOf } from './transfers.ts';
 
 const KEYS = hashedKeys(1, 1500);
 const FIXTURES = `${process.cwd()}/test/fixtures/key-runs-1`;
@@ -196,4 +197,26 @@ test('levels are used from cluster format 5 on, and also after a restart', async
   versions.push(await versionAfterLoad(second));
   await second.close();
   assert.deepEqual(versions, [1, 2, 2]);
+});
+
+test('a partition supports no transfer until its keys have left LevelDB', async () => {
+  const { index, migrated } = await open('donor');
+  await index.put(1, packKeys(KEYS.slice(0, 50)), 50);
+  await index.raiseFormat(5);
+  assert.equal(index.transfer(1), undefined);
+  await yieldUntil(() => index.transfer(1) !== undefined);
+  assert.deepEqual(new Uint8Array((await transferOf(index).read(span(0, 50))).rows), packKeys(sortedById(KEYS.slice(0, 50))));
+  await yieldUntil(() => migrated.length > 0);
+  await index.close();
+});
+
+test('transfers and manifest version 2 start with format 5', async () => {
+  const { index } = await open('formats');
+  for (const format of [2, 3, 4, 5] as const) {
+    await index.raiseFormat(format);
+    await index.put(1, packKeys(hashedKeys(format, format)), format);
+    const version = (await readFile(`${root}/formats/runs/0001.manifest`))[4];
+    assert.deepEqual([index.transfer(1) !== undefined, version], format < 5 ? [false, 1] : [true, 2]);
+  }
+  await index.close();
 });

@@ -45,6 +45,36 @@ test('a partial download is removed at the start if a thin snapshot is as new', 
   assert.ok(!(await disk.list(PARTITION)).some((name) => name.endsWith(RECEIVING_SUFFIX)));
 });
 
+test('a download of a thin snapshot resumes, and is stored beside the complete one', async () => {
+  const disk = await withBoth();
+  const store = await open(disk);
+  const [info, bytes] = [await store.thin.verify(5), Uint8Array.from(disk.file(THIN).durable())];
+  await store.thin.remove(5);
+  assert.deepEqual([store.thin.list(), (await open(disk)).thin.list()], [[], []]);
+  const first = await store.thin.receive(info);
+  await first.write(0, bytes.subarray(0, -1));
+  await first.close();
+  const second = await store.thin.receive(info);
+  assert.ok(second.received > 0);
+  await second.write(second.received, bytes.subarray(second.received));
+  await second.finish();
+  const reopened = await open(disk);
+  assert.deepEqual([reopened.list().length, await reopened.thin.verify(5)], [1, info]);
+});
+
+test('a download removes an older one of the other kind, unless that is in progress', async () => {
+  const disk = await withBoth();
+  const store = await open(disk);
+  const thin = await store.thin.receive({ ...(await store.thin.verify(5)), index: 6 });
+  const countAfterDownload = async () => {
+    await (await store.receive({ ...(await store.verify(5)), index: 7 })).close();
+    return (await disk.list(PARTITION)).filter((name) => name.endsWith(RECEIVING_SUFFIX)).length;
+  };
+  assert.equal(await countAfterDownload(), 2);
+  await thin.close();
+  assert.equal(await countAfterDownload(), 1);
+});
+
 test('an unfinished thin snapshot is removed at the start', async () => {
   const disk = await withBoth();
   await disk.rename(THIN, `${THIN}.tmp`);

@@ -130,7 +130,7 @@ const append = fc
     return appendOf(bodies, { term: entryTerm, previousIndex: previous?.[0] ?? 0, previousTerm: previous?.[1] ?? 0 });
   });
 
-const fitness = fc.record(
+const withoutKeys = fc.record(
   {
     reason: fc.constantFrom(undefined, ...Object.keys(UNFIT_REASONS)),
     appliedIndex: fc.maxSafeNat(),
@@ -141,6 +141,11 @@ const fitness = fc.record(
     downPeers: fc.subarray([FROM, TO]),
   },
   { noNullPrototype: true },
+);
+const keyReport = fc.record({ isMissing: fc.boolean(), flushedOffset: fc.maxSafeNat(), replicatedOffset: fc.maxSafeNat() });
+const fitness = fc.oneof(
+  withoutKeys,
+  fc.tuple(withoutKeys, keyReport).map(([report, keys]) => ({ ...report, keys: { ...keys } })),
 );
 
 const peerMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
@@ -172,6 +177,18 @@ test('an unknown reason in a fitness report counts as fit, so that a later relea
   const [decoded] = decodeFrame(wire.Frame.encode({ messages: [message] }).finish());
   assert.ok(decoded !== undefined && 'fitness' in decoded);
   assert.deepEqual([decoded.fitness?.reason, decoded.fitness?.appliedIndex], [undefined, 7]);
+});
+
+test('a key report of zeros differs from none, and its offsets must be safe integers', () => {
+  const decode = (keys: ledgerline.peer.v1.KeyReport.$Properties) =>
+    decodeFrame(
+      wire.Frame.encode({ messages: [{ partition: 1, from: FROM, to: TO, term: 1, heartbeatReply: {}, fitness: { keys } }] }).finish(),
+    );
+  const [decoded] = decodeFrame(encodeFrame(decode({})));
+  assert.ok(decoded !== undefined && 'fitness' in decoded);
+  assert.deepEqual(decoded.fitness?.keys, { isMissing: false, flushedOffset: 0, replicatedOffset: 0 });
+  assert.throws(() => decode({ flushedOffset: 2 ** 53 }), { name: 'ProtocolError', message: /flushed_offset/ });
+  assert.throws(() => decode({ replicatedOffset: 2 ** 53 }), { name: 'ProtocolError', message: /replicated_offset/ });
 });
 
 test('the generated decoder reads the hand-encoded part of a frame', () => {

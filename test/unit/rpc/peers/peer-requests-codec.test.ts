@@ -1,8 +1,10 @@
 // Peer requests and replies round-trip, and invalid ones are rejected with `ProtocolError`.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { ledgerline } from '#gen/peer.js';
+import { HIGHEST_ID, LOWEST_ID } from '../../../../consensus/ports/key-transfer.ts';
 import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
 import {
   DAMAGED_COPY_BYTES_MAX,
@@ -22,6 +24,8 @@ import {
 } from '../../../../rpc/peers/peer-requests-codec.ts';
 import type { PeerHello } from '../../../../rpc/peers/peer-service.ts';
 import { ProtocolError } from '../../../../rpc/peers/wire-numbers.ts';
+import { packKeys } from '../../../support/key-rows.ts';
+import { hashedKeys } from '../../../support/key-runs.ts';
 import { submissionOf } from '../../../support/submissions.ts';
 
 const wire = ledgerline.peer.v1;
@@ -42,8 +46,19 @@ const WIRE_HELLO = { ...HELLO };
 const partitions = fc.integer({ min: 1, max: PARTITIONS_MAX });
 const uint = fc.maxSafeNat();
 const digests = fc.uint8Array({ minLength: 32, maxLength: 32 });
+const ids = fc.uint8Array({ minLength: 16, maxLength: 16 });
+const KEY_RANGE = { after: 0, through: 9, first: LOWEST_ID, last: HIGHEST_ID };
+const KEYS_QUESTION = { kind: 'keys', partition: 1, ...KEY_RANGE } as const;
 
 const questions: fc.Arbitrary<PeerRequest> = fc.oneof(
+  fc.tuple(partitions, fc.uniqueArray(uint, { minLength: 2 }), fc.tuple(ids, ids)).map(([partition, offsets, bounds]) => {
+    const [first, last] = bounds.sort(Buffer.compare);
+    return { kind: 'keys' as const, partition, after: Math.min(...offsets), through: Math.max(...offsets), first, last };
+  }),
+  fc.constantFrom<PeerRequest>(
+    { kind: 'snapshots', partition: 1, isThin: true },
+    { kind: 'snapshot-bytes', partition: 1, index: 1, position: 0, length: 1, isThin: true },
+  ),
   fc.record({ kind: fc.constantFrom('log-end' as const, 'committed-offset' as const, 'snapshots' as const), partition: partitions }),
   fc
     .tuple(partitions, fc.integer({ min: 1, max: SAFE }), uint, fc.integer({ min: 1, max: PEER_FRAME_BYTES_MAX }))
@@ -121,6 +136,10 @@ const exchanges: fc.Arbitrary<{ question: PeerRequest; reply: AskReply }> = fc.o
     question: { kind: 'entries' as const, partition: 1, from: 7, to: 7 + Math.max(0, terms.length - 1), bytesMax: 1024 },
     reply: { kind: 'entries' as const, entries: entriesOf(terms) },
   })),
+  fc.tuple(fc.nat(5), fc.option(ids, { nil: undefined }), uint).map(([count, next, spanRows]) => ({
+    question: KEYS_QUESTION,
+    reply: { kind: 'keys' as const, page: { rows: packKeys(hashedKeys(1, count)), next, spanRows } },
+  })),
   fc.option(uint, { nil: undefined }).map((offset) => ({
     question: { kind: 'committed-offset' as const, partition: 1 },
     reply: { kind: 'committed-offset' as const, offset },
@@ -164,7 +183,7 @@ function plain(value: unknown): unknown {
 test('every request round-trips, with its hello', () => {
   fc.assert(
     fc.property(questions, (question) => {
-      assert.deepEqual(decodeAsk(encodeAsk(HELLO, question)), { hello: HELLO, question: plain(question) });
+      assert.deepEqual(plain(decodeAsk(encodeAsk(HELLO, question))), { hello: HELLO, question: plain(question) });
     }),
   );
 });
@@ -230,6 +249,11 @@ test('requests just beyond a limit are rejected', () => {
   refusesQuestion({ ...base, snapshotBytes: { index: 1, position: 0, length: 0 } }, /length is 0/);
   refusesQuestion({ ...base, snapshotBytes: { index: 1, position: 0, length: SNAPSHOT_FETCH_BYTES + 1 } }, /more than/);
   refusesQuestion({ ...base, snapshotBytes: { index: 1, position: SAFE, length: 1 } }, /past byte/);
+  refusesQuestion({ ...base, keys: { ...KEY_RANGE, after: 9 } }, /an empty range/);
+  refusesQuestion({ ...base, keys: { ...KEY_RANGE, first: LOWEST_ID.with(15, 1), last: LOWEST_ID } }, /an empty range/);
+  refusesQuestion({ ...base, keys: { ...KEY_RANGE, through: 2 ** 53 } }, /through/);
+  refusesQuestion({ ...base, keys: { ...KEY_RANGE, first: new Uint8Array(15) } }, /a key id of 15 bytes/);
+  refusesQuestion({ ...base, keys: { ...KEY_RANGE, last: new Uint8Array(17) } }, /a key id of 17 bytes/);
   assert.throws(() => decodeAsk(new Uint8Array(5_000)), /a request of 5000 bytes/);
 });
 
@@ -288,4 +312,29 @@ test('replies just beyond a limit, or to another request, are rejected', () => {
 test('the committed offset in a reply from a non-leader is ignored', () => {
   const bytes = wire.AskReply.encode({ committedOffset: { leads: false, offset: 7 } }).finish();
   assert.deepEqual(decodeAskReply(bytes, { kind: 'committed-offset', partition: 1 }), { kind: 'committed-offset', offset: undefined });
+});
+
+test('a page of keys needs its count, its checksum, and either a next id or an end marker', () => {
+  const rows = packKeys(hashedKeys(1, 2));
+  const keys = { rows, count: 2, end: true, checksum: crc32(rows) };
+  assert.equal(decodeAskReply(wire.AskReply.encode({ keys }).finish(), KEYS_QUESTION).kind, 'keys');
+  refusesReply(KEYS_QUESTION, {}, /no response/);
+  refusesReply(KEYS_QUESTION, { keys: {} }, /either a next id or an end marker/);
+  refusesReply(KEYS_QUESTION, { keys: { ...keys, next: HIGHEST_ID } }, /either a next id or an end marker/);
+  refusesReply(KEYS_QUESTION, { keys: { ...keys, count: 1 } }, /82 bytes for 1 keys/);
+  refusesReply(KEYS_QUESTION, { keys: { ...keys, rows: rows.toReversed() } }, /checksum/);
+  refusesReply(KEYS_QUESTION, { keys: { ...keys, end: false, next: HIGHEST_ID } }, /checksum/);
+});
+
+test('no flipped bit or truncation changes the records or the next id of an accepted page', () => {
+  for (const next of [undefined, HIGHEST_ID]) {
+    const page = { rows: packKeys(hashedKeys(1, 1)), next, spanRows: 0 };
+    const bytes = Uint8Array.from(encodeAskReply({ kind: 'keys', page }));
+    for (const [at, byte] of bytes.entries())
+      for (const changed of [bytes.subarray(0, at), ...Array.from({ length: 8 }, (_, bit) => bytes.with(at, byte ^ (1 << bit)))])
+        assertReadOrRefused(() => {
+          const reply = decodeAskReply(changed, KEYS_QUESTION);
+          if (reply.kind === 'keys') assert.deepEqual(plain({ ...reply.page, spanRows: 0 }), page);
+        });
+  }
 });

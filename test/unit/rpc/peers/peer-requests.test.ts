@@ -9,6 +9,7 @@ import type { MemberRecord } from '../../../../consensus/ports/membership.ts';
 import type { PeerRequestHandler } from '../../../../consensus/ports/peer-requests.ts';
 import { AssertionError } from '../../../../consensus/vocabulary/assert.ts';
 import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
+import { KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
 import {
   PEER_APPEND_ENTRIES_MAX,
   PEER_REQUESTS_PENDING_MAX,
@@ -206,6 +207,22 @@ test('the largest entry and the largest chunk arrive, and the handler is never a
   assert.deepEqual(asked, [{ to: PEER_APPEND_ENTRIES_MAX, bytesMax: READ_BYTES_MAX }]);
   const piece = await requests.snapshotBytes(N2, { partition: 1, index: 9, position: 0, length: 2 * SNAPSHOT_FETCH_BYTES });
   assert.equal(piece.length, SNAPSHOT_FETCH_BYTES);
+});
+
+test('the largest page of keys is transferred, and so is the request for a thin snapshot', async (t) => {
+  const range = { partition: 1, after: 3, through: 9, first: Buffer.alloc(16, 1), last: Buffer.alloc(16, 3) };
+  const page = { rows: Buffer.alloc((64 * 1024 + 1) * KEY_ROW_BYTES, 7), next: new Uint8Array(16).fill(2), spanRows: 10 ** 10 };
+  const { server } = await answeringAt(t, {
+    keys: async (request) => {
+      assert.deepEqual({ ...request, first: Buffer.from(request.first), last: Buffer.from(request.last) }, range);
+      return page;
+    },
+    snapshotBytes: async ({ isThin }) => Uint8Array.of(Number(isThin === true)),
+  });
+  const requests = asking(t, server.port);
+  const { rows, next, spanRows } = await requests.keys(N2, range);
+  assert.deepEqual([page.rows.equals(rows), next, spanRows], [true, page.next, page.spanRows]);
+  assert.equal((await requests.snapshotBytes(N2, { partition: 1, index: 9, position: 0, length: 1, isThin: true }))[0], 1);
 });
 
 test('an oversized reply from a handler is truncated to what was requested', async (t) => {
