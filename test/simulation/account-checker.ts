@@ -193,6 +193,7 @@ export class AccountChecker {
     if (!complete.isInvalid && (!mayLack(complete) || isDeepStrictEqual(recorded, recordedOf(complete)))) return complete;
     const isDeclined = complete.isInvalid || 'declined' in complete.outcome;
     this.#coverage.hit(isDeclined ? 'accounts: decline without its history' : 'cards: late clearing without its tags');
+    if (complete.isInvalid) this.#coverage.hit('refunds: invalid, but declined without its original');
     const subsets: number[][] = [[]];
     for (const offset of complete.consulted) subsets.push(...subsets.map((subset) => [...subset, offset]));
     const partial = subsets.map((unreadable) => this.model.decide(transaction, unreadable));

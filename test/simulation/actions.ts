@@ -9,7 +9,8 @@ import { type ArchivePlan, type Plan, SUDDEN_FAULTS, type SuddenFault } from './
  * `beyond` causes more corruption than the fault model allows. `members` is a membership change by the operator.
  * `lost-disk` destroys a member's disk. In a history with an archive, `store-outage` disturbs the object store,
  * `store-damage` makes it lose data, `lost-keys` deletes a key index, and `archive-start` restarts all nodes with the
- * archive in their configuration. `derived-damage` damages a pack or stored balances.
+ * archive in their configuration. `derived-damage` damages a pack or stored balances. In a history with key
+ * transfers, `key-rot` corrupts a block of a key index, and key-faults.ts has `late-follower` and `key-interruption`.
  */
 export type ActionKind =
   | SuddenFault
@@ -21,6 +22,9 @@ export type ActionKind =
   | 'store-damage'
   | 'lost-keys'
   | 'derived-damage'
+  | 'key-rot'
+  | 'late-follower'
+  | 'key-interruption'
   | 'archive-start';
 
 export interface PlannedAction {
@@ -52,6 +56,14 @@ const LOST_KEYS_MS = 4000;
 /** The mean interval between attempts to make the object store lose data. */
 const STORE_DAMAGE_MS = 5000;
 
+/** The mean interval of each action in a history with key transfers. */
+const KEY_ACTIONS_MS = [
+  ['late-follower', 2500],
+  ['key-interruption', 5000],
+  ['key-rot', 7000],
+  ['lost-keys', 12_000],
+] as const;
+
 /** Plans the actions of a fault phase of `ms` milliseconds. */
 export function planActions(options: {
   readonly plan: Plan;
@@ -69,7 +81,8 @@ export function planActions(options: {
   const lost = plan.membership?.losesDisks === true ? spread(ms, LOST_DISK_MS, random.fork('lost-disk'), () => 'lost-disk' as const) : [];
   const copies = plan.faults.has('every-copy') ? spread(ms, EVERY_COPY_MS, random.fork('every-copy'), () => 'every-copy' as const) : [];
   const archive = plan.archive === undefined ? [] : archiveActions(plan.archive, ms, random.fork('archive'));
-  return [...faults, ...exceeding, ...members, ...lost, ...copies, ...archive].sort((left, right) => left.at - right.at);
+  const keys = plan.keyLimits ? KEY_ACTIONS_MS.flatMap(([kind, everyMs]) => spread(ms, everyMs, random.fork(kind), () => kind)) : [];
+  return [...faults, ...exceeding, ...members, ...lost, ...copies, ...archive, ...keys].sort((left, right) => left.at - right.at);
 }
 
 function archiveActions({ hasOutages, damage, losesKeys, startsAtMs, hasPacks }: ArchivePlan, ms: number, random: Random): PlannedAction[] {

@@ -7,11 +7,13 @@ import type { PeerMessage } from '../../consensus/vocabulary/messages.ts';
 import type { Entry, HardState, LogBase, LogPosition, NodeId } from '../../consensus/vocabulary/types.ts';
 import type { CommittedLog } from './committed-log.ts';
 import { configurationText, type Half, halvesOf, hasQuorum, isSameConfiguration, membershipOfEntry } from './configurations.ts';
+import { KeyChecker } from './key-checker.ts';
 import { type Held, hardStateText, held, type NodeRecord, newRecord, sameDigest } from './node-record.ts';
 import type { Report } from './violation.ts';
 
 export class PartitionChecker {
   readonly committed: CommittedLog;
+  readonly keys: KeyChecker;
   readonly #report: Report;
   readonly #nodes: readonly NodeRecord[];
   readonly #byId: ReadonlyMap<NodeId, NodeRecord>;
@@ -27,6 +29,7 @@ export class PartitionChecker {
   /** `nodes` includes all nodes that may join later. */
   constructor(options: { nodes: readonly NodeId[]; committed: CommittedLog; report: Report }) {
     this.committed = options.committed;
+    this.keys = new KeyChecker(this, options.report);
     this.#report = options.report;
     this.#nodes = options.nodes.map(newRecord);
     this.#byId = new Map(this.#nodes.map((record) => [record.id, record]));

@@ -41,6 +41,8 @@ export interface ClientOptions {
   readonly thinkMs: number;
   readonly readMs: number;
   readonly hasArchive: boolean;
+  /** Whether it remembers all of its transactions, and keeps looking them up and resending them. */
+  readonly repeatsOldKeys: boolean;
 }
 
 export class Client {
@@ -73,6 +75,7 @@ export class Client {
     const { accountReader, tail, readMs } = this.#options;
     if (accountReader !== undefined) void this.#repeat(2 * readMs, () => this.#readAccounts(accountReader));
     if (tail !== undefined) void this.#repeat(readMs, () => tail.follow());
+    if (this.#options.repeatsOldKeys) void this.#repeat(readMs, () => this.#repeatOldKey());
   }
 
   async #repeat(everyMs: number, act: () => Promise<void>): Promise<void> {
@@ -144,6 +147,12 @@ export class Client {
   #follow(node: NodeId, refusal: Refusal): void {
     const lost = refusal.code === 'NOT_LEADER' || refusal.code === 'LEADERSHIP_LOST' || refusal.code === 'SHUTTING_DOWN';
     this.#leader = lost ? refusal.leader : node;
+  }
+
+  async #repeatOldKey(): Promise<void> {
+    const { random } = this.#options;
+    if (this.#remembered.length > 0 && random.chance(0.4)) await this.#attempt(random.pick(this.#remembered));
+    else await this.#lookup();
   }
 
   async #resolve(): Promise<void> {
@@ -251,7 +260,7 @@ export class Client {
   }
 
   #remember(transaction: PreparedTransaction): void {
-    if (this.#remembered.length < REMEMBERED) this.#remembered.push(transaction);
+    if (this.#remembered.length < REMEMBERED || this.#options.repeatsOldKeys) this.#remembered.push(transaction);
     else this.#remembered[this.#options.random.integer(0, REMEMBERED - 1)] = transaction;
   }
 }

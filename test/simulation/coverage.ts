@@ -7,6 +7,7 @@ import { REASONS } from '../support/account-books.ts';
 import { CARD_CASES, CARD_OPERATIONS, UPGRADE_CASES } from '../support/card-cases.ts';
 import { REFUND_CASES } from '../support/refund-operations.ts';
 import { DIRECTIONS, DISTURBANCES, LINK_LOSSES, NODE_FAULTS, REPLACEMENTS, STORAGE_PARTS } from './availability-plan.ts';
+import { TRANSFER_STEPS } from './observed-keys.ts';
 import { LASTING_FAULTS, SUDDEN_FAULTS } from './plan.ts';
 import { DAMAGE_KINDS } from './store-damage.ts';
 
@@ -297,7 +298,26 @@ export const MUST_HAPPEN_TO_REFUNDS: readonly string[] = [
 /** Events that must occur at least once in the seeds whose key index has levels. */
 export const MUST_HAPPEN_TO_KEY_LEVELS: readonly string[] = [
   ...['a tier', 'level 1', 'level 2'].map((where) => `keys: a disk search in ${where}`),
+  'keys: a node adds a gap',
   'driver: installed',
+];
+
+/** Events that must occur at least once in 400 of the same seeds. */
+export const MUST_HAPPEN_TO_KEY_TRANSFERS: readonly string[] = [
+  ...MUST_HAPPEN_TO_KEY_LEVELS,
+  ...TRANSFER_STEPS.map((step) => `keys: a power cut while a node ${step}`),
+  ...[
+    ...['as a late follower', 'as a new member', 'after an upgrade'].map((when) => `installs a thin snapshot ${when}`),
+    'finishes an installation at startup',
+    'restarts with a gap',
+    'promotes a successor with a gap',
+    'has a gap while a peer has one',
+    'leads with a gap',
+    'continues after the loss of its donor',
+    'refetches a deleted index',
+  ].map((what) => `keys: a node ${what}`),
+  'keys: key-blocks-repaired',
+  ...['reverse', 'read search', 'repeat after retention'].map((what) => `accounts: ${what}`),
 ];
 
 /** Events that must occur at least once in the workloads with grants. */

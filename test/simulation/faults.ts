@@ -8,6 +8,7 @@ import { OUTAGE_KINDS } from './archive-store.ts';
 import type { Cluster } from './cluster.ts';
 import type { Coverage } from './coverage.ts';
 import { damageDerived } from './derived-store.ts';
+import { KeyFaults } from './key-faults.ts';
 import { chainOf, cutBetween, type FailedLink, starAround } from './links.ts';
 import type { Operator } from './operator.ts';
 import type { Plan } from './plan.ts';
@@ -52,6 +53,7 @@ export interface FaultsOptions {
 export class Faults {
   readonly #options: FaultsOptions;
   readonly #losses: readonly LossKind[];
+  readonly #keys: KeyFaults;
   #active = true;
   #isExceeded = false;
   /** Nodes that stay unavailable, even if a restart or resume was scheduled for them. */
@@ -60,6 +62,11 @@ export class Faults {
   constructor(options: FaultsOptions) {
     this.#options = options;
     this.#losses = options.plan.faults.has('garbage-tail') ? LOSSES_WITH_GARBAGE : LOSSES;
+    this.#keys = new KeyFaults(options, {
+      isActive: () => this.#active,
+      start: (node) => this.#start(node),
+      cutPower: (node, random) => this.#crashAs('power-cut', node, random),
+    });
   }
 
   /** Stops injecting faults. Nodes restart immediately from now on, except those in `away`. */
@@ -104,6 +111,8 @@ export class Faults {
     else if (fault === 'low-space') this.#fillDisk(node, random);
     else if (fault === 'wiped-store') this.#wipe(node, random);
     else if (fault === 'lost-keys') this.#loseKeys(node, random);
+    else if (fault === 'late-follower') this.#keys.makeLate(node);
+    else if (fault === 'key-interruption') this.#keys.interrupt(random);
     else if (fault === 'store-outage') this.#disturbStore(node, random);
     else if (fault === 'store-damage') this.#damageStore(node, random);
     else if (fault === 'derived-damage') this.#damageDerived(random);
@@ -141,6 +150,7 @@ export class Faults {
       damage(() => rot.damageTail(node));
       if (random.chance(0.7)) this.#crash(node, random);
     } else if (fault === 'lost-segment') this.#whileDown(node, random, () => damage(() => rot.loseSegment(node)));
+    else if (fault === 'key-rot') damage(() => this.#mayLoseKeys(node) && node.keys?.corruptBlock(random) === true);
     else if (fault === 'seal-rot') damage(() => rot.damageSeals(node));
     else if (fault === 'hard-state-rot') damage(() => rot.damageHardState(node));
     else if (fault === 'snapshot-rot') this.#whileDown(node, random, () => damage(() => rot.damageSnapshot(node)));
@@ -177,11 +187,11 @@ export class Faults {
 
   /**
    * With an archive, a node without its key index may need a peer's snapshot, and does not vote until it has one. The
-   * other nodes must therefore be a quorum.
+   * other nodes must therefore be a quorum. The same applies with key transfers.
    */
   #mayLoseKeys(node: SimNode): boolean {
     const { cluster, operator } = this.#options;
-    if (cluster.archive?.isConfigured !== true) return true;
+    if (cluster.archive?.isConfigured !== true && node.keys === undefined) return true;
     const lacking = new Set(cluster.nodes.filter((other) => other === node || other.lacksKeys).map(({ id }) => id));
     return operator?.isMinority(lacking) ?? lacking.size * 2 < cluster.nodes.length;
   }

@@ -6,6 +6,7 @@ import { CLOCK_TOLERANCE_MS } from '../../consensus/vocabulary/limits.ts';
 import type { Entry } from '../../consensus/vocabulary/types.ts';
 import type { DataDirectory } from '../../log/data-directory.ts';
 import type { SimDisk } from './disk.ts';
+import type { ObservedKeys } from './observed-keys.ts';
 import { ObservedSnapshots } from './observed-snapshots.ts';
 import { ObservedStorage } from './observed-storage.ts';
 import type { SimNodeOptions } from './sim-node-options.ts';
@@ -13,6 +14,7 @@ import type { SimNodeOptions } from './sim-node-options.ts';
 export interface ObservedFilesOptions extends SimNodeOptions {
   readonly directory: DataDirectory;
   readonly disk: SimDisk;
+  readonly keys: ObservedKeys | undefined;
   /** Whether this process has the archive in its configuration. */
   readonly hasArchive: boolean;
   /** The offset up to which the key index is durable, or `undefined` if that cannot be observed. */
@@ -41,17 +43,18 @@ export class ObservedFiles {
       damages: () => disk.damages,
       snapshots: () => this.#snapshotsOf(partition),
       hasJoined: directory.joined !== undefined,
+      onThinReset: (base, member) => this.#options.keys?.installsThin(partition, base.nextOffset - 1, member),
     });
     this.#logs.set(partition, log);
     return log;
   };
 
   readonly openSnapshots = async (partition: number): Promise<SnapshotStores> => {
-    const { id, directory, snapshotCheckers, coverage, indexedThrough } = this.#options;
+    const { id, directory, snapshotCheckers, coverage, keys, indexedThrough } = this.#options;
     const checker = defined(snapshotCheckers.get(partition), 'the checker of a partition');
     const opened = await directory.openSnapshots(partition);
     const observe = (inner: SnapshotStore) =>
-      new ObservedSnapshots(inner, { node: id, checker, coverage, indexedThrough: () => indexedThrough(partition) });
+      new ObservedSnapshots(inner, { node: id, checker, coverage, keys, indexedThrough: () => indexedThrough(partition) });
     const stores = Object.assign(observe(opened), { thin: observe(opened.thin) });
     this.#snapshots.set(partition, stores);
     return stores;

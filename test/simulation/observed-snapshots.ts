@@ -2,12 +2,14 @@
 import type { SnapshotReceiver, SnapshotRecord, SnapshotStore, SnapshotWriter } from '../../consensus/ports/snapshot-store.ts';
 import type { NodeId, SnapshotHeader, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import type { Coverage } from './coverage.ts';
+import type { ObservedKeys } from './observed-keys.ts';
 import type { SnapshotChecker } from './snapshot-checker.ts';
 
 export interface ObservedSnapshotsOptions {
   readonly node: NodeId;
   readonly checker: SnapshotChecker;
   readonly coverage: Coverage;
+  readonly keys: ObservedKeys | undefined;
   /** The offset up to which the key index is durable, or `undefined` if that cannot be observed. */
   readonly indexedThrough: () => number | undefined;
 }
@@ -44,6 +46,7 @@ export class ObservedSnapshots implements SnapshotStore {
   }
 
   async receive(info: SnapshotInfo): Promise<SnapshotReceiver> {
+    if (info.isThin) this.#options.keys?.receivesThin();
     const receiver = await this.#inner.receive(info);
     if (receiver.received > 0) this.#options.coverage.hit('snapshot: reception resumed');
     return {
@@ -81,7 +84,7 @@ export class ObservedSnapshots implements SnapshotStore {
 
   #finished(info: SnapshotInfo, how: string): SnapshotInfo {
     const { node, checker, coverage, indexedThrough } = this.#options;
-    coverage.hit(info.isThin ? 'snapshot: thin one taken' : `snapshot: ${how}`);
+    coverage.hit(info.isThin ? `snapshot: thin one ${how}` : `snapshot: ${how}`);
     checker.finished(node, info, indexedThrough());
     return info;
   }

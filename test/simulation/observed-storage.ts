@@ -41,6 +41,8 @@ export interface ObservedStorageOptions {
   readonly snapshots: () => readonly SnapshotInfo[];
   /** Whether the node joined after bootstrap. */
   readonly hasJoined: boolean;
+  /** Called before the log is reset to a thin snapshot. */
+  readonly onThinReset: (base: LogBase, member: { readonly isNew: boolean }) => void;
 }
 
 export class ObservedStorage implements PartitionStorage {
@@ -163,7 +165,9 @@ export class ObservedStorage implements PartitionStorage {
 
   async reset(base: LogBase): Promise<void> {
     const { node, checker, coverage, beyond } = this.#options;
-    if (this.#options.hasJoined && this.#inner.lastIndex === 0) coverage.hit('members: a new node begins with a snapshot');
+    const isNew = this.#options.hasJoined && this.#inner.lastIndex === 0;
+    if (isNew) coverage.hit('members: a new node begins with a snapshot');
+    if (!this.#options.snapshots().some(({ index, isThin }) => index === base.index && !isThin)) this.#options.onThinReset(base, { isNew });
     checker.resetBegins(node, base, { mayDrop: beyond && this.#inner.claim !== undefined });
     await this.#inner.reset(base);
     coverage.hit('log: restarted after a snapshot');

@@ -5,6 +5,7 @@ import type { PeerRequestHandler, PeerRequests } from '../../consensus/ports/pee
 import { PEER_REQUEST_TIMEOUT_MS } from '../../consensus/vocabulary/limits.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import { copy, type SimNetwork } from './network.ts';
+import type { ObservedKeys } from './observed-keys.ts';
 import type { SimProcess } from './process.ts';
 
 /** The current process of a node, and its request handler. */
@@ -29,8 +30,9 @@ export function simPeerRequests(options: {
   readonly knows: (node: NodeId) => boolean;
   /** The additional delay of a response with snapshot data. */
   readonly snapshotFetchMs: number;
+  readonly keys: ObservedKeys | undefined;
 }): PeerRequests {
-  const { id, process, network, asked, knows, snapshotFetchMs } = options;
+  const { id, process, network, asked, knows, snapshotFetchMs, keys } = options;
   const ask = <T>(to: NodeId, question: (handler: PeerRequestHandler) => Promise<T>, delayMs = (_: T) => 0): Promise<T> =>
     new Promise((resolve, reject) => {
       if (!knows(to)) {
@@ -72,7 +74,12 @@ export function simPeerRequests(options: {
     damagedCopy: (node, request) => ask(node, (handler) => handler.damagedCopy(request)),
     committedOffset: (node, partition) => ask(node, (handler) => handler.committedOffset(partition)),
     snapshots: (node, partition, kind) => ask(node, (handler) => handler.snapshots(partition, kind)),
-    keys: (node, request) => ask(node, (handler) => handler.keys(request)),
+    keys: async (node, request) => {
+      const pageMs = () => keys?.pageMs ?? 0;
+      const page = await ask(node, (handler) => handler.keys(request), pageMs);
+      if (keys !== undefined) keys.donor = node;
+      return page;
+    },
     snapshotBytes: (node, request) =>
       ask(
         node,

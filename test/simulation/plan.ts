@@ -104,6 +104,8 @@ export interface Plan {
   readonly hasKeyRuns?: true;
   /** If set, the real key index has these tiny limits, and uses levels from cluster format 5 on. */
   readonly keyLimits?: KeyLimits;
+  /** The additional time to fetch a page of keys from a peer, as if it were large. */
+  readonly keyPageMs?: number;
   /** The transactions that a client submits together are all transfers, so that leaders often admit groups. */
   readonly hasTransferGroups?: true;
   /** If absent, the nodes have no archive. */
@@ -161,13 +163,13 @@ export const FIRST_PACKS_SEED = 7_000_000;
 export const FIRST_AVAILABILITY_SEED = 8_000_000;
 /** Seeds from this one on have partial refunds and sources. Some have scoped callers, an archive or an upgrade. */
 export const FIRST_REFUNDS_SEED = 9_000_000;
-/** Seeds from this one on have the real key index with levels and a tiny memory budget. Some of them have refunds. */
+/** Seeds from this one on have the real key index with levels, a tiny memory budget and transfers of keys. */
 export const FIRST_KEY_LEVELS_SEED = 10_000_000;
 
 /** The plan of a seed. Each range of seeds draws its additions from a generator of its own. */
 export function planOf(seed: number, random: Random): Plan {
   const usual = makePlan(random.fork('plan'));
-  if (seed >= FIRST_KEY_LEVELS_SEED) return withKeyLevels(usual, random.fork('key levels'));
+  if (seed >= FIRST_KEY_LEVELS_SEED) return withKeyTransfers(usual, random.fork('key levels'));
   if (seed >= FIRST_REFUNDS_SEED) return withRefunds(usual, random.fork('refunds'));
   if (seed >= FIRST_AVAILABILITY_SEED) return withPermanentFaults(usual, random.fork('availability'));
   if (seed >= FIRST_PACKS_SEED) return withPacks(usual, random.fork('packs'));
@@ -250,24 +252,49 @@ function withRefunds(usual: Plan, random: Random): Plan {
   return { ...(random.chance(0.35) ? withScopedTails(usual, random) : withCards(usual, random)), hasRefunds: true };
 }
 
-/** Plain transactions repeat old keys. Accounts add reversals, searches and the upgrade that enables the levels. */
-function withKeyLevels(usual: Plan, random: Random): Plan {
-  const keyed: Plan = { ...usual, namedShare: random.pick([0.6, 1]), faultEveryMs: Math.max(usual.faultEveryMs, 400) };
-  const busy: Plan = { ...keyed, blindShare: 0.8, faultEveryMs: Math.max(usual.faultEveryMs, 1000) };
-  const plain = random.chance(0.4) ? withArchive(busy, random) : busy;
+/**
+ * Logs are compacted within seconds, so that late followers and new members fetch keys. Other faults are infrequent,
+ * because that needs many commits. Accounts add reversals and searches.
+ */
+function withKeyTransfers(usual: Plan, random: Random): Plan {
+  const base: Plan = random.chance(0.35) ? { ...withAccounts(usual, random), hasCards: true, hasRefunds: true } : usual;
+  const membership = random.chance(0.4) ? { everyMs: random.pick([1000, 2500]), spares: 3, losesDisks: random.chance(0.6) } : undefined;
+  const isAllowed = (fault: FaultKind) => !(membership?.losesDisks && (LEAVES_CLAIMS.has(fault) || fault === 'every-copy'));
+  const isKept = (fault: FaultKind) => isAllowed(fault) && (!SLOWS_COMMITS.has(fault) || random.chance(0.25));
+  const archive = { delayMs: 2, snapshotUploadMs: 0, snapshotFetchMs: 0, hasOutages: false, damage: [], losesKeys: random.chance(0.3) };
   const bytes = random.pick([0, 300, 1500]);
-  const plan = random.chance(0.25) ? withRefunds(keyed, random) : plain;
   return {
-    ...plan,
+    ...base,
+    nodes: random.chance(0.12) ? 5 : 3,
+    partitions: random.chance(0.04) ? 2 : 1,
+    storage: { ...usual.storage, retention: { keep: 'snapshot' }, snapshotIntervalBytes: 2 * KiB, scrubBytesPerSecond: 16 * KiB },
+    firstSegmentBytes: 8 * KiB,
+    segmentBytes: 8 * KiB,
+    clientsPerPartition: 2,
+    thinkMs: random.between(50, 80),
+    namedShare: 0.8,
+    blindShare: 0.8,
+    dataBytesMax: 600,
+    faults: new Set([...base.faults].filter(isKept)),
+    faultEveryMs: random.pick([1500, 4000]),
+    syncMs: random.pick([0.2, 1]),
+    keyReadMs: 0.3,
+    keyWriteMs: random.pick([2, 20]),
+    membership,
+    ...(random.chance(0.3) && { archive }),
+    ...(random.chance(0.25) && { finalizesAtMs: random.integer(2000, 9000) }),
     hasKeyRuns: true,
+    keyPageMs: random.pick([20, 100, 250]),
     keyLimits: {
-      // With smaller runs, the merges would fall behind, and few keys would reach a level.
-      finalRunKeys: random.pick(plan.hasAccounts ? [96, 160] : [16, 24]),
+      // Smaller runs cost many more merges. With larger ones, few keys would reach a level.
+      finalRunKeys: random.pick(base.hasAccounts ? [96, 160] : [32, 48]),
       pooledFilesMax: random.pick([1, 4]),
       memory: { bytes, backlogBytes: bytes * random.pick([1, 2]) },
     },
   };
 }
+
+const SLOWS_COMMITS: ReadonlySet<FaultKind> = new Set(['loss', 'client-loss', 'slow-network', 'straggling', 'outage']);
 
 function withPacks(usual: Plan, random: Random): Plan {
   const { finalizesAtMs: _, ...base } = random.chance(0.5) ? withAccounts(usual, random) : usual;

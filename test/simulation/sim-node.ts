@@ -15,10 +15,11 @@ import { Belonging } from './belonging.ts';
 import type { Door } from './client-link.ts';
 import { SimDisk } from './disk.ts';
 import { isFailedSync, saysWhatIsLost } from './failures.ts';
-import { keyIndexImage, openKeyRuns, SimKeyIndex, useLevels } from './key-index.ts';
+import { keyIndexImage, openKeyRuns, SimKeyIndex } from './key-index.ts';
 import { type Judging, ReportedLogEnds } from './log-ends.ts';
 import { NodeArchive } from './node-archive.ts';
 import { ObservedFiles } from './observed-files.ts';
+import { ObservedKeys } from './observed-keys.ts';
 import { type Asked, simPeerRequests } from './peer-requests.ts';
 import { SimProcess } from './process.ts';
 import type { SimNodeOptions } from './sim-node-options.ts';
@@ -61,6 +62,8 @@ export class SimNode {
   freeBytes = Number.MAX_SAFE_INTEGER;
   /** Only in a history with permanent faults. */
   readonly storageFaults: StorageFaults | undefined;
+  /** Only in a history with key transfers. */
+  readonly keys: ObservedKeys | undefined;
   /** Whether its process has been the leader of a partition. */
   hasLed = false;
   /** The node's reports of corruption that it cannot repair. Used only in runs beyond the fault model. */
@@ -78,6 +81,7 @@ export class SimNode {
     this.#keys = keyIndexImage(random.fork('key-index'), { readMs: plan.keyReadMs, writeMs: plan.keyWriteMs });
     this.#state = stateImage(random.fork('state'), { readMs: plan.keyReadMs, writeMs: plan.keyWriteMs });
     this.storageFaults = plan.availability && new StorageFaults(random.fork('storage faults'), (work) => this.#trace('hangs in', work));
+    this.keys = plan.keyLimits && new ObservedKeys(this, options);
     this.reportedLogEnds = new ReportedLogEnds(this.#judging());
     this.belonging = new Belonging({
       ...options,
@@ -170,9 +174,14 @@ export class SimNode {
     return this.#files;
   }
 
-  /** Whether it has lost its key index and has not rebuilt it yet. With an archive, it may need a peer's snapshot. */
+  /** Whether a fault has destroyed keys that it has not recovered yet. It may need a peer for that. */
   get lacksKeys(): boolean {
-    return this.#hasLostKeys && [...this.#options.checkers.keys()].some((partition) => this.#node?.replica(partition) === undefined);
+    return this.#isRebuildingKeys || this.keys?.isCorrupt === true;
+  }
+
+  get #isRebuildingKeys(): boolean {
+    const isPending = (partition: number) => this.#node?.replica(partition) === undefined || this.keys?.hasGap(partition) === true;
+    return this.#hasLostKeys && [...this.#options.checkers.keys()].some(isPending);
   }
 
   /** The handler of peer requests. */
@@ -199,7 +208,7 @@ export class SimNode {
   }
 
   #wipeKeys(): void {
-    this.#hasLostKeys = this.#options.archive?.isConfigured === true;
+    this.#hasLostKeys = this.#options.archive?.isConfigured === true || this.keys !== undefined;
     this.#keys.wipe();
     this.#keyRunsPath = `/key-runs-${this.#options.scheduler.now}`;
   }
@@ -311,8 +320,9 @@ export class SimNode {
     const genesis = await this.belonging.begin({ process, directory, incarnation: this.incarnation });
     const runs = { disk: this.disk.mount(process), path: this.#keyRunsPath, timers: new SimTimers(process, clock), seed: this.crashes };
     const onFailure = (error: Error) => this.#fail('node-failed', error);
-    const keyRuns = plan.hasKeyRuns && (await openKeyRuns({ ...runs, ...plan.keyLimits, onFailure }));
-    if (keyRuns && plan.keyLimits) useLevels(keyRuns, () => this.#options.clusterFormat() >= 5, this.#options.coverage);
+    const observe = ({ kind }: { readonly kind: string }) => this.#options.coverage.hit(`keys: ${kind}`);
+    const keyRuns = plan.hasKeyRuns && (await openKeyRuns({ ...runs, ...plan.keyLimits, onFailure, observe }));
+    if (keyRuns) this.keys?.watch(keyRuns);
     const keyIndex = keyRuns ?? new SimKeyIndex(this.#keys, process);
     const stateStore = new SimStateStore(this.#state, process);
     const { lanes } = network;
@@ -323,6 +333,7 @@ export class SimNode {
       asked: (node) => this.#options.other(node)?.asked,
       knows: (node) => this.belonging.knows(node),
       snapshotFetchMs: plan.archive?.snapshotFetchMs ?? 0,
+      keys: this.keys,
     });
     const store = this.#options.archive?.isConfigured === true ? this.#options.archive : undefined;
     // In format 1, the record of archives is kept with the state, which is not on the simulated disk.
@@ -330,7 +341,8 @@ export class SimNode {
     const data = { directory, incarnation: this.incarnation, path: DATA };
     const archive = store && new NodeArchive({ ...this.#options, ...runs, ...data, store, process, genesis, peerRequests });
     const indexedThrough = (partition: number) => (store && !plan.hasKeyRuns ? this.#keys.partition(partition).appliedOffset : undefined);
-    const files = new ObservedFiles({ ...this.#options, directory, disk: this.disk, hasArchive: store !== undefined, indexedThrough });
+    const { disk, keys } = this;
+    const files = new ObservedFiles({ ...this.#options, directory, disk, keys, hasArchive: store !== undefined, indexedThrough });
     /** Damaged ranges that the driver knows of. */
     const known = new Set<DamagedRange>();
     const node = await Node.open({
@@ -373,6 +385,7 @@ export class SimNode {
   #observe(event: NodeEvent, known: Set<DamagedRange>): void {
     const { id, checkers, trace, scheduler, coverage } = this.#options;
     coverage.hit(event.kind === 'core' ? `core: ${event.event.kind}` : `driver: ${event.kind}`);
+    this.keys?.observe(event);
     if (event.kind === 'core') {
       if (event.event.kind === 'stepped-down') coverage.hit(`core: stepped-down, ${event.event.reason}`);
       trace.add(
@@ -396,8 +409,8 @@ export class SimNode {
     if (event.kind === 'damage-found') known.add(event.range);
     if (event.kind === 'waiting-for-repair') this.complaints.push(`${event.from}..${event.to}: ${event.why}`);
     // A snapshot may fail only because an fsync failed, the disk filled up during its completion, or the same one is
-    // already being received from a peer.
-    if (event.kind === 'snapshot-failed' && !/EIO|BUSY|not enough free disk space/.test(event.why)) {
+    // already being received from a peer, or a block of the key index is corrupt.
+    if (event.kind === 'snapshot-failed' && !/EIO|BUSY|not enough free disk space|has a corrupt block/.test(event.why)) {
       this.#options.report('state', `${id} cannot write the snapshot of entry ${event.index}: ${event.why}`);
     }
     // A peer can supply a snapshot, but neither a crash nor corruption within the fault model may make that necessary.
@@ -407,7 +420,7 @@ export class SimNode {
     if (event.kind === 'waiting-for-snapshot' && !this.#options.beyond && !isDamaged && !this.lacksKeys)
       this.#options.report('start-failed', `${id}: ${event.why}`);
     if (event.kind === 'diverged') this.#options.report('state', `${id} finds that ${event.node} differs at ${event.index}: ${event.what}`);
-    const details = event.kind === 'unfit' ? [event.reason] : [];
+    const details = event.kind === 'unfit' ? [event.reason] : event.kind === 'key-fetch-stalled' ? [event.why] : [];
     trace.add(scheduler.now, id, event.kind, 'partition' in event ? event.partition : 0, ...details);
   }
 
@@ -496,7 +509,7 @@ export class SimNode {
     if (this.#node !== undefined && [...this.#options.checkers.values()].some((checker) => checker.isJoint(this.id))) {
       this.#options.coverage.hit('members: a node ends in a joint configuration');
     }
-    this.#hasLostKeys = this.lacksKeys;
+    this.#hasLostKeys = this.#isRebuildingKeys;
     this.hasLed = false;
     this.#requested.clear();
     this.#files = undefined;

@@ -13,6 +13,7 @@ import { AvailabilityPhase } from './availability.ts';
 import { agrees, compareAll, hasConverged } from './comparison.ts';
 import { halvesOf } from './configurations.ts';
 import { REPORT_ADVANCED } from './coverage.ts';
+import { compareKeys } from './key-comparison.ts';
 import { Nemesis } from './nemesis.ts';
 import { Operator, setText } from './operator.ts';
 import { type Plan, planOf } from './plan.ts';
@@ -179,10 +180,12 @@ class Simulation {
     world.stopClients();
     if (beyond) await this.#checkLossIsReported();
     else await this.#checkRecovery();
+    if (plan.keyLimits && !beyond && !this.#isGivenUp) await compareKeys(world, this.#members());
     if (world.violation === undefined && !beyond && !this.#isGivenUp) await this.#checkProgressWithFullDisk();
     if (world.violation === undefined && !beyond && !this.#isGivenUp) world.checkTimes();
     const isChecked = world.violation === undefined && !beyond && !this.#isGivenUp;
     const isArchiveWhole = isChecked && (await checkArchive(world, this.#members(), new Random(seed).fork('archive-recovery')));
+    if (isChecked && plan.keyLimits && plan.archive?.losesKeys) await compareKeys(world, this.#members());
     if (world.violation === undefined && !beyond) world.checkSnapshots();
     const readingMs = plan.archive === undefined ? HEALING_MS : ARCHIVE_READING_MS;
     if (world.violation === undefined && !beyond && !this.#isGivenUp)

@@ -21,6 +21,12 @@ export type ViolationKind =
   | 'time'
   /** A key committed twice, or a node has lost one. */
   | 'exactly-once'
+  /** A page that a node serves to a peer differs from the committed records of its range. */
+  | 'key-page'
+  /** After all faults were healed, a key index keeps a gap or a corrupt block, or differs from the committed records. */
+  | 'key-index'
+  /** An installation or a change of voters leaves fewer than a majority with all keys. */
+  | 'key-copies'
   /** A transaction committed although another one had written one of its locks after its `seen`. */
   | 'serializability'
   /** A response contradicts the log. */

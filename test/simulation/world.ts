@@ -299,6 +299,7 @@ export class World {
         thinkMs,
         readMs: caller === undefined ? readMs : SCOPED_READ_MS,
         hasArchive: plan.archive !== undefined,
+        repeatsOldKeys: plan.keyLimits !== undefined,
       });
     });
     return { number, checker, oracle, workload, clients, links };
