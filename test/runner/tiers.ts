@@ -111,6 +111,7 @@ const SLOW = [
   'unit/consensus/node/accounts/scoped-callers.test.ts',
   'unit/consensus/node/accounts/scoped-searches.test.ts',
   'unit/consensus/node/log/history-reader.test.ts',
+  'unit/consensus/node/snapshots/key-transfer.test.ts',
   'unit/consensus/node/snapshots/recovery-during-repair.test.ts',
   'unit/consensus/node/snapshots/snapshot-fallback.test.ts',
   'unit/consensus/node/snapshots/thin-compaction.test.ts',

@@ -47,7 +47,7 @@ export interface Host extends Stores {
   /** The stores of all partitions. */
   readonly stores: readonly Stores[];
   /** The interfaces through which the node uses them. Tests may replace their methods. */
-  readonly ports: { readonly keyIndex: KeyIndex; readonly stateStore: StateStore };
+  readonly ports: { keyIndex: KeyIndex; readonly stateStore: StateStore };
   readonly events: NodeEvent[];
   freeBytes: number;
   /** Its clock skew in milliseconds. */
@@ -82,6 +82,8 @@ export class TestCluster {
   clusterFormat: (host: Host) => ClusterFormat = () => NEWEST_CLUSTER_FORMAT;
   /** The archive of a node's partitions. It applies to the nodes that start afterwards. */
   archiveOf: ((host: Host, partition: number) => PartitionArchive) | undefined;
+  /** Opens a key index for each start of a node, instead of the one in `ports`. It is closed when the node stops. */
+  openKeyIndex: ((host: Host) => Promise<KeyIndex>) | undefined;
   /** The timing with which a node starts. */
   timingOf: (host: Host) => RaftTiming | undefined = () => undefined;
   /** The one-way delay of messages, in milliseconds. */
@@ -146,6 +148,7 @@ export class TestCluster {
   async start(host: Host): Promise<void> {
     for (const { log } of host.stores) log.isOpen = true;
     host.failure = undefined;
+    if (this.openKeyIndex !== undefined) host.ports.keyIndex = await this.openKeyIndex(host);
     host.node = await Node.open({
       id: host.id,
       joined: host.joined,
@@ -187,6 +190,7 @@ export class TestCluster {
     const { node } = host;
     host.node = undefined;
     await node?.close();
+    if (this.openKeyIndex !== undefined) await host.ports.keyIndex.close();
   }
 
   partition(host: Host, number = 1): PartitionService {

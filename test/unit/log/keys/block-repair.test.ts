@@ -6,7 +6,7 @@ import type { KeySource } from '../../../../consensus/ports/key-transfer.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
 import { KEY_ROW_BYTES, keyCountOf } from '../../../../consensus/vocabulary/key-rows.ts';
 import { concatRows } from '../../../../log/keys/row-streams.ts';
-import type { Run } from '../../../../log/keys/run.ts';
+import { Run } from '../../../../log/keys/run.ts';
 import { BLOCK_BYTES, BLOCK_ROWS, pathOf } from '../../../../log/keys/run-file.ts';
 import type { RunKeyIndex, RunKeyIndexOptions } from '../../../../log/keys/run-key-index.ts';
 import { readManifest, writeManifest } from '../../../../log/keys/run-manifest.ts';
@@ -176,6 +176,13 @@ test('more than 16 MiB of corrupt blocks in a row are fatal', async (t) => {
     fetchAll(index, () => assert.fail('a page was requested')),
     'CORRUPT',
   );
+});
+
+test('a corrupt block is fatal for a reader without the index, such as an offline tool', async (t) => {
+  const { file, info } = firstRun((await corrupted(t, [0])).index);
+  const run = await Run.open(file.location, info);
+  await rejectsWith(readRows(run.file.chunks()), 'CORRUPT');
+  await run.release();
 });
 
 test('a transient read error needs no donor', async (t) => {

@@ -229,3 +229,14 @@ test('transfers start with cluster format 5, and a manifest with a gap keeps it 
   assert.equal(transferOf(reopened).flushedOffset, 4);
   await reopened.close();
 });
+
+test('the next manifest stores the replicated offset, and a load resets it', async (t) => {
+  const disk = new MemoryDisk();
+  const index = await opened(t, disk);
+  const stored = async () => transferOf(await opened(t, disk.clone())).replicatedOffset;
+  transferOf(index).replicatedOffset = 3;
+  await flush(index, 4);
+  assert.equal(await stored(), 3);
+  await index.load(1, concatRows([]), 0);
+  assert.equal(await stored(), 0);
+});

@@ -30,6 +30,15 @@ test('the manifest keeps version 1 until the levels are enabled, and all final r
   await index.close();
 });
 
+test('a manifest with levels has version 2 even without the state of transfers', async () => {
+  const index = await openLeveled(new MemoryDisk());
+  await loadKeys(index, KEYS.slice(0, 16));
+  await index.close();
+  const manifest = await readManifest(index.directory, 1);
+  await writeManifest(index.directory, 1, { seed: manifest.seed, appliedOffset: 16, levelOffset: 0, runs: manifest.runs });
+  assert.deepEqual(await readManifest(index.directory, 1), manifest);
+});
+
 test('a run of over sixteen times the final size stays outside the levels', async () => {
   const index = await openLeveled(new MemoryDisk());
   await index.put(1, packKeys(KEYS.slice(0, 257)), 257);
@@ -45,7 +54,7 @@ test('the fixture of manifest version 2 resumes its gap, with and without its su
   for (const options of [{}, { memory: NO_MEMORY }]) {
     const index = await RunKeyIndex.open(runOptions(disk.clone(), { ...options, observe: () => assert.fail('a summary was repaired') }));
     const transfer = transferOf(index);
-    assert.deepEqual([versionOf(disk), levelsOf(index), transfer.flushedOffset], [2, [0, 2], 170]);
+    assert.deepEqual([versionOf(disk), levelsOf(index), transfer.flushedOffset, transfer.replicatedOffset], [2, [0, 2], 170, 260]);
     assert.ok(transfer.isExpected(bindingAt(250).digest));
     await checkUnavailable(index);
     await fetchAll(index, await donorOf(t, { through: 200, pageRows: 300 }));

@@ -13,6 +13,7 @@ import {
 } from '../../../../consensus/ports/key-transfer.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
 import { KEY_FLAG_ORDERED, KEY_FLAGS_AT, type KeyRows } from '../../../../consensus/vocabulary/key-rows.ts';
+import type { RunKeyIndex } from '../../../../log/keys/run-key-index.ts';
 import { packKeys } from '../../../support/key-rows.ts';
 import { hashedKeys, sortedById } from '../../../support/key-runs.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
@@ -96,7 +97,7 @@ export async function checkComplete(index: KeyIndex, through: number): Promise<v
 }
 
 /** No read of the index reports that a key is absent. */
-export async function checkUnavailable(index: KeyIndex): Promise<void> {
+export async function checkUnavailable(index: RunKeyIndex): Promise<void> {
   const ids = KEYS.slice(0, 100).map(({ id }) => id);
   const isAbsent = new Uint8Array(ids.length);
   index.screen(1, Buffer.concat(ids), isAbsent);

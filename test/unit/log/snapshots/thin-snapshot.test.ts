@@ -75,6 +75,23 @@ test('a download removes an older one of the other kind, unless that is in progr
   assert.equal(await countAfterDownload(), 1);
 });
 
+test('a read resumes after a prefix of the records, and yields nothing if no chunk starts there', async () => {
+  const { thin } = await open(await withBoth());
+  const writer = await thin.create({ ...(await thin.verify(5)), index: 6 });
+  for (const value of [1, 2, 3]) await writer.write('tables', Uint8Array.of(value));
+  await writer.finish();
+  for (const [records, bytes, expected] of [
+    [1, 1, [2, 3]],
+    [1, 2, []],
+    [3, 3, []],
+  ] as const) {
+    const values: number[] = [];
+    for await (const record of thin.read(6, { records, bytes })) values.push(...record.bytes);
+    assert.deepEqual(values, expected);
+  }
+  assert.deepEqual(thin.damaged(), []);
+});
+
 test('an unfinished thin snapshot is removed at the start', async () => {
   const disk = await withBoth();
   await disk.rename(THIN, `${THIN}.tmp`);

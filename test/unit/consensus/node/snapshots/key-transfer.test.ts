@@ -1,0 +1,199 @@
+// Nodes install thin snapshots, and fetch their missing keys from each other.
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { MISSING_KEYS } from '../../../../../consensus/node/background/key-reads.ts';
+import { defined } from '../../../../../consensus/vocabulary/assert.ts';
+import { KEY_ROW_BYTES, keyCountOf } from '../../../../../consensus/vocabulary/key-rows.ts';
+import { span, UNAVAILABLE } from '../../../log/keys/transfers.ts';
+import { keyAt, keysOf, TransferringCluster } from './transferring-cluster.ts';
+
+test('a late follower acknowledges with its gap, answers no lookup, and fetches only the gap', async (t) => {
+  const site = await TransferringCluster.started(t);
+  const { cluster } = site;
+  const { leader, late, other } = await site.withGap();
+  const { flushedOffset } = keysOf(late);
+  const through = late.log.base.nextOffset - 1;
+  assert.deepEqual(await cluster.resolved(cluster.partition(late).lookup(keyAt(through))), MISSING_KEYS);
+  await cluster.stop(other);
+  await site.commit(1);
+  await cluster.start(other);
+  await cluster.caughtUp([leader, other]);
+  cluster.peerStubs.delete(other.id);
+  await site.assertRecovers(late);
+  assert.ok(flushedOffset > 0);
+  assert.deepEqual(
+    cluster.logged(late, 'key-fetch-finished').map(({ bytes }) => bytes),
+    [(through - flushedOffset) * KEY_ROW_BYTES],
+  );
+});
+
+test('a node with a gap takes only thin snapshots, even on request', async (t) => {
+  const site = await TransferringCluster.started(t);
+  const { leader, late, other } = await site.withGap();
+  const index = await site.cluster.snapshot([leader, other]);
+  assert.deepEqual([late.snapshots.thin.list()[0]?.index, late.snapshots.list().some((info) => info.index === index)], [index, false]);
+});
+
+test('a follower is asked before the leader, and its invalid page is not stored', async (t) => {
+  const site = await TransferringCluster.started(t);
+  const { late, other } = await site.leaveBehind();
+  let requests = 0;
+  site.cluster.peerStubs.set(other.id, {
+    keys: async (range) => {
+      requests++;
+      return { ...(await keysOf(other).read({ ...range, after: 0 })), next: undefined };
+    },
+  });
+  await site.cluster.start(late);
+  await site.assertRecovers(late);
+  assert.equal(requests, 1);
+});
+
+test('a donor flushes the applied keys that a peer requests, and refuses later ones', async (t) => {
+  const site = await TransferringCluster.started(t, 1);
+  const host = site.cluster.host(1);
+  while (keysOf(host).flushedOffset === site.lastOffset) await site.commit(1);
+  const read = (through: number) =>
+    site.cluster.resolved(defined(host.node, 'a node').keys({ partition: 1, ...span(site.lastOffset - 1, through) }));
+  await assert.rejects(read(site.lastOffset + 1), UNAVAILABLE);
+  assert.equal(keyCountOf((await read(site.lastOffset)).rows), 1);
+});
+
+test('after a power cut between the log reset and the gap, startup keeps the runs and adds the gap', async (t) => {
+  const site = await TransferringCluster.started(t);
+  const { cluster } = site;
+  const { late } = await site.leaveBehind();
+  const [{ lastIndex }, disk] = [late.log, site.diskOf(late)];
+  await cluster.start(late);
+  const { flushedOffset } = keysOf(late);
+  t.mock.method(keysOf(late), 'skipTo', () => Promise.reject(new Error('power cut')));
+  await cluster.time.until(() => late.failure !== undefined);
+  assert.ok(late.log.base.index > lastIndex);
+  await cluster.stop(late);
+  disk.cutPower(() => 0.5);
+  disk.restart();
+  cluster.isolated.add(late.id);
+  await cluster.start(late);
+  await cluster.time.until(() => keysOf(late).isMissing);
+  assert.ok(keysOf(late).flushedOffset >= flushedOffset);
+  assert.equal(keysOf(late).appliedOffset, late.log.base.nextOffset - 1);
+  cluster.isolated.clear();
+  await site.assertRecovers(late);
+});
+
+for (const isRestarted of [false, true]) {
+  test(`a thin snapshot that is downloaded but not installed is removed ${isRestarted ? 'at startup' : 'at once'}`, async (t) => {
+    const site = await TransferringCluster.started(t);
+    const { cluster } = site;
+    const { late } = await site.leaveBehind();
+    const [{ lastIndex }, { thin }] = [late.log, late.snapshots];
+    const isStored = () => thin.list().some(({ index }) => index > lastIndex);
+    await cluster.start(late);
+    await cluster.time.until(() => cluster.partition(late).status().role === 'follower');
+    // The installer reads the membership of the snapshot between the download and the installation.
+    const read = t.mock.method(thin, 'read', () => {
+      cluster.isolated.add(late.id);
+      if (isRestarted) void late.node?.close();
+      throw new Error('too many open files');
+    });
+    await cluster.time.until(isStored);
+    read.mock.restore();
+    await cluster.time.pass(500);
+    assert.equal(isStored(), isRestarted);
+    await cluster.stop(late);
+    await cluster.start(late);
+    await cluster.time.pass(100);
+    assert.deepEqual([isStored(), keysOf(late).isMissing, late.log.lastIndex], [false, false, lastIndex]);
+    cluster.isolated.clear();
+    await site.assertRecovers(late);
+  });
+}
+
+test('a node that has lost its index starts with one gap', async (t) => {
+  const site = await TransferringCluster.started(t);
+  await site.compactPast(20);
+  const host = await site.cluster.follower();
+  await site.cluster.stop(host);
+  site.disks.delete(host);
+  host.snapshots.kept = [];
+  await site.cluster.start(host);
+  await site.assertRecovers(host);
+  assert.equal(site.cluster.logged(host, 'key-fetch-finished').length, 1);
+});
+
+/** Only the node with the gap has the last entry, so it wins the election. `offset` is in its gap. */
+async function withLeadingGap(t: TestContext, { canHandOver }: { canHandOver: boolean }) {
+  const site = await TransferringCluster.started(t);
+  const { cluster } = site;
+  const { leader, late, other } = await site.withGap();
+  await cluster.stop(other);
+  await site.commit(1);
+  await cluster.stop(leader);
+  if (!canHandOver) {
+    await site.corruptFirstKey(other);
+    other.snapshots.kept = [];
+  }
+  await cluster.start(other);
+  if (!canHandOver) await assert.rejects(cluster.resolved(other.ports.keyIndex.getMany(1, [keyAt(1).id])), UNAVAILABLE);
+  await cluster.time.until(() => cluster.partition(late).status().role === 'leader');
+  return { site, cluster, donor: leader, late, other, offset: late.log.base.nextOffset - 1 };
+}
+
+test('a leader with a gap refuses a repeated transaction, and hands over to a node that recognizes it', async (t) => {
+  const { site, cluster, late, other, offset } = await withLeadingGap(t, { canHandOver: true });
+  assert.deepEqual(await site.resend(late, offset), MISSING_KEYS);
+  await cluster.time.until(() => cluster.partition(other).status().role === 'leader');
+  const result = await site.resend(await cluster.leading(), offset);
+  assert.equal(result.kind === 'committed' && result.offset, offset);
+});
+
+test('a leader that gets no keys for a minute rebuilds its index from the archive', async (t) => {
+  const { site, cluster, late } = await withLeadingGap(t, { canHandOver: false });
+  await cluster.time.pass(59_000);
+  assert.deepEqual([cluster.partition(late).status().role, keysOf(late).isMissing], ['leader', true]);
+  assert.match(cluster.logged(late, 'key-fetch-stalled').at(-1)?.why ?? '', /is unreachable; timed out/);
+  await site.assertRecovers(late);
+});
+
+test('a rebuild keeps the runs until it has read the archive', async (t) => {
+  const { site, cluster, late } = await withLeadingGap(t, { canHandOver: false });
+  const load = t.mock.method(late.ports.keyIndex, 'load');
+  const read = t.mock.method(site.archiving.archive, 'read', async () => []);
+  await cluster.time.pass(59_000);
+  await cluster.time.until(() => cluster.logged(late, 'key-rebuild-stalled').length > 0);
+  assert.equal(load.mock.callCount(), 0);
+  read.mock.restore();
+  await site.assertRecovers(late);
+});
+
+test('if the donor returns before the rebuild has replaced the runs, the node keeps them and fills its gap', async (t) => {
+  const { site, cluster, late, donor } = await withLeadingGap(t, { canHandOver: false });
+  const load = t.mock.method(late.ports.keyIndex, 'load');
+  await cluster.time.pass(59_000);
+  await cluster.time.until(() => cluster.partition(late).status().role !== 'leader');
+  cluster.peerStubs.delete(donor.id);
+  await cluster.start(donor);
+  await site.assertRecovers(late);
+  assert.equal(load.mock.callCount(), 0);
+});
+
+test('a leader that meets a corrupt block hands over without committing the transaction again, and repairs it', async (t) => {
+  const site = await TransferringCluster.started(t);
+  const leader = await site.cluster.leading();
+  await site.corruptFirstKey(leader);
+  assert.match(JSON.stringify(await site.resend(leader, 1)), /NOT_LEADER.*"outcome":"none"/);
+  const result = await site.resend(await site.cluster.leading(), 1);
+  assert.equal(result.kind === 'committed' && result.offset, 1);
+  await site.assertRecovers(leader);
+  assert.equal(site.cluster.logged(leader, 'key-fetch-finished').length, 1);
+});
+
+test('a single node stops on a corrupt block', async (t) => {
+  const site = await TransferringCluster.started(t, 1);
+  const host = site.cluster.host(1);
+  await site.corruptFirstKey(host);
+  assert.deepEqual(await site.cluster.resolved(site.cluster.partition(host).lookup(keyAt(1))), MISSING_KEYS);
+  await site.cluster.time.until(() => host.failure !== undefined);
+  assert.match(String(host.failure), /a block does not match its checksum/);
+  host.failure = undefined;
+});
