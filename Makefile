@@ -218,7 +218,7 @@ replacement-test: build
 upgrade-test: build
 	@LEDGERLINE_UPGRADE_SECONDS=$(or $(SECONDS),300) LEDGERLINE_UPGRADE_SEED=$(SEED) $(NODE) --test --test-concurrency=1 build/test/processes/e2e/upgrade*.test.js
 
-## Upgrade a large ledger of the last release under load, replace a node, and resend every key: KEYS=10000000
+## Upgrade a large ledger under load, replace a node, and resend every key: KEYS=10000000
 upgrade-keys-test: build
 	@LEDGERLINE_UPGRADE_KEYS=$(or $(KEYS),10000000) $(NODE) --test build/test/processes/e2e/large-upgrade.test.js
 
@@ -338,8 +338,9 @@ bench-mirror: build
 ## A large ledger against one of a million transfers: TRANSFERS=100000000 NODES=1 RETENTION=1GiB
 ## DIR=PATH keeps the large ledger. STEP=fill only fills it, resumably. STEP=measure only measures
 ## ONLY=size omits the part on tags and value dates, and ONLY=books the rest. SHORT=1 is a smoke test
-## ONLY=age compares a large key index with that of 0.5.0: it needs 10 GB of disk. RECORDS=N sets its size
-## PART=node,vote,follower,block,resume selects its parts, and BUILDS=0.5.0,current the builds of the last four
+## ONLY=age compares a large key index with that of 0.5.0, on 10 GB of disk. RECORDS=N sets its size
+## PART=node,vote,follower,block,resume selects its parts
+## BUILDS=0.5.0,current selects the builds, except for the part node
 bench-growth: build
 	@$(NODE) build/test/bench/growth/main.js $(if $(SHORT),--short) $(if $(TRANSFERS),--transfers $(TRANSFERS)) $(if $(NODES),--nodes $(NODES)) $(if $(RETENTION),--retention $(RETENTION)) $(if $(DIR),--directory '$(DIR)') $(if $(RECORDS),--records $(RECORDS)) $(if $(PART),--part $(PART)) $(if $(BUILDS),--build $(BUILDS)) $(if $(STEP),--step $(STEP)) $(if $(ONLY),--only $(ONLY))
 
