@@ -255,7 +255,7 @@ async function choose({ partition, copies, unusable }: ChoiceInput): Promise<Cho
   const reasons = [...unusable.map(({ path, why }) => `${path}: ${why}`), ...unusableSnapshotsIn(copies).map(describeUnusable)];
   throw new LogError('CORRUPT', {
     what: `partition ${partition}: no remaining log begins with entry 1 or after a valid snapshot${reasons.map((reason) => `; ${reason}`).join('')}`,
-    next: 'Nothing was saved. Add the URL of the archive, or the newest backup, with another --from-data: it may contain the missing entries.',
+    next: 'Nothing was saved. Add the URL of the archive, or the newest backup, with another --from-data: it may contain the missing entries. So may the directory of another node.',
     location: { file: copies[0]?.directory.path ?? '' },
   });
 }

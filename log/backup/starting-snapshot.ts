@@ -154,7 +154,7 @@ class SnapshotSearch {
   #noSnapshotError(): Error {
     const cause = this.#lastRefusal;
     const why = cause instanceof Error ? ` (${cause.message})` : '';
-    const next = 'Check the free space with ledgerline status, and the node logs for snapshot-failed. Then save again';
+    const next = 'Check the free space and the missing keys with ledgerline status, and the node logs for snapshot-failed. Then save again';
     return new Error(`${noSnapshotMessage(this.#partition)} that the log continues, or can complete one${why}. ${next}`, { cause });
   }
 }

@@ -39,7 +39,8 @@ export class BindingCheck {
     const check = new BindingCheck(disk, options);
     check.#keys = await readBinding(check.#runs, options.partition).catch(() => undefined);
     const manifest = await manifestOf(check.#runs, options.partition).catch(() => undefined);
-    if (manifest?.levelOffset === 0 && manifest.appliedOffset !== check.#keys?.offset)
+    const hasGap = (manifest?.transfer?.gaps.length ?? 0) > 0;
+    if (manifest?.levelOffset === 0 && !hasGap && manifest.appliedOffset !== check.#keys?.offset)
       check.#unbound = { manifest, comparison: new KeyComparison(manifest.appliedOffset) };
     return check;
   }

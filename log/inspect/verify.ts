@@ -84,8 +84,8 @@ async function* verifyPartition(
   yield* chain.finish();
   yield* checkSnapshots(inventory, snapshots, chain);
   yield* bindings.findings(chain.digests);
-  const offset = keyOffsetNeeded(base.index, snapshots);
-  if (offset > 0) yield* checkKeyIndex(disk, { path, partition, offset });
+  const thin = snapshotsNeedingKeys(base.index, snapshots);
+  if (thin.length > 0) yield* checkKeyIndex(disk, { path, partition, thin, lastIndex: chain.end.lastIndex });
   const { entries, transactions } = chain.mark;
   return {
     partition,
@@ -98,14 +98,11 @@ async function* verifyPartition(
   };
 }
 
-/**
- * The offset up to which the key index is the only copy of the named keys, or 0 if the node can rebuild the index. It
- * is that of the newest thin snapshot, because startup deletes all of them if the index lacks the keys of one.
- */
-function keyOffsetNeeded(baseIndex: number, snapshots: readonly SnapshotInfo[]): number {
+/** The thin snapshots whose named keys only the key index holds. Empty if the node can rebuild the index. */
+function snapshotsNeedingKeys(baseIndex: number, snapshots: readonly SnapshotInfo[]): SnapshotInfo[] {
   const covering = snapshots.filter(({ index }) => index >= baseIndex);
-  if (baseIndex === 0 || covering.some(({ isThin }) => !isThin)) return 0;
-  return Math.max(0, ...covering.map(({ nextOffset }) => nextOffset - 1));
+  if (baseIndex === 0 || covering.some(({ isThin }) => !isThin)) return [];
+  return covering.filter(({ nextOffset }) => nextOffset > 1);
 }
 
 /** Checks that the newest segment on disk is the one recorded in the hard state, and reports any pending claim. */

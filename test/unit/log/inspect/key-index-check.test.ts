@@ -2,8 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Disk } from '../../../../consensus/ports/disk.ts';
+import { LOWEST_ID } from '../../../../consensus/ports/key-transfer.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
+import { RunDirectory } from '../../../../log/keys/run-directory.ts';
 import { RunKeyIndex } from '../../../../log/keys/run-key-index.ts';
+import { NO_TRANSFER, readManifest, type TransferState, writeManifest } from '../../../../log/keys/run-manifest.ts';
 import { chunksOf, packKeys } from '../../../support/key-rows.ts';
 import { hashedKeys, runOptions, sortedById } from '../../../support/key-runs.ts';
 import { damage, entriesAfter, ROOT } from '../../../support/log-fixture.ts';
@@ -114,4 +117,24 @@ test('a corrupt summary that the node can derive again needs no action, and is n
     const found = (await verify(disk)).findings.map(({ severity, file, next }) => [severity, file, next.split(':')[0]]);
     assert.deepEqual([found, disk.calls], [[['note', run, 'No action is needed']], calls]);
   }
+});
+
+async function withTransfer(offset: number, transfer: Partial<TransferState>): Promise<MemoryDisk> {
+  const disk = await withKeys(await thinDirectory(), offset);
+  const directory = new RunDirectory(runOptions(disk, { path: RUNS }));
+  await writeManifest(directory, 1, { ...(await readManifest(directory, 1)), transfer: { ...NO_TRANSFER, ...transfer } });
+  return disk;
+}
+
+test('a gap is a note, also if a crash has kept the node from recording it', async () => {
+  const note = `note KEY_INDEX: the node has not finished fetching the keys of offsets ${NEEDED} to ${NEEDED}`;
+  assert.equal(await problems(await withTransfer(NEEDED, { gaps: [{ after: NEEDED - 1, through: NEEDED, first: LOWEST_ID }] })), note);
+  assert.equal(await problems(await withTransfer(NEEDED - 1, { expectedDigest: NEWEST.digest })), note);
+  assert.match(await problems(await withTransfer(NEEDED - 1, { expectedDigest: new Uint8Array(32).fill(1) })), /^damage KEY_INDEX: /);
+});
+
+test('a downloaded thin snapshot that is ahead of the log needs no keys', async () => {
+  const disk = await withKeys(await thinDirectory(), NEEDED);
+  await snapshotAt(disk, entriesAfter(ENTRIES.at(-1), { term: 1, sizes: [1000] })[0], 'thin');
+  assert.equal(await problems(disk), 'note SNAPSHOT: it is ahead of the log, which ends at 30');
 });
