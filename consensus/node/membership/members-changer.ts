@@ -65,7 +65,9 @@ export function planMembers(options: {
       if (voters.includes(id)) return { kind: 'unchanged' };
       if (!learners.includes(id)) return unknown(id);
       const next = { ...intended, voters: [...voters, id], learners: learners.filter((learner) => learner !== id) };
-      return lacksQuorum(next) ? noQuorum(next, options) : { kind: 'change', intended: next, candidate: undefined };
+      // A learner that is fetching keys counts, because each partition promotes it only once it has them.
+      const fetching = options.lacksKeys?.(id) ? id : undefined;
+      return lacksQuorum(next, fetching) ? noQuorum(next, options) : { kind: 'change', intended: next, candidate: undefined };
     }
     case 'remove': {
       const { id, force } = change;

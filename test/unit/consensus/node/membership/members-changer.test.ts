@@ -38,6 +38,14 @@ function plan(
 const three = intendedSet(['n1', 'n2', 'n3']);
 const learning = intendedSet(['n1', 'n2', 'n3'], ['n4']);
 
+test('the promotion of a learner that is fetching keys is accepted, but not while a needed voter is fetching them', () => {
+  const planWith = (fetching: string) => {
+    const [intended, known] = [intendedSet(['n1'], ['n2']), [member('n1'), member('n2')]];
+    return planMembers({ change: promote('n2'), intended, known, isActive: (id) => id !== fetching, lacksKeys: (id) => id === fetching });
+  };
+  assert.deepEqual([planWith('n2').kind, planWith('n1').kind], ['change', 'members-refused']);
+});
+
 test('a node is added once, as a learner, and only with a valid id and addresses', () => {
   assert.equal(plan(add('n4'), three), 'n1,n2,n3|n4 with n4');
   assert.equal(plan(add('n4'), learning), 'unchanged');
