@@ -1701,6 +1701,7 @@ export namespace ledgerline {
 				reason: string;
 				forMs: number;
 				canServe: boolean;
+				missingKeys: ledgerline.client.v1.MissingKeys;
 				static encode(message: ledgerline.client.v1.UnfitStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.UnfitStatus & ledgerline.client.v1.UnfitStatus.$Shape;
 			}
@@ -1709,9 +1710,26 @@ export namespace ledgerline {
 					reason?: string;
 					forMs?: number;
 					canServe?: boolean;
+					missingKeys?: ledgerline.client.v1.MissingKeys.$Properties;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.client.v1.UnfitStatus.$Properties;
+			}
+			class MissingKeys {
+				constructor(properties?: ledgerline.client.v1.MissingKeys.$Properties);
+				$unknowns?: Uint8Array[];
+				fetchedBytes: number;
+				stalledMs: number;
+				static encode(message: ledgerline.client.v1.MissingKeys.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.MissingKeys & ledgerline.client.v1.MissingKeys.$Shape;
+			}
+			namespace MissingKeys {
+				interface $Properties {
+					fetchedBytes?: number;
+					stalledMs?: number;
+					$unknowns?: Uint8Array[];
+				}
+				type $Shape = ledgerline.client.v1.MissingKeys.$Properties;
 			}
 			class LogPosition {
 				constructor(properties?: ledgerline.client.v1.LogPosition.$Properties);

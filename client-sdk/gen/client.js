@@ -8069,6 +8069,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				UnfitStatus.prototype.reason = "";
 				UnfitStatus.prototype.forMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 				UnfitStatus.prototype.canServe = false;
+				UnfitStatus.prototype.missingKeys = null;
 				UnfitStatus.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -8082,6 +8083,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						writer.uint32(16).uint64(message.forMs);
 					if (message.canServe != null && $Object.hasOwnProperty.call(message, "canServe") && message.canServe !== false)
 						writer.uint32(24).bool(message.canServe);
+					if (message.missingKeys != null && $Object.hasOwnProperty.call(message, "missingKeys"))
+						$root.ledgerline.client.v1.MissingKeys.encode(message.missingKeys, writer.uint32(34).fork(), _depth + 1).ldelim();
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -8141,6 +8144,12 @@ export const ledgerline = $root.ledgerline = (() => {
 									delete message.canServe;
 								continue;
 							}
+						case 4: {
+								if (wireType !== 2)
+									break;
+								message.missingKeys = $root.ledgerline.client.v1.MissingKeys.decode(reader, reader.size(), $undefined, _depth + 1, message.missingKeys);
+								continue;
+							}
 						}
 						reader.skipType(wireType, _depth, tag);
 						if (!reader.discardUnknown) {
@@ -8158,6 +8167,94 @@ export const ledgerline = $root.ledgerline = (() => {
 					return message;
 				};
 				return UnfitStatus;
+			})();
+			v1.MissingKeys = (function() {
+				const MissingKeys = function (properties) {
+					if (properties)
+						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+							if (properties[keys[i]] != null && keys[i] !== "__proto__")
+								this[keys[i]] = properties[keys[i]];
+				};
+				MissingKeys.prototype.fetchedBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				MissingKeys.prototype.stalledMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				MissingKeys.encode = function (message, writer, _depth) {
+					if (!writer)
+						writer = $Writer.create();
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $util.recursionLimit)
+						throw $Error("max depth exceeded");
+					if (message.fetchedBytes != null && $Object.hasOwnProperty.call(message, "fetchedBytes") && (typeof message.fetchedBytes === "object" ? message.fetchedBytes.low || message.fetchedBytes.high : message.fetchedBytes !== 0))
+						writer.uint32(8).uint64(message.fetchedBytes);
+					if (message.stalledMs != null && $Object.hasOwnProperty.call(message, "stalledMs") && (typeof message.stalledMs === "object" ? message.stalledMs.low || message.stalledMs.high : message.stalledMs !== 0))
+						writer.uint32(16).uint64(message.stalledMs);
+					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+						for (let i = 0; i < message.$unknowns.length; ++i)
+							writer.raw(message.$unknowns[i]);
+					return writer;
+				};
+				MissingKeys.decode = function (reader, length, _end, _depth, _target) {
+					if (!(reader instanceof $Reader))
+						reader = $Reader.create(reader);
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $Reader.recursionLimit)
+						throw $Error("max depth exceeded");
+					let end, message, value;
+					if (length === $undefined)
+						end = reader.len;
+					else {
+						end = reader.pos + length;
+						if (end > reader.len)
+							throw $RangeError("index out of range");
+						length = reader.len;
+						reader.len = end;
+					}
+					message = _target || new $root.ledgerline.client.v1.MissingKeys();
+					while (reader.pos < end) {
+						let start = reader.pos;
+						let tag = reader.tag();
+						if (tag === _end) {
+							_end = $undefined;
+							break;
+						}
+						let wireType = tag & 7;
+						switch (tag >>>= 3) {
+						case 1: {
+								if (wireType !== 0)
+									break;
+								if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+									message.fetchedBytes = value;
+								else
+									delete message.fetchedBytes;
+								continue;
+							}
+						case 2: {
+								if (wireType !== 0)
+									break;
+								if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+									message.stalledMs = value;
+								else
+									delete message.stalledMs;
+								continue;
+							}
+						}
+						reader.skipType(wireType, _depth, tag);
+						if (!reader.discardUnknown) {
+							$util.makeProp(message, "$unknowns", false);
+							(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+						}
+					}
+					if (length !== $undefined) {
+						if (reader.pos !== end)
+							throw $RangeError("index out of range");
+						reader.len = length;
+					}
+					if (_end !== $undefined)
+						throw $Error("missing end group");
+					return message;
+				};
+				return MissingKeys;
 			})();
 			v1.LogPosition = (function() {
 				const LogPosition = function (properties) {

@@ -47,7 +47,8 @@ const membership = message({
 });
 export type WireMembership = ValueOf<typeof membership>;
 
-const unfit: Field<UnfitStatus> = message({ reason: string, forMs: uint64, canServe: bool });
+const missingKeys = message({ fetchedBytes: uint64, stalledMs: uint64 });
+const unfit: Field<UnfitStatus> = message({ reason: string, forMs: uint64, canServe: bool, missingKeys: omitted(optional(missingKeys)) });
 const partition = message({
   partition: uint32,
   role: enumeration([undefined, 'follower', 'pre-candidate', 'candidate', 'leader'], 'role'),

@@ -14,6 +14,7 @@ import { descriptorBudget } from '../shared/descriptor-budget.ts';
 import { FreeSpace } from './free-bytes.ts';
 import type { Log } from './log-lines.ts';
 import { keyMemoryOf, memoryLimitOf } from './memory-limit.ts';
+import type { NodeMetrics } from './metrics/node-metrics.ts';
 import { NodeTimers } from './node-timers.ts';
 import type { ServerConfig } from './server-config.ts';
 
@@ -44,7 +45,7 @@ export async function checkUsableDirectory(path: string): Promise<void> {
 /** Opens the key index of a node on the real disk, which also locks its data directory. */
 export function openKeyIndex(
   { node, storage }: ServerConfig,
-  { log, onFailure }: { readonly log: Log; readonly onFailure: (error: Error) => void },
+  { log, metrics, onFailure }: { readonly log: Log; readonly metrics: NodeMetrics | undefined; readonly onFailure: (error: Error) => void },
 ): Promise<NodeKeyIndex> {
   const space = new FreeSpace(node.data);
   return NodeKeyIndex.open({
@@ -57,7 +58,11 @@ export function openKeyIndex(
     memory: keyMemoryOf(storage, memoryLimitOf('self')),
     pooledFilesMax: descriptorBudget().keyFiles,
     onFailure,
-    observe: ({ kind, ...fields }) => log(kind, fields),
+    observe: (event) => {
+      const { kind, ...fields } = event;
+      log(kind, fields);
+      metrics?.handleNodeEvent(event);
+    },
     onMigrated: (partition) => log('keys-migrated', { partition }),
   });
 }

@@ -159,7 +159,7 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
   'store-rebuilding': 'The key index or the state, as named in `store`, may not match the log. Wait while the node rebuilds it.',
   'key-fetch-started': 'The node lacks keys of `partition`, and fetches them from its peers. Keep the other nodes running.',
   'key-fetch-stalled':
-    'No keys have arrived for 10 seconds. Correct the cause in `why`, or see [a lost key index](../operating/runbook.md#a-lost-key-index).',
+    'No keys have arrived for 10 seconds. Correct the cause in `why`, or see [missing keys](../operating/runbook.md#missing-keys).',
   'key-fetch-finished': 'The node has all keys of `partition` again, after fetching `bytes`.',
   'key-rebuild-stalled':
     'The node cannot rebuild [a lost key index](../operating/runbook.md#a-lost-key-index) from the archive. Correct the cause in `why`, or start the other nodes.',

@@ -311,7 +311,7 @@ function closerOf(opening: Promise<{ close(): Promise<void> }>): Closer {
 async function openStorage(config: ServerConfig, { log, opened, metrics, exitNow }: ServeContext): Promise<OpenStorage> {
   const path = config.node.data;
   await checkUsableDirectory(path);
-  const keyIndex = await openKeyIndex(config, { log, onFailure: exitNow });
+  const keyIndex = await openKeyIndex(config, { log, metrics, onFailure: exitNow });
   opened.push(() => keyIndex.close());
   const disk = metrics?.timed(nodeDisk()) ?? nodeDisk();
   const segmentFilesMax = descriptorBudget().segmentFiles;

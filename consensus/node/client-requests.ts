@@ -34,6 +34,7 @@ import type { Participation } from './participation.ts';
 import type { PeerResponder } from './peer-responder.ts';
 import type { Repairer } from './repair/repairer.ts';
 import type { Replica } from './replica.ts';
+import type { KeyExchange } from './snapshots/key-exchange.ts';
 import type { SnapshotPoint } from './snapshots/snapshot-points.ts';
 import type { SnapshotRecovery } from './snapshots/snapshot-recovery.ts';
 import type { StateComparison } from './state/state-comparison.ts';
@@ -54,6 +55,7 @@ export interface ServedPartition {
   readonly repairer: Repairer;
   readonly comparison: StateComparison;
   readonly snapshotRecovery: SnapshotRecovery;
+  readonly keyExchange: KeyExchange;
 }
 
 export class ClientRequests implements PartitionService {
@@ -82,8 +84,9 @@ export class ClientRequests implements PartitionService {
 
   status(): PartitionStatus {
     const { partition } = this;
-    const { fitness } = this.#context;
-    const { unfit } = fitness;
+    const { id, fitness } = this.#context;
+    let { unfit } = fitness;
+    if (unfit !== undefined && fitness.keys.of(id)?.isMissing) unfit = { ...unfit, missingKeys: this.#partition.keyExchange.progress };
     const { index: membershipIndex, membership } = this.#partition.memberships.newest();
     const replica = this.#partition.running?.replica;
     if (replica === undefined) {

@@ -39,6 +39,15 @@ export interface Unfit {
   readonly forMs: number;
   /** A responding replica is fitter, or has long had entries that this one lacks. */
   readonly hasFitterPeer: boolean;
+  /** Set in a partition's status while `KeyReport.isMissing` holds, which an earlier reason can hide. */
+  readonly missingKeys?: KeyFetchProgress;
+}
+
+/** Both are 0 until the fetch starts. */
+export interface KeyFetchProgress {
+  readonly fetchedBytes: number;
+  /** Whole milliseconds since the last progress. */
+  readonly stalledMs: number;
 }
 
 /** For each lane to a peer, a number that changes whenever the peer confirms bytes after the handshake. */

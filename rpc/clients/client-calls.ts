@@ -5,7 +5,7 @@ import type { Snapshot } from '@ledgerline/client';
 import * as client from '@ledgerline/client/internal';
 import { type ClusterFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT, type UpgradeService } from '../../consensus/ports/cluster-format.ts';
 import { type MembersChange, type NodeService, type PartitionService, VALUES_TOO_LARGE } from '../../consensus/ports/service.ts';
-import { consequencesOf } from '../../consensus/vocabulary/fitness.ts';
+import { consequencesOf, type Unfit } from '../../consensus/vocabulary/fitness.ts';
 import { STATE_READ_KEYS_MAX, STATE_READ_PAIRS_MAX, STATE_READ_VALUES_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import { isAddress, isNodeId } from '../../consensus/vocabulary/node-id.ts';
 import type { NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
@@ -79,11 +79,15 @@ function descriptionOf(partition: PartitionService): client.PartitionDescription
       isActive: isActive && !isLinkStalled,
       isLinkStalled: isActive && isLinkStalled,
     })),
-    ...(unfit && { unfit: { reason: unfit.reason, forMs: Math.round(unfit.forMs), canServe: consequencesOf(unfit.reason).canServe } }),
+    ...(unfit && { unfit: unfitStatusOf(unfit) }),
     firstOffset: partition.firstOffset(),
     storage: storageOf(partition),
     membership: { ...membership, index: membershipIndex, isCommitted: isMembershipCommitted },
   };
+}
+
+function unfitStatusOf({ reason, forMs, missingKeys }: Unfit): NonNullable<client.PartitionDescription['unfit']> {
+  return { reason, forMs: Math.round(forMs), canServe: consequencesOf(reason).canServe, ...(missingKeys && { missingKeys }) };
 }
 
 function storageOf(partition: PartitionService): client.StorageDescription {

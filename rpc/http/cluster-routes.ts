@@ -57,6 +57,13 @@ const UnfitStatus = z
     reason: z.string().describe('For example `stalled-disk`, `stalled-network` or `loading`. Later releases may add reasons.'),
     forMs: integer.describe('How long the node has been unfit without interruption, for any reason.'),
     canServe: z.boolean().describe('True if the node still serves current data, although perhaps slowly.'),
+    missingKeys: z
+      .object({
+        fetchedBytes: integer.describe('The bytes received since the fetch or the node started.'),
+        stalledMs: integer.describe('The time since the fetch last made progress.'),
+      })
+      .optional()
+      .describe('Present while the node lacks a part of its key index, whatever the `reason`.'),
   })
   .meta({ id: 'UnfitStatus', description: 'Why a node cannot do its job in a partition.' });
 

@@ -55,6 +55,7 @@ function problemOf(id: string, replica: PartitionDescription, { leader, term }: 
   const { membership, storage } = replica;
   if (storage.isFull) return `${id} has a full disk`;
   if (storage.damagedRanges > 0) return `${id} has corrupt entries`;
+  if (replica.unfit?.missingKeys !== undefined) return `${id} is fetching missing keys`;
   if (storage.claim !== undefined) return `${id} has an unresolved log tail`;
   if (id !== leader && (replica.term !== term || replica.leader !== leader)) return `${id} does not follow the leader ${leader}`;
   if (!membership.voters.includes(id)) return `${id} is not a voter`;

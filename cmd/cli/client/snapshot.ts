@@ -14,7 +14,7 @@ const DIGEST_DIGITS = 16;
 const POLL_MS = 200;
 const NOT_COMPARED_NOTE = 'no states were compared: thin snapshots are not listed, and ledgerline snapshot now writes a complete one';
 
-/** Takes a snapshot and waits, up to the timeout, until every reachable node has it. */
+/** Takes a snapshot and waits, up to the timeout, until every reachable node with all keys has it. */
 export async function runNow(args: SnapshotArguments, context: Context): Promise<ExitCode> {
   const partition = parsePartition(args.partition);
   return withClient(context, args, async (client) => {
@@ -26,14 +26,16 @@ export async function runNow(args: SnapshotArguments, context: Context): Promise
     const nodes = await waitFor(client, { partition, index });
     const document = { partition, index, nodes: nodes.map(({ node, snapshot }) => ({ node, snapshot: snapshotJson(snapshot) })) };
     client.render.document(document, () => snapshotTable(nodes.flatMap(({ node, snapshot }) => rowsOf(node, snapshot && [snapshot]))));
-    const without = nodes.filter(({ snapshot, isUnreachable }) => snapshot === undefined && !isUnreachable).map(({ node }) => node);
+    const without = nodes.filter(isAwaited).map(({ node }) => node);
     const unreachable = nodes.filter(({ isUnreachable }) => isUnreachable).map(({ node }) => node);
     if (unreachable.length > 0)
       client.render.note(`${unreachable.join(', ')} did not respond: an unreachable node takes the snapshot when it has caught up`);
+    for (const { node, snapshot, lacksKeys } of nodes)
+      if (lacksKeys && snapshot === undefined) client.render.note(`${node} is fetching missing keys, so it takes no complete snapshot`);
     if (without.length === 0) return EXIT.ok;
     throw new CommandError(`the snapshot at index ${index} is not on ${without.join(', ')} yet`, {
       code: 'NOT_THERE_YET',
-      hint: 'wait, and check with ledgerline snapshot list',
+      hint: 'wait, and check with ledgerline snapshot list. If a node was fetching missing keys, take another snapshot',
     });
   });
 }
@@ -43,19 +45,35 @@ interface NodeSnapshot {
   readonly snapshot: Snapshot | undefined;
   /** True if the node did not respond. */
   readonly isUnreachable: boolean;
+  readonly lacksKeys: boolean;
+}
+
+function isAwaited({ snapshot, isUnreachable, lacksKeys }: NodeSnapshot): boolean {
+  return snapshot === undefined && !isUnreachable && !lacksKeys;
+}
+
+async function nodesLackingKeys({ ledger, signal }: ClientContext, partition: number): Promise<string[]> {
+  const { progress = [] } = (await ledger.members({ signal })).partitions.find((one) => one.partition === partition) ?? {};
+  return progress.filter(({ unfit }) => unfit?.missingKeys !== undefined).map(({ id }) => id);
 }
 
 async function waitFor(client: ClientContext, what: { readonly partition: number; readonly index: number }): Promise<NodeSnapshot[]> {
   const end = performance.now() + client.settings.timeoutMs;
   // A node with an archive may delete the snapshot before the slowest node has finished it.
   const seen = new Map<string, Snapshot>();
+  const lacking = new Set<string>();
   for (;;) {
     const all = await client.ledger.snapshots({ partition: what.partition }).list({ signal: client.signal });
     for (const { node, snapshots } of all)
       for (const snapshot of snapshots ?? []) if (snapshot.index === what.index) seen.set(node, snapshot);
-    const found = all.map(({ node, snapshots }) => ({ node, snapshot: seen.get(node), isUnreachable: snapshots === undefined }));
-    const isComplete = found.every(({ snapshot, isUnreachable }) => isUnreachable || snapshot !== undefined);
-    if (isComplete || performance.now() > end) return found;
+    const found = all.map(({ node, snapshots }) => ({
+      node,
+      snapshot: seen.get(node),
+      isUnreachable: snapshots === undefined,
+      lacksKeys: seen.size > 0 && lacking.has(node),
+    }));
+    if (!found.some(isAwaited) || performance.now() > end) return found;
+    for (const node of await nodesLackingKeys(client, what.partition)) lacking.add(node);
     await delay(POLL_MS, undefined, { signal: client.signal });
   }
 }

@@ -5,6 +5,7 @@ import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { archiveProgressOf, archiveProgressText } from '../../shared/status/archive-status.ts';
 import { lagOf, warningsOf } from '../../shared/status/concerns.ts';
 import { blockedText } from '../../shared/status/fitness.ts';
+import { keyFetchText, votersWithAllKeys } from '../../shared/status/key-copies.ts';
 import { withoutQuorum } from '../../shared/status/lost-entries.ts';
 import { pendingFeatures } from '../../shared/status/pending-upgrade.ts';
 import { bytesAmount } from '../../shared/units.ts';
@@ -57,7 +58,8 @@ export function exceededThresholds(status: ClusterStatus, maxima: { readonly lag
 }
 
 /**
- * `{cluster, acknowledge, partitions: [{partition, leader, term, committed, digestIndex, joint, nodes}], attention}`.
+ * `{cluster, acknowledge, partitions, attention}`, where a partition is
+ * `{partition, leader, term, committed, digestIndex, joint, keyCopies, nodes}`.
  * Unknown or absent values are `null`. `archive`, `clocks`, `blocked`, `isCutOff`, `isLinkStalled`, `unfit`,
  * `brokenLinks`, `isUpgradePending` and `clusterFormat` are present only when they apply.
  */
@@ -73,6 +75,7 @@ export function statusJson(status: ClusterStatus, warnings = warningsOf(status))
       ...(blocked === undefined ? {} : { blocked }),
       digestIndex,
       joint: joint ?? null,
+      keyCopies: votersWithAllKeys({ leader, nodes }).length,
       ...partitionArchiveJson(nodes),
       nodes: nodes.map((node) => nodeJson(node, nodes)),
     })),
@@ -136,11 +139,20 @@ export function statusText(status: ClusterStatus, warnings = warningsOf(status))
         rows: nodes.map(nodeRow),
       }),
     );
+    lines.push(...keyCopiesText(each));
     const unfit = nodes.flatMap(({ id, unfit }) => (unfit === undefined ? [] : `${id} (${unfit.reason})`));
     if (unfit.length > 0) lines.push(`unfit: ${unfit.join(', ')}`);
   }
   if (warnings.length > 0) lines.push('', ...warnings.map((warning) => `! ${warning}`));
   return lines.join('\n');
+}
+
+function keyCopiesText(partition: ClusterStatus['partitions'][number]): string[] {
+  const voters = votersWithAllKeys(partition);
+  return [
+    `voters with all keys: ${voters.length === 0 ? 'none' : `${voters.length} (${voters.join(', ')})`}`,
+    ...partition.nodes.flatMap(({ id, unfit }) => (unfit?.missingKeys ? `missing keys on ${id}: ${keyFetchText(unfit.missingKeys)}` : [])),
+  ];
 }
 
 /** The common version of the reachable nodes, or each node's version if they differ. */

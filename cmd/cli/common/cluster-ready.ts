@@ -40,5 +40,5 @@ function isReady(partition: ClusterStatus['partitions'][number], everyNode: bool
   if (partition.leader === '' || partition.committed === undefined) return false;
   if (!everyNode) return true;
   const last = Math.max(...partition.nodes.map((node) => node.last));
-  return partition.nodes.every((node) => node.role !== 'unreachable' && node.applied === last);
+  return partition.nodes.every((node) => node.role !== 'unreachable' && node.applied === last && node.unfit?.missingKeys === undefined);
 }

@@ -92,7 +92,8 @@ export async function waitUntilStoppable(installation: Installation): Promise<vo
 }
 
 export async function waitUntilCaughtUp(installation: Installation): Promise<void> {
-  const hint = 'do not continue with the next machine; see ledgerline status and journalctl -u ledgerline';
+  const hint =
+    'do not continue with the next machine; see ledgerline status and journalctl -u ledgerline. If the node is fetching keys, run install.sh again when it has them';
   await waitFor(installation, ['health', '--check', 'caught-up', '--url', 'ledgerline://127.0.0.1:7401'], hint);
 }
 

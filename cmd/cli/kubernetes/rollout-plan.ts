@@ -1,6 +1,7 @@
 // Decides the next step of a rollout from one observation. These pure functions implement docs/internals/rollout.md.
 import type { ClusterMembers, ClusterStatus } from '@ledgerline/client';
 import type { KubernetesObject } from '../../shared/kubernetes-api.ts';
+import { isReceivingKeys } from '../../shared/status/key-copies.ts';
 import { newProblem, type Problem, problemsOf, whyNotServing } from '../../shared/status/node-problems.ts';
 import { stopBlockers } from '../client/can-stop.ts';
 
@@ -45,6 +46,12 @@ export type Step =
 type DescribedNode = ReturnType<typeof describeNode>;
 
 export function nextNodeStep(workload: Workload, cluster: Cluster): Step {
+  const step = chooseNodeStep(workload, cluster);
+  const isFetching = typeof cluster !== 'string' && cluster.status.partitions.some(({ nodes }) => nodes.some(isReceivingKeys));
+  return step.kind === 'waiting' && isFetching ? { kind: 'restoring', reason: step.reason } : step;
+}
+
+function chooseNodeStep(workload: Workload, cluster: Cluster): Step {
   const { replicas, pods, isOutdated } = workload;
   if (replicas === 0) return { kind: 'done' };
   const podStep = replaceUnstartedPod(workload) ?? pendingChange(workload) ?? waitForUpdatedPods(workload);

@@ -111,10 +111,18 @@ export function stragglerText(partition: PartitionMembers): string {
   const reasons = [
     ...partition.missing.map((id) => `${id} has not joined yet${progressText(partition, id)}`),
     ...partition.leaving.map((id) => `${id} has not left yet`),
+    ...membersLackingKeys(partition)
+      .filter((id) => !partition.missing.includes(id))
+      .map((id) => `${id} ${unfitText({ reason: 'missing-keys' })}`),
   ];
   if (reasons.length === 0)
     reasons.push(partition.outgoing.length > 0 ? 'its membership is still joint' : 'its membership is not committed yet');
   return `${name}, leader ${partition.leader}: ${reasons.join(', ')}`;
+}
+
+/** The voters of a partition change only when a majority of the new ones has all keys. */
+export function membersLackingKeys({ progress, leaving }: PartitionMembers): string[] {
+  return progress.filter(({ id, unfit }) => unfit?.missingKeys !== undefined && !leaving.includes(id)).map(({ id }) => id);
 }
 
 function progressText({ progress, lastIndex }: PartitionMembers, id: string): string {

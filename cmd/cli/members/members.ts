@@ -7,7 +7,15 @@ import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit
 import { type ClientFlags, DEFAULT_TIMEOUT, DEFAULT_WAIT, parseDuration } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import type { AddArguments, ChangeArguments, ReplaceArguments } from './members-commands.ts';
-import { intendedText, membersJson, membersText, notServingText, stragglersJson, stragglerText } from './members-text.ts';
+import {
+  intendedText,
+  membersJson,
+  membersLackingKeys,
+  membersText,
+  notServingText,
+  stragglersJson,
+  stragglerText,
+} from './members-text.ts';
 import { type ConvergenceResult, waitForPartitions } from './members-wait.ts';
 
 /** Exits with 4 if a partition has no leader. */
@@ -146,10 +154,10 @@ function notConverged({ timeout }: ChangeContext, { members }: ConvergenceResult
   const obstacle = members && notServingText(members, incoming);
   const reasons = members?.stragglers.map(stragglerText) ?? ['no node responds'];
   const why = reasons.join('; ') || obstacle || 'the leader of partition 1 has not seen the change yet, or still lists the removed member';
-  const action =
-    obstacle === undefined
-      ? 'Start the nodes that are named'
-      : `Keep the other nodes running, and check the log and the free disk space of ${incoming}`;
+  let action = 'Start the nodes that are named';
+  if (obstacle !== undefined) action = `Keep the other nodes running, and check the log and the free disk space of ${incoming}`;
+  if (members?.partitions.some((partition) => membersLackingKeys(partition).length > 0))
+    action = 'Keep all nodes running, including any that is leaving, until ledgerline status shows no missing keys';
   return new CommandError(`not converged within ${timeout}: ${why}`, {
     code: 'NOT_CONVERGED',
     hint: `the change is accepted. ${action}: the partitions then converge automatically. ledgerline members list shows their progress, and the same command waits for them again`,

@@ -5,6 +5,7 @@ import type { NodeEvent } from '../../../consensus/node/background/events.ts';
 import type { PartitionStatus, StorageStatus } from '../../../consensus/ports/service.ts';
 import { consequencesOf } from '../../../consensus/vocabulary/fitness.ts';
 import type { NodeId } from '../../../consensus/vocabulary/types.ts';
+import type { KeyIndexEvent } from '../../../log/keys/run-directory.ts';
 
 /** The status of one partition on this node. */
 export interface PartitionReading {
@@ -103,7 +104,7 @@ export interface EventCounter {
   readonly name: string;
   readonly help: string;
   /** The kind of partition event to count. */
-  readonly kind: CoreKind | Exclude<NodeEvent['kind'], 'core'>;
+  readonly kind: CoreKind | Exclude<NodeEvent['kind'], 'core'> | KeyIndexEvent['kind'];
 }
 
 /** Counted when they are logged. */
@@ -119,6 +120,11 @@ export const EVENT_COUNTERS: readonly EventCounter[] = [
     name: 'ledgerline_damage_repaired_total',
     help: 'Ranges of corrupt entries repaired from other nodes. An increase can indicate a failing disk.',
     kind: 'repaired',
+  },
+  {
+    name: 'ledgerline_key_blocks_repaired_total',
+    help: 'Ranges of corrupt blocks of the key index repaired from other nodes. An increase can indicate a failing disk.',
+    kind: 'key-blocks-repaired',
   },
   {
     name: 'ledgerline_snapshots_failed_total',

@@ -8,6 +8,7 @@ import type { Disk } from '../../../consensus/ports/disk.ts';
 import type { NodeService } from '../../../consensus/ports/service.ts';
 import { DECLINE_REASONS } from '../../../consensus/vocabulary/accounts.ts';
 import type { KeyIndexStats } from '../../../log/keys/node-key-index.ts';
+import type { KeyIndexEvent } from '../../../log/keys/run-directory.ts';
 import type { ClientMeter, RpcEvent } from '../../../rpc/events.ts';
 import { partitionsWithoutLeader, whyNotCaughtUp } from '../../../rpc/health/health.ts';
 import { VERSION } from '../../../rpc/version.ts';
@@ -69,6 +70,11 @@ export class NodeMetrics {
     'How long this node has been unfit without interruption; absent while it is fit. `reason` is the current reason.',
     'partition',
     'reason',
+  );
+  readonly #keyFetchStalled = this.#create.gauge(
+    'ledgerline_key_fetch_stalled_seconds',
+    'Time since the fetch of missing keys last made progress; absent while this node has all keys.',
+    'partition',
   );
   readonly #freeBytes = this.#create.gauge('ledgerline_disk_free_bytes', 'Free space of the file system with the data directory.');
   readonly #full = this.#create.gauge(
@@ -168,7 +174,7 @@ export class NodeMetrics {
     this.#sources = undefined;
   }
 
-  handleNodeEvent(event: NodeEvent): void {
+  handleNodeEvent(event: NodeEvent | KeyIndexEvent): void {
     const kind = event.kind === 'core' ? event.event.kind : event.kind;
     if (event.kind === 'outage') for (const partition of event.partitions) this.#outages.set(partition, event.why);
     if (event.kind === 'outage-over') for (const partition of event.partitions) this.#outages.delete(partition);
@@ -216,6 +222,7 @@ export class NodeMetrics {
     this.#readTls(this.#tlsSource);
     this.#readAccounts(this.#sources?.node);
     this.#readKeyIndex(this.#sources?.keyIndexStats?.());
+    this.#keyFetchStalled.reset();
     for (const gauge of [this.#outage, this.#lag, this.#active, this.#linkStalled, this.#unfit, this.#clock, this.#ahead, this.#streams])
       gauge.reset();
     for (const { gauge } of this.#partitions) gauge.reset();
@@ -240,6 +247,7 @@ export class NodeMetrics {
     const { status, storage } = reading;
     const { partition, followers, lastIndex, unfit } = status;
     if (unfit !== undefined) this.#unfit.set({ partition, reason: unfit.reason }, unfit.forMs / 1000);
+    if (unfit?.missingKeys !== undefined) this.#keyFetchStalled.set({ partition }, unfit.missingKeys.stalledMs / 1000);
     for (const { read, gauge } of this.#partitions) gauge.set({ partition }, read(reading));
     for (const { id: follower, matchIndex, isActive, isLinkStalled = false } of followers) {
       this.#lag.set({ partition, follower }, lastIndex - matchIndex);

@@ -3,6 +3,7 @@
 
 import { KeysUnavailableError } from '../../ports/errors.ts';
 import { HIGHEST_ID, type KeyPage, type KeyRange, type KeySource, type KeyTransfer, whyInvalidPage } from '../../ports/key-transfer.ts';
+import type { KeyFetchProgress } from '../../vocabulary/fitness.ts';
 import { REPAIR_RETRY_MS } from '../../vocabulary/limits.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import type { NodeId } from '../../vocabulary/types.ts';
@@ -35,6 +36,10 @@ export class KeyExchange {
   readonly #avoidedUntil = new Map<NodeId, number>();
   #isFetching = false;
   #bytes = 0;
+  /** The monotonic time of the last progress. */
+  #progressAt = 0;
+  /** Whether the last step stored nothing. A page then is no progress, because a full disk discards it again. */
+  #isRetrying = false;
   #failure = '';
   /** The last range that the index needed, and that no peer supplied. */
   #failedRange: KeyRange | undefined;
@@ -44,6 +49,11 @@ export class KeyExchange {
   constructor(context: PartitionContext, host: KeyExchangeHost) {
     this.#context = context;
     this.#host = host;
+  }
+
+  get progress(): KeyFetchProgress {
+    if (!this.#isFetching) return { fetchedBytes: 0, stalledMs: 0 };
+    return { fetchedBytes: this.#bytes, stalledMs: Math.round(this.#context.timers.monotonic() - this.#progressAt) };
   }
 
   /** Starts fetching if keys are missing. It is called periodically. */
@@ -77,14 +87,16 @@ export class KeyExchange {
     observe({ kind: 'key-fetch-started', partition });
     this.#bytes = 0;
     let reported = '';
-    for (let progressAt = timers.monotonic(); transfer.isMissing; ) {
+    this.#progressAt = timers.monotonic();
+    while (transfer.isMissing) {
       if (transfer.corruption !== undefined && replica() !== undefined && peers.all().length === 0) throw transfer.corruption;
       const result = await this.#step(transfer);
       this.#checkRebuild(result === 'no-source');
-      if (result === 'progress') progressAt = timers.monotonic();
+      this.#isRetrying = result !== 'progress';
+      if (result === 'progress') this.#progressAt = timers.monotonic();
       else await closableTimers.wait(REPAIR_RETRY_MS);
       closableTimers.check();
-      if (timers.monotonic() - progressAt < STALL_REPORT_MS || reported === this.#failure) continue;
+      if (this.progress.stalledMs < STALL_REPORT_MS || reported === this.#failure) continue;
       reported = this.#failure;
       observe({ kind: 'key-fetch-stalled', partition, why: reported });
     }
@@ -135,6 +147,7 @@ export class KeyExchange {
         if (why !== undefined) throw new Error(`${peer} sent an invalid page: ${why}`);
         if (timers.monotonic() - startedAt > SLOW_PAGE_MS) this.#avoid(peer);
         this.#bytes += page.rows.length;
+        if (!this.#isRetrying) this.#progressAt = timers.monotonic();
         return page;
       } catch (error) {
         this.#avoid(peer);

@@ -101,6 +101,13 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the log tail of {{ $labels.node }} is in doubt after a crash"
           description: "Start all voters, so that they can resolve it: docs/operating/runbook.md#an-unreadable-log-tail"
+      # A fetch that makes progress can take hours, and needs no operator.
+      - alert: LedgerlineKeyFetchStalled
+        expr: ledgerline_key_fetch_stalled_seconds >= 300
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.node }} cannot fetch its missing keys of partition {{ $labels.partition }}"
+          description: "Its log has the cause. Stop no other node: docs/operating/runbook.md#missing-keys"
       - alert: LedgerlineDiskFull
         expr: ledgerline_disk_full > 0
         labels: { severity: warning }
@@ -161,15 +168,17 @@ groups:
           summary: "{{ $labels.job }}: the key index of {{ $labels.node }} has outgrown storage.keyMemory"
           description: "Beyond it, payments cost disk reads: docs/operating/runbook.md#the-key-index-exceeds-its-memory"
       - alert: LedgerlineDamage
-        expr: ledgerline_damaged_ranges > 0 or increase(ledgerline_damage_repaired_total[1d]) > 0
+        expr: >-
+          ledgerline_damaged_ranges > 0 or increase(ledgerline_damage_repaired_total[1d]) > 0
+          or increase(ledgerline_key_blocks_repaired_total[1d]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }}: entries on the disk of {{ $labels.node }} were corrupt"
+          summary: "{{ $labels.job }}: entries or keys on the disk of {{ $labels.node }} were corrupt"
           description: "Repair is automatic, but the disk may be failing: docs/operating/runbook.md#disk-corruption"
-      # Disk space, clocks and the archive have their own alerts. A large ledger loads for minutes at every start.
+      # Disk space, clocks, the archive and keys have their own alerts. A large ledger loads for minutes at every start.
       - alert: LedgerlineNodeUnfit
         expr: >-
-          group by (job, node) (ledgerline_unfit_seconds{reason!~"full-disk|wrong-clock|unreachable-archive|loading"} >= 10
+          group by (job, node) (ledgerline_unfit_seconds{reason!~"full-disk|wrong-clock|unreachable-archive|missing-keys|loading"} >= 10
           or ledgerline_unfit_seconds{reason="loading"} >= 600)
         for: 1m
         labels: { severity: warning }

@@ -81,7 +81,9 @@ const CASES: Readonly<Record<string, Case>> = {
     '9x120',
     '0+60x120',
     'ledgerline_unfit_seconds{reason="full-disk"} 900',
+    'ledgerline_unfit_seconds{reason="missing-keys"} 36000',
   ],
+  LedgerlineKeyFetchStalled: ['ledgerline_key_fetch_stalled_seconds{partition="1"}', '299x120', '0+60x120'],
   LedgerlineLinkStalled: ['ledgerline_follower_link_stalled{follower="n3"}', '0x113 1 1 0x4', '0 1x119'],
   LedgerlineNodeDown: ['up{job="ledgerline"}', '1x120', '1 0x119'],
   LedgerlineClusterGone: ['up{job="ledgerline"}', '1x120', '1x10 stale'],
@@ -130,6 +132,7 @@ const CASES: Readonly<Record<string, Case>> = {
 const FURTHER_CASES: readonly (readonly [alert: string, Case])[] = [
   ['LedgerlineMajorityUnfit', ['ledgerline_disk_full{node="n1"}', '0x120', '0 1x119', ...ONE_OF_THREE_UNFIT]],
   ['LedgerlineNodeUnfit', ['ledgerline_unfit_seconds{reason="loading"}', '_x106 0+60x14', '0+60x120']],
+  ['LedgerlineDamage', ['ledgerline_key_blocks_repaired_total', '3x120', '0x60 1x60']],
   ['LedgerlineUnrestorable', MISSING_ARCHIVE],
   ['LedgerlineNoGateway', ['up{job="gateway"}', '1x120', '0x120', 'up{job="pushgateway"} 0']],
   ['LedgerlineNoGateway', ['ledgerline_gateway_ready{job="api"}', '1x120', '1x10 stale']],

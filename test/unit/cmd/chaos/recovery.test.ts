@@ -42,6 +42,7 @@ test('each obstacle names its node', () => {
     [reports(5, { term: 3 }), 'n2 does not follow the leader n1'],
     [reports(5, { storage: { ...STORAGE, isFull: true } }), 'n2 has a full disk'],
     [reports(5, { storage: { ...STORAGE, damagedRanges: 1 } }), 'n2 has corrupt entries'],
+    [reports(5, { unfit: { missingKeys: { fetchedBytes: 0, stalledMs: 0 } } }), 'n2 is fetching missing keys'],
     [reports(5, { storage: { ...STORAGE, claim: { index: 6, term: 2 } } }), 'n2 has an unresolved log tail'],
     [reports(5, { membership: { ...MEMBERSHIP, voters: ['n1'] } }), 'n2 is not a voter'],
     [reports(5, { membership: { ...MEMBERSHIP, outgoing: ['n1'] } }), 'n2 has an unfinished membership change'],

@@ -249,3 +249,19 @@ test('bytes are shown in the largest unit that fits', () => {
     '1.3 GiB',
   ]);
 });
+
+test('the copies of the keys are counted even if another reason hides a gap', () => {
+  const unfit = { reason: 'stalled-disk', forMs: 1, canServe: false };
+  const current = (id: string): NodeStatus => ({ ...nodeOf(id, { firstIndex: 5 }), last: 9, applied: 9 });
+  const status = statusOf([
+    current('n1'),
+    { ...current('stalled'), unfit },
+    { ...current('gap'), unfit: { ...unfit, missingKeys: { fetchedBytes: 41, stalledMs: 20_000 } } },
+    { ...current('unstarted'), unfit, applied: 0 },
+    { ...current('late'), last: 3 },
+    { ...current('learner'), role: 'learner' },
+    { ...current('down'), role: 'unreachable', storage: undefined },
+  ]);
+  assert.match(statusText(status), /^voters with all keys: 2 \(n1, stalled\)\nmissing keys on gap: 41 B fetched, stalled for 20.0 s$/m);
+  assert.match(JSON.stringify(statusJson(status)), /"keyCopies":2,/);
+});

@@ -26,7 +26,7 @@ function podOf(name: string, health: Health, { revision = 'old', createdAt = 0 }
 }
 
 /** The first node leads, and the last has rejoined under a new id. */
-function clusterOf(healths: readonly Health[]): Cluster {
+function clusterOf(healths: readonly Health[], second: Partial<NodeStatus> = {}): Cluster {
   if (healths.every((health) => health === 'unready' || health === 'crashing')) return 'no node responds';
   const nodes = healths.map((health, at): NodeStatus => {
     const failure = health === 'denied' ? ({ code: 'STORE', message: 'access denied' } as const) : undefined;
@@ -45,6 +45,7 @@ function clusterOf(healths: readonly Health[]): Cluster {
       digest: '',
       storage,
       ...fitness,
+      ...(at === 1 && second),
     };
   });
   const common = { partition: 1, leader: 'a-0', committed: 9 };
@@ -193,7 +194,7 @@ test('a pod predates a Secret that was recreated in the same second', () => {
   );
 });
 
-test('only a restore suspends the timeout, and a sidecar does not hide a crash', () => {
+test('of the init containers, only a restore suspends the timeout, and a sidecar does not hide a crash', () => {
   const stepWith = (health: Health, status: Pod['status']) => {
     const pod = podOf('a-0', health);
     const pods = [{ ...pod, status: { ...pod.status, ...status } }, podOf('a-1', 'crashing')];
@@ -210,4 +211,14 @@ test('the archive failure of an updated pod stops the rollout, even while it and
   const pods = [podOf('a-0', 'ok'), podOf('a-1', 'unready'), podOf('a-2', 'unready')];
   const step = nextNodeStep({ replicas: 3, pods, isOutdated: (pod) => pod !== pods[1] }, clusterOf(['ok', 'denied', 'ok']));
   assert.deepEqual(step, { kind: 'failing', reason: 'a-1 cannot archive (STORE): access denied' });
+});
+
+test('no pod is replaced while another fetches keys, and the timeout runs only if that fetch stalls', () => {
+  const pods = [podOf('a-0', 'ok'), podOf('a-1', 'unready'), podOf('a-2', 'ok')];
+  const stepWith = (fetchedBytes: number, stalledMs: number) => {
+    const unfit = { reason: 'missing-keys', forMs: 3_600_000, canServe: false, missingKeys: { fetchedBytes, stalledMs } };
+    return nextNodeStep({ replicas: 3, pods, isOutdated: (pod) => pod !== pods[1] }, clusterOf(['ok', 'ok', 'ok'], { unfit }));
+  };
+  assert.deepEqual(stepWith(1, 9_999), { kind: 'restoring', reason: 'a-1 is not ready: it is fetching missing keys' });
+  assert.deepEqual([stepWith(1, 10_000).kind, stepWith(0, 0).kind], ['waiting', 'waiting']);
 });
