@@ -7,6 +7,7 @@ import {
   FIRST_AVAILABILITY_SEED,
   FIRST_CARDS_SEED,
   FIRST_GRANTS_SEED,
+  FIRST_KEY_LEVELS_SEED,
   FIRST_KEY_RUNS_SEED,
   FIRST_PACKS_SEED,
   FIRST_REFUNDS_SEED,
@@ -28,6 +29,7 @@ import { GATEWAY_BUGS } from './gateway-bugs.ts';
 import { GRANT_BUGS } from './grant-bugs.ts';
 import { GROUP_BUGS } from './group-bugs.ts';
 import { KEY_INDEX_BUGS } from './key-index-bugs.ts';
+import { KEY_TRANSFER_BUGS } from './key-transfer-bugs.ts';
 import { LOG_BUGS } from './log-bugs.ts';
 import { NODE_BUGS } from './node-bugs.ts';
 import { OPERATION_BUGS } from './operation-bugs.ts';
@@ -69,10 +71,12 @@ export const BANK: readonly PlantedBug[] = [
   BUNDLE_BUGS,
   REFUND_BUGS,
   OPERATION_BUGS,
+  KEY_TRANSFER_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** The seed from which the simulator searches for this bug. */
 export function firstSeedOf({ name }: PlantedBug): number {
+  if (name in KEY_TRANSFER_BUGS) return FIRST_KEY_LEVELS_SEED;
   if (name in REFUND_BUGS) return FIRST_REFUNDS_SEED;
   if (name in FITNESS_BUGS) return FIRST_AVAILABILITY_SEED;
   if (name in PACK_BUGS) return FIRST_PACKS_SEED;

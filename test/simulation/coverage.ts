@@ -317,6 +317,7 @@ export const MUST_HAPPEN_TO_KEY_TRANSFERS: readonly string[] = [
     'refetches a deleted index',
   ].map((what) => `keys: a node ${what}`),
   'keys: key-blocks-repaired',
+  'keys: a removal is requested during a transfer',
   ...['reverse', 'read search', 'repeat after retention'].map((what) => `accounts: ${what}`),
 ];
 

@@ -11,6 +11,8 @@ const POLL_MS = 200;
 /** Pages are this slow while a gap must outlast an election. */
 const SLOW_PAGE_MS = 1500;
 const ELECTION_MS = 3000;
+/** The fraction of interruptions that also prepare the removal of a voter, if the members change. */
+const REMOVAL_SHARE = 0.6;
 /** The approximate number of disk calls in each step. */
 const DISK_CALLS: Readonly<Record<TransferStep, number>> = {
   'records the digest': 7,
@@ -33,6 +35,8 @@ export class KeyFaults {
   readonly #options: FaultsOptions;
   readonly #faults: BasicFaults;
   readonly #interruptions: { readonly step: TransferStep; readonly inject: (node: SimNode) => void }[] = [];
+  /** Set while the removal of a voter waits for a transfer of another voter. */
+  #removal: Random | undefined;
 
   constructor(options: FaultsOptions, faults: BasicFaults) {
     this.#options = options;
@@ -57,7 +61,7 @@ export class KeyFaults {
     poll();
   }
 
-  /** Prepares one fault for a later transfer of any node. */
+  /** Prepares a fault for a later transfer of any node. */
   interrupt(random: Random): void {
     const choice = random.integer(1, 100);
     const step = choice <= 60 ? random.pick(TRANSFER_STEPS) : 'writes a page';
@@ -67,11 +71,14 @@ export class KeyFaults {
       else this.#forceElection(node);
     };
     this.#interruptions.push({ step, inject });
+    if (this.#options.operator !== undefined && random.chance(REMOVAL_SHARE)) this.#removal = random.fork('removal');
   }
 
   #handleStep(node: SimNode, step: TransferStep): void {
+    if (!this.#faults.isActive()) return;
+    this.#removeOther(node);
     const at = this.#interruptions.findIndex((interruption) => interruption.step === step);
-    if (at >= 0 && this.#faults.isActive()) this.#interruptions.splice(at, 1)[0]?.inject(node);
+    if (at >= 0) this.#interruptions.splice(at, 1)[0]?.inject(node);
   }
 
   #cutPower(node: SimNode, step: TransferStep, random: Random): void {
@@ -84,6 +91,13 @@ export class KeyFaults {
         this.#faults.cutPower(node, random);
       });
     };
+  }
+
+  #removeOther(node: SimNode): void {
+    const { operator, coverage } = this.#options;
+    if (this.#removal === undefined || this.#removal.chance(0.7) || !operator?.maybeRemoveOther(node.id, this.#removal)) return;
+    this.#removal = undefined;
+    coverage.hit('keys: a removal is requested during a transfer');
   }
 
   #loseDonor(node: SimNode, random: Random): void {

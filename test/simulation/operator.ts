@@ -170,6 +170,15 @@ export class Operator {
     void this.#complete(this.#replacement(id, random), 'possible');
   }
 
+  /** Starts to remove a voter other than this one, if it is idle and no fault forbids a removal. */
+  maybeRemoveOther(kept: NodeId, random: Random): boolean {
+    const { voters } = this.#intended;
+    if (this.#isBusy || voters.length < 3 || !this.isVoter(kept)) return false;
+    if (this.#lost() !== undefined || this.#options.mustKeepAll()) return false;
+    void this.#complete({ kind: 'remove', id: random.pick(voters.filter((id) => id !== kept)), force: random.chance(0.3) }, 'possible');
+    return true;
+  }
+
   /** Completes the change in progress. Then replaces or removes every member whose disk was lost. */
   finish(): void {
     this.#isFinishing = true;
