@@ -23,7 +23,7 @@ export type ViolationKind =
   | 'exactly-once'
   /** A page that a node serves to a peer differs from the committed records of its range. */
   | 'key-page'
-  /** After all faults were healed, a key index keeps a gap or a corrupt block, or differs from the committed records. */
+  /** After healing, a key index keeps a gap or a corrupt block, or differs from the committed records. */
   | 'key-index'
   /** An installation or a change of voters leaves fewer than a majority with all keys. */
   | 'key-copies'
