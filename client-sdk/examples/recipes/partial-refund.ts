@@ -22,7 +22,8 @@ export async function pay(ledger: Ledgerline, { id, from, to, amount }: Payment,
 }
 
 /** Without `amount`, refunds all that is left. Rejects with DECLINED if the payee has insufficient funds. */
-export async function refund(ledger: Ledgerline, { id, payment, ...part }: Refund, prefix = ''): Promise<string> {
+export async function refund(ledger: Ledgerline, { id, payment, ...rest }: Refund, prefix = ''): Promise<string> {
+  const part = 'amount' in rest ? { amount: rest.amount } : {};
   if (part.amount !== undefined && part.amount <= 0n) return 'not refundable';
   const accounts = ledger.accounts();
   const request = { ...part, key: `${prefix}refund:${id}`, of: `${prefix}payment:${payment}` };

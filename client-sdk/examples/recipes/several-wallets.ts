@@ -14,6 +14,7 @@ export async function purchase(accounts: Accounts, { id, user, amount }: Purchas
 }
 
 /** Returns `amount`, by default all that is left, to the wallets in proportion to what each paid. */
-export async function refundPurchase(accounts: Accounts, { id, purchase, ...part }: Refund, prefix = '') {
+export async function refundPurchase(accounts: Accounts, { id, purchase, ...rest }: Refund, prefix = '') {
+  const part = 'amount' in rest ? { amount: rest.amount } : {};
   await accounts.reverse({ ...part, key: `${prefix}purchase-refund:${id}`, of: `${prefix}purchase:${purchase}` });
 }
