@@ -38,11 +38,11 @@ export async function restoreAtStart(context: PartitionContext, log: StartingLog
   if (snapshots.thin.list().some((info) => isAheadOfKeys(context, info))) await finishInstallation(context, log);
   let checked = await checkStores(context, log, lastOffset);
   const committed = { index: await appliedIndex(storage, checked.applied), termMax: log.claim?.term ?? storage.hardState.term };
+  // A peer may need these keys in order to complete the snapshot that this node lacks.
+  exchange.isVerified = checked.keysWhy === undefined && checked.applied.indexedThrough >= base.nextOffset - 1;
   if (exchange.needsRebuild && context.fitness.keys.isMissing)
     checked = { ...checked, applied: { ...checked.applied, indexedThrough: 0 }, keysWhy: NO_SOURCE };
   await dropThinSnapshotsWithoutKeys(context, log, checked);
-  // A peer may need these keys in order to complete the snapshot that this node lacks.
-  exchange.isVerified = checked.keysWhy === undefined && checked.applied.indexedThrough >= base.nextOffset - 1;
   // The state may be the last intact copy, so it stays until its replacement has been verified.
   if (checked.stateWhy !== undefined && !(await canReplay(context, log, allSnapshots(snapshots)))) throw missingSnapshot(context);
   await clearStores(context, checked);
@@ -96,7 +96,8 @@ async function dropThinSnapshotsWithoutKeys(
   { applied, keysWhy }: CheckedStores,
 ): Promise<void> {
   const { partition, storage, snapshots } = context;
-  if (snapshots.thin.list().every((info) => progressOf(info).offset <= applied.indexedThrough)) return;
+  const isReplaced = keysWhy === NO_SOURCE;
+  if (!isReplaced && snapshots.thin.list().every((info) => progressOf(info).offset <= applied.indexedThrough)) return;
   // The usable log may begin at a thin snapshot only to skip corruption. If an older complete one also covers that,
   // this start fails for lack of a snapshot, and the next one begins there.
   const skipped = storage.damage.filter(({ from }) => from <= log.base.index);
@@ -105,14 +106,14 @@ async function dropThinSnapshotsWithoutKeys(
   const complete = await firstValid(context, snapshots.list().filter(isUsable));
   if (complete === undefined && log.base.index > 0) {
     const problem =
-      keysWhy === undefined || keysWhy === NO_SOURCE ? 'lacks the keys of the thin snapshots' : `belongs to another history (${keysWhy})`;
+      keysWhy === undefined || isReplaced ? 'lacks the keys of the thin snapshots' : `belongs to another history (${keysWhy})`;
     throw new MissingKeysError(
       `partition ${partition}: the key index ${problem}, and cannot be rebuilt from this node: ` +
         `the usable log begins after entry ${log.base.index}, and there is no complete snapshot at or after that entry`,
     );
   }
   // A thin snapshot may be the only cover of corruption that is not known yet. Reading the log reveals that first.
-  const to = Math.min(snapshots.thin.list()[0]?.index ?? 0, log.lastIndex);
+  const to = isReplaced ? log.lastIndex : Math.min(snapshots.thin.list()[0]?.index ?? 0, log.lastIndex);
   for (let from = (complete?.index ?? 0) + 1; from <= to; )
     from = ((await storage.read({ from, to, bytesMax: READ_BYTES_MAX })).at(-1)?.index ?? to) + 1;
   await snapshots.thin.removeBelow(Number.POSITIVE_INFINITY);

@@ -72,9 +72,14 @@ export class KeyExchange {
     return transfer.read(range);
   }
 
+  /** Whether the keys whose absence has caused `needsRebuild` have arrived, or a peer now serves them. */
+  async hasSourceAgain(): Promise<boolean> {
+    if (this.#failedRange === undefined || this.#transfer?.isMissing === false) return true;
+    return (await this.#fetchPage(this.#failedRange)) !== undefined;
+  }
+
   /** Whether a peer has all keys up to this offset. Every gap includes the highest id. */
   async isAvailableThrough(through: number): Promise<boolean> {
-    if (this.needsRebuild && this.#failedRange !== undefined && (await this.#fetchPage(this.#failedRange)) === undefined) return false;
     return through === 0 || (await this.#fetchPage({ after: 0, through, first: HIGHEST_ID, last: HIGHEST_ID })) !== undefined;
   }
 
@@ -129,9 +134,23 @@ export class KeyExchange {
     this.#unservedSince = isUnserved ? (this.#unservedSince ?? now) : undefined;
     if (now - (this.#unservedSince ?? now) < REBUILD_DELAY_MS) return;
     const hasLocalCopy = storage.base.index === 0 || snapshots.list().some((info) => isSnapshotInLog(storage, info));
-    if (!hasLocalCopy && archive === undefined) return;
-    this.needsRebuild = true;
-    this.#host.handleKeysUnavailable();
+    if (hasLocalCopy || archive !== undefined) {
+      this.needsRebuild = true;
+      this.#host.handleKeysUnavailable();
+    } else {
+      this.#unservedSince = undefined;
+      this.#transferLeadership();
+    }
+  }
+
+  /** Another voter may have a complete snapshot. The term varies the choice. */
+  #transferLeadership(): void {
+    const { replica, fitness } = this.#context;
+    const status = replica()?.status();
+    if (status === undefined) return;
+    const others = status.configuration.voters.filter((voter) => fitness.reports.isRecent(voter));
+    const to = others[status.term % others.length];
+    if (to !== undefined) replica()?.input({ kind: 'transfer', to });
   }
 
   /** See `KeySource`. */

@@ -120,11 +120,13 @@ export class KeyRecovery {
     if (this.#exchange.needsRebuild && this.#replay === undefined) {
       this.#tried.delete(index);
       if (!(await this.#checkReadable({ index, digest: snapshot?.digest ?? ZERO_DIGEST }, thin))) return 'later';
+      if (this.#exchange.isVerified && (await this.#exchange.hasSourceAgain())) return 'later';
       this.#tried.add(index);
     }
     const why = `no peer supplies a snapshot for this log, so the archive is replayed from entry ${index + 1}`;
     observe({ kind: 'store-rebuilding', partition, store: 'key-index', why });
     this.#replay = undefined;
+    this.#exchange.isVerified = false;
     const options = { limits: genesis.limits, seed };
     if (snapshot === undefined) {
       await clearKeyIndex(this.#context);

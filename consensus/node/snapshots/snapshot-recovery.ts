@@ -112,19 +112,21 @@ export class SnapshotRecovery {
     }
   }
 
-  /** Replaces a lost key index with one gap up to the newest thin snapshot, if a peer can fill it. */
+  /** Gives the key index a gap up to the newest thin snapshot, if a peer can fill it. */
   async #maybeStartWithGap(): Promise<boolean> {
     const { snapshots, storage, closableTimers } = this.#context;
+    const exchange = this.#exchange;
+    if (exchange.needsRebuild && !(await exchange.hasSourceAgain())) return false;
     const [thin] = snapshots.thin.list();
-    if (thin === undefined || !isSnapshotInLog(storage, thin)) return false;
-    if (!(await this.#exchange.isAvailableThrough(progressOf(thin).offset))) return false;
-    closableTimers.check();
-    const isKept = this.#exchange.needsRebuild && !isAheadOfKeys(this.#context, thin);
-    this.#exchange.needsRebuild = false;
-    // The peer has returned before the rebuild has replaced the runs.
-    if (isKept) return true;
-    await clearKeyIndex(this.#context);
-    await skipKeysTo(this.#context, thin);
+    // A peer may return before a rebuild has replaced the runs.
+    if (!(exchange.needsRebuild && exchange.isVerified)) {
+      if (thin === undefined || !isSnapshotInLog(storage, thin)) return false;
+      if (!(await exchange.isAvailableThrough(progressOf(thin).offset))) return false;
+      closableTimers.check();
+      if (!exchange.isVerified) await clearKeyIndex(this.#context);
+      if (isAheadOfKeys(this.#context, thin)) await skipKeysTo(this.#context, thin);
+    }
+    exchange.needsRebuild = false;
     return true;
   }
 

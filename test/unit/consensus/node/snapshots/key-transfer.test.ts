@@ -122,13 +122,18 @@ test('a node that has lost its index starts with one gap', async (t) => {
 });
 
 /** Only the node with the gap has the last entry, so it wins the election. `offset` is in its gap. */
-async function withLeadingGap(t: TestContext, { canHandOver }: { canHandOver: boolean }) {
+async function withLeadingGap(t: TestContext, { canHandOver, hasArchive = true }: { canHandOver: boolean; hasArchive?: boolean }) {
   const site = await TransferringCluster.started(t);
   const { cluster } = site;
   const { leader, late, other } = await site.withGap();
   await cluster.stop(other);
   await site.commit(1);
   await cluster.stop(leader);
+  if (!hasArchive) {
+    cluster.archiveOf = undefined;
+    await cluster.stop(late);
+    await cluster.start(late);
+  }
   if (!canHandOver) {
     await site.corruptFirstKey(other);
     other.snapshots.kept = [];
@@ -175,6 +180,46 @@ test('if the donor returns before the rebuild has replaced the runs, the node ke
   await cluster.start(donor);
   await site.assertRecovers(late);
   assert.equal(load.mock.callCount(), 0);
+});
+
+test('a node serves the keys that it has until a rebuild replaces them', async (t) => {
+  const { cluster, late } = await withLeadingGap(t, { canHandOver: false });
+  await cluster.time.pass(59_000);
+  await cluster.time.until(() => cluster.logged(late, 'waiting-for-snapshot').length > 0);
+  const page = await cluster.resolved(defined(late.node, 'a node').keys({ partition: 1, ...span(0, 1) }));
+  assert.equal(keyCountOf(page.rows), 1);
+});
+
+test('a rebuild without any valid snapshot keeps the runs', async (t) => {
+  const { cluster, late } = await withLeadingGap(t, { canHandOver: false });
+  const load = t.mock.method(late.ports.keyIndex, 'load');
+  await cluster.time.pass(59_000);
+  late.snapshots.thin.kept = [];
+  await cluster.time.until(() => cluster.logged(late, 'waiting-for-snapshot').length > 0);
+  assert.equal(load.mock.callCount(), 0);
+});
+
+test('a leader with no source for a rebuild lets another voter try', async (t) => {
+  const { cluster, other } = await withLeadingGap(t, { canHandOver: false, hasArchive: false });
+  await cluster.time.pass(59_000);
+  assert.equal(cluster.partition(other).status().role, 'follower');
+  await cluster.time.pass(5_000);
+  assert.equal(cluster.partition(other).status().role, 'leader');
+});
+
+test('an older copy of the index keeps its runs if it reaches into the log', async (t) => {
+  const site = await TransferringCluster.started(t);
+  await site.compactPast(20);
+  const host = await site.cluster.follower();
+  const [copy, { flushedOffset }] = [site.diskOf(host).clone(), keysOf(host)];
+  while ((host.snapshots.thin.list()[0]?.nextOffset ?? 0) - 1 <= flushedOffset) await site.commit(1);
+  await site.cluster.stop(host);
+  site.disks.set(host, copy);
+  host.snapshots.kept = [];
+  const missing = defined(host.snapshots.thin.list()[0], 'a snapshot').nextOffset - 1 - flushedOffset;
+  await site.cluster.start(host);
+  await site.assertRecovers(host);
+  assert.equal(site.cluster.logged(host, 'key-fetch-finished')[0]?.bytes, missing * KEY_ROW_BYTES);
 });
 
 test('a leader that meets a corrupt block hands over without committing the transaction again, and repairs it', async (t) => {
