@@ -17,7 +17,7 @@ const TAIL = { remote: 'a', openedAt: 0, awaitsOneOffset: false };
 test('readers leave from a slow disk on, and only for a fitter replica', () => {
   const reasons = (holds: typeof isOutOfDate, options = {}) =>
     (Object.keys(UNFIT_REASONS) as UnfitReason[]).filter((reason) => holds(unfit(reason, options)));
-  const stale = ['lagging', 'loading', 'stalled-network', 'stalled-disk', 'full-disk'];
+  const stale = ['lagging', 'loading', 'missing-keys', 'stalled-network', 'stalled-disk', 'full-disk'];
   assert.deepEqual([shouldReadersLeave(FIT), isOutOfDate(FIT)], [false, false]);
   assert.deepEqual(reasons(shouldReadersLeave), ['slow-disk', ...stale]);
   assert.deepEqual(reasons(shouldReadersLeave, { hasFitterPeer: false }), []);
