@@ -42,6 +42,9 @@ export async function checkUsableDirectory(path: string): Promise<void> {
   });
 }
 
+/** Each check lists one directory. */
+const KEY_FILE_CHECK_MS = 10_000;
+
 /** Opens the key index of a node on the real disk, which also locks its data directory. */
 export function openKeyIndex(
   { node, storage }: ServerConfig,
@@ -55,6 +58,7 @@ export function openKeyIndex(
     freeBytes: () => space.bytes(),
     seed: randomBytes(4).readUInt32LE(),
     scrub: { bytesPerSecond: storage.scrubBytesPerSecond, roundMs: storage.scrubRoundMs ?? SCRUB_ROUND_MS },
+    fileCheckMs: KEY_FILE_CHECK_MS,
     memory: keyMemoryOf(storage, memoryLimitOf('self')),
     pooledFilesMax: descriptorBudget().keyFiles,
     onFailure,

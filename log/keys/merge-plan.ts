@@ -43,9 +43,21 @@ export function queuesOf({ unleveled }: RunSet<Run>): MergeQueue[] {
 }
 
 export function nextMerge(runs: RunSet<Run>, queue: MergeQueue, rules: MergeRules): Merge | undefined {
+  const deleted = runs.all.find((run) => run.isDeleted && queueOf(run, runs, rules) === queue);
+  if (deleted !== undefined) return copyOf(deleted);
   if (queue === 'levels') return rules.hasLevels ? nextLevelMerge(runs, rules) : undefined;
   const inputs = runs.unleveled.filter((run) => tierOf(run) === queue && run.info.keys < rules.finalRunKeys).slice(0, FANOUT);
   return inputs.length === FANOUT ? { inputs } : undefined;
+}
+
+/** The only queue that may merge this run. */
+function queueOf(run: Run, runs: RunSet<Run>, rules: MergeRules): MergeQueue {
+  return run.info.placement !== undefined || backlogOf(runs, rules).includes(run) ? 'levels' : tierOf(run);
+}
+
+function copyOf(run: Run): Merge {
+  const { placement, keys } = run.info;
+  return { inputs: [run], ...(placement && { target: { level: placement.level, rowsMax: keys } }) };
 }
 
 /**

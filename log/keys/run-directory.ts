@@ -16,7 +16,7 @@ const FINAL_RUN_KEYS = 2 ** 24;
 const POOLED_FILES_MAX = 512;
 
 export type KeyIndexEvent = { readonly partition: number } & (
-  | { readonly kind: 'key-filter-repaired'; readonly file: string }
+  | { readonly kind: 'key-filter-repaired' | 'key-file-deleted'; readonly file: string }
   | { readonly kind: 'key-blocks-repaired'; readonly file: string; readonly blocks: number }
   | { readonly kind: 'key-index-near-limit'; readonly limit: string; readonly used: number; readonly max: number }
 );

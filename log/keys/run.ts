@@ -6,6 +6,7 @@ import { HIGHEST_ID, type KeyRange, LOWEST_ID } from '../../consensus/ports/key-
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
 import { compareIds, isOrderedRow, KEY_ROW_BYTES, type KeyRows, keyRecordAt, orderedRowsIn } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
+import { removeIfExists } from '../disk/small-file.ts';
 import { hasCode } from '../format/errors.ts';
 import { BlockSearch, sampleBytesOf } from './block-search.ts';
 import { runName, unlessFull } from './run-directory.ts';
@@ -20,6 +21,8 @@ type Residence = 'summary' | 'samples' | 'none';
 export class Run {
   readonly info: RunInfo;
   readonly file: RunFile;
+  /** Another program has deleted the file, so its rows last only while it is open. */
+  isDeleted = false;
   /** Undefined until it is loaded and verified. */
   #summary: RunSummary | undefined;
   #samples: Uint8Array | undefined;
@@ -196,7 +199,7 @@ export class Run {
     if (--this.#references > 0) return;
     this.#summary = undefined;
     await this.file.handle.close();
-    if (this.#isObsolete) await this.file.location.directory.disk.remove(pathOf(this.file.location));
+    if (this.#isObsolete) await removeIfExists(this.file.location.directory.disk, pathOf(this.file.location));
   }
 
   /** Releases the partition's reference and marks the file for deletion. The run must not be in a durable manifest. */

@@ -124,6 +124,32 @@ for (const [where, finalRunKeys, message] of [
   });
 }
 
+for (const [where, finalRunKeys] of [
+  ['a level', 16],
+  ['a tier', 100],
+] as const) {
+  test(`an open run of ${where} whose file is deleted is written again`, async (t) => {
+    const [disk, timers, events] = [new MemoryDisk(), new RunTimers(), [] as string[]];
+    const index = await openLeveled(disk, { finalRunKeys, timers, fileCheckMs: 1000, observe: ({ kind }) => events.push(kind) });
+    await loadKeys(index, KEYS);
+    await settle(index);
+    const [levels, run] = [levelsOf(index), defined(index.partition(1).runs[0], 'a run')];
+    // A view pauses the other merges of the levels.
+    const view = await index.all(1);
+    await disk.remove(pathOf(run.file.location));
+    t.mock.method(disk, 'list', () => Promise.reject(new Error('too many open files')), { times: 1 });
+    await yieldUntil(() => {
+      timers.fire();
+      return run.isObsolete;
+    });
+    await view.close();
+    await index.close();
+    const reopened = await openLeveled(disk, { finalRunKeys });
+    assert.deepEqual([await checkLookups(reopened, KEYS), levelsOf(reopened), events], [KEYS.length, levels, ['key-file-deleted']]);
+    await reopened.close();
+  });
+}
+
 test('a missing run of a level is detected at the start, or when it is opened', async () => {
   const disk = await loadedDisk();
   const index = await openLeveled(disk, { memory: NO_MEMORY });
