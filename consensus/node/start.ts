@@ -34,12 +34,11 @@ export async function restoreAtStart(context: PartitionContext, log: StartingLog
   const { base, lastIndex } = log;
   const last = lastIndex === base.index ? undefined : (await storage.read({ from: lastIndex, to: lastIndex, bytesMax: 1 }))[0];
   const lastOffset = last === undefined ? base.nextOffset - 1 : last.firstOffset + last.count - 1;
-  exchange.isVerified = false;
   if (snapshots.thin.list().some((info) => isAheadOfKeys(context, info))) await finishInstallation(context, log);
   let checked = await checkStores(context, log, lastOffset);
   const committed = { index: await appliedIndex(storage, checked.applied), termMax: log.claim?.term ?? storage.hardState.term };
   // A peer may need these keys in order to complete the snapshot that this node lacks.
-  exchange.isVerified = checked.keysWhy === undefined && checked.applied.indexedThrough >= base.nextOffset - 1;
+  exchange.isVerified = checked.areKeysConfirmed || (exchange.isVerified && checked.keysWhy === undefined);
   if (exchange.needsRebuild && context.fitness.keys.isMissing)
     checked = { ...checked, applied: { ...checked.applied, indexedThrough: 0 }, keysWhy: NO_SOURCE };
   await dropThinSnapshotsWithoutKeys(context, log, checked);

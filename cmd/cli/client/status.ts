@@ -150,7 +150,7 @@ export function statusText(status: ClusterStatus, warnings = warningsOf(status))
 function keyCopiesText(partition: ClusterStatus['partitions'][number]): string[] {
   const voters = votersWithAllKeys(partition);
   return [
-    `voters with all keys: ${voters.length === 0 ? 'none' : `${voters.length} (${voters.join(', ')})`}`,
+    `voters with all keys: ${voters.length === 0 ? 'none that responds' : `${voters.length} (${voters.join(', ')})`}`,
     ...partition.nodes.flatMap(({ id, unfit }) => (unfit?.missingKeys ? `missing keys on ${id}: ${keyFetchText(unfit.missingKeys)}` : [])),
   ];
 }

@@ -143,13 +143,13 @@ export class KeyExchange {
     }
   }
 
-  /** Another voter may have a complete snapshot. The term varies the choice. */
+  /** Another voter may have a complete snapshot. The leadership passes through all of them in order. */
   #transferLeadership(): void {
-    const { replica, fitness } = this.#context;
+    const { id, replica, fitness } = this.#context;
     const status = replica()?.status();
     if (status === undefined) return;
-    const others = status.configuration.voters.filter((voter) => fitness.reports.isRecent(voter));
-    const to = others[status.term % others.length];
+    const others = status.configuration.voters.filter((voter) => fitness.reports.isRecent(voter)).sort();
+    const to = others.find((voter) => voter > id) ?? others[0];
     if (to !== undefined) replica()?.input({ kind: 'transfer', to });
   }
 

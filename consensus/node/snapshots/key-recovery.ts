@@ -65,6 +65,12 @@ export class KeyRecovery {
     this.#fetches = fetches;
   }
 
+  /** Whether there is a thin snapshot to reach, and at most an outage of the store delays the replay. */
+  get canAdvance(): boolean {
+    const [thin] = this.#context.snapshots.thin.list();
+    return thin !== undefined && isSnapshotInLog(this.#context.storage, thin) && (this.failure?.code ?? 'STORE') === 'STORE';
+  }
+
   /** Continues the rebuild for a limited time. Returns whether it is finished. */
   async step(): Promise<boolean> {
     const { snapshots, storage, timers, closableTimers } = this.#context;
@@ -150,6 +156,7 @@ export class KeyRecovery {
       closableTimers.check();
       const [first, last] = [entries[0], entries.at(-1)];
       if (first === undefined || last === undefined || !equalBytes(first.previousDigest, readable.digest)) break;
+      this.failure = undefined;
       readable.index = last.index;
       readable.digest = last.digest;
     }

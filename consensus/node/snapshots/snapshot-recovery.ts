@@ -100,9 +100,11 @@ export class SnapshotRecovery {
         if (!this.#hasChanged(damage)) await this.#resetLogTo(ahead);
         return;
       }
-      // The archive can continue an older snapshot of a peer, and a peer that is catching up will take newer ones.
+      // The archive may suffice, or continue an older snapshot of a peer. A peer that is catching up takes newer ones.
       const mayUseOlder = async () =>
-        canReplay && this.#lastBeforeThin(lost) === 0 && (await this.#cover.mayHaveBefore(storage.base.index));
+        canReplay &&
+        this.#lastBeforeThin(lost) === 0 &&
+        (this.#keys?.canAdvance === true || (await this.#cover.mayHaveBefore(storage.base.index)));
       const isFutile = mayReset && ahead === 'unavailable' && !(await mayUseOlder());
       if (isFutile && !(await peers.discover()) && this.#areUnrepairable(damage)) throw error;
       // An unresponsive peer may have been removed. Discovery runs in the background and never rejects.

@@ -21,6 +21,8 @@ export interface CheckedStores {
   readonly applied: { readonly indexedThrough: number; readonly state: StateProgress };
   /** Why the key index must be rebuilt, if it must. */
   readonly keysWhy: string | undefined;
+  /** Whether the log has confirmed the history of the key index. It cannot if the index ends before it. */
+  readonly areKeysConfirmed: boolean;
   /** Why the state must be rebuilt, if it must. */
   readonly stateWhy: string | undefined;
 }
@@ -73,6 +75,7 @@ export async function checkStores(context: PartitionContext, log: StartingLog, l
   return {
     applied: { indexedThrough: keysWhy === undefined ? indexedThrough : 0, state: foreignStateWhy === undefined ? state : NO_PROGRESS },
     keysWhy,
+    areKeysConfirmed: keysWhy === undefined && (isKeysBound || Math.min(indexedThrough, lastOffset) >= log.base.nextOffset),
     stateWhy: foreignStateWhy ?? (isStateUnbound ? 'an earlier version wrote it without a chain digest' : undefined),
   };
 }

@@ -1,9 +1,11 @@
 // Nodes install thin snapshots, and fetch their missing keys from each other.
+
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { MISSING_KEYS } from '../../../../../consensus/node/background/key-reads.ts';
 import { defined } from '../../../../../consensus/vocabulary/assert.ts';
 import { KEY_ROW_BYTES, keyCountOf } from '../../../../../consensus/vocabulary/key-rows.ts';
+import { openLeveled } from '../../../log/keys/leveled-index.ts';
 import { span, UNAVAILABLE } from '../../../log/keys/transfers.ts';
 import { keyAt, keysOf, TransferringCluster } from './transferring-cluster.ts';
 
@@ -121,6 +123,22 @@ test('a node that has lost its index starts with one gap', async (t) => {
   assert.equal(site.cluster.logged(host, 'key-fetch-finished').length, 1);
 });
 
+test('if all nodes lose their indexes, they replay the archive instead of exiting', async (t) => {
+  const site = await TransferringCluster.started(t);
+  const { cluster } = site;
+  await site.compactPast(20);
+  for (const host of cluster.hosts) await cluster.stop(host);
+  site.disks.clear();
+  for (const host of cluster.hosts) host.snapshots.kept = [];
+  for (const host of cluster.hosts) await cluster.start(host);
+  await cluster.time.pass(20_000);
+  assert.deepEqual(
+    cluster.hosts.flatMap(({ failure }) => failure ?? []),
+    [],
+  );
+  for (const host of cluster.hosts) await site.assertRecovers(host);
+});
+
 /** Only the node with the gap has the last entry, so it wins the election. `offset` is in its gap. */
 async function withLeadingGap(t: TestContext, { canHandOver, hasArchive = true }: { canHandOver: boolean; hasArchive?: boolean }) {
   const site = await TransferringCluster.started(t);
@@ -220,6 +238,22 @@ test('an older copy of the index keeps its runs if it reaches into the log', asy
   await site.cluster.start(host);
   await site.assertRecovers(host);
   assert.equal(site.cluster.logged(host, 'key-fetch-finished')[0]?.bytes, missing * KEY_ROW_BYTES);
+});
+
+test('an index that ends just before the log is replaced, because it may belong to another history', async (t) => {
+  const site = await TransferringCluster.started(t);
+  await site.compactPast(20);
+  const host = await site.cluster.follower();
+  const binding = defined(await site.cluster.resolved(host.ports.keyIndex.binding(1)), 'a binding');
+  await site.cluster.stop(host);
+  site.disks.delete(host);
+  host.snapshots.kept = [];
+  const { index, nextOffset } = host.log.base;
+  const foreign = await openLeveled(site.diskOf(host).mount());
+  await foreign.putBound(1, new Uint8Array(0), { ...binding, index: index - 1, offset: nextOffset - 1 });
+  await foreign.close();
+  await site.cluster.start(host);
+  await site.assertRecovers(host);
 });
 
 test('a leader that meets a corrupt block hands over without committing the transaction again, and repairs it', async (t) => {

@@ -44,11 +44,12 @@ test('the key index can be deleted on one node after another', async (t) => {
 });
 
 for (const nodes of [1, 3]) {
-  test(`a cluster of ${nodes} without any key index refuses to start, and keeps its thin snapshots`, async (t) => {
+  test(`a cluster of ${nodes} without any key index or archived keys refuses to start, and keeps its thin snapshots`, async (t) => {
     const site = await started(t, nodes);
     const { cluster } = site;
     await site.commitUntilOnlyThin();
     for (const host of cluster.hosts) await cluster.stop(host);
+    site.archive.start = cluster.hosts.map(({ log }) => log.base).toSorted((left, right) => left.index - right.index)[0];
     const before = cluster.hosts.map((host) => host.snapshots.thin.list());
     for (const host of cluster.hosts) host.keyIndex.clear();
     for (const host of cluster.hosts) {
