@@ -148,7 +148,8 @@ export class RunTransfer implements KeyTransfer {
       chunks: chunks(),
       range,
       rows: rowsMax,
-      level: target?.level,
+      // The tiers would merge the parts again, although their ids are disjoint.
+      level: target?.level ?? (firstPage.spanRows > PAGE_ROWS_MAX ? 1 : undefined),
       transfer: (state) => ({ ...state, gaps: state.gaps.flatMap(shortened) }),
     });
     return true;

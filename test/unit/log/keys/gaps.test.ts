@@ -118,6 +118,19 @@ test('a large gap goes directly into a free level, and the levels merge only aft
   await checkComplete(index, 140);
 });
 
+test('a gap of several full pages goes into level 1, so that no merge rewrites its parts', async (t) => {
+  for (const [spanRows, levels] of [
+    [65_536, [0]],
+    [65_537, [1]],
+  ] as const) {
+    const index = await opened(t, new MemoryDisk(), { finalRunKeys: 2 ** 24 });
+    await transferOf(index).skipTo(bindingAt(60));
+    await fetchAll(index, async (range) => ({ rows: rowsIn(range), next: undefined, spanRows }));
+    assert.deepEqual(levelsOf(index), levels);
+    await checkComplete(index, 60);
+  }
+});
+
 /** Installs a snapshot of offset 12, or resumes that. */
 async function install(index: RunKeyIndex, source: KeySource): Promise<void> {
   await transferOf(index).expect(bindingAt(12).digest);
