@@ -52,6 +52,8 @@ export class KeyRecovery {
   readonly #fetches: ArchiveFetches;
   readonly #exchange: KeyExchange;
   #replay: Replay | undefined;
+  /** Whether the store failed during the last search for a snapshot. */
+  #isSnapshotDelayed = false;
   /** How far the entries after the index `start` are known to be readable. */
   #readable: { readonly start: number; index: number; digest: Uint8Array } | undefined;
   /** The indexes of the archive's snapshots that have been used, or have proved unusable. */
@@ -68,7 +70,8 @@ export class KeyRecovery {
   /** Whether there is a thin snapshot to reach, and at most an outage of the store delays the replay. */
   get canAdvance(): boolean {
     const [thin] = this.#context.snapshots.thin.list();
-    return thin !== undefined && isSnapshotInLog(this.#context.storage, thin) && (this.failure?.code ?? 'STORE') === 'STORE';
+    const mayPass = this.failure === undefined || this.failure.code === 'STORE' || this.#isSnapshotDelayed;
+    return thin !== undefined && isSnapshotInLog(this.#context.storage, thin) && mayPass;
   }
 
   /** Continues the rebuild for a limited time. Returns whether it is finished. */
@@ -123,10 +126,10 @@ export class KeyRecovery {
 
     const index = snapshot?.index ?? 0;
     // An index with only some missing keys may have the last copy of the others.
-    if (this.#exchange.needsRebuild && this.#replay === undefined) {
+    if (this.#exchange.isVerified) {
       this.#tried.delete(index);
       if (!(await this.#checkReadable({ index, digest: snapshot?.digest ?? ZERO_DIGEST }, thin))) return 'later';
-      if (this.#exchange.isVerified && (await this.#exchange.hasSourceAgain())) return 'later';
+      if (this.#exchange.needsRebuild && (await this.#exchange.hasSourceAgain())) return 'later';
       this.#tried.add(index);
     }
     const why = `no peer supplies a snapshot for this log, so the archive is replayed from entry ${index + 1}`;
@@ -170,6 +173,7 @@ export class KeyRecovery {
    * unavailable, the next step searches again, and the replay reports the cause.
    */
   async #fetchFromArchive(thin: SnapshotInfo): Promise<SnapshotInfo | undefined> {
+    this.#isSnapshotDelayed = false;
     try {
       for (let indexMax = thin.index; !this.#context.space.isFull; ) {
         const search = async () => this.#history.newestSnapshotUpTo?.(indexMax);
@@ -183,6 +187,7 @@ export class KeyRecovery {
       }
     } catch (error) {
       if (!(error instanceof ArchiveUnavailableError)) throw error;
+      this.#isSnapshotDelayed = error.failureCode === 'STORE';
     }
     return undefined;
   }

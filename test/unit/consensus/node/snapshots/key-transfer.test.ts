@@ -225,7 +225,8 @@ test('a leader with no source for a rebuild lets another voter try', async (t) =
   assert.equal(cluster.partition(other).status().role, 'leader');
 });
 
-test('an older copy of the index keeps its runs if it reaches into the log', async (t) => {
+/** A stopped follower whose index reaches into its log, but not to its newest snapshot. */
+async function withOlderIndex(t: TestContext) {
   const site = await TransferringCluster.started(t);
   await site.compactPast(20);
   const host = await site.cluster.follower();
@@ -235,6 +236,21 @@ test('an older copy of the index keeps its runs if it reaches into the log', asy
   site.disks.set(host, copy);
   host.snapshots.kept = [];
   const missing = defined(host.snapshots.thin.list()[0], 'a snapshot').nextOffset - 1 - flushedOffset;
+  return { site, host, missing };
+}
+
+test('an older copy of the index is kept while the archive cannot replace it', async (t) => {
+  const { site, host } = await withOlderIndex(t);
+  site.cluster.isolated.add(host.id);
+  t.mock.method(site.archiving.archive, 'read', async () => []);
+  await site.cluster.start(host);
+  await site.cluster.time.pass(15_000);
+  await site.cluster.time.until(() => site.cluster.logged(host, 'key-rebuild-stalled').length > 0);
+  assert.ok(keysOf(host).flushedOffset > 0);
+});
+
+test('an older copy of the index keeps its runs if it reaches into the log', async (t) => {
+  const { site, host, missing } = await withOlderIndex(t);
   await site.cluster.start(host);
   await site.assertRecovers(host);
   assert.equal(site.cluster.logged(host, 'key-fetch-finished')[0]?.bytes, missing * KEY_ROW_BYTES);
