@@ -129,6 +129,7 @@ export class KeyRecovery {
     if (this.#exchange.isVerified) {
       this.#tried.delete(index);
       if (!(await this.#checkReadable({ index, digest: snapshot?.digest ?? ZERO_DIGEST }, thin))) return 'later';
+      if (snapshot !== undefined && !(await this.#isIntact(snapshot))) return 'later';
       if (this.#exchange.needsRebuild && (await this.#exchange.hasSourceAgain())) return 'later';
       this.#tried.add(index);
     }
@@ -146,6 +147,14 @@ export class KeyRecovery {
       this.#replay = { index, digest: snapshot.digest, ledger };
     }
     return this.#replay;
+  }
+
+  /** A corrupt snapshot is quarantined, so the next step downloads it again. */
+  #isIntact({ index }: SnapshotInfo): Promise<boolean> {
+    return this.#context.snapshots.verify(index).then(
+      () => true,
+      () => false,
+    );
   }
 
   /** Reads on for a limited time. Returns whether the entries after `start` have led to the thin snapshot. */
