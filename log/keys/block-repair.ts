@@ -28,7 +28,7 @@ export interface BlockRepair {
   readonly source: KeySource;
 }
 
-/** Returns false if the source fails. Throws the original `CORRUPT` error if no source could help. */
+/** Returns false if the source fails. Throws `CORRUPT` if the blocks cannot be repaired in place. */
 export function repairBlocks(repair: BlockRepair): Promise<boolean> {
   const { run, blocks, runs } = repair;
   const { file } = run;
@@ -41,11 +41,14 @@ export function repairBlocks(repair: BlockRepair): Promise<boolean> {
       if (rows === undefined) return false;
       await writeBlocks(file, hole, rows);
       if ((await file.maybeReadBlock(number)) === undefined) throw blocks.error;
-      const { directory, partition } = file.location;
-      directory.observe?.({ kind: 'key-blocks-repaired', partition, file: pathOf(file.location), blocks: hole.end - hole.start });
+      reportRepair(file, hole.end - hole.start);
     }
     return true;
   });
+}
+
+export function reportRepair({ location }: RunFile, blocks: number): void {
+  location.directory.observe?.({ kind: 'key-blocks-repaired', partition: location.partition, file: pathOf(location), blocks });
 }
 
 /** Stops searching once the hole is too large. */
@@ -78,8 +81,7 @@ async function fetchRows({ run, blocks, runs, gaps, source }: BlockRepair, hole:
     const { rows } = page;
     const isBetween = (at: number) =>
       !(before && compareRows(rows, at, before, 0) <= 0) && !(after && compareRows(rows, at, after, 0) >= 0);
-    const isInGap = (at: number) => gaps.some((gap) => isRowInSpan(gap, rows, at) && compareIds(gap.first, 0, rows, at) <= 0);
-    const candidates = filterRows(rows, (at) => isBetween(at) && !isInGap(at));
+    const candidates = filterRows(rows, (at) => isBetween(at) && !isInGap(gaps, rows, at));
     const lost = await withoutRowsOf(others, candidates, span);
     // A copy frees the buffer of the page.
     parts.push(new Uint8Array(lost));
@@ -90,7 +92,11 @@ async function fetchRows({ run, blocks, runs, gaps, source }: BlockRepair, hole:
   return Buffer.concat(parts);
 }
 
-async function withoutRowsOf(runs: RunSet<Run>, rows: KeyRows, span: OffsetSpan): Promise<KeyRows> {
+export function isInGap(gaps: readonly Gap[], rows: KeyRows, at: number): boolean {
+  return gaps.some((gap) => isRowInSpan(gap, rows, at) && compareIds(gap.first, 0, rows, at) <= 0);
+}
+
+export async function withoutRowsOf(runs: RunSet<Run>, rows: KeyRows, span: OffsetSpan): Promise<KeyRows> {
   if (rows.length === 0) return rows;
   const range: KeyRange = { ...span, first: idAt(rows, 0), last: idAt(rows, rows.length - KEY_ROW_BYTES) };
   const found = new Set<number>();

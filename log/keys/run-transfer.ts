@@ -1,5 +1,6 @@
 // The gaps and corrupt blocks of one partition: it records them, fetches their rows, and serves the ranges that peers
 // lack (docs/internals/key-transfer.md).
+
 import { equalBytes } from '#model/bytes.js';
 import type { Binding } from '../../consensus/ports/binding.ts';
 import { KeysUnavailableError } from '../../consensus/ports/errors.ts';
@@ -14,6 +15,7 @@ import {
 } from '../../consensus/ports/key-transfer.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { compareIds, type KeyRows, keyCountOf } from '../../consensus/vocabulary/key-rows.ts';
+import { hasCode } from '../format/errors.ts';
 import { flushWithBinding } from './binding-file.ts';
 import { repairBlocks } from './block-repair.ts';
 import { readPage } from './key-pages.ts';
@@ -21,6 +23,7 @@ import { loadTarget } from './merge-plan.ts';
 import type { PartitionRuns } from './partition-runs.ts';
 import { CancelledError, isDiskFull, type RunDirectory } from './run-directory.ts';
 import { type Gap, NO_TRANSFER } from './run-manifest.ts';
+import { replaceCorruptRuns } from './run-replacement.ts';
 import { Serial } from './serial.ts';
 
 /** 2.6 MiB, which fits into a peer message. */
@@ -117,9 +120,20 @@ export class RunTransfer implements KeyTransfer {
       hasProgress ||= isDone;
       return isDone;
     };
-    for (const [run, blocks] of runs.corrupt)
-      if (await attempt(repairBlocks({ run, blocks, runs: runs.runs, gaps: runs.transfer.gaps, source }))) runs.corrupt.delete(run);
-    if (!hasProgress && blocked > 1 && blocked === runs.corrupt.size) throw this.corruption;
+    let needsReplacement = false;
+    for (const [run, blocks] of runs.corrupt) {
+      try {
+        if (await attempt(repairBlocks({ run, blocks, runs: runs.runs, gaps: runs.transfer.gaps, source }))) runs.corrupt.delete(run);
+      } catch (error) {
+        if (!hasCode(error, 'CORRUPT')) throw error;
+        needsReplacement = true;
+      }
+    }
+    needsReplacement ||= !hasProgress && blocked > 1 && blocked === runs.corrupt.size;
+    if (needsReplacement && this.corruption !== undefined) {
+      failure = undefined;
+      await attempt(replaceCorruptRuns(runs, source, this.corruption));
+    }
     for (const gap of runs.transfer.gaps) if (await attempt(this.#fillPart(gap, source))) break;
     runs.startMerges();
     if (!hasProgress && failure !== undefined) throw failure;

@@ -54,6 +54,7 @@ const REGRESSION_SEEDS = {
   'readers leave a follower only if it is far behind, if all disks are equally slow': 8_002_386,
   'a leader resigns if its slow key index keeps blocking the applier': 8_002_640,
   'an invalid refund of a reversed original is declined if the original is compacted': 10_000_015,
+  'a node replaces two corrupt runs whose repairs need each other': 10_010_293,
 };
 
 for (const [behaviour, first] of sized({ quick: [], full: Object.entries(REGRESSION_SEEDS) })) {

@@ -138,31 +138,33 @@ test('a repair restores the fetched part of a gap, and omits the rest of it', as
   await checkComplete(index, 60);
 });
 
-test('a donor with one record too few or too many is fatal, and nothing is written', async (t) => {
+test('a donor with one record too few or too many is fatal, and the files stay as they are', async (t) => {
   const rows = rowsIn(span(0, 400));
   const extra = packKeys(hashedKeys(1, 1).map(({ id, record }) => ({ id: id.fill(0, 0, 4), record })));
   for (const chunks of [[rows.subarray(KEY_ROW_BYTES)], [extra, rows]]) {
     const [{ disk, index }, donor] = [await corrupted(t, [0]), await opened(t, new MemoryDisk(), TIERS)];
     await donor.load(1, concatRows([chunks]), 400);
     await detect(firstRun(index));
-    const { calls } = disk;
+    const files = async () => (await disk.list(RUNS_PATH)).map((name) => [name, bytesOf(disk, `${RUNS_PATH}/${name}`)]);
+    const before = await files();
     await rejectsWith(fetchAll(index, sourceOf(donor)), 'CORRUPT');
-    assert.equal(disk.calls, calls);
+    assert.deepEqual(await files(), before);
   }
 });
 
-test('a sector that stays unreadable is fatal, and so is any other error of the disk', async (t) => {
+test('a run with a sector that stays unreadable is replaced, but any other error of the disk is fatal', async (t) => {
   const { disk, index, source } = await corrupted(t, []);
   disk.unreadable.push({ file: disk.file(RUN), from: 0, to: 1 });
   await detect(firstRun(index));
-  await rejectsWith(fetchAll(index, source), 'CORRUPT');
   disk.failNextRead = 'EACCES';
   await rejectsWith(fetchAll(index, source), 'IO');
   disk.failNextRead = 'EACCES';
   await rejectsWith(transferOf(index).read(span(0, 400)), 'IO');
+  await fetchAll(index, source);
+  await checkComplete(index, 400);
 });
 
-test('more than 16 MiB of corrupt blocks in a row are fatal', async (t) => {
+test('more than 16 MiB of corrupt blocks in a row are fetched as a whole run', async (t) => {
   const disk = new MemoryDisk();
   const first = await opened(t, disk);
   await loadKeys(first, hashedKeys(1, 16));
@@ -172,9 +174,12 @@ test('more than 16 MiB of corrupt blocks in a row are fatal', async (t) => {
   await writeManifest(first.directory, 1, { ...manifest, runs: [{ ...firstRun(first).info, keys: 4098 * BLOCK_ROWS }] });
   const index = await opened(t, disk, { memory: NO_MEMORY, finalRunKeys: 2 ** 24 });
   await detect(firstRun(index));
-  await rejectsWith(
-    fetchAll(index, () => assert.fail('a page was requested')),
-    'CORRUPT',
+  const source = t.mock.fn<KeySource>(async () => undefined);
+  assert.equal(await transferOf(index).fetchMissing(source), false);
+  const { span: offsets, placement } = firstRun(index).info;
+  assert.deepEqual(
+    source.mock.calls.map((call) => call.arguments[0]),
+    [{ ...offsets, first: placement?.first, last: placement?.last }],
   );
 });
 
@@ -261,12 +266,37 @@ for (const ending of ['repair', 'load']) {
   });
 }
 
-test('two runs with corrupt blocks whose records cannot be told apart are fatal', async (t) => {
-  const [disk, source] = [new MemoryDisk(), await donorOf(t, { through: 20, pageRows: 15 })];
-  const index = await opened(t, disk, TIERS);
-  await transferOf(index).skipTo(bindingAt(20));
-  await fetchAll(index, source);
+/** Two runs with corrupt blocks whose records cannot be told apart. The rest of their gap is not fetched yet. */
+async function withTwoCorruptRuns(t: TestContext) {
+  const [disk, source] = [new MemoryDisk(), await donorOf(t, { through: 30, pageRows: 15 })];
+  const index = await opened(t, disk.mount(), TIERS);
+  await transferOf(index).skipTo(bindingAt(30));
+  for (let part = 0; part < 2; part++) await transferOf(index).fetchMissing(source);
   for (const { file } of index.partition(1).runs) corrupt(disk, [0], pathOf(file.location));
   await detect(firstRun(index));
-  await rejectsWith(fetchAll(index, source), 'CORRUPT');
+  return { disk, index };
+}
+
+test('two runs whose repairs need each other are replaced, despite a power cut in any call', async (t) => {
+  const source = await donorOf(t, { through: 30, pageRows: 15 });
+  const prepare = async () => {
+    const { disk, index } = await withTwoCorruptRuns(t);
+    return { disk, work: () => fetchAll(index, source) };
+  };
+  for await (const { disk } of powerCuts(prepare, () => [() => 0.9])) {
+    const index = await opened(t, disk.mount(), TIERS);
+    await Promise.allSettled(index.partition(1).runs.map(({ file }) => readRows(file.chunks())));
+    await fetchAll(index, source);
+    await checkComplete(index, 30);
+  }
+});
+
+test('a replacement is cancelled if a merge has already taken its run', async (t) => {
+  const index = await opened(t, new MemoryDisk(), TIERS);
+  await flush(index, 10, 20, 30);
+  const run = firstRun(index);
+  await flush(index, 40);
+  await settle(index);
+  await assert.rejects(index.partition(1).replace([run], [rowsIn(span(0, 10))]), { name: 'CancelledError' });
+  await checkComplete(index, 40);
 });
