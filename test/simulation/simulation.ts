@@ -180,7 +180,12 @@ class Simulation {
     world.stopClients();
     if (beyond) await this.#checkLossIsReported();
     else await this.#checkRecovery();
-    if (plan.keyLimits && !beyond && !this.#isGivenUp) await compareKeys(world, this.#members());
+    if (plan.keyLimits && !beyond && !this.#isGivenUp) {
+      await compareKeys(world, this.#members());
+      // The comparison takes time, in which a leader can find corruption and step down.
+      const hasLeaders = world.partitions.every(({ number }) => this.#members().some((node) => node.leads(number)));
+      if (!hasLeaders && world.violation === undefined) await this.#checkRecovery();
+    }
     if (world.violation === undefined && !beyond && !this.#isGivenUp) await this.#checkProgressWithFullDisk();
     if (world.violation === undefined && !beyond && !this.#isGivenUp) world.checkTimes();
     const isChecked = world.violation === undefined && !beyond && !this.#isGivenUp;
