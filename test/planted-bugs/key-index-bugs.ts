@@ -55,6 +55,7 @@ export const KEY_INDEX_BUGS = {
     file: 'log/keys/partition-runs.js',
     find: 'this.#generation++;',
     replace: '',
+    also: [{ file: 'log/keys/partition-runs.js', find: 'removed.some(({ isObsolete }) => isObsolete)', replace: 'false' }],
     unit: 'unit/log/keys/run-key-index: a merge that a load overtakes does not bring the old keys back',
   },
   'level-ignored-during-migration': {
