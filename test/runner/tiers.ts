@@ -62,6 +62,7 @@ const SLOW = [
   'unit/client-sdk/recipes-memory.test.ts',
   'unit/client-sdk/recipes-restricted.test.ts',
   'unit/client-sdk/recipes-scoped.test.ts',
+  'unit/client-sdk/snippets.test.ts',
   'unit/client-sdk/submit/bulk-attempt.test.ts',
   'unit/client-sdk/submit/idle.test.ts',
   'unit/client-sdk/submit/result-slices.test.ts',

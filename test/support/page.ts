@@ -40,9 +40,15 @@ export function readPage(location: string): string {
   return markdown.slice(first.index, next?.index);
 }
 
+/** Returns a fenced block of a page or section, by default the first in that language. */
+export function blockIn(location: string, language: string, index = 0): string {
+  const blocks = [...readPage(location).matchAll(/^ *```(\w*)\n(.*?)^ *```$/gms)].filter(([, kind]) => kind === language);
+  return blocks[index]?.[2] ?? assert.fail(`${location} has only ${blocks.length} ${language} blocks`);
+}
+
 /** Parses a YAML block of a page or section, by default the first. */
 export function yamlIn(location: string, index = 0) {
-  return parse([...readPage(location).matchAll(/```yaml\n(.*?)```/gs)][index]?.[1] ?? assert.fail(`${location} has no YAML`));
+  return parse(blockIn(location, 'yaml', index));
 }
 
 export class Page {

@@ -4,15 +4,17 @@ import { appendFile, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { Ledgerline } from '@ledgerline/client';
+import type { Ledgerline } from '@ledgerline/client';
+import { trace } from '@opentelemetry/api';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import { resourceFromAttributes } from '@opentelemetry/resources';
 import { BasicTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-base';
 import { DevCluster, freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { Collector } from '../../support/collector.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
-import { Page, readPage } from '../../support/page.ts';
+import { blockIn, Page } from '../../support/page.ts';
 import { Cleanups, commandInProcess, leaderOf, ready, until } from '../../support/processes.ts';
+import { runSnippet } from '../../support/snippet.ts';
 
 const PAGE = 'docs/operating/metrics.md';
 const TRACING_PAGE = 'docs/operating/logs.md#tracing';
@@ -40,7 +42,7 @@ before(async () => {
     await rm(directory, { recursive: true, force: true });
   });
   const ports = await freePorts(3);
-  const [, written = ''] = /```yaml\n([\s\S]*?)```/.exec(readPage(TRACING_PAGE)) ?? [];
+  const written = blockIn(TRACING_PAGE, 'yaml');
   const tracing = written.replace(/http:\S+/, collector.endpoint);
   assert.notEqual(tracing, written, 'the page has an endpoint');
   for (const [at, id] of cluster.ids().entries()) {
@@ -69,7 +71,9 @@ test('the client and leader spans of a submit form one trace', async () => {
     resource: resourceFromAttributes({ 'service.instance.id': 'service' }),
     spanProcessors: [new SimpleSpanProcessor(exporter)],
   });
-  const ledger = await Ledgerline.connect(cluster.url, { tracer: provider.getTracer('payments') });
+  trace.setGlobalTracerProvider(provider);
+  const ledger = await runSnippet<Ledgerline>(`${blockIn(TRACING_PAGE, 'ts')} return ledger;`, { url: cluster.url });
+  trace.disable();
   await ledger.submit({ type: 'transfer.v1', data: 'd' });
   await ledger.close();
   await provider.shutdown();

@@ -10,9 +10,10 @@ import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { Load } from '../../support/load.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
-import { Page } from '../../support/page.ts';
+import { blockIn, Page } from '../../support/page.ts';
 import { enableMetrics, searchForSecrets } from '../../support/planted-secrets.ts';
 import { Cleanups, commandInProcess, commandsOf, READY_MS, ready, temporaryDirectory, until } from '../../support/processes.ts';
+import { runSnippet } from '../../support/snippet.ts';
 
 /** Transactions acknowledged between two steps. */
 const BETWEEN = 5;
@@ -115,6 +116,20 @@ test('a TLS cluster serves clients with a certificate according to their role', 
   assert.equal(stranger.code, 3, stranger.err);
   assert.match(stranger.err, /--tls-ca/);
   assert.doesNotMatch(await readFile(cluster.logFile('n1'), 'utf8'), /UNPROTECTED|PRIVATE KEY/);
+});
+
+test('the SDK examples connect as a writer, and on behalf of a reader', async () => {
+  const connect = (section: string): Promise<Ledgerline> => {
+    const code = blockIn(`docs/operating/tls.md#${section}`, 'ts')
+      .replace('ledgerline://n1:7401,n2:7401', cluster.url)
+      .replace(/\w+\.(crt|key)/g, (file) => join(directory, 'certs', file));
+    return runSnippet<Ledgerline>(`${code} return ledger;`, { Ledgerline, tls: filesOf('payments') });
+  };
+  await using writer = await connect('connect');
+  const { offset } = await writer.submit({ type: 'pay.v1', data: 'x' });
+  await using reader = await connect('proxies');
+  assert.ok((await reader.committedOffset()) >= offset);
+  await assert.rejects(reader.submit({ type: 'pay.v1', data: 'x' }), { code: 'FORBIDDEN' });
 });
 
 test('a revoked client loses access to the running cluster', async () => {

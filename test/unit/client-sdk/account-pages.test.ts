@@ -9,6 +9,7 @@ import { memoryStore } from '@ledgerline/client/memory';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { readPage } from '../../support/page.ts';
 import { funded } from '../../support/recipe-scenarios.ts';
+import { runSnippet } from '../../support/snippet.ts';
 import { useSteadyTime } from '../../support/steady-time.ts';
 
 function examplesOf(page: string, count: number): string[] {
@@ -22,7 +23,7 @@ async function run(code: string | undefined, variables: Record<string, unknown>)
   assert.ok(code !== undefined);
   const printed: string[] = [];
   const scope = { ...variables, console: { log: (value: unknown) => printed.push(format(value)) } };
-  await new Function(...Object.keys(scope), `return (async () => { ${code} })()`)(...Object.values(scope));
+  await runSnippet(code, scope);
   assert.deepEqual(
     printed,
     [...code.matchAll(/console\.log.*; \/\/ (.*)/g)].map(([, shown]) => shown),
@@ -34,8 +35,8 @@ const balancesOf = async (ledger: Ledgerline, ...ids: string[]) => (await ledger
 test('the examples of docs/concepts.md pay and ship once, although they run twice', async () => {
   await using testing = await memoryLedger({ strict: 2 });
   const { ledger } = testing;
-  const examples = examplesOf('concepts.md', 2).map((code) => code.replace("import { memoryStore } from '@ledgerline/client/memory';", ''));
-  for (const code of [...examples, ...examples]) await run(code, { ledger, memoryStore });
+  const examples = examplesOf('concepts.md', 2);
+  for (const code of [...examples, ...examples]) await run(code, { ledger });
   assert.deepEqual(await balancesOf(ledger, 'bank', 'alice'), [-5000n, 3800n]);
 });
 

@@ -62,15 +62,6 @@ test('each recipe page shows verbatim parts of its example, links to it, and is 
   }
 });
 
-test('the example of docs/bookkeeping.md has the result in its comment', async (context) => {
-  const { testing, accounts } = await ledgerWith(context, { 'users:alice': 50_00n, shop: 0n });
-  await testing.clock.advance(Math.max(0, Date.parse('2026-02-01') - testing.clock.now()));
-  const code = /```ts\n(.*?)```/s.exec(readFileSync(join(ROOT, 'docs/bookkeeping.md'), 'utf8'))?.[1];
-  const run = new Function('accounts', 'console', `return (async () => { ${code}; return [assets['EUR/2'].balance, final]; })()`);
-  const found: unknown[] = [];
-  assert.deepEqual([await run(accounts, { log: (key: string) => found.push(key) }), found], [[1200n, true], ['pay-17']]);
-});
-
 describe('recipe: wallet top-up', () => {
   test('a charge is credited or returned once, however often it is delivered', async (context) => {
     const { testing, accounts, balances } = await ledgerWith(context, {});

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse, stringify } from 'yaml';
+import { blockIn } from '../../support/page.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { mistakesIn } from './expressions.ts';
 
@@ -46,6 +47,18 @@ test('the queries of the dashboard are valid PromQL', { skip: needs('promtool') 
   const rules = targets.map(({ expr }, at) => ({ record: `panel:${at}`, expr: expr.replaceAll('$__rate_interval', '1m') }));
   writeFileSync(join(directory, 'rules.yaml'), stringify({ groups: [{ name: 'dashboard', rules }] }));
   assert.equal(promtool('check', 'rules', join(directory, 'rules.yaml')), '');
+});
+
+test("the manual's scrape configuration and queries are valid, and use existing metrics", { skip: needs('promtool') }, (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'dashboard-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const page = 'docs/operating/metrics.md';
+  const queries = blockIn(page, 'promql').match(/^\w.*/gm) ?? assert.fail('the page has no queries');
+  assert.deepEqual(queries.flatMap(mistakesIn), []);
+  const rules = queries.map((expr, at) => ({ record: `query:${at}`, expr }));
+  writeFileSync(join(directory, 'rules.yaml'), stringify({ groups: [{ name: 'manual', rules }] }));
+  writeFileSync(join(directory, 'prometheus.yaml'), `${blockIn(page, 'yaml', 1)}rule_files: [rules.yaml]`);
+  assert.equal(promtool('check', 'config', join(directory, 'prometheus.yaml')), '');
 });
 
 test('the tiles count nodes that are down or have vanished, and their partitions', { skip: needs('promtool') }, (t) => {

@@ -10,7 +10,7 @@ const PROGRAMS = 'test/processes/clients/go';
 /** Go must not download modules or toolchains. */
 const env = { GOTOOLCHAIN: 'local', GOPROXY: 'off', GOWORK: 'off', GOFLAGS: '-buildvcs=false', CGO_ENABLED: '0' };
 
-function go(cwd: string, ...args: string[]): Promise<string> {
+export function go(cwd: string, ...args: string[]): Promise<string> {
   return run(['go', ...args], { cwd, env });
 }
 

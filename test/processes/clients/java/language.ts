@@ -10,14 +10,14 @@ const HERE = 'test/processes/clients/java';
 const SOURCES = 'src/main/java';
 const ARTIFACT = `ledgerline-client-${VERSION}`;
 /** Saves CPU time in a short-lived JVM. */
-const QUICK = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+export const QUICK = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
 const FIXED_HEAP = ['-Xms64m', '-Xmx64m', '-XX:+AlwaysPreTouch', '-XX:+UseSerialGC'];
 
-function classPath(...entries: readonly string[]): string[] {
+export function classPath(...entries: readonly string[]): string[] {
   return ['-cp', [...entries, ...JACKSON_JARS].join(delimiter)];
 }
 
-async function javac(output: string, args: readonly string[]): Promise<void> {
+export async function javac(output: string, args: readonly string[]): Promise<void> {
   await run(['javac', ...QUICK.map((flag) => `-J${flag}`), '-Xlint:all', '-Werror', '-d', output, ...args]);
 }
 

@@ -9,6 +9,7 @@ import { readCommandsFile } from '../../../../cmd/chaos/targets/commands-file.ts
 import { externalControls } from '../../../../cmd/chaos/targets/external-target.ts';
 import type { NodeCommands } from '../../../../cmd/chaos/targets/node-commands.ts';
 import { CommandError, EXIT } from '../../../../cmd/shared/exit.ts';
+import { blockIn } from '../../../support/page.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ledgerline-test-'));
 const file = join(directory, 'commands.yaml');
@@ -105,7 +106,6 @@ test('the examples name the nodes of the deployments that they control', async (
   assert.deepEqual(await summaryOf('chart'), [['ledger-0', 'ledger-1', 'ledger-2'], ['processes']]);
 });
 
-test('the example in the manual is valid', async () => {
-  const [, example = ''] = /```yaml\n(.*?)```/s.exec(readFileSync('docs/chaos.md', 'utf8')) ?? [];
-  assert.deepEqual((await read(example)).nodes, ['n1', 'n2', 'n3']);
+test('the examples in the manual are valid', async () => {
+  for (const index of [0, 1]) assert.deepEqual((await read(blockIn('docs/chaos.md', 'yaml', index))).nodes, ['n1', 'n2', 'n3']);
 });

@@ -1,10 +1,12 @@
-// Every path of the configuration schema is resolved by one rule.
+// Every path of the configuration schema is resolved by one rule, also in the examples of the manual.
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { test } from 'node:test';
+import { parse, stringify } from 'yaml';
 import * as z from 'zod';
 import { CONFIG_VARIABLES, schema } from '../../../../cmd/server/config-schema.ts';
 import { parseConfig } from '../../../../cmd/server/server-config.ts';
+import { yamlIn } from '../../../support/page.ts';
 
 /** The value of each path is its key. */
 const TEXT = `
@@ -39,4 +41,15 @@ test('a path in the file is relative to the file, and a path in a variable to th
       keys.map((key) => (key === overridden && variables.length > 0 ? resolve(key) : `/etc/${key}`)),
     );
   }
+});
+
+test('the configuration examples of the manual are valid, and their paths resolve', () => {
+  const configWith = (section: string) =>
+    parseConfig(stringify({ ...parse(TEXT), ...yamlIn(`docs/operating/${section}`) }), { file: '/etc/n1.yaml', env: {} });
+  assert.equal(configWith('tls.md').tls?.key, '/etc/n1.key');
+  assert.equal(configWith('maintenance.md#add-a-node').tls?.key, '/etc/n4.key');
+  assert.equal(configWith('runbook.md#3-start-the-new-node').tls?.key, '/etc/n3-b.key');
+  assert.equal(configWith('maintenance.md#stable-pod-identities').node.data, '/var/lib/ledgerline');
+  assert.equal(configWith('logs.md#audit-log').audit.file, '/var/log/ledgerline/audit.log');
+  assert.equal(configWith('metrics.md').metrics.listen, '127.0.0.1:7601');
 });

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import iconv from 'iconv-lite';
 import { clientSettings, DEFAULT_URL, parseDuration, parseInteger } from '../../../../../cmd/cli/common/client-settings.ts';
+import { blockIn } from '../../../../support/page.ts';
 
 let directory = '';
 before(async () => {
@@ -30,6 +31,11 @@ test('a flag overrides a variable, a variable the file, and the file the default
   const env = { XDG_CONFIG_HOME: directory, LEDGERLINE_URL: 'ledgerline://env:1', LEDGERLINE_TIMEOUT: '2s' };
   const settings = await clientSettings({ url: 'ledgerline://flag:1', config: file }, env);
   assert.deepEqual(settings, { url: 'ledgerline://flag:1', timeoutMs: 2_000, output: 'json' });
+});
+
+test('the example in the manual is valid', async () => {
+  const { url, tls } = await clientSettings({ config: await config(blockIn('docs/commands.md#settings', 'yaml')) }, {});
+  assert.deepEqual([url, tls?.key], ['ledgerline://n1:7401,n2:7401', join(directory, 'operator.key')]);
 });
 
 test('an empty variable counts as unset', async () => {
