@@ -21,9 +21,9 @@ export function declineReasonOf(code: number, exactCode: number): DeclineReason 
 }
 
 /** Holds are not indexed, and a change of a hold records neither the captured amount nor the expiry. */
-export function format2Posting<Posting extends { readonly kind: string }>(posting: Posting): Posting {
-  if (posting.kind === 'hold') return { ...posting, isIndexed: false };
-  return posting.kind === 'revision' ? { ...posting, kind: 'change' } : posting;
+export function format2Mutation<Mutation extends { readonly kind: string }>(mutation: Mutation): Mutation {
+  if (mutation.kind === 'hold') return { ...mutation, isIndexed: false };
+  return mutation.kind === 'revision' ? { ...mutation, kind: 'change' } : mutation;
 }
 
 /** A decline does not record the index of its operation. */

@@ -1,18 +1,18 @@
-// What readers get from a transfer row: the transaction, the postings and the outcome of a general row. A property test
-// shows that they equal what the account rules would have logged.
+// What readers get from a transfer row: the transaction, the mutations and the outcome of a general row. A property
+// test shows that they equal what the account rules would have logged.
 
 import type { Caller, EncodedTags } from './annotations.ts';
 import { ByteReader, type ByteWriter, byteString, decimalLength, safeBigint } from './bytes.ts';
+import type { LegPosting } from './effects-layout.ts';
 import { emptyOutcome, type Outcome, type OutcomeAccount, type OutcomeLeg } from './outcome.ts';
 import type { PostedColumns } from './posted-columns.ts';
-import type { LegPosting } from './posting-layout.ts';
 import { bytesField, numberField, textBytes, writeHeader, writeNumber, writeText, writeTime } from './protobuf-fields.ts';
 import { TRANSFER_FLAGS } from './request-columns.ts';
 
 /** The default type of a transfer. */
 export const TRANSFER_TYPE = 'ledgerline.account.transfer';
 
-type TransferPosting =
+type TransferMutation =
   | LegPosting
   | { readonly kind: 'date'; readonly time: number }
   | { readonly kind: 'tags'; readonly tags: EncodedTags };
@@ -41,16 +41,16 @@ export function writePostedTransaction(writer: ByteWriter, { bytes, flags, field
   writeTransaction(writer, { bytes, flags: flags[row] as number, fieldsAt: fieldsAt[row] as number, fieldsEnd: fieldsEnd[row] as number });
 }
 
-export function transferPostings(posted: PostedColumns, row: number): TransferPosting[] {
+export function transferMutations(posted: PostedColumns, row: number): TransferMutation[] {
   const time = posted.effectiveAt(row);
   const tags = tagsOf(posted, row);
-  const postings: TransferPosting[] = time === undefined ? [] : [{ kind: 'date', time }];
-  if (tags !== '') postings.push({ kind: 'tags', tags });
+  const mutations: TransferMutation[] = time === undefined ? [] : [{ kind: 'date', time }];
+  if (tags !== '') mutations.push({ kind: 'tags', tags });
   const endLeg = posted.firstLeg[row + 1] as number;
   for (let leg = posted.firstLeg[row] as number; leg < endLeg; leg++) {
     const from = posted.from[leg] as number;
     const to = posted.to[leg] as number;
-    postings.push({
+    mutations.push({
       kind: 'leg',
       isReversal: false,
       from: posted.payerOf(leg),
@@ -62,7 +62,7 @@ export function transferPostings(posted: PostedColumns, row: number): TransferPo
       checkOfTo: balanceAfter(posted, { leg, endLeg, account: to }) >>> 0,
     });
   }
-  return postings;
+  return mutations;
 }
 
 /** The balance of an account after a leg. It undoes the later legs of the row. */

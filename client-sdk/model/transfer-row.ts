@@ -1,5 +1,5 @@
 // The compact row of a transfer in a batch ("Transfer rows" in log/FORMAT.md): its writer, and a handle to one row. It
-// stores once what a general row repeats in its postings, its outcome and its transaction.
+// stores once what a general row repeats in its mutations, its outcome and its transaction.
 
 import type { Caller } from './annotations.ts';
 import { ByteWriter, uint16At, zigzag } from './bytes.ts';
@@ -137,7 +137,7 @@ export class TransferRow implements TransferOutcome {
   }
 }
 
-/** Checks the head of a row of `length` bytes. Like postings, the rest is checked when it is decoded. */
+/** Checks the head of a row of `length` bytes. Like mutations, the rest is checked when it is decoded. */
 export function isTransferRow(payload: Uint8Array, at: number, length: number): boolean {
   const flags = payload[at + FLAGS_AT] as number;
   return length > CONTENT_AT + ((flags & TRANSFER_FLAGS.plain) === 0 ? DIGEST_BYTES : 0) && flags < 2 * TRANSFER_FLAGS.caller;

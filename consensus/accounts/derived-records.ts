@@ -5,7 +5,7 @@ import { ByteReader, ByteWriter, bytesOf } from '#model/bytes.js';
 import { type ByteString, type Decline, HOLD_STATES, type HoldState } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { ID_BYTES } from '../vocabulary/batch.ts';
-import { KIND_OPERATION_DECLINE, readPosting, writePosting } from '../vocabulary/effects.ts';
+import { KIND_OPERATION_DECLINE, readMutation, writeMutation } from '../vocabulary/effects.ts';
 import type { EndedHold } from './holds.ts';
 
 /** The checkpoint interval: checkpoint k of an account stores the offset of its (k * interval)-th transaction. */
@@ -15,7 +15,7 @@ const TAG_REVERSED = 1;
 const TAG_DECLINE = 2;
 const TAG_CHECKPOINT = 3;
 const TAG_STEP = 4;
-/** The size of a decline posting before its account id. The last two of these bytes hold the length of the id. */
+/** The size of a decline mutation before its account id. The last two of these bytes hold the length of the id. */
 const DECLINE_HEAD_BYTES = 8;
 
 export const NO_CONTENT = new Uint8Array(ID_BYTES);
@@ -77,7 +77,7 @@ export function declinePartId(offset: number, part: number): Uint8Array {
 
 /** Splits a decline into the contents of its key index records. */
 export function declineParts(decline: Decline): Uint8Array[] {
-  writePosting(writer, { kind: 'decline', decline });
+  writeMutation(writer, { kind: 'decline', decline });
   while (writer.length % ID_BYTES !== 0) writer.u8(0);
   const bytes = writer.take();
   return Array.from({ length: bytes.length / ID_BYTES }, (_, part) => bytes.subarray(part * ID_BYTES, (part + 1) * ID_BYTES));
@@ -91,9 +91,9 @@ export function declinePartCount(firstPart: Uint8Array): number {
 export function declineOfParts(parts: readonly Uint8Array[]): Decline {
   const bytes = new Uint8Array(parts.length * ID_BYTES);
   for (const [at, part] of parts.entries()) bytes.set(part, at * ID_BYTES);
-  const posting = readPosting(new ByteReader(bytes));
-  assert(posting.kind === 'decline', 'the records of a decline hold a decline');
-  return posting.decline;
+  const mutation = readMutation(new ByteReader(bytes));
+  assert(mutation.kind === 'decline', 'the records of a decline hold a decline');
+  return mutation.decline;
 }
 
 /** The index's Bloom filter derives its probes from both ends of an id, so both ends must depend on all arguments. */

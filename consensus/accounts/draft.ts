@@ -1,11 +1,11 @@
 // The working copy of what one transaction changes. The rules modify only the draft, so discarding it undoes all
 // operations of the transaction.
 
+import type { LegPosting } from '#model/effects-layout.js';
 import type { Link, OutcomeLeg } from '#model/outcome.js';
-import type { LegPosting } from '#model/posting-layout.js';
 import type { ByteString, EncodedTags, GrantFields, HoldState, OtherKey } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
-import type { Posting, ReversalStep } from '../vocabulary/effects.ts';
+import type { Mutation, ReversalStep } from '../vocabulary/effects.ts';
 import { Grant } from './grant.ts';
 import type { EndedHold, Hold } from './holds.ts';
 import { REVERSED, type ReversalState } from './reversal-state.ts';
@@ -84,7 +84,7 @@ export class Draft {
   readonly offset: number;
   /** In the order of first use. */
   readonly accounts: DraftAccount[] = [];
-  readonly postings: (DraftLeg | Exclude<Posting, LegPosting>)[] = [];
+  readonly mutations: (DraftLeg | Exclude<Mutation, LegPosting>)[] = [];
   legCount = 0;
   holdChanges: OutcomeHold[] | undefined;
   /** The ids of the created accounts, in the order of their numbers. */
@@ -100,8 +100,8 @@ export class Draft {
   readonly inheritedTags = new Set<EncodedTags>();
   /** The attempts of the latest operation. The last one is the failing one. */
   attempts: Attempt[] = [];
-  /** The number of postings of earlier transactions that the operations have examined. */
-  postingsRead = 0;
+  /** The number of mutations of earlier transactions that the operations have examined. */
+  mutationsRead = 0;
   /** The offsets of the earlier transactions that late clearings have read. */
   clearingSources: Set<number> | undefined;
   /** The grants that it sets or revokes, by name. */
@@ -157,13 +157,13 @@ export class Draft {
     const number = this.#base.accountCount + this.created.length;
     this.created.push(id);
     this.#add({ number, id, settings, debits: 0n, credits: 0n, heldDebits: 0n, heldCredits: 0n, lastOffset: 0 }, true);
-    this.postings.push({ kind: 'open', id, settings: settings.encoded });
+    this.mutations.push({ kind: 'open', id, settings: settings.encoded });
     this.changes.push({ id, settings });
   }
 
   update(account: DraftAccount, settings: Settings): void {
     account.settings = settings;
-    this.postings.push({ kind: 'update', account: account.number, settings: settings.encoded });
+    this.mutations.push({ kind: 'update', account: account.number, settings: settings.encoded });
     this.changes.push({ id: account.id, settings });
   }
 
@@ -174,7 +174,7 @@ export class Draft {
 
   close(before: number): void {
     this.closedBefore = Math.max(before, this.closedBefore ?? this.#base.closedBefore);
-    this.postings.push({ kind: 'close', time: this.closedBefore });
+    this.mutations.push({ kind: 'close', time: this.closedBefore });
   }
 
   /** Without `grant`, it revokes the grant of that name. */
@@ -182,7 +182,7 @@ export class Draft {
     const after = grant && new Grant(grant);
     this.grants ??= new Map();
     this.grants.set(name, after);
-    this.postings.push(after === undefined ? { kind: 'revoke', name } : { kind: 'grant', grant: after.fields });
+    this.mutations.push(after === undefined ? { kind: 'revoke', name } : { kind: 'grant', grant: after.fields });
   }
 
   post(from: DraftAccount, to: DraftAccount, amount: bigint, { isReversal = false, isForced = false, original }: LegOptions = {}): void {
@@ -191,7 +191,7 @@ export class Draft {
     from.lastOffset = this.offset;
     to.lastOffset = this.offset;
     this.legCount++;
-    this.postings.push({
+    this.mutations.push({
       kind: 'leg',
       isReversal,
       from: from.number,
@@ -209,13 +209,13 @@ export class Draft {
   }
 
   placeHold(hold: Hold): void {
-    this.postings.push({ kind: 'hold', hold });
+    this.mutations.push({ kind: 'hold', hold });
     this.#setHold(hold, hold, { reserves: hold.amount, reported: hold.amount });
   }
 
   adjustHold(hold: Hold, { amount, expiresAt }: Pick<Hold, 'amount' | 'expiresAt'>): void {
     const adjusted = { ...hold, amount, expiresAt };
-    this.postings.push({ kind: 'revision', digest: hold.digest, state: 'open', amount, captured: 0n, expiresAt });
+    this.mutations.push({ kind: 'revision', digest: hold.digest, state: 'open', amount, captured: 0n, expiresAt });
     this.#setHold(adjusted, adjusted, { reserves: amount - hold.amount, reported: amount });
   }
 
@@ -225,14 +225,14 @@ export class Draft {
     const rest = captured < hold.amount ? hold.amount - captured : 0n;
     const amount = state === 'open' ? rest : 0n;
     const after = state === 'open' ? { ...hold, amount } : { state, placedAt, endedAt: this.offset, isCleared: false, last: hold };
-    this.postings.push({ kind: 'revision', digest, state, amount, captured, expiresAt });
+    this.mutations.push({ kind: 'revision', digest, state, amount, captured, expiresAt });
     this.#setHold(hold, after, { reserves: amount - hold.amount, reported: rest });
     return after;
   }
 
   /** Records a late clearing, whose leg is posted separately. */
   clearHold(hold: Hold, ended: EndedHold, captured: bigint): void {
-    this.postings.push({ kind: 'revision', digest: hold.digest, state: ended.state, amount: 0n, captured, expiresAt: hold.expiresAt });
+    this.mutations.push({ kind: 'revision', digest: hold.digest, state: ended.state, amount: 0n, captured, expiresAt: hold.expiresAt });
     this.#setHold(hold, { ...ended, isCleared: true }, { reserves: 0n, reported: 0n });
   }
 
@@ -254,10 +254,10 @@ export class Draft {
     this.links[link].set(offset, key);
   }
 
-  #setReversal(posting: Extract<Posting, { readonly kind: 'reversed' | 'step' }>, after: ReversalState): void {
+  #setReversal(mutation: Extract<Mutation, { readonly kind: 'reversed' | 'step' }>, after: ReversalState): void {
     this.reversed ??= new Map();
-    this.reversed.set(posting.offset, after);
-    this.postings.push(posting);
+    this.reversed.set(mutation.offset, after);
+    this.mutations.push(mutation);
   }
 
   #setHold(hold: Hold, after: Hold | EndedHold, { reserves, reported }: { readonly reserves: bigint; readonly reported: bigint }): void {

@@ -3,7 +3,7 @@
 import { byteString } from '#model/bytes.js';
 import type { ByteString, HoldId } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
-import { type Posting, placementIn, tagsIn } from '../vocabulary/effects.ts';
+import { type Mutation, placementIn, tagsIn } from '../vocabulary/effects.ts';
 import { checkHoldId, checkRight, type Movement, movementBetween } from './grant-checks.ts';
 import { type EndedHold, type Hold, isDue } from './holds.ts';
 import { checkMovement, checkNotClosed, largestAllowed } from './movement-checks.ts';
@@ -19,8 +19,8 @@ import {
   type UnreadableLegs,
 } from './rule-context.ts';
 
-/** A request examines about this many earlier postings for the details of ended holds. */
-const DETAIL_POSTINGS_MAX = 32 * 1024;
+/** A request examines about this many earlier mutations for the details of ended holds. */
+const DETAIL_MUTATIONS_MAX = 32 * 1024;
 const ENDED_REASONS = { captured: 'HOLD_CAPTURED', released: 'HOLD_RELEASED', expired: 'HOLD_EXPIRED' } as const;
 
 type HoldOperation = OperationOf<'hold' | 'adjust' | 'capture' | 'release' | 'expire'>;
@@ -172,16 +172,16 @@ function lastStateOf(hold: HoldId, { last, placedAt, endedAt }: EndedHold, conte
   return { digest: byteString(hold.digest), id, from: numberOf(from), to: numberOf(to), amount, expiresAt, placedAt, tags };
 }
 
-/** The postings of an applied transaction. They stay in memory until the request is decided, so they count once. */
-function clearingSource(offset: number, { draft, lookups }: RuleContext): readonly Posting[] | Undecided {
+/** The mutations of an applied transaction. They stay in memory until the request is decided, so they count once. */
+function clearingSource(offset: number, { draft, lookups }: RuleContext): readonly Mutation[] | Undecided {
   draft.clearingSources ??= new Set();
-  if (draft.clearingSources.has(offset)) return lookups.postingsAt(offset);
+  if (draft.clearingSources.has(offset)) return lookups.mutationsAt(offset);
   // One late clearing reads two transactions, and cannot be split.
-  if (draft.clearingSources.size >= 2 && draft.postingsRead >= DETAIL_POSTINGS_MAX) return 'too-many-clearings';
-  const postings = lookups.postingsAt(offset);
-  if (typeof postings !== 'string') draft.postingsRead += postings.length;
+  if (draft.clearingSources.size >= 2 && draft.mutationsRead >= DETAIL_MUTATIONS_MAX) return 'too-many-clearings';
+  const mutations = lookups.mutationsAt(offset);
+  if (typeof mutations !== 'string') draft.mutationsRead += mutations.length;
   draft.clearingSources.add(offset);
-  return postings;
+  return mutations;
 }
 
 function movements(operation: HoldOperation, context: RuleContext, placed: ReadonlyMap<ByteString, Movement>): Movement[] | Undecided {
@@ -198,11 +198,11 @@ function probe(operation: HoldOperation, { pending, lookups, isScoped }: ProbeCo
   const digest = byteString(operation.hold.digest);
   const found = pending.hold(digest) ?? lookups.endedHold(digest);
   if (operation.kind === 'hold' || typeof found !== 'object' || !('state' in found)) return;
-  lookups.probePostings(found.placedAt);
-  if (isScoped) lookups.probePostings(found.endedAt);
+  lookups.probeMutations(found.placedAt);
+  if (isScoped) lookups.probeMutations(found.endedAt);
   if (operation.kind !== 'capture' || found.state === 'captured') return;
   lookups.isCleared(digest);
-  if (operation.excess === 'forced') lookups.probePostings(found.endedAt);
+  if (operation.excess === 'forced') lookups.probeMutations(found.endedAt);
 }
 
 function findHold(hold: HoldId, { draft, lookups }: RuleContext): LookupOutcome<Hold | EndedHold | undefined> {
@@ -230,12 +230,12 @@ function usableHold(operation: { readonly hold: HoldId; readonly amount?: bigint
 /** An ended hold as it was placed. `undefined` if that offset is unknown, or the request has read too much. */
 function placementOf(digest: ByteString, { placedAt }: EndedHold, context: RuleContext): LookupOutcome<Hold | UnreadableLegs | undefined> {
   const { draft, lookups } = context;
-  if (placedAt === 0 || draft.postingsRead >= DETAIL_POSTINGS_MAX) return undefined;
-  const postings = placedAt === draft.offset ? draft.postings : lookups.postingsAt(placedAt);
-  if (typeof postings === 'string') return postings;
-  draft.postingsRead += postings.length;
-  const placed = placementIn(postings, digest);
-  return placed && { ...placed, placedAt, tags: tagsIn(postings) };
+  if (placedAt === 0 || draft.mutationsRead >= DETAIL_MUTATIONS_MAX) return undefined;
+  const mutations = placedAt === draft.offset ? draft.mutations : lookups.mutationsAt(placedAt);
+  if (typeof mutations === 'string') return mutations;
+  draft.mutationsRead += mutations.length;
+  const placed = placementIn(mutations, digest);
+  return placed && { ...placed, placedAt, tags: tagsIn(mutations) };
 }
 
 /** The log cannot record a time before 1970. */

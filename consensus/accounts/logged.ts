@@ -3,13 +3,13 @@
 
 import type { Annotations } from '#model/annotations.js';
 import { ByteWriter, bytesOf } from '#model/bytes.js';
-import { format2Posting } from '#model/compat.js';
+import { format2Mutation } from '#model/compat.js';
+import { beginEffects, EFFECTS_HEADER_BYTES, endEffects } from '#model/effects-layout.js';
 import { emptyOutcome, type Outcome, writeAnnotations, writeMovements } from '#model/outcome.js';
-import { beginEffects, EFFECTS_HEADER_BYTES, endEffects } from '#model/posting-layout.js';
 import { writeHeader } from '#model/protobuf-fields.js';
 import type { Decline } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
-import { type Posting, REVISION_EXTRA_BYTES, writePosting } from '../vocabulary/effects.ts';
+import { type Mutation, REVISION_EXTRA_BYTES, writeMutation } from '../vocabulary/effects.ts';
 import type { Key, Submission } from '../vocabulary/types.ts';
 import { NO_CONTENT } from './derived-records.ts';
 import type { Attempt, Draft } from './draft.ts';
@@ -29,11 +29,11 @@ const writer = new ByteWriter();
 
 export function acceptedTransaction(submission: Submission, draft: Draft, recording: Recording): Decided {
   let annotationBytes = beginAnnotated(recording);
-  for (const drafted of draft.postings) {
-    const current: Posting = drafted.kind === 'hold' ? { ...drafted, isIndexed: true } : drafted;
-    const posting = recording.format === 2 ? format2Posting<Posting>(current) : current;
-    writePosting(writer, posting);
-    if (posting.kind === 'revision') annotationBytes += REVISION_EXTRA_BYTES;
+  for (const drafted of draft.mutations) {
+    const current: Mutation = drafted.kind === 'hold' ? { ...drafted, isIndexed: true } : drafted;
+    const mutation = recording.format === 2 ? format2Mutation<Mutation>(current) : current;
+    writeMutation(writer, mutation);
+    if (mutation.kind === 'revision') annotationBytes += REVISION_EXTRA_BYTES;
   }
   const outcomeAt = writer.length;
   annotationBytes += writeOutcome(draftOutcome(draft), recording);
@@ -52,7 +52,7 @@ export function declinedTransaction(
   writeBareTransaction(writer, VOID_TYPE, key.kind, defined(accounts, 'the account operations of a decline').keyBytes);
   const bytes = writer.take();
   beginAnnotated(recording);
-  writePosting(writer, { kind: 'decline', decline });
+  writeMutation(writer, { kind: 'decline', decline });
   const outcomeAt = writer.length;
   const outcome = emptyOutcome();
   outcome.decline = decline;
@@ -67,12 +67,12 @@ export function expiryRequest({ id, digest }: Hold, key: Key & { readonly kind: 
   return { key, content: NO_CONTENT, seen: undefined, locks: [], isVoid: false, hasDeltas: false, bytes: writer.take(), accounts };
 }
 
-/** Returns the size of the postings that it writes. */
+/** Returns the size of the mutations that it writes. */
 function beginAnnotated({ format, effectiveAt, tags }: Recording): number {
   beginEffects(writer);
   if (format === 2) return 0;
-  if (effectiveAt !== undefined) writePosting(writer, { kind: 'date', time: effectiveAt });
-  if (tags !== '') writePosting(writer, { kind: 'tags', tags });
+  if (effectiveAt !== undefined) writeMutation(writer, { kind: 'date', time: effectiveAt });
+  if (tags !== '') writeMutation(writer, { kind: 'tags', tags });
   return writer.length - EFFECTS_HEADER_BYTES;
 }
 

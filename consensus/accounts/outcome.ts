@@ -12,7 +12,7 @@ export const VOID_TYPE = 'ledgerline.void';
 export const EXPIRY_TYPE = 'ledgerline.account.expire';
 
 /** The outcome of an accepted request, without its caller, value date and tags. */
-export function draftOutcome({ accounts, postings, holdChanges, changes, links, closedBefore }: Draft): Outcome {
+export function draftOutcome({ accounts, mutations, holdChanges, changes, links, closedBefore }: Draft): Outcome {
   const outcome = emptyOutcome();
   outcome.accounts = accounts.map(({ id, debits, credits, isCreated, settings }) => ({
     id,
@@ -20,7 +20,7 @@ export function draftOutcome({ accounts, postings, holdChanges, changes, links, 
     createdWithAsset: isCreated ? settings.asset : '',
   }));
   const legs: OutcomeLeg[] = [];
-  for (const leg of postings) {
+  for (const leg of mutations) {
     if (leg.kind !== 'leg') continue;
     const { fromPosition: from, toPosition: to, amount, isForced = false, original } = leg;
     legs.push(original === undefined ? { from, to, amount, isForced } : { from, to, amount, isForced, original });

@@ -1,4 +1,4 @@
-// The holds in the outcome of a transaction. The postings that end a hold do not name its
+// The holds in the outcome of a transaction. The mutations that end a hold do not name its
 // accounts, but the outcome does in every cluster format.
 import type { Outcome } from '#model/outcome.js';
 import type { ByteString } from '../vocabulary/accounts.ts';

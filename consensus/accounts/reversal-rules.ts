@@ -1,9 +1,9 @@
 // The rules of reversals, partial refunds and reinstatements (docs/internals/refunds.md). No leg ever returns more than
 // it moved: every step starts from the remainders that the previous one logged.
-import type { LegPosting } from '#model/posting-layout.js';
+import type { LegPosting } from '#model/effects-layout.js';
 import type { Decline } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';
-import { legsIn, type Posting, type ReversalStep, tagsIn } from '../vocabulary/effects.ts';
+import { legsIn, type Mutation, type ReversalStep, tagsIn } from '../vocabulary/effects.ts';
 import type { Draft } from './draft.ts';
 import { checkOriginalKey, isDelegatedRefund, type Movement, movementBetween } from './grant-checks.ts';
 import { checkMovement } from './movement-checks.ts';
@@ -12,13 +12,13 @@ import { cumulativeShares, flowsForward, payersTotal } from './refund-shares.ts'
 import type { ReversalState } from './reversal-state.ts';
 import { declined, type Failure, LOOKUP_NEEDED, type OperationOf, type RuleContext, type Undecided } from './rule-context.ts';
 
-/** The postings of originals that one request may read for a grant or for partial refunds. */
-const ORIGINAL_POSTINGS_MAX = 64 * 1024;
+/** The mutations of originals that one request may read for a grant or for partial refunds. */
+const ORIGINAL_MUTATIONS_MAX = 64 * 1024;
 /**
- * Probes run for all waiting requests, outside the budget of an iteration. The originals of a refund with more postings
- * are therefore looked up only when the rules reach its reinstatement.
+ * Probes run for all waiting requests, outside the budget of an iteration. The originals of a refund with more
+ * mutations are therefore looked up only when the rules reach its reinstatement.
  */
-const PROBED_POSTINGS_MAX = 32;
+const PROBED_MUTATIONS_MAX = 32;
 /** Each partial step logs amounts for every leg of its original. */
 export const PARTIAL_LEGS_MAX = 256;
 export const PARTIAL_STEPS_MAX = 255;
@@ -28,7 +28,7 @@ type Reverse = OperationOf<'reverse'>;
 /** The transaction that `of` names. */
 interface Original {
   readonly offset: number;
-  readonly postings: readonly Posting[];
+  readonly mutations: readonly Mutation[];
   readonly legs: readonly LegPosting[];
   readonly state: ReversalState;
   /** What each leg can still return. */
@@ -64,16 +64,16 @@ function findOriginal({ of }: Reverse, context: RuleContext): Original | Failure
   if (typeof offset !== 'number') return offset ?? declined('UNKNOWN_TRANSFER');
   const state = stateOf(offset, context);
   if (typeof state === 'string') return state;
-  const postings = lookups.postingsAt(offset);
-  if (typeof postings === 'string') {
+  const mutations = lookups.mutationsAt(offset);
+  if (typeof mutations === 'string') {
     // A decline lacks its details rather than wait for history that is unreadable.
-    if (state.isEmpty && postings !== LOOKUP_NEEDED) return declined('ALREADY_REVERSED');
-    return postings === 'compacted' && state.remaining.length > 0 ? 'refunds-compacted' : postings;
+    if (state.isEmpty && mutations !== LOOKUP_NEEDED) return declined('ALREADY_REVERSED');
+    return mutations === 'compacted' && state.remaining.length > 0 ? 'refunds-compacted' : mutations;
   }
-  draft.postingsRead += postings.length;
-  draft.inheritedTags.add(tagsIn(postings));
-  const legs = legsIn(postings);
-  return { offset, postings, legs, state, left: legs.map(({ amount }, at) => state.remaining[at] ?? amount) };
+  draft.mutationsRead += mutations.length;
+  draft.inheritedTags.add(tagsIn(mutations));
+  const legs = legsIn(mutations);
+  return { offset, mutations, legs, state, left: legs.map(({ amount }, at) => state.remaining[at] ?? amount) };
 }
 
 function stateOf(offset: number, { draft, lookups }: RuleContext): ReversalState | Undecided {
@@ -82,13 +82,13 @@ function stateOf(offset: number, { draft, lookups }: RuleContext): ReversalState
 }
 
 /** Reversing a step would move its money without changing what its original can still return. */
-function isReversible({ postings, legs }: Original): boolean {
-  const hasStep = postings.some((posting) => posting.kind === 'step');
+function isReversible({ mutations, legs }: Original): boolean {
+  const hasStep = mutations.some((mutation) => mutation.kind === 'step');
   return !hasStep && legs.some(({ isReversal }) => !isReversal);
 }
 
-function isReinstatable({ postings, legs }: Original): boolean {
-  return hasReversals(legs) && !postings.some((posting) => posting.kind === 'step' && posting.isRestoring);
+function isReinstatable({ mutations, legs }: Original): boolean {
+  return hasReversals(legs) && !mutations.some((mutation) => mutation.kind === 'step' && mutation.isRestoring);
 }
 
 function hasReversals(legs: readonly LegPosting[]): boolean {
@@ -130,7 +130,7 @@ function returnsWhole(legs: readonly LegPosting[], returned: readonly bigint[]):
 function checkPartialSize({ legs, state }: Original, draft: Draft): Undecided | undefined {
   if (legs.length > PARTIAL_LEGS_MAX) return 'too-many-refunded-legs';
   if (state.number >= PARTIAL_STEPS_MAX) return 'too-many-refunds';
-  return draft.postingsRead > ORIGINAL_POSTINGS_MAX ? 'too-many-originals' : undefined;
+  return draft.mutationsRead > ORIGINAL_MUTATIONS_MAX ? 'too-many-originals' : undefined;
 }
 
 /** The remainders become the base of later shares. */
@@ -167,8 +167,8 @@ function reinstate(operation: Reverse, original: Original, context: RuleContext)
   const { draft, lookups } = context;
   const failure = postOpposite(operation, original, undefined, context);
   if (failure !== undefined) return failure;
-  const refunds = refundsIn(original.postings);
-  if (original.postings.length > PROBED_POSTINGS_MAX) for (const { offset } of refunds) lookups.probeStateLater(offset);
+  const refunds = refundsIn(original.mutations);
+  if (original.mutations.length > PROBED_MUTATIONS_MAX) for (const { offset } of refunds) lookups.probeStateLater(offset);
   for (const { offset, returned } of refunds) {
     const state = stateOf(offset, context);
     if (typeof state === 'string') return state;
@@ -180,8 +180,8 @@ function reinstate(operation: Reverse, original: Original, context: RuleContext)
   return undefined;
 }
 
-function refundsIn(postings: readonly Posting[]): Pick<ReversalStep, 'offset' | 'returned'>[] {
-  return postings.flatMap((posting) => (posting.kind === 'reversed' || posting.kind === 'step' ? { returned: [], ...posting } : []));
+function refundsIn(mutations: readonly Mutation[]): Pick<ReversalStep, 'offset' | 'returned'>[] {
+  return mutations.flatMap((mutation) => (mutation.kind === 'reversed' || mutation.kind === 'step' ? { returned: [], ...mutation } : []));
 }
 
 /** Posts the last leg first. With `parts`, it posts those amounts instead of the whole legs, and omits zeros. */
@@ -213,13 +213,13 @@ function opposite({ from, to }: LegPosting, draft: Draft): Movement {
 }
 
 function movements(operation: Reverse, { draft, lookups, grant }: RuleContext): Movement[] | Undecided {
-  if (draft.postingsRead > ORIGINAL_POSTINGS_MAX) return 'too-many-originals';
+  if (draft.mutationsRead > ORIGINAL_MUTATIONS_MAX) return 'too-many-originals';
   const offset = lookups.offsetOf(operation.of);
-  const postings = typeof offset === 'number' ? lookups.postingsAt(offset) : offset;
-  if (postings === undefined || postings === 'compacted') return [];
-  if (typeof postings === 'string') return postings;
-  draft.postingsRead += postings.length;
-  const legs = legsIn(postings);
+  const mutations = typeof offset === 'number' ? lookups.mutationsAt(offset) : offset;
+  if (mutations === undefined || mutations === 'compacted') return [];
+  if (typeof mutations === 'string') return mutations;
+  draft.mutationsRead += mutations.length;
+  const legs = legsIn(mutations);
   const isDelegated = grant !== undefined && isDelegatedRefund(grant, operation) && !hasReversals(legs);
   const { amounts } = operation;
   const posted = amounts === undefined || returnsWhole(legs, amounts) ? legs : legs.filter((_, at) => amounts[at] !== 0n);
@@ -232,7 +232,7 @@ function probe(operation: Reverse, { pending, lookups }: ProbeContext): void {
   if (typeof offset !== 'number') return;
   probeState(offset);
   // The originals of a pending refund have pending states, and need no lookup.
-  const postings = lookups.probePostings(offset);
-  if (operation.reinstate && postings.length <= PROBED_POSTINGS_MAX)
-    for (const refunded of refundsIn(postings)) probeState(refunded.offset);
+  const mutations = lookups.probeMutations(offset);
+  if (operation.reinstate && mutations.length <= PROBED_MUTATIONS_MAX)
+    for (const refunded of refundsIn(mutations)) probeState(refunded.offset);
 }

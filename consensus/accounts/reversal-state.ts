@@ -1,6 +1,6 @@
 // How much of a transaction has been returned, as its last step records it (docs/internals/refunds.md). Admission and
 // reads both find that step in the key index.
-import type { Posting, ReversalStep } from '../vocabulary/effects.ts';
+import type { Mutation, ReversalStep } from '../vocabulary/effects.ts';
 
 /** `number` is 0 for a transaction without steps. */
 export type ReversalState = Pick<ReversalStep, 'number' | 'isEmpty' | 'remaining' | 'shares'>;
@@ -21,9 +21,9 @@ export function lastStepNumber(exists: (step: number) => boolean): number {
   return found;
 }
 
-/** The last step of each original among the postings of a transaction, by the offset of that original. */
-export function lastStepsIn(postings: readonly Posting[]): Map<number, ReversalStep> {
+/** The last step of each original among the mutations of a transaction, by the offset of that original. */
+export function lastStepsIn(mutations: readonly Mutation[]): Map<number, ReversalStep> {
   const steps = new Map<number, ReversalStep>();
-  for (const posting of postings) if (posting.kind === 'step') steps.set(posting.offset, posting);
+  for (const mutation of mutations) if (mutation.kind === 'step') steps.set(mutation.offset, mutation);
   return steps;
 }

@@ -1,7 +1,7 @@
 // What the rules of accounts can read, and how they report a failure.
 
 import type { AccountOperation, ByteString, Decline, DeclineReason } from '../vocabulary/accounts.ts';
-import type { Posting } from '../vocabulary/effects.ts';
+import type { Mutation } from '../vocabulary/effects.ts';
 import type { Key } from '../vocabulary/types.ts';
 import type { Draft } from './draft.ts';
 import type { Grant } from './grant.ts';
@@ -25,10 +25,10 @@ export interface RuleLookups {
   reversalState(offset: number): LookupOutcome<ReversalState | UnreadableLegs>;
   /** Includes `reversalState` of this offset in the next round of lookups, if there is one. */
   probeStateLater(offset: number): void;
-  postingsAt(offset: number): LookupOutcome<readonly Posting[] | UnreadableLegs>;
-  /** Requests the postings at this offset, unless it is 0 or pending. Returns those that are already loaded. */
-  probePostings(offset: number): readonly Posting[];
-  /** The holds that an applied transaction changed, if any. `postingsAt` must have returned its postings. */
+  mutationsAt(offset: number): LookupOutcome<readonly Mutation[] | UnreadableLegs>;
+  /** Requests the mutations at this offset, unless it is 0 or pending. Returns those that are already loaded. */
+  probeMutations(offset: number): readonly Mutation[];
+  /** The holds that an applied transaction changed, if any. `mutationsAt` must have returned its mutations. */
   holdsAt(offset: number): ReportedHolds | undefined;
 }
 

@@ -1,7 +1,7 @@
 // Runs the account operations of a transaction. A pure function of the operations, the earlier state and the timestamp.
 // Only the leader runs it. operations.ts has the rules of each operation.
 import { OPERATION_TRAITS } from '#model/account-operations.gen.js';
-import { LEG_BYTES } from '#model/posting-layout.js';
+import { LEG_BYTES } from '#model/effects-layout.js';
 import type { AccountOperation } from '../vocabulary/accounts.ts';
 import { EFFECTS_BYTES_MAX } from '../vocabulary/batch.ts';
 import { rulesOf } from './operations.ts';

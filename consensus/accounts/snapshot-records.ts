@@ -6,7 +6,7 @@ import { ByteReader, ByteWriter } from '#model/bytes.js';
 import { isClusterFormat } from '#model/formats.js';
 import type { ByteString, GrantFields } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
-import { readPosting, writePosting } from '../vocabulary/effects.ts';
+import { readMutation, writeMutation } from '../vocabulary/effects.ts';
 import { AccountBook } from './account-book.ts';
 import { COUNTER_WORDS, CREDITS, DEBITS, LAST_OFFSET, numberAt, OPENED_AT, ROW_WORDS, setNumber, TRANSACTIONS } from './account-row.ts';
 import type { AccountTable, NewRow } from './account-table.ts';
@@ -56,7 +56,7 @@ export function* encodeAccounts(copy: AccountsCopy): Generator<Uint8Array> {
   if (copy.dataFormat >= 5) yield Uint8Array.of(RECORD_FORMAT, copy.dataFormat);
   for (const grant of copy.grants) {
     writer.u8(RECORD_GRANT);
-    writePosting(writer, { kind: 'grant', grant });
+    writeMutation(writer, { kind: 'grant', grant });
     yield writer.take();
   }
   if (view.count === 0) return;
@@ -74,8 +74,8 @@ export function* encodeAccounts(copy: AccountsCopy): Generator<Uint8Array> {
   for (const hold of holds) {
     if (writer.length === 0) writer.u8(RECORD_HOLDS);
     writer.u64(hold.placedAt);
-    if (hold.tags !== '') writePosting(writer, { kind: 'tags', tags: hold.tags });
-    writePosting(writer, { kind: 'hold', hold });
+    if (hold.tags !== '') writeMutation(writer, { kind: 'tags', tags: hold.tags });
+    writeMutation(writer, { kind: 'hold', hold });
     if (writer.length >= RECORD_BYTES) yield writer.take();
   }
   if (writer.length > 0) yield writer.take();
@@ -146,9 +146,9 @@ export class AccountsReader {
       assert(isClusterFormat(format), `this version supports cluster format ${format}`);
       this.#book.raiseFormat(format);
     } else if (record[0] === RECORD_GRANT) {
-      const posting = readPosting(reader);
-      assert(posting.kind === 'grant' && reader.isAtEnd, 'the record of a grant contains one grant');
-      this.#book.setGrant(posting.grant);
+      const mutation = readMutation(reader);
+      assert(mutation.kind === 'grant' && reader.isAtEnd, 'the record of a grant contains one grant');
+      this.#book.setGrant(mutation.grant);
     } else if (record[0] === RECORD_ACCOUNTS) this.#addAccounts(record, reader);
     else while (!reader.isAtEnd) this.#addHold(reader);
   }
@@ -188,10 +188,10 @@ export class AccountsReader {
 
   #addHold(reader: ByteReader): void {
     const placedAt = reader.u64();
-    const first = readPosting(reader);
-    const posting = first.kind === 'tags' ? readPosting(reader) : first;
-    assert(posting.kind === 'hold', 'a record of holds contains holds');
-    this.#book.addHold(posting.hold, { placedAt, tags: first.kind === 'tags' ? first.tags : '' });
+    const first = readMutation(reader);
+    const mutation = first.kind === 'tags' ? readMutation(reader) : first;
+    assert(mutation.kind === 'hold', 'a record of holds contains holds');
+    this.#book.addHold(mutation.hold, { placedAt, tags: first.kind === 'tags' ? first.tags : '' });
   }
 }
 

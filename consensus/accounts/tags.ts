@@ -3,7 +3,7 @@
 import { splitTags } from '#model/annotations.js';
 import type { ByteString, EncodedTags } from '../vocabulary/accounts.ts';
 
-/** The maximum number of tags of a transaction, including inherited ones. They then fit in a posting. */
+/** The maximum number of tags of a transaction, including inherited ones. They then fit in a mutation. */
 export const LOGGED_TAGS_MAX = 256;
 
 /** The name in the encoding of one tag. */

@@ -21,8 +21,8 @@ export interface NamedKeyLookup {
  * others are refused with `VOID`.
  */
 export type AdmissionDecision = Decision & {
-  /** The number of postings of earlier transactions that the account rules have examined, if any. */
-  readonly postingsRead?: number;
+  /** The number of mutations of earlier transactions that the account rules have examined, if any. */
+  readonly mutationsRead?: number;
 };
 
 type Decision =
@@ -60,4 +60,4 @@ type Decision =
   | { readonly kind: 'lookup-needed' };
 
 /** The result of checking the accounts behind a request against a grant. */
-export type CheckedEffects = { readonly decision?: AdmissionDecision; readonly postingsRead?: number };
+export type CheckedEffects = { readonly decision?: AdmissionDecision; readonly mutationsRead?: number };

@@ -10,7 +10,7 @@ import { INTACT, lastStepNumber, REVERSED, type ReversalState } from '../account
 import { LOOKUP_NEEDED, type LookupOutcome, type RuleLookups, type UnreadableLegs } from '../accounts/rule-context.ts';
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
-import type { Posting } from '../vocabulary/effects.ts';
+import type { Mutation } from '../vocabulary/effects.ts';
 import type { Key } from '../vocabulary/types.ts';
 import type { AccountLookup, RequiredLookups } from './account-lookup.ts';
 import type { NamedKeyLookup } from './admission.ts';
@@ -35,9 +35,9 @@ export class LedgerLookups implements RuleLookups {
     this.#wanted = wanted;
   }
 
-  probePostings(offset: number): readonly Posting[] {
-    const postings = offset > 0 && offset <= this.#sources.appliedOffset() ? this.postingsAt(offset) : [];
-    return typeof postings === 'string' ? [] : postings;
+  probeMutations(offset: number): readonly Mutation[] {
+    const mutations = offset > 0 && offset <= this.#sources.appliedOffset() ? this.mutationsAt(offset) : [];
+    return typeof mutations === 'string' ? [] : mutations;
   }
 
   endedHold(digest: ByteString): LookupOutcome<EndedHold | undefined> {
@@ -81,19 +81,21 @@ export class LedgerLookups implements RuleLookups {
 
   #stateAfter(step: KeyHolder, { offset, number }: { offset: number; number: number }): LookupOutcome<ReversalState | UnreadableLegs> {
     if (stepIsEmpty(step.content as Uint8Array)) return { ...REVERSED, number };
-    const postings = this.postingsAt(step.offset);
-    return typeof postings === 'string' ? postings : defined(this.#lookup, 'the lookup of loaded postings').lastStepIn(postings, offset);
+    const mutations = this.mutationsAt(step.offset);
+    return typeof mutations === 'string'
+      ? mutations
+      : defined(this.#lookup, 'the lookup of loaded mutations').lastStepIn(mutations, offset);
   }
 
   probeStateLater(offset: number): void {
     this.#lookup?.unprobed.add(offset);
   }
 
-  postingsAt(offset: number): LookupOutcome<readonly Posting[] | UnreadableLegs> {
-    if (offset > this.#sources.appliedOffset()) return this.#sources.pending().postingsAt(offset);
-    const postings = this.#lookup?.postings.get(offset);
-    if (postings === undefined) (this.#wanted?.offsets ?? this.#lookup?.missed)?.add(offset);
-    return postings ?? LOOKUP_NEEDED;
+  mutationsAt(offset: number): LookupOutcome<readonly Mutation[] | UnreadableLegs> {
+    if (offset > this.#sources.appliedOffset()) return this.#sources.pending().mutationsAt(offset);
+    const mutations = this.#lookup?.mutations.get(offset);
+    if (mutations === undefined) (this.#wanted?.offsets ?? this.#lookup?.missed)?.add(offset);
+    return mutations ?? LOOKUP_NEEDED;
   }
 
   holdsAt(offset: number): ReportedHolds | undefined {

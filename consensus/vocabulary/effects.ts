@@ -1,8 +1,7 @@
-// The postings in the effects of a transaction, which specify the changes that every node applies to its accounts.
+// The mutations in the effects of a transaction, which specify the changes that every node applies to its accounts.
 // log/FORMAT.md ("Account effects") has the layout. model/outcome.ts writes the other part of the effects.
 
 import { ByteReader, type ByteWriter, uint16At, uint32At } from '#model/bytes.js';
-import { formatOfOperation } from '#model/formats.js';
 import {
   EFFECTS_HEADER_BYTES,
   KIND_DATE,
@@ -13,7 +12,8 @@ import {
   LEG_BYTES,
   type LegPosting,
   writeLeg,
-} from '#model/posting-layout.js';
+} from '#model/effects-layout.js';
+import { formatOfOperation } from '#model/formats.js';
 import {
   type ByteString,
   DECLINE_REASONS,
@@ -85,7 +85,7 @@ export interface ReversalStep {
   readonly shares: readonly bigint[];
 }
 
-export type Posting =
+export type Mutation =
   | LegPosting
   | ReversalStep
   | { readonly kind: 'open'; readonly id: ByteString; readonly settings: ByteString }
@@ -95,7 +95,7 @@ export type Posting =
   | ({ readonly kind: 'change' } & HoldChange)
   /** Replaces a change in cluster format 3. `captured` is the amount that the next leg posts against the hold. */
   | ({ readonly kind: 'revision'; readonly captured: bigint; readonly expiresAt: number | undefined } & HoldChange)
-  /** The value date and the tags precede all other postings, in this order. */
+  /** The value date and the tags precede all other mutations, in this order. */
   | { readonly kind: 'date'; readonly time: number }
   | { readonly kind: 'tags'; readonly tags: EncodedTags }
   /** The books are now closed before this time. */
@@ -105,53 +105,53 @@ export type Posting =
   | { readonly kind: 'reversed'; readonly offset: number }
   | { readonly kind: 'decline'; readonly decline: Decline };
 
-export function writePosting(writer: ByteWriter, posting: Posting): void {
-  if (posting.kind === 'leg') {
-    writeLeg(writer, posting);
-  } else if (posting.kind === 'open') {
+export function writeMutation(writer: ByteWriter, mutation: Mutation): void {
+  if (mutation.kind === 'leg') {
+    writeLeg(writer, mutation);
+  } else if (mutation.kind === 'open') {
     writer.u8(KIND_OPEN);
-    writer.text(posting.id);
-    writer.text(posting.settings);
-  } else if (posting.kind === 'update') {
+    writer.text(mutation.id);
+    writer.text(mutation.settings);
+  } else if (mutation.kind === 'update') {
     writer.u8(KIND_UPDATE);
-    writer.u32(posting.account);
-    writer.text(posting.settings);
-  } else if (posting.kind === 'hold') {
-    const { digest, from, to, amount, expiresAt, id } = posting.hold;
-    writer.u8(posting.isIndexed ? KIND_INDEXED_HOLD : KIND_HOLD);
+    writer.u32(mutation.account);
+    writer.text(mutation.settings);
+  } else if (mutation.kind === 'hold') {
+    const { digest, from, to, amount, expiresAt, id } = mutation.hold;
+    writer.u8(mutation.isIndexed ? KIND_INDEXED_HOLD : KIND_HOLD);
     writer.raw(digest);
     writer.u32(from);
     writer.u32(to);
     writer.u128(amount);
     writeOptional(writer, expiresAt);
     writer.text(id);
-  } else if (posting.kind === 'date' || posting.kind === 'close') {
-    writer.u8(posting.kind === 'date' ? KIND_DATE : KIND_CLOSE);
-    writer.i64(posting.time);
-  } else if (posting.kind === 'tags') {
+  } else if (mutation.kind === 'date' || mutation.kind === 'close') {
+    writer.u8(mutation.kind === 'date' ? KIND_DATE : KIND_CLOSE);
+    writer.i64(mutation.time);
+  } else if (mutation.kind === 'tags') {
     writer.u8(KIND_TAGS);
-    writer.text(posting.tags);
-  } else if (posting.kind === 'change' || posting.kind === 'revision') {
-    writer.u8(posting.kind === 'change' ? KIND_CHANGE : KIND_REVISION);
-    writer.raw(posting.digest);
-    writer.u8(HOLD_STATES.indexOf(posting.state));
-    writer.u128(posting.amount);
-    if (posting.kind === 'change') return;
-    writer.u128(posting.captured);
-    writeOptional(writer, posting.expiresAt);
-  } else if (posting.kind === 'reversed') {
+    writer.text(mutation.tags);
+  } else if (mutation.kind === 'change' || mutation.kind === 'revision') {
+    writer.u8(mutation.kind === 'change' ? KIND_CHANGE : KIND_REVISION);
+    writer.raw(mutation.digest);
+    writer.u8(HOLD_STATES.indexOf(mutation.state));
+    writer.u128(mutation.amount);
+    if (mutation.kind === 'change') return;
+    writer.u128(mutation.captured);
+    writeOptional(writer, mutation.expiresAt);
+  } else if (mutation.kind === 'reversed') {
     writer.u8(KIND_REVERSED);
-    writer.u64(posting.offset);
-  } else if (posting.kind === 'step') {
-    writeStep(writer, posting);
-  } else if (posting.kind === 'decline') {
-    writeDecline(writer, posting.decline);
-  } else if (posting.kind === 'grant') {
-    writeGrant(writer, posting.grant);
-  } else if (posting.kind === 'revoke') {
+    writer.u64(mutation.offset);
+  } else if (mutation.kind === 'step') {
+    writeStep(writer, mutation);
+  } else if (mutation.kind === 'decline') {
+    writeDecline(writer, mutation.decline);
+  } else if (mutation.kind === 'grant') {
+    writeGrant(writer, mutation.grant);
+  } else if (mutation.kind === 'revoke') {
     writer.u8(KIND_REVOKE);
-    writer.text(posting.name);
-  } else unreachable(posting);
+    writer.text(mutation.name);
+  } else unreachable(mutation);
 }
 
 function writeStep(writer: ByteWriter, step: ReversalStep): void {
@@ -234,8 +234,8 @@ function readOptional(reader: ByteReader): number | undefined {
   return stored === 0 ? undefined : stored - 1;
 }
 
-/** Throws if the posting is incomplete, or of an unknown kind. */
-export function readPosting(reader: ByteReader): Posting {
+/** Throws if the mutation is incomplete, or of an unknown kind. */
+export function readMutation(reader: ByteReader): Mutation {
   const kind = reader.u8();
   switch (kind) {
     case KIND_LEG:
@@ -284,7 +284,7 @@ export function readPosting(reader: ByteReader): Posting {
     case KIND_REVERSED:
       return { kind: 'reversed', offset: reader.u64() };
     default: {
-      assert(kind === KIND_DECLINE || kind === KIND_OPERATION_DECLINE, `posting kind ${kind} is known`);
+      assert(kind === KIND_DECLINE || kind === KIND_OPERATION_DECLINE, `mutation kind ${kind} is known`);
       const reason = defined(DECLINE_REASONS[reader.u8()], 'a decline reason');
       const decline = { reason, leg: reader.u32(), account: reader.text() };
       return { kind: 'decline', decline: kind === KIND_DECLINE ? decline : { ...decline, operation: reader.u16() } };
@@ -292,8 +292,8 @@ export function readPosting(reader: ByteReader): Posting {
   }
 }
 
-/** Returns a reader for the postings in the effects at `bytes[at]`. */
-function postingsReader(bytes: Uint8Array, at: number): ByteReader {
+/** Returns a reader for the mutations in the effects at `bytes[at]`. */
+function mutationsReader(bytes: Uint8Array, at: number): ByteReader {
   const start = at + EFFECTS_HEADER_BYTES;
   return new ByteReader(bytes, start, start + uint32At(bytes, at));
 }
@@ -304,14 +304,14 @@ export class LegCursor {
   at = 0;
   /** The value date, which precedes the legs. */
   effectiveAt: number | undefined;
-  /** The new end of the closed period, once the cursor has passed such a posting. */
+  /** The new end of the closed period, once the cursor has passed such a mutation. */
   closedBefore: number | undefined;
   readonly #bytes: Uint8Array;
   readonly #reader: ByteReader;
 
   constructor(bytes: Uint8Array, at: number) {
     this.#bytes = bytes;
-    this.#reader = postingsReader(bytes, at);
+    this.#reader = mutationsReader(bytes, at);
   }
 
   get from(): number {
@@ -328,7 +328,7 @@ export class LegCursor {
     const at = this.at + LEG_AT.amount;
     const low = uint32At(bytes, at) + uint32At(bytes, at + 4) * 2 ** 32;
     const isSafe = low <= Number.MAX_SAFE_INTEGER && uint32At(bytes, at + 8) + uint32At(bytes, at + 12) === 0;
-    return isSafe ? low : this.posting().amount;
+    return isSafe ? low : this.mutation().amount;
   }
 
   /** Moves to the next leg. Returns false if there is none. */
@@ -341,35 +341,35 @@ export class LegCursor {
       }
       if (kind === KIND_TAGS) reader.advance(3 + uint16At(this.#bytes, reader.at + 1));
       else {
-        const posting = readPosting(reader);
-        if (posting.kind === 'date') this.effectiveAt = posting.time;
-        else if (posting.kind === 'close') this.closedBefore = posting.time;
+        const mutation = readMutation(reader);
+        if (mutation.kind === 'date') this.effectiveAt = mutation.time;
+        else if (mutation.kind === 'close') this.closedBefore = mutation.time;
       }
     }
     return false;
   }
 
-  posting(): LegPosting {
-    return readPosting(new ByteReader(this.#bytes, this.at)) as LegPosting;
+  mutation(): LegPosting {
+    return readMutation(new ByteReader(this.#bytes, this.at)) as LegPosting;
   }
 }
 
-/** The postings in the effects at `bytes[at]`, in order. A transaction without account operations has no effects. */
-export function postingsOf(bytes: Uint8Array | undefined, at = 0): Posting[] {
-  const postings: Posting[] = [];
-  if (bytes !== undefined) for (const reader = postingsReader(bytes, at); !reader.isAtEnd; ) postings.push(readPosting(reader));
-  return postings;
+/** The mutations in the effects at `bytes[at]`, in order. A transaction without account operations has no effects. */
+export function mutationsOf(bytes: Uint8Array | undefined, at = 0): Mutation[] {
+  const mutations: Mutation[] = [];
+  if (bytes !== undefined) for (const reader = mutationsReader(bytes, at); !reader.isAtEnd; ) mutations.push(readMutation(reader));
+  return mutations;
 }
 
-export function legsIn(postings: readonly Posting[]): LegPosting[] {
-  return postings.filter((posting) => posting.kind === 'leg');
+export function legsIn(mutations: readonly Mutation[]): LegPosting[] {
+  return mutations.filter((mutation) => mutation.kind === 'leg');
 }
 
 /** Only the value date can precede the tags. */
-export function tagsIn(postings: readonly Posting[]): EncodedTags {
-  return postings.slice(0, 2).find((posting) => posting.kind === 'tags')?.tags ?? '';
+export function tagsIn(mutations: readonly Mutation[]): EncodedTags {
+  return mutations.slice(0, 2).find((mutation) => mutation.kind === 'tags')?.tags ?? '';
 }
 
-export function placementIn(postings: readonly Posting[], digest: ByteString): PlacedHold | undefined {
-  return postings.filter((posting) => posting.kind === 'hold').find(({ hold }) => hold.digest === digest)?.hold;
+export function placementIn(mutations: readonly Mutation[], digest: ByteString): PlacedHold | undefined {
+  return mutations.filter((mutation) => mutation.kind === 'hold').find(({ hold }) => hold.digest === digest)?.hold;
 }

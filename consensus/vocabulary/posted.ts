@@ -1,15 +1,15 @@
 // One view of a committed transaction for statements, searches, reports, grants and tail filters, whichever row it came
-// from. A transfer row is read from its columns, and a general row from its postings and its encoded outcome.
+// from. A transfer row is read from its columns, and a general row from its mutations and its encoded outcome.
 
 import { ByteReader, type ByteString, bytesOf } from '#model/bytes.js';
 import type { Outcome, TransactionKey } from '#model/outcome.js';
 import { PostedColumns } from '#model/posted-columns.js';
 import { bytesTag, type FieldReader, readText } from '#model/protobuf-fields.js';
-import { TRANSFER_TYPE, transferPostings } from '#model/transfer-expansion.js';
+import { TRANSFER_TYPE, transferMutations } from '#model/transfer-expansion.js';
 import { TransferRow } from '#model/transfer-row.js';
 import { defined } from './assert.ts';
 import { type BatchRow, type GeneralRow, RowCursor } from './batch.ts';
-import { LegCursor, type Posting, postingsOf } from './effects.ts';
+import { LegCursor, type Mutation, mutationsOf } from './effects.ts';
 import type { Entry } from './types.ts';
 
 /** A leg from the perspective of one of its accounts. */
@@ -54,7 +54,7 @@ export interface Posted {
   /** Reads the fields of the `Transaction` in place. A transfer row omits the default type. */
   fieldReader(): FieldReader;
   label(): Label;
-  postings(): Posting[];
+  mutations(): Mutation[];
   /** The legs on the account with this number. */
   legsOf(account: number): OwnLegs;
 }
@@ -139,8 +139,8 @@ class PostedTransfer implements Posted {
     return readLabel(this.fieldReader());
   }
 
-  postings(): Posting[] {
-    return transferPostings(this.#row.decode(), 0);
+  mutations(): Mutation[] {
+    return transferMutations(this.#row.decode(), 0);
   }
 
   legsOf(account: number): OwnLegs {
@@ -190,8 +190,8 @@ class PostedGeneral implements Posted {
     return readLabel(this.fieldReader());
   }
 
-  postings(): Posting[] {
-    return postingsOf(this.#row.effects);
+  mutations(): Mutation[] {
+    return mutationsOf(this.#row.effects);
   }
 
   /** Skips the legs of other accounts without decoding them: a transaction can have tens of thousands. */
@@ -201,7 +201,7 @@ class PostedGeneral implements Posted {
     const cursor = new LegCursor(defined(this.#row.effects, 'the effects of a transaction with legs'), 0);
     for (let leg = 0; cursor.next(); leg++) {
       if (cursor.from !== account && cursor.to !== account) continue;
-      const { from, to, amount, previousOfFrom, previousOfTo } = cursor.posting();
+      const { from, to, amount, previousOfFrom, previousOfTo } = cursor.mutation();
       const isDebit = from === account;
       previous ??= isDebit ? previousOfFrom : previousOfTo;
       legs.push({ leg, counterparty: isDebit ? to : from, amount: isDebit ? -amount : amount });

@@ -31,8 +31,8 @@ export const CLUSTER_BUGS = {
     also: [
       {
         file: 'consensus/accounts/account-book.js',
-        find: 'const { digest, state, amount } = posting;',
-        replace: 'const { digest, state, amount } = posting; if (this.holds.get(digest) === undefined) return;',
+        find: 'const { digest, state, amount } = mutation;',
+        replace: 'const { digest, state, amount } = mutation; if (this.holds.get(digest) === undefined) return;',
       },
     ],
     chaos: { anomalies: ['double-capture'] },

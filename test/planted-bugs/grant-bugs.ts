@@ -342,7 +342,7 @@ export const GRANT_BUGS = {
   'revocation-not-applied': {
     story: 'A revocation holds only while it is pending.',
     file: 'consensus/accounts/account-book.js',
-    find: 'this.grants.delete(posting.name);',
+    find: 'this.grants.delete(mutation.name);',
     replace: '',
     unit: MODEL,
   },

@@ -87,7 +87,7 @@ export const REFUND_BUGS = {
   'every-reinstatement-probes-its-originals': {
     story: 'Repeated reinstatements of a large refund block the leader.',
     file: RULES,
-    find: ' && postings.length <= PROBED_POSTINGS_MAX',
+    find: ' && mutations.length <= PROBED_MUTATIONS_MAX',
     replace: '',
     unit: `${REFUNDS}: the originals of a large refund are looked up together, and only for a reinstatement that needs them`,
   },

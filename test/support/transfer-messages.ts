@@ -3,14 +3,14 @@
 
 import { byteStringOf, encodeTags, encodeTransaction, type WireAccountOperation } from '@ledgerline/client/internal';
 import { ByteWriter } from '#model/bytes.js';
-import { beginEffects, endEffects } from '#model/posting-layout.js';
+import { beginEffects, endEffects } from '#model/effects-layout.js';
 import { TransferRow } from '#model/transfer-row.js';
 import type { Random } from '../../cmd/shared/random.ts';
 import { AccountLookup, type RequiredLookups } from '../../consensus/ledger/account-lookup.ts';
 import { type AdmissionDecision, Ledger, type LedgerOptions, type NamedKeyLookup } from '../../consensus/ledger/ledger.ts';
 import type { AccountRequest } from '../../consensus/vocabulary/accounts.ts';
 import { type BatchItem, encodeBatch } from '../../consensus/vocabulary/batch.ts';
-import { writePosting } from '../../consensus/vocabulary/effects.ts';
+import { writeMutation } from '../../consensus/vocabulary/effects.ts';
 import { isOrderedRow, KEY_ROW_BYTES, keyRecordAt } from '../../consensus/vocabulary/key-rows.ts';
 import { postedOf } from '../../consensus/vocabulary/posted.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
@@ -395,7 +395,7 @@ export class MessageLeader {
 export function effectsOf(logged: TransferRow | { readonly effects: Uint8Array | undefined }): Uint8Array | undefined {
   if (!(logged instanceof TransferRow)) return logged.effects;
   beginEffects(effectsWriter);
-  for (const posting of postedOf(logged).postings()) writePosting(effectsWriter, posting);
+  for (const mutation of postedOf(logged).mutations()) writeMutation(effectsWriter, mutation);
   const outcomeAt = effectsWriter.length;
   effectsWriter.copy(logged.outcome, 0, logged.outcome.length);
   endEffects(effectsWriter, outcomeAt);

@@ -41,9 +41,9 @@ async function search({ from, entries }: OmittedLog, last: Map<string, 'revoked'
     bytes += payload.length;
     const rows = type === 'batch' ? batchRows(payload, count).slice(next - firstOffset) : [];
     next = Math.max(next, firstOffset + count);
-    for (const posting of rows.flatMap((row) => postedOf(row).postings())) {
-      if (posting.kind === 'grant') last.set(textOf(posting.grant.name), 'set');
-      if (posting.kind === 'revoke') last.set(textOf(posting.name), 'revoked');
+    for (const mutation of rows.flatMap((row) => postedOf(row).mutations())) {
+      if (mutation.kind === 'grant') last.set(textOf(mutation.grant.name), 'set');
+      if (mutation.kind === 'revoke') last.set(textOf(mutation.name), 'revoked');
     }
   }
   return true;

@@ -208,18 +208,18 @@ function payloadLines(decoded: DecodedPayload | undefined, payload: Uint8Array, 
   const rows = batchRows(payload, decoded.transactions.length);
   return decoded.transactions.flatMap((transaction, at) => [
     `                ${transactionLine(transaction, timeZone)}`,
-    ...postingLines(rows[at]).map((text) => `                          ${text}`),
+    ...mutationLines(rows[at]).map((text) => `                          ${text}`),
   ]);
 }
 
-/** Changes of grants, as commands, and what a refund leaves. Only the postings record these, so a tail lacks them. */
-function postingLines(row: BatchRow | undefined): string[] {
+/** Changes of grants, as commands, and what a refund leaves. Only the mutations record these, so a tail lacks them. */
+function mutationLines(row: BatchRow | undefined): string[] {
   const command = (...words: string[]): string => shellLine(words.map(textOf));
-  return (row === undefined ? [] : postedOf(row).postings()).flatMap((posting) => {
-    if (posting.kind === 'grant') return command('grants', 'set', posting.grant.name, ...grantFlags(posting.grant));
-    if (posting.kind === 'revoke') return command('grants', 'revoke', posting.name);
-    if (posting.kind !== 'step') return [];
-    const { offset, isEmpty, remaining } = posting;
+  return (row === undefined ? [] : postedOf(row).mutations()).flatMap((mutation) => {
+    if (mutation.kind === 'grant') return command('grants', 'set', mutation.grant.name, ...grantFlags(mutation.grant));
+    if (mutation.kind === 'revoke') return command('grants', 'revoke', mutation.name);
+    if (mutation.kind !== 'step') return [];
+    const { offset, isEmpty, remaining } = mutation;
     const left = remaining.length === 0 ? 'everything' : `${remaining.join(', ')} units`;
     return `reversible at offset ${offset}: ${isEmpty ? 'nothing' : left}`;
   });

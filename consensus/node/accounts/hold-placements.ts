@@ -58,7 +58,7 @@ async function placementWithin(
     for (const { payload, count, firstOffset } of await entriesFrom(log, next)) {
       if (count === 0 || next > to) continue;
       const found = await pacer.run(() =>
-        batchRows(payload, count).findIndex((row, at) => firstOffset + at <= to && placementIn(postedOf(row).postings(), digest)),
+        batchRows(payload, count).findIndex((row, at) => firstOffset + at <= to && placementIn(postedOf(row).mutations(), digest)),
       );
       if (found >= 0 && firstOffset + found >= from) return firstOffset + found;
       next = firstOffset + count;

@@ -61,7 +61,7 @@ export class HoldReader {
     if (hold.state === 'open' && hold.placedAt < this.#source.history.firstOffset) return { ...hold, captured: undefined };
     const posted = await this.#postedAt(hold.placedAt).catch(hold.state === 'open' ? lossIn : undefined);
     if (posted instanceof LostHistoryError) return { ...hold, captured: undefined };
-    const placed = defined(placementIn(posted.postings(), this.#digest), 'the placement of a hold');
+    const placed = defined(placementIn(posted.mutations(), this.#digest), 'the placement of a hold');
     return { ...hold, captured: placed.amount + total - hold.amount };
   }
 

@@ -11,8 +11,8 @@ import type { AccountHistory } from './account-history.ts';
 /** The most log entries and transactions that one lookup round reads for a message. They bound the client's delay. */
 const ENTRIES_MAX = 64;
 const TRANSACTIONS_MAX = 512;
-/** Once a message has this many postings cached, a round reads only one transaction. No reversal has that many. */
-const CACHED_POSTINGS_MAX = 32 * 1024;
+/** Once a message has this many mutations cached, a round reads only one transaction. No reversal has that many. */
+const CACHED_MUTATIONS_MAX = 32 * 1024;
 /**
  * How long a round waits for the archive. All later transactions of the client's stream wait too, so a reversal whose
  * target takes longer is refused. The fetch continues, and the client's retry finds the result.
@@ -31,7 +31,7 @@ export async function runAccountLookups(context: PartitionContext, history: Acco
   const records = await readKeys(context, [...wanted.ids.values()]);
   for (const [at, text] of [...wanted.ids.keys()].entries()) into.records.set(text, { record: records[at], appliedOffset });
   let cached = 0;
-  for (const postings of into.postings.values()) if (typeof postings !== 'string') cached += postings.length;
+  for (const mutations of into.mutations.values()) if (typeof mutations !== 'string') cached += mutations.length;
   const wait = sharedWait(context.timers, ARCHIVE_WAIT_MS);
   const entries = new Set<number>();
   for (const offset of [...wanted.offsets].slice(0, TRANSACTIONS_MAX)) {
@@ -44,11 +44,11 @@ export async function runAccountLookups(context: PartitionContext, history: Acco
     // A failed read counts as an entry of its own.
     entries.add(typeof logged === 'string' ? -offset : logged.entry.index);
     // The rules do not read settings, which may be large.
-    const postings = typeof logged === 'string' ? logged : logged.posted.postings().filter((posting) => !('settings' in posting));
-    into.postings.set(offset, postings);
-    if (typeof logged === 'string' || typeof postings === 'string') continue;
-    if (postings.some((posting) => 'digest' in posting)) into.holds.set(offset, reportedHolds(logged.posted.decodeOutcome()));
-    cached += postings.length;
-    if (cached >= CACHED_POSTINGS_MAX) return;
+    const mutations = typeof logged === 'string' ? logged : logged.posted.mutations().filter((mutation) => !('settings' in mutation));
+    into.mutations.set(offset, mutations);
+    if (typeof logged === 'string' || typeof mutations === 'string') continue;
+    if (mutations.some((mutation) => 'digest' in mutation)) into.holds.set(offset, reportedHolds(logged.posted.decodeOutcome()));
+    cached += mutations.length;
+    if (cached >= CACHED_MUTATIONS_MAX) return;
   }
 }

@@ -193,7 +193,7 @@ export class TransactionSearch {
     const { posted, offset } = await this.#read(last.offset);
     const reversalOffsets = showsKey ? last.offsets : [];
     if (!last.isEmpty) {
-      const { remaining } = defined(lastStepsIn(posted.postings()).get(original), 'the posting of a recorded step');
+      const { remaining } = defined(lastStepsIn(posted.mutations()).get(original), 'the mutation of a recorded step');
       return { reversedBy: undefined, reversible: remaining, reversalOffsets };
     }
     const reversal = { key: posted.label().key, offset };

@@ -7,7 +7,7 @@ import { ByteReader, ByteWriter } from '#model/bytes.js';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
 import { AccountsReader } from '../../../../consensus/accounts/snapshot-records.ts';
 import { type GrantFields, requiredFormat } from '../../../../consensus/vocabulary/accounts.ts';
-import { readPosting, writePosting } from '../../../../consensus/vocabulary/effects.ts';
+import { readMutation, writeMutation } from '../../../../consensus/vocabulary/effects.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../../consensus/vocabulary/limits.ts';
 import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 
@@ -22,7 +22,7 @@ await admin.open(['a', 'b'].map((id) => ({ id, asset: 'EUR/2', min: null })));
 await admin.transfer({ key: 'pay:1', ...LEG });
 await admin.hold({ key: 'pay:hold', ...LEG });
 
-test('only a grant with a new field has posting 17, needs format 4, and marks a snapshot', () => {
+test('only a grant with a new field has mutation 17, needs format 4, and marks a snapshot', () => {
   const plain: GrantFields = {
     name: 'n',
     keyPrefix: 'k',
@@ -43,8 +43,8 @@ test('only a grant with a new field has posting 17, needs format 4, and marks a 
     [{ holdsMax: 2 ** 32 - 1 }, 4, `11 01006e 01006b ${rights} 0000 0000 0000000001000000`],
   ] as const) {
     const [grant, bytes, writer] = [{ ...plain, ...change }, Buffer.from(hex.replaceAll(' ', ''), 'hex'), new ByteWriter()];
-    writePosting(writer, { kind: 'grant', grant });
-    assert.deepEqual([Buffer.from(writer.take()), readPosting(new ByteReader(bytes))], [bytes, { kind: 'grant', grant }]);
+    writeMutation(writer, { kind: 'grant', grant });
+    assert.deepEqual([Buffer.from(writer.take()), readMutation(new ByteReader(bytes))], [bytes, { kind: 'grant', grant }]);
     assert.equal(requiredFormat({ operations: [{ kind: 'grant', ...grant }], keyBytes: bytes }), format);
     const snapshot = new AccountsReader(0);
     snapshot.add(Uint8Array.of(7, ...bytes));

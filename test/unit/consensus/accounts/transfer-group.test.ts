@@ -84,10 +84,10 @@ class Leader {
 
 function viewOf(row: BatchRow): unknown {
   const posted = postedOf(row);
-  const postings = posted.postings();
-  const legs = legsIn(postings).flatMap(({ from, to }) => [posted.legsOf(from), posted.legsOf(to)]);
+  const mutations = posted.mutations();
+  const legs = legsIn(mutations).flatMap(({ from, to }) => [posted.legsOf(from), posted.legsOf(to)]);
   const matches = FILTERS.map((isMatch) => isMatch(posted));
-  return { label: posted.label(), outcome: posted.decodeOutcome(), postings, legs, matches };
+  return { label: posted.label(), outcome: posted.decodeOutcome(), mutations, legs, matches };
 }
 
 /** The legs that a report reads after the first transaction, each with its offset and value date. */

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ByteWriter } from '#model/bytes.js';
-import { LEG_BYTES, writeLeg } from '#model/posting-layout.js';
+import { LEG_BYTES, writeLeg } from '#model/effects-layout.js';
 import { UndonePostings } from '../../../../consensus/accounts/undone-postings.ts';
 import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
 import type { Entry } from '../../../../consensus/vocabulary/types.ts';

@@ -16,7 +16,7 @@ import {
   isBatch,
   outcomeOf,
 } from '../../../../consensus/vocabulary/batch.ts';
-import { legsIn, postingsOf } from '../../../../consensus/vocabulary/effects.ts';
+import { legsIn, mutationsOf } from '../../../../consensus/vocabulary/effects.ts';
 import { unpackKeys } from '../../../support/key-rows.ts';
 import { batchOf, generated, idOf, lock, submission } from '../../../support/submissions.ts';
 import { Leader, leg, open, request } from './account-leader.ts';
@@ -48,7 +48,7 @@ test('a decline is a void without the locks, deltas and earlier legs of its requ
   const declined = request(2, [leg('alice', 'shop', 100n), leg('alice', 'shop', 1n)], { locks: [lock('write', 1)], hasDeltas: true });
   assert.equal(leader.admit(declined), 'INSUFFICIENT_FUNDS');
   const [row] = batchRows(encodeBatch(leader.pending), leader.pending.length);
-  assert.deepEqual([row?.isVoid, row?.hasDeltas, row?.lockIds, legsIn(postingsOf((row as GeneralRow).effects))], [true, false, [], []]);
+  assert.deepEqual([row?.isVoid, row?.hasDeltas, row?.lockIds, legsIn(mutationsOf((row as GeneralRow).effects))], [true, false, [], []]);
   assert.equal(leader.admit(request(3, [leg('alice', 'shop', 100n)], { locks: [lock('write', 1)], seen: 1 })), 'accepted');
   assert.equal(leader.admit(declined), 'waits');
 });
@@ -76,11 +76,11 @@ test('a pending transfer is reversed once, and an applied one only after its leg
   leader.commit();
   assert.equal(leader.admit(reverse(7, 2)), 'lookup-needed');
   assert.deepEqual([...leader.lookUp(reverse(7, 2)).offsets], [2]);
-  leader.lookup.postings.set(2, 'archive-unavailable');
+  leader.lookup.mutations.set(2, 'archive-unavailable');
   assert.equal(leader.admit(reverse(7, 2)), 'ALREADY_REVERSED');
   assert.deepEqual([...leader.lookUp(reverse(8, 1)).offsets], [1]);
   assert.equal(leader.admit(reverse(8, 1)), 'lookup-needed');
-  leader.lookup.postings.set(1, 'compacted');
+  leader.lookup.mutations.set(1, 'compacted');
   assert.equal(leader.admit(reverse(8, 1)), 'COMPACTED');
 });
 
@@ -242,7 +242,7 @@ test('a late clearing is refused as incomplete only after the release of its hol
   const clearing = request(4, [{ kind: 'capture', hold: HOLD, keepRest: false, excess: 'forced' }]);
   assert.equal(leader.admit(clearing), 'waits');
   leader.commit();
-  for (const offset of leader.lookUp(clearing).offsets) leader.lookup.postings.set(offset, 'compacted');
+  for (const offset of leader.lookUp(clearing).offsets) leader.lookup.mutations.set(offset, 'compacted');
   assert.equal(leader.admit(clearing), 'INVALID');
 });
 

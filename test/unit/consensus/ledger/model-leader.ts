@@ -6,7 +6,7 @@ import { AccountLookup, type RequiredLookups } from '../../../../consensus/ledge
 import { type AdmissionDecision, Ledger, type NamedKeyLookup } from '../../../../consensus/ledger/ledger.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
 import { type BatchItem, encodeBatch, outcomeOf } from '../../../../consensus/vocabulary/batch.ts';
-import { postingsOf } from '../../../../consensus/vocabulary/effects.ts';
+import { mutationsOf } from '../../../../consensus/vocabulary/effects.ts';
 import type { NamedKeyRecord } from '../../../../consensus/vocabulary/types.ts';
 import { type Envelope, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { recordedOf } from '../../../simulation/account-checker.ts';
@@ -132,7 +132,7 @@ export class ModelLeader {
       const wanted: RequiredLookups = { ids: new Map(), offsets: new Set() };
       ledger.listRequiredLookups(defined(envelope.accounts, 'operations'), lookup, wanted, { isScoped: scope !== undefined });
       for (const [text, id] of wanted.ids) lookup.records.set(text, lookUp(id));
-      for (const offset of wanted.offsets) lookup.postings.set(offset, postingsOf(defined(this.#effects.get(offset), 'logged effects')));
+      for (const offset of wanted.offsets) lookup.mutations.set(offset, mutationsOf(defined(this.#effects.get(offset), 'logged effects')));
       duringLookup?.(round, wanted);
       const decision = ledger.admit(envelope, lookUp(envelope.key.id), NOW, lookup);
       if (decision.kind !== 'lookup-needed') return decision;

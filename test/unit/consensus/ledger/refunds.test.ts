@@ -200,7 +200,7 @@ test('of many steps, a refund reads only the first and the last from the log', (
   assert.deepEqual(read, [1, 2, 12]);
 });
 
-test('a transaction whose partial refunds read too many postings is refused with the advice to split it', () => {
+test('a transaction whose partial refunds read too many mutations is refused with the advice to split it', () => {
   const { ledger } = paid([...PAYMENT, ...Array(300).fill({ kind: 'closePeriod', before: 0 })], 'pending');
   const decision = ledger.admit(envelopeOf('many', Array(250).fill(refund(1n))), ledger.absentFromIndex(), NOW);
   assert.match(JSON.stringify(decision), /TOO_LARGE.*originals.*split it/);

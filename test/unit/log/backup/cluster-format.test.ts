@@ -71,7 +71,7 @@ test('a backup gets version 3 if the upgrade is finalized during the save, and k
 test('a backup of version 1 with account effects in its log is restored with format 2', async () => {
   const [disk, cluster] = [new MemoryDisk(), new FakeCluster()];
   commitBatch(cluster);
-  // No postings, and an outcome of one byte.
+  // No mutations, and an outcome of one byte.
   commitBatch(cluster, Uint8Array.of(0, 0, 0, 0, 1, 0, 0, 0, 0));
   const manifest = await save(disk, cluster);
   assert.deepEqual([await versionIn(disk), await restoredFormat(disk, manifest)], [1, 2]);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
-import { LEG_BYTES } from '#model/posting-layout.js';
+import { LEG_BYTES } from '#model/effects-layout.js';
 import { encodeTags } from '#protocol';
 import { PendingAccounts } from '../../../../../consensus/accounts/pending-accounts.ts';
 import { Ledger } from '../../../../../consensus/ledger/ledger.ts';
@@ -98,7 +98,7 @@ test('declined reversals count toward the limit of an admission round by the leg
   assert.equal(largestEntry(), Math.ceil(ITERATION_BYTES_MAX / (count * LEG_BYTES)));
 });
 
-test('accepted partial refunds count toward the limit of an admission round by the postings of their original', async (t) => {
+test('accepted partial refunds count toward the limit of an admission round by the mutations of their original', async (t) => {
   const { request, submit, largestEntry } = await leaderOf(t);
   const count = 4096;
   const padding = times(count, (): AccountOperation => ({ kind: 'closePeriod', before: 0 }));
@@ -117,7 +117,7 @@ test('a message of large reversals keeps few originals in memory, and all of the
   let cachedMax = 0;
   const { admit } = Ledger.prototype;
   t.mock.method(Ledger.prototype, 'admit', function (this: Ledger, ...parameters: Parameters<Ledger['admit']>) {
-    cachedMax = Math.max(cachedMax, parameters[3]?.postings.size ?? 0);
+    cachedMax = Math.max(cachedMax, parameters[3]?.mutations.size ?? 0);
     return admit.apply(this, parameters);
   });
   const codes = await submit(payments.map(({ key }) => request([{ kind: 'reverse', of: { ...key, bytes: key.id } }])));
@@ -131,7 +131,7 @@ test('the settings in the original of a reversal are not kept in memory', async 
   await submit([payment]);
   const { mock } = t.mock.method(Ledger.prototype, 'admit');
   assert.deepEqual(await submit([request([{ kind: 'reverse', of: { ...payment.key, bytes: payment.key.id } }])]), ['committed']);
-  assert.equal(mock.calls.at(-1)?.arguments[3]?.postings.get(1)?.length, 1);
+  assert.equal(mock.calls.at(-1)?.arguments[3]?.mutations.get(1)?.length, 1);
 });
 
 const CLOSED = { effectiveAt: -1, tags: '' };
@@ -147,9 +147,9 @@ test('a reversal in a closed period counts toward the limit of an admission roun
   assert.equal(largestEntry(), Math.ceil(ITERATION_BYTES_MAX / (count * LEG_BYTES)));
 });
 
-test('a decline in a closed period decodes a bounded number of postings for its details', async (t) => {
+test('a decline in a closed period decodes a bounded number of mutations for its details', async (t) => {
   const { request, submit } = await leaderOf(t);
-  const decoded = t.mock.method(PendingAccounts.prototype, 'postingsAt');
+  const decoded = t.mock.method(PendingAccounts.prototype, 'mutationsAt');
   const placement = request([...OPEN_AND_CLOSE, ...times(4096, (at) => hold(at)), release(0)]);
   const repeated = request([...times(100, () => release(0)), ...legs(1, 'bank', 'shop')], CLOSED);
   assert.deepEqual((await submit([placement, repeated])).sort(), ['DECLINED', 'committed']);
@@ -184,7 +184,7 @@ test('the tags that expiries and declines inherit count toward the limit of an a
 test('one transaction clears a thousand holds that were placed and released together', async (t) => {
   const { request, submit } = await leaderOf(t);
   await submit([request([...OPEN_AND_CLOSE, ...times(2000, (at) => hold(at))])]);
-  const decoded = t.mock.method(PendingAccounts.prototype, 'postingsAt');
+  const decoded = t.mock.method(PendingAccounts.prototype, 'mutationsAt');
   const whilePending = [request(times(2000, release)), request(times(1000, clearing))];
   assert.deepEqual(await submit(whilePending), ['committed', 'committed']);
   assert.deepEqual(await submit([request(times(1000, (at) => clearing(1000 + at)))]), ['committed']);
@@ -193,13 +193,13 @@ test('one transaction clears a thousand holds that were placed and released toge
 
 test('late clearings do not decode the pending transaction that placed their holds', async (t) => {
   const { request, submit } = await leaderOf(t);
-  const decoded = t.mock.method(PendingAccounts.prototype, 'postingsAt');
+  const decoded = t.mock.method(PendingAccounts.prototype, 'mutationsAt');
   const placement = request([...OPEN_AND_CLOSE, ...times(8, (at) => hold(at)), ...times(8, release)]);
   assert.deepEqual(new Set(await submit([placement, ...times(8, (at) => request([clearing(at)]))])), new Set(['committed']));
   assert.equal(decoded.mock.callCount(), 0);
 });
 
-test('the late clearings of one transaction keep a bounded number of earlier postings in memory', async (t) => {
+test('the late clearings of one transaction keep a bounded number of earlier mutations in memory', async (t) => {
   const { request, submit } = await leaderOf(t);
   await submit([request([...OPEN_AND_CLOSE, ...times(4, (at) => hold(at))])]);
   await submit(times(4, (at) => request([release(at), ...legs(12_000, 'bank', 'shop')])));
@@ -207,7 +207,7 @@ test('the late clearings of one transaction keep a bounded number of earlier pos
   assert.deepEqual(await submit([request(times(3, clearing))]), ['committed']);
 });
 
-test('one late clearing is accepted however many postings the placement of its hold has', async (t) => {
+test('one late clearing is accepted however many mutations the placement of its hold has', async (t) => {
   const { request, submit } = await leaderOf(t);
   await submit([request([...OPEN_AND_CLOSE, hold(0), ...times(33_000, (): AccountOperation => ({ kind: 'closePeriod', before: 0 }))])]);
   await submit([request([release(0)])]);

@@ -1,8 +1,8 @@
-// The layout of effects and of the postings to which a transfer row expands ("Account effects" in log/FORMAT.md).
-// vocabulary/effects.ts has the other postings.
+// The layout of effects and of the mutations to which a transfer row expands ("Account effects" in log/FORMAT.md).
+// vocabulary/effects.ts has the other mutations.
 import type { ByteWriter } from './bytes.ts';
 
-/** Effects begin with the u32 lengths of their postings and of their outcome. */
+/** Effects begin with the u32 lengths of their mutations and of their outcome. */
 export const EFFECTS_HEADER_BYTES = 8;
 
 export const KIND_LEG = 1;
@@ -52,7 +52,7 @@ export function writeLeg(writer: ByteWriter, leg: Omit<LegPosting, 'kind' | 'amo
   writer.u32(leg.checkOfTo);
 }
 
-/** Begins a record. The postings follow, then the outcome, and then `endEffects`. */
+/** Begins a record. The mutations follow, then the outcome, and then `endEffects`. */
 export function beginEffects(writer: ByteWriter): void {
   writer.u64(0);
 }
