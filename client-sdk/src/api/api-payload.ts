@@ -11,7 +11,7 @@ import type { CommittedTransaction, KeyInput, TransactionInput } from './api.ts'
  * schema differ. The last check misses a default that changes slowly and does not come from `Date`.
  *
  * For a deadline, prefer `commitBefore` to a rule of the schema. A schema also validates retries, so a late retry is
- * INVALID even if the first attempt committed. Call `resolve` on its key before you use a new one.
+ * INVALID even if the first attempt committed. Use a new key only if `resolve` returns `void` for the old one.
  *
  * A reader parses a payload with `Date` set to the transaction's timestamp. On failure, it tries times within a minute,
  * and then its own clock. A rule must therefore call `Date.now()` or `new Date()` each time it runs, and must not use

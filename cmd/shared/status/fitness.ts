@@ -11,6 +11,7 @@ const LASTING_MS = 10_000;
 
 const RUNBOOK = 'docs/operating/runbook.md#an-unfit-node';
 const NETWORK_REMEDY = 'check the MTU and the firewalls between the peer ports';
+const LINK_REMEDY = `${NETWORK_REMEDY}: docs/operating/runbook.md#a-stalled-link`;
 const REASONS = new Map(
   Object.entries({
     'full-disk': { text: 'has a full disk', remedy: 'free disk space' },
@@ -61,7 +62,7 @@ export function fitnessProblems(status: ClusterStatus): FitnessProblem[] {
     const ofNodes = partition.nodes.flatMap((node) => [...ownProblem(node, status), ...linkProblem(node, partition)]);
     const ofLinks = brokenLinkTexts(partition.nodes.filter(isAvailable)).map((message) => ({
       message,
-      remedy: NETWORK_REMEDY,
+      remedy: LINK_REMEDY,
       canServe: true,
       forMs: 0,
     }));
@@ -73,7 +74,7 @@ export function fitnessProblems(status: ClusterStatus): FitnessProblem[] {
   return [...found.values()].map(({ message, remedy, canServe, forMs, partitions }) => {
     const where = partitions.length < status.partitions.length ? ` in partition ${partitions.join(', ')}` : '';
     const duration = forMs > 0 ? ` (unfit for ${timeAmount(forMs)})` : '';
-    return { message: `${message}${where}${duration}`, remedy: `${remedy}: ${RUNBOOK}`, canServe };
+    return { message: `${message}${where}${duration}`, remedy, canServe };
   });
 }
 
@@ -87,13 +88,14 @@ function ownProblem({ id, unfit, storage }: NodeStatus, { clocks }: ClusterStatu
   // These two have messages with the free space and the skew, which also work for earlier releases.
   if (storage?.isFull || (unfit.reason === 'wrong-clock' && clocks?.differences.some(({ node }) => node === id))) return [];
   if (unfit.reason === 'unreachable-archive' && storage?.archive?.failure !== undefined) return [];
-  return [{ ...unfit, message: `${id} ${unfitText(unfit)}`, remedy: REASONS.get(unfit.reason)?.remedy ?? 'read its log' }];
+  const remedy = REASONS.get(unfit.reason)?.remedy ?? 'read its log';
+  return [{ ...unfit, message: `${id} ${unfitText(unfit)}`, remedy: `${remedy}: ${RUNBOOK}` }];
 }
 
 function linkProblem(node: NodeStatus, partition: PartitionStatus): NodeProblem[] {
   const message = stalledLinkText(node, partition);
   const isMomentary = node.unfit !== undefined && !isLasting(node.unfit);
-  return message === undefined || isMomentary ? [] : [{ message, remedy: NETWORK_REMEDY, canServe: false, forMs: 0 }];
+  return message === undefined || isMomentary ? [] : [{ message, remedy: LINK_REMEDY, canServe: false, forMs: 0 }];
 }
 
 /** `undefined` if the link works, or if one of its ends already reports that the fault is its own. */

@@ -24,7 +24,8 @@ export function lostEntries({ partition, nodes }: PartitionStatus): string[] {
     if (isCovered) return `${where}; the state is intact, because a snapshot covers them; only their history is lost`;
     return (
       `${where}. All nodes respond, so no repair is possible. Keep these disks, restore the newest backup as a new cluster ` +
-      '(ledgerline restore), and resubmit the later transactions; ledgerline log dump shows the entries before and after the lost ones'
+      '(ledgerline restore), and resubmit the later transactions under their original keys, except declined and void ones; ' +
+      'ledgerline log dump shows the entries before and after the lost ones'
     );
   });
 }

@@ -5,6 +5,7 @@ import type { ClusterStatus, NodeStatus, StorageStatus } from '@ledgerline/clien
 import { differences } from '../../../../../cmd/cli/client/snapshot.ts';
 import { exceededThresholds, statusJson, statusText } from '../../../../../cmd/cli/client/status.ts';
 import { warningsOf } from '../../../../../cmd/shared/status/concerns.ts';
+import { fitnessProblems } from '../../../../../cmd/shared/status/fitness.ts';
 import { withoutQuorum } from '../../../../../cmd/shared/status/lost-entries.ts';
 import { bytesAmount } from '../../../../../cmd/shared/units.ts';
 import { snapshotAt } from '../../../../support/fake-storage.ts';
@@ -84,6 +85,12 @@ test('a stalled link is attributed to the node that reports a stalled network, a
   assert.deepEqual(warningsOf(status), []);
   const partitions = status.partitions.map((one) => ({ ...one, blocked: 'not-acknowledged' as const }));
   assert.deepEqual(warningsOf({ ...status, partitions }), ['partition 1 commits nothing: n1 has stalled links to its peers']);
+});
+
+test('a stalled link and an unfit node each refer to their own section of the runbook', () => {
+  const status = statusOf([nodeOf('n1'), { ...nodeOf('n2'), isLinkStalled: true }, unfitNode('n3', 'slow-disk', 60_000)]);
+  const sections = fitnessProblems(status).map(({ remedy }) => remedy.split('runbook.md#')[1]);
+  assert.deepEqual(sections, ['a-stalled-link', 'an-unfit-node']);
 });
 
 test('a broken link between followers is reported once, unless one of them cannot serve', () => {
@@ -166,7 +173,7 @@ test('data without a valid copy on any node is reported once, with its location 
   const nodes = ['n1', 'n2', 'n3'].map((id) => nodeOf(id, damaged));
   const [words, ...others] = warningsOf(statusOf(nodes));
   assert.match(words ?? '', /^partition 1: no node has a good copy of entry 21 \(offset 20\): damaged on n1, n2, n3\. All nodes respond/);
-  assert.match(words ?? '', /ledgerline restore/);
+  assert.match(words ?? '', /ledgerline restore.* under their original keys, except declined and void ones/);
   assert.deepEqual(others, [], 'nothing is being repaired');
   const covered = warningsOf(statusOf(nodes.map(({ id }) => nodeOf(id, { ...damaged, snapshotIndex: 21 }))));
   assert.match(covered.join(), /a snapshot covers them/);
