@@ -44,10 +44,15 @@ function listed(partitions: ClusterStatus['partitions']): string {
   return `partition ${partitions.map(({ partition }) => partition).join(', ')}`;
 }
 
+function leaderlessRemedy(nodes: readonly NodeStatus[]): string {
+  if (nodes.some(({ storage }) => storage === undefined)) return `start the nodes that do not respond: ${RUNBOOK}`;
+  const stalled = new Set(nodes.filter(({ unfit }) => unfit?.reason === 'stalled-disk').map(({ id }) => id));
+  return stalled.size === 0 ? PEERS_REMEDY : `check the stalled disks of ${[...stalled].join(', ')}: ${RUNBOOK}#nothing-commits`;
+}
+
 export function leaderFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {
   const leaderless = status.partitions.filter(({ committed, blocked }) => committed === undefined && blocked === undefined);
-  const allRespond = leaderless.every(({ nodes }) => nodes.every(({ storage }) => storage !== undefined));
-  const remedy = allRespond ? PEERS_REMEDY : `start the nodes that do not respond: ${RUNBOOK}`;
+  const remedy = leaderlessRemedy(leaderless.flatMap(({ nodes }) => nodes));
   const found = leaderless.length === 0 ? [] : [fail(`nothing commits in ${listed(leaderless)}`, remedy)];
   for (const reason of ['no-space', 'not-acknowledged'] as const) {
     const partitions = status.partitions.filter(({ blocked }) => blocked === reason);

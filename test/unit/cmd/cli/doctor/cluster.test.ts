@@ -7,6 +7,7 @@ import type { ClusterMembers, ClusterStatus, NodeStatus } from '@ledgerline/clie
 import { TlsIdentity } from '@ledgerline/client/internal';
 import { clusterCertificateFindings } from '../../../../../cmd/cli/doctor/certificates.ts';
 import { diagnoseCluster } from '../../../../../cmd/cli/doctor/doctor.ts';
+import { leaderFindings } from '../../../../../cmd/cli/doctor/nodes.ts';
 import type { Cluster } from '../../../../../cmd/cli/doctor/subjects.ts';
 import { ensureCertificates, issue } from '../../../../../cmd/shared/authority.ts';
 import { CLIENT_ROLES } from '../../../../../rpc/clients/client-roles.ts';
@@ -106,6 +107,14 @@ test('a partition that has a leader but cannot commit fails the check', async ()
     const partitions = clusterWith().status.partitions.map((partition) => ({ ...partition, blocked }));
     assert.match((await concerns({ status: { partitions } })).join(), /^FAIL leaders: nothing commits in partition 1: .*disk/);
   }
+});
+
+test('the next step for a partition without a leader names the stalled disks, if there are any', () => {
+  const stepFor = (nodes: readonly Partial<NodeStatus>[]) => JSON.stringify(leaderFindings(clusterWith({ nodes, committed: undefined })));
+  const stalled = { unfit: { reason: 'stalled-disk', canServe: false, forMs: 30_000 } } as const;
+  assert.match(stepFor([stalled, {}, stalled]), /check the stalled disks of n1, n3/);
+  assert.match(stepFor([{}, {}, {}]), /check the peer ports/);
+  assert.match(stepFor([stalled, {}, { storage: undefined }]), /start the nodes/);
 });
 
 test('an unresponsive cluster is a finding with a next step', async () => {
