@@ -135,7 +135,7 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
   'transfer-failed': 'The node `to` did not take over in time, so this node keeps leading. Check that node with `ledgerline status`.',
 
   outage:
-    'The `partitions` have been [unable to commit](../operating/runbook.md#no-quorum) for at least 5 seconds. `silent` lists the voters that do not respond, or whose disk writes hang. If the other nodes still commit, this one is cut off.',
+    'The `partitions` have been [unable to commit](../operating/runbook.md#no-quorum) for at least 5 seconds. `silent` lists the voters that do not respond. A leader also lists those whose disk writes hang. If the other nodes still commit, this one is cut off.',
   'outage-over': 'The `partitions` commit again, after `lastedMs`.',
   unfit:
     'The node cannot do its job for `partition`. [The runbook](../operating/runbook.md#an-unfit-node) has the next step for each `reason`.',
