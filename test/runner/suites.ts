@@ -68,7 +68,7 @@ export const LONG = [
   'simulation/archive.test.ts',
   'rules/compiling.test.ts',
   'processes/archive/faults.test.ts',
-  'processes/e2e/operating.test.ts',
+  'processes/archive/site-loss.test.ts',
   'processes/console/console.test.ts',
   // The files `run` and `staging` are the most sensitive to load, so each starts beside a light one.
   'chaos/run.test.ts',
@@ -80,7 +80,8 @@ export const LONG = [
   'chaos/staging.test.ts',
   'chaos/application.test.ts',
   'chaos/containers.test.ts',
-  'processes/archive/site-loss.test.ts',
+  // This file allows no unplanned election during a rolling restart, so it starts after the first, heaviest ones.
+  'processes/e2e/operating.test.ts',
   'processes/e2e/upgrade.test.ts',
   'simulation/accounts.test.ts',
   'simulation/availability.test.ts',
