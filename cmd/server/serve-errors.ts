@@ -80,7 +80,9 @@ export function serveError(error: unknown): unknown {
       'keep this directory and leave this node down: it may hold the last copy of acknowledged transactions. ' +
       `Give each of the other nodes ${LAST_DIRECTORY}. If there are none, ` +
       `compare \`ledgerline log dump DIR --payload\` with their log in every partition${earlier}. ` +
-      `Submit the transactions that they lack again under their original keys, except declined and void ones: resolve those keys, so that they cannot pay. Then ${HOW_TO_REPLACE}`;
+      'Stop the services, and resolve the key of each decline, void and `transact` refusal that the other nodes lack. ' +
+      'If such a key has since paid, skip the payment that replaced it. ' +
+      `Submit the remaining transactions again in order, under their original keys. Then ${HOW_TO_REPLACE}`;
     return damage('OTHERS_ROLLED_BACK', hint);
   }
   if (error instanceof LostEntriesError) {
