@@ -90,7 +90,7 @@ export const RAFT_BUGS = {
     file: 'consensus/core/election.js',
     find: 'return isQuorum(state.configurations.current, (voter) => active.has(voter));',
     replace: 'return active.size > 0;',
-    unit: 'simulation/partial-partitions: quorum loss: all nodes, including the leader, reach only one hub: another node becomes leader within 10 simulated seconds, and remains leader',
+    unit: 'unit/consensus/core/election: a leader steps down unless it hears from a majority within an election timeout',
   },
   'stands-without-pre-votes': {
     story: 'A node without a leader keeps incrementing its term, regardless of the pre-vote.',
