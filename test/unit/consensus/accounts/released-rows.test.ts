@@ -59,7 +59,9 @@ test('whole messages get the decisions, log bytes and key records of 0.3.0', { s
     const [current, earlier] = [new MessageLeader(COLUMNS, random.next()), new MessageLeader(released, random.next())];
     for (const event of randomHistory(random, MESSAGES)) {
       const [played, expected] = [current.play(event), earlier.play(event)];
-      assert.deepEqual([seed, ...played.decisions.map(decisionText)], [seed, ...expected.decisions.map(decisionText)]);
+      // The release has another name for this field, which is neither stored nor sent.
+      const decisions = expected.decisions.map((decision) => decisionText(decision).replace('"postingsRead":', '"mutationsRead":'));
+      assert.deepEqual([seed, ...played.decisions.map(decisionText)], [seed, ...decisions]);
       assert.equal(hex(played.batch?.payload), hex(expected.batch?.payload), `a batch with seed ${seed}`);
       if (played.batch !== undefined) assert.equal(keyRecordsOf(current), keyRecordsOf(earlier), `the key records with seed ${seed}`);
     }
