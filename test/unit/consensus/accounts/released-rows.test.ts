@@ -37,8 +37,14 @@ interface ReleasedModules {
 
 async function release(): Promise<Implementation> {
   const released = (await releasedLedger('f47f8a6')) as ReleasedModules;
+  class ReleasedLedger extends released.Ledger {
+    /** The release reads the loaded mutations from `postings`, here and in the `admit` that follows. */
+    override listRequiredLookups(...[request, lookup, wanted, options]: Parameters<Ledger['listRequiredLookups']>): void {
+      super.listRequiredLookups(request, Object.assign(lookup, { postings: lookup.mutations }), wanted, options);
+    }
+  }
   return {
-    createLedger: (options) => new released.Ledger(options),
+    createLedger: (options) => new ReleasedLedger(options),
     parsersOf: (transactions) => transactions.map((bytes) => () => released.parseEnvelope(bytes, MESSAGE_LIMITS)),
     encodeBatch: released.encodeBatch,
     // The release applies rows instead of a payload.
