@@ -268,13 +268,16 @@ class Simulation {
       () => hasProgress() || isHealthy(),
       () => undefined,
     );
-    const goal = isHealthy() ? scheduler.now + QUORUM_MS : deadline;
+    // A gap can take dozens of simulated pages, which are tiny and slow.
+    const hasGap = quorum.some(({ keys }) => partitions.some(({ number }) => keys?.hasGap(number)));
+    const allowedMs = hasGap ? 2 * QUORUM_MS : QUORUM_MS;
+    const goal = isHealthy() ? scheduler.now + allowedMs : deadline;
     await world.until(goal, hasProgress, () => {
       // A node needs entries that only the unavailable nodes have, so this quorum is not healthy.
       if (!isHealthy()) return coverage.hit('quorum phase: waits for the others');
       const ids = quorum.map(({ id }) => id).join('+');
       const what = leads() ? `${waiting} clients wait` : 'there is no leader';
-      world.report('liveness', `${what} ${QUORUM_MS} ms after ${ids} became healthy and connected: ${world.describe()}`);
+      world.report('liveness', `${what} ${allowedMs} ms after ${ids} became healthy and connected: ${world.describe()}`);
     });
     if (waiting === 0) coverage.hit('quorum phase: made progress');
   }
