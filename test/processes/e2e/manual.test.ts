@@ -1,8 +1,11 @@
-// Runs the manual's commands for the HTTP API, the month-end, conditions and imports, and those in the runbook's prose.
+// Runs the manual's commands for the HTTP API, the month-end, conditions, imports and reconciliation, and those in the
+// runbook's prose.
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { Ledgerline } from '@ledgerline/client';
+import { startFixtureNode } from '../../support/fixture-node.ts';
 import { startGateway } from '../../support/gateway.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { blockIn, Page, readPage } from '../../support/page.ts';
@@ -126,4 +129,29 @@ test('runbook.md: the commands within the procedures show what the operator is t
   await check(online);
   await cluster.kill('n1', 'SIGTERM');
   await check(offline);
+});
+
+test('restore.md: the key of a lost decline pays in the restored cluster, unless it is voided first', async (context) => {
+  const section = readPage('docs/operating/restore.md#4-reconcile-the-services');
+  const commandOf = (name: string) => new RegExp(`\`(ledgerline ${name} [^\`]+)`).exec(section)?.[1] ?? assert.fail(name);
+  const pay = (ledger: Ledgerline, key: string) => ledger.accounts().transfer({ key, from: 'alice', to: 'shop', amount: 1200n });
+  const cluster = await startCluster(context, { nodes: 1 });
+  const shell = await shellInProcess(context, cluster.url);
+  const backup = join(await temporaryDirectory(context), 'backup');
+  await using old = await Ledgerline.connect(cluster.url);
+  await old.accounts().open({ id: 'bank', asset: 'EUR/2', min: null });
+  await old.accounts().open(['alice', 'shop'].map((id) => ({ id, asset: 'EUR/2' })));
+  await shell.repeat(`ledgerline backup save ${backup}`);
+  for (const key of ['invoice-7', 'invoice-8']) await assert.rejects(pay(old, key), { code: 'DECLINED' });
+  await cluster.kill('n1', 'SIGTERM');
+  const dump = await shell.repeat(commandOf('log dump').replace('DIR', cluster.dataDirectory('n1')));
+  assert.match(dump.out, /^(?=.*invoice-7).*declined/im);
+
+  const restored = await startFixtureNode(context, async (node) => {
+    await shell.repeat(`ledgerline restore ${backup} --config ${node.configFile('n1')}`);
+  });
+  await restored.ledger.accounts().transfer({ key: 'deposit-1', from: 'bank', to: 'alice', amount: 5000n });
+  await shell.repeat(`${commandOf('resolve').replace('KEY', 'invoice-7').replace(/N$/, '1')} --url ${restored.cluster.url}`);
+  await assert.rejects(pay(restored.ledger, 'invoice-7'), { code: 'VOID' });
+  assert.equal((await pay(restored.ledger, 'invoice-8')).duplicate, false);
 });
