@@ -49,31 +49,40 @@ export async function checkFollower(scope: CleanupScope, command: Command): Prom
   const replicas = [start(), start()];
   const amounts: string[] = [];
   const nextLeg = () => ({ from: 'cards', to: 'shop', amount: `${amounts.push(`${amounts.length + 1}`)}` });
-  for (const victims of VICTIMS) {
+  const restart = async (positions: readonly number[]): Promise<void> => {
+    for (const position of positions) {
+      await replicas[position]?.run();
+      replicas[position] = start();
+    }
+  };
+  const runRound = async (payments: number, victims: readonly number[]): Promise<void> => {
     // One replica stops between its checkpoint and its rows, and the other waits for the checkpoint.
     const blocker = await pool.connect();
     try {
       await blocker.query('BEGIN; LOCK TABLE legs');
-      const transfers = Array.from({ length: PAYMENTS_PER_ROUND }, () => ({
+      const transfers = Array.from({ length: payments }, () => ({
         key: `order-${amounts.length}`,
         legs: [nextLeg(), nextLeg()],
       }));
       assert.equal((await new HttpClient(http).post('/v1/transfer-batches', { transfers })).status, 200);
       await until('both replicas wait for a lock', async () => (await countOf('pg_locks WHERE NOT granted')) === 2, SETTLE_MS);
-      for (const victim of victims) {
-        await replicas[victim]?.run();
-        replicas[victim] = start();
-      }
+      await restart(victims);
     } finally {
       blocker.release(true);
     }
     await until('the last leg is stored', async () => (await countOf(`legs WHERE amount = ${amounts.length}`)) > 0, SETTLE_MS);
+    // Waits for the open transaction of the other replica.
+    await pool.query('BEGIN; LOCK TABLE follower; COMMIT');
     const { rows } = await pool.query('SELECT amount FROM legs ORDER BY log_offset, amount');
     assert.deepEqual(
       rows.map(({ amount }) => amount),
       amounts,
       'each leg must be stored once',
     );
-  }
+  };
+  for (const victims of VICTIMS) await runRound(PAYMENTS_PER_ROUND, victims);
+  // So far, one replica may always have been ahead. With one checkpoint and one payment, both try to store that offset.
+  await restart([0, 1]);
+  await runRound(1, []);
   for (const replica of replicas) await replica.run();
 }
