@@ -56,6 +56,7 @@ const REGRESSION_SEEDS = {
   'an invalid refund of a reversed original is declined if the original is compacted': 10_000_015,
   'a node replaces two corrupt runs whose repairs need each other': 10_010_293,
   'a leader fills a long gap from its only follower, and then commits': 10_030_427,
+  'a delayed report does not hide a gap from a change of the voters': 10_030_504,
 };
 
 for (const [behaviour, first] of sized({ quick: [], full: Object.entries(REGRESSION_SEEDS) })) {

@@ -5,7 +5,7 @@ import { isQuorum } from '../../core/quorum.ts';
 import type { KeyTransfer } from '../../ports/key-transfer.ts';
 import type { Configuration } from '../../vocabulary/configuration.ts';
 import type { KeyReport } from '../../vocabulary/fitness.ts';
-import type { NodeId } from '../../vocabulary/types.ts';
+import type { NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PeerReports } from './peer-reports.ts';
 
 export interface KeyCopiesOptions {
@@ -18,6 +18,8 @@ export interface KeyCopiesOptions {
 export class KeyCopies {
   readonly #options: KeyCopiesOptions;
   readonly #reports: PeerReports;
+  /** The newest snapshot that this node has offered to each follower. */
+  readonly #offers = new Map<NodeId, SnapshotInfo>();
   #replicatedOffset = 0;
   #report: KeyReport | undefined;
 
@@ -47,6 +49,17 @@ export class KeyCopies {
     if (last?.isMissing !== isMissing || last.flushedOffset !== flushedOffset || last.replicatedOffset !== replicatedOffset)
       this.#report = { isMissing, flushedOffset, replicatedOffset };
     return this.#report;
+  }
+
+  recordOffer(follower: NodeId, snapshot: SnapshotInfo): void {
+    if (snapshot.index > (this.#offers.get(follower)?.index ?? 0)) this.#offers.set(follower, snapshot);
+  }
+
+  /** Reports can be reordered, and one from before an installation does not show the gap that it left. */
+  isReportBeforeOffer(follower: NodeId): boolean {
+    const [offer, report] = [this.#offers.get(follower), this.#reports.of(follower)];
+    if (offer === undefined || report?.keys === undefined) return false;
+    return report.appliedIndex < offer.index && report.keys.flushedOffset < offer.nextOffset - 1;
   }
 
   /** Called periodically while the partition participates. */

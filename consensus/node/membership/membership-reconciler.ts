@@ -146,7 +146,7 @@ export class MembershipReconciler {
     // A voter without keys is better than a dead one, but worse than a healthy one.
     const replacesDead = leaving.length > 0 && !leaving.some((voter) => membership.isRunning(voter));
     const canVote = (learner: NodeId) =>
-      fitness.ofFollower(learner).canServe ||
+      (fitness.ofFollower(learner).canServe && !membership.lacksKeys(learner)) ||
       (replacesDead && fitness.reasonOf(learner) === 'missing-keys' && membership.isRunning(learner));
     const isCaughtUp = (learner: NodeId) =>
       followers.some((one) => one.id === learner && one.isCaughtUp && one.isActive) && canVote(learner);

@@ -67,7 +67,8 @@ export class ReplicaMembership implements MembershipStatus {
   lacksKeys(node: NodeId): boolean {
     const keys = this.#fitness.keys.of(node);
     if (keys === undefined) return false;
-    return keys.isMissing || this.followers().some(({ id, matchIndex }) => id === node && matchIndex < this.#core.bases.core.index);
+    if (keys.isMissing || this.#fitness.keys.isReportBeforeOffer(node)) return true;
+    return this.followers().some(({ id, matchIndex }) => id === node && matchIndex < this.#core.bases.core.index);
   }
 
   /** Whether the node is this leader, or responds and has a log that can grow. */

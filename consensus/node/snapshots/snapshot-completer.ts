@@ -90,10 +90,10 @@ export class SnapshotCompleter {
     if (isWaiting) this.#fallback.handleFollowerWaiting();
     const allThin = this.#inLog(snapshots.thin.list()).filter(({ index }) => index >= baseIndex);
     const chosen = this.#thinOffers.choose(offer.to, allThin);
-    if (chosen !== 'complete') return chosen === 'wait' ? undefined : { ...offer, index: chosen.index, indexTerm: chosen.term };
+    if (chosen !== 'complete') return chosen === 'wait' ? undefined : this.#offer(offer, chosen);
     const [thin] = allThin;
     const complete = this.#inLog(snapshots.list()).find(({ index }) => index >= baseIndex);
-    if (complete !== undefined) return { ...offer, index: complete.index, indexTerm: complete.term };
+    if (complete !== undefined) return this.#offer(offer, complete);
     // All snapshots are damaged. The follower may fetch the offered one from another node.
     if (thin === undefined) return offer;
     if (isWaiting) this.#start(thin);
@@ -106,6 +106,11 @@ export class SnapshotCompleter {
     this.#cancelRetryDelay?.();
     this.#cancelRetryDelay = undefined;
     await this.#running;
+  }
+
+  #offer(message: InstallSnapshot, snapshot: SnapshotInfo): InstallSnapshot {
+    this.#context.fitness.keys.recordOffer(message.to, snapshot);
+    return { ...message, index: snapshot.index, indexTerm: snapshot.term };
   }
 
   #checkOverdue(): boolean {

@@ -164,6 +164,7 @@ function keeperOf(options: {
     followers: () => state.followers,
     countsForQuorum: (node) => node === 'n1' || state.followers.some(({ id, isActive }) => id === node && isActive),
     isRunning: (node) => node === 'n1' || state.followers.some(({ id, isActive }) => id === node && isActive),
+    lacksKeys: () => false,
     propose: async (next) => {
       const proposed = next(log.newest.index + 1);
       did.push(`${proposed.voters}|${proposed.outgoing}|${proposed.learners}`);
