@@ -30,6 +30,7 @@ export class ObservedKeys {
   pageMs: number;
   /** The peer that served the last page. */
   donor: NodeId | undefined;
+  lastPageAt = Number.NEGATIVE_INFINITY;
   readonly #node: SimNode;
   readonly #options: SimNodeOptions;
   /** The index of the latest process, even if that has ended. */
@@ -161,6 +162,7 @@ export class ObservedKeys {
         const { donor } = this;
         const page = await source(range);
         if (page === undefined) return undefined;
+        this.lastPageAt = this.#options.scheduler.now;
         if (donor !== undefined && donor !== this.donor && other(donor)?.isUp === false)
           this.#record('continues after the loss of its donor');
         if (transfer.corruption === undefined) this.#step('writes a page');

@@ -34,6 +34,8 @@ const CONVERGING_MS = 15_000;
 const CLOCKS_MS = 2_000;
 /** The time within which a healthy quorum elects a leader that commits, and clients find it. */
 const QUORUM_MS = 10_000;
+/** A quorum gets up to twice that time, while it receives a page of keys at least this often. */
+const PAGE_WAIT_MS = 3_000;
 /** The time within which a node with a full disk gives up leadership, and clients find the new leader. */
 const SPACE_MS = 5_000;
 /** The time within which a node serves its whole history, most of it from a slow archive. */
@@ -268,16 +270,24 @@ class Simulation {
       () => hasProgress() || isHealthy(),
       () => undefined,
     );
+    const since = scheduler.now;
+    const goal = isHealthy() ? since + QUORUM_MS : deadline;
     // A gap can take dozens of simulated pages, which are tiny and slow.
-    const hasGap = quorum.some(({ keys }) => partitions.some(({ number }) => keys?.hasGap(number)));
-    const allowedMs = hasGap ? 2 * QUORUM_MS : QUORUM_MS;
-    const goal = isHealthy() ? scheduler.now + allowedMs : deadline;
+    const isFetching = () => isHealthy() && quorum.some(({ keys }) => keys !== undefined && scheduler.now - keys.lastPageAt < PAGE_WAIT_MS);
+    await world.until(
+      goal + QUORUM_MS,
+      () => hasProgress() || (scheduler.now >= goal && !isFetching()),
+      () => undefined,
+    );
     await world.until(goal, hasProgress, () => {
       // A node needs entries that only the unavailable nodes have, so this quorum is not healthy.
       if (!isHealthy()) return coverage.hit('quorum phase: waits for the others');
       const ids = quorum.map(({ id }) => id).join('+');
       const what = leads() ? `${waiting} clients wait` : 'there is no leader';
-      world.report('liveness', `${what} ${allowedMs} ms after ${ids} became healthy and connected: ${world.describe()}`);
+      world.report(
+        'liveness',
+        `${what} ${Math.round(scheduler.now - since)} ms after ${ids} became healthy and connected: ${world.describe()}`,
+      );
     });
     if (waiting === 0) coverage.hit('quorum phase: made progress');
   }
