@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
-import { type CleanupScope, type CommandResult, exitOf, MAIN, temporaryDirectory, until } from './processes.ts';
+import { type CleanupScope, type CommandResult, exitOf, MAIN, programInProcess, temporaryDirectory, until } from './processes.ts';
 
 /** The polling interval for callbacks from the stub programs. */
 const POLL_MS = 50;
@@ -60,6 +60,12 @@ export class OperatorShell {
     const shell = new OperatorShell(options, await temporaryDirectory(scope));
     await shell.#writePrograms();
     return shell;
+  }
+
+  /** Like `open`, but faster, with the limits of `programInProcess`. */
+  static async inProcess(scope: CleanupScope, options: ShellOptions): Promise<OperatorShell> {
+    const ledgerline = `exec '${await programInProcess(scope)}' "$@"`;
+    return OperatorShell.open(scope, { ...options, programs: { ledgerline, ...options.programs } });
   }
 
   /** Runs a command to completion, and checks its exit status. */

@@ -9,15 +9,7 @@ import { Ledgerline } from '@ledgerline/client';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
-import {
-  Cleanups,
-  commandInProcess,
-  programInProcess,
-  ready,
-  startCluster,
-  temporaryDirectory,
-  variablesFor,
-} from '../../support/processes.ts';
+import { Cleanups, commandInProcess, ready, startCluster, temporaryDirectory, variablesFor } from '../../support/processes.ts';
 
 const TRANSACTIONS = 300;
 const cleanups = new Cleanups();
@@ -82,10 +74,9 @@ test('runbook.md: corruption on a stopped node is detected and repaired from a l
   assert.equal(dry.code, 0, dry.out + dry.err);
   assert.equal(dry.out.match(/can be repaired/g)?.length, 3, dry.out);
   const page = new Page('docs/operating/runbook.md#inspecting-a-data-directory');
-  const shell = await OperatorShell.open(context, {
+  const shell = await OperatorShell.inProcess(context, {
     url: cluster.url,
     env: variablesFor(cluster),
-    programs: { ledgerline: `exec '${await programInProcess(context)}' "$@"` },
   });
   const values = { DIR: node.data };
   await shell.run(page.next('ledgerline log ls'), { values });

@@ -16,7 +16,6 @@ import {
   type CommandResult,
   commandInProcess,
   leaderOf,
-  programInProcess,
   READY_MS,
   ready,
   startCluster,
@@ -124,10 +123,9 @@ test('after two of three machines are lost under load, the documented steps yiel
   const next = await DevCluster.prepare({ directory: join(directory, 'next'), nodes: 3, isTls: true, partitions: 1, basePort: 0 });
   context.after(() => next.stop('SIGKILL'));
   const page = new Page('docs/operating/restore.md#disaster-recovery-after-quorum-loss', { before: '### Recover with the archive' });
-  const shell = await OperatorShell.open(context, {
+  const shell = await OperatorShell.inProcess(context, {
     url: cluster.url,
     env: variablesFor(cluster),
-    programs: { ledgerline: `exec '${await programInProcess(context)}' "$@"` },
   });
   const values = { '/backup/left': backup };
   let saved: Saved['partitions'][0] = { lastOffset: 0, provenOffset: 0, missing: '' };

@@ -10,14 +10,10 @@ import { startGateway } from '../../support/gateway.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { blockIn, Page, readPage } from '../../support/page.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { programInProcess, ready, startCluster, temporaryDirectory } from '../../support/processes.ts';
+import { ready, startCluster, temporaryDirectory } from '../../support/processes.ts';
 import { openBank } from '../../unit/cmd/cli/accounts/bank.ts';
 
 const IMPORTING = 'docs/importing.md';
-
-async function shellInProcess(context: TestContext, url: string): Promise<OperatorShell> {
-  return OperatorShell.open(context, { url, programs: { ledgerline: `exec '${await programInProcess(context)}' "$@"` } });
-}
 
 async function directoryWith(context: TestContext, files: Readonly<Record<string, string>>): Promise<string> {
   const directory = await temporaryDirectory(context);
@@ -54,7 +50,7 @@ test('commands.md: the month-end commands report February in Berlin, and close n
   const { testing, accounts } = await openBank(context);
   for (const [key, amount] of Object.entries({ '2025-01-31T22:30Z': 100n, '2025-01-31T23:30Z': 200n, '2025-02-28T23:30Z': 400n }))
     await accounts.transfer({ key, from: 'bank', to: 'shop', amount, effectiveAt: new Date(key) });
-  const shell = await shellInProcess(context, testing.url);
+  const shell = await OperatorShell.inProcess(context, { url: testing.url });
   const page = new Page('docs/commands.md#month-end');
   assert.match((await shell.run(page.next('ledgerline accounts movements'))).out, /^shop,EUR\/2,1\.00,0\.00,2\.00,3\.00$/m);
   await shell.run(page.next('ledgerline accounts close-period'));
@@ -65,7 +61,7 @@ test('commands.md: the month-end commands report February in Berlin, and close n
 
 test('commands.md: the conditional commands pay a bonus and close an empty wallet', async (context) => {
   const { testing, accounts, balance } = await openBank(context);
-  await (await shellInProcess(context, testing.url)).run(blockIn('docs/commands.md#conditions', 'sh'));
+  await (await OperatorShell.inProcess(context, { url: testing.url })).run(blockIn('docs/commands.md#conditions', 'sh'));
   assert.deepEqual([await balance('alice'), (await accounts.get('wallets:7'))?.status], [500n, 'closed']);
 });
 
@@ -115,7 +111,7 @@ test('runbook.md: the commands within the procedures show what the operator is t
   assert.deepEqual(new Set(named), new Set(Object.keys({ ...online, ...offline })), 'this test runs every inline command');
 
   const cluster = await startCluster(context);
-  const shell = await shellInProcess(context, cluster.url);
+  const shell = await OperatorShell.inProcess(context, { url: cluster.url });
   const check = async (outputs: Readonly<Record<string, RegExp>>): Promise<void> => {
     for (const [command, output] of Object.entries(outputs)) {
       const words = command.replace('NODE', 'n1').replace('DIR', cluster.dataDirectory('n1'));
@@ -136,7 +132,7 @@ test('restore.md: the key of a lost decline pays in the restored cluster, unless
   const commandOf = (name: string) => new RegExp(`\`(ledgerline ${name} [^\`]+)`).exec(section)?.[1] ?? assert.fail(name);
   const pay = (ledger: Ledgerline, key: string) => ledger.accounts().transfer({ key, from: 'alice', to: 'shop', amount: 1200n });
   const cluster = await startCluster(context, { nodes: 1 });
-  const shell = await shellInProcess(context, cluster.url);
+  const shell = await OperatorShell.inProcess(context, { url: cluster.url });
   const backup = join(await temporaryDirectory(context), 'backup');
   await using old = await Ledgerline.connect(cluster.url);
   await old.accounts().open({ id: 'bank', asset: 'EUR/2', min: null });

@@ -22,7 +22,6 @@ import {
   exitOf,
   leaderOf,
   makeLeader,
-  programInProcess,
   ready,
   startCluster,
   startCommand,
@@ -63,13 +62,12 @@ before(async () => {
   });
   alerts = new Alerts(cluster);
   commands = commandsOf(cluster);
-  shell = await OperatorShell.open(cleanups, {
+  shell = await OperatorShell.inProcess(cleanups, {
     url: cluster.url,
     env: variablesFor(cluster),
     onStubCall,
     stubbed: ['timedatectl'],
     programs: {
-      ledgerline: `exec '${await programInProcess(cleanups)}' "$@"`,
       journalctl: `exec cat '${cluster.logFile('n1').replace('/n1/', `/'"$MACHINE"'/`)}'`,
       rsync: 'exec cp -a "$2". "$3"',
     },

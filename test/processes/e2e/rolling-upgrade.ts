@@ -15,17 +15,7 @@ import { checkHealthy, checkKeptLogs, checkNamedKeys, checkSnapshots, checkState
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
 import { needs } from '../../support/prerequisites.ts';
-import {
-  disableMetrics,
-  enableMetrics,
-  MAIN,
-  programInProcess,
-  READY_MS,
-  ready,
-  startCluster,
-  temporaryDirectory,
-  until,
-} from '../../support/processes.ts';
+import { disableMetrics, enableMetrics, MAIN, READY_MS, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 import { type Release, type Released, releasedVersion, releasesFrom } from '../../support/released.ts';
 import { Exits, keptOnFailure, Operator, Reader } from './replacement.ts';
 
@@ -220,9 +210,8 @@ async function play(world: World): Promise<void> {
 
 /** Runs the documented steps that precede the upgrade, and returns the final step. */
 async function prepareByPage(context: TestContext, cluster: DevCluster, page: Page): Promise<World['finalize']> {
-  const shell = await OperatorShell.open(context, {
+  const shell = await OperatorShell.inProcess(context, {
     url: cluster.url,
-    programs: { ledgerline: `exec '${await programInProcess(context)}' "$@"` },
   });
   await shell.repeat(page.next('ledgerline status --check'));
   await shell.run(page.next('ledgerline backup save'), { values: { DIR: join(await temporaryDirectory(context), 'backup') } });

@@ -10,7 +10,7 @@ import { linksBetween } from '../../../cmd/chaos/targets/target.ts';
 import { type DevAddresses, DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { emulateSystemctl, OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
-import { programInProcess, READY_MS, ready, temporaryDirectory, until, variablesFor } from '../../support/processes.ts';
+import { READY_MS, ready, temporaryDirectory, until, variablesFor } from '../../support/processes.ts';
 
 const PRIMARY = ['n1', 'n2', 'n3'];
 const REMOTE = ['n4', 'n5', 'n6'];
@@ -72,11 +72,10 @@ async function twoRegions(context: TestContext, settings = '') {
   };
   for (const id of PRIMARY) await start(id);
   await ready(cluster);
-  const shell = await OperatorShell.open(context, {
+  const shell = await OperatorShell.inProcess(context, {
     url: cluster.url,
     env: variablesFor(cluster),
     onStubCall: (call) => emulateSystemctl(cluster, call),
-    programs: { ledgerline: `exec '${await programInProcess(context)}' "$@"` },
   });
   /** Starts a joining node, and repeats the command until the node is up and has been added. */
   const joinWith = async (id: string, command: string): Promise<void> => {
