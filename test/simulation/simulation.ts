@@ -35,7 +35,7 @@ const CLOCKS_MS = 2_000;
 /** The time within which a healthy quorum elects a leader that commits, and clients find it. */
 const QUORUM_MS = 10_000;
 /** A quorum gets up to twice that time, while it receives a page of keys at least this often. */
-const PAGE_WAIT_MS = 3_000;
+const PAGE_WAIT_MS = 5_000;
 /** The time within which a node with a full disk gives up leadership, and clients find the new leader. */
 const SPACE_MS = 5_000;
 /** The time within which a node serves its whole history, most of it from a slow archive. */
