@@ -80,9 +80,8 @@ export function serveError(error: unknown): unknown {
       'keep this directory and leave this node down: it may hold the last copy of acknowledged transactions. ' +
       `Give each of the other nodes ${LAST_DIRECTORY}. If there are none, ` +
       `compare \`ledgerline log dump DIR --payload\` with their log in every partition${earlier}. ` +
-      'Stop the services, and resolve the key of each decline, void and `transact` refusal that the other nodes lack. ' +
-      'If such a key has since paid, skip the payment that replaced it. ' +
-      `Submit the remaining transactions again in order, under their original keys. Then ${HOW_TO_REPLACE}`;
+      'Stop the services, and reconcile the transactions that the other nodes lack (docs/operating/restore.md#4-reconcile-the-services). ' +
+      `Then ${HOW_TO_REPLACE}`;
     return damage('OTHERS_ROLLED_BACK', hint);
   }
   if (error instanceof LostEntriesError) {
