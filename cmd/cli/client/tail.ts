@@ -88,11 +88,11 @@ export async function runTail(args: TailArguments, context: Context): Promise<Ex
     const withFlags = (command: string): string => client.render.withFlags(command);
     const truncation = context.isStdoutTerminal ? { charactersMax: TERMINAL_CHARACTERS_MAX, withFlags } : undefined;
     try {
-      const plan = await withBegin(requested, client);
-      const to = await endOf(plan, client);
+      const plan = await withRange(requested, client);
+      const { to } = plan;
       // A cursor is validated even if no transaction follows it.
       if (to === undefined || to >= plan.from || plan.after !== undefined) {
-        for await (const transaction of readFromBeginning(client, { ...plan, to }))
+        for await (const transaction of readFromBeginning(client, plan))
           records.record(transactionJson(transaction), () => transactionLine(transaction, context.timeZone, truncation));
       } else if (client.isScoped) await checkGrant(client, plan, to);
       return context.signal.aborted ? EXIT.interrupted : EXIT.ok;
@@ -131,23 +131,26 @@ export async function checkCursor(client: ClientContext, after: string): Promise
   client.signal.throwIfAborted();
 }
 
-/** Resolves `begin` to a start offset. */
-async function withBegin(plan: TailPlan, client: TailClient): Promise<TailPlan> {
+/** Resolves both ends of the range. The end of the log is read once, so that later commits do not add to `--last`. */
+async function withRange(plan: TailPlan, client: TailClient): Promise<TailPlan> {
   const { begin, partition, node, filter, to } = plan;
-  if (begin === undefined) return plan;
-  if ('since' in begin) return { ...plan, from: await offsetSince(client, begin.since, plan) };
+  if (begin === undefined || 'since' in begin) {
+    const from = begin === undefined ? plan.from : await offsetSince(client, begin.since, plan);
+    return { ...plan, from, to: await endOf({ ...plan, from }, client) };
+  }
   const committed = await committedEnd(client, partition, node);
   const { last: count } = begin;
   const end = Math.min(to ?? committed, committed);
+  const bounded = plan.follow ? plan : { ...plan, to: end };
   const isFiltered = client.isScoped || Object.values(filter).some((condition) => condition !== undefined);
-  if (!isFiltered || count === 0) return { ...plan, from: Math.max(1, end - count + 1) };
+  if (!isFiltered || count === 0) return { ...bounded, from: Math.max(1, end - count + 1) };
   const wanted = {
     partition,
     count,
     end,
     read: (range: Pick<TailPlan, 'from' | 'to'>) => read(client, { ...plan, ...range, follow: false }),
   };
-  return { ...plan, from: await offsetOfLast(client, wanted) };
+  return { ...bounded, from: await offsetOfLast(client, wanted) };
 }
 
 /** Prints one transaction. Exits with 1 if the offset is not committed yet. */

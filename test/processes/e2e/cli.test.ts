@@ -464,6 +464,8 @@ test('without a quorum, reads exit with 4 and writes fail, and both recover when
   assert.equal(alone.code, 0, alone.err);
   assert.match(alone.err, /there is no quorum: n3 has the log up to offset \d+; more may be committed/);
   assert.equal(alone.out.trimEnd().split('\n').length, before.length);
+  const last = await commands.run('tail', '--node', 'n3', '--last', '1');
+  assert.equal(last.err.match(/there is no quorum/g)?.length, 1, last.err);
   assert.equal((await commands.run('get', '1', '--node', 'n3')).code, 0);
   const away = await commands.run('tail', '--node', 'n1', '--timeout', '2s');
   assert.ok(away.code === 4 || away.code === 3, away.err);
