@@ -45,7 +45,8 @@ export interface Finding {
 }
 
 export const NEXT = {
-  repair: 'Start the node: it gets these entries from the other nodes. Or, while it is stopped: ledgerline log repair DIR --from URL.',
+  repair:
+    'Start the node if it is stopped: it gets these entries from the other nodes once it detects the damage. Or, while it is stopped: ledgerline log repair DIR --from URL.',
   start: 'No action is needed: the next start of the node corrects it.',
   resolveWithPeers: 'Keep the directory and start the node together with the others: they determine whether anything was lost.',
   replace:
