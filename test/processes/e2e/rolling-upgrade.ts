@@ -118,7 +118,9 @@ async function changeAll(world: World, ledger: Ledgerline, to: string): Promise<
     ]);
     await ready(cluster, { everyNode: true });
     await checkVersions(world, ledger);
-    if (to === MAIN && left.length === 2) await new Alerts(cluster).fire(world.context, 'LedgerlineVersionsDiffer');
+    // A replacement may have started on the new build.
+    const isMixed = others.some((id) => programs.of(id) !== to);
+    if (to === MAIN && left.length === 2 && isMixed) await new Alerts(cluster).fire(world.context, 'LedgerlineVersionsDiffer');
     // At this point, both builds write snapshots.
     if (left.length === 1 && !variant.takesSnapshots) await checkSnapshots(cluster);
   }
@@ -210,14 +212,17 @@ async function play(world: World): Promise<void> {
 
 /** Runs the documented steps that precede the upgrade, and returns the final step. */
 async function prepareByPage(context: TestContext, cluster: DevCluster, page: Page): Promise<World['finalize']> {
-  const shell = await OperatorShell.inProcess(context, {
-    url: cluster.url,
-  });
+  const openShell = () => OperatorShell.inProcess(context, { url: cluster.url });
+  const shell = await openShell();
   await shell.repeat(page.next('ledgerline status --check'));
   await shell.run(page.next('ledgerline backup save'), { values: { DIR: join(await temporaryDirectory(context), 'backup') } });
   const finalize = page.next('ledgerline upgrade finalize');
   page.end();
-  return async (exit) => (await shell.repeat(finalize, { exit })).err;
+  return async (exit) => {
+    // All nodes of the first URL may have been replaced by now.
+    const current = await openShell();
+    return (await current.repeat(finalize, { exit })).err;
+  };
 }
 
 /** Defines the test of one release and variant. It runs the commands of `page`. */
