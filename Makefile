@@ -208,23 +208,23 @@ view-test: build
 
 ## Run snapshot retention while nodes are killed and fall far behind: SOAK_SECONDS=3600
 soak: build
-	@LEDGERLINE_SOAK_SECONDS=$(or $(SOAK_SECONDS),3600) $(NODE) --test build/test/processes/e2e/retention.test.js
+	@LEDGERLINE_SOAK_SECONDS=$(or $(SOAK_SECONDS),3600) $(NODE) --test build/test/processes/storage/retention.test.js
 
 ## Repeatedly replace all five nodes, under load and kill -9: SECONDS=600 SEED=1
 replacement-test: build
-	@LEDGERLINE_REPLACEMENT_SECONDS=$(or $(SECONDS),600) LEDGERLINE_REPLACEMENT_SEED=$(SEED) $(NODE) --test build/test/processes/e2e/rolling-replacement.test.js
+	@LEDGERLINE_REPLACEMENT_SECONDS=$(or $(SECONDS),600) LEDGERLINE_REPLACEMENT_SEED=$(SEED) $(NODE) --test build/test/processes/cluster/rolling-replacement.test.js
 
 ## Upgrade from each release and roll back, under load and kill -9: SECONDS=300 SEED=1
 upgrade-test: build
-	@LEDGERLINE_UPGRADE_SECONDS=$(or $(SECONDS),300) LEDGERLINE_UPGRADE_SEED=$(SEED) $(NODE) --test --test-concurrency=1 build/test/processes/e2e/upgrade*.test.js
+	@LEDGERLINE_UPGRADE_SECONDS=$(or $(SECONDS),300) LEDGERLINE_UPGRADE_SEED=$(SEED) $(NODE) --test --test-concurrency=1 build/test/processes/upgrade/upgrade*.test.js
 
 ## Upgrade a large ledger under load, replace a node, and resend every key: KEYS=10000000
 upgrade-keys-test: build
-	@LEDGERLINE_UPGRADE_KEYS=$(or $(KEYS),10000000) $(NODE) --test build/test/processes/e2e/large-upgrade.test.js
+	@LEDGERLINE_UPGRADE_KEYS=$(or $(KEYS),10000000) $(NODE) --test build/test/processes/upgrade/large-upgrade.test.js
 
 ## Run well-behaved clients alongside fifty misbehaving connections: SECONDS=60
 bad-clients-test: build
-	@LEDGERLINE_STRANGERS_SECONDS=$(or $(SECONDS),60) $(NODE) --test --test-name-pattern 'fifty connections' build/test/processes/e2e/serve.test.js
+	@LEDGERLINE_STRANGERS_SECONDS=$(or $(SECONDS),60) $(NODE) --test --test-name-pattern 'fifty connections' build/test/processes/cluster/serve.test.js
 
 ## Browse a million accounts in the console, in Chromium
 console-test: build
@@ -242,7 +242,7 @@ compose-test: build
 
 ## Pack a fresh clone, and install the packages from their files and from a git URL
 package-test: build
-	@LEDGERLINE_PACKAGES=clone $(NODE) --test build/test/processes/e2e/package.test.js
+	@LEDGERLINE_PACKAGES=clone $(NODE) --test build/test/processes/packages/package.test.js
 
 ## Test the bundles of `deploy init` on machines with systemd. Not part of test-long
 ## Needs root, cgroup v1, systemd-nspawn, debootstrap, SeaweedFS and PostgreSQL

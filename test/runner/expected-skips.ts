@@ -2,10 +2,10 @@
 import type { ExpectedSkip } from './summary.ts';
 
 export const EXPECTED_SKIPS: readonly ExpectedSkip[] = [
-  { source: 'processes/e2e/package.test.ts', reason: 'long form: make package-test' },
-  { source: 'processes/e2e/upgrade.test.ts', reason: 'long form: make upgrade-test' },
+  { source: 'processes/packages/package.test.ts', reason: 'long form: make package-test' },
+  { source: 'processes/upgrade/upgrade.test.ts', reason: 'long form: make upgrade-test' },
   // The journal is third-party data, which is not in the repository.
-  { source: 'processes/e2e/real-input.test.ts', reason: 'needs the sample journal' },
+  { source: 'processes/imports/real-input.test.ts', reason: 'needs the sample journal' },
   { source: 'processes/mirror/reports.test.ts', reason: 'needs the sample journal' },
   { source: 'unit/cmd/cli/accounts/journal.test.ts', reason: 'needs the sample journal' },
 ];

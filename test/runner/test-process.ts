@@ -15,7 +15,7 @@ const PROPERTY_SEED = new URL('../support/property-seed.js', import.meta.url).hr
 const LOAD_FILES = new URL('./load-files.js', import.meta.url).href;
 const PROMISE_TRACKING = new URL('./promise-tracking.js', import.meta.url).href;
 /** The only test that connects to a server outside this machine, whose certificate may be from a private CA. */
-const USES_REGISTRY = 'processes/e2e/package.test.ts';
+const USES_REGISTRY = 'processes/packages/package.test.ts';
 
 export interface Job {
   /** The files that share the process, such as `unit/log/frame.test.ts`. */

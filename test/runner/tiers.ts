@@ -14,7 +14,7 @@ const QUICK = [
   // Three nodes that are killed under load.
   'chaos/demo.test.ts',
   // The README's commands, with the gateway.
-  'processes/e2e/readme.test.ts',
+  'processes/manual/readme.test.ts',
 ];
 
 /** The files that build a release, and those that take the longest, except for the main tests of each component. */
@@ -171,13 +171,13 @@ const IN_EVERY_SHARD = [
   ...UNIT_SUITES,
   'rules/clients',
   'rules/released-types.test.ts',
-  'processes/e2e/package.test.ts',
-  'processes/e2e/upgrade-last-release.test.ts',
+  'processes/packages/package.test.ts',
+  'processes/upgrade/upgrade-last-release.test.ts',
   'processes/kill',
-  'processes/e2e/accounts-durability.test.ts',
+  'processes/accounts/accounts-durability.test.ts',
   'processes/real-disk/power-cut.test.ts',
   // Restores from a backup and from an archive.
-  'processes/e2e/restore-to.test.ts',
+  'processes/restore/restore-to.test.ts',
   'processes/archive/lost-key-index.test.ts',
   'chaos/run.test.ts',
   // These plant the bugs of the shard.

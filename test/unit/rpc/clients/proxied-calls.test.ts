@@ -1,5 +1,5 @@
 // Calls on behalf of another party over a connection without TLS: the metadata, the declared role and the events.
-// test/processes/e2e/account-roles.test.ts combines them with certificates.
+// test/processes/accounts/account-roles.test.ts combines them with certificates.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Metadata } from '@grpc/grpc-js';

@@ -17,7 +17,7 @@ import { Page } from '../../support/page.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { disableMetrics, enableMetrics, MAIN, READY_MS, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 import { type Release, type Released, releasedVersion, releasesFrom } from '../../support/released.ts';
-import { Exits, keptOnFailure, Operator, Reader } from './replacement.ts';
+import { Exits, keptOnFailure, Operator, Reader } from '../cluster/replacement.ts';
 
 /** How long each variant repeats the upgrade and rollback. With 0, it runs once. */
 const SECONDS = Number(process.env.LEDGERLINE_UPGRADE_SECONDS ?? 0);
