@@ -180,7 +180,7 @@ crash-states: build
 
 ## Flip every bit of a 64 KiB log and of its auxiliary files, one at a time
 bit-sweep: build
-	@LEDGERLINE_SWEEP_KIB=64 $(NODE) --test build/test/checking/crash-states/bit-sweep.test.js
+	@LEDGERLINE_SWEEP_KIB=64 $(NODE) --test build/test/checking/crash-states/bit-sweep.gate.test.js
 
 ### Long forms (real processes)
 
@@ -204,7 +204,7 @@ power-cuts: build
 
 ## Kill the instances of views, on PostgreSQL and in random histories: KILLS=100 SEEDS=500 SEED=1
 view-test: build
-	@LEDGERLINE_VIEW_KILLS=$(or $(KILLS),100) LEDGERLINE_VIEW_SEEDS=$(if $(filter file,$(origin SEEDS)),500,$(SEEDS)) LEDGERLINE_VIEW_SEED=$(SEED) $(NODE) --test --test-concurrency=1 build/test/unit/client-sdk/derive/view-histories.test.js build/test/processes/stores/view.test.js
+	@LEDGERLINE_VIEW_KILLS=$(or $(KILLS),100) LEDGERLINE_VIEW_SEEDS=$(if $(filter file,$(origin SEEDS)),500,$(SEEDS)) LEDGERLINE_VIEW_SEED=$(SEED) $(NODE) --test --test-concurrency=1 build/test/unit/client-sdk/derive/view-histories.slow.test.js build/test/processes/stores/view.test.js
 
 ## Run snapshot retention while nodes are killed and fall far behind: SOAK_SECONDS=3600
 soak: build

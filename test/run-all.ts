@@ -29,7 +29,7 @@ import {
 } from './runner/suites.ts';
 import { hasFailed, progressLine, summarize, timeLines } from './runner/summary.ts';
 import { compiledOf, type Folders, type Job, type JobOutcome, runJob, type Schedule } from './runner/test-process.ts';
-import { isAt, isSized, TIER_PATHS, TIERS, tierOf } from './runner/tiers.ts';
+import { isAt, isSized, sourceNamed, TIER_PATHS, TIERS, tierOf } from './runner/tiers.ts';
 import { SIZE_VARIABLE } from './support/property-runs.ts';
 
 const FOLDERS: Folders = { compiled: resolve('build', 'test'), logs: resolve('build', 'test-logs') };
@@ -60,7 +60,7 @@ function relativeToTests(path: string): string {
   const source = relative('.', path)
     .replace(/^(build\/)?test\//, '')
     .replace(/\.js$/, '.ts');
-  return !existsSync(join('test', source)) && existsSync(join('test', `${source}.test.ts`)) ? `${source}.test.ts` : source;
+  return existsSync(join('test', source)) ? source : (sourceNamed(source) ?? source);
 }
 
 function selectedShard(): number | undefined {

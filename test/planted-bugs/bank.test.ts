@@ -5,7 +5,7 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { before, describe, test } from 'node:test';
 import { inShard } from '../runner/shards.ts';
-import { tierOf } from '../runner/tiers.ts';
+import { sourceNamed, tierOf } from '../runner/tiers.ts';
 import { watchForHang } from '../support/hang-watch.ts';
 import { SIZE_VARIABLE } from '../support/property-runs.ts';
 import { caughtBy, firstSeedOf } from './bank.ts';
@@ -62,10 +62,12 @@ describe('what unit tests catch', { concurrency: 2 }, () => {
 
 /** Runs one test of a file, which must fail. The process is then killed, because it may have left a server open. */
 async function checkFails({ root, file, name }: Readonly<Record<'root' | 'file' | 'name', string>>): Promise<void> {
-  const size = tierOf(`${file}.test.ts`) === 'quick' ? 'quick' : 'full';
+  const source = sourceNamed(file);
+  assert.ok(source !== undefined, `there is no test file ${file}`);
+  const size = tierOf(source) === 'quick' ? 'quick' : 'full';
   const pattern = `^${name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}$`;
   const flags = ['--import', `${root}test/support/property-seed.js`, '--test-reporter=tap', `--test-name-pattern=${pattern}`];
-  const child = spawn(process.execPath, [...flags, `${root}test/${file}.test.js`], {
+  const child = spawn(process.execPath, [...flags, `${root}test/${source.replace(/\.ts$/, '.js')}`], {
     stdio: ['ignore', 'pipe', 'inherit'],
     // With NODE_TEST_CONTEXT, the child would report in the test runner's internal format.
     env: { ...process.env, NODE_TEST_CONTEXT: undefined, [SIZE_VARIABLE]: size },

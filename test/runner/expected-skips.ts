@@ -7,5 +7,5 @@ export const EXPECTED_SKIPS: readonly ExpectedSkip[] = [
   // The journal is third-party data, which is not in the repository.
   { source: 'processes/imports/real-input.test.ts', reason: 'needs the sample journal' },
   { source: 'processes/mirror/reports.test.ts', reason: 'needs the sample journal' },
-  { source: 'unit/cmd/cli/accounts/journal.test.ts', reason: 'needs the sample journal' },
+  { source: 'unit/cmd/cli/accounts/journal.slow.test.ts', reason: 'needs the sample journal' },
 ];

@@ -61,12 +61,12 @@ export const BACKGROUND: Phase = {
 export const LONG = [
   'planted-bugs/bank.test.ts',
   // These start the groups that mostly wait, which should run beside the busy ones.
-  'unit/rpc/tls/chains.test.ts',
-  'unit/cmd/cli/backup/from-data-archive.test.ts',
+  'unit/rpc/tls/chains.slow.test.ts',
+  'unit/cmd/cli/backup/from-data-archive.slow.test.ts',
   'processes/packages/package.test.ts',
-  'simulation/simulation.test.ts',
+  'simulation/simulation.gate.test.ts',
   'simulation/archive.test.ts',
-  'rules/compiling.test.ts',
+  'rules/compiling.slow.test.ts',
   'processes/archive/faults.test.ts',
   'processes/archive/site-loss.test.ts',
   'processes/console/console.test.ts',

@@ -287,7 +287,7 @@ test('a failed fsync of the state, a header or a directory stops this process, a
 
 // Regression: a process was killed between the write and the fsync of one copy. The next start wrote the other copy
 // while the first was only in the page cache, so a power cut could corrupt both and lose the journal. The log's hard
-// state had the same bug (test/checking/crash-states/regressions.test.ts).
+// state had the same bug (test/checking/crash-states/regressions.gate.test.ts).
 test('startup never has unsynced writes to both copies of the state', async () => {
   const disk = await filled(2);
   const watched = new WatchedDisk(restart(disk));
