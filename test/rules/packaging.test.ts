@@ -1,9 +1,13 @@
 // The server package installs only what its bundle loads, and contains every file that its messages refer to.
+// The links of each package work without the repository and without the other package.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { deadLinks } from '../support/page-links.ts';
+import { ROOT, temporaryDirectory } from './repository.ts';
 
 interface LockedPackage {
   readonly version?: string;
@@ -106,11 +110,50 @@ test('the Python, Go and Java clients are outside both packages and the context 
   }
 });
 
-test('the package contains the alerts, and every page that its messages, alerts and sample files name', () => {
-  const listing = execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], { encoding: 'utf8', stdio: 'pipe' });
+/** The files that npm packs in a folder. */
+function packedIn(cwd: string): string[] {
+  const listing = execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], { cwd, encoding: 'utf8', stdio: 'pipe' });
   // npm 10 runs `prepare` despite --ignore-scripts, and its output precedes the listing.
   const [contents] = JSON.parse(listing.slice(listing.search(/^\[/m))) as { files: { path: string }[] }[];
-  const packed = new Set(contents?.files.map(({ path }) => path));
+  return contents?.files.map(({ path }) => path) ?? [];
+}
+
+let serverListing: string[] | undefined;
+function serverFiles(): string[] {
+  serverListing ??= packedIn(ROOT);
+  return serverListing;
+}
+
+test('every link in the server package works', () => {
+  assert.deepEqual(deadLinks(serverFiles(), read), []);
+});
+
+test('a planted link to a file outside the package, or to a missing heading, is found', () => {
+  const dead = ['../cmd/cli/main.ts', '../cmd', '../../README.md', 'retries.md#planted', '#planted'];
+  const links = [...dead, 'retries.md#giving-up', 'recipes/', '../client-sdk/examples/quickstart.ts'];
+  const planted = `${links.map((link) => `[a](${link})`).join(' ')}\n\n[a]: ../Makefile\n`;
+  const pages: Record<string, string> = { 'docs/README.md': planted, 'docs/retries.md': '## Giving up\n' };
+  assert.deepEqual(
+    deadLinks(serverFiles(), (path) => pages[path] ?? ''),
+    [...dead, '../Makefile'].map((link) => `docs/README.md links ${link}`),
+  );
+});
+
+test('the client package has the manual, and every link in it works', () => {
+  // The copy omits the compiled code, which has no pages and is slow to compress.
+  const copy = temporaryDirectory();
+  cpSync('client-sdk', copy, { recursive: true, filter: (path) => !/client-sdk\/(?:dist|gen|src|go|java|python)$/.test(path) });
+  execFileSync(process.execPath, [join(ROOT, 'client-sdk/manual.mjs')], { cwd: copy });
+  const packed = packedIn(copy);
+  assert.ok(packed.includes('manual/docs/node-sdk.md'));
+  assert.deepEqual(
+    deadLinks(packed, (path) => read(join(copy, path))),
+    [],
+  );
+});
+
+test('the package contains the alerts, and every page that its messages, alerts and sample files name', () => {
+  const packed = new Set(serverFiles());
   assert.ok(packed.has('deploy/monitoring/alerts.yaml'));
   assert.ok(packed.has('build/bin/console/index.html'));
 
@@ -120,7 +163,7 @@ test('the package contains the alerts, and every page that its messages, alerts 
   ];
   // The bundle contains a comment of Fastify that names one of its own pages, under docs/Reference.
   // The AWS SDK links to its own supplemental-docs folder.
-  const page = /(?<![\w-])(?:docs|deploy|log|client-sdk)\/(?!Reference\/)[\w/-]+\.(?:md|yaml)\b/g;
+  const page = /(?<![\w-])(?:docs|deploy|log|client-sdk|consensus)\/(?!Reference\/)[\w/-]+\.(?:md|yaml)\b/g;
   const named = new Set(sources.flatMap((path) => read(path).match(page) ?? []));
   assert.ok(named.has('docs/operating/runbook.md'));
   assert.deepEqual(

@@ -6,6 +6,7 @@ import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { VERSION } from '../../rpc/version.ts';
+import { anchorsOf } from '../support/page-links.ts';
 import {
   assertsMatchesDirectly,
   citesNothingOutside,
@@ -185,9 +186,9 @@ test('every guarantee names tests that exist', () => {
   for (const promise of PROMISES) {
     const section = sections.find((text) => text.startsWith(`${promise} `));
     assert.ok(section !== undefined, `docs/guarantees.md states ${promise}`);
-    const links = [...section.matchAll(/\]\(\.\.\/(test\/[^)]+)\)/g)].map((match) => match[1] ?? '');
-    assert.ok(links.length > 0, `${promise} links a test`);
-    for (const link of links) assert.ok(existsSync(join(ROOT, link)), `${promise}: ${link} exists`);
+    const paths = [...section.matchAll(/`(test\/[^`]+)`/g)].map((match) => match[1] ?? '');
+    assert.ok(paths.length > 0, `${promise} names a test`);
+    for (const path of paths) assert.ok(existsSync(join(ROOT, path)), `${promise}: ${path} exists`);
   }
   assert.match(read('README.md'), /\]\(docs\/guarantees\.md\)/, 'the README links to the guarantees');
 });
@@ -236,17 +237,26 @@ test('links between documents point to files that exist', () => {
   }
 });
 
-/** The links of a page whose `#anchor` matches no heading of the target, with anchors derived as GitHub does. */
+test('the source paths that pages name exist', () => {
+  const missing = (text: string): string[] =>
+    [...text.matchAll(/`((?:\.ci|client-sdk|cmd|consensus|deploy|docs|log|rpc|test)\/[\w./-]+)`/g)]
+      .map(([, path = '']) => path)
+      // A word in capitals is a placeholder.
+      .filter((path) => !/\b(?:COMMIT|NAME|VERSION)\b/.test(path) && !existsSync(join(ROOT, path)));
+  assert.deepEqual(
+    files('*.md', ':!CHANGELOG.md').flatMap((page) => missing(read(page)).map((path) => `${page} names ${path}`)),
+    [],
+  );
+  assert.deepEqual(missing('`cmd/cli`, `cmd/planted` and (`test/planted.test.ts`)'), ['cmd/planted', 'test/planted.test.ts']);
+});
+
+const anchorsByPage = new Map(files('*.md').map((path) => [path, anchorsOf(read(path))]));
+
+/** The links of a page whose `#anchor` matches no heading of the target. */
 function brokenAnchors(path: string, text: string): string[] {
-  const anchorsOf = (page: string): string[] =>
-    [...page.replace(/^```[\s\S]*?^```/gm, '').matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
-      heading
-        .toLowerCase()
-        .replace(/[^\w -]/g, '')
-        .replaceAll(' ', '-'),
-    );
+  const own = anchorsOf(text);
   return [...text.matchAll(/\](?:\(|: )([\w./-]+\.md)?#([\w-]+)/g)]
-    .filter(([, target, anchor = '']) => !anchorsOf(target === undefined ? text : read(join(dirname(path), target))).includes(anchor))
+    .filter(([, target, anchor = '']) => !(target === undefined ? own : anchorsByPage.get(join(dirname(path), target)))?.includes(anchor))
     .map(([, target = '', anchor]) => `${path} links ${target}#${anchor}`);
 }
 

@@ -1,4 +1,4 @@
-// The errors of a submit that has a `commitBefore` (client-sdk/README.md).
+// The errors of a submit that has a `commitBefore` (docs/node-sdk.md).
 
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { ErrorCode, KeyInput } from '../api/api.ts';

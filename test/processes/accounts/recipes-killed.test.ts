@@ -117,7 +117,7 @@ const PROGRAMS: Readonly<Record<string, Program>> = {
   },
   'first-service.md': { code: TUTORIAL },
   'README.md': { code: printed('README.md', 'Ledgerline.connect') },
-  "the SDK's quickstart": { code: printed('client-sdk/README.md', 'Ledgerline.connect') },
+  "the SDK's quickstart": { code: printed('docs/node-sdk.md', 'Ledgerline.connect') },
   "the SDK's seat booking": {
     code: readFileSync('build/client-sdk/examples/seat-booking.js', 'utf8'),
     setUp: (ledger) => funded({ alice: 100_00n, shop: 0n })(ledger.accounts()),
@@ -161,7 +161,7 @@ test("the SDK's checkpoint loop applies each transaction once if it is killed be
         if (${isSaved} || !isLast) writeFileSync(path, JSON.stringify({ stored: place, offsets }));
         if (isLast) process.kill(process.pid, 'SIGKILL');
       } };
-      ${printed('client-sdk/README.md', 'database.apply(')}`;
+      ${printed('docs/node-sdk.md', 'database.apply(')}`;
     assert.deepEqual(await exitOf(start(code)), [null, 'SIGKILL']);
   }
   assert.deepEqual(JSON.parse(readFileSync(path, 'utf8')).offsets, expected);

@@ -17,6 +17,7 @@ import { Collector } from '../../support/collector.ts';
 import { checkMirrorUnderChaos, checkWebhookUnderChaos } from '../../support/feed-chaos.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
+import { deadLinks } from '../../support/page-links.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, firstLine, temporaryDirectory, until } from '../../support/processes.ts';
 import { TestS3 } from '../../support/s3.ts';
@@ -401,13 +402,31 @@ test('the packages include their licence, omit development files, and depend onl
       files.filter(
         (name) =>
           !name.startsWith('node_modules/') &&
-          /(^|\/)test\/|(^|(?<!^dist|^dist\/commonjs)\/)src\/|\.test\.|(?<!\.d)\.ts$|tsbuildinfo/.test(name),
+          /(^|\/)test\/|(^|(?<!^dist|^dist\/commonjs)\/)src\/|\.test\.|(?<!\.d|\bexamples\/.*)\.ts$|tsbuildinfo/.test(name),
       ),
       [],
     );
     const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { dependencies: object };
     assert.deepEqual(Object.keys(dependencies).sort(), expected);
   }
+});
+
+test('both installed packages have the manual with working links, and packing leaves the clone unchanged', (context) => {
+  if (trouble !== undefined) return context.skip(`needs the npm registry: ${trouble}`);
+  for (const path of ['global/lib/node_modules/ledgerline', 'service/node_modules/@ledgerline/client']) {
+    const root = join(scratch, path);
+    const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((name) => !name.startsWith('node_modules/'));
+    assert.ok(
+      files.some((name) => name.endsWith('docs/README.md')),
+      path,
+    );
+    assert.deepEqual(
+      deadLinks(files, (name) => readFileSync(join(root, name), 'utf8')),
+      [],
+    );
+  }
+  assert.equal(execFileSync('git', ['status', '--porcelain'], { cwd: clone, encoding: 'utf8' }), '');
+  assert.equal(existsSync(join(clone, 'client-sdk/manual')), false);
 });
 
 test('the package has everything that its Compose file needs to build the image', async (context) => {

@@ -140,7 +140,7 @@ describe('examples', () => {
 
   test('payloads are read as they were written, and as their page shows', async () => {
     assert.equal(await run('payloads'), 'alice pays bob 9007199254740993\n');
-    const page = readFileSync(join(ROOT, 'client-sdk/README.md'), 'utf8');
+    const page = readFileSync(join(ROOT, 'docs/node-sdk.md'), 'utf8');
     const example = readFileSync(join(ROOT, 'client-sdk/examples/payloads.ts'), 'utf8');
     assert.ok(page.includes(example.slice(example.indexOf('const types'), example.indexOf('await ledger.close()'))));
   });
@@ -181,22 +181,22 @@ describe('examples', () => {
     assert.ok(page.includes(example.slice(example.indexOf('const consumer'), example.indexOf('process.once'))));
   });
 
-  test('the README shows the view as it is run', () => {
-    const readme = readFileSync(join(ROOT, 'client-sdk/README.md'), 'utf8');
+  test('the guide shows the view as it is run', () => {
+    const guide = readFileSync(join(ROOT, 'docs/node-sdk.md'), 'utf8');
     const example = readFileSync(join(ROOT, 'client-sdk/examples/state-view.ts'), 'utf8');
     const start = example.indexOf('const view');
-    assert.ok(readme.includes(example.slice(start, example.indexOf('for (const [key, value] of view)'))));
+    assert.ok(guide.includes(example.slice(start, example.indexOf('for (const [key, value] of view)'))));
   });
 
-  test('the README shows the booking as it is run', () => {
-    const readme = readFileSync(join(ROOT, 'client-sdk/README.md'), 'utf8');
+  test('the guide shows the booking as it is run', () => {
+    const guide = readFileSync(join(ROOT, 'docs/node-sdk.md'), 'utf8');
     const example = readFileSync(join(ROOT, 'client-sdk/examples/seat-booking.ts'), 'utf8');
-    assert.ok(readme.includes(example.slice(example.indexOf('const { value }'), example.indexOf('console.log'))));
+    assert.ok(guide.includes(example.slice(example.indexOf('const { value }'), example.indexOf('console.log'))));
   });
 
-  test('the README shows the quickstart as it is run', () => {
-    const readme = readFileSync(join(ROOT, 'client-sdk/README.md'), 'utf8');
+  test('the README and the guide show the quickstart as it is run', () => {
     const example = readFileSync(join(ROOT, 'client-sdk/examples/quickstart.ts'), 'utf8');
-    assert.ok(readme.includes(example.slice(example.indexOf('import '))));
+    for (const path of ['client-sdk/README.md', 'docs/node-sdk.md'])
+      assert.ok(readFileSync(join(ROOT, path), 'utf8').includes(example.slice(example.indexOf('import '))), path);
   });
 });

@@ -10,7 +10,7 @@ import { temporaryDirectory } from '../../support/processes.ts';
 import { funded } from '../../support/recipe-scenarios.ts';
 import { runSnippet } from '../../support/snippet.ts';
 
-const README = 'client-sdk/README.md';
+const GUIDE = 'docs/node-sdk.md';
 
 test('the bookkeeping examples find a payment by its tag, close January, and report its movements', async () => {
   await using testing = await memoryLedger({ strict: 2, startTime: new Date('2026-03-01') });
@@ -33,7 +33,7 @@ test('the example of a commit deadline accepts an offer only before it expires',
     await using testing = await memoryLedger({ strict: 2 });
     const { ledger, clock } = testing;
     await ledger.submit({ type: 'offer.v1', deltas: [{ put: 'offer/17', value: `${clock.now() + remainingMs}` }] });
-    const code = blockIn(`${README}#cluster-time-and-commit-deadlines`, 'ts');
+    const code = blockIn(`${GUIDE}#cluster-time-and-commit-deadlines`, 'ts');
     assert.equal(await runSnippet(`${code} return value;`, { ledger }), expected);
   }
 });
@@ -44,8 +44,8 @@ test('the example of deltas moves the stock, and that of metrics observes the su
   const { offset: seen } = await ledger.submit({ type: 'stock.v1', deltas: [{ put: 'stock/berlin', value: '12' }] });
   const observed: unknown[] = [];
   const submits = { observe: (labels: unknown, seconds: number) => observed.push([labels, seconds >= 0]) };
-  await runSnippet(blockIn(`${README}#metrics-and-traces`, 'ts'), { submits });
-  await runSnippet(blockIn(`${README}#deltas-and-state`, 'ts'), { ledger, seen });
+  await runSnippet(blockIn(`${GUIDE}#metrics-and-traces`, 'ts'), { submits });
+  await runSnippet(blockIn(`${GUIDE}#deltas-and-state`, 'ts'), { ledger, seen });
   assert.deepEqual(observed, [[{ type: 'move-stock.v1', outcome: 'committed' }, true]]);
   assert.equal(Buffer.from((await ledger.state().get('stock/paris')).value ?? '').toString(), '12');
 });
@@ -60,7 +60,7 @@ test('the example of filters skips other callers and accounts, and includes a de
   await other.accounts().transfer({ key: 'other', from: 'alice', to: 'merchants:1', amount: 1n });
   const { offset } = await pay('shop');
   await assert.rejects(pay('merchants:1'), { code: 'DECLINED' });
-  const code = `const tail = ${blockIn(`${README}#filters`, 'ts')} for await (const { offset } of tail) return offset;`;
+  const code = `const tail = ${blockIn(`${GUIDE}#filters`, 'ts')} for await (const { offset } of tail) return offset;`;
   assert.equal(await runSnippet(code, { ledger }), offset + 1);
 });
 
