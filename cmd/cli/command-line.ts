@@ -3,7 +3,7 @@
 import yargs, { type Argv } from 'yargs';
 import { VERSION } from '../../rpc/version.ts';
 import { CommandError, describeError, EXIT, type ExitCode, usageError } from '../shared/exit.ts';
-import { addCommands, SECTIONS } from './commands.ts';
+import { addCommands, HIDDEN_COMMANDS, SECTIONS } from './commands.ts';
 import { checkEncoding, checkSwitches, checkValues, usageHint } from './common/argument-checks.ts';
 import { type ClientFlags, outputFormat } from './common/client-settings.ts';
 import type { Context } from './common/context.ts';
@@ -12,6 +12,7 @@ import { takeLiterals, withLiterals, withoutMarks } from './common/literals.ts';
 import { completeCommands } from './common/printed-commands.ts';
 import { Renderer } from './common/render.ts';
 import { SentWrites } from './common/sent-writes.ts';
+import { suggestionFor } from './suggestions.ts';
 
 /** Commands whose `--config` is the configuration of a node, not of a client. */
 const WITH_NODE_CONFIG: readonly unknown[] = ['serve', 'restore', 'doctor', 'debug'];
@@ -32,10 +33,13 @@ export async function runCommandLine(args: readonly string[], outer: Context): P
       .parseAsync(withLiterals(args), {}, (_error, _argv, output) => {
         help = output;
       });
+    // For an unknown command, yargs prints the help of its group.
+    const suggestion = help === VERSION ? undefined : suggestionFor(args);
+    if (suggestion !== undefined) return report(suggestion);
     if (help !== '') context.streams.out(`${withSections(checkedHelp(args, help))}\n`);
     return EXIT.ok;
   } catch (thrown) {
-    return thrown instanceof ParsedCommand ? await thrown.run().catch(report) : report(thrown);
+    return thrown instanceof ParsedCommand ? await thrown.run().catch(report) : report(suggestionFor(args) ?? thrown);
   }
 }
 
@@ -60,12 +64,13 @@ function checkedHelp(args: readonly string[], help: string): string {
 
 /**
  * yargs lists all commands under one heading, in the order of their declaration. In the top-level help, this replaces
- * that heading with those of the sections.
+ * that heading with those of the sections, and omits the hidden commands.
  */
 function withSections(help: string): string {
   if (!help.startsWith('ledgerline <command>')) return help;
   const [introduction = '', ...entries] = help.split(/^(?= {2}ledgerline\b)/m);
-  const sections = SECTIONS.map(({ title, commands }) => `${title}:\n${entries.splice(0, commands.length).join('')}`);
+  const isShown = (entry: string): boolean => !HIDDEN_COMMANDS.some((name) => entry.startsWith(`  ledgerline ${name} `));
+  const sections = SECTIONS.map(({ title, commands }) => `${title}:\n${entries.splice(0, commands.length).filter(isShown).join('')}`);
   return introduction.replace(/.*\n$/, '') + sections.join('\n') + entries.join('');
 }
 
@@ -86,7 +91,6 @@ export function parser(host: CommandHost): Argv {
     .help()
     .alias('help', 'h')
     .strict()
-    .recommendCommands()
     .demandCommand(1, 'name a command')
     .exitProcess(false)
     .wrap(Math.min(120, process.stdout.columns ?? 100))

@@ -9,7 +9,7 @@ import * as chaos from './chaos/chaos-commands.ts';
 import * as client from './client/client-commands.ts';
 import * as receipt from './client/receipt-commands.ts';
 import * as storage from './client/storage-commands.ts';
-import { type AddCommand, type CommandHost, group, route } from './common/declaration.ts';
+import { type CommandHost, group, type NamedCommand, route } from './common/declaration.ts';
 import * as deploy from './deploy/deploy-commands.ts';
 import * as doctor from './doctor/doctor-commands.ts';
 import * as gateway from './gateway/gateway-commands.ts';
@@ -34,10 +34,10 @@ const TOKEN_COMMANDS = group(
 /** A heading of `ledgerline --help`, and the commands under it. */
 export interface Section {
   readonly title: string;
-  readonly commands: readonly AddCommand[];
+  readonly commands: readonly NamedCommand[];
 }
 
-const FIRST_STEPS: readonly AddCommand[] = [
+const FIRST_STEPS: readonly NamedCommand[] = [
   route(server.DEMO, async () => (await import('./dev/demo.ts')).runDemo),
   route(server.DEV, async () => (await import('./dev/dev.ts')).runDev),
   group(
@@ -63,7 +63,7 @@ const FIRST_STEPS: readonly AddCommand[] = [
   route(accounts.TRANSFER, async () => (await import('./accounts/transfers.ts')).runTransfer),
 ];
 
-const HOLDS_AND_REVERSALS: readonly AddCommand[] = [
+const HOLDS_AND_REVERSALS: readonly NamedCommand[] = [
   route(accounts.HOLD, async () => (await import('./accounts/holds.ts')).runHold),
   route(accounts.ADJUST, async () => (await import('./accounts/holds.ts')).runAdjust),
   route(accounts.CAPTURE, async () => (await import('./accounts/holds.ts')).runCapture),
@@ -71,7 +71,7 @@ const HOLDS_AND_REVERSALS: readonly AddCommand[] = [
   route(accounts.REVERSE, async () => (await import('./accounts/reversals.ts')).runReverse),
 ];
 
-const TRANSACTIONS_AND_STATE: readonly AddCommand[] = [
+const TRANSACTIONS_AND_STATE: readonly NamedCommand[] = [
   route(client.SUBMIT, async () => (await import('./client/submit.ts')).runSubmit),
   route(client.IMPORT, async () => (await import('./import/run-import.ts')).runImportOfKind),
   route(client.TAIL, async () => (await import('./client/tail.ts')).runTail),
@@ -84,7 +84,7 @@ const TRANSACTIONS_AND_STATE: readonly AddCommand[] = [
   ]),
 ];
 
-const SQL_AND_WEBHOOKS: readonly AddCommand[] = [
+const SQL_AND_WEBHOOKS: readonly NamedCommand[] = [
   group('mirror', 'Keep a copy of the ledger in PostgreSQL', [
     route(mirror.RUN, async () => (await import('./mirror/run-mirror.ts')).runMirror),
     route(mirror.VERIFY, async () => (await import('./mirror/verify-mirror.ts')).runVerify),
@@ -97,7 +97,7 @@ const SQL_AND_WEBHOOKS: readonly AddCommand[] = [
   ]),
 ];
 
-const RUNNING_A_CLUSTER: readonly AddCommand[] = [
+const RUNNING_A_CLUSTER: readonly NamedCommand[] = [
   group('deploy', 'Install a cluster on machines with systemd', [
     route(deploy.INIT, async () => (await import('./deploy/init.ts')).runInit),
     route(deploy.INSTALL, async () => (await import('./deploy/scripts.ts')).runInstall),
@@ -131,7 +131,7 @@ const RUNNING_A_CLUSTER: readonly AddCommand[] = [
   ]),
 ];
 
-const SECURITY_AND_AUDITING: readonly AddCommand[] = [
+const SECURITY_AND_AUDITING: readonly NamedCommand[] = [
   group(
     'certs',
     'Manage the certificates of a cluster with TLS',
@@ -159,7 +159,7 @@ const SECURITY_AND_AUDITING: readonly AddCommand[] = [
   ]),
 ];
 
-const BACKUP_AND_RECOVERY: readonly AddCommand[] = [
+const BACKUP_AND_RECOVERY: readonly NamedCommand[] = [
   group('backup <command>', 'Save and verify backups', [
     route(
       backup.SAVE,
@@ -187,7 +187,7 @@ const BACKUP_AND_RECOVERY: readonly AddCommand[] = [
   ]),
 ];
 
-const DIAGNOSTICS_AND_TESTING: readonly AddCommand[] = [
+const DIAGNOSTICS_AND_TESTING: readonly NamedCommand[] = [
   route(doctor.DOCTOR, async () => (await import('./doctor/doctor.ts')).runDoctor),
   group('debug', 'Collect diagnostics for a bug report', [
     route(doctor.BUNDLE, async () => (await import('./doctor/bundle/bundle.ts')).runBundle),
@@ -210,6 +210,9 @@ export const SECTIONS: readonly Section[] = [
   { title: 'Backup and recovery', commands: BACKUP_AND_RECOVERY },
   { title: 'Diagnostics and testing', commands: DIAGNOSTICS_AND_TESTING },
 ];
+
+/** The top-level help omits these, because users do not run them. The reference lists them. */
+export const HIDDEN_COMMANDS: readonly string[] = ['kubernetes'];
 
 /** Declares all commands. `make pages` also generates docs/reference/cli.md from these declarations. */
 export function addCommands(base: Argv, host: CommandHost): Argv {

@@ -8,6 +8,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import protobuf from 'protobufjs';
 import * as z from 'zod';
+import { HIDDEN_COMMANDS } from '../../cmd/cli/commands.ts';
 import { ALL_RELEASES, optionsFor, releasedVersion } from '../support/released.ts';
 
 export interface Version {
@@ -69,6 +70,9 @@ async function commandsOf(version: Version, words: readonly string[]): Promise<s
   const subcommands = /^(?:Commands|First steps):\n(.*?)\n\n(?:Positionals|Options):/ms.exec(help)?.[1] ?? '';
   for (const [, word = ''] of subcommands.matchAll(new RegExp(`^ {2}${command} ([a-z][\\w-]*)`, 'gm')))
     lines.push(...(await commandsOf(version, [...words, word])));
+  // A version that lacks a hidden command prints the top-level help for it.
+  for (const word of words.length === 0 ? HIDDEN_COMMANDS : [])
+    if ((await version.help([word])).startsWith(`${command} ${word}`)) lines.push(...(await commandsOf(version, [word])));
   return lines;
 }
 

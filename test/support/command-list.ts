@@ -1,4 +1,5 @@
 // Lists every CLI command by parsing the help output, so that a test over all commands also covers new ones.
+import { HIDDEN_COMMANDS } from '../../cmd/cli/commands.ts';
 import { commandInProcess } from './processes.ts';
 
 export interface ListedCommand {
@@ -19,9 +20,13 @@ export async function allCommands(path: readonly string[] = []): Promise<ListedC
   const found: ListedCommand[] = [];
   if (section !== undefined) {
     const children = [...section.matchAll(/^ {2}ledgerline((?: [a-z-]+)+)/gm)].map(([, words = '']) => words.trim().split(' '));
+    if (path.length === 0) children.push(...HIDDEN_COMMANDS.map((name) => [name]));
     for (const child of children) found.push(...(await allCommands(child)));
   }
-  const options = (/^Options:\n([\s\S]*?)(?:\n\n|$(?![\s\S]))/m.exec(out)?.[1] ?? '').split(/^ {2}(?:-\w, | {4})--/m).slice(1);
+  const options = out
+    .split('\n\n')
+    .filter((paragraph) => /^(?:Options|Connection options):\n/.test(paragraph))
+    .flatMap((paragraph) => paragraph.split(/^ {2}(?:-\w, | {4})?--/m).slice(1));
   const namesOf = (texts: readonly string[]): string[] => texts.map((text) => /^[\w-]+/.exec(text)?.[0] ?? '');
   const withValue = options.filter((text) => !text.includes('[boolean]'));
   // A group of commands is itself a command if it has flags, as `gateway` does.

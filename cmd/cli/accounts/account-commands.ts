@@ -29,7 +29,7 @@ const PAST = {
 const RANGE = {
   since: text('First time or offset, inclusive, e.g. 2026-12-01, 2h or 1200'),
   until: text('Last time or offset, exclusive'),
-  after: text('Continue after the line with this cursor'),
+  after: text('Continue after a line: the cursor field that this command prints with -o json'),
   limit: text('Maximum number of lines'),
   'newest-first': toggle('Begin with the newest line'),
   ...TIME_ZONE,

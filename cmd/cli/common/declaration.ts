@@ -5,7 +5,7 @@ import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { parseStrictLevel } from '../../shared/strict-level.ts';
 import { checkSingle } from './argument-checks.ts';
 import type { CommandContext, Context } from './context.ts';
-import { parseTimeZone } from './flags.ts';
+import { isConnectionFlag, parseTimeZone } from './flags.ts';
 import { omitsPartitions } from './omitted-partitions.ts';
 
 /** The arguments and the context that are passed to every command declaration. */
@@ -64,15 +64,17 @@ export type ValuesOf<F> = {
 } & { readonly [Name in keyof F as F[Name] extends AlwaysSet ? never : CamelCase<Name>]?: ValueOf<F[Name]> | undefined };
 
 /** Adds one or more commands to a parser. */
-export type AddCommand = (parser: Argv, host: CommandHost) => Argv;
+type AddCommand = (parser: Argv, host: CommandHost) => Argv;
+/** A command or a group, with the names that suggestions and the help need. */
+export type NamedCommand = AddCommand & { readonly commandName: string; readonly subcommands: readonly NamedCommand[] };
 type Handler<D extends Declaration> = (args: ArgumentsOf<D>, context: CommandContext) => ExitCode | Promise<ExitCode>;
 
 /** Connects a command to its handler, which `load` imports on demand. Its flags do not apply to `subgroup`. */
 export function route<D extends Declaration>(
   { usage, summary, flags, examples }: D,
   load: () => Promise<Handler<D>>,
-  subgroup?: AddCommand,
-) {
+  subgroup?: NamedCommand,
+): NamedCommand {
   const positionals = usage.match(/(?<=[<[])[\w-]+/g) ?? ([] as string[]);
   // The parser sets each flag under its own name, and in camel case.
   const camelCase = (name: string): string => name.replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
@@ -83,6 +85,9 @@ export function route<D extends Declaration>(
       if (positionals.includes(name)) parser.positional(name, flag as PositionalOptions);
       else parser.option(name, subgroup ? { ...flag, global: false } : flag);
     }
+    // The help prints its headings in the order of their declaration.
+    const connection = Object.keys(flags).filter((name) => isConnectionFlag(name, flags[name]));
+    parser.group([], 'Options:').group(connection, 'Connection options:');
     for (const [line, remark] of examples) parser.example(line, remark);
     return parser;
   };
@@ -99,17 +104,18 @@ export function route<D extends Declaration>(
         throw new ParsedCommand(async () => (await load())(argv as ArgumentsOf<D>, context));
       },
     );
-  return Object.assign(add, { commandName: usage.replace(/ .*/, '') });
+  return Object.assign(add, { commandName: usage.replace(/ .*/, ''), subcommands: subgroup ? [subgroup] : [] });
 }
 
 /** A command that only has subcommands. `message` replaces the error for a missing one, which lists them all. */
-export function group(usage: string, summary: string, routes: readonly ReturnType<typeof route>[], message?: string): AddCommand {
+export function group(usage: string, summary: string, routes: readonly NamedCommand[], message?: string): NamedCommand {
   const names = routes.map(({ commandName }) => commandName).join(', ');
   const request = message ?? `name a command: ${names.replace(/, (\S+)$/, ' or $1')}`;
   // With `<command>` in its usage, an unknown word is an argument of the group, and so reaches its handler.
   const refuse = (): never => {
     throw usageError(request, `ledgerline ${usage.replace(/ .*/, '')} --help lists them`);
   };
-  return (parser, host) =>
+  const addGroup: AddCommand = (parser, host) =>
     parser.command(usage, summary, (inner) => routes.reduce((all, add) => add(all, host), inner).demandCommand(1, request), refuse);
+  return Object.assign(addGroup, { commandName: usage.replace(/ .*/, ''), subcommands: routes });
 }

@@ -25,6 +25,11 @@ export const SHARED = {
   'tls-passphrase-file': text('File with the passphrase of an encrypted key (LEDGERLINE_TLS_PASSPHRASE_FILE)'),
 } as const;
 
+/** Whether the help lists a flag as a connection option. Some commands have their own `--config` or `--timeout`. */
+export function isConnectionFlag(name: string, flag: unknown): boolean {
+  return name === 'url' || (name !== 'output' && Object.values<unknown>(SHARED).includes(flag));
+}
+
 /** `--output` of the commands that do not read the client settings. */
 export const OUTPUT = { ...text('Output format (default: table)'), alias: 'o', choices: OUTPUT_FORMATS } as const;
 export const PARTITION = { ...text('Partition number, from 1'), default: '1' } as const;

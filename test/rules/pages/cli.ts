@@ -65,6 +65,10 @@ export class Command {
     return this;
   }
 
+  group(): this {
+    return this;
+  }
+
   demandCommand(): this {
     return this;
   }

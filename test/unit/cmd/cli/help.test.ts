@@ -1,4 +1,4 @@
-// The top-level help groups the commands by task.
+// The top-level help groups the commands by task, and the help of a command lists its connection options separately.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { commandTree } from '../../../rules/pages/cli.ts';
@@ -9,7 +9,7 @@ const SECTIONS = [
   'Holds and reversals: hold adjust capture release reverse',
   'Transactions and state: submit import tail get lookup resolve state',
   'SQL and webhooks: mirror webhook',
-  'Running a cluster: deploy serve gateway status health members can-stop transfer-leader upgrade kubernetes',
+  'Running a cluster: deploy serve gateway status health members can-stop transfer-leader upgrade',
   'Security and auditing: certs grants audit receipt',
   'Backup and recovery: backup restore snapshot log',
   'Diagnostics and testing: doctor debug chaos',
@@ -32,9 +32,29 @@ describe('ledgerline --help', () => {
 
   test('has a group for every command', () => {
     assert.deepEqual(
-      commandTree().commands.map(({ name }) => name.replace('ledgerline ', '')),
+      commandTree()
+        .commands.map(({ name }) => name.replace('ledgerline ', ''))
+        .filter((name) => name !== 'kubernetes'),
       SECTIONS.flatMap((section) => section.replace(/.*: /, '').split(' ')),
     );
+  });
+
+  test('omits `kubernetes`, which keeps its own help', async () => {
+    assert.doesNotMatch((await commandInProcess(['--help'])).out, /kubernetes|Helm/);
+    assert.match((await commandInProcess(['kubernetes', '--help'])).out, /^ {2}ledgerline kubernetes rollout/m);
+  });
+
+  test("lists the connection options after a command's own", async () => {
+    const tls = '--tls-ca --tls-certificate --tls-key --tls-passphrase-file';
+    for (const [line, expected] of [
+      ['transfer', `--url --only-given-addresses --timeout --config ${tls}`],
+      ['doctor', `--url --only-given-addresses --timeout ${tls}`],
+      ['gateway token list', undefined],
+    ] as const) {
+      const [own = '', connection] = (await commandInProcess([...line.split(' '), '--help'])).out.split('\nConnection options:\n');
+      assert.match(own, /^Options:\n.*--output/ms, line);
+      assert.equal(connection?.match(/(?<=^ {2,6})--[\w-]+/gm)?.join(' '), expected, line);
+    }
   });
 
   test('lists the subcommands of a command under one heading', async () => {

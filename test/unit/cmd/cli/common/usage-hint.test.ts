@@ -1,6 +1,7 @@
 // The next step after a mistyped command line.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { SYNONYMS, suggestionFor } from '../../../../../cmd/cli/suggestions.ts';
 import { commandInProcess } from '../../../../support/processes.ts';
 
 test("a mistyped flag gets a suggestion and a pointer to the command's help", async () => {
@@ -14,10 +15,53 @@ test("a mistyped flag gets a suggestion and a pointer to the command's help", as
     ['tail -x', 'ledgerline tail --help lists its options'],
     ['tail --frm 3 -- --too', 'did you mean --from? ledgerline tail --help lists its options'],
     ['get', 'ledgerline get --help lists its options'],
-    ['stauts', 'ledgerline --help lists the commands'],
+    ['nonsense', 'ledgerline --help lists the commands'],
+    ['stauts', "did you mean 'ledgerline status'? Add --help for its usage"],
   ] as const) {
     const { code, err } = await commandInProcess(line.split(' '), {});
     assert.equal(code, 2, line);
     assert.equal(err.split('next step: ')[1], `${hint}\n`, line);
   }
+});
+
+const commandsIn = (hint = ''): string[] => hint.match(/(?<='ledgerline )[^']+/g) ?? [];
+
+test('an unknown command fails with a suggestion, also with arguments or a request for help', async () => {
+  for (const line of [
+    'refund',
+    'refund pay-1 --amount 3.00',
+    'refund --help',
+    'help refund',
+    '--timeout 1s refund',
+    'accounts refund -h',
+  ]) {
+    const { code, out, err } = await commandInProcess(line.split(' '), {});
+    assert.deepEqual([code, out, commandsIn(err)], [2, '', ['reverse']], line);
+  }
+});
+
+test('suggestions cover synonyms, other levels and typos, but no arguments, other groups or hidden commands', () => {
+  for (const [line = '', ...expected] of [
+    ['balance alice', 'accounts show', 'accounts list'],
+    ['accounts balance', 'accounts show', 'accounts list'],
+    ['accounts create', 'accounts open'],
+    ['statement alice', 'accounts statement'],
+    ['statment', 'accounts statement'],
+    ['Refunds', 'reverse'],
+    ['export', 'accounts export'],
+    ['backup restore', 'restore'],
+    ['gateway token add', 'gateway token create'],
+    ['help transfer', 'transfer'],
+    ['snapshot remove'],
+    ['rollout'],
+    ['lookup refund'],
+    ['gateway --tokens token'],
+    ['accounts -- refund'],
+  ])
+    assert.deepEqual(commandsIn(suggestionFor(line.split(' '))?.hint), expected, line);
+});
+
+test('every synonym leads to commands that exist', () => {
+  for (const [words, commands] of Object.entries(SYNONYMS))
+    assert.deepEqual(commandsIn(suggestionFor(words.split(' ').slice(-1))?.hint).slice(0, commands.length), commands, words);
 });

@@ -1,0 +1,91 @@
+// Suggests the commands that an unknown one may mean: a synonym, a command of another level, or a similar spelling.
+import leven from 'leven';
+import { type CommandError, usageError } from '../shared/exit.ts';
+import { HIDDEN_COMMANDS, SECTIONS } from './commands.ts';
+import type { NamedCommand } from './common/declaration.ts';
+
+/** Words that users try, and the commands that they may mean. */
+export const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
+  'refund reversal revert undo chargeback reinstate': ['reverse'],
+  'balance balances': ['accounts show', 'accounts list'],
+  'pay payment send deposit withdraw debit credit post move': ['transfer'],
+  'authorize authorise reserve': ['hold'],
+  settle: ['capture'],
+  'cancel void': ['release', 'reverse', 'resolve'],
+  history: ['accounts statement', 'tail'],
+  'freeze unfreeze close': ['accounts update'],
+  'report trial-balance': ['accounts totals', 'accounts tree'],
+  'create new add': ['accounts open', 'members add', 'certs issue', 'grants set', 'gateway token create', 'backup save', 'snapshot now'],
+  take: ['snapshot now', 'backup save'],
+  'delete remove rm': ['members remove', 'grants revoke', 'certs revoke', 'gateway token revoke'],
+  'list ls': ['accounts list', 'members list', 'grants list', 'snapshot list', 'gateway token list', 'state range', 'log ls'],
+  'get info describe': ['accounts show', 'certs show', 'status'],
+  'start run up server': ['dev', 'serve'],
+  'append publish write put': ['submit'],
+  'follow watch subscribe': ['tail'],
+  'cluster nodes': ['status', 'members list'],
+  stats: ['status'],
+  console: ['gateway'],
+  archive: ['backup'],
+  ping: ['health'],
+};
+/** The flags that every level accepts, and that take no value. */
+const SWITCHES = ['--help', '-h', '--version'];
+
+/** The error for a command line with an unknown command, if there is something to suggest. */
+export function suggestionFor(args: readonly string[]): CommandError | undefined {
+  const paths = SECTIONS.flatMap(({ commands }) => commands).flatMap(pathsOf);
+  const words = wordsOf(args);
+  let group = '';
+  for (const word of words.filter((one) => one !== 'help')) {
+    const typed = `${group} ${word}`.trim();
+    if (!paths.some((path) => groupOf(path) === group)) break;
+    if (!paths.includes(typed)) return unknownCommand(typed, meaningsOf(word.toLowerCase(), { group, paths }));
+    group = typed;
+  }
+  return words[0] === 'help' && group !== '' ? unknownCommand(`help ${group}`, [group]) : undefined;
+}
+
+function unknownCommand(typed: string, meanings: readonly string[]): CommandError | undefined {
+  if (typed === 'version') return usageError("unknown command 'version'", 'did you mean --version?');
+  if (meanings.length === 0) return undefined;
+  const list = meanings.map((path) => `'ledgerline ${path}'`).join(', ');
+  return usageError(`unknown command '${typed}'`, `did you mean ${list.replace(/, (?!.*,)/, ' or ')}? Add --help for its usage`);
+}
+
+function meaningsOf(word: string, { group, paths }: { readonly group: string; readonly paths: readonly string[] }): string[] {
+  const inGroup = paths.filter((path) =>
+    group === '' ? !HIDDEN_COMMANDS.includes(path.replace(/ .*/, '')) : path.startsWith(`${group} `),
+  );
+  // A command of another group acts on something else: `snapshot remove` must not suggest removing a member.
+  const topLevel = paths.filter((path) => groupOf(path) === '');
+  // Two edits turn a short word into too many others.
+  const distances = word.length < 4 ? [0, 1] : [0, 1, 2];
+  for (const distance of distances) {
+    const isNear = (name: string): boolean => leven(word, name) <= distance;
+    const synonyms = Object.entries(SYNONYMS).flatMap(([names, meant]) => (names.split(' ').some(isNear) ? meant : []));
+    for (const candidates of [inGroup, topLevel]) {
+      const named = candidates.filter((path) => isNear(path.replace(/.* /, '')));
+      const direct = named.filter((path) => groupOf(path) === group);
+      const found = direct.length > 0 ? direct : [...new Set([...synonyms.filter((path) => candidates.includes(path)), ...named])];
+      if (found.length > 0) return found;
+    }
+  }
+  return [];
+}
+
+/** The arguments before `--`, without flags and their values. */
+function wordsOf(args: readonly string[]): string[] {
+  const takesValue = (arg = ''): boolean => /^-[^=]+$/.test(arg) && !SWITCHES.includes(arg);
+  const end = args.includes('--') ? args.indexOf('--') : args.length;
+  return args.slice(0, end).filter((arg, at) => /^[^-]/.test(arg) && !takesValue(args[at - 1]));
+}
+
+/** A command and all commands below it, such as `state`, `state get` and `state range`. */
+function pathsOf({ commandName, subcommands }: NamedCommand): string[] {
+  return [commandName, ...subcommands.flatMap(pathsOf).map((path) => `${commandName} ${path}`)];
+}
+
+function groupOf(path: string): string {
+  return path.replace(/ ?\S+$/, '');
+}
