@@ -7,7 +7,7 @@ import { format } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
 import { memoryLedger } from '@ledgerline/client/testing';
-import { readPage } from '../../support/page.ts';
+import { blockIn, readPage } from '../../support/page.ts';
 import { funded } from '../../support/recipe-scenarios.ts';
 import { runSnippet } from '../../support/snippet.ts';
 import { useSteadyTime } from '../../support/steady-time.ts';
@@ -36,8 +36,10 @@ test('the examples of docs/concepts.md pay and ship once, although they run twic
   await using testing = await memoryLedger({ strict: 2 });
   const { ledger } = testing;
   const examples = examplesOf('concepts.md', 2);
+  // The README and the tutorial leave money in these accounts.
+  await funded({ alice: 3800n, shop: 300n, fees: 15n })(ledger.accounts());
   for (const code of [...examples, ...examples]) await run(code, { ledger });
-  assert.deepEqual(await balancesOf(ledger, 'bank', 'alice'), [-5000n, 3800n]);
+  assert.deepEqual(await balancesOf(ledger, 'bank', 'erin'), [-4115n - 5000n, 3800n]);
 });
 
 test("the README's example of the log prints what it shows", async () => {
@@ -119,8 +121,34 @@ test('the example of docs/refunds.md leaves only the failed refund with the shop
   await using testing = await memoryLedger({ strict: 2 });
   const accounts = testing.ledger.accounts();
   await funded({ 'users:alice': 1000n, shop: 0n, fees: 0n })(accounts);
-  await run(examplesOf('refunds.md', 1)[0], { accounts });
+  await run(examplesOf('refunds.md', 2)[0], { accounts });
   assert.deepEqual(await balancesOf(testing.ledger, 'users:alice', 'shop', 'fees'), [667n, 324n, 9n]);
+});
+
+test('each call of the dispute in docs/refunds.md leaves the balances of its table', async () => {
+  await using testing = await memoryLedger({ strict: 2 });
+  const { ledger } = testing;
+  const accounts = ledger.accounts();
+  await funded({ 'users:bob': 1000n, cafe: 200n, fees: 0n })(accounts);
+  const rows: string[] = [];
+  for (const call of examplesOf('refunds.md', 2)[1]?.split(/^(?=await)/m) ?? []) {
+    await run(call, { ledger, accounts });
+    const figures = [...(await balancesOf(ledger, 'users:bob', 'cafe', 'fees')), (await accounts.transaction('sale'))?.reversible];
+    rows.push(`| \`${/key: '(\w+)'/.exec(call)?.[1]}\` | ${figures.join(' | ')} |`);
+  }
+  assert.deepEqual(
+    rows,
+    readPage('docs/refunds.md')
+      .replace(/ +/g, ' ')
+      .match(/^\| `\w+` [\d |]+$/gm),
+  );
+});
+
+test('the first example of the partial refund recipe prints what it shows', async () => {
+  await using testing = await memoryLedger({ strict: 2 });
+  const accounts = testing.ledger.accounts();
+  await funded({ alice: 1000n, shop: 0n, fees: 0n })(accounts);
+  await run(blockIn('docs/recipes/partial-refund.md', 'js'), { accounts });
 });
 
 test('the examples of docs/grants.md give each caller the stated rights', async () => {
