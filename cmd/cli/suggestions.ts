@@ -59,19 +59,19 @@ function meaningsOf(word: string, { group, paths }: { readonly group: string; re
   );
   // A command of another group acts on something else: `snapshot remove` must not suggest removing a member.
   const topLevel = paths.filter((path) => groupOf(path) === '');
-  // Two edits turn a short word into too many others.
-  const distances = word.length < 4 ? [0, 1] : [0, 1, 2];
-  for (const distance of distances) {
+  for (const distance of [0, 1]) {
     const isNear = (name: string): boolean => leven(word, name) <= distance;
     const synonyms = Object.entries(SYNONYMS).flatMap(([names, meant]) => (names.split(' ').some(isNear) ? meant : []));
     for (const candidates of [inGroup, topLevel]) {
-      const named = candidates.filter((path) => isNear(path.replace(/.* /, '')));
+      const named = candidates.filter((path) => isNear(nameOf(path)));
       const direct = named.filter((path) => groupOf(path) === group);
       const found = direct.length > 0 ? direct : [...new Set([...synonyms.filter((path) => candidates.includes(path)), ...named])];
       if (found.length > 0) return found;
     }
   }
-  return [];
+  // Two edits, as in swapped letters, reach many unrelated words. So the group and the first letter must be right.
+  const typed = `${group} ${word}`.trim();
+  return paths.filter((path) => groupOf(path) === group && nameOf(path)[0] === word[0] && leven(typed, path) === 2);
 }
 
 /** The arguments before `--`, without flags and their values. */
@@ -88,4 +88,8 @@ function pathsOf({ commandName, subcommands }: NamedCommand): string[] {
 
 function groupOf(path: string): string {
   return path.replace(/ ?\S+$/, '');
+}
+
+function nameOf(path: string): string {
+  return path.replace(/.* /, '');
 }

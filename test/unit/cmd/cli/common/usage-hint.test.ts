@@ -16,7 +16,7 @@ test("a mistyped flag gets a suggestion and a pointer to the command's help", as
     ['tail --frm 3 -- --too', 'did you mean --from? ledgerline tail --help lists its options'],
     ['get', 'ledgerline get --help lists its options'],
     ['nonsense', 'ledgerline --help lists the commands'],
-    ['stauts', "did you mean 'ledgerline status'? Add --help for its usage"],
+    ['stauts', "did you mean 'ledgerline status' or 'ledgerline log stats'? Add --help for its usage"],
   ] as const) {
     const { code, err } = await commandInProcess(line.split(' '), {});
     assert.equal(code, 2, line);
@@ -54,6 +54,8 @@ test('suggestions cover synonyms, other levels and typos, but no arguments, othe
     ['help transfer', 'transfer'],
     ['snapshot remove'],
     ['rollout'],
+    ['stop'],
+    ['tarnsfer', 'transfer'],
     ['lookup refund'],
     ['gateway --tokens token'],
     ['accounts -- refund'],
