@@ -37,7 +37,7 @@ test('the examples of docs/concepts.md pay and ship once, although they run twic
   const { ledger } = testing;
   const examples = examplesOf('concepts.md', 2);
   // The README and the tutorial leave money in these accounts.
-  await funded({ alice: 3800n, shop: 300n, fees: 15n })(ledger.accounts());
+  await funded({ alice: 3800n, shop: 300n, fees: 15n }, { bank: { min: null } })(ledger.accounts());
   for (const code of [...examples, ...examples]) await run(code, { ledger });
   assert.deepEqual(await balancesOf(ledger, 'bank', 'erin'), [-4115n - 5000n, 3800n]);
 });
