@@ -26,7 +26,7 @@ LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cut
   chaos-run chaos-planted-bugs chaos-service view-test soak replacement-test upgrade-test bad-clients-test \
   upgrade-keys-test console-test archive-test package-test
 
-.PHONY: build help demo dev test test-slow test-all test-long coverage lint fix verify proto pages models pack clean sim \
+.PHONY: build help demo dev test gate test-slow test-all test-long coverage lint fix verify proto pages models pack clean sim \
   sim-daily shrink model exhaustive crash-states bit-sweep kill-test kill-points-test chaos-run power-cuts view-test \
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
@@ -65,14 +65,15 @@ dev: build
 test: build $(if $(ONLY),,lint)
 	@$(RUN_TESTS) $(or $(ONLY_PATHS),--tier quick --size quick)
 
-## Run the slow tier and all unit tests at full size, and check branch coverage
-## SHARD=3 runs one shard of the tests that CI rotates. SHARD=auto selects it as .ci/run does
-test-slow: build
-	@rm -rf build/coverage
-	@$(RUN_TESTS) --tier slow --with-sized $(if $(SHARD),--shard $(SHARD)) $(or $(ONLY_PATHS),--coverage build/coverage)
-	@$(if $(ONLY),,c8 report)
+## Run make test, the model checking, the crash states and 200 simulated histories
+gate: test
+	@$(RUN_TESTS) --tier gate
 
-## Run lint and both tiers, and check branch coverage
+## Run the slow tier
+test-slow: build
+	@$(RUN_TESTS) --tier slow $(ONLY_PATHS)
+
+## Run lint and all tiers at full size, and check branch coverage
 test-all: build $(if $(ONLY),,lint)
 	@rm -rf build/coverage
 	@$(RUN_TESTS) $(or $(ONLY_PATHS),--coverage build/coverage)

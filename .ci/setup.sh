@@ -1,10 +1,9 @@
-# shellcheck shell=bash
-# Sourced by .ci/run. It builds the project, installs every optional program of the tests, and starts a container
-# engine. It exits if a program cannot be installed.
-export PATH="$PATH:/usr/sbin:/sbin"
+#!/usr/bin/env bash
+# Installs the given prerequisites of test/support/prerequisites.ts, unless they are present. Debian's packages go into
+# the system, and all others into the directory that .ci/run provides. It fails if a program cannot be installed.
+set -euo pipefail
 
-logs=$(mktemp -d)
-engine_pid=
+programs=${LEDGERLINE_PROGRAMS:?only .ci/run calls this script}
 
 note() { echo "setup: $*" >&2; }
 missing() { note "cannot set up $*, which the tests need"; exit 1; }
@@ -20,8 +19,8 @@ engine_responds() {
 
 # Updates Debian's package lists, once.
 update_lists() {
-  if [ -e "$logs/apt.log" ]; then return 0; fi
-  timeout 120 apt-get update </dev/null >"$logs/apt.log" 2>&1 || note "apt-get update failed; using the existing package lists"
+  if [ -e "$programs/apt.log" ]; then return 0; fi
+  timeout 120 apt-get update </dev/null >"$programs/apt.log" 2>&1 || note "apt-get update failed; using the existing package lists"
 }
 
 # Installs the given Debian packages.
@@ -30,9 +29,9 @@ install() {
   note "installing $*"
   update_lists
   DEBIAN_FRONTEND=noninteractive timeout 300 apt-get -o DPkg::Lock::Timeout=60 -o DPkg::Options::=--force-confold \
-    install -y --no-install-recommends "$@" </dev/null >>"$logs/apt.log" 2>&1 && return 0
+    install -y --no-install-recommends "$@" </dev/null >>"$programs/apt.log" 2>&1 && return 0
   note "apt-get install failed:"
-  tail -n 5 "$logs/apt.log" >&2
+  tail -n 5 "$programs/apt.log" >&2
   return 1
 }
 
@@ -40,8 +39,7 @@ install() {
 unpack() {
   command -v apt-get >/dev/null || return 1
   update_lists
-  (cd "$logs" && timeout 120 apt-get download "$1" && dpkg -x "$1"_*.deb "$1") </dev/null >>"$logs/apt.log" 2>&1 || return 1
-  export PATH="$PATH:$logs/$1/usr/bin:$logs/$1/usr/sbin"
+  (cd "$programs" && timeout 120 apt-get download "$1" && dpkg -x "$1"_*.deb .) </dev/null >>"$programs/apt.log" 2>&1
 }
 
 install_engine() {
@@ -51,41 +49,22 @@ install_engine() {
 
 # One transaction installs all that are missing.
 set_up_debian_programs() {
-  local packages=()
-  # The tools of the certificate, quickstart and real-disk tests.
-  type openssl curl jq strace setpriv mkfs.ext4 mkfs.xfs >/dev/null 2>&1 || packages+=(openssl curl jq strace util-linux e2fsprogs xfsprogs)
-  # A second protobuf implementation, for the tests of clients in other languages.
-  { command -v protoc && /usr/bin/python3 -c 'import google.protobuf'; } >/dev/null 2>&1 || packages+=(protobuf-compiler python3-protobuf)
-  # The browser in which the console and the chaos report are tested.
-  command -v chromium >/dev/null || packages+=(chromium)
-  # The independent oracle of the imports, the export and balances by value date.
-  command -v hledger >/dev/null || packages+=(hledger)
-  command -v javac >/dev/null || packages+=(default-jdk-headless)
-  # Maven builds the Java client offline, from Debian's repository.
-  local maven=(maven libjackson2-databind-java junit5 libsurefire-java libmaven-{compiler,resources,jar}-plugin-java)
-  dpkg -s "${maven[@]}" >/dev/null 2>&1 || packages+=("${maven[@]}")
-  # The PostgreSQL drivers of the Java and Go examples.
-  local drivers=(libpostgresql-jdbc-java golang-github-lib-pq-dev)
-  dpkg -s "${drivers[@]}" >/dev/null 2>&1 || packages+=("${drivers[@]}")
+  local packages=() package
+  for package in "$@"; do
+    [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || packages+=("$package")
+  done
   [ "${#packages[@]}" = 0 ] || install "${packages[@]}"
 }
 
 # One environment, because each one resolves the channel's index again.
 set_up_conda_programs() {
-  local packages=(
-    nodejs=26                                # the newest LTS version
-    go-nocgo staticcheck                     # the Go client
-    python=3.10 httpx                        # the Python client, on its oldest version
-    mypy ruff hatchling pip psycopg          # its checks, its wheel and its examples
-    grpcurl                                  # server reflection
-    oauth2-proxy redis-server                # the sign-on proxy in front of the console, and its session store
-    seaweedfs                                # the S3 server of the archive's tests
-    actionlint                               # the linter of the hosted workflows
-    kubernetes-helm                          # lints and renders the chart
-    etcd kubernetes-server kubernetes-client # the control plane against which the manifests are tested
-  )
-  micromamba create -y -p "$logs/conda" -c conda-forge "${packages[@]}" </dev/null >"$logs/conda.log" 2>&1 && return 0
-  tail -n 5 "$logs/conda.log" >&2
+  local action=create package is_complete=yes
+  for package in "$@"; do compgen -G "$programs/conda/conda-meta/${package%=*}-[0-9]*" >/dev/null || is_complete=; done
+  if [ -n "$is_complete" ]; then return 0; fi
+  if [ -d "$programs/conda" ]; then action=install; fi
+  note "installing $*"
+  timeout 600 micromamba "$action" -y -p "$programs/conda" -c conda-forge "$@" </dev/null >"$programs/conda.log" 2>&1 && return 0
+  tail -n 5 "$programs/conda.log" >&2
   return 1
 }
 
@@ -122,39 +101,34 @@ set_up_nginx() {
 # Builds better-sqlite3 for the Node.js that runs the tests, because its package contains no binary. Optimizing it
 # would take longer than all of its tests.
 set_up_sqlite() {
-  make build >"$logs/build.log" 2>&1 && CFLAGS=-O0 CXXFLAGS=-O0 npm explore better-sqlite3 -- npm run build-release </dev/null >>"$logs/build.log" 2>&1 && return 0
-  tail -n 30 "$logs/build.log" >&2
+  node --eval "new (require('better-sqlite3'))(':memory:')" 2>/dev/null && return 0
+  note "building better-sqlite3"
+  JOBS=2 CFLAGS=-O0 CXXFLAGS=-O0 npm explore better-sqlite3 -- npm run build-release </dev/null >>"$programs/build.log" 2>&1 && return 0
+  tail -n 30 "$programs/build.log" >&2
   return 1
 }
 
 # The generators of clients from /openapi.json. They are not in package.json, because they need TypeScript 5.
 set_up_generators() {
-  npm install --prefix "$logs/generators" --ignore-scripts --no-audit \
-    openapi-typescript@7.13.0 openapi-fetch@0.17.0 typescript@5.9.3 quicktype@23.3.25 </dev/null >"$logs/generators.log" 2>&1 || return 1
-  export PATH="$PATH:$logs/generators/node_modules/.bin"
+  if [ -d "$programs/generators" ]; then return 0; fi
+  npm install --prefix "$programs/generators" --ignore-scripts --no-audit \
+    openapi-typescript@7.13.0 openapi-fetch@0.17.0 typescript@5.9.3 quicktype@23.3.25 </dev/null >"$programs/generators.log" 2>&1
 }
 
 # Starts dockerd detached from this script's streams, and waits until it responds.
 start_engine() {
-  setsid nohup dockerd </dev/null >"$logs/dockerd.log" 2>&1 &
-  engine_pid=$!
+  setsid nohup dockerd </dev/null >"$programs/dockerd.log" 2>&1 &
+  local engine_pid=$!
   for _ in $(seq 60); do
-    if engine_responds; then return 0; fi
+    if engine_responds; then echo "$engine_pid" >"$programs/engine.pid" && return 0; fi
     kill -0 "$engine_pid" 2>/dev/null || break
     sleep 0.5
   done
-  stop_engine
-  note "dockerd does not respond:"
-  tail -n 5 "$logs/dockerd.log" >&2
-  return 1
-}
-
-# Stops the engine only if this script started it.
-stop_engine() {
-  if [ -z "$engine_pid" ]; then return 0; fi
   kill "$engine_pid" 2>/dev/null || true
   wait "$engine_pid" 2>/dev/null || true
-  engine_pid=
+  note "dockerd does not respond:"
+  tail -n 5 "$programs/dockerd.log" >&2
+  return 1
 }
 
 set_up_engine() {
@@ -167,26 +141,57 @@ set_up_engine() {
   # Some kernels support only the legacy backend of iptables.
   command -v iptables-legacy ip6tables-legacy >/dev/null || return 1
   note "retrying with iptables-legacy"
-  mkdir "$logs/bin"
-  for name in iptables ip6tables; do ln -s "$(command -v "$name-legacy")" "$logs/bin/$name"; done
-  PATH="$logs/bin:$PATH" start_engine
+  mkdir "$programs/bin"
+  for name in iptables ip6tables; do ln -s "$(command -v "$name-legacy")" "$programs/bin/$name"; done
+  PATH="$programs/bin:$PATH" start_engine
 }
 
-trap 'stop_engine; rm -rf "$logs"' EXIT
+debian=(util-linux) conda=() steps=() sqlite=true
+for prerequisite in "$@"; do
+  case "$prerequisite" in
+    OpenSSL | curl | jq | strace | hledger | Chromium) debian+=("${prerequisite,,}") ;;
+    'GCC with glibc') debian+=(gcc libc6-dev) ;;
+    protoc) debian+=(protobuf-compiler) ;;
+    'protobuf for Python') debian+=(python3-protobuf) ;;
+    Python) debian+=(python3) ;;
+    Java) command -v javac >/dev/null || debian+=(default-jdk-headless) ;;
+    Jackson) debian+=(libjackson2-databind-java) ;;
+    # Maven builds the Java client offline, from Debian's repository.
+    Maven) debian+=(maven libjackson2-databind-java junit5 libsurefire-java libmaven-{compiler,resources,jar}-plugin-java) ;;
+    pgJDBC) debian+=(libpostgresql-jdbc-java) ;;
+    lib/pq) debian+=(golang-github-lib-pq-dev) ;;
+    'ext4 on a loop device') debian+=(e2fsprogs) ;;
+    'xfs on a loop device') debian+=(xfsprogs) ;;
+
+    actionlint | grpcurl | staticcheck | SeaweedFS) conda+=("${prerequisite,,}") ;;
+    'a newer Node.js') conda+=(nodejs=26) ;;
+    Go) conda+=(go-nocgo) ;;
+    Helm) conda+=(kubernetes-helm) ;;
+    # The Python client is tested on its oldest version.
+    httpx) conda+=(python=3.10 httpx) ;;
+    'Python tools') conda+=(python=3.10 httpx mypy ruff hatchling pip psycopg) ;;
+    oauth2-proxy) conda+=(oauth2-proxy redis-server) ;;
+    'a Kubernetes control plane') conda+=(etcd kubernetes-server kubernetes-client) ;;
+
+    PgBouncer | promtool | nginx) steps+=("${prerequisite,,}") ;;
+    PostgreSQL) steps+=(postgres) ;;
+    openapi-typescript | quicktype) steps+=(generators) ;;
+    'a container engine') steps+=(engine) ;;
+    SQLite | 'SQLite with serialization') sqlite=set_up_sqlite ;;
+
+    # These cannot be installed, or only the deployment tests need them.
+    Linux | root | Bash | /dev/full | 'cgroup v1' | 'the release history' | 'the sample journal') ;;
+    'Docker Compose' | 'a Kubernetes node') ;;
+    *) note "unknown prerequisite $prerequisite: add it to .ci/setup.sh" && exit 1 ;;
+  esac
+done
+
 # These run in the background, while the other steps wait for downloads.
-set_up_sqlite &
-sqlite=$!
-set_up_conda_programs &
-conda=$!
-set_up_engine || missing "a container engine"
-set_up_debian_programs || missing "the programs from Debian"
-set_up_postgres || missing "PostgreSQL"
-set_up_pgbouncer || missing "PgBouncer"
-set_up_promtool || missing "promtool"
-set_up_nginx || missing "nginx"
-set_up_generators || missing "openapi-typescript and quicktype"
-wait "$conda" || missing "the programs from conda-forge"
-wait "$sqlite" || missing "the build and better-sqlite3"
-export PATH="$PATH:$logs/conda/bin"
-export LEDGERLINE_PYTHON="$logs/conda/bin/python3"
-export LEDGERLINE_NEWER_NODE="$logs/conda/bin/node"
+"$sqlite" &
+sqlite_pid=$!
+set_up_conda_programs "${conda[@]}" &
+conda_pid=$!
+set_up_debian_programs "${debian[@]}" || missing "the programs from Debian"
+for step in "${steps[@]}"; do "set_up_$step" || missing "$step"; done
+wait "$conda_pid" || missing "the programs from conda-forge"
+wait "$sqlite_pid" || missing "better-sqlite3"

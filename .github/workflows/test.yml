@@ -1,5 +1,5 @@
 # Tests every change, and builds the packages, the chart and the image for a release tag. Tests that need a program
-# which the runner lacks are skipped; .ci/run installs them all.
+# which the runner lacks are skipped; .ci/run installs them.
 name: Test
 
 on:

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { before, describe, test } from 'node:test';
-import { inShard } from '../runner/shards.ts';
+import { selectedBugs } from '../runner/selected-bugs.ts';
 import { sourceNamed, tierOf } from '../runner/tiers.ts';
 import { watchForHang } from '../support/hang-watch.ts';
 import { SIZE_VARIABLE } from '../support/property-runs.ts';
@@ -29,7 +29,7 @@ describe('the bug bank', { concurrency: 2 }, () => {
     seeds = await readSeeds();
   });
 
-  for (const bug of inShard(caughtBy('simulator'))) {
+  for (const bug of selectedBugs(caughtBy('simulator'))) {
     test(`${bug.name}: ${bug.story}`, async (context) => {
       const recorded = seeds.get(bug.name);
       assert.ok(recorded !== undefined, 'no seed is recorded: run `make planted-bugs`');
@@ -48,7 +48,7 @@ describe('the bug bank', { concurrency: 2 }, () => {
 });
 
 describe('what unit tests catch', { concurrency: 2 }, () => {
-  for (const bug of inShard(caughtBy('unit'))) {
+  for (const bug of selectedBugs(caughtBy('unit'))) {
     test(`${bug.name}: ${bug.story}`, async () => {
       const [, file = '', fails = ''] = /^(.*?): (.*)$/.exec(bug.unit) ?? [];
       // The certificate tests also need the CLI.

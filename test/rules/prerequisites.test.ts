@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import type { Prerequisite } from '../support/prerequisites.ts';
 
-/** Benchmarks and the runner of the Kubernetes scenarios make their own checks. The others contain tests as text. */
-const EXEMPT = /^(bench\/|processes\/kubernetes\/(?!.*\.test\.ts)|unit\/runner\/|(support|rules)\/prerequisites\.)/;
+/** Benchmarks, CI and the Kubernetes scenarios make their own checks. The others contain tests as text. */
+const EXEMPT = /^(bench\/|ci\/|processes\/kubernetes\/(?!.*\.test\.ts)|unit\/runner\/|(support|rules)\/prerequisites\.)/;
 /** Every machine has these. */
 const BASIC_PROGRAMS = ['sh', '/bin/sh', 'git', 'npm', 'npx', 'make', 'cp', 'df', 'mkfifo', 'ps', 'tar'];
 /** Only helpers start these. The tests that call the helpers are checked through `USES`. */
@@ -47,6 +47,7 @@ const DETECTION: readonly (readonly [RegExp, string])[] = [
   [/\bspawnSync\(.*\)\.error\b|\bspawnSync\('\w+', \['-*version'\]/, 'probes a program'],
   [/\bif \(.*(?<![.\w])(has|needs)\(.*\) return;/, 'returns without reporting a skip'],
   [/\b(t|context)\.skip\((?!`needs the npm registry)/, 'skips without the skip option'],
+  [/\bneeds\([^)]*`/, 'computes the name of a prerequisite, which CI then does not install'],
   [/\bdiagnostic\(.*\b(not installed|not checked|not available)/, 'reports a skip as a diagnostic'],
 ];
 
@@ -86,6 +87,7 @@ test('the rule accepts a declared prerequisite, and finds each planted violation
     "t.diagnostic('promtool is not installed');",
     "execFileSync('jq', ['.']);",
     "spawnSync('promtool', ['check']); needs('curl');",
+    'const skip = needs(`ext4` + suffix);',
     'const pki = await Pki.make(t);',
   ])
     assert.equal(violations('a.test.ts', planted).length, 1, planted);

@@ -1,4 +1,4 @@
-// The only skips that CI accepts. CI installs every optional program, so any other skip means that a test did not run.
+// The only skips that CI accepts. CI installs the programs that its tests need, so any other skip is a mistake.
 import type { ExpectedSkip } from './summary.ts';
 
 export const EXPECTED_SKIPS: readonly ExpectedSkip[] = [

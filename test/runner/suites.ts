@@ -1,11 +1,10 @@
-// Lists the test files, and defines their order and which may run concurrently. The list comes from the sources, so
+// Lists the test files, and divides them into phases and processes, for two cores. The list comes from the sources, so
 // that the stale build output of a deleted file never runs.
 import { readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Concurrency } from './pool.ts';
-import { itemsOfShard } from './shards.ts';
 import type { Job } from './test-process.ts';
-import { isAt, isRotated, UNIT_SUITES } from './tiers.ts';
+import { isListed, nameOf, UNIT_SUITES } from './tiers.ts';
 
 export interface Phase {
   readonly folders: readonly string[];
@@ -19,22 +18,35 @@ export interface Phase {
   readonly tracksPromises?: true;
   /** Set for CPU-bound tests, which need a third less time on the newest Node.js. They use it if it is installed. */
   readonly prefersNewerNode?: true;
+  /**
+   * Set for tests that are independent of real time. They run beside another phase with a lower priority, on the CPU
+   * time that is left. That may be very little, so their timeout starts only when the other phase has ended.
+   */
+  readonly isBackground?: true;
 }
 
 const MINUTE_MS = 60_000;
 
-/** These phases run one after another, the fastest first. They are tuned for two cores. */
-export const FOREGROUND: readonly Phase[] = [
-  // Most of these files take less time to run than to load their imports.
-  { folders: UNIT_SUITES, concurrency: { min: 3, max: 5 }, together: 40, prefersNewerNode: true, timeoutMs: 10 * MINUTE_MS },
-  // Process tests wait more than they compute.
-  { folders: ['processes'], concurrency: { min: 3, max: 4 }, tracksPromises: true, timeoutMs: 20 * MINUTE_MS },
-  // A chaos run can keep a core busy, and an overloaded cluster holds elections without any fault.
-  { folders: ['chaos'], concurrency: { min: 2, max: 2 }, tracksPromises: true, timeoutMs: 30 * MINUTE_MS },
-];
+/** Most of these files take less time to run than to load their imports. */
+export const UNIT: Phase = {
+  folders: UNIT_SUITES,
+  concurrency: { min: 3, max: 5 },
+  together: 40,
+  prefersNewerNode: true,
+  timeoutMs: 10 * MINUTE_MS,
+};
+/** Process tests wait more than they compute. */
+export const PROCESSES: Phase = {
+  folders: ['processes'],
+  concurrency: { min: 3, max: 4 },
+  tracksPromises: true,
+  timeoutMs: 20 * MINUTE_MS,
+};
+/** A chaos run can keep a core busy, and an overloaded cluster holds elections without any fault. */
+export const CHAOS: Phase = { folders: ['chaos'], concurrency: { min: 2, max: 2 }, tracksPromises: true, timeoutMs: 30 * MINUTE_MS };
 /**
  * The nodes in containers share one scheduler group, and get too little CPU beside another cluster. This file therefore
- * runs after the foreground phases. Its process starts before them, and builds the image while it waits for its turn.
+ * runs after the other clusters. Its process starts before them, and builds the image while it waits for its turn.
  */
 export const EXCLUSIVE: Phase = {
   folders: ['chaos/containers.test.ts'],
@@ -42,22 +54,19 @@ export const EXCLUSIVE: Phase = {
   tracksPromises: true,
   timeoutMs: 30 * MINUTE_MS,
 };
-/**
- * These suites are CPU-bound and independent of real time. They run beside the other phases with a lower
- * priority, on the CPU time that is left, which may be very little on a loaded machine. Their timeout therefore starts
- * only when the foreground phases have ended.
- */
-export const BACKGROUND: Phase = {
-  folders: ['golden', 'rules', 'simulation', 'checking', 'planted-bugs'],
+/** These run beside the unit tests. */
+export const SIMULATIONS: Phase = {
+  folders: ['golden', 'simulation', 'checking', 'planted-bugs'],
   concurrency: { min: 2, max: 2 },
   prefersNewerNode: true,
+  isBackground: true,
   timeoutMs: 60 * MINUTE_MS,
 };
+/** These are short, and run beside the clusters, which mostly wait. */
+export const RULES: Phase = { ...SIMULATIONS, folders: ['rules'] };
+export const PHASES = [UNIT, SIMULATIONS, PROCESSES, CHAOS, RULES, EXCLUSIVE];
 
-/**
- * The slowest files. They start first in their phase, in this order, so that none of them runs alone at its end. They
- * are also distributed among the shards in this order.
- */
+/** The slowest files. They start first in their phase, in this order, so that none of them runs alone at its end. */
 export const LONG = [
   'planted-bugs/bank.test.ts',
   // These start the groups that mostly wait, which should run beside the busy ones.
@@ -105,7 +114,7 @@ const BESIDE_BRANCHES = /^unit\/log\/(level|backup|archive|inspect|journal|recov
 
 /** The tests that together cover every branch of recovery and frames: see .c8rc.json. */
 export function takesBranches(source: string): boolean {
-  return (source.startsWith('unit/log/') && !BESIDE_BRANCHES.test(source)) || source === 'conformance/partition-storage.test.ts';
+  return (source.startsWith('unit/log/') && !BESIDE_BRANCHES.test(source)) || nameOf(source) === 'conformance/partition-storage';
 }
 
 /** Every `*.test.ts` under `test/`, as sorted relative paths. */
@@ -115,24 +124,18 @@ export function testSources(testFolder: string): string[] {
     .sort();
 }
 
-/** The files that always run, and the shard's part of the others. The slowest of those are in different shards. */
-export function sourcesOfShard(sources: readonly string[], shard: number): string[] {
-  const ofShard = itemsOfShard(longestFirst(sources.filter(isRotated)), shard);
-  return sources.filter((source) => !isRotated(source) || ofShard.includes(source));
-}
-
-function longestFirst(sources: readonly string[]): string[] {
+export function longestFirst(sources: readonly string[]): string[] {
   return [...new Set([...LONG.filter((source) => sources.includes(source)), ...sources])];
 }
 
-/** The processes that run the phase's share of these files, in the order in which they start. */
-export function jobsOf(phase: Phase, sources: readonly string[], coverage: string | undefined): Job[] {
-  const { folders, timeoutMs, together = 1, tracksPromises = false, prefersNewerNode = false } = phase;
+/** The processes that run the phase's share of these files, in the order of the files. */
+export function jobsOf(phase: Phase, sources: readonly string[], coverage?: string): Job[] {
+  const { folders, timeoutMs, together = 1, tracksPromises = false, prefersNewerNode = false, isBackground = false } = phase;
   const candidates = phase === EXCLUSIVE ? sources : sources.filter((source) => !EXCLUSIVE.folders.includes(source));
-  const ofPhase = folders.flatMap((folder) => candidates.filter((source) => isAt(source, folder)));
+  const ofPhase = candidates.filter((source) => isListed(source, folders));
   const jobs: Job[] = [];
   const open = new Map<string, [string, ...string[]]>();
-  for (const source of longestFirst(ofPhase)) {
+  for (const source of ofPhase) {
     const measured = takesBranches(source) ? coverage : undefined;
     // A group has files of one folder, such as `unit/log` or `conformance`.
     const key = [...dirname(source).split('/').slice(0, 2), measured].join();
@@ -147,7 +150,7 @@ export function jobsOf(phase: Phase, sources: readonly string[], coverage: strin
       sources: first,
       isSeeded: together > 1,
       tracksPromises,
-      isBackground: phase === BACKGROUND,
+      isBackground,
       prefersNewerNode,
       timeoutMs,
       coverage: measured,

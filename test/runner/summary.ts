@@ -19,10 +19,10 @@ export function hasFailed({ results }: JobOutcome): boolean {
 }
 
 export function progressLine(job: Job, outcome: JobOutcome, { done, total }: { done: number; total: number }): string {
-  const [first, ...others] = job.sources;
+  const [first, ...others] = job.bugs?.map((bug) => `the bug ${bug}`) ?? job.sources;
   const position = `[${String(done).padStart(String(total).length)}/${total}]`;
   const files = others.length === 0 ? first : `${first} and ${others.length} more`;
-  return `${position} ${hasFailed(outcome) ? 'FAIL' : 'ok  '} ${seconds(outcome.elapsedMs)} ${seconds(totalCpuMs([outcome]))} CPU  ${files}`;
+  return `${position} ${hasFailed(outcome) ? 'FAIL' : outcome.isStopped ? 'stop' : 'ok  '} ${seconds(outcome.elapsedMs)} ${seconds(totalCpuMs([outcome]))} CPU  ${files}`;
 }
 
 /** One line for each file with its elapsed and CPU time, the most expensive first. */
@@ -38,12 +38,16 @@ function totalCpuMs(outcomes: readonly JobOutcome[]): number {
 }
 
 /** With `expectedSkips`, every other skip counts as a failure. */
-export function summarize(outcomes: readonly JobOutcome[], elapsedMs: number, expectedSkips?: readonly ExpectedSkip[]): Summary {
+export function resultsOf({ results }: JobOutcome, expectedSkips?: readonly ExpectedSkip[]): Result[] {
   const isUnexpected = ({ kind, source, detail }: Result): boolean =>
     kind === 'skipped' && expectedSkips?.some((skip) => skip.source === source && skip.reason === detail) === false;
-  const results = outcomes
-    .flatMap((outcome) => outcome.results)
-    .map((result): Result => (isUnexpected(result) ? { ...result, kind: 'failed', detail: `unexpected skip: ${result.detail}` } : result));
+  return results.map((result) =>
+    isUnexpected(result) ? { ...result, kind: 'failed', detail: `unexpected skip: ${result.detail}` } : result,
+  );
+}
+
+export function summarize(outcomes: readonly JobOutcome[], elapsedMs: number, expectedSkips?: readonly ExpectedSkip[]): Summary {
+  const results = outcomes.flatMap((outcome) => resultsOf(outcome, expectedSkips));
   const ofKind = (kind: Result['kind']): Result[] => results.filter((result) => result.kind === kind);
   const [passed, failed, skipped] = [ofKind('passed'), ofKind('failed'), ofKind('skipped')];
   const lines = [
@@ -54,7 +58,7 @@ export function summarize(outcomes: readonly JobOutcome[], elapsedMs: number, ex
       failed.map(({ source, name, detail }) => `${source}: ${name}: ${detail}`),
     ),
     '',
-    `Finished in ${Math.floor(elapsedMs / 60_000)} min ${Math.floor(elapsedMs / 1000) % 60} s, with ${Math.round(totalCpuMs(outcomes) / 1000)} s of CPU time`,
+    `Finished in ${minutes(elapsedMs)}, with ${Math.round(totalCpuMs(outcomes) / 1000)} s of CPU time`,
     `${passed.length} passed, ${failed.length} failed, ${skipped.length} skipped`,
   ];
   return { text: lines.join('\n'), hasPassed: failed.length === 0 };
@@ -70,8 +74,12 @@ function skipLines(skipped: readonly Result[]): string[] {
   return [...counts].map(([line, count]) => `${line} (${count} ${count === 1 ? 'test' : 'tests'})`).sort();
 }
 
-function section(title: string, lines: readonly string[]): string[] {
+export function section(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : ['', `${title}:`, ...lines.map((line) => `  ${line}`)];
+}
+
+export function minutes(ms: number): string {
+  return `${Math.floor(ms / 60_000)} min ${Math.floor(ms / 1000) % 60} s`;
 }
 
 function seconds(ms: number): string {

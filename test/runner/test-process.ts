@@ -1,13 +1,15 @@
 // Runs test files in a child process, and returns their results. A process that crashes, hangs or runs no test counts
 // as a failure.
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { readCpuReport } from './cpu-time.ts';
 import type { ReportLine, TestResult } from './reporter.ts';
+import { BUGS_VARIABLE } from './selected-bugs.ts';
+import { exitOf } from './stopping.ts';
+import { nameOf } from './tiers.ts';
 import { TURN_VARIABLE } from './turn.ts';
 
 const REPORTER = new URL('./reporter.js', import.meta.url).href;
@@ -20,6 +22,8 @@ const USES_REGISTRY = 'processes/packages/package.test.ts';
 export interface Job {
   /** The files that share the process, such as `unit/log/frame.test.ts`. */
   readonly sources: readonly [string, ...string[]];
+  /** The planted bugs to which the file is restricted. */
+  readonly bugs?: readonly string[];
   /** Whether to fix the seed of the property tests, which loads fast-check. */
   readonly isSeeded: boolean;
   /** Whether node:test tracks promises while the tests run: see promise-tracking.ts. */
@@ -48,6 +52,8 @@ export interface JobOutcome {
   /** The CPU time of each source, with that of its child processes. */
   readonly cpuMs: ReadonlyMap<string, number>;
   readonly elapsedMs: number;
+  /** Whether `stop` ended the process. The results are then those that it had reported before. */
+  readonly isStopped: boolean;
   /** The file with the output of the process. */
   readonly log: string;
 }
@@ -62,10 +68,13 @@ export interface Schedule {
   readonly turn?: Promise<void>;
   /** The timeout starts when this resolves. Default: `turn`. */
   readonly timeoutStart?: Promise<void>;
+  /** Terminates the process, which does not count as a failure. */
+  readonly stop?: AbortSignal;
 }
 
 export async function runJob(job: Job, folders: Folders, schedule: Schedule = {}): Promise<JobOutcome> {
-  const stem = join(folders.logs, job.sources[0].replace(/\.test\.ts$/, '').replaceAll('/', '-'));
+  const name = [nameOf(job.sources[0]), job.bugs?.[0], newerNodeOf(job) && 'newer-node'].filter(Boolean).join('.');
+  const stem = join(folders.logs, name.replaceAll('/', '-'));
   const files = { entry: `${stem}.mjs`, report: `${stem}.ndjson`, cpu: `${stem}.cpu.json`, log: `${stem}.log` };
   mkdirSync(folders.logs, { recursive: true });
   rmSync(files.report, { force: true });
@@ -76,17 +85,29 @@ export async function runJob(job: Job, folders: Folders, schedule: Schedule = {}
   void schedule.turn?.then(() => {
     startMs = performance.now();
   });
+  // The termination itself fails tests, so only the earlier results count.
+  let linesAtStop: ReportLine[] | undefined;
+  const onStop = (): void => {
+    linesAtStop = readReport(files.report);
+  };
+  schedule.stop?.addEventListener('abort', onStop);
   const exitProblem = await execute(job, files, schedule);
+  schedule.stop?.removeEventListener('abort', onStop);
   const elapsedMs = performance.now() - startMs;
 
-  const lines = readReport(files.report);
+  const isStopped = linesAtStop !== undefined;
+  const lines = linesAtStop ?? readReport(files.report);
   const { results, durationsMs } = bySource(lines, job);
   if (job.sources.length === 1) durationsMs.set(job.sources[0], elapsedMs);
   const isComplete = lines.at(-1)?.kind === 'end';
-  const isExplained = isComplete && results.some(({ kind }) => kind === 'failed');
+  const isExplained = isStopped || (isComplete && results.some(({ kind }) => kind === 'failed'));
   const detail = exitProblem ?? (isComplete && results.length > 0 ? undefined : 'exited without running all of its tests');
   if (detail !== undefined && !isExplained) results.push({ kind: 'failed', source: job.sources.join(', '), name: 'the process', detail });
-  return { results, durationsMs, cpuMs: readCpuReport(files.cpu), elapsedMs, log: files.log };
+  return { results, durationsMs, cpuMs: readCpuReport(files.cpu), elapsedMs, isStopped, log: files.log };
+}
+
+function newerNodeOf({ prefersNewerNode }: Job): string | undefined {
+  return (prefersNewerNode === true && process.env.LEDGERLINE_NEWER_NODE) || undefined;
 }
 
 /** The source of the module that the process runs. */
@@ -105,7 +126,7 @@ function entryModule(job: Job, folders: Folders, cpuReport: string): string {
 async function execute(
   job: Job,
   files: Readonly<Record<'entry' | 'report' | 'log', string>>,
-  { turn, timeoutStart = turn }: Schedule,
+  { turn, timeoutStart = turn, stop }: Schedule,
 ): Promise<string | undefined> {
   const reporters = [
     ...['--test-reporter=spec', '--test-reporter-destination=stdout'],
@@ -113,8 +134,7 @@ async function execute(
   ];
   // The output goes to a file, because a leftover child of the test would keep a pipe open.
   const output = openSync(files.log, 'w');
-  const node = (job.prefersNewerNode === true && process.env.LEDGERLINE_NEWER_NODE) || process.execPath;
-  const child = spawn(node, [...reporters, files.entry], {
+  const child = spawn(newerNodeOf(job) ?? process.execPath, [...reporters, files.entry], {
     stdio: [turn === undefined ? 'ignore' : 'pipe', output, output],
     env: {
       ...process.env,
@@ -122,6 +142,7 @@ async function execute(
       NODE_V8_COVERAGE: job.coverage,
       // With this variable, every Node.js process parses the root certificates at startup, which takes about 70 ms.
       ...(job.sources.includes(USES_REGISTRY) ? {} : { NODE_EXTRA_CA_CERTS: undefined }),
+      ...(job.bugs !== undefined && { [BUGS_VARIABLE]: job.bugs.join() }),
       [TURN_VARIABLE]: turn === undefined ? undefined : '1',
     },
   });
@@ -130,9 +151,8 @@ async function execute(
   // A process that has already exited ignores the signal.
   void Promise.resolve(timeoutStart).then(() => setTimeout(() => child.kill('SIGKILL'), job.timeoutMs).unref());
   if (job.isBackground && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
-  const [code, signal] = (await once(child, 'exit')) as [number | null, string | null];
-  if (child.killed) return `timed out after ${job.timeoutMs / 1000} s`;
-  return code === 0 ? undefined : `exited with ${signal ?? `code ${code}`}`;
+  const problem = await exitOf(child, stop);
+  return child.killed ? `timed out after ${job.timeoutMs / 1000} s` : problem;
 }
 
 /** Ignores an incomplete last line. */

@@ -97,6 +97,7 @@ const PROBES = {
 } satisfies Record<string, () => boolean>;
 
 export type Prerequisite = keyof typeof PROBES;
+export const PREREQUISITES = Object.keys(PROBES) as readonly Prerequisite[];
 
 const results = new Map<Prerequisite, boolean>();
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { caughtBy } from '../../planted-bugs/bank.ts';
-import { inShard } from '../../runner/shards.ts';
+import { selectedBugs } from '../../runner/selected-bugs.ts';
 import { withBugInTraces } from './seeds.ts';
 
 /**
@@ -11,7 +11,7 @@ import { withBugInTraces } from './seeds.ts';
 const OTHER_SEEDS = 20;
 
 describe('planted bugs are caught from the trace', { concurrency: 2 }, () => {
-  for (const bug of inShard(caughtBy('model'))) {
+  for (const bug of selectedBugs(caughtBy('model'))) {
     const { rules, seed } = bug.model;
     test(`${bug.name}: ${bug.story}`, (context) =>
       withBugInTraces(bug, async (replay) => {

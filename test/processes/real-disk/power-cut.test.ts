@@ -38,7 +38,7 @@ function changesIn(site: Site): number {
 
 for (const fileSystem of ['ext4', 'xfs'] as const satisfies FileSystem[]) {
   describe(`a power cut on ${fileSystem}`, () => {
-    const skip = needs(`${fileSystem} on a loop device`, 'Python');
+    const skip = needs(fileSystem === 'xfs' ? 'xfs on a loop device' : 'ext4 on a loop device', 'Python');
 
     for (const hasStores of [false, true]) {
       const beside = hasStores ? 'of the log or of the state and key index beside it' : 'of a log that is cut, too';

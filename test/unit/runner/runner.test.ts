@@ -1,11 +1,13 @@
 // The test runner reports every way in which a test file can fail, and in CI a skip that is not expected.
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { BACKGROUND, EXCLUSIVE, FOREGROUND, jobsOf, testSources } from '../../runner/suites.ts';
+import { runPhases } from '../../runner/schedule.ts';
+import { CHAOS, jobsOf, PHASES, PROCESSES, SIMULATIONS, testSources } from '../../runner/suites.ts';
 import { summarize, timeLines } from '../../runner/summary.ts';
 import { type JobOutcome, runJob, type Schedule } from '../../runner/test-process.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -125,9 +127,43 @@ describe('the test runner', { concurrency: true }, () => {
     assert.match(strict.text, /Failed:\n {2}a.test.ts: b: unexpected skip: needs x\n/);
   });
 
+  test('stops a file and its server on request, and keeps only the earlier failures', async () => {
+    const body = `test('a', () => { throw new Error('no'); });
+      test('b', () => new Promise(() => {
+        require('node:child_process').spawn('sh', ['-c', 'trap "" TERM; echo $$ >server; exec sleep 120'], { cwd: __dirname });
+      }));`;
+    const controller = new AbortController();
+    let server = '';
+    const stopIn = async (folder: string) => {
+      const read = (name: string): string => (existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8') : '');
+      await until('the server runs', () => read('server') !== '' && read('a.ndjson') !== '');
+      server = read('server').trim();
+      controller.abort();
+    };
+    const { results, isStopped } = await outcomeOf([body], 120_000, (folder) => ({
+      stop: controller.signal,
+      timeoutStart: stopIn(folder),
+    }));
+    assert.deepEqual(
+      { results, isStopped },
+      { results: [{ kind: 'failed', source: 'a.test.ts', name: 'a', detail: 'no' }], isStopped: true },
+    );
+    await until('the server has exited', () => /^(Z|$)/.test(spawnSync('ps', ['-o', 'stat=', '-p', server], { encoding: 'utf8' }).stdout));
+  });
+
+  test('runs every phase, and starts no cluster before the simulations have ended', async () => {
+    const ended: unknown[] = [];
+    await runPhases(async (phase) => {
+      if (phase === SIMULATIONS) await sleep(1);
+      if (phase === PROCESSES || phase === CHAOS) assert.ok(ended.includes(SIMULATIONS));
+      ended.push(phase);
+    });
+    assert.deepEqual(new Set(ended), new Set(PHASES));
+  });
+
   test('schedules every test file exactly once', () => {
     const sources = testSources('test');
-    const jobs = [...FOREGROUND, EXCLUSIVE, BACKGROUND].flatMap((phase) => jobsOf(phase, sources, 'coverage'));
+    const jobs = PHASES.flatMap((phase) => jobsOf(phase, sources, 'coverage'));
     assert.deepEqual(jobs.flatMap((job) => job.sources).sort(), sources);
   });
 });

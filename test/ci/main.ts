@@ -1,0 +1,134 @@
+// The part of .ci/run that follows the build. It selects the checks, installs their programs, runs them, and prints
+// what it deferred. The script has validated the options, and documents them.
+import { spawn } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { EXPECTED_SKIPS } from '../runner/expected-skips.ts';
+import { FOLDERS } from '../runner/schedule.ts';
+import { exitOf, watchInterruption } from '../runner/stopping.ts';
+import { testSources } from '../runner/suites.ts';
+import { minutes, section, summarize, timeLines } from '../runner/summary.ts';
+import type { JobOutcome } from '../runner/test-process.ts';
+import { LAST_RELEASE } from '../support/released.ts';
+import { changesSince, hasCommit, revisionOf } from './changes.ts';
+import { allChecks, type Check } from './checks.ts';
+import { Records } from './records.ts';
+import { runChecks } from './run-checks.ts';
+import { type Stage, selectStages } from './selection.ts';
+import { TestFiles } from './test-files.ts';
+
+/** The deferrable stages are stopped at this time, so that the whole job takes less than 25 minutes. */
+const TIME_LIMIT_MS = 24.5 * 60_000;
+/** A stage needs this long to install its programs and finish a test. */
+const STAGE_MS_MIN = 45_000;
+
+const { values: options } = parseArgs({
+  options: {
+    all: { type: 'boolean', default: false },
+    continue: { type: 'boolean', default: false },
+    failed: { type: 'boolean', default: false },
+    list: { type: 'boolean', default: false },
+    base: { type: 'string', default: LAST_RELEASE },
+    'elapsed-seconds': { type: 'string', default: '0' },
+  },
+});
+const command = options.all ? '.ci/run --all' : `.ci/run${options.base === LAST_RELEASE ? '' : ` --base ${options.base}`}`;
+const isResumed = options.continue || options.failed;
+const elapsedMs = (): number => Number(options['elapsed-seconds']) * 1000 + performance.now();
+
+if (!hasCommit('.', { commit: options.base })) {
+  console.error(`This clone has no commit ${options.base}. Run git fetch --unshallow if it is shallow, or correct --base.`);
+  process.exit(2);
+}
+const files = new TestFiles();
+const records = new Records({
+  passesDirectory: join('build', 'ci', options.all ? 'all' : 'short'),
+  failuresDirectory: join(process.env.XDG_STATE_HOME || join(homedir(), '.local', 'state'), 'ledgerline', 'ci-failures'),
+  revision: revisionOf('.'),
+});
+const selected = selectedStages();
+const stages = pendingOf(selected);
+if (options.list) {
+  for (const { title, checks } of stages) for (const { name } of checks) console.log(`${title}: ${name}`);
+} else {
+  if (!isResumed) records.clearPasses();
+  report(await runStages());
+}
+
+function selectedStages(): Stage[] {
+  const checks = allChecks(testSources('test'));
+  if (options.all) return [{ title: 'everything', checks, isDeferrable: false }];
+  const guarantees = readFileSync('docs/guarantees.md', 'utf8');
+  return selectStages(checks, { files, guarantees, changes: changesSince('.', options), failures: records.failures() });
+}
+
+/** A resumed run has no time limit, so one stage uses the cores best. */
+function pendingOf(all: readonly Stage[]): Stage[] {
+  const [passes, failures] = [records.passes(), records.failures()];
+  const checks = all.flatMap((stage) => stage.checks).filter(({ name }) => (options.continue ? !passes.has(name) : failures.has(name)));
+  const resumed: Stage = { title: options.continue ? 'the rest' : 'earlier failures', checks, isDeferrable: false };
+  return (isResumed ? [resumed] : all).filter((stage) => stage.checks.length > 0);
+}
+
+async function runStages(): Promise<JobOutcome[]> {
+  const interruption = watchInterruption();
+  const timeLimit = new AbortController();
+  setTimeout(() => timeLimit.abort(), Math.max(0, TIME_LIMIT_MS - elapsedMs())).unref();
+  interruption.addEventListener('abort', () => timeLimit.abort());
+  const outcomes: JobOutcome[] = [];
+  const required = stages.flatMap(({ checks, isDeferrable }) => (isDeferrable ? [] : checks));
+  for (const stage of stages) {
+    const { title, checks, isDeferrable } = stage;
+    if (interruption.aborted || (isDeferrable && elapsedMs() > TIME_LIMIT_MS - STAGE_MS_MIN)) break;
+    // The required stages share one installation, whose steps run concurrently.
+    if (isDeferrable || stage === stages[0]) {
+      if (!(await install(isDeferrable ? checks : required))) break;
+    }
+    console.log(`== ${minutes(elapsedMs())}: ${title}`);
+    outcomes.push(...(await runChecks(checks, { records, stop: isDeferrable ? timeLimit.signal : interruption })));
+  }
+  return outcomes;
+}
+
+/** Returns whether it succeeded. The time limit does not stop it, which could leave a package half installed. */
+async function install(checks: readonly Check[]): Promise<boolean> {
+  const prerequisites = ['a newer Node.js', ...files.prerequisitesOf(checks.flatMap(({ sources }) => sources))];
+  const problem = await exitOf(spawn('bash', ['.ci/setup.sh', ...prerequisites], { stdio: ['ignore', 'inherit', 'inherit'] }));
+  if (problem !== undefined) process.exitCode = 1;
+  return problem === undefined;
+}
+
+function report(outcomes: readonly JobOutcome[]): void {
+  const [passes, failures] = [records.passes(), records.failures()];
+  const checks = selected.flatMap((stage) => stage.checks);
+  const failed = checks.filter(({ name }) => failures.has(name));
+  const deferred = checks.filter(({ name }) => !passes.has(name) && !failures.has(name));
+  const outdated = records.outdatedPasses().length;
+  const { text, hasPassed } = summarize(outcomes, elapsedMs(), EXPECTED_SKIPS);
+  mkdirSync(FOLDERS.logs, { recursive: true });
+  writeFileSync(join(FOLDERS.logs, 'times.txt'), `${timeLines(outcomes).join('\n')}\n`);
+  const lines = [
+    ...section(`Deferred ${deferred.length} of ${checks.length} checks, which \`${command} --continue\` runs`, folderLines(deferred)),
+    ...section(
+      `\`${command} --failed\` repeats the failures. For CI on another machine, add to the message of your fix`,
+      failed.map(({ name }) => `Retest: ${name}`),
+    ),
+    ...(outdated > 0 ? ['', `Checks that passed before the sources changed, and were not repeated: ${outdated}`] : []),
+    text,
+    ...(process.exitCode === undefined ? [] : ['The run is incomplete.']),
+  ];
+  console.log(lines.join('\n'));
+  process.exitCode ??= hasPassed ? 0 : 1;
+}
+
+/** One line for each folder. Planted bugs are only counted. */
+function folderLines(checks: readonly Check[]): string[] {
+  const folders = new Map<string, string[]>();
+  for (const check of checks) {
+    const folder = check.kind === 'target' ? 'targets' : check.bug === undefined ? dirname(check.name) : 'planted bugs';
+    folders.set(folder, [...(folders.get(folder) ?? []), check.name.replace(`${folder}/`, '')]);
+  }
+  return [...folders].map(([folder, names]) => `${folder}: ${folder === 'planted bugs' ? names.length : names.sort().join(', ')}`).sort();
+}

@@ -1,0 +1,82 @@
+// Runs checks, and records which of them passed or failed. A check that is stopped before it fails has no result.
+import { spawn } from 'node:child_process';
+import { EXPECTED_SKIPS } from '../runner/expected-skips.ts';
+import { runJobs } from '../runner/schedule.ts';
+import { exitOf } from '../runner/stopping.ts';
+import { jobsOf, type Phase } from '../runner/suites.ts';
+import { resultsOf } from '../runner/summary.ts';
+import type { Job, JobOutcome, Result } from '../runner/test-process.ts';
+import type { Check, FileCheck, TargetCheck } from './checks.ts';
+import type { Records } from './records.ts';
+
+/** An interruption loses the results of a whole process. */
+const BUGS_PER_PROCESS = 8;
+
+export interface Run {
+  readonly records: Records;
+  readonly stop: AbortSignal;
+}
+
+export async function runChecks(checks: readonly Check[], run: Run): Promise<JobOutcome[]> {
+  const outcomes: JobOutcome[] = [];
+  for (const check of checks) if (check.kind === 'target' && !run.stop.aborted) outcomes.push(await runTarget(check, run));
+  const files = checks.filter((check) => check.kind === 'file');
+  await runJobs((phase) => jobsOfChecks(phase, files), {
+    stop: run.stop,
+    onOutcome: (outcome, job) => {
+      outcomes.push(outcome);
+      recordOutcome(job.checks, outcome, run.records);
+    },
+  });
+  return outcomes;
+}
+
+async function runTarget(check: TargetCheck, { records, stop }: Run): Promise<JobOutcome> {
+  const startMs = performance.now();
+  const node = (check.node === 'newer' && process.env.LEDGERLINE_NEWER_NODE) || process.execPath;
+  const env = { ...process.env, LEDGERLINE_NEWER_NODE: undefined };
+  const args = [check.target, 'STRICT=1', `NODE=${node}`];
+  const problem = await exitOf(spawn('make', args, { env, stdio: ['ignore', 'inherit', 'inherit'] }), stop);
+  const result: Result = { kind: problem === undefined ? 'passed' : 'failed', source: 'Makefile', name: check.name, detail: problem ?? '' };
+  const outcome: JobOutcome = {
+    results: stop.aborted ? [] : [result],
+    durationsMs: new Map(),
+    cpuMs: new Map(),
+    elapsedMs: performance.now() - startMs,
+    isStopped: stop.aborted,
+    log: '',
+  };
+  recordOutcome([check], outcome, records);
+  return outcome;
+}
+
+/** The processes that run the phase's share of these checks. */
+export function jobsOfChecks(phase: Phase, checks: readonly FileCheck[]): (Job & { readonly checks: readonly FileCheck[] })[] {
+  return [undefined, 'default'].flatMap((node) => {
+    const onNode = checks.filter((check) => check.node === node);
+    return jobsOf(phase, [...new Set(onNode.flatMap(({ sources }) => sources))]).flatMap((job) => {
+      const ofJob = onNode.filter(({ sources }) => job.sources.includes(sources[0]));
+      if (ofJob[0]?.bug === undefined) return [{ ...job, ...(node === 'default' && { prefersNewerNode: false }), checks: ofJob }];
+      return Array.from({ length: Math.ceil(ofJob.length / BUGS_PER_PROCESS) }, (_, position) => {
+        const part = ofJob.slice(position * BUGS_PER_PROCESS, (position + 1) * BUGS_PER_PROCESS);
+        return { ...job, bugs: part.flatMap(({ bug }) => bug?.name ?? []), checks: part };
+      });
+    });
+  });
+}
+
+/** A failure that belongs to no single check, such as a crash, fails all checks of the process. */
+function recordOutcome(checks: readonly Check[], outcome: JobOutcome, records: Records): void {
+  const failed = resultsOf(outcome, EXPECTED_SKIPS)
+    .filter(({ kind }) => kind === 'failed')
+    .flatMap((result) => checks.find((check) => belongsTo(result, check)) ?? checks);
+  for (const check of checks) {
+    const hasPassed = !failed.includes(check);
+    if (!hasPassed || !outcome.isStopped) records.record(check.name, { hasPassed });
+  }
+}
+
+/** The test of a planted bug starts with the bug's name. */
+function belongsTo({ source, name }: Result, check: Check): boolean {
+  return check.kind === 'file' && check.sources[0] === source && (check.bug === undefined || name.split(/[:,]/)[0] === check.bug.name);
+}

@@ -1,0 +1,109 @@
+// Selects the checks of the short form of CI. A further commit never removes a check from the selection.
+import { dirname } from 'node:path';
+import { isAt, isListed, tierOf } from '../runner/tiers.ts';
+import type { Change } from './changes.ts';
+import { type Check, README_CHECK } from './checks.ts';
+import { subjectsOf } from './subjects.ts';
+import type { TestFiles } from './test-files.ts';
+
+/** These run on every change, as do the tests that docs/guarantees.md cites. */
+export const FIXED_TESTS = [
+  'processes/kill',
+  'processes/upgrade/upgrade-last-release',
+  'processes/restore/restore-to',
+  'processes/packages/package',
+];
+/** TLS differs between the versions of Node.js, so a change runs these tests on both. */
+const VERSION_DEPENDENT = 'unit/rpc/tls';
+/** The checks of a stage run concurrently. With fewer, the cores would often be idle. */
+const STAGE_CHECKS_MIN = 8;
+
+export interface Stage {
+  readonly title: string;
+  readonly checks: readonly Check[];
+  /** Whether the time limit applies. */
+  readonly isDeferrable: boolean;
+}
+
+export interface Facts {
+  readonly files: TestFiles;
+  /** The text of docs/guarantees.md. */
+  readonly guarantees: string;
+  /** The newest first. */
+  readonly changes: readonly Change[];
+  /** The names of the checks whose last run failed. */
+  readonly failures: ReadonlySet<string>;
+}
+
+export function citedTests(page: string): string[] {
+  return page.match(/(?<=\btest\/)[\w./-]+\.test\.ts/g) ?? [];
+}
+
+/** No check is in two stages. */
+export function selectStages(all: readonly Check[], { files, guarantees, changes, failures }: Facts): Stage[] {
+  const remaining = new Set(all);
+  const take = (checks: readonly Check[]): Check[] => checks.filter((check) => remaining.delete(check));
+  const required = (title: string, checks: readonly Check[]): Stage => ({ title, checks: take(checks), isDeferrable: false });
+  const candidates = all.filter((check) => addsToQuickTier(check, files));
+  const inTier = (tier: string): Check[] => candidates.filter((check) => check.kind === 'file' && tierOf(check.sources[0]) === tier);
+  const retestsOf = ({ retests }: Change): Check[] => [...all.filter(({ name }) => retests.includes(name)), ...within(candidates, retests)];
+  const stages = [
+    required('earlier failures', [...all.filter(({ name }) => failures.has(name)), ...changes.slice(0, 2).flatMap(retestsOf)]),
+    required(
+      "the README's test command",
+      all.filter(({ name }) => name === README_CHECK),
+    ),
+    required('the rest of the gate', inTier('gate')),
+    required('the guarantees', within(inTier('slow'), [...FIXED_TESTS, ...citedTests(guarantees)])),
+  ];
+  const batches: Check[][] = [];
+  for (const change of changes) {
+    for (const group of [
+      retestsOf(change),
+      ...affectedBy(
+        change,
+        candidates.filter((check) => remaining.has(check)),
+        files,
+      ),
+    ]) {
+      const last = batches.at(-1);
+      if (last !== undefined && last.length < STAGE_CHECKS_MIN) last.push(...take(group));
+      else batches.push(take(group));
+    }
+  }
+  return [...stages, ...batches.map((checks) => ({ title: 'what changed', checks, isDeferrable: true }))];
+}
+
+/** Whether the check runs any case that `make test` does not. */
+function addsToQuickTier(check: Check, files: TestFiles): boolean {
+  if (check.sources.every((source) => isAt(source, VERSION_DEPENDENT))) return true;
+  return check.node !== 'default' && check.sources.some((source) => tierOf(source) !== 'quick' || files.isSized(source));
+}
+
+function within(checks: readonly Check[], paths: readonly string[]): Check[] {
+  return checks.filter(({ sources }) => sources.some((source) => isListed(source, paths)));
+}
+
+/** The checks that cover a change, in groups of descending relevance. */
+function affectedBy({ paths }: Change, checks: readonly Check[], files: TestFiles): (readonly Check[])[] {
+  const changed = new Set(paths);
+  const folders = new Set(paths.filter((path) => !/^test\/|\.md$/.test(path)).map(dirname));
+  const tests = checks.filter((check) => filesOfBug(check).length === 0);
+  const testsWhere = (matches: (source: string) => boolean): Check[] => tests.filter(({ sources }) => sources.some(matches));
+  const bugsWhere = (matches: (path: string) => boolean): Check[] => checks.filter((check) => filesOfBug(check).some(matches));
+  const subjects = new Set(paths.flatMap((path) => subjectsOf(path) ?? []));
+  const isUnlisted = (path: string): boolean => subjectsOf(path) === undefined && !path.endsWith('.test.ts');
+  return [
+    testsWhere((source) => changed.has(`test/${source}`)),
+    testsWhere((source) => files.directDependenciesOf(`test/${source}`).some((path) => changed.has(path))),
+    bugsWhere((path) => changed.has(path)),
+    ...[...subjects].map((subject) => within(checks, [subject])),
+    bugsWhere((path) => folders.has(dirname(path))),
+    testsWhere((source) => paths.some((path) => /^test\/|\.md$/.test(path) && files.dependenciesOf(source).has(path))),
+    paths.some(isUnlisted) ? checks : [],
+  ];
+}
+
+function filesOfBug(check: Check): readonly string[] {
+  return (check.kind === 'file' && check.bug?.paths) || [];
+}

@@ -1,0 +1,129 @@
+// The real .ci/run in clones of a tiny project, whose tests fail or hang on request.
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { describe, type TestContext, test } from 'node:test';
+import { needs } from '../../support/prerequisites.ts';
+import { until } from '../../support/processes.ts';
+
+/** Each is in another phase, so they run in this order. */
+const TESTS = { gate: 'checking/a.gate', mirror: 'processes/mirror/a', chaos: 'chaos/a' };
+
+class Project {
+  readonly #root = mkdtempSync(join(tmpdir(), 'ci-'));
+  #clone = join(this.#root, 'first');
+
+  constructor(context: TestContext) {
+    context.after(() => rmSync(this.#root, { recursive: true, force: true }));
+    this.#write('.ci/run', readFileSync('.ci/run', 'utf8'));
+    this.#write('.ci/setup.sh', `mkdir -p "$(dirname "$LEDGERLINE_NEWER_NODE")" && ln -sf '${process.execPath}' "$LEDGERLINE_NEWER_NODE"`);
+    this.#write('build/test/ci/main.js', `import('${new URL('../../ci/main.js', import.meta.url)}');`);
+    this.#write('Makefile', '.PHONY: build test\nbuild coverage demo:\n\t@true\ntest:\n\t@echo quick >>../ran\n');
+    this.#write('.gitignore', 'build/ci\nbuild/test-logs\n');
+    this.#write('docs/guarantees.md', '');
+    for (const [name, path] of Object.entries(TESTS)) {
+      this.#write(`test/${path}.test.ts`, '');
+      this.#write(
+        `build/test/${path}.test.js`,
+        `const fs = require('node:fs');
+        require('node:test').test('${name}', async () => {
+          fs.appendFileSync('../ran', '${name}\\n');
+          const fault = fs.readFileSync('../fault', 'utf8');
+          if (fault === '${name} fails') throw new Error('planted');
+          if (fault === '${name} hangs') await new Promise((resolve) => setTimeout(resolve, 120_000));
+        });`,
+      );
+    }
+    this.#git('init', '--quiet');
+    this.commit('README');
+    this.#git('tag', 'release');
+  }
+
+  commit(path: string, { message = 'Change a file' } = {}): void {
+    this.#write(path, message);
+    this.#git('add', '.');
+    this.#git('-c', 'user.name=test', '-c', 'user.email=test@example.com', 'commit', '--quiet', '--no-gpg-sign', '--message', message);
+  }
+
+  moveToNewClone(): void {
+    const clone = mkdtempSync(join(this.#root, 'clone-'));
+    this.#git('clone', '--quiet', '.', clone);
+    this.#clone = clone;
+  }
+
+  /** A run whose test hangs is terminated. Bash counts its time from `SECONDS`. */
+  async run(flags: readonly string[], { fault = '', elapsedSeconds = 0 } = {}): Promise<{ code: unknown; ran: string[]; output: string }> {
+    const log = join(this.#root, 'ran');
+    const ran = (): string[] => (existsSync(log) ? readFileSync(log, 'utf8').trimEnd().split('\n') : []);
+    rmSync(log, { force: true });
+    this.#write('../fault', fault);
+    const env = { PATH: process.env.PATH, XDG_STATE_HOME: this.#root, SECONDS: String(elapsedSeconds) };
+    const child = spawn('bash', ['.ci/run', '--base', 'release', ...flags], { cwd: this.#clone, env });
+    const ended = Promise.all([once(child, 'exit'), text(child.stdout), text(child.stderr)]);
+    if (fault.endsWith(' hangs')) {
+      await until('the test hangs', () => fault === `${ran().at(-1)} hangs`);
+      child.kill();
+    }
+    const [[code], ...output] = await ended;
+    return { code, ran: ran(), output: output.join('') };
+  }
+
+  #write(path: string, content: string): void {
+    mkdirSync(dirname(join(this.#clone, path)), { recursive: true });
+    writeFileSync(join(this.#clone, path), content);
+  }
+
+  #git(...args: string[]): void {
+    execFileSync('git', args, { cwd: this.#clone });
+  }
+}
+
+/** Returns the output. */
+async function checkRun(run: ReturnType<Project['run']>, expected: { code: number; ran: string[] }): Promise<string> {
+  const { output, ...actual } = await run;
+  assert.deepEqual(actual, expected, `${JSON.stringify(actual)}\n${output}`);
+  return output;
+}
+
+describe('.ci/run', { skip: needs('Bash') }, () => {
+  const late = { elapsedSeconds: 25 * 60 };
+
+  test('repeats a failure in a new clone until it passes, even without time left', async (context) => {
+    const project = new Project(context);
+    project.commit('cmd/feeds/a.ts');
+    await checkRun(project.run([], { fault: 'mirror fails' }), { code: 1, ran: ['quick', 'gate', 'mirror'] });
+    project.commit('cmd/chaos/a.ts');
+    project.moveToNewClone();
+    await checkRun(project.run([], late), { code: 0, ran: ['mirror', 'quick', 'gate'] });
+    await checkRun(project.run([], late), { code: 0, ran: ['quick', 'gate'] });
+    project.commit('cmd/chaos/a.ts', { message: 'Fix it\n\nRetest: chaos/a' });
+    await checkRun(project.run([], late), { code: 0, ran: ['chaos', 'quick', 'gate'] });
+  });
+
+  test('prints what it deferred, and runs that with --continue', async (context) => {
+    const project = new Project(context);
+    project.commit('cmd/feeds/a.ts');
+    const output = await checkRun(project.run([], late), { code: 0, ran: ['quick', 'gate'] });
+    assert.match(output, /^Deferred 1 of 3 checks.*--continue.*\n {2}processes\/mirror: a$/m);
+    assert.doesNotMatch(await checkRun(project.run(['--continue'], late), { code: 0, ran: ['mirror'] }), /Deferred/);
+  });
+
+  test('with --all continues after an interruption, and repeats only its failures', async (context) => {
+    const project = new Project(context);
+    await checkRun(project.run(['--all'], { fault: 'mirror hangs' }), { code: 143, ran: ['quick', 'gate', 'mirror'] });
+    await checkRun(project.run(['--all', '--continue'], { fault: 'mirror fails' }), { code: 1, ran: ['mirror', 'chaos'] });
+    project.commit('cmd/feeds/a.ts');
+    const output = await checkRun(project.run(['--all', '--failed']), { code: 0, ran: ['mirror'] });
+    assert.match(output, /passed before the sources changed, and were not repeated: 5$/m);
+  });
+
+  test('refuses an unknown option or base', async (context) => {
+    const project = new Project(context);
+    assert.match(await checkRun(project.run(['--al']), { code: 2, ran: [] }), /^Unknown option --al\./);
+    assert.match(await checkRun(project.run(['--base', 'none']), { code: 2, ran: [] }), /no commit none/);
+  });
+});

@@ -1,0 +1,145 @@
+// The long form of CI runs everything, and the short form selects the gate, the guarantees and what changed.
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import type { Change } from '../../ci/changes.ts';
+import { allChecks, BUG_FILES } from '../../ci/checks.ts';
+import { jobsOfChecks } from '../../ci/run-checks.ts';
+import { citedTests, FIXED_TESTS, selectStages } from '../../ci/selection.ts';
+import { SUBJECTS } from '../../ci/subjects.ts';
+import { TestFiles } from '../../ci/test-files.ts';
+import { PHASES, testSources } from '../../runner/suites.ts';
+import { isListed, nameOf, tierOf } from '../../runner/tiers.ts';
+import { PREREQUISITES } from '../../support/prerequisites.ts';
+
+const sources = testSources('test');
+const checks = allChecks(sources);
+const files = new TestFiles();
+const guarantees = readFileSync('docs/guarantees.md', 'utf8');
+
+const commit = (...paths: string[]): Change => ({ paths, retests: [] });
+
+/** The names of the checks for a clean clone with these commits, the newest first. */
+function selectionOf(commits: readonly Change[], failures: readonly string[] = []): { required: string[]; changed: string[] } {
+  const stages = selectStages(checks, { files, guarantees, changes: [commit(), ...commits], failures: new Set(failures) });
+  const namesOf = (isDeferrable: boolean) =>
+    stages.flatMap((stage) => (stage.isDeferrable === isDeferrable ? stage.checks : [])).map(({ name }) => name);
+  return { required: namesOf(false), changed: namesOf(true) };
+}
+
+const absentFrom = (list: readonly string[], wanted: readonly string[]): string[] => wanted.filter((name) => !list.includes(name));
+
+describe('the checks of CI', () => {
+  test('have distinct names, run every file at full size, and are each in one process', () => {
+    assert.equal(new Set(checks.map(({ name }) => name)).size, checks.length);
+    const ofFiles = checks.filter((check) => check.kind === 'file');
+    const jobs = PHASES.flatMap((phase) => jobsOfChecks(phase, ofFiles));
+    assert.deepEqual(new Set(jobs.flatMap((job) => job.sources)), new Set(sources));
+    assert.deepEqual(jobs.flatMap((job) => job.checks.map(({ name }) => name)).sort(), ofFiles.map(({ name }) => name).sort());
+  });
+
+  test('include the bugs of every file that plants them, and know the sources that they patch', () => {
+    const planting = sources.filter(
+      (source) => !source.startsWith('unit/') && files.dependenciesOf(source).has('test/runner/selected-bugs.ts'),
+    );
+    const catchersOf = (source: string) => readFileSync(`test/${source}`, 'utf8').match(/(?<=selectedBugs\(caughtBy\(')\w+/g);
+    assert.deepEqual(Object.fromEntries(planting.map((source) => [nameOf(source), catchersOf(source)])), BUG_FILES);
+    const paths = checks.flatMap((check) => (check.kind === 'file' && check.bug?.paths) || []);
+    assert.deepEqual(
+      paths.filter((path) => !existsSync(path)),
+      [],
+    );
+  });
+
+  test('need the programs that their files name, all of which the setup knows', () => {
+    assert.deepEqual(files.prerequisitesOf(['rules/workflows.test.ts']), ['actionlint']);
+    const setup = readFileSync('.ci/setup.sh', 'utf8');
+    assert.deepEqual(
+      [...PREREQUISITES, 'planted'].filter((name) => !new RegExp(` '?${name}'?(\\)| \\|)`).test(setup)),
+      ['planted'],
+    );
+  });
+});
+
+describe('the short form of CI', () => {
+  test('always runs the gate, and every test that the guarantees cite', () => {
+    const { required, changed } = selectionOf([]);
+    const wanted = [
+      ...sources.filter((source) => tierOf(source) === 'gate'),
+      ...citedTests(guarantees).filter((source) => tierOf(source) !== 'quick'),
+    ];
+    assert.deepEqual(absentFrom(required, ['make test', 'chaos/kill-loop', ...wanted.map(nameOf)]), []);
+    assert.deepEqual(changed, []);
+  });
+
+  test('tests every guarantee on real processes', () => {
+    const sections = `${guarantees}\n### P99 Planted\ntest/unit/a.test.ts`.split(/^#+ /m).filter((text) => /^P\d+ /.test(text));
+    const untested = sections.filter((text) => !citedTests(text).some((source) => isListed(source, ['processes', 'chaos'])));
+    assert.ok(sections.length > 10);
+    assert.deepEqual(
+      untested.map((text) => text.split(' ')[0]),
+      ['P99'],
+    );
+  });
+
+  test('lists only folders and tests that exist', () => {
+    const listed = [...new Set([...FIXED_TESTS, ...Object.values(SUBJECTS).flat()])];
+    assert.deepEqual(
+      listed.filter((path) => !sources.some((source) => isListed(source, [path]))),
+      [],
+    );
+    assert.deepEqual(
+      Object.keys(SUBJECTS).filter((folder) => !existsSync(folder)),
+      [],
+    );
+  });
+
+  test('selects the tests and the planted bugs of a changed folder, and not those of others', () => {
+    const probes = [
+      'processes/mirror/faults',
+      'processes/real-disk/node',
+      'make coverage',
+      'planted-bugs/bank: old-term-committed-by-count',
+    ];
+    const selectedBy = (path: string) => new Set(selectionOf([commit(path)]).changed.filter((name) => probes.includes(name)));
+    assert.deepEqual(selectedBy('cmd/feeds/new.ts'), new Set(probes.slice(0, 1)));
+    assert.deepEqual(selectedBy('log/disk/new.ts'), new Set(probes.slice(1, 3)));
+    assert.ok(selectedBy('consensus/core/new.ts').has(probes[3] ?? ''));
+    assert.deepEqual(selectedBy('log/NEW.md'), new Set());
+  });
+
+  test('selects every slow file and every file with a size for an unlisted folder, and each only once', () => {
+    const names = Object.values(selectionOf([commit('unlisted/a.ts'), commit('log/a.ts')])).flat();
+    const unique = new Set(names);
+    assert.equal(unique.size, names.length);
+    const run = checks.filter(({ name }) => name !== 'make test' && unique.has(name)).flatMap((check) => check.sources);
+    const hasSize = (source: string) => files.directDependenciesOf(`test/${source}`).includes('test/support/property-runs.ts');
+    assert.deepEqual(
+      absentFrom(
+        run,
+        sources.filter((source) => tierOf(source) !== 'quick' || hasSize(source)),
+      ),
+      [],
+    );
+    assert.equal(unique.has('rules/workflows'), false, 'make test has run it whole');
+  });
+
+  test('starts with the tests that the newest commit edited', () => {
+    const { changed } = selectionOf([commit('cmd/console/a.ts', 'test/processes/mirror/faults.test.ts'), commit('log/a.ts')]);
+    assert.equal(changed[0], 'processes/mirror/faults');
+    assert.ok(changed.indexOf('processes/console/layout') < changed.indexOf('make coverage'));
+  });
+
+  test('keeps its selection after an attempted fix', () => {
+    const broken = commit('cmd/feeds/run-feed.ts');
+    const { changed } = selectionOf([broken]);
+    assert.deepEqual(selectionOf([broken, broken]).changed, changed);
+    assert.deepEqual(absentFrom(selectionOf([commit('rpc/roles.ts'), broken]).changed, changed), []);
+  });
+
+  test('never defers a recorded failure, or a test that the last commit names', () => {
+    const failed = 'processes/mirror/faults';
+    assert.equal(selectionOf([commit('log/a.ts')], [failed, 'a/deleted/test']).required[0], failed);
+    assert.equal(selectionOf([{ paths: ['log/a.ts'], retests: [failed] }]).required[0], failed);
+  });
+});
