@@ -17,6 +17,7 @@ import { compareKeys } from './key-comparison.ts';
 import { Nemesis } from './nemesis.ts';
 import { Operator, setText } from './operator.ts';
 import { type Plan, planOf } from './plan.ts';
+import { extendedDeadline, QUORUM_MS } from './quorum-deadline.ts';
 import { Rot } from './rot.ts';
 import type { Script } from './script.ts';
 import type { SimNode } from './sim-node.ts';
@@ -32,10 +33,6 @@ const BACKLOG_PAUSE_MS = 2_000;
 const CONVERGING_MS = 15_000;
 /** The time within which a reconnected node has reported its clock. */
 const CLOCKS_MS = 2_000;
-/** The time within which a healthy quorum elects a leader that commits, and clients find it. */
-const QUORUM_MS = 10_000;
-/** A quorum gets up to twice that time, while it receives a page of keys at least this often. */
-const PAGE_WAIT_MS = 5_000;
 /** The time within which a node with a full disk gives up leadership, and clients find the new leader. */
 const SPACE_MS = 5_000;
 /** The time within which a node serves its whole history, most of it from a slow archive. */
@@ -272,11 +269,10 @@ class Simulation {
     );
     const since = scheduler.now;
     const goal = isHealthy() ? since + QUORUM_MS : deadline;
-    // A gap can take dozens of simulated pages, which are tiny and slow.
-    const isFetching = () => isHealthy() && quorum.some(({ keys }) => keys !== undefined && scheduler.now - keys.lastPageAt < PAGE_WAIT_MS);
+    const lastPageTimes = () => (isHealthy() ? quorum.flatMap(({ keys }) => keys?.lastPageAt ?? []) : []);
     await world.until(
       goal + QUORUM_MS,
-      () => hasProgress() || (scheduler.now >= goal && !isFetching()),
+      () => hasProgress() || scheduler.now >= extendedDeadline(goal, lastPageTimes()),
       () => undefined,
     );
     await world.until(goal, hasProgress, () => {
