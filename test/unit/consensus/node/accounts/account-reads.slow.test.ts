@@ -318,3 +318,21 @@ test('a past report is refused if an entry does not hold the offset at which it 
   await run(scan.next());
   assert.equal((await run(scan.next())).kind, 'refused');
 });
+
+test('a node that stops while it reads its log for a report refuses the call', async (t) => {
+  const { cluster, follower, run, pay } = await worldOf(t);
+  const asOf = { kind: 'offset', offset: await pay('b') } as const;
+  await pay('b');
+  // After a restart from a snapshot, no entry is cached.
+  await cluster.snapshot();
+  await cluster.stop(follower);
+  await cluster.start(follower);
+  await cluster.caughtUp();
+  const query = { kind: 'past', asOf, effectiveBefore: undefined, report: { kind: 'totals', prefix: '' } } as const;
+  const report = (await run(cluster.partition(follower).scanAccounts(query, 1_000))) as AccountScan;
+  const read = follower.log.read.bind(follower.log);
+  t.mock.method(follower.log, 'read', (range: EntryRange) => cluster.stop(follower).then(() => read(range)));
+  let step = await cluster.resolved(report.next());
+  while (step.kind === 'part' && !step.isLast) step = await cluster.resolved(report.next());
+  assert.deepEqual(step, { kind: 'refused', code: 'SHUTTING_DOWN', outcome: 'none' });
+});

@@ -82,6 +82,21 @@ test('a follower without heartbeats sends its readers away only while appends ar
   assert.equal(nodes.reasonOf(followers[0]), undefined);
 });
 
+test('if all disks are full, only a replica that lacks entries sends its readers away', () => {
+  const [from, to] = ['n2', 'n1'] as [NodeId, NodeId];
+  const times = { waitMs: 0, logWriteMs: 1, stateWriteMs: 1 };
+  const verdicts = [0, 1].map((appliedIndex) => {
+    const fitness = fitnessOf({ isFull: () => true });
+    for (let round = 0; round < 40; round++) {
+      const report = { reason: 'full-disk', appliedIndex, stalledPeers: [], downPeers: [], ...times } as const;
+      fitness.reports.record(from, { partition: 1, message: { kind: 'heartbeat', from, to, term: 1, commit: 0, round }, fitness: report });
+      fitness.check({ elapsedMs: 100, lateMs: 0 }, undefined);
+    }
+    return fitness.unfit?.hasFitterPeer;
+  });
+  assert.deepEqual(verdicts, [false, true]);
+});
+
 test('a node stays fit when its peers are dead', async () => {
   const nodes = await SickNodes.started(3);
   for (const host of nodes.followers) await nodes.cluster.stop(host);

@@ -31,6 +31,8 @@ const LIMITS = [
   ['logWrite', { logWriteMs: 250 }, 2_100],
   ['apply', {}, 2_400],
   ['logRead', {}, 2_100],
+  ['keyRead', {}, 2_100],
+  ['stateRead', {}, 2_100],
   ['keyFlush', {}, 30_000],
 ] as const;
 
@@ -77,3 +79,9 @@ for (const work of ['logWrite', 'stateWrite'] as const) {
     assert.equal(idle.watch.isSlow, false);
   });
 }
+
+test('a key index that keeps blocking the applier is slow, unless the peers wait too', () => {
+  const [alone, shared] = [watched(), watched({ waitMs: 500 })];
+  for (let count = 0; count < 10; count++) for (const { stalls } of [alone, shared]) assert.equal(stalls('apply', 1_000), false);
+  assert.deepEqual([alone.watch.isSlow, shared.watch.isSlow], [true, false]);
+});

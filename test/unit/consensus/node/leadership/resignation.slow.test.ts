@@ -122,6 +122,26 @@ test('a leader is replaced if only a follower with a hung disk completes the quo
   await checkReplaced(nodes);
 });
 
+test('a leader is replaced if it loses large packets to one follower, and the acknowledgements of the other', async () => {
+  const nodes = await SickNodes.started(3);
+  const { cluster, leader, followers } = nodes;
+  cluster.stalls = (from, to, lane) =>
+    lane === 'bulk' ? from === leader.id && to === followers[0].id : from === followers[1].id && to === leader.id;
+  await checkReplaced(nodes);
+});
+
+test('a node whose partition 1 hangs for long gives up its other partitions, which would miss membership changes', async () => {
+  const nodes = await SickNodes.started(3, {}, { partitions: 2 });
+  // The balancer first settles the leaders.
+  await nodes.cluster.time.pass(25_000);
+  const host = nodes.leaderOf(2) ?? assert.fail();
+  hangLog(nodes, host);
+  await nodes.write(19_000);
+  assert.equal(nodes.leaderOf(2)?.id, host.id);
+  await nodes.write(6_000);
+  assert.notEqual((nodes.leaderOf(2) ?? host).id, host.id);
+});
+
 test('a leader with a hung log is replaced while its followers commit, although one of them is unfit', async () => {
   const nodes = await SickNodes.started(3);
   nodes.delay(nodes.followers[0].ports.stateStore, 'apply');

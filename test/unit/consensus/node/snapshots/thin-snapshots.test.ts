@@ -253,6 +253,28 @@ test('a completion is not a failure if newer snapshots replace its source before
   await cluster.close();
 });
 
+test('a completion is abandoned if a peer supplies the same snapshot while the free space is checked', async (t) => {
+  const cluster = await started(3);
+  await commitNamed(cluster, 30);
+  const [host, peer] = [cluster.host(1), cluster.host(2)];
+  const { index } = newestThin(host);
+  const complete = async (one: Host) => {
+    await cluster.resolved(cluster.partition(one).readSnapshot({ index, position: 0, length: 1 }));
+    await cluster.time.pass(300);
+  };
+  await complete(peer);
+  const supplied = peer.snapshots.kept.find(({ info }) => info.index === index) ?? assert.fail();
+  const all = host.ports.keyIndex.all.bind(host.ports.keyIndex);
+  // The check counts the keys.
+  const count = t.mock.method(host.ports.keyIndex, 'all', (partition: number) => {
+    host.snapshots.kept.push(supplied);
+    return all(partition);
+  });
+  await complete(host);
+  assert.deepEqual([count.mock.callCount(), host.failure, cluster.logged(host, 'snapshot-failed')], [1, undefined, []]);
+  await cluster.close();
+});
+
 test('nodes compare their thin snapshots', async () => {
   const cluster = await started(3);
   await commitNamed(cluster, 30);
