@@ -2,7 +2,6 @@
 // and the simulator. Their contents outlive the nodes that open them.
 
 import { createHash } from 'node:crypto';
-import type { KeyIndex } from '../../consensus/ports/key-index.ts';
 import type { SnapshotRecord, SnapshotStore } from '../../consensus/ports/snapshot-store.ts';
 import type { StateProgress, StateStore } from '../../consensus/ports/state-store.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
@@ -10,12 +9,10 @@ import { KEY_ROW_BYTES } from '../../consensus/vocabulary/key-rows.ts';
 import type { SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { fromHex, toHex } from '../../log/format/bytes.ts';
 import { bytesOf as keyOf } from '../../log/memory/maps.ts';
-import { memoryKeyIndex, PartitionKeys } from '../../log/memory/memory-key-index.ts';
+import { PartitionKeys } from '../../log/memory/memory-key-index.ts';
 import { memoryStateStore, PartitionState } from '../../log/memory/memory-state-store.ts';
 
 export class TestKeys extends PartitionKeys {
-  loads = 0;
-
   clone(): TestKeys {
     return new TestKeys().restore(this);
   }
@@ -27,17 +24,6 @@ export class TestKeys extends PartitionKeys {
     this.binding = source.binding;
     return this;
   }
-}
-
-export function testKeyIndex(keysOf: (partition: number) => TestKeys): KeyIndex {
-  const index = memoryKeyIndex(keysOf);
-  return {
-    ...index,
-    load: (partition, chunks, appliedOffset) => {
-      keysOf(partition).loads++;
-      return index.load(partition, chunks, appliedOffset);
-    },
-  };
 }
 
 export class TestState extends PartitionState {

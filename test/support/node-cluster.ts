@@ -1,5 +1,6 @@
-// A cluster of real nodes on in-memory storage and virtual time, for tests of the driver. Storage survives node
-// restarts, and the test controls links and disks. Its own transactions are their deltas as JSON.
+// A cluster of real nodes on in-memory storage and virtual time, for tests of the driver. The key index is the real
+// one, and the other stores are models. Storage survives node restarts, and the test controls links and disks. Its own
+// transactions are their deltas as JSON.
 
 import assert from 'node:assert/strict';
 import { deltasOf, TRANSACTION_TAG } from '#protocol';
@@ -19,9 +20,11 @@ import { PEER_PING_MS } from '../../consensus/vocabulary/limits.ts';
 import type { PeerMessage } from '../../consensus/vocabulary/messages.ts';
 import type { RaftTiming } from '../../consensus/vocabulary/raft-timing.ts';
 import type { Delta, Genesis, NodeId, Refusal, Submission, SubmitResult } from '../../consensus/vocabulary/types.ts';
+import type { RunKeyIndexOptions } from '../../log/keys/run-key-index.ts';
 import { testDigest } from './entries.ts';
+import { HostKeys } from './host-keys.ts';
 import { MemoryLog } from './memory-log.ts';
-import { MemorySnapshots, TestKeys, TestState, testKeyIndex, testStateStore } from './memory-stores.ts';
+import { MemorySnapshots, TestState, testStateStore } from './memory-stores.ts';
 import { VirtualTime } from './virtual-time.ts';
 
 const LIMITS = { transactionBytesMax: 4096, locksMax: 8, lockRows: 64, recentKeys: 10_000 };
@@ -31,7 +34,6 @@ const utf8 = (text: string) => new Uint8Array(Buffer.from(text));
 /** A node's storage for one partition. */
 interface Stores {
   readonly log: MemoryLog;
-  readonly keyIndex: TestKeys;
   readonly state: TestState;
   readonly snapshots: MemorySnapshots;
 }
@@ -46,8 +48,9 @@ export interface Host extends Stores {
   view: MembersView | undefined;
   /** The stores of all partitions. */
   readonly stores: readonly Stores[];
+  readonly keyIndex: HostKeys;
   /** The interfaces through which the node uses them. Tests may replace their methods. */
-  readonly ports: { keyIndex: KeyIndex; readonly stateStore: StateStore };
+  readonly ports: { readonly keyIndex: KeyIndex; readonly stateStore: StateStore };
   readonly events: NodeEvent[];
   freeBytes: number;
   /** Its clock skew in milliseconds. */
@@ -82,8 +85,8 @@ export class TestCluster {
   clusterFormat: (host: Host) => ClusterFormat = () => NEWEST_CLUSTER_FORMAT;
   /** The archive of a node's partitions. It applies to the nodes that start afterwards. */
   archiveOf: ((host: Host, partition: number) => PartitionArchive) | undefined;
-  /** Opens a key index for each start of a node, instead of the one in `ports`. It is closed when the node stops. */
-  openKeyIndex: ((host: Host) => Promise<KeyIndex>) | undefined;
+  /** The settings with which a node opens its key index. */
+  keyIndexOptions: Partial<RunKeyIndexOptions> = {};
   /** The timing with which a node starts. */
   timingOf: (host: Host) => RaftTiming | undefined = () => undefined;
   /** The one-way delay of messages, in milliseconds. */
@@ -124,11 +127,16 @@ export class TestCluster {
   }
 
   /** Starts all nodes and waits for a leader. */
-  static async started(nodes: number, storage: Partial<StorageOptions> = {}, genesis: GenesisChoices = {}): Promise<TestCluster> {
-    const cluster = new TestCluster(nodes, storage, genesis);
-    for (const host of cluster.hosts) await cluster.start(host);
-    await cluster.leading();
-    return cluster;
+  static started(nodes: number, storage: Partial<StorageOptions> = {}, genesis: GenesisChoices = {}): Promise<TestCluster> {
+    return new TestCluster(nodes, storage, genesis).startAll();
+  }
+
+  /** Starts all nodes in this cluster format, and waits for a leader. */
+  async startAll(format: ClusterFormat = NEWEST_CLUSTER_FORMAT): Promise<this> {
+    this.clusterFormat = () => format;
+    for (const host of this.hosts) await this.start(host);
+    await this.leading();
+    return this;
   }
 
   /** Starts three nodes, and waits until all have applied this many transactions. */
@@ -148,7 +156,12 @@ export class TestCluster {
   async start(host: Host): Promise<void> {
     for (const { log } of host.stores) log.isOpen = true;
     host.failure = undefined;
-    if (this.openKeyIndex !== undefined) host.ports.keyIndex = await this.openKeyIndex(host);
+    const freeBytes = async () => host.freeBytes;
+    const fatal = (error: unknown): void => {
+      host.failure = error;
+    };
+    await host.keyIndex.open({ timers: this.time, freeBytes, onFailure: fatal, ...this.keyIndexOptions });
+    this.#adoptFormat(host);
     host.node = await Node.open({
       id: host.id,
       joined: host.joined,
@@ -161,7 +174,7 @@ export class TestCluster {
         host.view = view;
       },
       genesis: this.#genesis,
-      clusterFormat: () => this.clusterFormat(host),
+      clusterFormat: () => this.#adoptFormat(host),
       openPartition: async (partition) => storesOf(host, partition).log,
       openSnapshots: async (partition) => storesOf(host, partition).snapshots,
       ...host.ports,
@@ -174,15 +187,16 @@ export class TestCluster {
       peerRequests: this.#requestsOf(host),
       chainDigest: testDigest,
       deltasOf: (transaction) => (transaction[0] === TRANSACTION_TAG ? deltasOf(transaction) : deltasFrom(transaction)),
-      freeBytes: async () => host.freeBytes,
+      freeBytes,
       storage: this.storage,
       timing: this.timingOf(host),
       seed: this.#seed++,
       invariants: 'all',
       observe: (event) => host.events.push(event),
-      fatal: (error) => {
-        host.failure = error;
-      },
+      fatal,
+    }).catch(async (error: unknown) => {
+      await host.keyIndex.close();
+      throw error;
     });
   }
 
@@ -190,7 +204,7 @@ export class TestCluster {
     const { node } = host;
     host.node = undefined;
     await node?.close();
-    if (this.openKeyIndex !== undefined) await host.ports.keyIndex.close();
+    await host.keyIndex.close();
   }
 
   partition(host: Host, number = 1): PartitionService {
@@ -284,6 +298,12 @@ export class TestCluster {
     });
   }
 
+  /** Waits until this node has caught up and filled any gap in its key index, so that it serves lookups. */
+  async caughtUpWithKeys(host: Host): Promise<void> {
+    await this.caughtUp([host]);
+    await this.time.until(() => host.ports.keyIndex.transfer?.(1)?.isMissing !== true);
+  }
+
   /** Advances virtual time until the promise settles. */
   async resolved<T>(promise: Promise<T>): Promise<T> {
     let settled: { value: T } | { error: unknown } | undefined;
@@ -326,6 +346,13 @@ export class TestCluster {
     // Let in-flight messages drain.
     await this.time.pass(this.delayMs + 4);
     assert.equal(this.time.running, 0, 'no timer is left');
+  }
+
+  /** Returns the format of a node, which a test may raise at any time, after applying it to the key index. */
+  #adoptFormat(host: Host): ClusterFormat {
+    const format = this.clusterFormat(host);
+    if (format >= 5) host.keyIndex.enableLevels();
+    return format;
   }
 
   #isReachable(from: NodeId, to: NodeId): boolean {
@@ -375,18 +402,17 @@ export class TestCluster {
 }
 
 /** Creates empty stores for each partition. */
-function freshStores(partitions: number): Stores & Pick<Host, 'stores' | 'ports'> {
+function freshStores(partitions: number): Stores & Pick<Host, 'stores' | 'keyIndex' | 'ports'> {
   const stores = Array.from({ length: partitions }, () => ({
     log: new MemoryLog(),
-    keyIndex: new TestKeys(),
     state: new TestState(),
     snapshots: new MemorySnapshots(),
   }));
   const [first] = stores;
   assert.ok(first !== undefined);
-  const keyIndex = testKeyIndex((partition) => storesOf({ stores }, partition).keyIndex);
+  const keyIndex = new HostKeys();
   const stateStore = testStateStore((partition) => storesOf({ stores }, partition).state);
-  return { ...first, stores, ports: { keyIndex, stateStore } };
+  return { ...first, stores, keyIndex, ports: { keyIndex: keyIndex.port, stateStore } };
 }
 
 function newHost(options: {

@@ -48,7 +48,7 @@ test("a request for another caller's key or hold is refused without reading the 
   await run(accounts.hold({ key: 'other:held', from: 'a', to: 'b', amount: 5n }));
   await run(accounts.release({ key: 'other:released', hold: 'other:held' }));
   const cards = (await connectLedger([leader], undefined, CARDS)).accounts();
-  const reads = [t.mock.method(AccountHistory.prototype, 'transactionAt'), t.mock.method(leader.keyIndex, 'getMany')];
+  const reads = [t.mock.method(AccountHistory.prototype, 'transactionAt'), t.mock.method(leader.ports.keyIndex, 'getMany')];
   const refused = { code: 'FORBIDDEN' };
   await assert.rejects(run(cards.transfer({ key: 'other:paid', from: 'a', to: 'b', amount: 5n })), refused);
   await assert.rejects(run(cards.reverse({ key: 'card:1', of: 'other:paid' })), refused);

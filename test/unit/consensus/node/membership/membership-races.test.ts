@@ -76,7 +76,7 @@ test('a former sole voter keeps its claim until its learners respond, because a 
   // Both nodes have the joint configuration and the transaction. It is acknowledged, and the node stops before its next
   // write.
   cluster.isolated.add(other.id);
-  const known = { state: host.state.progress, indexed: host.keyIndex.appliedOffset };
+  const known = { state: host.state.progress, keys: host.keyIndex.disk.clone() };
   go();
   const committed = await committing;
   await cluster.stop(host);
@@ -84,7 +84,7 @@ test('a former sole voter keeps its claim until its learners respond, because a 
   log.entries.length = before - log.base.index;
   log.claim = { index: acknowledged.index, term: acknowledged.term };
   host.state.progress = known.state;
-  host.keyIndex.appliedOffset = known.indexed;
+  host.keyIndex.restore(known.keys);
   await cluster.start(host);
   await cluster.time.pass(10_000);
   assert.notEqual(cluster.partition(host).status().role, 'leader');

@@ -204,7 +204,7 @@ test('a follower with a diverged history halts on contact with an idle leader, e
 /** Copies the disk of a host, and returns a function that restores the copy. */
 function copyOf({ log, state, keyIndex, snapshots }: Host): () => void {
   const files = { entries: [...log.entries], base: log.base, hardState: log.hardState };
-  const [savedState, savedKeys, kept] = [state.clone(), keyIndex.clone(), [...snapshots.kept]];
+  const [savedState, savedKeys, kept] = [state.clone(), keyIndex.disk.clone(), [...snapshots.kept]];
   return () => {
     Object.assign(log, files);
     state.restore(savedState);
@@ -276,6 +276,8 @@ test('a node whose state, key index or snapshot has entries that its leader lack
 
 test('entries that are in no state, key index or snapshot are truncated with the log, and never served afterwards', async () => {
   const cluster = await TestCluster.started(3);
+  // If earlier keys were still unflushed, the shutdown would record the last offset in the key index.
+  for (const { keyIndex } of cluster.hosts) keyIndex.batching = { keysMax: 1 };
   const submission = cluster.submission();
   const { host } = await forgottenByOthers(cluster, async () => {
     let isDone = false;

@@ -252,7 +252,7 @@ test('a node with unrepaired damage does not vote for a log that is shorter than
   for (const { log } of [first, second]) log.corrupt(9, 10, { noticed: true });
   third.log.entries.length = 7;
   third.state.progress = { index: 0, offset: 0 };
-  third.keyIndex.appliedOffset = 0;
+  third.keyIndex.clear();
   const before = first.log.entries.length;
   for (const host of cluster.hosts) await cluster.start(host);
   await cluster.time.pass(10_000);
@@ -281,7 +281,7 @@ test('damage that the others have compacted is covered by one of their snapshots
   Object.assign(cluster, { storage });
   host.snapshots.kept = [];
   host.state.progress = { index: 0, offset: 0 };
-  host.keyIndex.appliedOffset = 0;
+  host.keyIndex.clear();
   host.log.corrupt(3, 4, { noticed: true });
   const { lastIndex } = host.log;
   await cluster.start(host);

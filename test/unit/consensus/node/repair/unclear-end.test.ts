@@ -86,7 +86,7 @@ test('a node starts with an unclear end whose entries it had applied, as long as
   await cluster.time.pass(200);
   const host = await cluster.follower();
   await cluster.stop(host);
-  assert.ok(host.state.progress.index === host.log.lastIndex && host.keyIndex.appliedOffset === 12);
+  assert.ok(host.state.progress.index === host.log.lastIndex && (await host.keyIndex.stored()).appliedOffset === 12);
   loseEnd(host, 3);
   await cluster.start(host);
   await cluster.time.until(() => host.log.claim === undefined);
@@ -112,10 +112,10 @@ for (const known of ['state', 'key index'] as const) {
     for (const { log, state, keyIndex } of others) {
       log.entries.length -= 3;
       state.progress = { index, offset };
-      keyIndex.appliedOffset = offset;
+      await keyIndex.truncate(offset);
     }
     if (known === 'key index') host.state.progress = { index, offset };
-    else host.keyIndex.appliedOffset = offset;
+    else await host.keyIndex.truncate(offset);
     loseEnd(host, 3);
     for (const one of cluster.hosts) await cluster.start(one);
     await cluster.time.until(() => host.failure !== undefined);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { ArchivedSnapshot } from '../../../../../consensus/ports/archive.ts';
+import type { ClusterFormat } from '../../../../../consensus/ports/cluster-format.ts';
 import { SNAPSHOT_CHECK_MS, SNAPSHOT_GRACE_MS } from '../../../../../consensus/vocabulary/limits.ts';
 import { MemoryLog } from '../../../../support/memory-log.ts';
 import { type Host, TestCluster } from '../../../../support/node-cluster.ts';
@@ -64,7 +65,7 @@ export class ArchivingCluster {
 
   async assertKnowsKeys(host: Host): Promise<void> {
     await this.cluster.time.until(() => this.cluster.partition(host).status().appliedOffset === this.lastOffset);
-    await this.cluster.caughtUp([host]);
+    await this.cluster.caughtUpWithKeys(host);
     for (let offset = 1; offset <= this.lastOffset; offset++) {
       const id = new Uint8Array(16);
       new DataView(id.buffer).setUint32(12, offset);
@@ -90,11 +91,10 @@ export class ArchivingCluster {
   }
 }
 
-export async function started(t: TestContext, nodes: number): Promise<ArchivingCluster> {
+export async function started(t: TestContext, nodes: number, format?: ClusterFormat): Promise<ArchivingCluster> {
   const site = new ArchivingCluster(nodes);
   t.after(() => site.cluster.close());
-  for (const host of site.cluster.hosts) await site.cluster.start(host);
-  await site.cluster.leading();
+  await site.cluster.startAll(format);
   return site;
 }
 

@@ -45,9 +45,8 @@ async function checkWhole(cluster: TestCluster, behind: Host): Promise<void> {
   const leader = await cluster.leading();
   for (const host of [behind, leader]) await cluster.stored(host, last);
   assert.deepEqual([...behind.state.pairs].sort(), [...leader.state.pairs].sort());
-  await cluster.time.pass(200);
-  assert.deepEqual([...behind.keyIndex.rows].sort(), [...leader.keyIndex.rows].sort());
   const index = await cluster.snapshot();
+  assert.deepEqual((await behind.keyIndex.stored()).keys, (await leader.keyIndex.stored()).keys);
   const digests = cluster.hosts.map((host) => Buffer.from(host.snapshots.list().find((info) => info.index === index)?.fileDigest ?? []));
   assert.ok(digests.every((digest) => digest.length === 32 && digest.equals(digests[0] as Buffer)));
 }
@@ -109,7 +108,7 @@ test('an interrupted installation leaves no earlier key, whatever the offset of 
   await behind.log.reset(newest.info);
   const offset = newest.info.nextOffset - 1;
   const record = { offset, content: new Uint8Array(16), isVoid: false };
-  behind.keyIndex.add([packKeys([{ id: new Uint8Array(16).fill(0xee), record }])], offset);
+  await behind.keyIndex.edit((index) => index.put(1, packKeys([{ id: new Uint8Array(16).fill(0xee), record }]), offset));
   await cluster.start(behind);
   await checkWhole(cluster, behind);
   await cluster.close();
@@ -224,10 +223,10 @@ test('after a failure the leader is retried before each of the other nodes, whic
   for (const host of cluster.hosts) {
     if (host === behind) continue;
     cluster.peerStubs.set(host.id, {
-      snapshots: async (partition) => {
+      snapshots: async (partition, kind) => {
         asked.push(host === leader ? 'leader' : 'other');
         if (host !== leader || answers++ === 0) throw new Error('away');
-        return node?.snapshots(partition) ?? [];
+        return node?.snapshots(partition, kind) ?? [];
       },
     });
   }

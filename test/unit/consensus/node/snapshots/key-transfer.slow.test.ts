@@ -65,7 +65,7 @@ test('after a power cut between the log reset and the gap, startup keeps the run
   const site = await TransferringCluster.started(t);
   const { cluster } = site;
   const { late } = await site.leaveBehind();
-  const [{ lastIndex }, disk] = [late.log, site.diskOf(late)];
+  const [{ lastIndex }, disk] = [late.log, late.keyIndex.disk];
   await cluster.start(late);
   const { flushedOffset } = keysOf(late);
   t.mock.method(keysOf(late), 'skipTo', () => Promise.reject(new Error('power cut')));
@@ -116,7 +116,7 @@ test('a node that has lost its index starts with one gap', async (t) => {
   await site.compactPast(20);
   const host = await site.cluster.follower();
   await site.cluster.stop(host);
-  site.disks.delete(host);
+  host.keyIndex.clear();
   host.snapshots.kept = [];
   await site.cluster.start(host);
   await site.assertRecovers(host);
@@ -128,7 +128,7 @@ test('if all nodes lose their indexes, they replay the archive instead of exitin
   const { cluster } = site;
   await site.compactPast(20);
   for (const host of cluster.hosts) await cluster.stop(host);
-  site.disks.clear();
+  for (const { keyIndex } of site.cluster.hosts) keyIndex.clear();
   for (const host of cluster.hosts) host.snapshots.kept = [];
   for (const host of cluster.hosts) await cluster.start(host);
   await cluster.time.pass(20_000);
@@ -230,10 +230,10 @@ async function withOlderIndex(t: TestContext) {
   const site = await TransferringCluster.started(t);
   await site.compactPast(20);
   const host = await site.cluster.follower();
-  const [copy, { flushedOffset }] = [site.diskOf(host).clone(), keysOf(host)];
+  const [copy, { flushedOffset }] = [host.keyIndex.disk.clone(), keysOf(host)];
   while ((host.snapshots.thin.list()[0]?.nextOffset ?? 0) - 1 <= flushedOffset) await site.commit(1);
   await site.cluster.stop(host);
-  site.disks.set(host, copy);
+  host.keyIndex.restore(copy);
   host.snapshots.kept = [];
   const missing = defined(host.snapshots.thin.list()[0], 'a snapshot').nextOffset - 1 - flushedOffset;
   return { site, host, missing };
@@ -262,10 +262,10 @@ test('an index that ends just before the log is replaced, because it may belong 
   const host = await site.cluster.follower();
   const binding = defined(await site.cluster.resolved(host.ports.keyIndex.binding(1)), 'a binding');
   await site.cluster.stop(host);
-  site.disks.delete(host);
+  host.keyIndex.clear();
   host.snapshots.kept = [];
   const { index, nextOffset } = host.log.base;
-  const foreign = await openLeveled(site.diskOf(host).mount());
+  const foreign = await openLeveled(host.keyIndex.disk.mount());
   await foreign.putBound(1, new Uint8Array(0), { ...binding, index: index - 1, offset: nextOffset - 1 });
   await foreign.close();
   await site.cluster.start(host);

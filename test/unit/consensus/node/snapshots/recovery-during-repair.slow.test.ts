@@ -1,8 +1,10 @@
 // Nodes that have lost their key index, and can rebuild it from their own log once a corrupt entry is repaired.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import type { ClusterFormat } from '../../../../../consensus/ports/cluster-format.ts';
 import { NoSpaceError } from '../../../../../consensus/ports/errors.ts';
 import { type Host, TestCluster } from '../../../../support/node-cluster.ts';
+import { testInBothFormats, WITHOUT_TRANSFERS } from './recovery-formats.ts';
 
 const KEYS = 60;
 
@@ -11,8 +13,8 @@ async function commitKeys(cluster: TestCluster): Promise<void> {
   await cluster.time.pass(500);
 }
 
-async function clusterWithThinSnapshots(t: TestContext): Promise<TestCluster> {
-  const cluster = await TestCluster.started(3, { snapshotIntervalBytes: 600, retention: { keep: 'everything' } });
+async function clusterWithThinSnapshots(t: TestContext, format?: ClusterFormat): Promise<TestCluster> {
+  const cluster = await new TestCluster(3, { snapshotIntervalBytes: 600, retention: { keep: 'everything' } }).startAll(format);
   t.after(() => cluster.close());
   await commitKeys(cluster);
   return cluster;
@@ -45,7 +47,7 @@ async function startWithLateRepair(cluster: TestCluster, hosts: readonly Host[])
 
 async function assertRecovered(cluster: TestCluster, host: Host): Promise<void> {
   await cluster.commit();
-  await cluster.caughtUp([host]);
+  await cluster.caughtUpWithKeys(host);
   assert.equal(host.log.base.index, 0);
   for (let offset = 1; offset <= KEYS; offset++) {
     const id = new Uint8Array(16);
@@ -56,8 +58,8 @@ async function assertRecovered(cluster: TestCluster, host: Host): Promise<void> 
 }
 
 for (const leaderState of ['down', 'running']) {
-  test(`a lagging node starts from its repaired log while the leader is ${leaderState}`, async (t) => {
-    const cluster = await clusterWithThinSnapshots(t);
+  testInBothFormats(`a lagging node starts from its repaired log while the leader is ${leaderState}`, async (t, format) => {
+    const cluster = await clusterWithThinSnapshots(t, format);
     const host = await damagedLaggingFollower(cluster);
     if (leaderState === 'down') await cluster.stop(await cluster.leading());
     await startWithLateRepair(cluster, [host]);
@@ -84,7 +86,7 @@ test('startup fails if no node has a snapshot or the corrupt entry', async (t) =
 });
 
 test('a node whose repair lacks disk space eventually installs a newer snapshot', async (t) => {
-  const cluster = await clusterWithThinSnapshots(t);
+  const cluster = await clusterWithThinSnapshots(t, WITHOUT_TRANSFERS);
   const host = await damagedLaggingFollower(cluster);
   host.log.repair = () => Promise.reject(new NoSpaceError('no space'));
   await cluster.start(host);
@@ -92,10 +94,18 @@ test('a node whose repair lacks disk space eventually installs a newer snapshot'
   assert.ok(host.log.base.index > KEYS);
 });
 
+test('a node whose repair lacks disk space keeps its log if it can fetch the keys', async (t) => {
+  const cluster = await clusterWithThinSnapshots(t);
+  const host = await damagedLaggingFollower(cluster);
+  host.log.repair = () => Promise.reject(new NoSpaceError('no space'));
+  await cluster.start(host);
+  await assertRecovered(cluster, host);
+});
+
 for (const hasCopy of [true, false]) {
   const outcome = hasCopy ? 'does not wait for a silent peer' : 'keeps history that only a silent peer may have';
   test(`a node whose repair lacks disk space ${outcome}`, async (t) => {
-    const cluster = await clusterWithThinSnapshots(t);
+    const cluster = await clusterWithThinSnapshots(t, WITHOUT_TRANSFERS);
     const host = await damagedLaggingFollower(cluster);
     const peer = cluster.hosts.find((other) => other !== host) ?? assert.fail();
     await cluster.stop(cluster.hosts.find((other) => other !== host && other !== peer) ?? assert.fail());
@@ -110,7 +120,7 @@ for (const hasCopy of [true, false]) {
 }
 
 test('startup does not fail if the log is repaired during the last search for a snapshot', async (t) => {
-  const cluster = await clusterWithThinSnapshots(t);
+  const cluster = await clusterWithThinSnapshots(t, WITHOUT_TRANSFERS);
   const host = await cluster.follower();
   await stopAndDamage(cluster, host, 5);
   const leader = await cluster.leading();
@@ -131,7 +141,7 @@ test('startup does not fail if the log is repaired during the last search for a 
 // A peer that restarts between two polls answers every listing of snapshots, and only the repair notices its absence.
 for (const outcome of ['fail', 'hang']) {
   test(`a node keeps its log while its peers list snapshots, but its requests for entries ${outcome}`, async (t) => {
-    const cluster = await clusterWithThinSnapshots(t);
+    const cluster = await clusterWithThinSnapshots(t, WITHOUT_TRANSFERS);
     const host = await damagedLaggingFollower(cluster);
     const entries = () =>
       new Promise<never>((_, reject) => cluster.time.after(outcome === 'hang' ? 20_000 : 1, () => reject(new Error('connection reset'))));
@@ -144,7 +154,7 @@ for (const outcome of ['fail', 'hang']) {
 }
 
 test('a node keeps its log if that is repaired during the download of a newer snapshot', async (t) => {
-  const cluster = await clusterWithThinSnapshots(t);
+  const cluster = await clusterWithThinSnapshots(t, WITHOUT_TRANSFERS);
   const host = await damagedLaggingFollower(cluster);
   for (const { id, node } of cluster.hosts) {
     cluster.peerStubs.set(id, {

@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { started } from './archiving-cluster.ts';
+import { WITHOUT_TRANSFERS } from './recovery-formats.ts';
 
 /** A follower is stopped, and the other nodes have compacted their logs past it. */
 async function withStrandedFollower(t: TestContext, nodes: number) {
-  const site = await started(t, nodes);
+  const site = await started(t, nodes, WITHOUT_TRANSFERS);
   const { cluster } = site;
   const [leader, follower] = [await cluster.leading(), await cluster.follower()];
   await cluster.stop(follower);

@@ -178,7 +178,9 @@ test('a log that starts after a lost snapshot continues from another node’s co
     valuesOf(await cluster.get(host, ['key9', 'k'], last)),
     valuesOf(await cluster.get(others[0] as Host, ['key9', 'k'], last)),
   );
-  assert.deepEqual([...host.keyIndex.rows.keys()].sort(), [...(others[0] as Host).keyIndex.rows.keys()].sort());
+  // A snapshot flushes the keys.
+  await cluster.snapshot();
+  assert.deepEqual((await host.keyIndex.stored()).keys, (await (others[0] as Host).keyIndex.stored()).keys);
   await cluster.close();
 });
 

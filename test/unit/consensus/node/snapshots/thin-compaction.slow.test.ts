@@ -5,6 +5,7 @@ import { KEY_ROW_BYTES } from '../../../../../consensus/vocabulary/key-rows.ts';
 import { SNAPSHOT_CHECK_MS, SNAPSHOT_COMPLETION_RETRY_MS, SNAPSHOT_GRACE_MS } from '../../../../../consensus/vocabulary/limits.ts';
 import { RecordedArchive } from '../../../../support/recorded-archive.ts';
 import { AFTER_GRACE_MS, entriesOf, LOG_ENTRIES_MAX, started } from './archiving-cluster.ts';
+import { WITHOUT_TRANSFERS } from './recovery-formats.ts';
 
 test('the log stays short as the keys grow, and only the leader completes snapshots, less and less often', async (t) => {
   const site = await started(t, 3);
@@ -89,7 +90,7 @@ test('reading a thin snapshot completes it', async (t) => {
 });
 
 test('a stopped follower neither holds the log nor causes completions', async (t) => {
-  const site = await started(t, 3);
+  const site = await started(t, 3, WITHOUT_TRANSFERS);
   const { leader, follower } = await site.withBlockedInstallation();
   await site.cluster.stop(follower);
   await site.commit(LOG_ENTRIES_MAX);
@@ -103,7 +104,7 @@ test('a stopped follower neither holds the log nor causes completions', async (t
 });
 
 test('the leader keeps the log after a snapshot until a slow follower has installed it', async (t) => {
-  const site = await started(t, 3);
+  const site = await started(t, 3, WITHOUT_TRANSFERS);
   const { leader, follower } = await site.withBlockedInstallation();
   const offered = leader.snapshots.list()[0]?.index ?? 0;
   await site.commit(3 * LOG_ENTRIES_MAX);
@@ -115,7 +116,7 @@ test('the leader keeps the log after a snapshot until a slow follower has instal
 });
 
 test('a follower that never installs a snapshot does not stop compaction', async (t) => {
-  const site = await started(t, 3);
+  const site = await started(t, 3, WITHOUT_TRANSFERS);
   const { leader } = await site.withBlockedInstallation();
   const offered = leader.snapshots.list()[0]?.index ?? 0;
   site.archive.newestSnapshot = undefined;
@@ -125,7 +126,7 @@ test('a follower that never installs a snapshot does not stop compaction', async
 });
 
 test('a full disk ends the hold of a slow follower', async (t) => {
-  const site = await started(t, 3);
+  const site = await started(t, 3, WITHOUT_TRANSFERS);
   const { leader } = await site.withBlockedInstallation();
   await site.commit(3 * LOG_ENTRIES_MAX);
   assert.ok(entriesOf(leader) > LOG_ENTRIES_MAX);

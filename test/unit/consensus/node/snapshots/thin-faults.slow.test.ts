@@ -5,6 +5,7 @@ import { KEY_ROW_BYTES } from '../../../../../consensus/vocabulary/key-rows.ts';
 import { TestCluster } from '../../../../support/node-cluster.ts';
 import { RecordedArchive } from '../../../../support/recorded-archive.ts';
 import { AFTER_GRACE_MS, LOG_ENTRIES_MAX, started } from './archiving-cluster.ts';
+import { testInBothFormats } from './recovery-formats.ts';
 
 for (const fault of ['entry', 'complete snapshot']) {
   test(`a node with a corrupt ${fault} starts again when its key index is put back`, async (t) => {
@@ -20,7 +21,7 @@ for (const fault of ['entry', 'complete snapshot']) {
     await cluster.stop(host);
     if (fault === 'entry') host.log.corrupt(index - 2, index - 2, { noticed: true });
     else host.snapshots.unreadable.add(index);
-    const keys = host.keyIndex.clone();
+    const keys = host.keyIndex.disk.clone();
     host.keyIndex.clear();
     await cluster.start(host).catch(() => undefined);
     await cluster.time.pass(5_000);
@@ -34,8 +35,8 @@ for (const fault of ['entry', 'complete snapshot']) {
 }
 
 for (const lag of [0, 2 * LOG_ENTRIES_MAX]) {
-  test(`a node that is ${lag} entries behind recovers from a corrupt entry and a lost key index`, async (t) => {
-    const site = await started(t, 3);
+  testInBothFormats(`a node that is ${lag} entries behind recovers from a corrupt entry and a lost key index`, async (t, format) => {
+    const site = await started(t, 3, format);
     await site.commitUntilOnlyThin();
     const host = await site.cluster.follower();
     await site.cluster.stop(host);
@@ -48,8 +49,8 @@ for (const lag of [0, 2 * LOG_ENTRIES_MAX]) {
   });
 }
 
-test('recovery keeps unarchived entries that no responding peer has', async (t) => {
-  const site = await started(t, 3);
+testInBothFormats('recovery keeps unarchived entries that no responding peer has', async (t, format) => {
+  const site = await started(t, 3, format);
   const { cluster, archive } = site;
   await site.commit(1);
   const [leader, installer] = [await cluster.leading(), await cluster.follower()];

@@ -1,9 +1,6 @@
 // A leader offers a thin snapshot only for keys that a majority has flushed, and waits a bounded time for that.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { RunKeyIndex } from '../../../../../log/keys/run-key-index.ts';
-import { runOptions } from '../../../../support/key-runs.ts';
-import { MemoryDisk } from '../../../../support/memory-disk.ts';
 import { keysOf, TransferringCluster } from './transferring-cluster.ts';
 
 /** A late follower needs a snapshot, while the other follower reports no progress of its flushed keys. */
@@ -64,7 +61,8 @@ test('the flushed keys of a voter still count after it has stopped', async (t) =
 test('a follower whose index supports no transfers installs a complete snapshot', async (t) => {
   const site = await TransferringCluster.started(t);
   const { late } = await site.leaveBehind();
-  site.cluster.openKeyIndex = () => RunKeyIndex.open(runOptions(new MemoryDisk(), { timers: site.cluster.time }));
+  late.keyIndex.clear();
+  late.keyIndex.supportsLevels = false;
   late.snapshots.thin.kept = [];
   await site.cluster.start(late);
   await site.archiving.assertKnowsKeys(late);

@@ -3,18 +3,20 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { MissingSnapshotError } from '../../../../../consensus/node/background/events.ts';
 import { type ArchivedSnapshot, ArchiveUnavailableError } from '../../../../../consensus/ports/archive.ts';
+import type { ClusterFormat } from '../../../../../consensus/ports/cluster-format.ts';
 import type { AccountOperation, HoldId } from '../../../../../consensus/vocabulary/accounts.ts';
 import { batchRows } from '../../../../../consensus/vocabulary/batch.ts';
 import type { Entry, NodeId, Submission, SubmitResult } from '../../../../../consensus/vocabulary/types.ts';
 import type { Host } from '../../../../support/node-cluster.ts';
 import { AFTER_GRACE_MS, type ArchivingCluster, LOG_ENTRIES_MAX, started } from './archiving-cluster.ts';
+import { testInBothFormats, WITHOUT_TRANSFERS } from './recovery-formats.ts';
 
 /** Long enough for a node to stop waiting for its peers, and to replay the archive. */
 const REPLAY_MS = 20_000;
 
 /** A cluster that has grown from one node to three, so that its genesis does not name the current members. */
-async function grown(t: TestContext): Promise<ArchivingCluster> {
-  const site = await started(t, 1);
+async function grown(t: TestContext, format?: ClusterFormat): Promise<ArchivingCluster> {
+  const site = await started(t, 1, format);
   const { cluster } = site;
   for (const name of ['n2', 'n3']) {
     const id = name as NodeId;
@@ -32,8 +34,8 @@ async function grown(t: TestContext): Promise<ArchivingCluster> {
   return site;
 }
 
-test('the key index can be deleted on one node after another', async (t) => {
-  const site = await started(t, 3);
+testInBothFormats('the key index can be deleted on one node after another', async (t, format) => {
+  const site = await started(t, 3, format);
   for (const host of site.cluster.hosts) {
     await site.commitUntilOnlyThin();
     await site.cluster.stop(host);
@@ -69,8 +71,8 @@ for (const nodes of [1, 3]) {
   });
 }
 
-test('a node without its key index waits for a peer that cannot complete a snapshot yet', async (t) => {
-  const site = await started(t, 3);
+testInBothFormats('a node without its key index waits for a peer that cannot complete a snapshot yet', async (t, format) => {
+  const site = await started(t, 3, format);
   const { cluster } = site;
   await site.commitUntilOnlyThin();
   const host = await cluster.follower();
@@ -87,8 +89,8 @@ test('a node without its key index waits for a peer that cannot complete a snaps
   await site.assertKnowsKeys(host);
 });
 
-test('the founder of a grown cluster recovers its key index', async (t) => {
-  const site = await grown(t);
+testInBothFormats('the founder of a grown cluster recovers its key index', async (t, format) => {
+  const site = await grown(t, format);
   const host = site.cluster.host(1);
   await site.cluster.stop(host);
   host.keyIndex.clear();
@@ -112,7 +114,7 @@ test('a node starts again when its key index is put back', async (t) => {
   const host = site.cluster.host(1);
   await site.commitUntilOnlyThin();
   await site.cluster.stop(host);
-  const keys = host.keyIndex.clone();
+  const keys = host.keyIndex.disk.clone();
   host.keyIndex.clear();
   await assert.rejects(site.cluster.start(host));
   host.keyIndex.restore(keys);
@@ -120,8 +122,8 @@ test('a node starts again when its key index is put back', async (t) => {
   await site.assertKnowsKeys(host);
 });
 
-test('a node without its key index recovers while another peer is down', async (t) => {
-  const site = await started(t, 5);
+testInBothFormats('a node without its key index recovers while another peer is down', async (t, format) => {
+  const site = await started(t, 5, format);
   const { cluster } = site;
   await site.commitUntilOnlyThin();
   const host = await cluster.follower();
@@ -158,10 +160,6 @@ async function withoutRecentSnapshots(
   return { leader, host, peer };
 }
 
-function flushAt({ ports: { keyIndex } }: Host, keysMax: number): void {
-  Object.assign(keyIndex, { batching: { ...keyIndex.batching, keysMax } });
-}
-
 function rebuildsOf({ cluster }: ArchivingCluster, host: Host): number[] {
   return cluster.logged(host, 'store-rebuilding').map(({ why }) => Number(/from entry (\d+)/.exec(why)?.[1]));
 }
@@ -188,11 +186,11 @@ test('a node replays the whole archive if no peer has a snapshot, and survives a
   await cluster.stop(peer);
   archive.cachedChunksMax = 0;
   archive.delayMs = 100;
-  flushAt(host, 8);
+  host.keyIndex.batching = { keysMax: 8 };
   await cluster.start(host);
   await cluster.time.pass(REPLAY_MS);
   await cluster.stop(host);
-  const reached = host.keyIndex.appliedOffset;
+  const reached = (await host.keyIndex.stored()).appliedOffset;
   assert.ok(reached > 0 && reached < host.log.base.nextOffset - 1, 'the rebuild was interrupted');
   await cluster.start(host);
   await cluster.time.pass(REPLAY_MS);
@@ -332,10 +330,10 @@ test('the keys of another history never reach the start of the log, even if its 
     .filter(({ type }) => type === 'batch')
     .map((entry, at) => ({ ...entry, index: at + 1, previousDigest: digestOf(at), digest: digestOf(at + 1) }));
   archive.read = async ({ from }) => dense.slice(from - 1, from);
-  flushAt(host, 1);
+  host.keyIndex.batching = { keysMax: 1 };
   await cluster.start(host);
   await cluster.time.pass(REPLAY_MS);
-  assert.equal(host.keyIndex.appliedOffset, base.nextOffset - 2);
+  assert.equal((await host.keyIndex.stored()).appliedOffset, base.nextOffset - 2);
 });
 
 function digestOf(index: number): Uint8Array {
@@ -376,7 +374,7 @@ for (const start of ['entry 1', 'an older snapshot']) {
     if (start === 'entry 1') await cluster.start(peer);
     assert.equal(await cluster.leading(), host);
     await cluster.stop(host);
-    assert.deepEqual(host.keyIndex.rows, leader.keyIndex.rows);
+    assert.deepEqual((await host.keyIndex.stored()).keys, (await leader.keyIndex.stored()).keys);
     await cluster.start(host);
     assert.equal((await submit({ kind: 'reverse', of: { ...payment, bytes: payment.id } })).code, 'DECLINED');
     assert.equal((await submit({ kind: 'hold', hold, ...leg })).code, 'DECLINED');
@@ -431,48 +429,54 @@ test('a node without its key index skips corruption with a complete snapshot tha
 });
 
 for (const isPeerDown of [false, true])
-  test(`it fetches a later snapshot if the corruption follows the complete one${isPeerDown ? ', and a peer is down' : ''}`, async (t) => {
-    const site = await started(t, isPeerDown ? 5 : 3);
-    const { cluster } = site;
-    const { host, index } = await withOlderCompleteSnapshot(site);
-    host.log.corrupt(index + 1, index + 1, { noticed: true });
-    host.keyIndex.clear();
-    if (isPeerDown) await cluster.stop(await cluster.follower());
-    while (((await cluster.leading()).snapshots.thin.list().at(-1)?.index ?? 0) <= host.log.lastIndex) await site.commit(1);
-    await cluster.start(host);
-    await site.assertKnowsKeys(host);
-  });
+  testInBothFormats(
+    `it fetches a later snapshot if the corruption follows the complete one${isPeerDown ? ', and a peer is down' : ''}`,
+    async (t, format) => {
+      const site = await started(t, isPeerDown ? 5 : 3, format);
+      const { cluster } = site;
+      const { host, index } = await withOlderCompleteSnapshot(site);
+      host.log.corrupt(index + 1, index + 1, { noticed: true });
+      host.keyIndex.clear();
+      if (isPeerDown) await cluster.stop(await cluster.follower());
+      while (((await cluster.leading()).snapshots.thin.list().at(-1)?.index ?? 0) <= host.log.lastIndex) await site.commit(1);
+      await cluster.start(host);
+      await site.assertKnowsKeys(host);
+    },
+  );
 
 for (const delayMs of [0, 20_000])
-  test(`it keeps its unarchived log if a silent peer returns with the corrupt entry, and that is noticed after ${delayMs} ms`, async (t) => {
-    const site = await started(t, 5);
-    const { cluster } = site;
-    const { host, index } = await withOlderCompleteSnapshot(site);
-    const entry = host.log.entries.find((one) => one.index === index + 1) ?? assert.fail();
-    host.log.corrupt(entry.index, entry.index, { noticed: true });
-    host.keyIndex.clear();
-    const silent = await cluster.follower();
-    while (cluster.hosts.some((one) => one !== host && (one.snapshots.thin.list().at(-1)?.index ?? 0) <= host.log.lastIndex)) {
-      site.lastOffset = await cluster.commit([], { named: true });
-      await cluster.time.pass(100);
-    }
-    const timesOut = () => Promise.reject(new Error('timed out'));
-    cluster.peerStubs.set(silent.id, { snapshots: timesOut, entries: timesOut });
-    const { base } = host.log;
-    await cluster.start(host);
-    await cluster.time.pass(REPLAY_MS);
-    // A long step of the replay delays the next poll like this listing does.
-    const returned = new Promise<void>((resolve) => cluster.time.after(delayMs, resolve));
-    const snapshots = (partition: number, kind?: 'thin') => returned.then(() => silent.node?.snapshots(partition, kind) ?? []);
-    cluster.peerStubs.set(silent.id, { snapshots, entries: timesOut });
-    await cluster.time.pass(delayMs + 2_000);
-    cluster.peerStubs.set(silent.id, { entries: async () => [entry] });
-    await site.assertKnowsKeys(host);
-    assert.ok(host.log.base.index < entry.index, `the log began after ${base.index}, and now begins after ${host.log.base.index}`);
-  });
+  testInBothFormats(
+    `it keeps its unarchived log if a silent peer returns with the corrupt entry, and that is noticed after ${delayMs} ms`,
+    async (t, format) => {
+      const site = await started(t, 5, format);
+      const { cluster } = site;
+      const { host, index } = await withOlderCompleteSnapshot(site);
+      const entry = host.log.entries.find((one) => one.index === index + 1) ?? assert.fail();
+      host.log.corrupt(entry.index, entry.index, { noticed: true });
+      host.keyIndex.clear();
+      const silent = await cluster.follower();
+      while (cluster.hosts.some((one) => one !== host && (one.snapshots.thin.list().at(-1)?.index ?? 0) <= host.log.lastIndex)) {
+        site.lastOffset = await cluster.commit([], { named: true });
+        await cluster.time.pass(100);
+      }
+      const timesOut = () => Promise.reject(new Error('timed out'));
+      cluster.peerStubs.set(silent.id, { snapshots: timesOut, entries: timesOut });
+      const { base } = host.log;
+      await cluster.start(host);
+      await cluster.time.pass(REPLAY_MS);
+      // A long step of the replay delays the next poll like this listing does.
+      const returned = new Promise<void>((resolve) => cluster.time.after(delayMs, resolve));
+      const snapshots = (partition: number, kind?: 'thin') => returned.then(() => silent.node?.snapshots(partition, kind) ?? []);
+      cluster.peerStubs.set(silent.id, { snapshots, entries: timesOut });
+      await cluster.time.pass(delayMs + 2_000);
+      cluster.peerStubs.set(silent.id, { entries: async () => [entry] });
+      await site.assertKnowsKeys(host);
+      assert.ok(host.log.base.index < entry.index, `the log began after ${base.index}, and now begins after ${host.log.base.index}`);
+    },
+  );
 
 test('it gives up if unrepairable corruption blocks the replay, although a peer has an older snapshot', async (t) => {
-  const site = await started(t, 3);
+  const site = await started(t, 3, WITHOUT_TRANSFERS);
   const { cluster } = site;
   const { leader, host, peer } = await withoutRecentSnapshots(site);
   const older = peer.snapshots.thin.list();
@@ -500,8 +504,8 @@ test('it keeps its thin snapshots if the log before them has corruption that it 
 });
 
 // Regression (simulator seed 3894122): both peers were replaying their logs, and had not reached this one yet.
-test('it does not give up while its peers have only snapshots that precede its log', async (t) => {
-  const site = await started(t, 3);
+testInBothFormats('it does not give up while its peers have only snapshots that precede its log', async (t, format) => {
+  const site = await started(t, 3, format);
   const { cluster } = site;
   const { leader, host, peer } = await withoutRecentSnapshots(site);
   const older = peer.snapshots.thin.list();

@@ -1,15 +1,17 @@
 // Thin snapshots rely on the key index instead of copying it. Everything that needs the keys gets a complete snapshot.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { ClusterFormat } from '../../../../../consensus/ports/cluster-format.ts';
 import { allSnapshots } from '../../../../../consensus/ports/snapshot-store.ts';
 import type { StorageOptions } from '../../../../../consensus/ports/storage-options.ts';
 import type { Submission } from '../../../../../consensus/vocabulary/types.ts';
 import { type Host, TestCluster } from '../../../../support/node-cluster.ts';
+import { WITHOUT_TRANSFERS } from './recovery-formats.ts';
 
 const DROPS_LOG: Partial<StorageOptions> = { retention: { keep: 'snapshot' } };
 
-function started(nodes: number, storage: Partial<StorageOptions> = {}): Promise<TestCluster> {
-  return TestCluster.started(nodes, { snapshotIntervalBytes: 600, ...storage });
+function started(nodes: number, storage: Partial<StorageOptions> = {}, format?: ClusterFormat): Promise<TestCluster> {
+  return new TestCluster(nodes, { snapshotIntervalBytes: 600, ...storage }).startAll(format);
 }
 
 /** Commits transactions with named keys, and lets the snapshots finish. The nth key of a cluster gets offset n. */
@@ -61,9 +63,8 @@ test('a periodic snapshot does not grow with the named keys, and does not read t
 });
 
 test('every snapshot is complete until the upgrade is finalized', async () => {
-  const cluster = await started(1);
+  const cluster = await started(1, {}, 1);
   const host = cluster.host(1);
-  cluster.clusterFormat = () => 1;
   await commitNamed(cluster, 40);
   await cluster.snapshot();
   assert.deepEqual(host.snapshots.thin.list(), []);
@@ -145,7 +146,7 @@ test('retention completes snapshots less often as the keys grow, and drops the l
 });
 
 test('a completed snapshot equals the one that a node without thin snapshots takes at that point', async () => {
-  const cluster = await started(3, DROPS_LOG);
+  const cluster = await started(3, DROPS_LOG, 1);
   const [leader, unfinalized] = [await cluster.leading(), await cluster.follower()];
   cluster.clusterFormat = (host) => (host === unfinalized ? 1 : 2);
   while (cluster.logged(leader, 'snapshot-completed').length === 0) await commitNamed(cluster, 2);
@@ -156,7 +157,7 @@ test('a completed snapshot equals the one that a node without thin snapshots tak
 });
 
 test('a leader that started from a thin snapshot installs a complete one on a follower', async () => {
-  const cluster = await started(3, DROPS_LOG);
+  const cluster = await started(3, DROPS_LOG, WITHOUT_TRANSFERS);
   const away = await cluster.follower();
   await cluster.stop(away);
   const others = cluster.hosts.filter((host) => host !== away);
@@ -295,7 +296,7 @@ test('a start without the key index keeps a thin snapshot that is the only cover
   await cluster.stop(host);
   const { index } = newestThin(host);
   host.log.corrupt(index - 2, index - 2, { noticed: true });
-  const keys = host.keyIndex.clone();
+  const keys = host.keyIndex.disk.clone();
   host.keyIndex.clear();
   await cluster.start(host).catch(() => undefined);
   await cluster.time.pass(5_000);

@@ -1,17 +1,15 @@
-// An archiving cluster whose nodes have the real key index on in-memory disks, so that they transfer keys.
+// An archiving cluster whose key indexes have small runs, with helpers that make its nodes transfer keys.
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { KeyTransfer } from '../../../../../consensus/ports/key-transfer.ts';
+import { defined } from '../../../../../consensus/vocabulary/assert.ts';
 import type { SubmitResult } from '../../../../../consensus/vocabulary/types.ts';
 import { RUNS_PATH } from '../../../../support/key-runs.ts';
-import { MemoryDisk } from '../../../../support/memory-disk.ts';
 import type { Host, TestCluster } from '../../../../support/node-cluster.ts';
-import { openLeveled } from '../../../log/keys/leveled-index.ts';
-import { transferOf } from '../../../log/keys/transfers.ts';
 import { ArchivingCluster } from './archiving-cluster.ts';
 
 export function keysOf(host: Host): KeyTransfer {
-  return transferOf(host.ports.keyIndex);
+  return defined(host.ports.keyIndex.transfer?.(1), 'an index that supports transfers');
 }
 
 /** The key that `ArchivingCluster.commit` gives to this offset. */
@@ -24,7 +22,6 @@ export function keyAt(offset: number) {
 export class TransferringCluster {
   readonly cluster: TestCluster;
   readonly archiving: ArchivingCluster;
-  readonly disks = new Map<Host, MemoryDisk>();
 
   private constructor(nodes: number) {
     this.archiving = new ArchivingCluster(nodes);
@@ -35,7 +32,7 @@ export class TransferringCluster {
   static async started(t: TestContext, nodes = 3): Promise<TransferringCluster> {
     const site = new TransferringCluster(nodes);
     const { cluster } = site;
-    cluster.openKeyIndex = (host) => openLeveled(site.diskOf(host).mount(), { finalRunKeys: 32, timers: cluster.time });
+    cluster.keyIndexOptions = { finalRunKeys: 32 };
     t.after(() => cluster.close());
     for (const host of cluster.hosts) await cluster.start(host);
     await site.commit(15);
@@ -49,12 +46,6 @@ export class TransferringCluster {
 
   commit(count: number): Promise<void> {
     return this.archiving.commit(count);
-  }
-
-  diskOf(host: Host): MemoryDisk {
-    const disk = this.disks.get(host) ?? new MemoryDisk();
-    this.disks.set(host, disk);
-    return disk;
   }
 
   /** Stops a follower, and commits until the others have compacted the entries that it needs. */
@@ -91,7 +82,7 @@ export class TransferringCluster {
 
   /** Corrupts the first block of each run that has the key of offset 1. */
   async corruptFirstKey(host: Host): Promise<void> {
-    const disk = this.diskOf(host);
+    const { disk } = host.keyIndex;
     for (const name of await disk.list(RUNS_PATH)) {
       const file = disk.file(`${RUNS_PATH}/${name}`);
       if (Buffer.compare(file.durable().subarray(0, 16), keyAt(1).id) === 0) file.replace(file.durable().with(0, 0xff));

@@ -9,7 +9,7 @@ const DELAY_MS = 20_000;
 async function started() {
   const cluster = await TestCluster.started(1);
   const host = await cluster.leading();
-  Object.assign(host.ports.keyIndex, { batching: { keysMax: 3, delayMs: DELAY_MS } });
+  host.keyIndex.batching = { keysMax: 3, delayMs: DELAY_MS };
   const commit = () => cluster.commit([], { named: true });
   return { cluster, host, commit };
 }
@@ -20,7 +20,7 @@ test('the memtable is flushed as soon as it holds a full batch, and not before',
   for (let key = 0; key < 7; key++) {
     await commit();
     await cluster.time.pass(200);
-    flushed.push(host.keyIndex.rows.size);
+    flushed.push((await host.keyIndex.stored()).keys.length);
   }
   assert.deepEqual(flushed, [0, 0, 3, 3, 3, 6, 6]);
   await cluster.close();
@@ -30,9 +30,10 @@ test('a partial batch is flushed after the delay, before a snapshot, and on a cl
   const { cluster, host, commit } = await started();
   for (const trigger of [() => cluster.time.pass(DELAY_MS), () => cluster.snapshot(), () => cluster.stop(host)]) {
     const offset = await commit();
-    assert.equal(host.keyIndex.rows.size, offset - 1);
+    assert.equal((await host.keyIndex.stored()).keys.length, offset - 1);
     await trigger();
-    assert.deepEqual([host.keyIndex.rows.size, host.keyIndex.appliedOffset], [offset, offset]);
+    const { keys, appliedOffset } = await host.keyIndex.stored();
+    assert.deepEqual([keys.length, appliedOffset], [offset, offset]);
   }
   await cluster.close();
 });

@@ -2,11 +2,18 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { LostEntriesError, MissingSnapshotError } from '../../../../../consensus/node/background/events.ts';
+import type { Binding } from '../../../../../consensus/ports/binding.ts';
 import { defined } from '../../../../../consensus/vocabulary/assert.ts';
+import { chunksOf } from '../../../../support/key-rows.ts';
 import { type Host, TestCluster, valuesOf } from '../../../../support/node-cluster.ts';
 import { started } from '../snapshots/archiving-cluster.ts';
+import { testInBothFormats } from '../snapshots/recovery-formats.ts';
 
 const OTHER_CLUSTER = 'f'.repeat(64);
+
+function inOtherCluster({ binding }: { readonly binding: Binding | undefined }): Binding {
+  return { ...defined(binding, 'a binding'), cluster: OTHER_CLUSTER };
+}
 
 /** A stopped node with one transaction for each character: `n` has a named key, and `g` a generated one. */
 async function stopped(t: TestContext, kinds: string, { skippedKeys = 0, value = 'own' } = {}) {
@@ -41,7 +48,7 @@ async function restart(cluster: TestCluster, host: Host): Promise<string[]> {
 
 test('a key index of another history is rebuilt', async (t) => {
   const { cluster, host } = await stopped(t, 'nnnn');
-  host.keyIndex.restore((await other(t, 'nnn')).host.keyIndex);
+  host.keyIndex.restore((await other(t, 'nnn')).host.keyIndex.disk);
   const reports = await restart(cluster, host);
   assert.deepEqual([await offsetOf(cluster, host, 2), await offsetOf(cluster, host, 102)], [2, undefined]);
   assert.deepEqual(reports, ['key-index: its chain digest at entry 4 differs from that of the log']);
@@ -59,9 +66,11 @@ test('a state of another history is rebuilt', async (t) => {
 test('stores that are ahead of the log are rebuilt only if another cluster wrote them', async (t) => {
   const { cluster, host } = await stopped(t, 'nn');
   const { keyIndex, state } = (await other(t, 'nnnnnn')).host;
-  const stores = [host.keyIndex.restore(keyIndex), host.state.restore(state)];
+  host.keyIndex.restore(keyIndex.disk);
+  host.state.restore(state);
   await assert.rejects(cluster.start(host), LostEntriesError);
-  for (const store of stores) store.binding = { ...defined(store.binding, 'a binding'), cluster: OTHER_CLUSTER };
+  await host.keyIndex.bind(inOtherCluster(await keyIndex.stored()));
+  host.state.binding = inOtherCluster(state);
   const why = `it was written in cluster ${OTHER_CLUSTER}`;
   assert.deepEqual(await restart(cluster, host), [`key-index: ${why}`, `state: ${why}`]);
   assert.deepEqual([await offsetOf(cluster, host, 2), await offsetOf(cluster, host, 102)], [2, undefined]);
@@ -69,11 +78,11 @@ test('stores that are ahead of the log are rebuilt only if another cluster wrote
 
 test('without bindings, a matching key index is adopted and the state is rebuilt, once', async (t) => {
   const { cluster, host } = await stopped(t, 'ngnn');
-  const { binding } = host.keyIndex;
-  host.keyIndex.binding = undefined;
+  const { binding } = await host.keyIndex.stored();
+  await host.keyIndex.bind(undefined);
   host.state.binding = undefined;
   assert.deepEqual(await restart(cluster, host), ['state: an earlier version wrote it without a chain digest']);
-  assert.deepEqual([host.keyIndex.binding, host.keyIndex.loads], [binding, 0]);
+  assert.deepEqual([(await host.keyIndex.stored()).binding, host.keyIndex.loads], [binding, 0]);
   assert.deepEqual(valuesOf(await cluster.get(host, ['own'], 4)), ['own']);
   await cluster.stored(host, 4);
   host.ports.keyIndex.all = () => assert.fail('a bound index is not scanned');
@@ -86,8 +95,9 @@ for (const [own, why] of [
 ] as const) {
   test(`a key index without a current binding is rebuilt if ${why}`, async (t) => {
     const { cluster, host } = await stopped(t, own);
-    const { binding } = host.keyIndex;
-    host.keyIndex.restore((await other(t, 'nnn')).host.keyIndex).binding = binding;
+    const { binding } = await host.keyIndex.stored();
+    host.keyIndex.restore((await other(t, 'nnn')).host.keyIndex.disk);
+    await host.keyIndex.bind(binding);
     assert.deepEqual(await restart(cluster, host), [`key-index: ${why}`]);
     assert.equal(await offsetOf(cluster, host, 101), undefined);
   });
@@ -115,13 +125,14 @@ for (const [where, own] of [
   });
 }
 
-test('with only thin snapshots, a key index of another history is replaced from a peer', async (t) => {
-  const site = await started(t, 3);
+testInBothFormats('with only thin snapshots, a key index of another history is replaced from a peer', async (t, format) => {
+  const site = await started(t, 3, format);
   await site.commitUntilOnlyThin();
   const host = await site.cluster.follower();
   await site.cluster.stop(host);
-  host.keyIndex.rows.clear();
-  host.keyIndex.binding = { ...defined(host.keyIndex.binding, 'a binding'), cluster: OTHER_CLUSTER };
+  const stored = await host.keyIndex.stored();
+  await host.keyIndex.edit((index) => index.load(1, chunksOf([]), stored.appliedOffset));
+  await host.keyIndex.bind(inOtherCluster(stored));
   await site.cluster.start(host);
   await site.assertKnowsKeys(host);
 });
@@ -131,10 +142,10 @@ test('a key index of another history is left untouched if it cannot be rebuilt',
   await site.commitUntilOnlyThin();
   const host = site.cluster.host(1);
   await site.cluster.stop(host);
-  const binding = defined(host.keyIndex.binding, 'a binding');
-  host.keyIndex.binding = { ...binding, cluster: OTHER_CLUSTER };
+  const { binding } = await host.keyIndex.stored();
+  await host.keyIndex.bind(inOtherCluster({ binding }));
   await assert.rejects(site.cluster.start(host), /the key index belongs to another history \(it was written in cluster f+\)/);
-  host.keyIndex.binding = binding;
+  await host.keyIndex.bind(binding);
   await site.cluster.start(host);
   await site.assertKnowsKeys(host);
 });

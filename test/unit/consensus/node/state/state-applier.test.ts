@@ -105,13 +105,12 @@ for (const isWiped of [false, true]) {
     await cluster.get(leader, [], last);
     await cluster.get(host, [], last);
     assert.deepEqual([...host.state.pairs].sort(), [...leader.state.pairs].sort());
-    await cluster.time.pass(200);
-    assert.deepEqual([...host.keyIndex.rows].sort(), [...leader.keyIndex.rows].sort());
     assert.deepEqual(
       host.log.calls.filter((call) => call.startsWith('reset')),
       [],
     );
     const index = await cluster.snapshot();
+    assert.deepEqual((await host.keyIndex.stored()).keys, (await leader.keyIndex.stored()).keys);
     const digests = cluster.hosts.map(({ snapshots }) =>
       Buffer.from(snapshots.list().find((info) => info.index === index)?.fileDigest ?? []),
     );
