@@ -36,6 +36,7 @@ import { OPERATION_BUGS } from './operation-bugs.ts';
 import { PACK_BUGS } from './pack-bugs.ts';
 import { RAFT_BUGS } from './raft-bugs.ts';
 import { REFUND_BUGS } from './refund-bugs.ts';
+import { REGRESSION_BUGS } from './regression-bugs.ts';
 import { SCOPED_READ_BUGS } from './scoped-read-bugs.ts';
 import { SCOPED_TAIL_BUGS } from './scoped-tail-bugs.ts';
 import { SDK_BUGS } from './sdk-bugs.ts';
@@ -72,6 +73,7 @@ export const BANK: readonly PlantedBug[] = [
   REFUND_BUGS,
   OPERATION_BUGS,
   KEY_TRANSFER_BUGS,
+  REGRESSION_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** The seed from which the simulator searches for this bug. */
