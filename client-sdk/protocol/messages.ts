@@ -42,7 +42,7 @@ export interface SubmitRequest {
   readonly partition: number;
   readonly firstId: number;
   /**
-   * Each has its protobuf tag and length, as `encodeTransaction` writes it and `parseEnvelope` expects it. Decoded
+   * Each has its protobuf tag and length, as `encodeTransaction` writes it and `MessageParser` expects it. Decoded
    * transactions are subarrays of the message.
    */
   readonly transactions: readonly Uint8Array[];

@@ -92,12 +92,7 @@ function pushBytes(parts: Parts, bytes: Uint8Array): void {
 /** Larger chunks are passed by reference, because copying them would cost more than an extra chunk. */
 const COPIED_BYTES_MAX = 2 * 1024;
 
-/** Encodes the messages as one frame. */
-export function encodeFrame(messages: readonly PeerMessage[]): Buffer {
-  return Buffer.concat(encodeChunks(messages));
-}
-
-/** Like `encodeFrame`, but returns chunks. Large payloads are referenced, not copied. */
+/** Encodes the messages as the chunks of one frame. Large payloads are referenced, not copied. */
 export function encodeChunks(messages: readonly PeerMessage[]): Buffer[] {
   const frame: Parts = { pieces: [], bytes: 0 };
   for (const message of messages) pushMessage(frame, message);

@@ -68,7 +68,7 @@ interface ParsedAccounts {
 
 export type EnvelopeLimits = TransactionLimits;
 
-/** The only error that `parseEnvelope` throws. The rejection is final: nothing was or will be written. */
+/** Why the parser rejects a transaction. The rejection is final: nothing was or will be written. */
 export class EnvelopeError extends Error {
   override readonly name = 'EnvelopeError';
   readonly code: 'INVALID' | 'TOO_LARGE' | 'TOO_MANY_LOCKS';
@@ -174,13 +174,6 @@ export class MessageParser {
       throw cause;
     }
   }
-}
-
-/** Like `MessageParser.parse`, for a single transaction. Throws the EnvelopeError. */
-export function parseEnvelope(submitted: Uint8Array, limits: EnvelopeLimits): Envelope {
-  const [parsed] = new MessageParser(submitted, { starts: [0], ends: [submitted.length] }, limits).parse(1);
-  if (parsed instanceof EnvelopeError) throw parsed;
-  return parsed as Envelope;
 }
 
 /** `fields` were scanned from the bytes of the reader, which is after `commit_before`. Throws WireError. */

@@ -6,7 +6,7 @@ import { TransferRow } from '#model/transfer-row.js';
 import { type BatchRow, batchRows, batchTransactions } from '../../consensus/vocabulary/batch.ts';
 import type { ClusterLimits, Entry } from '../../consensus/vocabulary/types.ts';
 import { shortDigest } from '../../rpc/protocol/digests.ts';
-import { parseEnvelope } from '../../rpc/protocol/envelope.ts';
+import { parseEnvelope } from '../support/parse-envelope.ts';
 import type { AccountChecker, LoggedOutcome } from './account-checker.ts';
 import type { TimeChecker } from './clocks.ts';
 import type { CommittedMemberships } from './configurations.ts';

@@ -5,8 +5,9 @@ import { byteStringOf, encodeTransaction, type WireDelta } from '@ledgerline/cli
 import type { Random } from '../../cmd/shared/random.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { ClusterLimits, LockMode, Submission } from '../../consensus/vocabulary/types.ts';
-import { type Envelope, envelopeKey, parseEnvelope, voidEnvelope } from '../../rpc/protocol/envelope.ts';
+import { type Envelope, envelopeKey, voidEnvelope } from '../../rpc/protocol/envelope.ts';
 import { encodePacked } from '../support/packed-request.ts';
+import { parseEnvelope } from '../support/parse-envelope.ts';
 import { parseMessage } from '../support/submit-request.ts';
 import type { AccountWorkload } from './account-workload.ts';
 import { keyText, textOf } from './committed-log.ts';

@@ -18,8 +18,8 @@ import { ClientServer } from '../../rpc/clients/client-server.ts';
 import type { LoadReflector } from '../../rpc/clients/reflection.ts';
 import type { RpcEvent } from '../../rpc/events.ts';
 import { type ClientLimits, DEFAULT_CLIENT_LIMITS } from '../../rpc/limits/client-usage.ts';
-import { parseEnvelope } from '../../rpc/protocol/envelope.ts';
 import { FakeNode, type FakePartition } from './fake-node.ts';
+import { parseEnvelope } from './parse-envelope.ts';
 
 export const HELLO: sdk.ClientHello = { cluster: undefined, protocolMin: 1, protocolMax: 1, client: 'test' };
 

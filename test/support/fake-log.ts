@@ -4,7 +4,8 @@ import type { ResolveAnswer, StorageDescription, WireKey, WireResult } from '@le
 import { Ledger } from '../../consensus/ledger/ledger.ts';
 import { encodeBatch } from '../../consensus/vocabulary/batch.ts';
 import type { LookupResult, Submission } from '../../consensus/vocabulary/types.ts';
-import { envelopeKey, parseEnvelope, voidEnvelope } from '../../rpc/protocol/envelope.ts';
+import { envelopeKey, voidEnvelope } from '../../rpc/protocol/envelope.ts';
+import { parseEnvelope } from './parse-envelope.ts';
 
 export const LIMITS = { transactionBytesMax: 64 * 1024, locksMax: 8, lockRows: 1024, recentKeys: 4096 };
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { Random } from '../../../cmd/shared/random.ts';
-import { parseEnvelope } from '../../../rpc/protocol/envelope.ts';
+import { parseEnvelope } from '../../support/parse-envelope.ts';
 import { needs, SYSTEM_PYTHON } from '../../support/prerequisites.ts';
 import { PYTHON_REQUEST_HASH, REQUEST_VECTORS } from '../../support/protocol-page.ts';
 import { reencode } from '../../support/reencode.ts';

@@ -8,11 +8,11 @@ import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { encodeBatch, outcomeOf } from '../../../consensus/vocabulary/batch.ts';
 import { mutationsOf } from '../../../consensus/vocabulary/effects.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../consensus/vocabulary/limits.ts';
-import { parseEnvelope } from '../../../rpc/protocol/envelope.ts';
 import { AccountChecker } from '../../simulation/account-checker.ts';
 import { keyOf, namedKey, wireOperationOf } from '../../simulation/account-wire.ts';
 import { Coverage } from '../../simulation/coverage.ts';
 import type { Operation } from '../../support/account-books.ts';
+import { parseEnvelope } from '../../support/parse-envelope.ts';
 import { effectsOf } from '../../support/transfer-messages.ts';
 
 const NOW = 1_000;

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { type AccountTransferResult, Ledgerline } from '@ledgerline/client';
 import type { WireRefusal } from '@ledgerline/client/internal';
-import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { LIMITS } from '../../../support/fake-log.ts';
 import type { FakeCluster } from '../../../support/fake-server.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { eachWithCluster, failureOf } from '../../../support/sdk-world.ts';
 import { declineOf, OPEN, PAY } from './bank.ts';
 

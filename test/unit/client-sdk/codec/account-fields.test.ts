@@ -7,7 +7,8 @@ import { singleOperation, transferOperations } from '#client-sdk/dist/src/submit
 import { ledgerline } from '#client-sdk/gen/client.js';
 import { operationShape } from '../../../../rpc/http/operation-schemas.ts';
 import { shortDigest } from '../../../../rpc/protocol/digests.ts';
-import { EnvelopeError, envelopeKey, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { EnvelopeError, envelopeKey } from '../../../../rpc/protocol/envelope.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 
 const { SubmitRequest } = ledgerline.client.v1;
 const LIMITS = { transactionBytesMax: 1024, locksMax: 0 };

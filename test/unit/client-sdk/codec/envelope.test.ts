@@ -5,7 +5,8 @@ import { describe, test } from 'node:test';
 import { encodeTransaction, parseTransaction, type TransactionFields, VOID_TYPE, type WireDelta } from '@ledgerline/client/internal';
 import fc from 'fast-check';
 import { contentDigest } from '../../../../rpc/protocol/digests.ts';
-import { EnvelopeError, parseEnvelope, voidEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { EnvelopeError, voidEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 import { key as anyKey, transaction } from './arbitraries.ts';
 

@@ -5,8 +5,9 @@ import { ledgerline } from '#client-sdk/gen/client.js';
 import { canonicalSubmission, TIME_MAX, TIME_MIN } from '#protocol';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { loggedBytesOf } from '../../../../consensus/vocabulary/batch.ts';
-import { type Envelope, EnvelopeError, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { type Envelope, EnvelopeError } from '../../../../rpc/protocol/envelope.ts';
 import { isSubarray } from '../../../support/packed-request.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 
 const { SubmitRequest } = ledgerline.client.v1;

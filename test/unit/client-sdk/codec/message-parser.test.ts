@@ -4,8 +4,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { loggedBytesOf } from '../../../../consensus/vocabulary/batch.ts';
-import { type Envelope, MessageParser, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { type Envelope, MessageParser } from '../../../../rpc/protocol/envelope.ts';
 import { field15 } from '../../../support/packed-request.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 import { bodyOf, hex, MESSAGE_LIMITS, mutated, parsedOrRefused, RandomRequests } from '../../../support/transfer-messages.ts';
 

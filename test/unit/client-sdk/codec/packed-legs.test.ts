@@ -17,8 +17,9 @@ import {
   writeTransaction,
 } from '#protocol';
 import { Random } from '../../../../cmd/shared/random.ts';
-import { EnvelopeError, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { EnvelopeError } from '../../../../rpc/protocol/envelope.ts';
 import { encodePacked, field15, isSubarray, packLegs, type RequestFields } from '../../../support/packed-request.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 
 const LIMITS = { transactionBytesMax: 1024 * 1024, locksMax: 8 };

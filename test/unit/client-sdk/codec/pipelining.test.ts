@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { encodeTransaction, type TransactionFields } from '@ledgerline/client/internal';
-import { EnvelopeError, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { EnvelopeError } from '../../../../rpc/protocol/envelope.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 
 const LIMITS = { transactionBytesMax: 1_000, locksMax: 3 };
 const FIELDS: TransactionFields = {

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Ledgerline } from '@ledgerline/client';
 import { v1 } from '#protocol';
-import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { LIMITS } from '../../../support/fake-log.ts';
 import type { FakeCluster } from '../../../support/fake-server.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { eachWithCluster } from '../../../support/sdk-world.ts';
 
 const PAY = { from: 'a', to: 'b', amount: 5n };

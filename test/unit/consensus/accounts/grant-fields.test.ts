@@ -9,7 +9,7 @@ import { AccountsReader } from '../../../../consensus/accounts/snapshot-records.
 import { type GrantFields, requiredFormat } from '../../../../consensus/vocabulary/accounts.ts';
 import { readMutation, writeMutation } from '../../../../consensus/vocabulary/effects.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../../consensus/vocabulary/limits.ts';
-import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 
 const NO_RIGHTS = { debit: [], credit: [], read: [], manage: [], force: [] };
 const FORBIDDEN = { code: 'FORBIDDEN', denial: 'scope' };

@@ -5,8 +5,8 @@ import { type TestContext, test } from 'node:test';
 import { encodeTransaction } from '@ledgerline/client/internal';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../../consensus/vocabulary/limits.ts';
 import type { SubmitResult } from '../../../../consensus/vocabulary/types.ts';
-import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { worldOf } from '../../../support/account-cluster.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 
 const GRANT = { key: 'grant', name: 'cards', keyPrefix: 'card:', debit: ['a'], credit: ['b'], read: ['a'] };
 

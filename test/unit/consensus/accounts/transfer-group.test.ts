@@ -29,8 +29,8 @@ import { legsIn } from '../../../../consensus/vocabulary/effects.ts';
 import { KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
 import { postedOf, visitLegs } from '../../../../consensus/vocabulary/posted.ts';
 import type { Entry, Submission } from '../../../../consensus/vocabulary/types.ts';
-import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { encodePacked } from '../../../support/packed-request.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { runsOf, sized } from '../../../support/property-runs.ts';
 import { GENEROUS_LIMITS } from '../../../support/submissions.ts';
 

@@ -9,8 +9,9 @@ import type { AdmissionDecision } from '../../../../consensus/ledger/ledger.ts';
 import { encodeTables } from '../../../../consensus/ledger/tables.ts';
 import { batchOutcomes, batchRows, batchTransactions } from '../../../../consensus/vocabulary/batch.ts';
 import { KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
-import { type Envelope, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import type { Envelope } from '../../../../rpc/protocol/envelope.ts';
 import { encodePacked } from '../../../support/packed-request.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 import {
   COLUMNS,

@@ -8,12 +8,13 @@ import { defined } from '../../../../consensus/vocabulary/assert.ts';
 import { type BatchItem, encodeBatch, outcomeOf } from '../../../../consensus/vocabulary/batch.ts';
 import { mutationsOf } from '../../../../consensus/vocabulary/effects.ts';
 import type { NamedKeyRecord } from '../../../../consensus/vocabulary/types.ts';
-import { type Envelope, parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import type { Envelope } from '../../../../rpc/protocol/envelope.ts';
 import { recordedOf } from '../../../simulation/account-checker.ts';
 import { detailsOf, keyOf, namedKey, wireOperationOf } from '../../../simulation/account-wire.ts';
 import type { Operation, OperationOf } from '../../../support/account-books.ts';
 import { AccountModel } from '../../../support/account-model.ts';
 import { unpackKeys } from '../../../support/key-rows.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { GENEROUS_LIMITS } from '../../../support/submissions.ts';
 import { effectsOf, hex } from '../../../support/transfer-messages.ts';
 

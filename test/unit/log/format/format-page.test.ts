@@ -8,7 +8,7 @@ import { type EntryBody, ZERO_DIGEST } from '../../../../consensus/vocabulary/ty
 import { chainDigest } from '../../../../log/format/chain-digest.ts';
 import { SEGMENT_HEADER_BYTES, segmentSeed } from '../../../../log/format/segment-header.ts';
 import { encodeWrite } from '../../../../log/format/write-unit.ts';
-import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 
 /** One write of a no-op and of a batch with one transaction, the first of partition 1 of a node. */
 function exampleWrite(): { readonly bytes: Buffer; readonly digests: readonly string[] } {

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ServiceError } from '@grpc/grpc-js';
 import * as sdk from '@ledgerline/client/internal';
-import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { VERSION } from '../../../../rpc/version.ts';
 import {
   callUnary,
@@ -19,6 +18,7 @@ import {
   worldOf,
 } from '../../../support/client-world.ts';
 import { CLUSTER_ID, type FakePartition } from '../../../support/fake-node.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { sized } from '../../../support/property-runs.ts';
 import { until } from '../../../support/until.ts';
 

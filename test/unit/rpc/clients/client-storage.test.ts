@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import { type Metadata, type ServiceError, status as Status } from '@grpc/grpc-js';
 import * as sdk from '@ledgerline/client/internal';
 import { STATE_READ_KEYS_MAX, STATE_READ_PAIRS_MAX } from '../../../../consensus/vocabulary/limits.ts';
-import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { callUnary, failureOf, HELLO, openReading, openTail, transactionOf, type World, worldOf } from '../../../support/client-world.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { until } from '../../../support/until.ts';
 
 const BASE = { hello: HELLO, partition: 1 };

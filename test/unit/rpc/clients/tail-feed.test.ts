@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TailFeed } from '../../../../rpc/clients/tail-feed.ts';
 import { TailScheduler } from '../../../../rpc/clients/tail-scheduler.ts';
-import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { transactionOf } from '../../../support/client-world.ts';
 import { FakeNode } from '../../../support/fake-node.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 
 // A heartbeat caches the status while a scoped tail waits for its grant. With that offset, the tail would stop before
 // the last entry of an idle log.

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as sdk from '@ledgerline/client/internal';
 import { Random } from '../../../../cmd/shared/random.ts';
-import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { type Failure, openTail, transactionOf, type World, worldOf } from '../../../support/client-world.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { until } from '../../../support/until.ts';
 
 const FILTER: sdk.WireFilter = { types: ['désiré'], headers: [], lockPrefixes: [] };

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ITERATION_TAILS_MAX } from '../../../../consensus/vocabulary/limits.ts';
 import { TailScheduler } from '../../../../rpc/clients/tail-scheduler.ts';
-import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import { openTail, transactionOf, worldOf } from '../../../support/client-world.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { until } from '../../../support/until.ts';
 
 const nextTurn = () => new Promise<void>((resolve) => setImmediate(resolve));

@@ -15,7 +15,6 @@ import {
   METADATA_BYTES_MAX,
   STATE_READ_VALUES_BYTES_MAX,
 } from '../../../../consensus/vocabulary/limits.ts';
-import { parseEnvelope } from '../../../../rpc/protocol/envelope.ts';
 import {
   bigEntry,
   callUnary,
@@ -28,6 +27,7 @@ import {
   type World,
   worldOf,
 } from '../../../support/client-world.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { useSteadyTime } from '../../../support/steady-time.ts';
 import { until } from '../../../support/until.ts';
 

@@ -10,8 +10,9 @@ import { UNFIT_REASONS } from '../../../../consensus/vocabulary/fitness.ts';
 import { ENTRY_OVERHEAD_BYTES, PARTITIONS_MAX } from '../../../../consensus/vocabulary/limits.ts';
 import type { PeerMessage } from '../../../../consensus/vocabulary/messages.ts';
 import type { EntryBody, NodeId } from '../../../../consensus/vocabulary/types.ts';
-import { decodeFrame, encodeFrame } from '../../../../rpc/peers/peer-codec.ts';
+import { decodeFrame } from '../../../../rpc/peers/peer-codec.ts';
 import { ProtocolError } from '../../../../rpc/peers/wire-numbers.ts';
+import { encodeFrame } from '../../../support/encode-frame.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 import { submissionOf } from '../../../support/submissions.ts';
 

@@ -8,7 +8,6 @@ import { ledgerline } from '#gen/peer.js';
 import type { MembershipAt } from '../../../../consensus/ports/members-view.ts';
 import { FORMING_TEXT_BYTES_MAX, PARTITIONS_MAX, PEER_HELLO_BYTES_MAX } from '../../../../consensus/vocabulary/limits.ts';
 import type { NodeId } from '../../../../consensus/vocabulary/types.ts';
-import { encodeFrame } from '../../../../rpc/peers/peer-codec.ts';
 import {
   decodeIntroduceReply,
   decodeIntroduction,
@@ -23,6 +22,7 @@ import {
   protocolsOf,
 } from '../../../../rpc/peers/peer-service.ts';
 import { ProtocolError } from '../../../../rpc/peers/wire-numbers.ts';
+import { encodeFrame } from '../../../support/encode-frame.ts';
 import { MemoryFormat } from '../../../support/local-format.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 

@@ -13,8 +13,8 @@ import {
 } from '../../../../consensus/vocabulary/limits.ts';
 import type { NodeId } from '../../../../consensus/vocabulary/types.ts';
 import type { RpcEvent } from '../../../../rpc/events.ts';
-import { encodeFrame } from '../../../../rpc/peers/peer-codec.ts';
 import { decodeStreamEnd, peerService } from '../../../../rpc/peers/peer-service.ts';
+import { encodeFrame } from '../../../support/encode-frame.ts';
 import {
   appendOf,
   heartbeat,

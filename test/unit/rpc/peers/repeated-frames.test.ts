@@ -4,8 +4,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClockSample, PeerMessage } from '../../../../consensus/vocabulary/messages.ts';
 import type { NodeId } from '../../../../consensus/vocabulary/types.ts';
-import { decodeFrame, encodeFrame } from '../../../../rpc/peers/peer-codec.ts';
+import { decodeFrame } from '../../../../rpc/peers/peer-codec.ts';
 import { FrameDecoder, FrameEncoder } from '../../../../rpc/peers/repeated-frames.ts';
+import { encodeFrame } from '../../../support/encode-frame.ts';
 import { fitnessOf } from '../../../support/partition-context.ts';
 
 const FROM = 'n1' as NodeId;

@@ -7,8 +7,8 @@ import { runList, runNow, runVerify } from '../../../../../cmd/cli/client/snapsh
 import { runGet, runRange } from '../../../../../cmd/cli/client/state.ts';
 import { runStatus } from '../../../../../cmd/cli/client/status.ts';
 import type { StateRangeArguments } from '../../../../../cmd/cli/client/storage-commands.ts';
-import { parseEnvelope } from '../../../../../rpc/protocol/envelope.ts';
 import { transactionOf, type World } from '../../../../support/client-world.ts';
+import { parseEnvelope } from '../../../../support/parse-envelope.ts';
 import { hostOf } from '../command-host.ts';
 
 function commit({ partition }: World, ...deltas: sdk.WireDelta[]): void {

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { TailArguments } from '../../../../../cmd/cli/client/client-commands.ts';
 import { runTail } from '../../../../../cmd/cli/client/tail.ts';
-import { parseEnvelope } from '../../../../../rpc/protocol/envelope.ts';
 import { transactionOf, type World, worldOf } from '../../../../support/client-world.ts';
+import { parseEnvelope } from '../../../../support/parse-envelope.ts';
 
 /** A log of `count` transactions, one per millisecond from 2023-11-14T22:13:20.001Z. Every hundredth is `rare`. */
 async function logOf(t: TestContext, count: number): Promise<World> {

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type KeyScreen, screenKeys } from '../../../../../consensus/node/clients/key-screen.ts';
-import { parseEnvelope } from '../../../../../rpc/protocol/envelope.ts';
 import { encodePacked } from '../../../../support/packed-request.ts';
+import { parseEnvelope } from '../../../../support/parse-envelope.ts';
 import { GENEROUS_LIMITS } from '../../../../support/submissions.ts';
 
 const REQUEST = encodePacked({
