@@ -25,11 +25,14 @@ test('every command, flag, configuration key, chart value, protocol field, route
     text
       .replace(/"(verifySchedule|scrubRate)"/g, '"renamed"')
       .replace(' secretFile: line.optional(),', '')
+      .replace(/`(tokens-loaded|feed-state)`/g, '`renamed`')
       .replace(' caFile: Text,', '');
   assert.deepEqual([...new Set(missingIn(await surfaceOf({ root, help: renamed, edit })))].sort(), [
     'chart value archive.verifySchedule',
     'chart value config.storage.scrubRate',
     'command ledgerline import --skip-bad',
+    'feed log event feed-state',
+    'gateway log event tokens-loaded',
     'issuer keys.caFile',
     'site webhooks.*.secretFile',
   ]);

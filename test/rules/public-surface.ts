@@ -24,6 +24,8 @@ const NAMES_IN_FILES = [
   ['metric', 'docs/reference/metrics.md', /\*\*`(ledgerline_\w+)/g],
   // Some events of a gateway have the name of a node's event, and must not hide its removal.
   ['log event', 'docs/reference/log-events.md', /\*\*`([\w-]+)`\*\*(?=.*\n## Gateways)/gs],
+  ['gateway log event', 'docs/reference/log-events.md', /\*\*`([\w-]+)`\*\*(?!.*\n## Gateways)(?=.*\n## Feeds)/gs],
+  ['feed log event', 'docs/reference/log-events.md', /\*\*`([\w-]+)`\*\*(?!.*\n## Feeds)/gs],
   // Releases up to 0.5.0 list them on these two pages.
   ['metric', 'docs/operating/metrics.md', /\*\*`(ledgerline_\w+)/g],
   ['log event', 'docs/operating/logs.md', /\*\*`([\w-]+)`\*\*/g],

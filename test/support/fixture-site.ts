@@ -1,21 +1,26 @@
 // The site of a release fixture: its site.yaml, the directory of `deploy init`, and a machine with an installed bundle.
 // The fixture has no keys, certificates or secrets, and a placeholder for the directory in which it was written.
-import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
+import { BOOTSTRAP_RECORD } from '../../cmd/cli/deploy/bundle.ts';
 import type { runInit } from '../../cmd/cli/deploy/init.ts';
-import type { runInstall } from '../../cmd/cli/deploy/scripts.ts';
+import type { runInstall, runRestore } from '../../cmd/cli/deploy/scripts.ts';
 import { TestMachine } from './site.ts';
 
 const PLACEHOLDER = '/FIXTURE';
 export const KEY_MATERIAL = /(?:\.(?:key|crt|pem)|secret)$/;
 /** The state of the CA is useless without its key, and no command reads the files for Prometheus. */
 const UNUSED = /^site\/(?:certs|monitoring)\//;
+const RECORDS = /\/(?:installed|revocations)\.json$/;
+/** The key of the archive that has the fencing mark. */
+export const ARCHIVE_KEY = '07'.repeat(32);
 
 /** The commands of a release or of this build. */
 export interface Deploy {
   readonly runInit: typeof runInit;
   readonly runInstall: typeof runInstall;
+  readonly runRestore: typeof runRestore;
 }
 
 export class FixtureSite {
@@ -50,6 +55,22 @@ export class FixtureSite {
     await this.install(deploy);
   }
 
+  /** Restores an archive on a machine that has a copy of this bootstrap record. Returns the path of that copy. */
+  async restore(deploy: Deploy, { archive, keyFile, record }: Readonly<Record<'archive' | 'keyFile' | 'record', string>>): Promise<string> {
+    const site = {
+      hosts: ['n1'],
+      archive: { url: `file://${this.path('archive')}`, keyFile },
+      restore: { from: `file://${archive}`, fenced: true },
+    };
+    const copy = join(this.machine.root, BOOTSTRAP_RECORD);
+    await cp(record, copy);
+    await mkdir(this.path('archive'));
+    await this.#write('site.yaml', stringify(site));
+    await this.init(deploy);
+    await deploy.runRestore({ bundle: this.path('site/n1') }, this.#context, this.machine);
+    return copy;
+  }
+
   async init({ runInit }: Deploy): Promise<void> {
     await runInit({ file: this.path('site.yaml'), out: this.path('site'), output: 'json' }, this.#context);
   }
@@ -68,10 +89,10 @@ export class FixtureSite {
     return files;
   }
 
-  /** Of the machine, only the record is kept, because its other files are copies from the bundle. */
+  /** Of the machine, only the records are kept, because its other files are copies from the bundle. */
   async save(fixture: string): Promise<void> {
     for (const [name, text] of await this.files()) {
-      if (KEY_MATERIAL.test(name) || UNUSED.test(name) || (name.startsWith('root/') && !name.endsWith('installed.json'))) continue;
+      if (KEY_MATERIAL.test(name) || UNUSED.test(name) || (name.startsWith('root/') && !RECORDS.test(name))) continue;
       await new FixtureSite(fixture).#write(name, text.replaceAll(this.#directory, PLACEHOLDER));
     }
   }

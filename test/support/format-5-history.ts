@@ -10,7 +10,16 @@ const LEGS = [
 ];
 const SPLIT = { key: 'sale:split', to: SELLER, amount: 100n, sources: [{ account: GIFT, atMost: 40n }, { account: BUYER }] };
 const TOO_MUCH = { key: 'refund:too-much', of: 'sale:early', amount: 668n };
-const GRANT = { name: 'refunds', keyPrefix: 'refund:', debit: [], credit: [], read: [], manage: [], force: [], reverseKeys: ['sale:'] };
+export const FORMAT_5_GRANT = {
+  name: 'refunds',
+  keyPrefix: 'refund:',
+  debit: [],
+  credit: [],
+  read: [],
+  manage: [],
+  force: [],
+  reverseKeys: ['sale:'],
+};
 /** What each payment can still return at the end of the history. */
 const REVERSIBLE = {
   'sale:early': [667n, 21n],
@@ -35,7 +44,7 @@ export async function writeFormat5History(ledger: Ledgerline): Promise<void> {
   await assert.rejects(accounts.reverse(TOO_MUCH), { reason: 'EXCEEDS_ORIGINAL' });
   await accounts.reverse({ key: 'refund:disputed', of: 'sale:disputed' });
   await accounts.reverse({ key: 'refund:won', of: 'refund:disputed', reinstate: true });
-  await accounts.grant({ key: 'grant:refunds', ...GRANT });
+  await accounts.grant({ key: 'grant:refunds', ...FORMAT_5_GRANT });
   await takeSnapshot(ledger);
   await accounts.reverse({ key: 'refund:listed', of: 'sale:both', amounts: [200n, 0n] });
   await accounts.reverse({ key: 'refund:failed', of: 'refund:both', reinstate: true });
@@ -44,8 +53,11 @@ export async function writeFormat5History(ledger: Ledgerline): Promise<void> {
   await accounts.reverse({ key: 'refund:split', of: SPLIT.key, amount: 50n });
 }
 
-/** Also refunds the rest of every payment, so call it only once for a cluster. `url` is that of the ledger. */
-export async function checkFormat5History(ledger: Ledgerline, url: string): Promise<void> {
+/**
+ * Also refunds the rest of every payment, so call it only once for a cluster. `url` is that of the ledger, and `client`
+ * its class.
+ */
+export async function checkFormat5History(ledger: Ledgerline, url: string, client = Ledgerline): Promise<void> {
   const accounts = ledger.accounts();
   const balances = async () => (await accounts.get([BUYER, GIFT, SELLER, FEES])).map((account) => account?.balance);
   assert.deepEqual(await balances(), [-2497n, -20n, 2436n, 81n]);
@@ -53,8 +65,8 @@ export async function checkFormat5History(ledger: Ledgerline, url: string): Prom
   assert.equal((await accounts.transaction('sale:both'))?.reversalOffsets?.length, 3);
   assert.equal(String((await accounts.transaction('sale:returned'))?.reversedBy?.key), 'refund:rest');
   assert.deepEqual(
-    (await accounts.grants()).find(({ name }) => name === GRANT.name),
-    GRANT,
+    (await accounts.grants()).find(({ name }) => name === FORMAT_5_GRANT.name),
+    FORMAT_5_GRANT,
   );
   await assert.rejects(accounts.reverse(TOO_MUCH), { reason: 'EXCEEDS_ORIGINAL', duplicate: true });
   const split = await accounts.transfer(SPLIT);
@@ -62,7 +74,7 @@ export async function checkFormat5History(ledger: Ledgerline, url: string): Prom
   for (const of of ['refund:both', 'refund:disputed'])
     await assert.rejects(accounts.reverse({ key: `${of}:again`, of, reinstate: true }), { reason: 'ALREADY_REVERSED' });
 
-  await using scoped = await Ledgerline.connect(url, { deadlineMs: READY_MS, onBehalfOf: { name: GRANT.name, role: 'scoped' } });
+  await using scoped = await client.connect(url, { deadlineMs: READY_MS, onBehalfOf: { name: FORMAT_5_GRANT.name, role: 'scoped' } });
   // The total of 334 returns a tenth unit of the fee, but only if the earlier shares are retained.
   await scoped.accounts().reverse({ key: 'refund:cent', of: 'sale:early', amount: 1n });
   assert.deepEqual((await accounts.transaction('sale:early'))?.reversible, [666n, 20n]);

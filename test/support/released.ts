@@ -1,21 +1,22 @@
 // Builds a released commit from the repository's history, for compatibility tests. The build uses the installed
 // packages, so it needs no network, and it is cached under build/.
+import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { Ledgerline } from '@ledgerline/client';
-import { type BuildOptions, build, type Plugin } from 'esbuild';
+import { type BuildOptions, build } from 'esbuild';
 
 /** The releases that the process tests run beside this build, oldest first. They predate accounts. */
 export const RELEASES = ['5da6cc2', '3da0ee5'] as const;
 /** The releases that cannot read cluster format 3. */
 export const RELEASES_BEFORE_FORMAT_3 = [...RELEASES, '568f56a'] as const;
-export const LAST_RELEASE = 'e106efe';
+export const LAST_RELEASE = '6f3c8a0';
 /** Every released commit, oldest first. Public names, types and message bytes are compared with each. */
-export const ALL_RELEASES = [...RELEASES_BEFORE_FORMAT_3, 'f47f8a6', '2f08052', LAST_RELEASE] as const;
+export const ALL_RELEASES = [...RELEASES_BEFORE_FORMAT_3, 'f47f8a6', '2f08052', 'e106efe', LAST_RELEASE] as const;
 export type Release = (typeof ALL_RELEASES)[number];
 
 /** The given release and all later ones. */
@@ -30,6 +31,7 @@ const VERSIONS: Readonly<Record<Release, string | undefined>> = {
   f47f8a6: '0.3.0',
   '2f08052': '0.4.0',
   e106efe: '0.5.0',
+  '6f3c8a0': '0.6.0',
 };
 const BUILD = join(process.cwd(), 'build');
 const run = promisify(execFile);
@@ -113,19 +115,22 @@ async function bundleDeploy(work: string): Promise<void> {
   });
 }
 
-/** Builds the command of a release with another value for some of its `PACK_LIMITS`, and returns its path. */
-export async function releasedWithPackLimits(commit: Release, limits: Readonly<Record<string, number>>): Promise<string> {
-  const directory = join(BUILD, `release-packer-${commit}`);
-  const plugin: Plugin = {
-    name: 'pack-limits',
-    setup: ({ onLoad }) =>
-      onLoad({ filter: /pack-job\.ts$/ }, async ({ path }) => ({
-        contents: `${await readFile(path, 'utf8')}\nObject.assign(PACK_LIMITS, ${JSON.stringify(limits)});`,
-        loader: 'ts',
-      })),
-  };
+/** The arguments of `String.replace` for one source file. */
+type Edit = Readonly<Record<'file' | 'find' | 'replace', string>>;
+
+/** Builds a variant of the command of a release, such as one with smaller limits, and returns its path. */
+export async function releasedWithEdits(commit: Release, variant: string, edits: readonly Edit[]): Promise<string> {
+  const directory = join(BUILD, `release-${variant}-${commit}`);
   await rm(directory, { recursive: true, force: true });
-  await buildRelease(commit, directory, (work) => bundle(work, [plugin]));
+  await buildRelease(commit, directory, async (work) => {
+    for (const { file, find, replace } of edits) {
+      const path = join(work, 'source', file);
+      const text = await readFile(path, 'utf8');
+      assert.ok(text.includes(find), `${file} of ${commit} lacks: ${find}`);
+      await writeFile(path, text.replace(find, replace));
+    }
+    await bundle(work);
+  });
   return join(directory, 'ledgerline.js');
 }
 
@@ -165,7 +170,7 @@ async function checkOut(commit: string, work: string): Promise<void> {
 }
 
 /** Bundles like the release's own build, but directly from the TypeScript files. */
-async function bundle(work: string, plugins: Plugin[] = []): Promise<void> {
+async function bundle(work: string): Promise<void> {
   const source = join(work, 'source');
   const sdk = join(source, 'client-sdk', 'src');
   const main = join(source, 'cmd', 'cli', 'main.ts');
@@ -178,7 +183,6 @@ async function bundle(work: string, plugins: Plugin[] = []): Promise<void> {
       ...Object.fromEntries(stores.filter(([, path]) => existsSync(path))),
     },
     outdir: work,
-    plugins,
     splitting: true,
     target: 'node20',
     external: ['level', '@grpc/reflection', 'classic-level', 'pg', 'better-sqlite3'],

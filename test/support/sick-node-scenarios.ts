@@ -1,5 +1,5 @@
-// Scenarios in which one node of a real cluster with TLS stays sick, under clients of the last release and of this
-// build. They use the fault injection of chaos runs. A process test and a benchmark run them.
+// Scenarios in which one node of a real cluster with TLS stays sick, under clients of 0.5.0 and of this build.
+// They use the fault injection of chaos runs. A process test and a benchmark run them.
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import { type Controls, type Link, linksBetween, linksFrom } from '../../cmd/cha
 import type { Impairment } from '../../cmd/testkit/agent-protocol.ts';
 import { endpointOf } from '../../consensus/vocabulary/node-id.ts';
 import { until } from './processes.ts';
-import { LAST_RELEASE, releasedVersion } from './released.ts';
+import { releasedVersion } from './released.ts';
 import { ACTIVITIES, type Activity, awaitProgress, PayingClient } from './sick-node-clients.ts';
 
 /** Far above every bound, for a loaded machine. A fault is not healed meanwhile, so a stall still fails. */
@@ -146,7 +146,8 @@ export const SCENARIOS: readonly Scenario[] = [
 /** Rejects unless all clients make progress during the fault, the cluster recovers, and each payment is logged once. */
 export async function runScenario(scenario: Scenario, directory: string): Promise<Measurement> {
   const { role, partitions = 1, withVolumes = false } = scenario;
-  const sdks = { released: (await releasedVersion(LAST_RELEASE)).Ledgerline, current: Ledgerline };
+  // The SDK of 0.5.0 does not avoid unfit nodes, so it depends on the nodes to move it.
+  const sdks = { released: (await releasedVersion('e106efe')).Ledgerline, current: Ledgerline };
   const { signal } = new AbortController();
   const events: RunEvent[] = [];
   const record = (event: RunEvent): void => void events.push(event);

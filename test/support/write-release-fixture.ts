@@ -1,8 +1,8 @@
 // `node build/test/support/write-release-fixture.js` writes test/fixtures/release-COMMIT with the server, the command
 // and the client of the last release: a data directory, a backup, an archive with packs and stored balances, the
 // messages of the client, and the databases of a mirror and of webhooks, which stop halfway through the log.
-// It adds a scoped view and consumer, a bootstrap record, an archive with an accepted loss, and a site with its bundle.
-// It needs PostgreSQL and LEDGERLINE_NEWER_NODE.
+// It adds a scoped view and consumer, a bootstrap record, an archive with an accepted loss, a site with its bundle,
+// the marks of a restore, and two nodes during a key transfer. It needs PostgreSQL and LEDGERLINE_NEWER_NODE.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { appendFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -11,20 +11,23 @@ import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { untilArchived } from '../processes/archive/progress.ts';
 import { drainConsumer, scopedAs, updateView } from './fixture-checkpoints.ts';
+import { writeKeyGapFixture } from './fixture-key-gap.ts';
 import { copyToFixture } from './fixture-node.ts';
-import { type Deploy, FixtureSite } from './fixture-site.ts';
+import { ARCHIVE_KEY, type Deploy, FixtureSite } from './fixture-site.ts';
 import { commitMarker, deliverThrough, type RecordedDeliveries } from './fixture-webhooks.ts';
 import { checkFormat3History, writeFormat3History } from './format-3-history.ts';
 import { FORMAT_4_GRANTS, writeFormat4History } from './format-4-history.ts';
+import { checkFormat5History, checkRefundsInParts, FORMAT_5_GRANT, writeFormat5History } from './format-5-history.ts';
 import { MirrorDatabase } from './mirror.ts';
 import { TestPostgres } from './postgres.ts';
 import { NEWER_NODE, needs, postgresDirectory } from './prerequisites.ts';
 import { Cleanups, READY_MS, ready, startCluster, temporaryDirectory, until } from './processes.ts';
-import { LAST_RELEASE, releasedDeploy, releasedVersion, releasedWithPackLimits } from './released.ts';
+import { LAST_RELEASE, releasedDeploy, releasedVersion, releasedWithEdits } from './released.ts';
 import { runProgram } from './released-programs.ts';
 
 /** With the real limits, a pack needs 100 chunks, and stored balances need 20,000 transactions and a midnight. */
 const PACK_LIMITS = { chunksMin: 2, chunksMax: 2, blockEntries: 16, dayMs: 1, balancesTransactionsMin: 15 };
+const SMALL_PACKS = { file: 'log/archive/pack/pack-job.ts', find: '\n};', replace: `\n...${JSON.stringify(PACK_LIMITS)}};` };
 const GRPC_HEADER_BYTES = 5;
 
 /** Collects the distinct gRPC messages of this process, as lines of the method, the direction and base64. */
@@ -66,6 +69,7 @@ function observed<F extends CallableFunction, Argument, Result>(target: F, onCal
 assert.equal(needs('PostgreSQL', 'a newer Node.js'), false);
 const fixture = `test/fixtures/release-${LAST_RELEASE}`;
 const { main, Ledgerline, directory } = await releasedVersion(LAST_RELEASE);
+const deploy = (await releasedDeploy(LAST_RELEASE)) as Deploy;
 const keep = (name: string, source: string) => copyToFixture(source, join(fixture, name));
 
 async function succeeds(...args: string[]): Promise<void> {
@@ -95,7 +99,12 @@ try {
   const database = await MirrorDatabase.create(await TestPostgres.start(cleanups));
   let program = main;
   const record = join(scratch, 'bootstrap-record');
-  const cluster = await startCluster(cleanups, { nodes: 1, program: () => program, env: { LEDGERLINE_BOOTSTRAP_RECORD: record } });
+  const cluster = await startCluster(cleanups, {
+    nodes: 1,
+    program: () => program,
+    env: { LEDGERLINE_BOOTSTRAP_RECORD: record },
+    onUnexpectedExit() {},
+  });
   const configuration = await readFile(cluster.configFile('n1'), 'utf8');
   const { url } = cluster;
   const saveChunk = () => succeeds('backup', 'save', pathToFileURL(archive).href, '--url', url);
@@ -107,6 +116,8 @@ try {
   await ledger.submit({ type: 'note', data: '{"text":"première"}' });
   await saveChunk();
   await writeFormat3History(ledger, url, Ledgerline);
+  // The mirror and the pack end at the checkpoint, so they need refunds of their own.
+  await checkRefundsInParts(ledger.accounts(), 'row:anonymous:1', [5n, 1n]);
   const checkpoint = await commitMarker(ledger, 'checkpoint');
   await saveChunk();
   await succeeds('mirror', 'run', '--once', '--url', url, '--database', database.url);
@@ -118,6 +129,7 @@ try {
 
   await commitMarker(ledger, 'next');
   await writeFormat4History(ledger);
+  await writeFormat5History(ledger);
   const pending = await deliver(await commitMarker(ledger, 'end'), database.url);
   await writeFile(join(fixture, 'deliveries.json'), `${JSON.stringify({ delivered, pending } satisfies RecordedDeliveries)}\n`);
   await keepCheckpoints(url, database);
@@ -131,7 +143,7 @@ try {
 
   // The archive is enabled only now, because the data directory records its temporary path.
   await appendFile(cluster.configFile('n1'), `archive:\n  url: ${pathToFileURL(archive)}\n`);
-  program = await releasedWithPackLimits(LAST_RELEASE, PACK_LIMITS);
+  program = await releasedWithEdits(LAST_RELEASE, 'packer', [SMALL_PACKS]);
   cluster.startNode('n1');
   await ready(cluster);
   await untilArchived(ledger);
@@ -139,13 +151,28 @@ try {
     await until(event, async () => (await cluster.lastLines('n1', 100)).includes(event));
   await keep('archive', archive);
   messages.clear();
-  await checkFormat3History(ledger, FORMAT_4_GRANTS);
+  await checkFormat3History(ledger, [...FORMAT_4_GRANTS, FORMAT_5_GRANT]);
+  await checkFormat5History(ledger, url, Ledgerline);
   const reads = [...messages].filter((line) => !line.startsWith('Submit '));
   await writeFile(join(fixture, 'messages.txt'), `${[...writes, ...reads].join('\n')}\n`);
 
-  // A restored node has no copy of the second chunk, so it cannot repair the archive.
+  // A site restores only an encrypted archive. The move to it leaves a notice in the first one.
   await cluster.stop();
   program = main;
+  const [encrypted, keyFile] = [join(scratch, 'encrypted'), join(scratch, 'key')];
+  await writeFile(keyFile, ARCHIVE_KEY);
+  await writeFile(cluster.configFile('n1'), `${configuration}archive: ${JSON.stringify({ url: pathToFileURL(encrypted), keyFile })}\n`);
+  cluster.startNode('n1');
+  await ready(cluster);
+  await untilArchived(ledger);
+  await keep('fencing/moved.json', join(archive, 'notice-1.json'));
+  const successor = new FixtureSite(await temporaryDirectory(cleanups));
+  await keep('fencing/bootstrap-record', await successor.restore(deploy, { archive: encrypted, keyFile, record }));
+  for (const name of ['archive.json', 'notice-1.json']) await keep(`fencing/${name}`, join(encrypted, name));
+  await until('the replaced node exits', () => !cluster.isRunning('n1'));
+  await keep('fencing/replaced', join(cluster.dataDirectory('n1'), 'state', 'replaced'));
+
+  // A restored node has no copy of the second chunk, so it cannot repair the archive.
   await rm(cluster.dataDirectory('n1'), { recursive: true });
   await writeFile(cluster.configFile('n1'), `${configuration}history: { lostThrough: { 1: ${checkpoint} } }\n`);
   await succeeds('restore', pathToFileURL(archive).href, '--config', cluster.configFile('n1'));
@@ -156,8 +183,9 @@ try {
   await keep('archive-with-loss', join(scratch, 'archive-with-loss'));
 
   const site = new FixtureSite(await temporaryDirectory(cleanups));
-  await site.create((await releasedDeploy(LAST_RELEASE)) as Deploy);
+  await site.create(deploy);
   await site.save(join(fixture, 'deploy'));
+  await writeKeyGapFixture(cleanups, LAST_RELEASE, join(fixture, 'key-gap'));
 } finally {
   await cleanups.run();
 }

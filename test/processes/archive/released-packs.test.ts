@@ -22,11 +22,12 @@ for (const commit of releasesFrom('2f08052')) {
   const fixture = `test/fixtures/release-${commit}`;
 
   test(`the pack and the stored balances of ${commit} are verified without a warning`, async (context) => {
-    const { url } = await copyArchive(context, fixture);
+    const { url, partition } = await copyArchive(context, fixture);
+    const stored = await readdir(join(partition, 'balances'));
     const { code, out, err } = await commandInProcess(['backup', 'verify', url, '--all-chunks', '-o', 'json']);
     assert.equal(code, 0, out + err);
     const { checked, warnings } = JSON.parse(out);
-    assert.deepEqual([checked[0].packs, checked[0].balances, warnings], [1, 1, []]);
+    assert.deepEqual([checked[0].packs, checked[0].balances, warnings], [1, stored.length, []]);
   });
 
   test(`a restored node reads the log from the pack of ${commit}, and starts reports from its stored balances`, async (context) => {

@@ -29,6 +29,7 @@ const HOSTS = ['n1', 'n2', 'n3'];
 const INSTALL = 'docs/operating/first-install.md';
 const RESTORE = 'docs/operating/restore.md#with-bundles';
 const ABANDON = 'docs/operating/fencing.md#abandon-a-restore';
+/** Its machines have no record of their revocations, so the upgrade must derive one. */
 const RELEASED = '0.5.0';
 const MEMBERS = 'docs/operating/maintenance.md#with-bundles';
 

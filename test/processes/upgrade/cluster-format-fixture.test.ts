@@ -2,7 +2,7 @@
 // wrote those of format 2: three accounts, a deposit, a reversed transfer, a decline, an open and a captured hold, a
 // snapshot, and one more transfer. Those of format 3 have the history of format-3-history.ts, as does
 // release-f47f8a6, which version 0.3.0 wrote together with an archive and the messages of its client. Those of
-// formats 4 and 5 have that of format-N-history.ts. The fixtures of 0.4.0 and 0.5.0 have the histories 3 and 4.
+// formats 4 and 5 have that of format-N-history.ts. Later releases have every history from 3 up to their format.
 
 import assert from 'node:assert/strict';
 import { cp, readFile } from 'node:fs/promises';
@@ -15,7 +15,7 @@ import * as tailCodec from '../../../rpc/protocol/tail-codec.ts';
 import { copying, type FixtureNode, restoring, startFixtureNode } from '../../support/fixture-node.ts';
 import { checkFormat3History } from '../../support/format-3-history.ts';
 import { checkFormat4History, FORMAT_4_GRANTS } from '../../support/format-4-history.ts';
-import { checkFormat5History, checkRefundsInParts } from '../../support/format-5-history.ts';
+import { checkFormat5History, checkRefundsInParts, FORMAT_5_GRANT } from '../../support/format-5-history.ts';
 import { temporaryDirectory } from '../../support/processes.ts';
 import { decodeSubmitRequest } from '../../support/submit-request.ts';
 
@@ -35,6 +35,7 @@ const RELEASES: Readonly<Record<string, Fixture>> = {
   '0.3.0': { path: 'test/fixtures/release-f47f8a6', format: 3, check: (ledger) => checkFormat3History(ledger) },
   '0.4.0': { path: 'test/fixtures/release-2f08052', format: 4, check: checkBothHistories },
   '0.5.0': { path: 'test/fixtures/release-e106efe', format: 4, check: checkBothHistories },
+  '0.6.0': { path: 'test/fixtures/release-6f3c8a0', format: 5, check: checkAllHistories },
 };
 
 async function checkNode({ format, check }: Fixture, { cluster, ledger }: FixtureNode): Promise<void> {
@@ -45,6 +46,12 @@ async function checkNode({ format, check }: Fixture, { cluster, ledger }: Fixtur
 async function checkBothHistories(ledger: Ledgerline, url: string): Promise<void> {
   await checkFormat3History(ledger, FORMAT_4_GRANTS);
   await checkFormat4History(ledger, url);
+}
+
+async function checkAllHistories(ledger: Ledgerline, url: string): Promise<void> {
+  await checkFormat3History(ledger, [...FORMAT_4_GRANTS, FORMAT_5_GRANT]);
+  await checkFormat4History(ledger, url);
+  await checkFormat5History(ledger, url);
 }
 
 async function checkFormat2History(ledger: Ledgerline): Promise<void> {

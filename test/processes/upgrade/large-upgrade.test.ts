@@ -1,14 +1,14 @@
-// A ledger of the last release keeps every idempotency key through an upgrade and the replacement of a node.
-// `make upgrade-keys-test` runs it with ten million keys.
+// A ledger keeps every idempotency key through an upgrade and the replacement of a node. The key index of 0.5.0 gains
+// its levels in that upgrade. `make upgrade-keys-test` runs it with ten million keys.
 import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Accounts, Ledgerline } from '@ledgerline/client';
 import type { DevCluster, NodeExit } from '../../../cmd/testkit/dev-cluster.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { commandsOf, MAIN, makeLeader, SETTLE_MS, startCluster, until } from '../../support/processes.ts';
-import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE, type Release, releasedVersion } from '../../support/released.ts';
 
 const KEYS = Number(process.env.LEDGERLINE_UPGRADE_KEYS ?? 40_000);
 /** The log is compacted at any size, so the new node cannot get the old keys by replaying it. */
@@ -93,15 +93,14 @@ async function replaceLostNode(cluster: DevCluster, ledger: Ledgerline): Promise
   await makeLeader(cluster, 'n4');
 }
 
-test(`after an upgrade under load, a new node recognizes all ${KEYS} keys of the last release`, {
-  skip: needs('the release history'),
-}, async (context) => {
-  let program = (await releasedVersion(LAST_RELEASE)).main;
+async function checkUpgrade(context: TestContext, commit: Release): Promise<void> {
+  const startMs = performance.now();
+  let program = (await releasedVersion(commit)).main;
   const exits: NodeExit[] = [];
   const cluster = await startCluster(context, { storage: STORAGE, program: () => program, onUnexpectedExit: (exit) => exits.push(exit) });
   await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: WAIT_MS, defaultDeadlineMs: WAIT_MS });
   const status = async () => (await ledger.status()).partitions[0] ?? assert.fail('there is no partition');
-  const report = (step: string): void => context.diagnostic(`${step} after ${Math.round(process.uptime())} s`);
+  const report = (step: string): void => context.diagnostic(`${step} after ${Math.round((performance.now() - startMs) / 1000)} s`);
   await ledger.accounts().open(['bank', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: null })));
   const payments = new Payments(ledger.accounts());
   await payments.add(KEYS);
@@ -134,4 +133,11 @@ test(`after an upgrade under load, a new node recognizes all ${KEYS} keys of the
   assert.equal((await ledger.accounts().get('shop'))?.balance, BigInt(payments.count));
   assert.deepEqual(exits, []);
   report(`recognized ${payments.count} keys`);
-});
+}
+
+for (const commit of ['e106efe', LAST_RELEASE] as const)
+  test(
+    `after an upgrade under load, a new node recognizes all ${KEYS} keys of ${commit}`,
+    { skip: needs('the release history') },
+    (context) => checkUpgrade(context, commit),
+  );

@@ -143,6 +143,7 @@ async function checkVersions({ programs }: World, ledger: Ledgerline): Promise<v
   });
 }
 
+const WITH_NEWEST_FORMAT = releasesFrom('6f3c8a0');
 /** It needs the newest format. */
 const GRANT = { key: 'grant', name: 'support', keyPrefix: 'support:', reverseKeys: ['pay:'] };
 const ACCOUNT = { id: 'alice', asset: 'EUR/2' };
@@ -172,6 +173,27 @@ async function upgradeForGood(world: World, ledger: Ledgerline): Promise<void> {
   await ready(cluster, { everyNode: true });
 }
 
+/** If the release has the newest format, finalizing changes nothing, and a rollback remains possible afterwards. */
+async function upgradeWithinFormat(world: World, ledger: Ledgerline): Promise<void> {
+  const { cluster, programs, released, finalize } = world;
+  const accounts = ledger.accounts({ partition: ACCOUNTS_PARTITION });
+  const format = await ledger.clusterFormat();
+  const { offset } = await accounts.grant(GRANT, { deadlineMs: READY_MS });
+  await changeAll(world, ledger, MAIN);
+  assert.equal((await ledger.status()).isUpgradePending, undefined);
+  await finalize(0);
+  assert.equal(await ledger.clusterFormat(), format);
+  const repeated = await accounts.grant(GRANT, { deadlineMs: READY_MS });
+  assert.deepEqual([repeated.duplicate, repeated.offset], [true, offset]);
+  const [first = ''] = cluster.ids();
+  for (const program of [released.main, MAIN]) {
+    programs.set(first, program);
+    await restart(world, first, 'SIGTERM');
+    await ready(cluster, { everyNode: true });
+    await checkVersions(world, ledger);
+  }
+}
+
 async function play(world: World): Promise<void> {
   const { variant, cluster, released, exits, random, say } = world;
   await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
@@ -191,7 +213,7 @@ async function play(world: World): Promise<void> {
       for (const load of loads) await load.more(10);
     }
   } while (performance.now() < end);
-  await upgradeForGood(world, ledger);
+  await (WITH_NEWEST_FORMAT.includes(world.commit) ? upgradeWithinFormat : upgradeForGood)(world, ledger);
   for (const load of loads) await load.more(10);
   for (const load of loads) await load.stop();
 

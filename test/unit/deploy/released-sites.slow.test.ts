@@ -4,14 +4,14 @@ import assert from 'node:assert/strict';
 import { appendFile, cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { runInit } from '../../../cmd/cli/deploy/init.ts';
-import { runInstall } from '../../../cmd/cli/deploy/scripts.ts';
+import { runInstall, runRestore } from '../../../cmd/cli/deploy/scripts.ts';
 import { revoke } from '../../../cmd/shared/authority.ts';
 import { type Deploy, FixtureSite, KEY_MATERIAL } from '../../support/fixture-site.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { temporaryDirectory } from '../../support/processes.ts';
 import { releasedDeploy, releasesFrom } from '../../support/released.ts';
 
-const CURRENT = { runInit, runInstall };
+const CURRENT = { runInit, runInstall, runRestore };
 const ROLLING_RESTART = [
   'can-stop',
   'ledgerline.service',
@@ -47,8 +47,8 @@ for (const commit of releasesFrom('e106efe')) {
   test(`a site of ${commit} keeps its keys through an upgrade and a rollback`, { skip: needs('the release history') }, async (context) => {
     const released = (await releasedDeploy(commit)) as Deploy;
     const site = await runningSite(context, released);
-    // A longer lifetime would renew the certificates.
-    await appendFile(site.path('site.yaml'), 'tls: { days: 90 }\n');
+    // The default lifetime is longer than in 0.5.0, and would renew the certificates.
+    if (commit === 'e106efe') await appendFile(site.path('site.yaml'), 'tls: { days: 90 }\n');
     const keys = async () => (await site.files()).filter(([name]) => KEY_MATERIAL.test(name) && !name.endsWith('revocations.pem'));
     const before = await keys();
     assert.ok(before.length > 0);

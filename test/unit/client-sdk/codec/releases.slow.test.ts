@@ -25,7 +25,8 @@ const REFUND_FIELDS = { reverseKeys: [], partlyReverses: [], reinstates: [], rev
 const ADDED_FIELDS: Readonly<Record<string, Fields>> = {
   f47f8a6: { readTags: [], readKeys: [], holdsMax: undefined, ...REFUND_FIELDS },
   '2f08052': REFUND_FIELDS,
-  [LAST_RELEASE]: REFUND_FIELDS,
+  e106efe: REFUND_FIELDS,
+  [LAST_RELEASE]: {},
 };
 
 /** Deletes the added fields from a decoded value, unless they are set, which no message of a release can cause. */

@@ -1,4 +1,4 @@
-// Clients of this build and of the last release leave a node that sends heartbeats, but cannot do its job.
+// Clients of this build, of 0.5.0 and of the last release leave a node that sends heartbeats, but cannot do its job.
 // The nodes are real, with storage in memory.
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
@@ -114,9 +114,9 @@ async function assertFollowsNewLeader(world: World): Promise<void> {
   assert.equal((await Promise.race([payment, sleep(12_000, undefined, { ref: false })]))?.offset, first + 1);
 }
 
-for (const release of [undefined, LAST_RELEASE] as const) {
+for (const release of [undefined, 'e106efe', LAST_RELEASE] as const) {
   const skip = release !== undefined && needs('the release history');
-  describe(release === undefined ? 'the current client' : 'the released client', { skip, concurrency: 3 }, () => {
+  describe(release === undefined ? 'the current client' : `the client of ${release}`, { skip, concurrency: 3 }, () => {
     let released: ReturnType<typeof releasedVersion> | undefined;
     const open = async (t: TestContext) => {
       released ??= release && releasedVersion(release);
@@ -125,8 +125,8 @@ for (const release of [undefined, LAST_RELEASE] as const) {
 
     test('resends a submit to the new leader, if the old one cannot redirect it', async (t) => {
       const world = await open(t);
-      // The current client needs no help from the node.
-      if (release !== undefined) world.declareUnfit(world.leader, 'stalled-network');
+      // Later clients need no help from the node.
+      if (release === 'e106efe') world.declareUnfit(world.leader, 'stalled-network');
       await assertFollowsNewLeader(world);
     });
 
