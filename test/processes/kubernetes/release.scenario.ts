@@ -3,4 +3,5 @@ import { test } from 'node:test';
 import { LAST_RELEASE } from '../../support/released.ts';
 import { checkInstallation } from './released-installation.ts';
 
-test('an installation of the last release', (context) => checkInstallation(context, { commit: LAST_RELEASE, scenario: 'release' }));
+test('an installation of the last release', (context) =>
+  checkInstallation(context, { commit: LAST_RELEASE, scenario: 'release', page: 'docs/operating/fencing.md' }));

@@ -12,10 +12,10 @@ import { startS3 } from './harness/services.ts';
 
 const TIMEOUT = '--timeout=15m';
 
-/** `scenario` is the name of the calling scenario, which is also its namespace. */
+/** `scenario` is the name of the calling scenario, which is also its namespace. It runs the commands of `page`. */
 export async function checkInstallation(
   context: TestContext,
-  { commit, scenario }: { readonly commit: Release; readonly scenario: string },
+  { commit, scenario, page }: { readonly commit: Release; readonly scenario: string; readonly page: string },
 ): Promise<void> {
   const scope = new Cleanups();
   context.after(() => scope.run());
@@ -69,7 +69,7 @@ export async function checkInstallation(
     const restore = { release: 'ledger', from: archive.url, fromClaims: [], fenced: true };
     await ns.install('ledger2', { image, archive: { ...archive, url: s3.newUrl() }, restore }, TIMEOUT);
     await ns.writeValues({ image, archive, gateway: { replicas: 0 } }, 'old-values.yaml');
-    await ns.shell(commandsIn(readPage('docs/operating/fencing.md#abandon-a-restore')).filter((line) => /^(helm|kubectl) /.test(line)));
+    await ns.shell(commandsIn(readPage(`${page}#abandon-a-restore`)).filter((line) => /^(helm|kubectl) /.test(line)));
     payments.resume(await ns.connect('ledger', tls));
     await payments.more();
     await payments.verify();
