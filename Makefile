@@ -3,7 +3,7 @@
 
 NODE ?= node
 # The number of simulation seeds, and the first seed.
-SEEDS ?= 5000
+SEEDS ?= 15000
 SEED ?= 1
 # The duration of the long crash test.
 CRASH_SECONDS ?= 300
@@ -138,26 +138,15 @@ clean:
 
 ### Long forms (simulation and model checking)
 
-## Simulate random histories: SEEDS=5000 SEED=1. Also runs a fifth as many each with accounts,
-## groups of transfers, archives, packs, grants, cards, sick nodes, refunds and key levels, and a
-## tenth as many with rolled-back disks
+## Simulate random histories with mixed features, and a thirtieth as many with rolled-back disks:
+## SEEDS=15000 SEED=1. WITH=archive,packs selects the histories that have these features
 sim: build
-	@$(NODE) build/test/simulation/main.js --seeds $(SEEDS) --first $(SEED)
-	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 1000000))
-	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 2000000))
-	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 3000000))
-	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 4000000))
-	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 5000000))
-	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 6000000))
-	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 7000000))
-	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 8000000))
-	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 9000000))
-	@$(NODE) build/test/simulation/main.js --seeds $$(($(SEEDS) / 5 + 1)) --first $$(($(SEED) + 10000000))
-	@$(NODE) build/test/simulation/main.js --old-copies --seeds $$(($(SEEDS) / 10 + 1)) --first $(SEED)
+	@$(NODE) build/test/simulation/main.js --seeds $(SEEDS) --first $(SEED)$(if $(WITH), --with '$(WITH)')
+	@$(NODE) build/test/simulation/main.js --old-copies --seeds $$(($(SEEDS) / 30 + 1)) --first $(SEED)
 
-# Plain histories have seeds below 1,000,000, so the ranges repeat after 999,999 / SEEDS days.
+# A seed has 32 bits, so the ranges repeat after 4,294,967,295 / SEEDS days.
 ## Run sim on the range of seeds that belongs to today's date
-sim-daily: SEED = $(shell echo $$(($(DAY) % (999999 / $(SEEDS)) * $(SEEDS) + 1)))
+sim-daily: SEED = $(shell echo $$(($(DAY) % (4294967295 / $(SEEDS)) * $(SEEDS) + 1)))
 sim-daily: sim
 
 ## Minimize a failing seed to a script in test/simulation/scripts: SEED=4711

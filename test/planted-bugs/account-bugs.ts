@@ -68,6 +68,7 @@ export const ACCOUNT_BUGS = {
     find: 'return isVoid || outcomes !== undefined;',
     replace: 'return isVoid;',
     simulator: ['answer'],
+    needs: ['acknowledge-received'],
   },
   'decline-applies-its-puts': {
     story: 'A declined transaction keeps its deltas, so the order is stored although it was not paid.',
@@ -234,6 +235,7 @@ export const ACCOUNT_BUGS = {
     find: 'if (first[0] === undefined)',
     replace: 'if (first[0] === undefined || offset < this.firstOffset)',
     simulator: ['answer'],
+    needs: ['compaction'],
   },
   'repeat-without-its-outcome': {
     story: 'A retry gets no legs and balances, although its entry is retained.',

@@ -8,7 +8,7 @@ import { selectedBugs } from '../runner/selected-bugs.ts';
 import { sourceNamed, tierOf } from '../runner/tiers.ts';
 import { watchForHang } from '../support/hang-watch.ts';
 import { SIZE_VARIABLE } from '../support/property-runs.ts';
-import { caughtBy, firstSeedOf } from './bank.ts';
+import { caughtBy, seedsFor } from './bank.ts';
 import { isCaught, withBug, withBuggySimulator, withChange } from './plant.ts';
 import { readSeeds } from './seeds.ts';
 
@@ -40,7 +40,8 @@ describe('the bug bank', { concurrency: 2 }, () => {
           `seed ${recorded} no longer catches it, and ends with ${first.violation?.kind ?? 'no violation'}: run \`make planted-bugs\``,
         );
         let caught = false;
-        for (let count = 0; count < OTHER_SEEDS && !caught; count++) caught = isCaught(bug, await simulator.run(firstSeedOf(bug) + count));
+        const others = seedsFor(bug);
+        for (let count = 0; count < OTHER_SEEDS && !caught; count++) caught = isCaught(bug, await simulator.run(others.next().value));
         assert.ok(caught, `none of ${OTHER_SEEDS} seeds catches it either`);
       });
     });

@@ -1,18 +1,7 @@
 // The bug bank: every planted bug, with the checkers that must detect it. Each suite selects its bugs from this list,
 // so a bug's entry also shows which checkers do not cover it.
 
-import {
-  FIRST_ACCOUNTS_SEED,
-  FIRST_ARCHIVE_SEED,
-  FIRST_AVAILABILITY_SEED,
-  FIRST_CARDS_SEED,
-  FIRST_GRANTS_SEED,
-  FIRST_KEY_LEVELS_SEED,
-  FIRST_KEY_RUNS_SEED,
-  FIRST_PACKS_SEED,
-  FIRST_REFUNDS_SEED,
-  FIRST_SCOPED_TAILS_SEED,
-} from '../simulation/plan.ts';
+import { type Need, seedsWith } from '../simulation/traits.ts';
 import { ACCOUNT_BUGS } from './account-bugs.ts';
 import { ARCHIVE_LOSS_BUGS } from './archive-loss-bugs.ts';
 import { ARCHIVER_BUGS } from './archiver-bugs.ts';
@@ -42,16 +31,16 @@ import { SCOPED_TAIL_BUGS } from './scoped-tail-bugs.ts';
 import { SDK_BUGS } from './sdk-bugs.ts';
 import { SITE_LOSS_BUGS } from './site-loss-bugs.ts';
 
-export type Catcher = 'simulator' | 'unit' | 'crashStates' | 'exhaustive' | 'model' | 'plays' | 'chaos' | 'siteLoss';
+export type Catcher = 'simulator' | 'script' | 'unit' | 'crashStates' | 'exhaustive' | 'model' | 'plays' | 'chaos' | 'siteLoss';
 
 export type PlantedBug<By extends Catcher = never> = Bug & Required<Pick<Bug, By>> & { readonly name: string };
 
 export const BANK: readonly PlantedBug[] = [
-  RAFT_BUGS,
-  NODE_BUGS,
-  LOG_BUGS,
-  ACCOUNT_BUGS,
-  BOOKKEEPING_BUGS,
+  needing(['no-accounts'], RAFT_BUGS),
+  needing(['no-accounts'], NODE_BUGS),
+  needing(['no-accounts'], LOG_BUGS),
+  needing(['accounts', 'no-cards'], ACCOUNT_BUGS),
+  needing(['accounts', 'no-cards'], BOOKKEEPING_BUGS),
   KEY_INDEX_BUGS,
   CLUSTER_BUGS,
   SDK_BUGS,
@@ -59,36 +48,44 @@ export const BANK: readonly PlantedBug[] = [
   GATEWAY_BUGS,
   ARCHIVER_BUGS,
   SITE_LOSS_BUGS,
-  COMPACTION_BUGS,
-  ARCHIVE_LOSS_BUGS,
-  CARD_BUGS,
-  GRANT_BUGS,
+  needing(['archive', 'no-accounts'], COMPACTION_BUGS),
+  needing(['archive-damage'], ARCHIVE_LOSS_BUGS),
+  needing(['cards', 'no-grants'], CARD_BUGS),
+  needing(['grants'], GRANT_BUGS),
   SCOPED_READ_BUGS,
-  GROUP_BUGS,
-  SCOPED_TAIL_BUGS,
-  PACK_BUGS,
-  FITNESS_BUGS,
+  needing(['transfer-groups'], GROUP_BUGS),
+  needing(['scoped-tails'], SCOPED_TAIL_BUGS),
+  needing(['packs'], PACK_BUGS),
+  needing(['permanent-faults', 'no-accounts'], FITNESS_BUGS),
   FENCING_BUGS,
   BUNDLE_BUGS,
-  REFUND_BUGS,
+  needing(['refunds'], REFUND_BUGS),
   OPERATION_BUGS,
-  KEY_TRANSFER_BUGS,
+  needing(['key-transfers', 'no-accounts'], KEY_TRANSFER_BUGS),
   REGRESSION_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
-/** The seed from which the simulator searches for this bug. */
-export function firstSeedOf({ name }: PlantedBug): number {
-  if (name in KEY_TRANSFER_BUGS) return FIRST_KEY_LEVELS_SEED;
-  if (name in REFUND_BUGS) return FIRST_REFUNDS_SEED;
-  if (name in FITNESS_BUGS) return FIRST_AVAILABILITY_SEED;
-  if (name in PACK_BUGS) return FIRST_PACKS_SEED;
-  if (name in CARD_BUGS) return FIRST_CARDS_SEED;
-  if (name in SCOPED_TAIL_BUGS) return FIRST_SCOPED_TAILS_SEED;
-  if (name in GRANT_BUGS) return FIRST_GRANTS_SEED;
-  // These seeds send the most groups, and have a key index that screens keys.
-  if (name in GROUP_BUGS) return FIRST_KEY_RUNS_SEED;
-  if (name in COMPACTION_BUGS || name in ARCHIVE_LOSS_BUGS) return FIRST_ARCHIVE_SEED;
-  return name in ACCOUNT_BUGS || name in BOOKKEEPING_BUGS ? FIRST_ACCOUNTS_SEED : 1;
+/** Adds these traits to the needs of each bug. */
+function needing(needs: readonly Need[], bugs: Readonly<Record<string, Bug>>): Readonly<Record<string, Bug>> {
+  return Object.fromEntries(Object.entries(bugs).map(([name, bug]) => [name, { ...bug, needs: [...needs, ...(bug.needs ?? [])] }]));
+}
+
+/** The traits of the histories in which the simulator searches for a bug. It uses a new cluster wherever it can. */
+export function needsOf({ needs = [] }: PlantedBug): readonly Need[] {
+  const isOld = needs.some((need) => need === 'leveldb' || need === 'earlier-format' || need === 'upgrade');
+  const defaults: Need[] = isOld ? [] : ['new-cluster'];
+  // Histories with permanent faults have little traffic, and no other faults.
+  if (!needs.includes('permanent-faults')) defaults.push('no-permanent-faults');
+  return [...needs, ...defaults];
+}
+
+/** The seeds of those histories. They are odd, because bugs are planted with the usual limits. */
+export function* seedsFor(bug: PlantedBug): Generator<number, never> {
+  const seeds = seedsWith(needsOf(bug));
+  for (;;) {
+    const seed = seeds.next().value;
+    if (seed % 2 === 1) yield seed;
+  }
 }
 
 /** The bugs that this checker must detect. */

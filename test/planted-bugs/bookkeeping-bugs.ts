@@ -88,6 +88,7 @@ export const BOOKKEEPING_BUGS = {
     find: "if (hold.tags !== '')",
     replace: 'if (false)',
     simulator: ['accounts'],
+    needs: ['compaction'],
   },
   'snapshot-forgets-the-close': {
     story: 'A node that loads a snapshot reopens the closed period.',
@@ -95,6 +96,7 @@ export const BOOKKEEPING_BUGS = {
     find: 'if (Number.isFinite(closedBefore))',
     replace: 'if (false)',
     simulator: ['accounts'],
+    needs: ['compaction'],
   },
   'snapshot-forgets-ordered-records': {
     story: 'A node that loads a snapshot lacks the earlier tags and value dates in its index.',
@@ -137,6 +139,7 @@ export const BOOKKEEPING_BUGS = {
     find: '(await this.#mayMatch(prefixes, offset))',
     replace: 'offset >= this.#parts.history.firstOffset',
     simulator: ['accounts'],
+    needs: ['compaction'],
   },
   'stale-resume-point': {
     story: 'The next page of a statement by value date continues from a balance that a late posting has changed.',

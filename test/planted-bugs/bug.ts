@@ -2,6 +2,7 @@
 // that must detect it.
 import type { Anomaly } from '../../cmd/chaos/check/findings.ts';
 import type { Rule } from '../checking/model/rules.ts';
+import type { Need } from '../simulation/traits.ts';
 import type { ViolationKind } from '../simulation/violation.ts';
 
 /** A text replacement. `find` must occur exactly once in the built file. */
@@ -24,6 +25,10 @@ export interface Bug extends Change {
   readonly also?: readonly Change[];
   /** The simulator reports one of these violations, with the seed in seeds.json. */
   readonly simulator?: readonly ViolationKind[];
+  /** The features and faults of the histories that are likely to expose it, in addition to those in bank.ts. */
+  readonly needs?: readonly Need[];
+  /** It is too rare for a search, so the history in `simulation/scripts/NAME.json` must have one of these violations. */
+  readonly script?: readonly ViolationKind[];
   /** The unit test that fails, as `FILE: NAME`. The file is relative to `test`, without its suffix. */
   readonly unit?: string;
   /** The crash states of each of these workloads expose it, within the sample of `make test-all`. */

@@ -268,6 +268,7 @@ export const CARD_BUGS = {
     find: 'captured: placed.amount + total - hold.amount',
     replace: 'captured: 0n',
     simulator: ['accounts'],
+    needs: ['upgrade', 'format-2'],
   },
   'history-misses-captures-of-format-2': {
     story: 'The history of a hold omits its partial captures from before cluster format 3.',
@@ -275,6 +276,7 @@ export const CARD_BUGS = {
     find: 'hold.placedAt, ...captures, end',
     replace: 'hold.placedAt, end',
     simulator: ['accounts'],
+    needs: ['upgrade', 'format-2'],
   },
   'condition-ignores-the-status': {
     story: 'A condition on the status always holds.',
@@ -327,5 +329,6 @@ export const CARD_BUGS = {
     find: 'const format = requiredFormat(submission.accounts);',
     replace: "const format = submission.accounts?.operations[0]?.kind === 'adjust' ? 2 : requiredFormat(submission.accounts);",
     simulator: ['accounts'],
+    needs: ['upgrade', 'format-2'],
   },
 } as const satisfies Readonly<Record<string, Bug>>;

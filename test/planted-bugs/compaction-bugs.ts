@@ -17,6 +17,7 @@ export const COMPACTION_BUGS = {
     find: '!progress.isRestorable',
     replace: 'false',
     simulator: ['retention'],
+    needs: ['late-archive'],
   },
   'compaction-waits-for-complete-snapshots': {
     story: 'Thin snapshots never allow compaction, so the log outgrows its retention bound as the keys grow.',
@@ -38,6 +39,7 @@ export const COMPACTION_BUGS = {
     find: 'this.#supply.complete(request.index)',
     replace: 'false',
     simulator: ['liveness'],
+    needs: ['lost-keys'],
   },
   'rebuild-waits-for-every-peer': {
     story: 'A node without its key index ignores snapshots beyond its log while any peer is down.',
@@ -45,6 +47,7 @@ export const COMPACTION_BUGS = {
     find: 'await this.#cover.findAhead()',
     replace: "inLog === 'unavailable' ? await this.#cover.findAhead() : inLog",
     simulator: ['liveness'],
+    needs: ['lost-keys'],
   },
   'thin-snapshot-before-its-keys': {
     story: 'A thin snapshot is written before the key index holds its keys durably, so a crash makes it useless.',
@@ -60,5 +63,6 @@ export const COMPACTION_BUGS = {
     replace:
       'const thin = snapshots.thin.list()[0]; if (thin && progressOf(thin).offset > checked.applied.indexedThrough) await keyIndex.load(partition, (async function* () {})(), progressOf(thin).offset);',
     simulator: ['exactly-once', 'answer', 'state'],
+    needs: ['lost-keys'],
   },
 } as const satisfies Readonly<Record<string, Bug>>;

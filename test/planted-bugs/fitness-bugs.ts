@@ -13,6 +13,7 @@ export const FITNESS_BUGS = {
     find: 'if (isFull(id))',
     replace: 'if (false)',
     simulator: ['availability'],
+    needs: ['leader: full-disk'],
   },
   'stalled-disk-is-fit': {
     story: 'A replica whose storage hangs counts as fit until it lags.',
@@ -20,6 +21,7 @@ export const FITNESS_BUGS = {
     find: 'this.#storage.stalled !== undefined',
     replace: 'false',
     simulator: ['availability'],
+    needs: ['leader: hung disk'],
   },
   'stalled-key-read-is-fit': {
     story: 'A leader whose key lookups hang keeps leading.',
@@ -27,6 +29,7 @@ export const FITNESS_BUGS = {
     find: 'keyRead: 7',
     replace: 'keyRead: Infinity',
     simulator: ['availability'],
+    needs: ['leader: hung key reads'],
   },
   'stalled-state-read-is-fit': {
     story: 'A leader whose reads of the state hang keeps leading.',
@@ -34,6 +37,7 @@ export const FITNESS_BUGS = {
     find: 'stateRead: 7',
     replace: 'stateRead: Infinity',
     simulator: ['availability'],
+    needs: ['leader: hung state reads'],
   },
   'stalled-state-write-is-fit': {
     story: 'A leader whose writes to the state hang keeps leading.',
@@ -41,6 +45,7 @@ export const FITNESS_BUGS = {
     find: 'stateWrite: 8',
     replace: 'stateWrite: Infinity',
     simulator: ['availability'],
+    needs: ['leader: hung state writes'],
   },
   'stalled-network-is-fit': {
     story: 'A leader that loses large packets keeps leading, because its heartbeats arrive.',
@@ -48,6 +53,7 @@ export const FITNESS_BUGS = {
     find: 'this.#isNetworkStalled(status)',
     replace: 'false',
     simulator: ['availability'],
+    needs: ['leader: lost large packets, outgoing'],
   },
   'loading-is-fit': {
     story: 'A replica that is loading its keys counts as fit.',
@@ -55,6 +61,7 @@ export const FITNESS_BUGS = {
     find: 'if (isLoading())',
     replace: 'if (false)',
     simulator: ['unfit-chosen'],
+    needs: ['leader: loading-keys'],
   },
   'lagging-is-fit': {
     story: 'A replica that stops applying for an unknown reason keeps its readers.',
@@ -69,6 +76,7 @@ export const FITNESS_BUGS = {
     find: 'if (this.#storage.isSlow)',
     replace: 'if (false)',
     simulator: ['availability'],
+    needs: ['leader: slow disk'],
   },
   'wrong-clock-is-fit': {
     story: 'A leader with a wrong clock keeps leading.',
@@ -76,6 +84,7 @@ export const FITNESS_BUGS = {
     find: 'isClockSkewed(id)',
     replace: 'false',
     simulator: ['availability'],
+    needs: ['leader: wrong-clock'],
   },
   'slowness-ignores-peers': {
     story: 'A disk is slow above a fixed time, even if all disks are equally slow.',
@@ -83,6 +92,7 @@ export const FITNESS_BUGS = {
     find: 'SLOWER_FACTOR * peerMs + SLOWER_MS',
     replace: 'SLOWER_MS',
     simulator: ['flapping'],
+    needs: ['all nodes: slow log writes'],
   },
   'stall-ignores-peers': {
     story: 'A replica does not report how long it waits, so equally slow disks look stalled.',
@@ -90,6 +100,7 @@ export const FITNESS_BUGS = {
     find: 'waitMs: this.#recentWait.value',
     replace: 'waitMs: 0',
     simulator: ['flapping'],
+    needs: ['all nodes: slow log writes'],
   },
   'equal-peer-is-fitter': {
     story: 'A peer with the same problem counts as fitter.',
@@ -97,6 +108,7 @@ export const FITNESS_BUGS = {
     find: '.rank >= consequencesOf(reason).rank',
     replace: '.rank > consequencesOf(reason).rank',
     simulator: ['flapping'],
+    needs: ['all nodes: full-disk'],
   },
   'unfit-campaigns-on-time': {
     story: 'An unfit replica campaigns as early as a fit one.',
@@ -104,6 +116,7 @@ export const FITNESS_BUGS = {
     find: 'isCampaignDelayed === this.#isCampaignDelayed',
     replace: 'true',
     simulator: ['unfit-chosen'],
+    needs: ['leader: loading-keys'],
   },
   'unfit-never-campaigns': {
     story: 'An unfit replica never campaigns, even if no fit one can win.',
@@ -111,6 +124,7 @@ export const FITNESS_BUGS = {
     find: "{ kind: 'delay-campaign', isCampaignDelayed }",
     replace: "{ kind: 'hold-back', isHeldBack: isCampaignDelayed }",
     simulator: ['availability'],
+    needs: ['all nodes: loading-keys'],
   },
   'unfit-leader-does-not-transfer': {
     story: 'An unfit leader that can still replicate never transfers its leadership.',
@@ -118,6 +132,7 @@ export const FITNESS_BUGS = {
     find: "this.#core.input({ kind: 'transfer', to });",
     replace: '',
     simulator: ['availability'],
+    needs: ['leader: full-disk'],
   },
   'unfit-leader-does-not-step-down': {
     story: 'A leader whose transfers cannot succeed keeps leading.',
@@ -125,6 +140,7 @@ export const FITNESS_BUGS = {
     find: "this.#core.input({ kind: 'step-down' });",
     replace: '',
     simulator: ['availability'],
+    needs: ['leader: lost large packets, outgoing'],
   },
   'successor-ignores-fitness': {
     story: 'A leader that shuts down chooses its successor only by the length of its log.',
@@ -132,6 +148,7 @@ export const FITNESS_BUGS = {
     find: 'this.ofFollower(left).rank - this.ofFollower(right).rank',
     replace: '0',
     simulator: ['unfit-chosen'],
+    needs: ['leader: loading-keys'],
   },
   'unfit-learner-promoted': {
     story: 'A learner becomes a voter once it has the log, although it cannot serve.',
@@ -139,6 +156,7 @@ export const FITNESS_BUGS = {
     find: 'fitness.ofFollower(learner).canServe',
     replace: 'true',
     simulator: ['unfit-chosen'],
+    needs: ['replacement: healthy by sick'],
   },
   'readers-never-leave': {
     story: 'An unfit replica never reports a fitter peer, so its readers stay.',
@@ -153,5 +171,31 @@ export const FITNESS_BUGS = {
     find: 'hasFitterPeer: isPeerAhead ||',
     replace: 'hasFitterPeer: true ||',
     simulator: ['flapping'],
+    needs: ['all nodes: full-disk'],
+  },
+  'hung-reads-detected-late': {
+    story: 'Hung reads take as long to detect as hung writes, so two sick leaders in a row exceed the bound.',
+    file: STORAGE,
+    find: 'stateRead: 7',
+    replace: 'stateRead: 8',
+    also: [
+      { file: STORAGE, find: 'keyRead: 7', replace: 'keyRead: 8' },
+      { file: STORAGE, find: 'logRead: 7', replace: 'logRead: 8' },
+    ],
+    script: ['availability'],
+  },
+  'successor-needs-link-to-leader': {
+    story: 'A leader keeps leading if it loses large packets to one follower, and the acknowledgements of the other.',
+    file: FITNESS,
+    find: 'isCandidate(node) && this.couldCommit(',
+    replace: 'isUseful(node) && this.couldCommit(',
+    script: ['availability'],
+  },
+  'stale-membership-is-fit': {
+    story: 'A node that hangs in partition 1 keeps leading another partition, which then never replaces it.',
+    file: FITNESS,
+    find: ' || this.hasStaleMembership)',
+    replace: ')',
+    script: ['availability'],
   },
 } as const satisfies Readonly<Record<string, Bug>>;

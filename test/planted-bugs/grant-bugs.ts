@@ -396,5 +396,6 @@ export const GRANT_BUGS = {
     find: 'grants: book.sortedGrants()',
     replace: 'grants: []',
     simulator: ['accounts'],
+    needs: ['compaction'],
   },
 } as const satisfies Readonly<Record<string, Bug>>;

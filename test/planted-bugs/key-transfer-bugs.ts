@@ -53,5 +53,6 @@ export const KEY_TRANSFER_BUGS = {
     find: ' && !this.lacksKeys(node)',
     replace: '',
     simulator: ['key-copies'],
+    needs: ['membership'],
   },
 } as const satisfies Readonly<Record<string, Bug>>;

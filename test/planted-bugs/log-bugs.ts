@@ -94,6 +94,7 @@ export const LOG_BUGS = {
     find: 'if (record.claim !== undefined) {',
     replace: 'if (record.claim === null) {',
     simulator: ['durability', 'vote', 'leader-completeness'],
+    needs: ['tail-rot'],
   },
   'state-written-before-its-progress': {
     story: 'Changes and their progress are two LevelDB batches. A power loss between them leaves a state that matches no offset.',
@@ -204,6 +205,7 @@ export const LOG_BUGS = {
     find: 'if (proof === undefined) {',
     replace: 'if (proof !== null) {',
     simulator: ['durability', 'start-failed'],
+    needs: ['rot'],
   },
   'sound-entries-of-an-unclear-end-dropped': {
     story: 'One flipped bit in the header or end mark of the last write discards its valid entries.',
@@ -233,6 +235,7 @@ export const LOG_BUGS = {
     replace: '',
     simulator: ['durability', 'liveness'],
     crashStates: ['append-batches'],
+    needs: ['crash-at-io'],
   },
   'recovery-syncs-without-rewriting': {
     story: 'After a failed fsync the pages are marked clean, so the next fsync succeeds without writing them (PostgreSQL 2018).',
@@ -241,6 +244,7 @@ export const LOG_BUGS = {
     replace: 'if (newest.unsynced === null)',
     simulator: ['durability', 'liveness'],
     crashStates: ['append-batches'],
+    needs: ['failed-sync'],
   },
   'unclear-end-claims-nothing': {
     story: 'A last write with corruption that a crash cannot explain is dropped as if it had never been acknowledged.',
@@ -248,6 +252,7 @@ export const LOG_BUGS = {
     find: 'newest.unclear === undefined ? undefined : (newest.unclear.claim',
     replace: 'newest.unclear !== null ? undefined : (newest.unclear.claim',
     simulator: ['durability'],
+    needs: ['tail-rot'],
   },
   'torn-tail-not-cut': {
     story: 'A torn write is not truncated, and the next write partly overwrites it.',
@@ -305,6 +310,7 @@ export const LOG_BUGS = {
     find: 'if (checksum(payload) === payloadChecksum)',
     replace: 'if (payload.length === payloadChecksum || payload.length >= 0)',
     simulator: ['durability', 'state-machine-safety', 'state', 'node-failed', 'start-failed', 'log-matching'],
+    needs: ['rot'],
   },
   'seal-without-memberships': {
     story: 'A seal does not list the membership entries of its segment.',

@@ -1,70 +1,91 @@
-// `make planted-bugs`: plants each bug, searches 300 seeds for one that detects it, and records that seed.
-//   node build/test/planted-bugs/main.js [--search] [--only NAME]...
+// `make planted-bugs`: plants each bug, searches the histories that it needs for one that detects it, and records that
+// seed at once, so that an interrupted run loses nothing.
+//   node build/test/planted-bugs/main.js [--search] [--seeds 300] [--jobs 2] [--only NAME]...
 // Without --search, the recorded seed is tried first, and kept if it still detects the bug.
+import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { caughtBy, firstSeedOf, type PlantedBug } from './bank.ts';
+import { type Outcome, SeedProcess } from '../simulation/seed-process.ts';
+import { meetsNeeds } from '../simulation/traits.ts';
+import { caughtBy, needsOf, type PlantedBug, seedsFor } from './bank.ts';
 import { isCaught, withBuggySimulator } from './plant.ts';
 import { readSeeds, writeSeeds } from './seeds.ts';
 
-const SEEDS_MAX = 300;
-/**
- * After the first new seed that detects a bug, this many more are tried. The one with the shortest history is recorded,
- * because `make test-all` runs it every time.
- */
-const SEEDS_MORE = 30;
+const BUILD = fileURLToPath(new URL('../../', import.meta.url));
+/** This many of the seeds that detect the most other bugs are tried before new ones. */
+const PROVEN_SEEDS = 6;
 
 const { values } = parseArgs({
   options: {
     search: { type: 'boolean', default: false },
+    seeds: { type: 'string', default: '300' },
     only: { type: 'string', multiple: true },
     jobs: { type: 'string', default: '2' },
   },
 });
 
 const seeds = new Map(await readSeeds());
+/** The outcome of each seed without a bug. */
+const controls = new Map<number, Promise<Outcome>>();
 const bank = caughtBy('simulator');
 const wanted = bank.filter((bug) => values.only === undefined || values.only.includes(bug.name));
 const queue = [...wanted];
-let missed = 0;
 await Promise.all(Array.from({ length: Number(values.jobs) }, work));
-const known = bank.flatMap((bug): [string, number][] => {
-  const seed = seeds.get(bug.name);
-  return seed === undefined ? [] : [[bug.name, seed]];
-});
-await writeSeeds(new Map(known));
-console.log(`${wanted.length - missed} of ${wanted.length} planted bugs caught within ${SEEDS_MAX} seeds`);
-if (missed > 0) process.exitCode = 1;
+const caught = wanted.filter(({ name }) => seeds.has(name)).length;
+console.log(`${caught} of ${wanted.length} planted bugs caught within ${values.seeds} seeds`);
+if (caught < wanted.length) process.exitCode = 1;
 
 async function work(): Promise<void> {
-  for (let bug = queue.shift(); bug !== undefined; bug = queue.shift()) await search(bug);
+  const control = new SeedProcess({ root: BUILD, invariants: 'cheap', limits: 'usual' });
+  try {
+    for (let bug = queue.shift(); bug !== undefined; bug = queue.shift()) {
+      const seed = await search(bug, control);
+      if (seed === undefined) seeds.delete(bug.name);
+      else seeds.set(bug.name, seed);
+      writeSeeds(new Map(bank.map(({ name }) => [name, seeds.get(name)])));
+    }
+  } finally {
+    control.close();
+  }
 }
 
-async function search(bug: PlantedBug<'simulator'>): Promise<void> {
-  const recorded = seeds.get(bug.name);
-  const others = new Set<string>();
-  const candidates = Array.from({ length: SEEDS_MAX }, (_, position) => firstSeedOf(bug) + position);
-  if (recorded !== undefined && !values.search) candidates.unshift(recorded);
-  await withBuggySimulator(bug, async (simulator) => {
-    let best: { readonly seed: number; readonly endsAtMs: number; readonly found: string } | undefined;
-    let last = Number.POSITIVE_INFINITY;
-    for (const seed of candidates) {
-      if (seed > last) break;
+function search(bug: PlantedBug<'simulator'>, control: SeedProcess): Promise<number | undefined> {
+  return withBuggySimulator(bug, async (simulator) => {
+    const others = new Set<string>();
+    const tried = new Set<number>();
+    for (const seed of candidatesFor(bug)) {
+      if (tried.has(seed)) continue;
+      tried.add(seed);
       const result = await simulator.run(seed);
-      const found = `${result.violation?.kind}: ${result.violation?.message.split('\n')[0]}`;
-      if (isCaught(bug, result)) {
-        const { simulatedMs: endsAtMs = Number.POSITIVE_INFINITY } = result;
-        if (best === undefined || endsAtMs < best.endsAtMs) best = { seed, endsAtMs, found };
-        if (seed === candidates[0] && !values.search) break;
-        last = Math.min(last, seed + SEEDS_MORE);
-      } else if (result.violation !== undefined) others.add(found);
+      if (result.violation === undefined) continue;
+      const found = `seed ${seed}: ${result.violation.kind}: ${result.violation.message.split('\n')[0]}`;
+      if (isCaught(bug, result) && (await passesWithoutBug(seed, control))) {
+        console.log(`${bug.name}: attempt ${tried.size}, ${found}`);
+        return seed;
+      }
+      others.add(found);
     }
-    if (best !== undefined) {
-      seeds.set(bug.name, best.seed);
-      console.log(`${bug.name}: seed ${best.seed}: ${best.found}`);
-      return;
-    }
-    missed++;
-    seeds.delete(bug.name);
     console.log(`${bug.name}: NOT CAUGHT${others.size === 0 ? '' : `, but: ${[...others].slice(0, 5).join(' | ')}`}`);
+    return undefined;
   });
+}
+
+function* candidatesFor(bug: PlantedBug): Generator<number> {
+  const recorded = seeds.get(bug.name);
+  if (recorded !== undefined && !values.search) yield recorded;
+  const detections = new Map<number, number>();
+  for (const [name, seed] of seeds) if (name !== bug.name) detections.set(seed, (detections.get(seed) ?? 0) + 1);
+  const proven = [...detections].sort(([, left], [, right]) => right - left).map(([seed]) => seed);
+  yield* proven.filter((seed) => meetsNeeds(seed, needsOf(bug))).slice(0, PROVEN_SEEDS);
+  const others = seedsFor(bug);
+  for (let count = 0; count < Number(values.seeds); count++) yield others.next().value;
+}
+
+async function passesWithoutBug(seed: number, control: SeedProcess): Promise<boolean> {
+  const outcome = controls.get(seed) ?? control.run(seed);
+  controls.set(seed, outcome);
+  const { violation } = await outcome;
+  if (violation === undefined) return true;
+  console.log(`seed ${seed} FAILS WITHOUT A BUG: ${violation.kind}`);
+  process.exitCode = 1;
+  return false;
 }

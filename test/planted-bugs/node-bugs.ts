@@ -38,6 +38,7 @@ export const NODE_BUGS = {
     find: 'if (!this.#isEvicted(key))',
     replace: 'if (key.creationOffset >= 0)',
     simulator: ['exactly-once'],
+    needs: ['few-recent-keys'],
   },
   'below-the-horizon-admitted': {
     story: 'A transaction whose read offset is below the horizon is checked against the incomplete lock table.',
@@ -52,6 +53,7 @@ export const NODE_BUGS = {
     find: 'return this.#indexedThrough <= lookup.appliedOffset || this.#indexedThrough === this.#indexedAtStart;',
     replace: 'return lookup.appliedOffset >= 0;',
     simulator: ['exactly-once', 'answer', 'node-failed'],
+    needs: ['leveldb'],
   },
   'oldest-keys-never-searched': {
     story: 'The oldest generation of keys is not searched, so a retry of a payment in it pays again.',
@@ -59,6 +61,7 @@ export const NODE_BUGS = {
     find: 'at >= 0; at--',
     replace: 'at > 0; at--',
     simulator: ['exactly-once'],
+    needs: ['few-recent-keys'],
   },
   'key-after-its-creation-offset-missed': {
     story: 'A key that was born just before the newest offset of a generation is not searched in it, and commits twice.',
@@ -66,6 +69,7 @@ export const NODE_BUGS = {
     find: 'generation.newestOffset <= searchKey.creationOffset',
     replace: 'generation.newestOffset <= searchKey.creationOffset + 1',
     simulator: ['exactly-once', 'node-failed'],
+    needs: ['few-recent-keys'],
   },
   'generation-dropped-with-its-newest-key': {
     story: 'A generation of keys is dropped while its newest key must still be retained.',
@@ -80,6 +84,7 @@ export const NODE_BUGS = {
     find: 'this.#evictedOffset = generation.offsetOf(row);',
     replace: '',
     simulator: ['exactly-once', 'answer'],
+    needs: ['few-recent-keys'],
   },
   'equal-hashes-are-one-key': {
     story: 'Two keys with the same hash are treated as equal, so a payment that never committed is acknowledged.',
@@ -136,6 +141,7 @@ export const NODE_BUGS = {
     find: 'return isNear(own, majority) ? own : majority;',
     replace: 'return own;',
     simulator: ['time'],
+    needs: ['clocks'],
   },
   'full-leader-stays': {
     story: 'A leader with a full disk rejects transactions, although other nodes could accept them.',
@@ -151,6 +157,7 @@ export const NODE_BUGS = {
     find: 'timestamp: Math.max(options.time, this.timestamp)',
     replace: 'timestamp: options.time',
     simulator: ['offsets'],
+    needs: ['clocks'],
   },
   'offsets-of-a-cut-suffix-kept': {
     story: 'After a truncation, a node continues offsets from the truncated suffix.',
@@ -232,6 +239,7 @@ export const NODE_BUGS = {
     find: 'if (isBehind(furthest.last, last))',
     replace: 'if (peer === undefined)',
     simulator: ['durability', 'vote', 'leader-completeness', 'node-failed'],
+    needs: ['tail-rot'],
   },
   'damage-never-repaired': {
     story: 'Corruption is detected and reported, but the entries are never fetched from other nodes.',
@@ -240,6 +248,7 @@ export const NODE_BUGS = {
     replace: "const fetched = { why: 'nobody was asked', haveAllResponded: false };",
     simulator: ['liveness'],
     chaos: { anomalies: ['recovery'], flags: { seed: '12' } },
+    needs: ['rot'],
   },
   'repair-not-verified': {
     story: 'Entries from another node replace corrupt ones without verification. Here they are off by one index.',
@@ -259,6 +268,7 @@ export const NODE_BUGS = {
       },
     ],
     simulator: ['durability', 'log-matching', 'state-machine-safety', 'node-failed', 'start-failed', 'liveness'],
+    needs: ['rot'],
   },
   'never-takes-part-anew': {
     story: 'A node that started with a prefix of its log, because of corruption, keeps using that prefix after the repair.',
@@ -280,6 +290,7 @@ export const NODE_BUGS = {
     find: 'snapshots[0]?.index : snapshots[1]?.index) ?? 0;',
     replace: 'snapshots[0]?.index : snapshots[0]?.index) ?? 0;',
     simulator: ['retention'],
+    needs: ['compaction', 'snapshot-rot'],
   },
   'installed-keys-not-loaded': {
     story: 'A node that installs a snapshot continues the log from there, but keeps its old named keys.',
@@ -287,6 +298,7 @@ export const NODE_BUGS = {
     find: 'if (wants.keys)',
     replace: 'if (wants.keys && !wants.state)',
     simulator: ['exactly-once', 'answer', 'state', 'node-failed', 'start-failed', 'liveness'],
+    needs: ['compaction', 'outage'],
   },
   'thin-snapshot-without-keys': {
     story: 'A node whose key index was deleted starts from a thin snapshot, which has no named keys.',
@@ -358,6 +370,7 @@ export const NODE_BUGS = {
     find: "if (item.kind === 'view') {",
     replace: "if (item.kind === 'view' && this.#queue.length > 0) { this.#queue.push(item); continue; } if (item.kind === 'view') {",
     simulator: ['state', 'node-failed', 'liveness'],
+    needs: ['compaction'],
   },
   'state-ahead-of-its-progress': {
     story: 'The state is ahead of its recorded progress, so a read reports an offset at which that state never existed.',

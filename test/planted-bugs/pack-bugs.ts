@@ -43,6 +43,7 @@ export const PACK_BUGS = {
     find: 'this.#hasPassedClose || this.nextOffset > this.#bounds.asOf',
     replace: 'true',
     simulator: ['accounts'],
+    needs: ['accounts'],
   },
   'balances-stored-one-offset-early': {
     story: 'Stored balances lack the last transaction of their day.',
@@ -50,6 +51,7 @@ export const PACK_BUGS = {
     find: 'countersAt(context, offset)',
     replace: 'countersAt(context, offset - 1)',
     simulator: ['accounts'],
+    needs: ['accounts'],
   },
   'past-report-never-advances': {
     story: 'A report over a past time keeps sending its progress, but reads no more of the log.',
@@ -57,5 +59,6 @@ export const PACK_BUGS = {
     find: 'await this.#readLog(sums, log)',
     replace: 'await closableTimers.wait(500)',
     simulator: ['liveness'],
+    needs: ['accounts'],
   },
 } as const satisfies Readonly<Record<string, Bug>>;

@@ -83,6 +83,7 @@ export const RAFT_BUGS = {
     find: 'return !isHeldBack && claim === undefined &&',
     replace: 'return claim === undefined &&',
     simulator: ['repair', 'node-failed'],
+    needs: ['rot'],
   },
   'leader-without-quorum-stays': {
     story:
@@ -180,6 +181,7 @@ export const RAFT_BUGS = {
     replace: 'progressOf(leading, id).nextIndex - 1',
     simulator: ['durability'],
     model: { rules: ['accepted-by-majority'], seed: 3 },
+    needs: ['acknowledge-received'],
   },
   'configuration-in-force-when-committed': {
     story:
@@ -189,6 +191,7 @@ export const RAFT_BUGS = {
     replace:
       'const held = quorumValue(state.configurations.at(state.commitIndex), (id) => !leading.followers.some((one) => one.id === id) && id !== config.id ? 0 :',
     simulator: ['durability', 'node-failed'],
+    needs: ['membership', 'no-key-transfers'],
   },
   'longer-log-wins': {
     story: 'Votes go to the longer log, regardless of its last term.',
@@ -205,6 +208,7 @@ export const RAFT_BUGS = {
     simulator: ['membership', 'durability', 'node-failed'],
     exhaustive: { scope: 'removal', expects: ['changes-in-turn'] },
     plays: 'change-in-turn',
+    needs: ['membership', 'no-key-transfers'],
   },
   'change-before-own-commit': {
     story:
@@ -230,6 +234,7 @@ export const RAFT_BUGS = {
     find: 'return Math.min(...halvesOf(configuration)',
     replace: 'return Math.max(...halvesOf(configuration)',
     simulator: ['durability', 'linearizability', 'node-failed'],
+    needs: ['membership', 'no-key-transfers'],
   },
   'joint-election-by-one-half': {
     story:
@@ -238,6 +243,7 @@ export const RAFT_BUGS = {
     find: 'return halvesOf(configuration).every((half)',
     replace: 'return halvesOf(configuration).some((half)',
     simulator: ['election-safety', 'leader-completeness', 'node-failed'],
+    needs: ['membership', 'no-key-transfers'],
   },
   'learner-counts': {
     story: 'A learner counts as a voter, so the real voters can overwrite an entry that committed with its help.',
@@ -246,6 +252,7 @@ export const RAFT_BUGS = {
     replace:
       'function halvesOf({ voters, outgoing, learners = [] }) {\n    return outgoing.length === 0 ? [[...voters, ...learners]] : [voters, outgoing];',
     simulator: ['durability', 'election-safety', 'node-failed'],
+    needs: ['membership', 'no-key-transfers'],
   },
   'commit-by-new-half': {
     story: 'In a joint configuration, a majority of the new half alone commits an entry.',
@@ -295,6 +302,7 @@ export const RAFT_BUGS = {
     replace: "effects.messages.push({ kind: 'heartbeat-reply', ...reply, round: message.round });",
     simulator: ['linearizability', 'node-failed'],
     model: { rules: ['sender-may'], seed: 6 },
+    needs: ['straggling'],
   },
   'removed-leader-leads-on': {
     story: 'A leader whose removal is committed does not step down, so the others never elect a new one.',
@@ -326,6 +334,7 @@ export const RAFT_BUGS = {
     simulator: ['linearizability', 'node-failed'],
     model: { rules: ['read-confirmed'], seed: 1 },
     chaos: { anomalies: ['stale-read'], flags: { seed: '846', workload: 'bank,list-append' } },
+    needs: ['partition'],
   },
   'read-before-own-commit': {
     story: 'A new leader grants a read before it has committed in its own term, and misses entries that it does not know to be committed.',
@@ -369,6 +378,7 @@ export const RAFT_BUGS = {
     find: 'return new Configurations(first, changes);',
     replace: 'return new Configurations(first, changes.slice(changes.length));',
     simulator: ['election-safety', 'membership', 'durability', 'liveness', 'node-failed'],
+    needs: ['membership', 'no-key-transfers'],
   },
   'handed-over-too-early': {
     story:
@@ -398,6 +408,7 @@ export const RAFT_BUGS = {
       },
     ],
     simulator: ['membership', 'node-failed'],
+    needs: ['membership', 'no-key-transfers'],
   },
   'full-node-stands-first': {
     story: 'A node with a full disk campaigns without delay, and wins.',

@@ -189,6 +189,7 @@ export const SCOPED_TAIL_BUGS = {
     find: 'const format = requiredFormat(submission.accounts);',
     replace: 'const format = Math.min(3, requiredFormat(submission.accounts));',
     simulator: ['accounts'],
+    needs: ['upgrade', 'format-3'],
   },
   'write-rights-without-a-prefix': {
     story: 'A grant without a key prefix is accepted with `debit`.',

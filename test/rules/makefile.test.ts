@@ -4,7 +4,6 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { FIRST_ACCOUNTS_SEED } from '../simulation/plan.ts';
 import { files, ROOT, read, temporaryDirectory } from './repository.ts';
 
 const FORMER_NAMES = {
@@ -62,11 +61,11 @@ test('no page, message or comment cites the former name of a target', () => {
   );
 });
 
-test('make sim-daily continues after the seeds of the day before, and stays within the plain histories', () => {
-  const firstSeed = (day: number): number => Number(/--seeds 5000 --first (\d+)/.exec(commandsOf('sim-daily', `DAY=${day}`))?.[1]);
-  assert.deepEqual([0, 1, 198, 199].map(firstSeed), [1, 5001, 990_001, 1]);
-  assert.ok(firstSeed(198) + 5000 <= FIRST_ACCOUNTS_SEED);
-  assert.match(commandsOf('sim-daily'), /--seeds 5000 --first \d+\n/);
+test('make sim-daily continues after the seeds of the day before, and stays within 32 bits', () => {
+  const firstSeed = (day: number): number => Number(/--seeds 15000 --first (\d+)/.exec(commandsOf('sim-daily', `DAY=${day}`))?.[1]);
+  assert.deepEqual([0, 1, 286_330, 286_331].map(firstSeed), [1, 15_001, 4_294_950_001, 1]);
+  assert.ok(firstSeed(286_330) + 15_000 <= 2 ** 32);
+  assert.match(commandsOf('sim-daily'), /--seeds 15000 --first \d+\n/);
 });
 
 test('make pack refuses a tag that differs from the version', () => {

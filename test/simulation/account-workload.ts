@@ -18,6 +18,12 @@ const EXPIRIES_MS = [0, 1, 2, 5, 20, 100, 400, 2_000, 86_400_000];
 const GRANT_CHANGES_SHARE = 0.45;
 /** The fraction of retries among the transfers of a group. */
 const GROUP_RETRIES_SHARE = 0.3;
+/** It is high, because the histories without card payments cover the other requests. */
+const CARDS_SHARE = 0.7;
+/** Most holds end within a second. There are so many of these that some outlast an upgrade or a compaction. */
+const LASTING_HOLDS = Array.from({ length: 8 }, (_, number) => `lasting-${number}`);
+/** The fraction of the admin's requests that place or change them, in a history with card payments. */
+const LASTING_HOLDS_SHARE = 0.12;
 
 /** What the ordinary workload contributes. */
 export interface OrdinaryParts {
@@ -34,6 +40,7 @@ export class AccountWorkload {
   readonly #random: Random;
   readonly #checker: AccountChecker;
   readonly #requests: AccountRequests | GrantRequests;
+  readonly #hasCards: boolean;
   /** Wire keys, by the key name in the request. */
   readonly #keys = new Map<string, WireKey>();
   readonly #composed: PreparedTransaction[] = [];
@@ -45,7 +52,8 @@ export class AccountWorkload {
     const now = () => committed.timestamp || EPOCH_MS;
     this.#random = random;
     this.#checker = checker;
-    const cards = hasCards && { clock: checker.clock, format: checker.format };
+    this.#hasCards = hasCards === true;
+    const cards = hasCards && { clock: checker.clock, format: checker.format, share: CARDS_SHARE };
     this.#requests = new (hasGrants ? GrantRequests : AccountRequests)(random.fork('requests'), {
       books: () => checker.model.books,
       now,
@@ -107,7 +115,29 @@ export class AccountWorkload {
     return { key: `grouped-${this.#grouped.length}`, call: 'transfer', operations };
   }
 
+  /** Places the lasting holds, or changes one without ending it. */
+  #maybeUseLastingHold(): AccountRequest | undefined {
+    const { accounts, holds } = this.#checker.model.books;
+    const key = `lasting-${this.#composed.length}`;
+    if (!accounts.has('bank')) return undefined;
+    if (!LASTING_HOLDS.some((id) => holds.has(id))) {
+      const operations = LASTING_HOLDS.map((id): Operation => ({ kind: 'hold', id, from: 'bank', to: 'users:alice', amount: 40n }));
+      return { key, call: 'mixed', operations };
+    }
+    const hold = LASTING_HOLDS.findLast((id) => holds.get(id)?.state === 'open');
+    if (hold === undefined) return undefined;
+    const capture = { kind: 'capture', hold, amount: 1n, keepRest: true } as const;
+    const changes: Operation[] = [
+      ...[1n, -1n].map((by) => ({ kind: 'adjust', hold, by }) as const),
+      ...(['checked', 'forced'] as const).map((excess) => ({ ...capture, excess })),
+    ];
+    return { key, call: 'mixed', operations: [this.#checker.format() === 2 ? capture : this.#random.pick(changes)] };
+  }
+
   #next(caller: string | undefined): AccountRequest {
+    const isLasting = this.#hasCards && caller === undefined && this.#random.chance(LASTING_HOLDS_SHARE);
+    const lasting = isLasting ? this.#maybeUseLastingHold() : undefined;
+    if (lasting !== undefined) return lasting;
     const requests = this.#requests;
     if (requests instanceof AccountRequests) return requests.next();
     return caller === undefined && this.#random.chance(GRANT_CHANGES_SHARE) ? requests.change() : requests.next(caller);

@@ -55,6 +55,8 @@ const STORE_OUTAGE_MS = 6000;
 const LOST_KEYS_MS = 4000;
 /** The mean interval between attempts to make the object store lose data. */
 const STORE_DAMAGE_MS = 5000;
+/** The same for packs and stored balances, which exist only late in a history. */
+const DERIVED_DAMAGE_MS = 2000;
 
 /** The mean interval of each action in a history with key transfers. */
 const KEY_ACTIONS_MS = [
@@ -91,7 +93,7 @@ function archiveActions({ hasOutages, damage, losesKeys, startsAtMs, hasPacks }:
     ...(losesKeys ? spread(ms, LOST_KEYS_MS, random.fork('lost-keys'), () => 'lost-keys') : []),
     ...(startsAtMs === undefined ? [] : [{ at: startsAtMs, fault: 'archive-start' as const, node: undefined, seed: random.next() }]),
     ...(damage.length > 0 ? spread(ms, STORE_DAMAGE_MS, random.fork('store-damage'), () => 'store-damage') : []),
-    ...(hasPacks ? spread(ms, STORE_DAMAGE_MS, random.fork('derived-damage'), () => 'derived-damage') : []),
+    ...(hasPacks ? spread(ms, DERIVED_DAMAGE_MS, random.fork('derived-damage'), () => 'derived-damage') : []),
   ];
 }
 

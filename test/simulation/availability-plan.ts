@@ -57,6 +57,8 @@ export type AvailabilityPlan = MinorityPlan | { readonly kind: 'uniform'; readon
 interface Shape {
   readonly nodes: number;
   readonly partitions: number;
+  /** Applies only if a minority is sick. */
+  readonly replacesVoter: boolean;
 }
 
 export function planAvailability(shape: Shape, random: Random): AvailabilityPlan {
@@ -75,7 +77,7 @@ export function planAvailability(shape: Shape, random: Random): AvailabilityPlan
     sick,
     // A node loads after a restart, as a follower, so it needs several chances to be elected.
     disturbances: isLoading ? [...first, 'crash', 'restart'] : first,
-    ...(random.chance(0.25) && { replacement: random.pick(REPLACEMENTS) }),
+    ...(shape.replacesVoter && { replacement: random.pick(REPLACEMENTS) }),
   };
 }
 

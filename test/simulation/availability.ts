@@ -4,7 +4,7 @@
 // - writes and linearizable reads resume within 5 s, and log reads within 10 s;
 // - within a minute, leaders and readers leave a slow disk, and leaders leave a wrong clock;
 // - a node that is loading its keys is not elected, and leadership does not keep moving;
-// - a healthy node replaces a voter, and a learner that cannot serve is not promoted.
+// - a healthy node replaces a voter and fetches its keys, and a learner that cannot serve is not promoted.
 // While all nodes have the same fault, no leader and no reader moves.
 
 import type { Random } from '../../cmd/shared/random.ts';
@@ -19,13 +19,14 @@ import {
   type PermanentFault,
   STORAGE_PARTS,
 } from './availability-plan.ts';
+import { KEYS_FETCHED_WHILE_SICK } from './coverage.ts';
 import type { Operator } from './operator.ts';
 import { PermanentFaults } from './permanent-faults.ts';
 import { leaderOf, type Operation, Probes } from './probes.ts';
 import type { SimNode } from './sim-node.ts';
 import type { StorageWork } from './storage-faults.ts';
 import type { ViolationKind } from './violation.ts';
-import type { World } from './world.ts';
+import type { SimPartition, World } from './world.ts';
 
 /** The longest wait of an operation, counted from the start of the last fault if that is later. */
 const WAIT_MS_MAX: Readonly<Record<Operation, number>> = { write: 5_000, 'linearizable read': 5_000, 'log read': 10_000 };
@@ -44,6 +45,8 @@ const POLL_MS = 100;
 /** An event may move leadership to another sick node, from there to a healthy one, and once more for balance. */
 const LEADERS_PER_EVENT_MAX = 3;
 const LARGE_DATA_BYTES = 3_000;
+const INITIAL_KEYS = 60;
+const INITIAL_DATA_BYTES = 100;
 
 /** The faults with which a new member can never serve. */
 const LEARNER_FAULTS: readonly PermanentFault[] = [
@@ -87,12 +90,26 @@ export class AvailabilityPhase {
   async run(): Promise<void> {
     const { plan, random } = this.#options;
     await this.#awaitLeaders();
+    if (this.#world.plan.keyLimits !== undefined) await this.#writeKeys();
     this.#startProbes();
     await this.#watch(random.between(1, 2) * WARM_UP_MS);
+    const faultsFrom = this.#world.scheduler.now;
     if (plan.kind === 'uniform') await this.#runUniform(plan.fault);
     else await this.#runMinority(plan);
+    if (this.#world.cluster.all.some(({ keys }) => (keys?.lastPageAt ?? 0) > faultsFrom)) this.#world.coverage.hit(KEYS_FETCHED_WHILE_SICK);
     for (const probes of this.#probes) probes.stop();
     this.#faults.heal();
+  }
+
+  /** Makes the snapshots thin and compacts the logs, so that a new member must fetch keys. */
+  async #writeKeys(): Promise<void> {
+    const writing = new Set(this.#world.partitions);
+    const write = async (partition: SimPartition) => {
+      for (let count = 0; count < INITIAL_KEYS; count++) await partition.clients[0]?.confirm(`initial-${count}`, INITIAL_DATA_BYTES);
+      writing.delete(partition);
+    };
+    for (const partition of writing) void write(partition);
+    await this.#settle(() => (writing.size === 0 ? undefined : 'the initial keys are not committed'));
   }
 
   #startProbes(): void {
@@ -280,6 +297,7 @@ export class AvailabilityPhase {
     if (this.#leaders().some((leader) => this.#faults.of(leader).some((fault) => 'peers' in fault))) return undefined;
     // So does one with slow log reads, which may feed the new member more slowly than entries arrive.
     if (world.partitions.some(({ number }) => this.#hasSlowLeader(number, 'log-read'))) return undefined;
+    if (world.partitions.some(({ number }) => added.keys?.hasGap(number))) return `${added.id} has not fetched its keys`;
     const memberships = world.partitions.map(({ checker }) => checker.committed.memberships.newest);
     return memberships.every(({ voters, outgoing }) => voters.includes(added.id) && outgoing.length === 0)
       ? undefined

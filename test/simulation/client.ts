@@ -20,6 +20,8 @@ const READ_BYTES = 2048;
 const STATE_READ_MS = 300;
 /** The number of transactions that a client keeps for later lookups and resolves. */
 const REMEMBERED = 20;
+/** The mean pause between two operations while the clients are ahead of their pace. */
+const SLOW_PAUSE_MS = 1000;
 
 export interface ClientOptions {
   readonly name: string;
@@ -40,6 +42,8 @@ export interface ClientOptions {
   /** The mean pauses between two operations, and between two reads of the committed offset. */
   readonly thinkMs: number;
   readonly readMs: number;
+  /** Whether more has been committed than the pace of the plan allows by now. */
+  readonly isAheadOfPace: () => boolean;
   readonly hasArchive: boolean;
   /** Whether it remembers all of its transactions, and keeps looking them up and resending them. */
   readonly repeatsOldKeys: boolean;
@@ -83,6 +87,7 @@ export class Client {
     this.#loops++;
     while (!this.#stopping) {
       await link.sleep(random.exponential(everyMs));
+      if (this.#options.isAheadOfPace() && !random.chance(everyMs / SLOW_PAUSE_MS)) continue;
       if (!this.#stopping) await act();
     }
     this.#loops--;

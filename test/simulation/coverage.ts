@@ -7,6 +7,7 @@ import { REASONS } from '../support/account-books.ts';
 import { CARD_CASES, CARD_OPERATIONS, UPGRADE_CASES } from '../support/card-cases.ts';
 import { REFUND_CASES } from '../support/refund-operations.ts';
 import { DIRECTIONS, DISTURBANCES, LINK_LOSSES, NODE_FAULTS, REPLACEMENTS, STORAGE_PARTS } from './availability-plan.ts';
+import type { Feature } from './features.ts';
 import { TRANSFER_STEPS } from './observed-keys.ts';
 import { LASTING_FAULTS, SUDDEN_FAULTS } from './plan.ts';
 import { DAMAGE_KINDS } from './store-damage.ts';
@@ -80,7 +81,7 @@ export const MESSAGE_KINDS: readonly MessageKind[] = [
 ];
 
 /**
- * Events that are too rare to require within 400 seeds. `--coverage` over many seeds shows whether they occur. Any
+ * Events that are too rare to require of a long run. `--coverage` over many seeds shows whether they occur. Any
  * message can be delayed, so each is possible in every role. The golden scenarios cover all of them.
  */
 export const SELDOM: ReadonlyMap<string, string> = new Map([
@@ -110,10 +111,10 @@ export const SELDOM: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Events that must occur at least once in 400 seeds: every kind of fault, every message in every role, every recovery
+ * Events that must occur at least once in a long run: every kind of fault, every message in every role, every recovery
  * branch, and every kind of storage change.
  */
-const MUST_HAPPEN: readonly string[] = [
+export const MUST_HAPPEN: readonly string[] = [
   ...[...LASTING_FAULTS, ...SUDDEN_FAULTS].map((fault) => `fault: ${fault}`),
   ...MESSAGE_KINDS.flatMap((kind) => ROLES.map((role) => receivedBy(kind, role))).filter((what) => !SELDOM.has(what)),
   'core: configuration-changed',
@@ -303,7 +304,7 @@ export const MUST_HAPPEN_TO_KEY_LEVELS: readonly string[] = [
 ];
 
 /** Events that must occur at least once in 400 of the same seeds. */
-export const MUST_HAPPEN_TO_KEY_TRANSFERS: readonly string[] = [
+const MUST_HAPPEN_TO_KEY_TRANSFERS: readonly string[] = [
   ...MUST_HAPPEN_TO_KEY_LEVELS,
   ...TRANSFER_STEPS.map((step) => `keys: a power cut while a node ${step}`),
   ...[
@@ -361,7 +362,7 @@ export const MUST_HAPPEN_TO_THIN_LOGS: readonly string[] = [
 ];
 
 /** Events that must occur at least once in 400 seeds with an archive. */
-export const MUST_HAPPEN_TO_ARCHIVES: readonly string[] = [
+const MUST_HAPPEN_TO_ARCHIVES: readonly string[] = [
   ...MUST_HAPPEN_TO_THIN_LOGS,
   ...[...SUDDEN_FAULTS, 'archive-start', 'lost-disk', 'lost-keys', 'store-outage'].map((fault) => `fault: ${fault}`),
   ...DAMAGE_KINDS.map((kind) => `store: ${kind}`),
@@ -389,8 +390,10 @@ export const MUST_HAPPEN_TO_PACKS: readonly string[] = [
   'archiver: chunk-refilled',
 ];
 
+export const KEYS_FETCHED_WHILE_SICK = 'keys: a node fetches keys during permanent faults';
+
 /** Events that must occur at least once in 400 seeds with permanent faults. */
-export const MUST_HAPPEN_TO_SICK_NODES: readonly string[] = [
+const MUST_HAPPEN_TO_SICK_NODES: readonly string[] = [
   ...[
     ...NODE_FAULTS,
     ...Object.keys(STORAGE_PARTS).map((part) => `hung ${part}`),
@@ -403,11 +406,25 @@ export const MUST_HAPPEN_TO_SICK_NODES: readonly string[] = [
   ...['full-disk', 'stalled-disk', 'stalled-network', 'loading', 'lagging', 'slow-disk', 'no leader'].map((why) => `reader leaves: ${why}`),
   ...DISTURBANCES.map((disturbance) => `healthy leader: ${disturbance}`),
   ...REPLACEMENTS.map((replacement) => `replacement: ${replacement}`),
+  KEYS_FETCHED_WHILE_SICK,
   'members: replace done',
   'submit: accepted',
 ];
 
+/** The events that are required in addition to `MUST_HAPPEN`, by the feature that causes them. */
+export const FEATURE_EVENTS: ReadonlyMap<Feature, readonly string[]> = new Map([
+  ['accounts', MUST_HAPPEN_TO_ACCOUNTS],
+  ['cards', MUST_HAPPEN_TO_CARDS],
+  ['refunds', MUST_HAPPEN_TO_REFUNDS],
+  ['grants', MUST_HAPPEN_TO_GRANTS],
+  ['scoped-tails', MUST_HAPPEN_TO_SCOPED_TAILS],
+  ['archive', MUST_HAPPEN_TO_ARCHIVES],
+  ['packs', MUST_HAPPEN_TO_PACKS],
+  ['key-transfers', MUST_HAPPEN_TO_KEY_TRANSFERS],
+  ['permanent-faults', MUST_HAPPEN_TO_SICK_NODES],
+]);
+
 /** The required events that did not occur. */
-export function missingOf(total: ReadonlyMap<string, unknown>, wanted = MUST_HAPPEN): string[] {
+export function missingOf(total: ReadonlyMap<string, unknown>, wanted: readonly string[]): string[] {
   return wanted.filter((what) => !total.has(what));
 }

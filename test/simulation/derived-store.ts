@@ -67,7 +67,7 @@ export function simulatedDerivedObjects(kind: DerivedKind, options: DerivedStore
 
 /** Loses, corrupts or truncates one object. Returns a description, or `undefined` if there was none. */
 export function damageDerived(objects: ArchivedObjects, random: Random): string | undefined {
-  const kind = random.pick(['packs', 'packs', 'balances'] as const);
+  const kind = random.pick(['packs', objects.balances.size > 0 ? 'balances' : 'packs', 'balances'] as const);
   if (objects[kind].size === 0) return undefined;
   const [number, bytes] = random.pick([...objects[kind]]);
   const how = random.pick(['lost', 'corrupt', 'corrupt', 'half written'] as const);

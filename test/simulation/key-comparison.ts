@@ -1,4 +1,4 @@
-// The final check of a history with key transfers: every node fills its gaps and repairs its blocks, and its index
+// The final check of a key index with levels: every node fills its gaps and repairs its blocks, and its index
 // then has exactly the committed records up to its applied offset.
 import { KeysUnavailableError } from '../../consensus/ports/errors.ts';
 import type { KeyRows } from '../../consensus/vocabulary/key-rows.ts';

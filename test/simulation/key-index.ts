@@ -25,9 +25,8 @@ export function keyIndexImage(random: Random, delays: LevelDelays): LevelImage<T
 }
 
 /** The real index, with small batches so that a short history has many flushes and merges. */
-export async function openKeyRuns(options: Omit<RunKeyIndexOptions, 'freeBytes' | 'scrub'>): Promise<RunKeyIndex> {
+export async function openKeyRuns(options: Omit<RunKeyIndexOptions, 'freeBytes' | 'scrub'>, keysMax: number): Promise<RunKeyIndex> {
   const index = await RunKeyIndex.open({ ...options, freeBytes: async () => 2 ** 40, scrub: { bytesPerSecond: 100_000, roundMs: 2000 } });
-  const keysMax = Math.max(8, (options.finalRunKeys ?? 0) / 4);
   return Object.assign(index, { batching: { keysMax, delayMs: 500 } });
 }
 
@@ -56,6 +55,11 @@ export function useLevels(index: RunKeyIndex, isAllowed: () => boolean, coverage
   };
 }
 
+/** A model of a Bloom filter, which fails to rule out one id in four. */
+export function isFalsePositive(id: Uint8Array): boolean {
+  return (id[15] as number) % 4 === 0;
+}
+
 export class SimKeyIndex implements KeyIndex {
   readonly batching = MEMORY_KEY_BATCHING;
   readonly #level: OpenLevel<TestKeys>;
@@ -64,9 +68,8 @@ export class SimKeyIndex implements KeyIndex {
     this.#level = new OpenLevel(image, process);
   }
 
-  /** Like a Bloom filter, it has false positives: one id in four. */
   mayContain(partition: number, id: Uint8Array): boolean {
-    return (id[15] as number) % 4 === 0 || this.#level.partition(partition).has(id);
+    return isFalsePositive(id) || this.#level.partition(partition).has(id);
   }
 
   getMany(partition: number, ids: readonly Uint8Array[]): Promise<(NamedKeyRecord | undefined)[]> {

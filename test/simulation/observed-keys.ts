@@ -1,4 +1,4 @@
-// Observes the real key index of one node across its processes, in a history with key transfers. It reports to
+// Observes the real key index of one node across its processes, if that index has levels. It reports to
 // key-checker.ts, and announces each step of a transfer to key-faults.ts.
 import type { Random } from '../../cmd/shared/random.ts';
 import type { NodeEvent } from '../../consensus/node/background/events.ts';
@@ -10,6 +10,7 @@ import { BLOCK_BYTES } from '../../log/keys/run-file.ts';
 import type { RunKeyIndex } from '../../log/keys/run-key-index.ts';
 import type { KeyChecker } from './key-checker.ts';
 import { useLevels } from './key-index.ts';
+import { KEY_LEVELS_FORMAT } from './plan.ts';
 import type { SimNode } from './sim-node.ts';
 import type { SimNodeOptions } from './sim-node-options.ts';
 
@@ -73,7 +74,7 @@ export class ObservedKeys {
     const { checkers, clusterFormat, coverage } = this.#options;
     for (const partition of checkers.keys()) this.highestFlushed(partition);
     this.#index = index;
-    useLevels(index, () => clusterFormat() >= 5, coverage);
+    useLevels(index, () => clusterFormat() >= KEY_LEVELS_FORMAT, coverage);
     for (const partition of checkers.keys()) {
       const runs = index.partition(partition);
       runs.put = preceded(runs.put.bind(runs), (rows, _offset) => this.#checker(partition).flushBegins(rows));

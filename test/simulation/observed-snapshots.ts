@@ -83,9 +83,10 @@ export class ObservedSnapshots implements SnapshotStore {
   }
 
   #finished(info: SnapshotInfo, how: string): SnapshotInfo {
-    const { node, checker, coverage, indexedThrough } = this.#options;
+    const { node, checker, coverage, keys, indexedThrough } = this.#options;
     coverage.hit(info.isThin ? `snapshot: thin one ${how}` : `snapshot: ${how}`);
-    checker.finished(node, info, indexedThrough());
+    // The keys of a thin snapshot from a peer are fetched afterwards.
+    checker.finished(node, info, how === 'received' && keys !== undefined ? undefined : indexedThrough());
     return info;
   }
 }

@@ -5,10 +5,11 @@ import { readdirSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { hashText } from '../../cmd/shared/random.ts';
-import { caughtBy } from '../planted-bugs/bank.ts';
+import { BANK, caughtBy } from '../planted-bugs/bank.ts';
 import { isCaught, withBuggySimulator } from '../planted-bugs/plant.ts';
 import { parseScript, readScript, type Script, scriptText } from './script.ts';
 import { SeedProcess } from './seed-process.ts';
+import { seedsWith } from './traits.ts';
 
 const BUILD = fileURLToPath(new URL('../../', import.meta.url));
 const SCRIPTS = fileURLToPath(new URL('../../../test/simulation/scripts/', import.meta.url));
@@ -17,8 +18,7 @@ const SCRIPTS = fileURLToPath(new URL('../../../test/simulation/scripts/', impor
  * counts as missed.
  */
 const SEEDS = 100;
-/** A seed whose history runs quickly. */
-const RECORDED = 57;
+const RECORDED = seedsWith(['kill', 'archive', 'key-transfers', 'no-accounts']).next().value;
 
 /** One process for each set of limits. Histories run sequentially. */
 const simulators = new Map<Script['limits'], SeedProcess>();
@@ -41,14 +41,19 @@ for (const file of readdirSync(SCRIPTS).filter((name) => name.endsWith('.json'))
   if (script.bug !== undefined) test(`${file} fails with ${script.bug} planted`, () => breaks(script));
 }
 
+test('every planted bug that relies on a script has one', () => {
+  for (const { name } of caughtBy('script')) assert.equal(readScript(`${SCRIPTS}${name}.json`).bug, name);
+});
+
 async function breaks(script: Script): Promise<void> {
-  const bug = caughtBy('simulator').find(({ name }) => name === script.bug);
-  assert.ok(bug !== undefined, `${script.bug} is not a planted bug of the simulator`);
+  const bug = BANK.find(({ name }) => name === script.bug);
+  const expected = bug?.script ?? bug?.simulator;
+  assert.ok(bug !== undefined && expected !== undefined, `${script.bug} is not a planted bug of the simulator`);
   const run = async (simulator: SeedProcess) => {
     let isBroken = false;
     for (let variant = 0; variant < SEEDS && !isBroken; variant++) {
       const seed = variant === 0 ? script.seed : hashText(`${script.seed} ${variant}`);
-      isBroken = isCaught(bug, await simulator.run({ script: { ...script, seed }, isTraced: false }));
+      isBroken = isCaught({ ...bug, simulator: expected }, await simulator.run({ script: { ...script, seed }, isTraced: false }));
     }
     assert.ok(isBroken, `none of ${SEEDS} seeds exposes the bug`);
   };

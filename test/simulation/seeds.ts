@@ -1,4 +1,4 @@
-// Runs a range of seeds on several worker processes. Results arrive in any order. Even seeds run with small limits
+// Runs seeds on several worker processes. Results arrive in any order. Even seeds run with small limits
 // (small-limits.ts), which are fixed for each process, so there are two kinds of worker.
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -20,9 +20,8 @@ const SEEDS_WORTH_HELP = 8;
 
 type Kind = 'usual' | 'small';
 
-export interface SeedRange {
-  readonly first: number;
-  readonly count: number;
+export interface SeedRun {
+  readonly seeds: readonly number[];
   readonly jobs: number;
   /** Prints every event to stdout. */
   readonly trace?: boolean;
@@ -34,34 +33,33 @@ export interface SeedRange {
 
 type OnResult = (result: SimulationResult) => void;
 
-/** Runs one range in new processes. */
-export async function runSeeds(range: SeedRange, onResult: OnResult): Promise<void> {
+/** Runs the seeds in new processes. */
+export async function runSeeds(run: SeedRun, onResult: OnResult): Promise<void> {
   const workers = new SeedWorkers();
   try {
-    await workers.run(range, onResult);
+    await workers.run(run, onResult);
   } finally {
     workers.close();
   }
 }
 
-/** Keeps its processes from one range to the next, so that they compile the code only once. */
+/** Keeps its processes from one run to the next, so that they compile the code only once. */
 export class SeedWorkers {
   /** By their limits and arguments. */
   readonly #idle = new Map<string, ChildProcess>();
   readonly #started: ChildProcess[] = [];
 
   /** Throws if a worker dies. The error names the seed that it was running. */
-  async run(range: SeedRange, onResult: OnResult): Promise<void> {
+  async run(run: SeedRun, onResult: OnResult): Promise<void> {
     const waiting: Record<Kind, number[]> = { usual: [], small: [] };
-    for (let seed = range.first; seed < range.first + range.count; seed++) waiting[seed % 2 === 0 ? 'small' : 'usual'].push(seed);
-    const jobs = Math.max(1, Math.min(range.jobs, range.count));
+    for (const seed of run.seeds) waiting[seed % 2 === 0 ? 'small' : 'usual'].push(seed);
+    const jobs = Math.max(1, Math.min(run.jobs, run.seeds.length));
     await Promise.all(
       Array.from({ length: jobs }, async (_, job) => {
         const kinds: readonly Kind[] = job % 2 === 0 ? ['usual', 'small'] : ['small', 'usual'];
         for (const [position, kind] of kinds.entries()) {
           const isOthers = position > 0 && jobs > 1;
-          if (waiting[kind].length > (isOthers ? SEEDS_WORTH_HELP : 0))
-            await this.#drain({ ...range, kind, seeds: waiting[kind] }, onResult);
+          if (waiting[kind].length > (isOthers ? SEEDS_WORTH_HELP : 0)) await this.#drain({ ...run, kind, seeds: waiting[kind] }, onResult);
         }
       }),
     );
@@ -74,7 +72,7 @@ export class SeedWorkers {
   }
 
   /** Runs one worker until no seeds of its kind remain. */
-  async #drain(options: SeedRange & { readonly kind: Kind; readonly seeds: number[] }, onResult: OnResult): Promise<void> {
+  async #drain(options: SeedRun & { readonly kind: Kind; readonly seeds: number[] }, onResult: OnResult): Promise<void> {
     const { kind, seeds, trace, beyond, oldCopies } = options;
     const args = ['all', trace === true ? 'trace' : 'quiet', oldCopies === true ? 'old-copies' : beyond === true ? 'beyond' : 'within'];
     const key = [kind, ...args].join();

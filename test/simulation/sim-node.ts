@@ -21,6 +21,7 @@ import { NodeArchive } from './node-archive.ts';
 import { ObservedFiles } from './observed-files.ts';
 import { ObservedKeys } from './observed-keys.ts';
 import { type Asked, simPeerRequests } from './peer-requests.ts';
+import { hasKeyLevels } from './plan.ts';
 import { SimProcess } from './process.ts';
 import type { SimNodeOptions } from './sim-node-options.ts';
 import { SimStateStore, stateImage } from './state-store.ts';
@@ -62,7 +63,7 @@ export class SimNode {
   freeBytes = Number.MAX_SAFE_INTEGER;
   /** Only in a history with permanent faults. */
   readonly storageFaults: StorageFaults | undefined;
-  /** Only in a history with key transfers. */
+  /** Only if the key index has levels. */
   readonly keys: ObservedKeys | undefined;
   /** Whether its process has been the leader of a partition. */
   hasLed = false;
@@ -81,7 +82,7 @@ export class SimNode {
     this.#keys = keyIndexImage(random.fork('key-index'), { readMs: plan.keyReadMs, writeMs: plan.keyWriteMs });
     this.#state = stateImage(random.fork('state'), { readMs: plan.keyReadMs, writeMs: plan.keyWriteMs });
     this.storageFaults = plan.availability && new StorageFaults(random.fork('storage faults'), (work) => this.#trace('hangs in', work));
-    this.keys = plan.keyLimits && new ObservedKeys(this, options);
+    this.keys = hasKeyLevels(plan) ? new ObservedKeys(this, options) : undefined;
     this.reportedLogEnds = new ReportedLogEnds(this.#judging());
     this.belonging = new Belonging({
       ...options,
@@ -321,7 +322,7 @@ export class SimNode {
     const runs = { disk: this.disk.mount(process), path: this.#keyRunsPath, timers: new SimTimers(process, clock), seed: this.crashes };
     const onFailure = (error: Error) => this.#fail('node-failed', error);
     const observe = ({ kind }: { readonly kind: string }) => this.#options.coverage.hit(`keys: ${kind}`);
-    const keyRuns = plan.hasKeyRuns && (await openKeyRuns({ ...runs, ...plan.keyLimits, onFailure, observe }));
+    const keyRuns = plan.hasKeyRuns ? await openKeyRuns({ ...runs, ...plan.keyLimits, onFailure, observe }, plan.flushKeys) : undefined;
     if (keyRuns) this.keys?.watch(keyRuns);
     const keyIndex = keyRuns ?? new SimKeyIndex(this.#keys, process);
     const stateStore = new SimStateStore(this.#state, process);
@@ -340,7 +341,7 @@ export class SimNode {
     if (store !== undefined) await directory.raiseFormat(NEWEST_CLUSTER_FORMAT);
     const data = { directory, incarnation: this.incarnation, path: DATA };
     const archive = store && new NodeArchive({ ...this.#options, ...runs, ...data, store, process, genesis, peerRequests });
-    const indexedThrough = (partition: number) => (store && !plan.hasKeyRuns ? this.#keys.partition(partition).appliedOffset : undefined);
+    const indexedThrough = (partition: number) => store && (keyRuns ?? this.#keys).partition(partition).appliedOffset;
     const { disk, keys } = this;
     const files = new ObservedFiles({ ...this.#options, directory, disk, keys, hasArchive: store !== undefined, indexedThrough });
     /** Damaged ranges that the driver knows of. */

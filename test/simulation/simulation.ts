@@ -13,10 +13,11 @@ import { AvailabilityPhase } from './availability.ts';
 import { agrees, compareAll, hasConverged } from './comparison.ts';
 import { halvesOf } from './configurations.ts';
 import { REPORT_ADVANCED } from './coverage.ts';
+import { planOf } from './generator.ts';
 import { compareKeys } from './key-comparison.ts';
 import { Nemesis } from './nemesis.ts';
 import { Operator, setText } from './operator.ts';
-import { type Plan, planOf } from './plan.ts';
+import { hasKeyLevels, type Plan } from './plan.ts';
 import { extendedDeadline, QUORUM_MS } from './quorum-deadline.ts';
 import { Rot } from './rot.ts';
 import type { Script } from './script.ts';
@@ -87,10 +88,8 @@ export interface SimulationOptions {
 /** Runs the history of this seed. */
 export function simulate(seed: number, { beyond = false, ...options }: SimulationOptions = {}): Promise<SimulationResult> {
   const random = new Random(seed);
-  const made = planOf(seed, random);
-  // Members do not change in a run beyond the fault model, or with an external checker. Both know only the initial
-  // members.
-  const plan = beyond || options.isUnjudged === true ? { ...made, membership: undefined } : made;
+  // A run beyond the fault model and an external checker know only the initial members, and need the nemesis.
+  const plan = beyond || options.isUnjudged === true ? { ...planOf(seed, ['permanent-faults']), membership: undefined } : planOf(seed);
   const actions = planActions({ plan, random: random.fork('nemesis'), ms: FAULTS_MS, beyond });
   return new Simulation({ seed, plan, actions, beyond, faultsMs: FAULTS_MS }, options).run();
 }
@@ -179,7 +178,7 @@ class Simulation {
     world.stopClients();
     if (beyond) await this.#checkLossIsReported();
     else await this.#checkRecovery();
-    if (plan.keyLimits && !beyond && !this.#isGivenUp) {
+    if (hasKeyLevels(plan) && !beyond && !this.#isGivenUp) {
       await compareKeys(world, this.#members());
       // The comparison takes time, in which a leader can find corruption and step down.
       const hasLeaders = world.partitions.every(({ number }) => this.#members().some((node) => node.leads(number)));
@@ -189,7 +188,7 @@ class Simulation {
     if (world.violation === undefined && !beyond && !this.#isGivenUp) world.checkTimes();
     const isChecked = world.violation === undefined && !beyond && !this.#isGivenUp;
     const isArchiveWhole = isChecked && (await checkArchive(world, this.#members(), new Random(seed).fork('archive-recovery')));
-    if (isChecked && plan.keyLimits && plan.archive?.losesKeys) await compareKeys(world, this.#members());
+    if (isChecked && hasKeyLevels(plan) && plan.archive?.losesKeys) await compareKeys(world, this.#members());
     if (world.violation === undefined && !beyond) world.checkSnapshots();
     const readingMs = plan.archive === undefined ? HEALING_MS : ARCHIVE_READING_MS;
     if (world.violation === undefined && !beyond && !this.#isGivenUp)

@@ -4,8 +4,10 @@
 import type { Random } from '../../cmd/shared/random.ts';
 import type { Disk, DiskFile } from '../../consensus/ports/disk.ts';
 import type { KeyIndex } from '../../consensus/ports/key-index.ts';
+import type { KeyTransfer } from '../../consensus/ports/key-transfer.ts';
 import type { StateStore } from '../../consensus/ports/state-store.ts';
 import { openedAs } from '../../log/disk/synced-writes.ts';
+import { isFalsePositive } from './key-index.ts';
 import type { SimProcess } from './process.ts';
 
 /** The work of the log includes the other files in the directory of its partition. */
@@ -62,9 +64,18 @@ export class StorageFaults {
 
   wrapKeys(index: KeyIndex, process: SimProcess): KeyIndex {
     const wait = (work: StorageWork, partition: number) => this.#wait(process, work, partition);
+    const wrapTransfer = (transfer: KeyTransfer | undefined, partition: number) =>
+      transfer &&
+      overriding(transfer, {
+        read: (range) => transfer.read(range).finally(() => wait('key-read', partition)),
+        fetchMissing: (source) => transfer.fetchMissing((range) => source(range).finally(() => wait('key-write', partition))),
+      });
     return overriding(index, {
-      isLoading: () => this.isLoadingKeys,
-      mayContain: (partition, id) => this.isLoadingKeys || index.mayContain(partition, id),
+      isLoading: (partition) => this.isLoadingKeys || index.isLoading?.(partition) === true,
+      // The real filters would avoid nearly all reads of an index this small.
+      mayContain: (partition, id) => this.isLoadingKeys || isFalsePositive(id) || index.mayContain(partition, id),
+      screen: (...args) => (this.isLoadingKeys ? undefined : index.screen?.(...args)),
+      transfer: (partition) => wrapTransfer(index.transfer?.(partition), partition),
       getMany: (partition, ids) => index.getMany(partition, ids).finally(() => wait('key-read', partition)),
       putBound: (partition, ...args) => index.putBound(partition, ...args).finally(() => wait('key-write', partition)),
       load: (partition, ...args) => wait('snapshot-load', partition).then(() => index.load(partition, ...args)),
@@ -106,6 +117,7 @@ export class StorageFaults {
 /** A port that has these methods, and otherwise those of `port`. */
 function overriding<Port extends object>(port: Port, methods: Partial<NoInfer<Port>>): Port {
   return new Proxy(port, {
+    set: (_, name, value) => Reflect.set(port, name, value),
     get: (_, name) => {
       const value: unknown = Reflect.get(methods, name) ?? Reflect.get(port, name);
       return typeof value === 'function' ? value.bind(port) : value;

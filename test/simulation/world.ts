@@ -6,7 +6,6 @@ import type { TraceRecord } from '../../consensus/core/trace.ts';
 import { genesisMembership } from '../../consensus/ports/membership.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import { decodeFrame } from '../../rpc/peers/peer-codec.ts';
-import type { Format } from '../support/account-books.ts';
 import { encodeFrame } from '../support/encode-frame.ts';
 import { SCOPED_CALLERS } from '../support/grant-requests.ts';
 import { AccountChecker } from './account-checker.ts';
@@ -40,6 +39,8 @@ const FORMING_MS = 10_000;
 const READ_MS = 120;
 /** Short enough that reads often race with changes of a grant. */
 const SCOPED_READ_MS = 40;
+/** The allowance of a paced history grows in steps of this length, so that clients still race at full speed. */
+const PACE_SECONDS = 4;
 /** The polling interval of `until`. */
 const STEP_MS = 100;
 
@@ -88,7 +89,7 @@ export class World {
     this.plan = plan;
     this.#isUnjudged = isUnjudged;
     this.trace = new Trace(print);
-    const upgrade = new ClusterUpgrade(initialFormatOf(plan));
+    const upgrade = new ClusterUpgrade(plan.format);
     this.#upgrade = upgrade;
     const idsFrom = (first: number, count: number) => Array.from({ length: count }, (_, position) => `n${first + position}` as NodeId);
     const ids = idsFrom(1, plan.nodes);
@@ -258,6 +259,9 @@ export class World {
     const oracle = new Oracle({ checker, report, coverage, crashes });
     const accounts = plan.hasAccounts ? new AccountWorkload(checker.committed, random.fork('accounts'), plan) : undefined;
     const workload = new Workload(plan, random.fork('workload'), accounts);
+    const { pacePerSecond = Number.POSITIVE_INFINITY } = plan;
+    const isAheadOfPace = () =>
+      checker.committed.lastOffset > pacePerSecond * PACE_SECONDS * Math.ceil(scheduler.now / 1000 / PACE_SECONDS);
     const links: ClientLink[] = [];
     const clients = Array.from({ length: plan.clientsPerPartition }, (_, position) => {
       const name = `c${number}.${position + 1}`;
@@ -274,8 +278,8 @@ export class World {
       });
       links.push(link);
       const { thinkMs } = plan;
-      const readMs = plan.availability === undefined ? READ_MS : thinkMs;
       const caller = plan.hasGrants ? SCOPED_CALLERS[position] : undefined;
+      const readMs = caller === undefined ? READ_MS : SCOPED_READ_MS;
       const accountReader = () => {
         const options = { checker, random: forked.fork('accounts'), report, coverage, hasCards: plan.hasCards === true };
         return caller === undefined
@@ -298,19 +302,14 @@ export class World {
         oracle,
         report,
         thinkMs,
-        readMs: caller === undefined ? readMs : SCOPED_READ_MS,
+        readMs: plan.availability === undefined ? readMs : thinkMs,
+        isAheadOfPace,
         hasArchive: plan.archive !== undefined,
         repeatsOldKeys: plan.keyLimits !== undefined,
       });
     });
     return { number, checker, oracle, workload, clients, links };
   }
-}
-
-function initialFormatOf({ hasRefunds, keyLimits, hasScopedTails, finalizesAtMs }: Plan): Format {
-  if (hasRefunds || keyLimits) return finalizesAtMs === undefined ? 5 : 4;
-  if (hasScopedTails) return finalizesAtMs === undefined ? 4 : 3;
-  return finalizesAtMs === undefined ? 3 : 2;
 }
 
 /**

@@ -40,7 +40,7 @@ export interface AccountRequestsOptions {
   /** The beginning of its keys and hold ids. Default: none. */
   readonly prefix?: string;
   /** Adds the operations of card-operations.ts, and `commitBefore`. */
-  readonly cards?: { readonly clock: () => number; readonly format: () => Format } | undefined;
+  readonly cards?: { readonly clock: () => number; readonly format: () => Format; readonly share?: number } | undefined;
   /** Adds the operations of refund-operations.ts. */
   readonly hasRefunds?: boolean | undefined;
 }
@@ -133,7 +133,7 @@ export class AccountRequests {
     if (!this.#options.books().accounts.has('bank')) return { call: 'open', operations: FIRST_ACCOUNTS };
     const isEarly = (this.#options.cards?.format() ?? 5) < 5;
     if (this.#refunds !== undefined && random.chance(isEarly ? EARLY_REFUNDS_SHARE : REFUNDS_SHARE)) return this.#refunds.next(key);
-    if (this.#cards !== undefined && !isOld && this.#planned.length === 0 && random.chance(CARDS_SHARE))
+    if (this.#cards !== undefined && !isOld && this.#planned.length === 0 && random.chance(this.#options.cards?.share ?? CARDS_SHARE))
       this.#planned.push(...this.#cards.next());
     const planned = this.#planned.shift();
     if (planned !== undefined) return { call: callOf(planned), operations: planned };

@@ -1,12 +1,12 @@
 // Checks that the core conforms to Raft Figure 2, by replaying MODEL_SEEDS (default 8) simulated histories from seed
-// MODEL_FIRST (default 46) against the model.
+// MODEL_FIRST (default 158) against the model.
 import assert from 'node:assert/strict';
 import { availableParallelism } from 'node:os';
 import { test } from 'node:test';
 import { replaySeeds } from './seeds.ts';
 
 const SEEDS = Number(process.env.MODEL_SEEDS ?? 8);
-const FIRST = Number(process.env.MODEL_FIRST ?? 46);
+const FIRST = Number(process.env.MODEL_FIRST ?? 158);
 
 test(`the traces of ${SEEDS} random histories conform to the Raft paper`, async (context) => {
   const broken: string[] = [];

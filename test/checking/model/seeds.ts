@@ -1,9 +1,10 @@
 // Replays the traces of a range of simulator seeds on several worker processes. Even seeds run with small limits, as in
 // the simulator's own runs.
 import { type ChildProcess, fork } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { PlantedBug } from '../../planted-bugs/bank.ts';
 import { withBug } from '../../planted-bugs/plant.ts';
+import { workerFlags } from '../../simulation/worker-flags.ts';
 import { watchForHang } from '../../support/hang-watch.ts';
 import type { ModelResult } from './seed-worker.ts';
 
@@ -79,7 +80,7 @@ function hasSmallLimits(seed: number): boolean {
 }
 
 function startWorker(seed: number, build: string): ChildProcess {
-  const execArgv = hasSmallLimits(seed) ? ['--import', `${build}test/simulation/small-limits.js`] : [];
+  const execArgv = workerFlags(pathToFileURL(build), hasSmallLimits(seed) ? 'small' : 'usual');
   return fork(`${build}test/checking/model/seed-worker.js`, {
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', build === BUILD ? 'inherit' : 'ignore', 'ipc'],
