@@ -47,6 +47,10 @@ export function allChecks(sources: readonly string[]): Check[] {
   ];
 }
 
+export function isInGate(check: Check): boolean {
+  return check.kind === 'target' ? check.name === README_CHECK : tierOf(check.sources[0]) === 'gate';
+}
+
 function checksOf(source: string): FileCheck[] {
   const name = nameOf(source);
   const file: FileCheck = { kind: 'file', name, sources: [source] };

@@ -13,16 +13,18 @@ import { minutes, section, summarize, timeLines } from '../runner/summary.ts';
 import type { JobOutcome } from '../runner/test-process.ts';
 import { LAST_RELEASE } from '../support/released.ts';
 import { changesSince, hasCommit, revisionOf } from './changes.ts';
-import { allChecks, type Check } from './checks.ts';
+import { allChecks, type Check, isInGate } from './checks.ts';
 import { Records } from './records.ts';
 import { runChecks } from './run-checks.ts';
 import { type Stage, selectStages } from './selection.ts';
 import { TestFiles } from './test-files.ts';
 
 /** The deferrable stages are stopped at this time, so that the whole job takes less than 25 minutes. */
-const TIME_LIMIT_MS = 24.5 * 60_000;
+const TIME_LIMIT_MS = 24 * 60_000;
 /** A stage needs this long to install its programs and finish a test. */
 const STAGE_MS_MIN = 45_000;
+/** A make target is not stopped, so it needs more. */
+const TARGET_MS_MIN = 120_000;
 
 const { values: options } = parseArgs({
   options: {
@@ -45,7 +47,10 @@ if (!hasCommit('.', { commit: options.base })) {
 const files = new TestFiles();
 const records = new Records({
   passesDirectory: join('build', 'ci', options.all ? 'all' : 'short'),
-  failuresDirectory: join(process.env.XDG_STATE_HOME || join(homedir(), '.local', 'state'), 'ledgerline', 'ci-failures'),
+  failureDirectories: [
+    join('build', 'ci', 'failures'),
+    join(process.env.XDG_STATE_HOME || join(homedir(), '.local', 'state'), 'ledgerline', 'ci-failures'),
+  ],
   revision: revisionOf('.'),
 });
 const selected = selectedStages();
@@ -67,9 +72,15 @@ function selectedStages(): Stage[] {
 /** A resumed run has no time limit, so one stage uses the cores best. */
 function pendingOf(all: readonly Stage[]): Stage[] {
   const [passes, failures] = [records.passes(), records.failures()];
-  const checks = all.flatMap((stage) => stage.checks).filter(({ name }) => (options.continue ? !passes.has(name) : failures.has(name)));
+  const outdated = new Set(records.outdatedPasses());
+  const isOpen = (check: Check): boolean => !passes.has(check.name) || (isInGate(check) && outdated.has(check.name));
+  const checks = all.flatMap((stage) => stage.checks).filter((check) => (options.continue ? isOpen(check) : failures.has(check.name)));
   const resumed: Stage = { title: options.continue ? 'the rest' : 'earlier failures', checks, isDeferrable: false };
   return (isResumed ? [resumed] : all).filter((stage) => stage.checks.length > 0);
+}
+
+function requiredOf(all: readonly Stage[]): Check[] {
+  return all.flatMap(({ checks, isDeferrable }) => (isDeferrable ? [] : checks));
 }
 
 async function runStages(): Promise<JobOutcome[]> {
@@ -78,16 +89,17 @@ async function runStages(): Promise<JobOutcome[]> {
   setTimeout(() => timeLimit.abort(), Math.max(0, TIME_LIMIT_MS - elapsedMs())).unref();
   interruption.addEventListener('abort', () => timeLimit.abort());
   const outcomes: JobOutcome[] = [];
-  const required = stages.flatMap(({ checks, isDeferrable }) => (isDeferrable ? [] : checks));
   for (const stage of stages) {
-    const { title, checks, isDeferrable } = stage;
-    if (interruption.aborted || (isDeferrable && elapsedMs() > TIME_LIMIT_MS - STAGE_MS_MIN)) break;
+    const { title, isDeferrable } = stage;
+    const leftMs = isDeferrable ? TIME_LIMIT_MS - elapsedMs() : Number.POSITIVE_INFINITY;
+    if (interruption.aborted || leftMs < STAGE_MS_MIN) break;
+    const checks = stage.checks.filter(({ kind }) => kind !== 'target' || leftMs >= TARGET_MS_MIN);
     // The required stages share one installation, whose steps run concurrently.
     if (isDeferrable || stage === stages[0]) {
-      if (!(await install(isDeferrable ? checks : required))) break;
+      if (!(await install(isDeferrable ? checks : requiredOf(stages)))) break;
     }
     console.log(`== ${minutes(elapsedMs())}: ${title}`);
-    outcomes.push(...(await runChecks(checks, { records, stop: isDeferrable ? timeLimit.signal : interruption })));
+    outcomes.push(...(await runChecks(checks, { records, interruption, stop: isDeferrable ? timeLimit.signal : interruption })));
   }
   return outcomes;
 }
@@ -106,6 +118,7 @@ function report(outcomes: readonly JobOutcome[]): void {
   const failed = checks.filter(({ name }) => failures.has(name));
   const deferred = checks.filter(({ name }) => !passes.has(name) && !failures.has(name));
   const outdated = records.outdatedPasses().length;
+  if (requiredOf(selected).some((check) => deferred.includes(check))) process.exitCode ??= 1;
   const { text, hasPassed } = summarize(outcomes, elapsedMs(), EXPECTED_SKIPS);
   mkdirSync(FOLDERS.logs, { recursive: true });
   writeFileSync(join(FOLDERS.logs, 'times.txt'), `${timeLines(outcomes).join('\n')}\n`);
@@ -117,7 +130,7 @@ function report(outcomes: readonly JobOutcome[]): void {
     ),
     ...(outdated > 0 ? ['', `Checks that passed before the sources changed, and were not repeated: ${outdated}`] : []),
     text,
-    ...(process.exitCode === undefined ? [] : ['The run is incomplete.']),
+    ...(process.exitCode === undefined ? [] : [`The run is incomplete. Continue it with \`${command} --continue\`.`]),
   ];
   console.log(lines.join('\n'));
   process.exitCode ??= hasPassed ? 0 : 1;

@@ -1,13 +1,13 @@
 // Records the result of each check as soon as it is known, so that an interrupted or failed run can continue. The
-// failures are kept outside the clone, so that a new clone repeats them too.
+// failures are also kept outside the clone, so that a new clone repeats them too.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export interface RecordOptions {
   /** Has a file for each check that has passed in this run, with the revision. */
   readonly passesDirectory: string;
-  /** Has a file for each check whose last run failed. */
-  readonly failuresDirectory: string;
+  /** Each has a file for each check whose last run failed. A pass in another clone clears only a shared one. */
+  readonly failureDirectories: readonly string[];
   /** Identifies the current sources. */
   readonly revision: string;
 }
@@ -20,7 +20,7 @@ export class Records {
   }
 
   failures(): ReadonlySet<string> {
-    return new Set(namesIn(this.#options.failuresDirectory));
+    return new Set(this.#options.failureDirectories.flatMap(namesIn));
   }
 
   passes(): ReadonlySet<string> {
@@ -39,11 +39,13 @@ export class Records {
   }
 
   record(name: string, { hasPassed }: { readonly hasPassed: boolean }): void {
-    const { passesDirectory, failuresDirectory, revision } = this.#options;
-    const [to, from] = hasPassed ? [passesDirectory, failuresDirectory] : [failuresDirectory, passesDirectory];
-    mkdirSync(to, { recursive: true });
-    writeFileSync(join(to, encodeURIComponent(name)), revision);
-    rmSync(join(from, encodeURIComponent(name)), { force: true });
+    const { passesDirectory, failureDirectories, revision } = this.#options;
+    const [added, removed] = hasPassed ? [[passesDirectory], failureDirectories] : [failureDirectories, [passesDirectory]];
+    for (const directory of added) {
+      mkdirSync(directory, { recursive: true });
+      writeFileSync(join(directory, encodeURIComponent(name)), revision);
+    }
+    for (const directory of removed) rmSync(join(directory, encodeURIComponent(name)), { force: true });
   }
 }
 

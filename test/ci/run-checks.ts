@@ -15,6 +15,8 @@ const BUGS_PER_PROCESS = 8;
 export interface Run {
   readonly records: Records;
   readonly stop: AbortSignal;
+  /** Only this stops a target, because a time limit would discard the failures that it has printed. */
+  readonly interruption: AbortSignal;
 }
 
 export async function runChecks(checks: readonly Check[], run: Run): Promise<JobOutcome[]> {
@@ -31,7 +33,7 @@ export async function runChecks(checks: readonly Check[], run: Run): Promise<Job
   return outcomes;
 }
 
-async function runTarget(check: TargetCheck, { records, stop }: Run): Promise<JobOutcome> {
+async function runTarget(check: TargetCheck, { records, interruption: stop }: Run): Promise<JobOutcome> {
   const startMs = performance.now();
   const node = (check.node === 'newer' && process.env.LEDGERLINE_NEWER_NODE) || process.execPath;
   const env = { ...process.env, LEDGERLINE_NEWER_NODE: undefined };

@@ -24,7 +24,7 @@ const clientIn = (language: string): string[] => [
 
 /** The tests of each folder, the most relevant first. The innermost folder applies. */
 export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
-  '.ci': [],
+  '.ci': ['unit/ci'],
   '.github': [],
   'client-sdk': [
     'unit/client-sdk',
@@ -37,7 +37,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   'client-sdk/java': clientIn('java'),
   'client-sdk/python': [...clientIn('python'), 'chaos/python-service', 'chaos/marketplace'],
   'cmd/chaos': CHAOS,
-  'cmd/cli': ['unit/cmd/cli', ...processes('commands', 'manual', 'network/tls-commands')],
+  'cmd/cli': ['unit/cmd/cli', ...processes('commands', 'manual', 'cluster', 'accounts', 'monitoring', 'network')],
   'cmd/cli/backup': RESTORE,
   'cmd/cli/chaos': CHAOS,
   'cmd/cli/deploy': DEPLOY,
@@ -55,7 +55,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   consensus: ['unit/consensus', ...NODE, 'unit/client-sdk', ...processes('accounts', 'tenants', 'archive', 'restore')],
   deploy: DEPLOY,
   docs: PAGES,
-  log: ['unit/log', ...NODE, ...processes('real-disk', 'commands/log-tools', 'restore')],
+  log: ['unit/log', ...NODE, 'unit/consensus', ...processes('real-disk', 'commands/log-tools', 'restore', 'archive')],
   'log/archive': RESTORE,
   'log/backup': RESTORE,
   rpc: ['unit/rpc', 'unit/client-sdk', ...processes('network', 'cluster', 'accounts', 'monitoring', 'upgrade')],
@@ -63,13 +63,15 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   'rpc/http': HTTP,
   'test/bench': ['unit/bench'],
   'test/checking': ['checking'],
+  'test/ci': ['unit/ci'],
   'test/planted-bugs': ['planted-bugs', 'checking'],
   'test/simulation': ['simulation', 'planted-bugs', 'checking/model'],
 };
 
 /** Returns `undefined` if no folder of the file is listed. */
 export function subjectsOf(path: string): readonly string[] | undefined {
-  if (path.endsWith('.md')) return PAGES;
+  // The tests of these clients also run their pages.
+  if (path.endsWith('.md') && !/^client-sdk\/(go|java|python)\//.test(path)) return PAGES;
   const [innermost] = Object.entries(SUBJECTS)
     .filter(([folder]) => isAt(path, folder))
     .sort(([left], [right]) => right.length - left.length);

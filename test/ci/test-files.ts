@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { importedPaths } from '../rules/import-cycles.ts';
 import { PREREQUISITES } from '../support/prerequisites.ts';
 
-/** It names every prerequisite. */
-const PROBES = 'test/support/prerequisites.ts';
+/** These name prerequisites and tests without using them. */
+const IGNORED = /^test\/(ci\/|unit\/ci\/|(support|rules)\/prerequisites\.)/;
 const ENGINE = 'a container engine';
 
 export class TestFiles {
@@ -17,7 +17,7 @@ export class TestFiles {
     if (known !== undefined) return known;
     const found = new Set([`test/${source}`]);
     for (const path of found) {
-      if (/^test\/.*\.ts$/.test(path) && path !== PROBES) for (const other of this.directDependenciesOf(path)) found.add(other);
+      if (/^test\/.*\.ts$/.test(path) && !IGNORED.test(path)) for (const other of this.directDependenciesOf(path)) found.add(other);
     }
     this.#indirect.set(source, found);
     return found;

@@ -49,9 +49,10 @@ class Project {
     this.#git('-c', 'user.name=test', '-c', 'user.email=test@example.com', 'commit', '--quiet', '--no-gpg-sign', '--message', message);
   }
 
-  moveToNewClone(): void {
-    const clone = mkdtempSync(join(this.#root, 'clone-'));
-    this.#git('clone', '--quiet', '.', clone);
+  /** Creates the clone if it is new. */
+  moveTo(name: string): void {
+    const clone = join(this.#root, name);
+    if (!existsSync(clone)) this.#git('clone', '--quiet', '.', clone);
     this.#clone = clone;
   }
 
@@ -97,11 +98,13 @@ describe('.ci/run', { skip: needs('Bash') }, () => {
     project.commit('cmd/feeds/a.ts');
     await checkRun(project.run([], { fault: 'mirror fails' }), { code: 1, ran: ['quick', 'gate', 'mirror'] });
     project.commit('cmd/chaos/a.ts');
-    project.moveToNewClone();
+    project.moveTo('second');
     await checkRun(project.run([], late), { code: 0, ran: ['mirror', 'quick', 'gate'] });
     await checkRun(project.run([], late), { code: 0, ran: ['quick', 'gate'] });
     project.commit('cmd/chaos/a.ts', { message: 'Fix it\n\nRetest: chaos/a' });
     await checkRun(project.run([], late), { code: 0, ran: ['chaos', 'quick', 'gate'] });
+    project.moveTo('first');
+    await checkRun(project.run(['--failed'], { fault: 'mirror fails' }), { code: 1, ran: ['mirror'] });
   });
 
   test('prints what it deferred, and runs that with --continue', async (context) => {
@@ -115,10 +118,12 @@ describe('.ci/run', { skip: needs('Bash') }, () => {
   test('with --all continues after an interruption, and repeats only its failures', async (context) => {
     const project = new Project(context);
     await checkRun(project.run(['--all'], { fault: 'mirror hangs' }), { code: 143, ran: ['quick', 'gate', 'mirror'] });
+    assert.match(await checkRun(project.run(['--all', '--failed']), { code: 1, ran: [] }), /The run is incomplete/);
     await checkRun(project.run(['--all', '--continue'], { fault: 'mirror fails' }), { code: 1, ran: ['mirror', 'chaos'] });
     project.commit('cmd/feeds/a.ts');
     const output = await checkRun(project.run(['--all', '--failed']), { code: 0, ran: ['mirror'] });
     assert.match(output, /passed before the sources changed, and were not repeated: 5$/m);
+    await checkRun(project.run(['--all', '--continue']), { code: 0, ran: ['quick', 'gate'] });
   });
 
   test('refuses an unknown option or base', async (context) => {

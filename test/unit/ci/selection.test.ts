@@ -53,6 +53,9 @@ describe('the checks of CI', () => {
 
   test('need the programs that their files name, all of which the setup knows', () => {
     assert.deepEqual(files.prerequisitesOf(['rules/workflows.test.ts']), ['actionlint']);
+    const ofGate = files.prerequisitesOf(sources.filter((source) => tierOf(source) !== 'slow'));
+    const expensive = ['a container engine', 'a Kubernetes control plane', 'Chromium', 'Go', 'Maven'];
+    assert.deepEqual(absentFrom(ofGate, expensive), expensive);
     const setup = readFileSync('.ci/setup.sh', 'utf8');
     assert.deepEqual(
       [...PREREQUISITES, 'planted'].filter((name) => !new RegExp(` '?${name}'?(\\)| \\|)`).test(setup)),
@@ -113,7 +116,7 @@ describe('the short form of CI', () => {
     const unique = new Set(names);
     assert.equal(unique.size, names.length);
     const run = checks.filter(({ name }) => name !== 'make test' && unique.has(name)).flatMap((check) => check.sources);
-    const hasSize = (source: string) => files.directDependenciesOf(`test/${source}`).includes('test/support/property-runs.ts');
+    const hasSize = (source: string) => /^import .*property-runs/m.test(readFileSync(`test/${source}`, 'utf8'));
     assert.deepEqual(
       absentFrom(
         run,
