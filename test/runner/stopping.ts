@@ -4,8 +4,8 @@ import { type ChildProcess, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 
-/** The time that a stopped test has to unmount its file systems. */
-const GRACE_MS = 3_000;
+/** The time that a stopped test has to remove its containers. */
+const GRACE_MS = 10_000;
 
 /** Waits for the process, and returns why it failed, if it did. `stop` terminates it and its descendants. */
 export async function exitOf(child: ChildProcess, stop?: AbortSignal): Promise<string | undefined> {

@@ -1,6 +1,6 @@
 // A real file system on a loop device, with a power cut simulated by FS_IOC_SHUTDOWN without a journal flush.
 // It is always unmounted, even if the test process is terminated.
-import { execFile, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -24,6 +24,8 @@ print('ready', flush=True)
 sys.stdin.readline()
 fcntl.ioctl(fd, 0x8004587D, struct.pack('I', 2))
 `;
+/** Its input closes no matter how the test process exits. */
+const REMOVE_ON_EOF = 'read -r _; umount -l "$1"; rm -rf "$2"';
 
 export class LoopDisk {
   /** Where the file system is mounted. */
@@ -31,19 +33,15 @@ export class LoopDisk {
   /** A companion directory on another file system. */
   readonly folder: string;
   readonly #image: string;
-  readonly #onExit: () => void;
+  readonly #watchdog: ChildProcess;
 
   private constructor(folder: string) {
     this.folder = folder;
     this.path = join(folder, 'mounted');
     this.#image = join(folder, 'image');
-    this.#onExit = () => {
-      try {
-        execFileSync('umount', ['-l', this.path], { stdio: 'ignore' });
-      } catch {
-        // It was not mounted.
-      }
-    };
+    // The watchdog has its own process group, so Ctrl-C does not reach it.
+    this.#watchdog = spawn('sh', ['-c', REMOVE_ON_EOF, 'sh', this.path, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+    this.#watchdog.unref();
   }
 
   static async make(fileSystem: FileSystem): Promise<LoopDisk> {
@@ -53,7 +51,6 @@ export class LoopDisk {
       await truncate(disk.#image, IMAGE_BYTES[fileSystem]);
       await run(`mkfs.${fileSystem}`, ['-q', disk.#image]);
       await mkdir(disk.path);
-      process.once('exit', disk.#onExit);
       await disk.#mount();
       return disk;
     } catch (error) {
@@ -88,7 +85,7 @@ export class LoopDisk {
 
   async remove(): Promise<void> {
     await unmount(this.path);
-    process.removeListener('exit', this.#onExit);
+    this.#watchdog.kill();
     await rm(this.folder, { recursive: true, force: true });
   }
 }
