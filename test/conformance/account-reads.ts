@@ -36,7 +36,7 @@ export async function compareReads(accounts: AccountReads, history: ReplayedHist
   for (const id of ids) {
     const holds = openHoldsOf(books, id).map(({ state: _, ...hold }) => ({ ...hold, offset }));
     const listed = await collect(accounts.holds(id));
-    // The model does not record which holds one transaction placed, so account-paging.test.ts checks the order.
+    // The model does not record which holds one transaction placed, so `account-paging` checks the order.
     assert.deepEqual(listed.map(({ cursor: _, ...hold }) => hold).sort(byId), holds.sort(byId));
     await compareStatement(accounts, { ...history, id }, random);
   }

@@ -1,4 +1,4 @@
-// The rights that a tail reports, and their comparison. scoped-tail.test.ts checks the comparison against real tails.
+// The rights that a tail reports, and their comparison. `scoped-tail` checks the comparison against real tails.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ledgerline, type TailFilter } from '@ledgerline/client';

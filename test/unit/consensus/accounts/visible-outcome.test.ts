@@ -1,4 +1,4 @@
-// The bytes of what a grant sees, and the failure of a stored outcome. grant-secrets.test.ts tests what is hidden.
+// The bytes of what a grant sees, and the failure of a stored outcome. `grant-secrets` tests what is hidden.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { receivedOutcome, WireError } from '@ledgerline/client/internal';

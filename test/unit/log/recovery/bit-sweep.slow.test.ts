@@ -1,6 +1,6 @@
 // A flipped bit in any byte of a small synced log is repaired, claimed, or provably outside the data. These tests check
 // which case applies, that repair works, and that the log never loses or invents an entry. They flip one bit per byte,
-// varying the bit. crash-states/bit-sweep.test.ts covers every bit.
+// varying the bit. `crash-states/bit-sweep` covers every bit.
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';

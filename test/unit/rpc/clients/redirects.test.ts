@@ -1,4 +1,4 @@
-// Which readers an unfit replica sends to another node, and how often. failover.test.ts shows that clients follow.
+// Which readers an unfit replica sends to another node, and how often. `failover` shows that clients follow.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-// Polling `/v1/account-transactions` with the `place` of its pages. scoped-searches.test.ts measures what a poll reads.
+// Polling `/v1/account-transactions` with the `place` of its pages. `scoped-searches` measures what a poll reads.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
