@@ -4,7 +4,7 @@ import yargs, { type Argv } from 'yargs';
 import { VERSION } from '../../rpc/version.ts';
 import { CommandError, describeError, EXIT, type ExitCode, usageError } from '../shared/exit.ts';
 import { addCommands, HIDDEN_COMMANDS, SECTIONS } from './commands.ts';
-import { checkEncoding, checkSwitches, checkValues, usageHint } from './common/argument-checks.ts';
+import { checkEncoding, checkSwitches, checkValues, usageHint, usageMessage } from './common/argument-checks.ts';
 import { type ClientFlags, outputFormat } from './common/client-settings.ts';
 import type { Context } from './common/context.ts';
 import { type CommandHost, ParsedCommand } from './common/declaration.ts';
@@ -12,7 +12,7 @@ import { takeLiterals, withLiterals, withoutMarks } from './common/literals.ts';
 import { completeCommands } from './common/printed-commands.ts';
 import { Renderer } from './common/render.ts';
 import { SentWrites } from './common/sent-writes.ts';
-import { suggestionFor } from './suggestions.ts';
+import { helpRequestIn, suggestionFor } from './suggestions.ts';
 
 /** Commands whose `--config` is the configuration of a node, not of a client. */
 const WITH_NODE_CONFIG: readonly unknown[] = ['serve', 'restore', 'doctor', 'debug'];
@@ -25,18 +25,19 @@ export async function runCommandLine(args: readonly string[], outer: Context): P
   const report = (error: unknown): ExitCode => reportFailure(writes.failure(error), args, context);
   try {
     checkEncoding(args);
+    const helpRequest = helpRequestIn(args);
     let help = '';
     await parser({ args, context })
       .middleware((argv) => {
         flags = { ...(argv as ClientFlags), ...(WITH_NODE_CONFIG.includes(argv._[0]) ? { config: undefined } : {}) };
       })
-      .parseAsync(withLiterals(args), {}, (_error, _argv, output) => {
+      .parseAsync(helpRequest ?? withLiterals(args), {}, (_error, _argv, output) => {
         help = output;
       });
     // For an unknown command, yargs prints the help of its group.
     const suggestion = help === VERSION ? undefined : suggestionFor(args);
     if (suggestion !== undefined) return report(suggestion);
-    if (help !== '') context.streams.out(`${withSections(checkedHelp(args, help))}\n`);
+    if (help !== '') context.streams.out(`${withSections(checkedHelp(helpRequest ?? args, help))}\n`);
     return EXIT.ok;
   } catch (thrown) {
     return thrown instanceof ParsedCommand ? await thrown.run().catch(report) : report(suggestionFor(args) ?? thrown);
@@ -95,13 +96,15 @@ export function parser(host: CommandHost): Argv {
     .exitProcess(false)
     .wrap(Math.min(120, process.stdout.columns ?? 100))
     .epilogue(
-      'Settings: flag, then LEDGERLINE_URL | LEDGERLINE_TIMEOUT | LEDGERLINE_OUTPUT, then the config file, then the default.\n' +
+      'Manual: docs/README.md, in the repository or in node_modules/ledgerline.\n' +
+        'Settings: flag, then LEDGERLINE_URL | LEDGERLINE_TIMEOUT | LEDGERLINE_OUTPUT, then the config file, then the default.\n' +
         'Exit codes: 0 ok, 1 failed, 2 usage, 3 unreachable, 4 no quorum, 5 conflict, 6 corruption, 7 outcome unknown, 8 declined.',
     )
     .fail((message, error, usage) => {
       // A YError is a usage error. Any other error comes from a handler.
       if (error !== undefined && error?.name !== 'YError') throw error;
-      throw usageError(withoutMarks(message), usageHint(args, String(usage.help())));
+      const help = String(usage.help());
+      throw usageError(usageMessage(withoutMarks(message), help), usageHint(args, help));
     });
   return addCommands(base, host);
 }

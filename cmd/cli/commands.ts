@@ -42,7 +42,7 @@ const FIRST_STEPS: readonly NamedCommand[] = [
   route(server.DEV, async () => (await import('./dev/dev.ts')).runDev),
   group(
     'accounts',
-    'Open, change and read accounts',
+    'Open and change accounts, and read balances and statements',
     [
       route(accounts.OPEN, async () => (await import('./accounts/changes.ts')).runOpen),
       route(accounts.UPDATE, async () => (await import('./accounts/changes.ts')).runUpdate),

@@ -1,4 +1,5 @@
 // Suggests the commands that an unknown one may mean: a synonym, a command of another level, or a similar spelling.
+// Also recognizes `help COMMAND`, which yargs does not.
 import leven from 'leven';
 import { type CommandError, usageError } from '../shared/exit.ts';
 import { HIDDEN_COMMANDS, SECTIONS } from './commands.ts';
@@ -23,6 +24,7 @@ export const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   'start run up server': ['dev', 'serve'],
   'append publish write put': ['submit'],
   'follow watch subscribe': ['tail'],
+  logs: ['tail', 'log'],
   'cluster nodes': ['status', 'members list'],
   stats: ['status'],
   console: ['gateway'],
@@ -32,23 +34,39 @@ export const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
 /** The flags that every level accepts, and that take no value. */
 const SWITCHES = ['--help', '-h', '--version'];
 
-/** The error for a command line with an unknown command, if there is something to suggest. */
-export function suggestionFor(args: readonly string[]): CommandError | undefined {
-  const paths = SECTIONS.flatMap(({ commands }) => commands).flatMap(pathsOf);
-  const words = wordsOf(args);
-  let group = '';
-  for (const word of words.filter((one) => one !== 'help')) {
-    const typed = `${group} ${word}`.trim();
-    if (!paths.some((path) => groupOf(path) === group)) break;
-    if (!paths.includes(typed)) return unknownCommand(typed, meaningsOf(word.toLowerCase(), { group, paths }));
-    group = typed;
-  }
-  return words[0] === 'help' && group !== '' ? unknownCommand(`help ${group}`, [group]) : undefined;
+/**
+ * Translates `help accounts open` or `accounts help open` into arguments with `--help`. It drops all other flags, so
+ * that the command cannot run.
+ */
+export function helpRequestIn(args: readonly string[]): string[] | undefined {
+  const at = args.indexOf('help');
+  if (at === -1) return undefined;
+  const group = args.slice(0, at);
+  const topic = wordsOf(args.slice(at + 1));
+  const isGroup = allPaths().some((path) => groupOf(path) === group.join(' '));
+  return isGroup && topic.length > 0 ? [...group, ...topic, '--help'] : undefined;
 }
 
-function unknownCommand(typed: string, meanings: readonly string[]): CommandError | undefined {
+/** The error for a command line with an unknown command. */
+export function suggestionFor(args: readonly string[]): CommandError | undefined {
+  const paths = allPaths();
+  let group = '';
+  for (const word of wordsOf(args).filter((one) => one !== 'help')) {
+    const typed = `${group} ${word}`.trim();
+    if (!paths.some((path) => groupOf(path) === group)) break;
+    if (!paths.includes(typed)) return unknownCommand(typed, { group, meanings: meaningsOf(word.toLowerCase(), { group, paths }) });
+    group = typed;
+  }
+  return undefined;
+}
+
+function unknownCommand(
+  typed: string,
+  { group, meanings }: { readonly group: string; readonly meanings: readonly string[] },
+): CommandError {
   if (typed === 'version') return usageError("unknown command 'version'", 'did you mean --version?');
-  if (meanings.length === 0) return undefined;
+  const parent = `ledgerline ${group}`.trim();
+  if (meanings.length === 0) return usageError(`unknown command '${typed}'`, `${parent} --help lists the commands`);
   const list = meanings.map((path) => `'ledgerline ${path}'`).join(', ');
   return usageError(`unknown command '${typed}'`, `did you mean ${list.replace(/, (?!.*,)/, ' or ')}? Add --help for its usage`);
 }
@@ -59,8 +77,11 @@ function meaningsOf(word: string, { group, paths }: { readonly group: string; re
   );
   // A command of another group acts on something else: `snapshot remove` must not suggest removing a member.
   const topLevel = paths.filter((path) => groupOf(path) === '');
+  // Swapping two adjacent letters counts as one edit.
+  const isSwapped = (name: string): boolean =>
+    [...name].some((letter, at) => name.slice(0, at) + name.charAt(at + 1) + letter + name.slice(at + 2) === word);
   for (const distance of [0, 1]) {
-    const isNear = (name: string): boolean => leven(word, name) <= distance;
+    const isNear = (name: string): boolean => leven(word, name) <= distance || (distance === 1 && isSwapped(name));
     const synonyms = Object.entries(SYNONYMS).flatMap(([names, meant]) => (names.split(' ').some(isNear) ? meant : []));
     for (const candidates of [inGroup, topLevel]) {
       const named = candidates.filter((path) => isNear(nameOf(path)));
@@ -69,16 +90,20 @@ function meaningsOf(word: string, { group, paths }: { readonly group: string; re
       if (found.length > 0) return found;
     }
   }
-  // Two edits, as in swapped letters, reach many unrelated words. So the group and the first letter must be right.
+  // Two edits reach many unrelated words. So the group and the first letter must be right.
   const typed = `${group} ${word}`.trim();
   return paths.filter((path) => groupOf(path) === group && nameOf(path)[0] === word[0] && leven(typed, path) === 2);
 }
 
 /** The arguments before `--`, without flags and their values. */
 function wordsOf(args: readonly string[]): string[] {
-  const takesValue = (arg = ''): boolean => /^-[^=]+$/.test(arg) && !SWITCHES.includes(arg);
+  const takesValue = (arg = ''): boolean => /^(?:--(?!no-)[^=]+|-[a-z]+)$/i.test(arg) && !SWITCHES.includes(arg);
   const end = args.includes('--') ? args.indexOf('--') : args.length;
   return args.slice(0, end).filter((arg, at) => /^[^-]/.test(arg) && !takesValue(args[at - 1]));
+}
+
+function allPaths(): string[] {
+  return SECTIONS.flatMap(({ commands }) => commands).flatMap(pathsOf);
 }
 
 /** A command and all commands below it, such as `state`, `state get` and `state range`. */

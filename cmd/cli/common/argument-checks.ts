@@ -1,5 +1,5 @@
 // Argument checks for every command. They catch values that the shell or the parser would silently change.
-// Also builds the hint for a usage error.
+// Also builds the message and the hint for a usage error.
 import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync } from 'node:fs';
 import { closestMatch } from 'leven';
@@ -63,6 +63,14 @@ export function checkEncoding(args: readonly string[]): void {
     `the argument '${replaced}' is not valid UTF-8`,
     'convert it with iconv; pass binary data on standard input, and a binary key to lookup and resolve with --base64',
   );
+}
+
+/** yargs only counts missing positional arguments. This takes their names from the usage line, which starts `help`. */
+export function usageMessage(message: string, help: string): string {
+  const [, given, needed] = /^Not enough non-option arguments: got (\d+), need at least (\d+)/.exec(message) ?? [];
+  if (given === undefined) return message;
+  const missing = help.match(/<[^>]+>/g)?.slice(Number(given), Number(needed)) ?? [];
+  return `Missing required argument${missing.length > 1 ? 's' : ''}: ${missing.join(' ')}`;
 }
 
 /** The maximum edit distance for a suggestion. */

@@ -27,7 +27,22 @@ async function sectionsOf(...args: string[]): Promise<string[]> {
 describe('ledgerline --help', () => {
   test('lists the commands by task, with the first steps at the top', async () => {
     for (const word of ['--help', '-h', 'help']) assert.deepEqual(await sectionsOf(word), SECTIONS, word);
-    assert.match((await commandInProcess(['--help'])).out, /^ledgerline <command>\n\n.*\n\nFirst steps:\n/);
+    assert.match(
+      (await commandInProcess(['--help'])).out,
+      /^ledgerline <command>\n\n.*\n\nFirst steps:\n[\s\S]*balances[\s\S]*\nManual: docs\/README\.md/,
+    );
+  });
+
+  test('`help COMMAND` prints the help of that command, and never runs it', async () => {
+    for (const [line, usage] of [
+      ['help reverse', 'reverse'],
+      ['help state', 'state'],
+      ['state help get', 'state get'],
+      ['help webhook secret --no-help', 'webhook secret'],
+    ] as const) {
+      const { code, out } = await commandInProcess(line.split(' '));
+      assert.deepEqual([code, /^ledgerline ([a-z ]*[a-z])/.exec(out)?.[1]], [0, usage], line);
+    }
   });
 
   test('has a group for every command', () => {

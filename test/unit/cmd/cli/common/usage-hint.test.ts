@@ -16,11 +16,27 @@ test("a mistyped flag gets a suggestion and a pointer to the command's help", as
     ['tail --frm 3 -- --too', 'did you mean --from? ledgerline tail --help lists its options'],
     ['get', 'ledgerline get --help lists its options'],
     ['nonsense', 'ledgerline --help lists the commands'],
-    ['stauts', "did you mean 'ledgerline status' or 'ledgerline log stats'? Add --help for its usage"],
+    ['stauts', "did you mean 'ledgerline status'? Add --help for its usage"],
+    ['logs', "did you mean 'ledgerline tail' or 'ledgerline log'? Add --help for its usage"],
+    ['accounts delete alice', 'ledgerline accounts --help lists the commands'],
   ] as const) {
     const { code, err } = await commandInProcess(line.split(' '), {});
     assert.equal(code, 2, line);
     assert.equal(err.split('next step: ')[1], `${hint}\n`, line);
+  }
+});
+
+test('a usage error names the missing arguments or the unknown command', async () => {
+  for (const [line, message] of [
+    ['get', 'Missing required argument: <offset>'],
+    ['receipt save', 'Missing required arguments: <place> <file>'],
+    ['receipt save 1', 'Missing required argument: <file>'],
+    ['help stop', "unknown command 'stop'"],
+    ['accounts delete alice', "unknown command 'accounts delete'"],
+  ] as const) {
+    const { code, err } = await commandInProcess(line.split(' '), {});
+    assert.equal(code, 2, line);
+    assert.ok(err.includes(`${message}\n`), err);
   }
 });
 
@@ -51,7 +67,9 @@ test('suggestions cover synonyms, other levels and typos, but no arguments, othe
     ['export', 'accounts export'],
     ['backup restore', 'restore'],
     ['gateway token add', 'gateway token create'],
-    ['help transfer', 'transfer'],
+    ['help transfer'],
+    ['refnud', 'reverse'],
+    ['-p1 lookup refund'],
     ['snapshot remove'],
     ['rollout'],
     ['stop'],
