@@ -7,10 +7,13 @@ import { format } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
 import { memoryLedger } from '@ledgerline/client/testing';
+import { openPayments } from '../../../client-sdk/examples/payment-service/payments.ts';
 import { blockIn, readPage } from '../../support/page.ts';
 import { funded } from '../../support/recipe-scenarios.ts';
 import { runSnippet } from '../../support/snippet.ts';
 import { useSteadyTime } from '../../support/steady-time.ts';
+
+type Cluster = { readonly ledger: Ledgerline; readonly url: string };
 
 function examplesOf(page: string, count: number): string[] {
   const examples = [...readFileSync(`docs/${page}`, 'utf8').matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code = '']) => code);
@@ -117,23 +120,21 @@ test('the examples of docs/holds.md capture a part of one hold, and clear a rele
   assert.deepEqual(await balancesOf(testing.ledger, 'users:alice', 'shop'), [-1000n, 3500n]);
 });
 
-test('the example of docs/refunds.md leaves only the failed refund with the shop', async () => {
-  await using testing = await memoryLedger({ strict: 2 });
-  const accounts = testing.ledger.accounts();
-  await funded({ 'users:alice': 1000n, shop: 0n, fees: 0n })(accounts);
-  await run(examplesOf('refunds.md', 2)[0], { accounts });
-  assert.deepEqual(await balancesOf(testing.ledger, 'users:alice', 'shop', 'fees'), [667n, 324n, 9n]);
-});
+/** Only the failed refund stays with the seller. */
+async function pasteRefunds({ ledger }: Cluster): Promise<void> {
+  await run(examplesOf('refunds.md', 2)[0], { ledger });
+  assert.deepEqual(await balancesOf(ledger, 'fay', 'books', 'books-fees'), [667n, 324n, 9n]);
+}
 
-test('each call of the dispute in docs/refunds.md leaves the balances of its table', async () => {
-  await using testing = await memoryLedger({ strict: 2 });
-  const { ledger } = testing;
+/** Each call after the setup leaves the balances of the table. */
+async function pasteDispute({ ledger }: Cluster): Promise<void> {
   const accounts = ledger.accounts();
-  await funded({ 'users:bob': 1000n, cafe: 200n, fees: 0n })(accounts);
+  const [setup, ...paragraphs] = examplesOf('refunds.md', 2)[1]?.split('\n\n') ?? [];
+  await run(setup, { ledger });
   const rows: string[] = [];
-  for (const call of examplesOf('refunds.md', 2)[1]?.split(/^(?=await)/m) ?? []) {
+  for (const call of paragraphs.join('\n').split(/^(?=await)/m)) {
     await run(call, { ledger, accounts });
-    const figures = [...(await balancesOf(ledger, 'users:bob', 'cafe', 'fees')), (await accounts.transaction('sale'))?.reversible];
+    const figures = [...(await balancesOf(ledger, 'gus', 'deli', 'deli-fees')), (await accounts.transaction('sale'))?.reversible];
     rows.push(`| \`${/key: '(\w+)'/.exec(call)?.[1]}\` | ${figures.join(' | ')} |`);
   }
   assert.deepEqual(
@@ -142,14 +143,44 @@ test('each call of the dispute in docs/refunds.md leaves the balances of its tab
       .replace(/ +/g, ' ')
       .match(/^\| `\w+` [\d |]+$/gm),
   );
-});
+}
 
-test('the first example of the partial refund recipe prints what it shows', async () => {
-  await using testing = await memoryLedger({ strict: 2 });
-  const accounts = testing.ledger.accounts();
-  await funded({ alice: 1000n, shop: 0n, fees: 0n })(accounts);
-  await run(blockIn('docs/recipes/partial-refund.md', 'js'), { accounts });
-});
+const pasteRecipe = ({ ledger }: Cluster) => run(blockIn('docs/recipes/partial-refund.md', 'js'), { ledger });
+const pasteConcepts = ({ ledger }: Cluster) => run(examplesOf('concepts.md', 2).join(''), { ledger });
+
+/** Runs `pay.js`, and makes the writes of the `curl` commands without their HTTP server. */
+async function pasteTutorial({ ledger, url }: Cluster): Promise<void> {
+  const page = readPage('docs/first-service.md');
+  const runs = [...page.matchAll(/^\$ (node pay\.js .*)\n(.*)/gm)];
+  const posts = [...page.matchAll(/\/(\w+)s -H 'Idempotency-Key: (.*?)' -d '(.*)'\n"(.*)"/g)];
+  assert.deepEqual([runs.length, posts.length], [3, 6]);
+  for (const [, line = '', shown] of runs)
+    await runSnippet(blockIn('docs/first-service.md', 'js'), {
+      process: { env: { LEDGERLINE_URL: url }, argv: line.split(' ') },
+      console: { log: (printed: string) => assert.equal(printed, shown) },
+    });
+  const payments = await openPayments(ledger);
+  for (const [, method, key = '', body = '', shown] of posts) {
+    const request = JSON.parse(body, (name, value) => (name === 'cents' ? BigInt(value) : value));
+    const result = payments[method as 'deposit' | 'hold' | 'capture' | 'refund'](key, request);
+    assert.equal(await result.catch((error) => error.reason ?? error.code), shown);
+  }
+}
+
+const PASTED = [pasteTutorial, pasteConcepts, pasteRefunds, pasteDispute, pasteRecipe];
+
+// The last two cases run every pair of examples in both orders.
+for (const [name, examples] of Object.entries({
+  'the example of docs/refunds.md leaves only the failed refund with the shop': [pasteRefunds],
+  'each call of the dispute in docs/refunds.md leaves the balances of its table': [pasteDispute],
+  'the first example of the partial refund recipe prints what it shows': [pasteRecipe],
+  'the tutorial and the examples of concepts and refunds work on one cluster': PASTED,
+  'the tutorial and the examples of concepts and refunds work in reverse order': PASTED.toReversed(),
+}))
+  test(name, async () => {
+    await using testing = await memoryLedger({ strict: 2 });
+    for (const paste of examples) await paste(testing);
+  });
 
 test('the examples of docs/grants.md give each caller the stated rights', async () => {
   await using testing = await memoryLedger({ strict: 2 });
