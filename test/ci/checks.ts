@@ -1,8 +1,9 @@
-// Lists the checks of CI. A check is the unit that CI selects, records and repeats: a make target, a test file at full
-// size, or one planted bug of a test file.
+// Lists the checks of CI. A check is the unit that CI selects, records and repeats: a make target, a test file, or
+// one planted bug of a test file.
 import { type Catcher, caughtBy, type PlantedBug } from '../planted-bugs/bank.ts';
 import { longestFirst, takesBranches } from '../runner/suites.ts';
 import { isListed, nameOf, sourceNamed, tierOf, UNIT_SUITES } from '../runner/tiers.ts';
+import { SHORTENED_TESTS } from './fixed-tests.ts';
 
 export interface TargetCheck {
   readonly kind: 'target';
@@ -21,6 +22,8 @@ export interface FileCheck {
   readonly bug?: { readonly name: string; readonly paths: readonly string[] };
   /** If absent, the phase of the file selects the Node.js version. */
   readonly node?: 'default';
+  /** If absent, the file runs at full size. */
+  readonly size?: 'quick';
 }
 
 export type Check = TargetCheck | FileCheck;
@@ -36,7 +39,7 @@ export const BUG_FILES: Readonly<Record<string, readonly Catcher[]>> = {
   'checking/model/planted-bugs': ['model'],
 };
 
-/** The checks of `.ci/run --all`. The short form selects among them. */
+/** `.ci/run --all` runs these, except for the shortened ones. The short form selects among them. */
 export function allChecks(sources: readonly string[]): Check[] {
   const quick = sources.filter((source) => tierOf(source) === 'quick');
   return [
@@ -51,12 +54,17 @@ export function isInGate(check: Check): boolean {
   return check.kind === 'target' ? check.name === README_CHECK : tierOf(check.sources[0]) === 'gate';
 }
 
+export function isShortened(check: Check): boolean {
+  return check.kind === 'file' && check.size === 'quick';
+}
+
 function checksOf(source: string): FileCheck[] {
   const name = nameOf(source);
   const file: FileCheck = { kind: 'file', name, sources: [source] };
   const bugs = new Set(BUG_FILES[name]?.flatMap((catcher): readonly PlantedBug[] => caughtBy(catcher)));
   if (bugs.size > 0)
     return [...bugs].map((bug) => ({ ...file, name: `${name}: ${bug.name}`, bug: { name: bug.name, paths: pathsOf(bug) } }));
+  if (SHORTENED_TESTS.includes(name)) return [file, { ...file, name: `${name} at the quick size`, size: 'quick' }];
   if (!isListed(source, UNIT_SUITES)) return [file];
   const repeated: FileCheck = { ...file, name: `${name} on the default Node.js`, node: 'default' };
   return takesBranches(source) ? [repeated] : [file, repeated];

@@ -13,7 +13,7 @@ import { minutes, section, summarize, timeLines } from '../runner/summary.ts';
 import type { JobOutcome } from '../runner/test-process.ts';
 import { LAST_RELEASE } from '../support/released.ts';
 import { changesSince, hasCommit, revisionOf } from './changes.ts';
-import { allChecks, type Check, isInGate } from './checks.ts';
+import { allChecks, type Check, isInGate, isShortened } from './checks.ts';
 import { Records } from './records.ts';
 import { runChecks } from './run-checks.ts';
 import { type Stage, selectStages } from './selection.ts';
@@ -64,7 +64,7 @@ if (options.list) {
 
 function selectedStages(): Stage[] {
   const checks = allChecks(testSources('test'));
-  if (options.all) return [{ title: 'everything', checks, isDeferrable: false }];
+  if (options.all) return [{ title: 'everything', checks: checks.filter((check) => !isShortened(check)), isDeferrable: false }];
   const guarantees = readFileSync('docs/guarantees.md', 'utf8');
   return selectStages(checks, { files, guarantees, changes: changesSince('.', options), failures: records.failures() });
 }

@@ -6,7 +6,7 @@ import { exitOf } from '../runner/stopping.ts';
 import { jobsOf, type Phase } from '../runner/suites.ts';
 import { resultsOf } from '../runner/summary.ts';
 import type { Job, JobOutcome, Result } from '../runner/test-process.ts';
-import type { Check, FileCheck, TargetCheck } from './checks.ts';
+import { type Check, type FileCheck, isShortened, type TargetCheck } from './checks.ts';
 import type { Records } from './records.ts';
 
 /** An interruption loses the results of a whole process. */
@@ -58,6 +58,7 @@ export function jobsOfChecks(phase: Phase, checks: readonly FileCheck[]): (Job &
     const onNode = checks.filter((check) => check.node === node);
     return jobsOf(phase, [...new Set(onNode.flatMap(({ sources }) => sources))]).flatMap((job) => {
       const ofJob = onNode.filter(({ sources }) => job.sources.includes(sources[0]));
+      if (ofJob.some(isShortened)) return ofJob.map((check) => ({ ...job, size: check.size, checks: [check] }));
       if (ofJob[0]?.bug === undefined) return [{ ...job, ...(node === 'default' && { prefersNewerNode: false }), checks: ofJob }];
       return Array.from({ length: Math.ceil(ofJob.length / BUGS_PER_PROCESS) }, (_, position) => {
         const part = ofJob.slice(position * BUGS_PER_PROCESS, (position + 1) * BUGS_PER_PROCESS);

@@ -2,17 +2,11 @@
 import { dirname } from 'node:path';
 import { isAt, isListed, tierOf } from '../runner/tiers.ts';
 import type { Change } from './changes.ts';
-import { type Check, README_CHECK } from './checks.ts';
+import { type Check, isInGate, isShortened, README_CHECK } from './checks.ts';
+import { FIXED_TESTS } from './fixed-tests.ts';
 import { subjectsOf } from './subjects.ts';
 import type { TestFiles } from './test-files.ts';
 
-/** These run on every change, as do the tests that docs/guarantees.md cites. */
-export const FIXED_TESTS = [
-  'processes/kill',
-  'processes/upgrade/upgrade-last-release',
-  'processes/restore/restore-to',
-  'processes/packages/package',
-];
 /** TLS differs between the versions of Node.js, so a change runs these tests on both. */
 const VERSION_DEPENDENT = 'unit/rpc/tls';
 /** The checks of a stage run concurrently. With fewer, the cores would often be idle. */
@@ -45,7 +39,7 @@ export function selectStages(all: readonly Check[], { files, guarantees, changes
   const take = (checks: readonly Check[]): Check[] => checks.filter((check) => remaining.delete(check));
   const required = (title: string, checks: readonly Check[]): Stage => ({ title, checks: take(checks), isDeferrable: false });
   const candidates = all.filter((check) => addsToQuickTier(check, files));
-  const inTier = (tier: string): Check[] => candidates.filter((check) => check.kind === 'file' && tierOf(check.sources[0]) === tier);
+  const isFixed = (check: Check): boolean => isShortened(check) || FIXED_TESTS.includes(check.name);
   const retestsOf = ({ retests }: Change): Check[] => [...all.filter(({ name }) => retests.includes(name)), ...within(candidates, retests)];
   const stages = [
     required('earlier failures', [...all.filter(({ name }) => failures.has(name)), ...changes.slice(0, 2).flatMap(retestsOf)]),
@@ -53,25 +47,25 @@ export function selectStages(all: readonly Check[], { files, guarantees, changes
       "the README's test command",
       all.filter(({ name }) => name === README_CHECK),
     ),
-    required('the rest of the gate', inTier('gate')),
-    required('the guarantees', within(inTier('slow'), [...FIXED_TESTS, ...citedTests(guarantees)])),
+    required('the rest of the gate', candidates.filter(isInGate)),
+    required('the guarantees', all.filter(isFixed)),
   ];
   const batches: Check[][] = [];
   for (const change of changes) {
-    for (const group of [
-      retestsOf(change),
-      ...affectedBy(
-        change,
-        candidates.filter((check) => remaining.has(check)),
-        files,
-      ),
-    ]) {
+    const open = candidates.filter((check) => remaining.has(check));
+    for (const group of [retestsOf(change), ...affectedBy(change, open, files)]) {
       const last = batches.at(-1);
       if (last !== undefined && last.length < STAGE_CHECKS_MIN) last.push(...take(group));
       else batches.push(take(group));
     }
   }
-  return [...stages, ...batches.map((checks) => ({ title: 'what changed', checks, isDeferrable: true }))];
+  const deferrable = (title: string, checks: readonly Check[]): Stage => ({ title, checks, isDeferrable: true });
+  const cited = take(within(candidates, citedTests(guarantees)).filter(({ kind }) => kind === 'file'));
+  return [
+    ...stages,
+    ...batches.map((checks) => deferrable('what changed', checks)),
+    deferrable('the other tests of the guarantees', cited),
+  ];
 }
 
 /** Whether the check runs any case that `make test` does not. */

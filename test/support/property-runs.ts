@@ -1,5 +1,5 @@
-// The size of random and exhaustive tests. `make test` runs them at the quick size, and everything else at full size.
-// PROPERTY_RUNS=10 runs ten times as many cases.
+// The size of random and exhaustive tests. `make test` and the fixed set of CI run them at the quick size, and
+// everything else at full size. PROPERTY_RUNS=10 runs ten times as many cases.
 
 /** Set to `quick` for the quick size. */
 export const SIZE_VARIABLE = 'LEDGERLINE_TEST_SIZE';

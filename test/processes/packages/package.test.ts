@@ -20,6 +20,7 @@ import { Page } from '../../support/page.ts';
 import { deadLinks } from '../../support/page-links.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, firstLine, temporaryDirectory, until } from '../../support/processes.ts';
+import { sized } from '../../support/property-runs.ts';
 import { TestS3 } from '../../support/s3.ts';
 import { TestMachine } from '../../support/site.ts';
 
@@ -348,7 +349,7 @@ test('both packages install together without an unsupported engine', async (cont
   assert.deepEqual(['level', 'fastify', 'pino', '@aws-sdk', '@opentelemetry'].filter(isInstalled), ['level']);
 });
 
-for (const [feed, check] of Object.entries({ mirror: checkMirrorUnderChaos, webhook: checkWebhookUnderChaos }))
+for (const [feed, check] of sized({ quick: [], full: Object.entries({ mirror: checkMirrorUnderChaos, webhook: checkWebhookUnderChaos }) }))
   test(`two instances of the installed ${feed} pass a chaos run`, { skip: needs('PostgreSQL') }, async (context) => {
     const directory = await installed(feed, tarball('ledgerline-0'));
     if (trouble !== undefined) return context.skip(`needs the npm registry: ${trouble}`);

@@ -4,8 +4,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import type { Change } from '../../ci/changes.ts';
 import { allChecks, BUG_FILES } from '../../ci/checks.ts';
+import { FIXED_TESTS, SHORTENED_TESTS } from '../../ci/fixed-tests.ts';
 import { jobsOfChecks } from '../../ci/run-checks.ts';
-import { citedTests, FIXED_TESTS, selectStages } from '../../ci/selection.ts';
+import { citedTests, selectStages } from '../../ci/selection.ts';
 import { SUBJECTS } from '../../ci/subjects.ts';
 import { TestFiles } from '../../ci/test-files.ts';
 import { PHASES, testSources } from '../../runner/suites.ts';
@@ -65,19 +66,24 @@ describe('the checks of CI', () => {
 });
 
 describe('the short form of CI', () => {
-  test('always runs the gate, and every test that the guarantees cite', () => {
+  test('always runs the gate and the fixed set, and selects every test that the guarantees cite', () => {
     const { required, changed } = selectionOf([]);
-    const wanted = [
-      ...sources.filter((source) => tierOf(source) === 'gate'),
-      ...citedTests(guarantees).filter((source) => tierOf(source) !== 'quick'),
-    ];
-    assert.deepEqual(absentFrom(required, ['make test', 'chaos/kill-loop', ...wanted.map(nameOf)]), []);
-    assert.deepEqual(changed, []);
+    const gate = sources.filter((source) => tierOf(source) === 'gate').map(nameOf);
+    const shortened = SHORTENED_TESTS.map((name) => `${name} at the quick size`);
+    assert.deepEqual(new Set(required), new Set(['make test', ...gate, ...FIXED_TESTS, ...shortened]));
+    const cited = citedTests(guarantees);
+    assert.deepEqual(absentFrom([...required, ...changed], cited.filter((source) => tierOf(source) !== 'quick').map(nameOf)), []);
+    assert.deepEqual(absentFrom(cited.map(nameOf), changed), []);
   });
 
-  test('tests every guarantee on real processes', () => {
-    const sections = `${guarantees}\n### P99 Planted\ntest/unit/a.test.ts`.split(/^#+ /m).filter((text) => /^P\d+ /.test(text));
-    const untested = sections.filter((text) => !citedTests(text).some((source) => isListed(source, ['processes', 'chaos'])));
+  test('always tests every guarantee on real processes', () => {
+    const sections = `${guarantees}\n### P99 Planted\ntest/chaos/staging.test.ts`.split(/^#+ /m).filter((text) => /^P\d+ /.test(text));
+    const untested = sections.filter(
+      (text) =>
+        !citedTests(text).some(
+          (source) => isListed(source, ['processes', 'chaos']) && isListed(source, [...FIXED_TESTS, ...SHORTENED_TESTS]),
+        ),
+    );
     assert.ok(sections.length > 10);
     assert.deepEqual(
       untested.map((text) => text.split(' ')[0]),
@@ -86,7 +92,7 @@ describe('the short form of CI', () => {
   });
 
   test('lists only folders and tests that exist', () => {
-    const listed = [...new Set([...FIXED_TESTS, ...Object.values(SUBJECTS).flat()])];
+    const listed = [...new Set([...FIXED_TESTS, ...SHORTENED_TESTS, ...Object.values(SUBJECTS).flat()])];
     assert.deepEqual(
       listed.filter((path) => !sources.some((source) => isListed(source, [path]))),
       [],
