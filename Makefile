@@ -62,10 +62,11 @@ dev: build
 
 ## Run lint and the quick tier, with fewer random cases. STRICT=1 fails on an unexpected skip
 ## ONLY=test/unit/log runs these comma-separated files or folders instead, at full size
-test: build $(if $(ONLY),,lint)
+test:
+	@$(MAKE) --no-print-directory --jobs=2 build $(if $(ONLY),,lint)
 	@$(RUN_TESTS) $(or $(ONLY_PATHS),--tier quick --size quick)
 
-## Run make test, the model checking, the crash states and 200 simulated histories
+## Run make test, more unit tests, the model checking, the crash states and 200 simulated histories
 gate: test
 	@$(RUN_TESTS) --tier gate
 
