@@ -46,6 +46,7 @@ export const ACCOUNT_BUGS = {
     find: 'this.#holds.get(digest)?.state ?? this.#book.holds.get(digest)',
     replace: 'this.#book.holds.get(digest) ?? this.#holds.get(digest)?.state',
     simulator: ['accounts', 'expiry', 'node-failed'],
+    needs: ['busy', 'no-cards'],
   },
   'pending-reversal-ignored': {
     story: 'A transfer whose reversal is pending is reversed again, and the customer is refunded twice.',
@@ -54,6 +55,7 @@ export const ACCOUNT_BUGS = {
     replace: 'return undefined;',
     simulator: ['accounts', 'node-failed'],
     chaos: { anomalies: ['double-reversal'], hasAssertions: false },
+    needs: ['no-cards', 'busy', 'slow-network', 'short-faults'],
   },
   'decline-answered-early': {
     story: 'A decline is returned before it commits. It may depend on a debit that is lost, and a retry then pays.',
@@ -112,6 +114,7 @@ export const ACCOUNT_BUGS = {
     find: 'credits - debits - heldDebits - min',
     replace: 'credits - debits - min',
     simulator: ['accounts'],
+    needs: ['busy', 'no-cards'],
   },
   'fast-path-spends-held-debits': {
     story: 'Admission from columns accepts a transfer of money that a hold has reserved.',
@@ -182,6 +185,7 @@ export const ACCOUNT_BUGS = {
     find: 'from.debits + from.heldDebits + amount > AMOUNT_MAX',
     replace: 'from.debits + amount > AMOUNT_MAX',
     simulator: ['accounts'],
+    needs: ['busy', 'no-cards'],
   },
   'zero-capture-takes-all': {
     story: 'A capture of zero is treated as a capture of the whole hold.',
@@ -203,6 +207,7 @@ export const ACCOUNT_BUGS = {
     find: 'return isDue(held, timestamp) ?',
     replace: 'return isDue(held, timestamp - 1) ?',
     simulator: ['accounts'],
+    needs: ['cards', 'no-refunds'],
   },
   'hold-expires-a-millisecond-early': {
     story: 'The leader frees the funds of a hold one millisecond before it is due.',
@@ -214,6 +219,7 @@ export const ACCOUNT_BUGS = {
       { file: LEDGER, find: "'id' in hold && isDue(hold, timestamp)", replace: "'id' in hold && isDue(hold, timestamp + 1)" },
     ],
     simulator: ['expiry'],
+    needs: ['cards', 'no-refunds'],
   },
   'hold-judged-by-another-timestamp': {
     story: 'Hold expiry is checked against the timestamp of the previous entry instead of the current one.',
@@ -265,14 +271,16 @@ export const ACCOUNT_BUGS = {
     replace: loadKeysWithout(
       '!key.isOrdered && key.record.content[0] >= 2 && key.record.content[0] <= 4 && key.record.content.subarray(1, 8).every((byte) => byte === 0)',
     ),
-    simulator: ['accounts', 'state'],
+    simulator: ['accounts', 'state', 'key-index'],
+    needs: ['compaction'],
   },
   'snapshot-forgets-reversals': {
     story: 'A node that loads a snapshot forgets which transfers were reversed, so they can be reversed again.',
     file: LOADING,
     find: LOAD_KEYS,
     replace: loadKeysWithout('!key.isOrdered && key.id[4] === 1 && key.record.content.every((byte) => byte === 0)'),
-    simulator: ['accounts', 'state'],
+    simulator: ['accounts', 'state', 'key-index'],
+    needs: ['compaction'],
   },
   'snapshot-sees-pending-effects': {
     story: "A leader's snapshot has the balances of its pending transactions, which a restart then applies again.",
@@ -358,5 +366,13 @@ export const ACCOUNT_BUGS = {
     find: 'this.#balance.verify();',
     replace: '',
     unit: `${TRIAL_BALANCE}: a snapshot is not loaded if debits and credits differ in an asset`,
+  },
+  'decline-reports-its-leg-as-operation': {
+    story: 'A decline in or after a reversal of several legs names the wrong operation.',
+    file: RULES,
+    find: 'operation: index }',
+    replace: 'operation: leg + failure.leg }',
+    simulator: ['accounts'],
+    needs: ['busy', 'no-cards', 'short-faults'],
   },
 } as const satisfies Readonly<Record<string, Bug>>;

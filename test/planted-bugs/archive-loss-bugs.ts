@@ -61,5 +61,6 @@ export const ARCHIVE_LOSS_BUGS = {
     find: 'restorableOffset: this.#restorableOffset(offset)',
     replace: 'restorableOffset: offset',
     simulator: ['archive-audit'],
+    needs: ['late-archive'],
   },
 } as const satisfies Readonly<Record<string, Bug>>;

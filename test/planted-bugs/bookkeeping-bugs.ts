@@ -18,6 +18,7 @@ export const BOOKKEEPING_BUGS = {
     find: 'this.#closedBefore = draft.closedBefore ?? this.#closedBefore;',
     replace: '',
     simulator: ['accounts'],
+    needs: ['busy', 'no-cards'],
   },
   'fast-path-ignores-the-close': {
     story: 'Admission from columns accepts a transfer that is dated in a closed period.',
@@ -25,6 +26,7 @@ export const BOOKKEEPING_BUGS = {
     find: ' && !this.#pendingAccounts.isClosed(effectiveAt)',
     replace: '',
     simulator: ['accounts'],
+    needs: ['busy', 'no-cards'],
   },
   'close-includes-its-end': {
     story: 'A posting that is dated exactly at the end of a closed period is declined.',
@@ -39,6 +41,7 @@ export const BOOKKEEPING_BUGS = {
     find: 'operation.before > timestamp',
     replace: 'false',
     simulator: ['accounts'],
+    needs: ['busy', 'no-cards'],
   },
   'value-date-unbounded': {
     story: 'A posting is dated more than a minute ahead, where reads by value date do not search for it.',
@@ -53,6 +56,7 @@ export const BOOKKEEPING_BUGS = {
     find: 'if (closed !== undefined)',
     replace: 'if (closed !== undefined && !force)',
     simulator: ['accounts'],
+    needs: ['busy', 'no-cards'],
   },
   'force-skips-overflow': {
     story: 'A forced posting takes a counter beyond 128 bits.',
@@ -60,6 +64,7 @@ export const BOOKKEEPING_BUGS = {
     find: "if (from.settings.status === 'frozen' && !force)",
     replace: "if (force) return undefined;\nif (from.settings.status === 'frozen')",
     simulator: ['accounts', 'node-failed'],
+    needs: ['busy', 'no-cards'],
   },
   'own-tags-lose-to-inherited': {
     story: "A capture or reversal records the inherited value of a tag instead of the request's own.",
@@ -125,6 +130,7 @@ export const BOOKKEEPING_BUGS = {
     find: 'yield recordsOf(slice, end);',
     replace: 'yield recordsOf(slice, end);\nreturn;',
     simulator: ['accounts'],
+    needs: ['leveldb'],
   },
   'search-checks-one-tag': {
     story: 'A search for several tags returns every transaction with the rarest one.',

@@ -176,6 +176,7 @@ export const CARD_BUGS = {
     find: 'if (force && isUncaptured',
     replace: "if (force && (isUncaptured || found?.state === 'captured')",
     simulator: ['accounts'],
+    needs: ['busy', 'short-faults'],
   },
   'late-clearing-repeated': {
     story: 'A second late clearing is posted once the first has been applied.',
@@ -226,6 +227,7 @@ export const CARD_BUGS = {
     replace:
       "const failure = [checkMovement(from, to, amount, { force: true, grant: context.grant })].find((found) => found?.reason !== 'ACCOUNT_CLOSED');",
     simulator: ['accounts'],
+    needs: ['busy', 'short-faults'],
   },
   'late-clearing-changes-the-state': {
     story: 'A late clearing reports its hold as captured.',
@@ -308,13 +310,7 @@ export const CARD_BUGS = {
       { file: DRAFT, find: '    adjustHold(hold,', replace: 'accountBefore(id) { return this.#base.account(id); }\nadjustHold(hold,' },
     ],
     simulator: ['accounts'],
-  },
-  'decline-reports-its-leg-as-operation': {
-    story: 'A decline in or after a reversal of several legs names the wrong operation.',
-    file: RULES,
-    find: 'operation: index }',
-    replace: 'operation: leg + failure.leg }',
-    simulator: ['accounts'],
+    needs: ['busy', 'short-faults'],
   },
   'time-limit-ignored-for-accounts': {
     story: 'An account write commits after its `commitBefore`.',

@@ -39,7 +39,7 @@ export const COMPACTION_BUGS = {
     find: 'this.#supply.complete(request.index)',
     replace: 'false',
     simulator: ['liveness'],
-    needs: ['lost-keys'],
+    needs: ['lost-keys', 'earlier-format', 'no-archive-damage'],
   },
   'rebuild-waits-for-every-peer': {
     story: 'A node without its key index ignores snapshots beyond its log while any peer is down.',
@@ -47,7 +47,7 @@ export const COMPACTION_BUGS = {
     find: 'await this.#cover.findAhead()',
     replace: "inLog === 'unavailable' ? await this.#cover.findAhead() : inLog",
     simulator: ['liveness'],
-    needs: ['lost-keys'],
+    needs: ['lost-keys', 'earlier-format', 'no-archive-damage'],
   },
   'thin-snapshot-before-its-keys': {
     story: 'A thin snapshot is written before the key index holds its keys durably, so a crash makes it useless.',

@@ -21,7 +21,7 @@ export const FITNESS_BUGS = {
     find: 'this.#storage.stalled !== undefined',
     replace: 'false',
     simulator: ['availability'],
-    needs: ['leader: hung disk'],
+    needs: ['leader: hung state store', 'one-permanent-fault'],
   },
   'stalled-key-read-is-fit': {
     story: 'A leader whose key lookups hang keeps leading.',
@@ -29,7 +29,7 @@ export const FITNESS_BUGS = {
     find: 'keyRead: 7',
     replace: 'keyRead: Infinity',
     simulator: ['availability'],
-    needs: ['leader: hung key reads'],
+    needs: ['leader: hung key reads', 'one-permanent-fault'],
   },
   'stalled-state-read-is-fit': {
     story: 'A leader whose reads of the state hang keeps leading.',
@@ -37,7 +37,7 @@ export const FITNESS_BUGS = {
     find: 'stateRead: 7',
     replace: 'stateRead: Infinity',
     simulator: ['availability'],
-    needs: ['leader: hung state reads'],
+    needs: ['leader: hung state reads', 'one-permanent-fault'],
   },
   'stalled-state-write-is-fit': {
     story: 'A leader whose writes to the state hang keeps leading.',
@@ -45,7 +45,7 @@ export const FITNESS_BUGS = {
     find: 'stateWrite: 8',
     replace: 'stateWrite: Infinity',
     simulator: ['availability'],
-    needs: ['leader: hung state writes'],
+    needs: ['leader: hung state writes', 'one-permanent-fault'],
   },
   'stalled-network-is-fit': {
     story: 'A leader that loses large packets keeps leading, because its heartbeats arrive.',
@@ -69,6 +69,7 @@ export const FITNESS_BUGS = {
     find: 'if (this.#lag.isLagging || this.hasStaleMembership)',
     replace: 'if (false)',
     simulator: ['availability'],
+    needs: ['follower: lost large packets, incoming'],
   },
   'slow-disk-is-fit': {
     story: 'A replica with a slow disk keeps its leadership and its readers.',
@@ -76,7 +77,7 @@ export const FITNESS_BUGS = {
     find: 'if (this.#storage.isSlow)',
     replace: 'if (false)',
     simulator: ['availability'],
-    needs: ['leader: slow disk'],
+    needs: ['leader: slow disk', 'one-permanent-fault'],
   },
   'wrong-clock-is-fit': {
     story: 'A leader with a wrong clock keeps leading.',

@@ -94,7 +94,7 @@ export const LOG_BUGS = {
     find: 'if (record.claim !== undefined) {',
     replace: 'if (record.claim === null) {',
     simulator: ['durability', 'vote', 'leader-completeness'],
-    needs: ['tail-rot'],
+    needs: ['tail-rot', 'frequent-faults', 'short-faults', 'no-garbage-tail'],
   },
   'state-written-before-its-progress': {
     story: 'Changes and their progress are two LevelDB batches. A power loss between them leaves a state that matches no offset.',
@@ -244,7 +244,7 @@ export const LOG_BUGS = {
     replace: 'if (newest.unsynced === null)',
     simulator: ['durability', 'liveness'],
     crashStates: ['append-batches'],
-    needs: ['failed-sync'],
+    needs: ['failed-sync', 'frequent-faults', 'short-faults'],
   },
   'unclear-end-claims-nothing': {
     story: 'A last write with corruption that a crash cannot explain is dropped as if it had never been acknowledged.',

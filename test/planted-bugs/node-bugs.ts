@@ -53,7 +53,7 @@ export const NODE_BUGS = {
     find: 'return this.#indexedThrough <= lookup.appliedOffset || this.#indexedThrough === this.#indexedAtStart;',
     replace: 'return lookup.appliedOffset >= 0;',
     simulator: ['exactly-once', 'answer', 'node-failed'],
-    needs: ['leveldb'],
+    needs: ['leveldb', 'slow-store-reads', 'named-keys', 'busy', 'short-faults'],
   },
   'oldest-keys-never-searched': {
     story: 'The oldest generation of keys is not searched, so a retry of a payment in it pays again.',

@@ -51,7 +51,7 @@ export const PACK_BUGS = {
     find: 'countersAt(context, offset)',
     replace: 'countersAt(context, offset - 1)',
     simulator: ['accounts'],
-    needs: ['accounts'],
+    needs: ['accounts', 'no-cards', 'no-archive-outages', 'no-late-archive', 'short-faults'],
   },
   'past-report-never-advances': {
     story: 'A report over a past time keeps sending its progress, but reads no more of the log.',

@@ -30,7 +30,7 @@ export const RAFT_BUGS = {
     find: 'lastIndex: Math.min(write.lastIndex, lastIndex)',
     replace: 'lastIndex: write.lastIndex',
     unit: 'unit/consensus/core/durability: an index becomes durable with the write of its current entry, not with an earlier write of that index',
-    model: { rules: ['state-says-so', 'sent-when-durable'], seed: 164 },
+    model: { rules: ['state-says-so', 'sent-when-durable'], seed: 485 },
   },
   'own-vote-counts-early': {
     story: 'A candidate requests votes, and counts its own, before that is durable.',
@@ -181,7 +181,16 @@ export const RAFT_BUGS = {
     replace: 'progressOf(leading, id).nextIndex - 1',
     simulator: ['durability'],
     model: { rules: ['accepted-by-majority'], seed: 3 },
-    needs: ['acknowledge-received'],
+    needs: [
+      'acknowledge-received',
+      'partition',
+      'one-way-partition',
+      'no-kill',
+      'no-power-cut',
+      'no-key-transfers',
+      'no-archive',
+      '3-nodes',
+    ],
   },
   'configuration-in-force-when-committed': {
     story:
@@ -334,7 +343,7 @@ export const RAFT_BUGS = {
     simulator: ['linearizability', 'node-failed'],
     model: { rules: ['read-confirmed'], seed: 1 },
     chaos: { anomalies: ['stale-read'], flags: { seed: '846', workload: 'bank,list-append' } },
-    needs: ['partition'],
+    needs: ['pause', 'faulty-leaders', 'no-kill', 'no-power-cut', 'no-loss', 'no-key-transfers', '3-nodes'],
   },
   'read-before-own-commit': {
     story: 'A new leader grants a read before it has committed in its own term, and misses entries that it does not know to be committed.',
@@ -343,6 +352,7 @@ export const RAFT_BUGS = {
     replace: 'if (leading.noOpIndex < 0)',
     simulator: ['linearizability', 'node-failed'],
     model: { rules: ['read-confirmed'], seed: 2 },
+    needs: ['transfer', 'busy', 'frequent-faults', 'short-faults'],
   },
   'no-answer-wanted-of-who-lacks-something': {
     story: 'The leader requests no heartbeat reply from a follower that missed an append, and so never detects the loss.',

@@ -1,7 +1,7 @@
 // Selects seeds by the traits of their plans, without running them.
 import { NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { Format } from '../support/account-books.ts';
-import { faultText } from './availability-plan.ts';
+import { faultsOf, faultText } from './availability-plan.ts';
 import { FEATURE_RULES, FEATURES, type Feature } from './features.ts';
 import { planOf } from './generator.ts';
 import type { FaultKind, Plan } from './plan.ts';
@@ -14,6 +14,13 @@ const SETTINGS = {
   'late-archive': (plan) => plan.archive?.startsAtMs !== undefined,
   'lost-keys': (plan) => plan.archive?.losesKeys === true,
   'few-recent-keys': (plan) => plan.limits.recentKeys < 32,
+  'named-keys': (plan) => plan.namedShare > 0.5,
+  busy: (plan) => plan.thinkMs <= 50 && (plan.pacePerSecond ?? Number.POSITIVE_INFINITY) > 30,
+  'frequent-faults': (plan) => plan.faultEveryMs < 1000,
+  'short-faults': (plan) => plan.faultMs <= 200,
+  'faulty-leaders': (plan) => plan.leaderShare > 0.5,
+  'slow-store-reads': (plan) => plan.keyReadMs > 10,
+  'one-permanent-fault': ({ availability }) => availability !== undefined && faultsOf(availability).length === 1,
 } satisfies Record<string, (plan: Plan) => boolean>;
 
 /** A permanent fault is named as in the trace, for example `leader: hung key reads`. */

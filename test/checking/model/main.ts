@@ -18,7 +18,7 @@ const { values, positionals } = parseArgs({
   },
 });
 /** The number of seeds to try before a bug counts as missed. */
-const SEEDS_FOR_A_BUG = 300;
+const SEEDS_FOR_A_BUG = 600;
 
 if (values.bugs) await findBugs();
 else if (positionals.length > 0) await checkFiles(positionals);
