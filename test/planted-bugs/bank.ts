@@ -31,7 +31,7 @@ import { SCOPED_TAIL_BUGS } from './scoped-tail-bugs.ts';
 import { SDK_BUGS } from './sdk-bugs.ts';
 import { SITE_LOSS_BUGS } from './site-loss-bugs.ts';
 
-export type Catcher = 'simulator' | 'script' | 'unit' | 'crashStates' | 'exhaustive' | 'model' | 'plays' | 'chaos' | 'siteLoss';
+export type Catcher = 'simulator' | 'unit' | 'crashStates' | 'exhaustive' | 'model' | 'plays' | 'chaos' | 'siteLoss';
 
 export type PlantedBug<By extends Catcher = never> = Bug & Required<Pick<Bug, By>> & { readonly name: string };
 

@@ -27,8 +27,6 @@ export interface Bug extends Change {
   readonly simulator?: readonly ViolationKind[];
   /** The features and faults of the histories that are likely to expose it, in addition to those in bank.ts. */
   readonly needs?: readonly Need[];
-  /** It is too rare for a search, so the history in `simulation/scripts/NAME.json` must have one of these violations. */
-  readonly script?: readonly ViolationKind[];
   /** The unit test that fails, as `FILE: NAME`. The file is relative to `test`, without its suffix. */
   readonly unit?: string;
   /** The crash states of each of these workloads expose it, within the sample of `make test-all`. */

@@ -2,7 +2,6 @@
 // hold, and conditions. The simulator searches for them in the seeds that have a card workload.
 import type { Bug } from './bug.ts';
 
-const RULES = 'consensus/accounts/rules.js';
 const HOLD_RULES = 'consensus/accounts/hold-rules.js';
 const DRAFT = 'consensus/accounts/draft.js';
 const PENDING = 'consensus/accounts/pending-accounts.js';

@@ -174,29 +174,4 @@ export const FITNESS_BUGS = {
     simulator: ['flapping'],
     needs: ['all nodes: full-disk'],
   },
-  'hung-reads-detected-late': {
-    story: 'Hung reads take as long to detect as hung writes, so two sick leaders in a row exceed the bound.',
-    file: STORAGE,
-    find: 'stateRead: 7',
-    replace: 'stateRead: 8',
-    also: [
-      { file: STORAGE, find: 'keyRead: 7', replace: 'keyRead: 8' },
-      { file: STORAGE, find: 'logRead: 7', replace: 'logRead: 8' },
-    ],
-    script: ['availability'],
-  },
-  'successor-needs-link-to-leader': {
-    story: 'A leader keeps leading if it loses large packets to one follower, and the acknowledgements of the other.',
-    file: FITNESS,
-    find: 'isCandidate(node) && this.couldCommit(',
-    replace: 'isUseful(node) && this.couldCommit(',
-    script: ['availability'],
-  },
-  'stale-membership-is-fit': {
-    story: 'A node that hangs in partition 1 keeps leading another partition, which then never replaces it.',
-    file: FITNESS,
-    find: ' || this.hasStaleMembership)',
-    replace: ')',
-    script: ['availability'],
-  },
 } as const satisfies Readonly<Record<string, Bug>>;

@@ -1,5 +1,6 @@
 // The simulator's command: runs many seeds in worker processes or one seed with its trace, or shrinks a failing seed
 // to a script. Exits with 1 if one fails. `--with` selects the seeds that have all of these traits (traits.ts).
+//
 //   node build/test/simulation/main.js [--seeds 200] [--first 1] [--jobs 2] [--coverage] [--beyond | --old-copies]
 //   node build/test/simulation/main.js --with archive,packs,no-accounts [--seeds 200] [--first 1]
 //   node build/test/simulation/main.js --seed N [--beyond | --old-copies] [--trace]

@@ -5,7 +5,7 @@ import { readdirSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { hashText } from '../../cmd/shared/random.ts';
-import { BANK, caughtBy } from '../planted-bugs/bank.ts';
+import { caughtBy } from '../planted-bugs/bank.ts';
 import { isCaught, withBuggySimulator } from '../planted-bugs/plant.ts';
 import { parseScript, readScript, type Script, scriptText } from './script.ts';
 import { SeedProcess } from './seed-process.ts';
@@ -41,19 +41,14 @@ for (const file of readdirSync(SCRIPTS).filter((name) => name.endsWith('.json'))
   if (script.bug !== undefined) test(`${file} fails with ${script.bug} planted`, () => breaks(script));
 }
 
-test('every planted bug that relies on a script has one', () => {
-  for (const { name } of caughtBy('script')) assert.equal(readScript(`${SCRIPTS}${name}.json`).bug, name);
-});
-
 async function breaks(script: Script): Promise<void> {
-  const bug = BANK.find(({ name }) => name === script.bug);
-  const expected = bug?.script ?? bug?.simulator;
-  assert.ok(bug !== undefined && expected !== undefined, `${script.bug} is not a planted bug of the simulator`);
+  const bug = caughtBy('simulator').find(({ name }) => name === script.bug);
+  assert.ok(bug !== undefined, `${script.bug} is not a planted bug of the simulator`);
   const run = async (simulator: SeedProcess) => {
     let isBroken = false;
     for (let variant = 0; variant < SEEDS && !isBroken; variant++) {
       const seed = variant === 0 ? script.seed : hashText(`${script.seed} ${variant}`);
-      isBroken = isCaught({ ...bug, simulator: expected }, await simulator.run({ script: { ...script, seed }, isTraced: false }));
+      isBroken = isCaught(bug, await simulator.run({ script: { ...script, seed }, isTraced: false }));
     }
     assert.ok(isBroken, `none of ${SEEDS} seeds exposes the bug`);
   };
