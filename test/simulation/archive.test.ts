@@ -9,12 +9,12 @@ const workers = new SeedWorkers();
 after(() => workers.close());
 
 test('random histories with an archive keep every entry and key, and the logs return to their bound', async (context) => {
-  await checkHistories(context, workers, {
-    needs: ['archive', 'no-accounts'],
-    seeds: runsOf(4),
-    events: MUST_HAPPEN_TO_THIN_LOGS,
-    missingMax: 0,
-  });
+  const common = { seeds: runsOf(4), missingMax: 0 };
+  const needs = ['archive', 'lost-keys', 'no-accounts'] as const;
+  // A node of a new cluster fetches the keys that it has lost, so it seldom needs a complete snapshot.
+  const events = MUST_HAPPEN_TO_THIN_LOGS.filter((what) => what !== 'archive: completed on request of a peer');
+  await checkHistories(context, workers, { ...common, needs: [...needs, 'new-cluster'], events });
+  await checkHistories(context, workers, { ...common, needs: [...needs, 'earlier-format'], events: MUST_HAPPEN_TO_THIN_LOGS });
 });
 
 test('in random histories with damaged packs and stored balances, every read and report equals the log', async (context) => {
