@@ -20,6 +20,8 @@ const KiB = 1024;
 const APPLIED_PER_SECOND = 27;
 const BUSY_APPLIED_PER_SECOND = 100;
 const BUSY_SHARE = 0.1;
+/** The clients of these histories never slow down. */
+const UNPACED_SHARE = 0.03;
 
 /** They are applied in this order, so a later one overrides the settings of an earlier one. */
 const ADJUSTMENTS: Readonly<Record<Feature, (plan: Plan, random: Random) => Plan>> = {
@@ -49,6 +51,7 @@ export function planOf(seed: number, without: readonly Feature[] = []): Plan {
   for (const feature of Object.keys(ADJUSTMENTS) as Feature[]) {
     if (features.has(feature)) plan = ADJUSTMENTS[feature](plan, random.fork(feature));
   }
+  if (random.fork('no limit').chance(UNPACED_SHARE)) return plan;
   const appliedPerSecond = random.fork('pace').chance(BUSY_SHARE) ? BUSY_APPLIED_PER_SECOND : APPLIED_PER_SECOND;
   return { ...plan, pacePerSecond: appliedPerSecond / Math.max(3, plan.nodes * plan.partitions) };
 }
