@@ -1,4 +1,4 @@
-// Simulated histories of each kind, as a quick check of the whole node. The gate runs many more.
+// Simulated histories of each kind. The quick size has three kinds, because the gate runs many histories of all.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { sized } from '../support/property-runs.ts';
@@ -20,6 +20,7 @@ const KINDS: Readonly<Record<string, readonly Need[]>> = {
   'refunds and sources': ['refunds'],
   'levels in the key index': ['key-transfers', 'new-cluster'],
 };
+const QUICK_KINDS = ['refunds and sources', 'permanent faults', 'levels in the key index'];
 /** The histories that the kinds select from this seed on are cheap. */
 const FIRST = 122;
 
@@ -28,7 +29,7 @@ const finished = new Map<number, SimulationResult>();
 const workers = new SeedWorkers();
 after(() => workers.close());
 
-for (const [kind, needs] of Object.entries(KINDS)) {
+for (const [kind, needs] of Object.entries(KINDS).filter(([name]) => sized({ quick: QUICK_KINDS.includes(name), full: true }))) {
   test(`random histories with ${kind} violate no guarantee`, async () => {
     // Histories with permanent faults have too little traffic to stand for another kind.
     const seeds = take(seedsWith(needs.includes('permanent-faults') ? needs : [...needs, 'no-permanent-faults'], FIRST), SEEDS);
