@@ -4,6 +4,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 
 const BUNDLERS = ['client-sdk/commonjs.mjs', 'client-sdk/testing.mjs', 'client-sdk/released-paths.mjs', 'deploy/bundle.mjs'];
@@ -14,6 +15,8 @@ const BUNDLED = [
   ...['package.json', 'package-lock.json', 'client-sdk/package.json', 'client-sdk/dist', 'client-sdk/gen', 'rpc/gen', 'cmd'],
   ...['bin', 'cmd', 'consensus', 'log', 'rpc'].map((folder) => join('build', folder)),
 ];
+/** The compiler's default. */
+const CHECKERS_MAX = 4;
 const FINGERPRINT = join('build', '.bundled');
 /** The client's entry point up to 0.2.0. Programs that import the client by its path still use it. */
 const RELEASED_ENTRY = 'client-sdk/dist/index.js';
@@ -27,7 +30,10 @@ if (!existsSync('node_modules/typescript')) {
   const flags = ['--ignore-scripts', '--include=dev', '--no-dry-run', '--no-audit', '--no-fund'];
   execFileSync('npm', ['ci', ...flags], { stdio: 'inherit' });
 }
-run('node_modules/typescript/bin/tsc', '-b', ...(process.argv.includes('--all') ? [] : ['cmd/cli', 'log/journal', 'client-sdk/examples']));
+// The compiler is a Go program. It is faster with fewer collections, and with no more checkers than cores.
+process.env.GOGC ??= '200';
+const projects = process.argv.includes('--all') ? [] : ['cmd/cli', 'log/journal', 'client-sdk/examples'];
+run('node_modules/typescript/bin/tsc', '-b', '--checkers', String(Math.min(CHECKERS_MAX, availableParallelism())), ...projects);
 if (!existsSync(RELEASED_ENTRY)) writeFileSync(RELEASED_ENTRY, "export * from './src/index.js';\n");
 if (!existsSync(FINGERPRINT) || readFileSync(FINGERPRINT, 'utf8') !== fingerprint()) {
   rmSync(FINGERPRINT, { force: true });
