@@ -2,6 +2,7 @@
 // that the stale build output of a deleted file never runs.
 import { readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { sized } from '../support/property-runs.ts';
 import type { Concurrency } from './pool.ts';
 import type { Job } from './test-process.ts';
 import { isListed, nameOf, UNIT_SUITES } from './tiers.ts';
@@ -12,8 +13,8 @@ export interface Phase {
   readonly concurrency: Concurrency;
   /** The timeout of a process. Even on a slow machine, only a hung one reaches it. */
   readonly timeoutMs: number;
-  /** The number of files of a folder that share a process. */
-  readonly together?: number;
+  /** The number of files of a folder that share a process, by the size of the run. */
+  readonly together?: { readonly quick: number; readonly full: number };
   /** Set for tests of processes, whose helpers register cleanup hooks with the current test. */
   readonly tracksPromises?: true;
   /** Set for CPU-bound tests, which need a third less time on the newest Node.js. They use it if it is installed. */
@@ -31,7 +32,7 @@ const MINUTE_MS = 60_000;
 export const UNIT: Phase = {
   folders: UNIT_SUITES,
   concurrency: { min: 3, max: 5 },
-  together: 40,
+  together: { quick: 150, full: 40 },
   prefersNewerNode: true,
   timeoutMs: 10 * MINUTE_MS,
 };
@@ -71,6 +72,8 @@ export const LONG = [
   'planted-bugs/bank.test.ts',
   // These start the groups that mostly wait, which should run beside the busy ones.
   'unit/rpc/tls/chains.slow.test.ts',
+  'unit/rpc/clients/client-server.test.ts',
+  'unit/client-sdk/derive/view.test.ts',
   'unit/cmd/cli/backup/from-data-archive.slow.test.ts',
   'processes/packages/package.test.ts',
   'simulation/simulation.gate.test.ts',
@@ -130,7 +133,8 @@ export function longestFirst(sources: readonly string[]): string[] {
 
 /** The processes that run the phase's share of these files, in the order of the files. */
 export function jobsOf(phase: Phase, sources: readonly string[], coverage?: string): Job[] {
-  const { folders, timeoutMs, together = 1, tracksPromises = false, prefersNewerNode = false, isBackground = false } = phase;
+  const { folders, timeoutMs, tracksPromises = false, prefersNewerNode = false, isBackground = false } = phase;
+  const together = phase.together === undefined ? 1 : sized(phase.together);
   const candidates = phase === EXCLUSIVE ? sources : sources.filter((source) => !EXCLUSIVE.folders.includes(source));
   const ofPhase = candidates.filter((source) => isListed(source, folders));
   const jobs: Job[] = [];
