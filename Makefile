@@ -66,7 +66,7 @@ test:
 	@$(MAKE) --no-print-directory --jobs=2 build $(if $(ONLY),,lint)
 	@$(RUN_TESTS) $(or $(ONLY_PATHS),--tier quick --size quick)
 
-## Run make test, more unit tests, the model checking, the crash states and 200 simulated histories
+## Run make test, longer tests, the model checking, the crash states and 200 simulated histories
 gate: test
 	@$(RUN_TESTS) --tier gate
 

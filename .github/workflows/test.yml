@@ -29,7 +29,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
-      - run: make test
+      - run: make gate
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

@@ -27,7 +27,7 @@ test('the workflows pass actionlint', { skip: needs('actionlint') }, () => {
 
 test('the workflows run only make targets and the long form of CI, and use no secret', () => {
   const commands = PATHS.flatMap((path) => Object.values(jobsOf(path)).flatMap(({ steps }) => steps.flatMap(({ run }) => run ?? [])));
-  assert.deepEqual(commands, ['sudo env "PATH=$PATH" .ci/run --all', 'make sim-daily', 'make test', 'make release']);
+  assert.deepEqual(commands, ['sudo env "PATH=$PATH" .ci/run --all', 'make sim-daily', 'make gate', 'make release']);
   for (const command of commands.slice(1)) assert.match(read('Makefile'), new RegExp(`^${command.replace('make ', '')}:`, 'm'));
   for (const path of PATHS) assert.doesNotMatch(read(path), /secrets\b|: write\b/, path);
 });
