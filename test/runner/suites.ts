@@ -75,6 +75,11 @@ export const LONG = [
   'unit/rpc/clients/client-server.test.ts',
   'unit/client-sdk/derive/view.test.ts',
   'unit/cmd/cli/backup/from-data-archive.slow.test.ts',
+  // These start the busiest groups.
+  'unit/consensus/accounts/grant-fields.test.ts',
+  'unit/cmd/chaos/active-faults.test.ts',
+  'unit/log/archive/archive-history.test.ts',
+  'rules/tidy.test.ts',
   'processes/packages/package.test.ts',
   'simulation/simulation.gate.test.ts',
   'simulation/archive.test.ts',
