@@ -9,8 +9,11 @@ import type { TestFiles } from './test-files.ts';
 
 /** TLS differs between the versions of Node.js, so a change runs these tests on both. */
 const VERSION_DEPENDENT = 'unit/rpc/tls';
-/** The checks of a stage run concurrently. With fewer, the cores would often be idle. */
-const STAGE_CHECKS_MIN = 8;
+/**
+ * The checks of a stage run by phase, and not by relevance. With more, the time limit would defer the most relevant
+ * ones. With fewer, the cores would often be idle.
+ */
+const STAGE_CHECKS_MAX = 16;
 
 export interface Stage {
   readonly title: string;
@@ -54,9 +57,10 @@ export function selectStages(all: readonly Check[], { files, guarantees, changes
   for (const change of changes) {
     const open = candidates.filter((check) => remaining.has(check));
     for (const group of [retestsOf(change), ...affectedBy(change, open, files)]) {
+      const checks = take(group);
       const last = batches.at(-1);
-      if (last !== undefined && last.length < STAGE_CHECKS_MIN) last.push(...take(group));
-      else batches.push(take(group));
+      if (last !== undefined && last.length + checks.length <= STAGE_CHECKS_MAX) last.push(...checks);
+      else while (checks.length > 0) batches.push(checks.splice(0, STAGE_CHECKS_MAX));
     }
   }
   const deferrable = (title: string, checks: readonly Check[]): Stage => ({ title, checks, isDeferrable: true });

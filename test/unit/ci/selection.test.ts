@@ -139,6 +139,15 @@ describe('the short form of CI', () => {
     assert.ok(changed.indexOf('processes/console/layout') < changed.indexOf('make coverage'));
   });
 
+  test('finishes the tests of a small commit before it starts those of an earlier, wide one', () => {
+    const changes = [commit('test/processes/mirror/faults.test.ts'), commit('unlisted/a.ts')];
+    const first = selectStages(checks, { files, guarantees, changes, failures: new Set() }).find(({ isDeferrable }) => isDeferrable);
+    assert.deepEqual(
+      first?.checks.map(({ name }) => name),
+      ['processes/mirror/faults'],
+    );
+  });
+
   test('keeps its selection after an attempted fix', () => {
     const broken = commit('cmd/feeds/run-feed.ts');
     const { changed } = selectionOf([broken]);
