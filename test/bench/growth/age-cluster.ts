@@ -1,16 +1,16 @@
 // Three real nodes with a large key index, an archive and a short log. age-recovery.ts injects the faults.
 import assert from 'node:assert/strict';
-import { copyFile, link, mkdir, readdir, rm, stat } from 'node:fs/promises';
+import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import type { Ledgerline, NodeStatus } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { KEY_ROW_BYTES } from '../../../consensus/vocabulary/key-rows.ts';
-import { type CleanupScope, commandsOf, makeLeader, ready, until } from '../../support/processes.ts';
+import { ageNodes, recordsIn, runsPathOf } from '../../support/aged-runs.ts';
+import { type CleanupScope, commandsOf, makeLeader, until } from '../../support/processes.ts';
 import { connect } from '../measure.ts';
-import { configure, paymentOf, runsPathOf } from './age-node.ts';
-import { recordsIn } from './age-runs.ts';
+import { configure, paymentOf } from './age-node.ts';
 import { PeerMeter } from './peer-meter.ts';
 
 /** It leads whenever a measurement starts. */
@@ -63,13 +63,8 @@ export class AgedCluster {
     const { nodes } = this;
     await this.pay(LOG_PAYMENTS);
     await this.compact();
-    await ready(nodes, { everyNode: true });
-    await nodes.stop();
-    const source = runsPathOf(nodes, LEADER);
-    await addRuns(source, records);
+    await ageNodes(nodes, (path) => addRuns(path, records));
     this.#addedRecords = records;
-    for (const id of nodes.ids()) if (id !== LEADER) await shareRuns({ source, target: runsPathOf(nodes, id) });
-    for (const id of nodes.ids()) nodes.startNode(id);
     await makeLeader(nodes, LEADER);
     await this.pay(LOG_PAYMENTS);
     await this.#payUntil('the archive has the added records', async () => (await this.archivedSnapshotBytes()) >= records * KEY_ROW_BYTES);
@@ -148,13 +143,6 @@ export class AgedCluster {
 export async function startWithLongTimeout(nodes: DevCluster, id: string): Promise<void> {
   await configure(nodes.configFile(id), ['raft'], { electionTimeout: `${ELECTION_TIMEOUT_MS}ms`, heartbeatInterval: '200ms' });
   nodes.startNode(id);
-}
-
-/** Runs are immutable, so the nodes can share them as hard links. */
-async function shareRuns({ source, target }: { source: string; target: string }): Promise<void> {
-  await rm(target, { recursive: true });
-  await mkdir(target);
-  for (const name of await readdir(source)) await (name.endsWith('.run') ? link : copyFile)(join(source, name), join(target, name));
 }
 
 async function snapshotsIn(directory: string): Promise<string[]> {

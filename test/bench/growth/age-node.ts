@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { Ledgerline } from '@ledgerline/client';
 import { parseDocument } from 'yaml';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { runsPathOf } from '../../support/aged-runs.ts';
 import { type CleanupScope, startCluster } from '../../support/processes.ts';
 import { closedLoop, connect, rssMiB } from '../measure.ts';
 import { cpuMicroseconds, untilIdle } from '../server-usage.ts';
@@ -19,10 +19,6 @@ const STORAGE = { snapshotInterval: '64GiB', scrubRate: 0 };
 
 export function paymentOf(number: number) {
   return { key: `pay-${number}`, from: 'bank', to: 'shop', amount: 1n, tags: { order: `${number}`, store: `${number % 50}` } };
-}
-
-export function runsPathOf(cluster: DevCluster, id: string): string {
-  return join(cluster.dataDirectory(id), 'key-index', 'runs');
 }
 
 /** Sets a key in the configuration file of a node. */

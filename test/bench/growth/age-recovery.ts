@@ -5,14 +5,14 @@ import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BLOCK_BYTES } from '../../../log/keys/run-file.ts';
+import { addDistinctRuns, addLevels, runsPathOf } from '../../support/aged-runs.ts';
 import { Cleanups, MAIN, until } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
 import { figure, markdownTable } from '../markdown-table.ts';
 import { whole } from '../measure.ts';
 import { BASELINE, verdict } from './age.ts';
 import { AgedCluster, ELECTION_TIMEOUT_MS, LEADER, LOG_PAYMENTS, startWithLongTimeout, WAIT_MS } from './age-cluster.ts';
-import { configure, runsPathOf } from './age-node.ts';
-import { addDistinctRuns, addLevels } from './age-runs.ts';
+import { configure } from './age-node.ts';
 
 export const BUILDS = ['0.5.0', 'current'] as const;
 export const RECOVERY_PARTS = ['vote', 'follower', 'block', 'resume'] as const;

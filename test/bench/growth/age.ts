@@ -2,12 +2,12 @@
 // alternating rounds. A wrong balance or search result makes it exit with 1. A missed goal does not.
 import { join } from 'node:path';
 import { RunKeyIndex } from '../../../log/keys/run-key-index.ts';
+import { addFinalRuns, addLevels, createRuns } from '../../support/aged-runs.ts';
 import { type CleanupScope, MAIN } from '../../support/processes.ts';
 import { type Released, releasedVersion } from '../../support/released.ts';
 import { figure, markdownTable } from '../markdown-table.ts';
 import { median, whole } from '../measure.ts';
 import { AgedNode, IN_FLIGHT } from './age-node.ts';
-import { addFinalRuns, addLevels, createRuns } from './age-runs.ts';
 import { releasedIndex, scanCost } from './age-scan.ts';
 
 /** The last release without levels. */

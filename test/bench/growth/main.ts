@@ -8,6 +8,7 @@ import { parseArgs } from 'node:util';
 import { Cleanups, temporaryDirectory } from '../../support/processes.ts';
 import { figure, markdownTable } from '../markdown-table.ts';
 import { MiB, median, whole } from '../measure.ts';
+import { positive, selection } from '../options.ts';
 import { machineText } from '../server-usage.ts';
 import { type AgePlan, measureAge } from './age.ts';
 import { BUILDS, measureRecovery, RECOVERY_PARTS } from './age-recovery.ts';
@@ -46,19 +47,6 @@ const FILL_STEP = 1_000_000;
 
 /** The results of all rounds: first those of the small ledger, then those of the large one. */
 type Both<Round> = readonly [Round[], Round[]];
-
-function positive(text: string, name: string): number {
-  if (!/^[1-9]\d*$/.test(text)) throw new Error(`${name} must be a whole number above 0, not '${text}'`);
-  return Number(text);
-}
-
-/** Parses a list with commas. The default is all choices. */
-function selection<Choice extends string>(text: string | undefined, choices: readonly Choice[], name: string): Choice[] {
-  const words = text?.split(',') ?? choices;
-  const unknown = words.find((word) => !choices.some((choice) => choice === word));
-  if (unknown !== undefined) throw new Error(`${name} must list some of ${choices.join(',')}, not '${unknown}'`);
-  return choices.filter((choice) => words.some((word) => word === choice));
-}
 
 async function fillTo(ledger: NumberedLedger, count: number): Promise<void> {
   while (ledger.count < count) {
