@@ -1,5 +1,4 @@
-#!/usr/bin/env node
-// The entry point of the `ledgerline` command: sets up the process's streams and signals, and runs the command line.
+// The main module of the `ledgerline` command: sets up the process's streams and signals, and runs the command line.
 import { EXIT } from '../shared/exit.ts';
 import { reportFailure, runCommandLine } from './command-line.ts';
 import type { Context } from './common/context.ts';

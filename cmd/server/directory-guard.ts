@@ -11,6 +11,7 @@ import { IDENTITY_FILE } from '../../log/identity/identity-file.ts';
 import { NodeKeyIndex } from '../../log/keys/node-key-index.ts';
 import { KEY_INDEX_DIRECTORY } from '../../log/level/directories.ts';
 import { descriptorBudget } from '../shared/descriptor-budget.ts';
+import { KEY_READS_MAX } from '../shared/thread-pool.ts';
 import { FreeSpace } from './free-bytes.ts';
 import type { Log } from './log-lines.ts';
 import { keyMemoryOf, memoryLimitOf } from './memory-limit.ts';
@@ -52,7 +53,7 @@ export function openKeyIndex(
 ): Promise<NodeKeyIndex> {
   const space = new FreeSpace(node.data);
   return NodeKeyIndex.open({
-    disk: nodeDisk(),
+    disk: nodeDisk({ readsMax: KEY_READS_MAX }),
     path: `${node.data}/${KEY_INDEX_DIRECTORY}`,
     timers: new NodeTimers(),
     freeBytes: () => space.bytes(),

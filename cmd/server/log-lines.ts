@@ -38,6 +38,7 @@ const PROCESS_LINES = {
     'warn',
     'the archive does not name the `earlier` one, from which this node was restored: use a new, empty archive.url',
   ],
+  'thread-pool-small': ['warn', 'the thread pool was started before the node could enlarge it: disk reads can delay payments'],
   'archive-mount-unchecked': [
     'warn',
     'archive.mustExist is not set: if the volume is not mounted, empty nodes start a new ledger that pays old keys again',

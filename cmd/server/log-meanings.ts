@@ -32,6 +32,8 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
     "An archived snapshot is corrupt or in cold storage, so a restore needs another one. Check the bucket's lifecycle rules.",
   'archive-earlier-missing':
     'The archive does not link to the `earlier` one from which this node was restored. Before retention deletes entries, set `archive.url` to an empty location, on the restored nodes first.',
+  'thread-pool-small':
+    'A preloaded module, such as one from `--import`, started the thread pool before the node could enlarge it. Disk reads can then delay payments. Set `UV_THREADPOOL_SIZE=64` in the environment of the node.',
   'archive-mount-unchecked':
     'If the volume of this `file://` archive is not mounted, empty nodes can start a new ledger. Set `archive.mustExist: true`.',
   'archive-snapshot-uploaded': 'The archive has a new snapshot, from which a restore can start.',

@@ -30,6 +30,7 @@ import { tuneGc } from '../shared/gc-tuning.ts';
 import { outputPathOf } from '../shared/output-paths.ts';
 import { parentGone } from '../shared/parent-gone.ts';
 import { shareLookups } from '../shared/shared-lookups.ts';
+import { LOG_READS_MAX } from '../shared/thread-pool.ts';
 import { createsDirectory, SET_MUST_EXIST } from './archive/archive-config.ts';
 import type { NodeArchive, NodeArchiveOptions } from './archive/node-archive.ts';
 import { tuneCompiler } from './compiler-tuning.ts';
@@ -55,6 +56,7 @@ import { listenToSignals } from './serve-signals.ts';
 import { connectTls, type NodeTls, openTls } from './serve-tls.ts';
 import { loadConfig, resolvePodNodeId, type ServerConfig } from './server-config.ts';
 import { StopDeadline } from './stop-deadline.ts';
+import { reportSmallThreadPool } from './thread-check.ts';
 import { TraceFile } from './trace-file.ts';
 import type { NodeTracing } from './tracing/node-tracing.ts';
 import { tracingSettings } from './tracing/tracing-settings.ts';
@@ -188,6 +190,7 @@ function openTrace(path: string | undefined, log: Log, opened: Closer[]): NodeOp
 async function serve(config: ServerConfig, context: ServeContext): Promise<void> {
   const { log, signal, opened, audit, metrics } = context;
   log('starting', { version: VERSION, data: config.node.data, listen: config.listen, config: config.file });
+  await reportSmallThreadPool(log);
   const tls = await openTls(config, log, (event) => logEvent(log, event));
   opened.push(tls.close);
   metrics?.protect(tls);
@@ -313,7 +316,8 @@ async function openStorage(config: ServerConfig, { log, opened, metrics, exitNow
   await checkUsableDirectory(path);
   const keyIndex = await openKeyIndex(config, { log, metrics, onFailure: exitNow });
   opened.push(() => keyIndex.close());
-  const disk = metrics?.timed(nodeDisk()) ?? nodeDisk();
+  const untimed = nodeDisk({ readsMax: LOG_READS_MAX });
+  const disk = metrics?.timed(untimed) ?? untimed;
   const segmentFilesMax = descriptorBudget().segmentFiles;
   // Opening the key index locks the whole directory, so it comes first. The other stores are opened concurrently.
   const opening = [

@@ -15,6 +15,7 @@ import { assert, defined } from '../../consensus/vocabulary/assert.ts';
 import type { ClusterLimits } from '../../consensus/vocabulary/types.ts';
 import { CommandError, usageError } from '../shared/exit.ts';
 import { shellLine } from '../shared/shell.ts';
+import { threadPoolSize } from '../shared/thread-pool.ts';
 import { AGENT_VARIABLE, type AgentSettings, IMPAIRED_MESSAGE, type Impairment } from './agent-protocol.ts';
 import { ensureNodeCertificate, IN_NODE_ENVIRONMENT, nodeEnvironment, tlsFilesOf } from './dev-tls.ts';
 
@@ -338,10 +339,12 @@ export class DevCluster {
     const isProxied = this.#proxied.has(id);
     const env = { ...(isProxied ? withoutOverrides(nodeEnvironment()) : nodeEnvironment()), ...this.#options.env };
     const hasAgent = isProxied || this.#options.hasClockControl === true;
-    const preload = hasAgent ? ['--import', import.meta.resolve('#bin/node-agent.js')] : [];
+    const preload = hasAgent ? ['--import', import.meta.resolve('#bin/node-agent.mjs')] : [];
+    // Preloading can start the thread pool before the command has set its size.
+    const agentVariables = () => ({ [AGENT_VARIABLE]: JSON.stringify(this.#agentSettings(id)), UV_THREADPOOL_SIZE: threadPoolSize(env) });
     // The IPC channel closes when this process dies for any reason, and the node then exits too.
     const child = spawn(process.execPath, [...preload, ...this.#serveArguments(id), '--exit-with-parent'], {
-      env: hasAgent ? { ...env, [AGENT_VARIABLE]: JSON.stringify(this.#agentSettings(id)) } : env,
+      env: hasAgent ? { ...env, ...agentVariables() } : env,
       detached: this.#options.isDetached === true,
       stdio: ['ignore', log, log, 'ipc'],
     });

@@ -4,6 +4,7 @@
 import { constants, writev } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir, rename, unlink } from 'node:fs/promises';
 import type { Disk, DiskFile } from '../../consensus/ports/disk.ts';
+import { ReadQueue } from './read-queue.ts';
 import { openedAs } from './synced-writes.ts';
 
 const FILE_MODE = 0o600;
@@ -29,20 +30,27 @@ export async function readFully(
 
 class NodeDiskFile implements DiskFile {
   readonly #handle: FileHandle;
-  /** The number of writes in flight. */
-  #writes = 0;
-  #onWritesDone: (() => void) | undefined;
+  readonly #reads: ReadQueue;
+  /** The number of reads and writes that are queued or in flight. */
+  #calls = 0;
+  readonly #onIdle: (() => void)[] = [];
 
-  constructor(handle: FileHandle) {
+  constructor(handle: FileHandle, reads: ReadQueue) {
     this.#handle = handle;
+    this.#reads = reads;
   }
 
   async size(): Promise<number> {
     return (await this.#handle.stat()).size;
   }
 
-  read(position: number, length: number, spare?: Uint8Array): Promise<Uint8Array> {
-    return readFully(this.#handle, { position, length, spare });
+  async read(position: number, length: number, spare?: Uint8Array): Promise<Uint8Array> {
+    this.#calls++;
+    try {
+      return await this.#reads.run(() => readFully(this.#handle, { position, length, spare }));
+    } finally {
+      this.#endCall();
+    }
   }
 
   write(position: number, parts: readonly Uint8Array[]): Promise<void> {
@@ -51,12 +59,11 @@ class NodeDiskFile implements DiskFile {
     if (bytes === 0) return Promise.resolve();
     return new Promise((resolve, reject) => {
       this.#writeAll({ position, parts, bytes }, (error) => {
-        this.#writes--;
-        if (this.#writes === 0) this.#onWritesDone?.();
+        this.#endCall();
         if (error === null) resolve();
         else reject(error);
       });
-      this.#writes++;
+      this.#calls++;
     });
   }
 
@@ -69,17 +76,18 @@ class NodeDiskFile implements DiskFile {
     });
   }
 
+  #endCall(): void {
+    this.#calls--;
+    while (this.#calls === 0 && this.#onIdle.length > 0) this.#onIdle.pop()?.();
+  }
+
   async sync(): Promise<void> {
     await this.#handle.datasync();
   }
 
   async close(): Promise<void> {
-    // Wait for writes in flight: the descriptor may be reused for another file once it is closed.
-    if (this.#writes > 0) {
-      await new Promise<void>((resolve) => {
-        this.#onWritesDone = resolve;
-      });
-    }
+    // The descriptor may be reused for another file once it is closed.
+    if (this.#calls > 0) await new Promise<void>((resolve) => this.#onIdle.push(resolve));
     await this.#handle.close();
   }
 }
@@ -105,13 +113,19 @@ function skipBytes(parts: readonly Uint8Array[], count: number): Uint8Array[] {
  */
 const CAN_SYNC_IN_WRITE = process.platform === 'linux';
 
-/** The local file system. With `syncInWrite: false`, a synced write is a write followed by fdatasync, even on Linux. */
-export function nodeDisk({ syncInWrite = CAN_SYNC_IN_WRITE } = {}): Disk {
+/**
+ * The local file system. With `syncInWrite: false`, a synced write is a write followed by fdatasync, even on Linux.
+ * Reads occupy at most `readsMax` threads of the pool. Opening an existing file counts as a read, unless it is for
+ * synced writes.
+ */
+export function nodeDisk({ syncInWrite = CAN_SYNC_IN_WRITE, readsMax = Number.POSITIVE_INFINITY } = {}): Disk {
+  const reads = new ReadQueue(readsMax);
   return {
     async open(path, options) {
       const usesDsync = options.syncedWrites === true && syncInWrite;
       const flags = constants.O_RDWR | (options.create ? constants.O_CREAT | constants.O_EXCL : 0) | (usesDsync ? constants.O_DSYNC : 0);
-      const file = new NodeDiskFile(await open(path, flags, FILE_MODE));
+      const openHandle = () => open(path, flags, FILE_MODE);
+      const file = new NodeDiskFile(await (options.create || options.syncedWrites ? openHandle() : reads.run(openHandle)), reads);
       return usesDsync ? file : openedAs(file, options);
     },
     list: (directory) => readdir(directory),

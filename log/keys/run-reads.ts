@@ -1,22 +1,25 @@
 // Lookups by id and by range in the runs of one partition. Each call retains the runs that it needs synchronously, so
 // it sees one manifest whatever is merged meanwhile.
-import type { RangeRead, RangeRows } from '../../consensus/ports/key-index.ts';
+import type { LookupPurpose, RangeRead, RangeRows } from '../../consensus/ports/key-index.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
 import { compareIds, orderedRowsIn } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
-import { ReadQueue } from './read-queue.ts';
+import { ReadQueue } from '../disk/read-queue.ts';
 import { type Run, withRuns } from './run.ts';
 import { FilterProbe } from './run-filter.ts';
 import { firstReaching, type RunSet } from './run-set.ts';
 
-/** The maximum of concurrent lookups. Each buffers a block, and they share the thread pool with log writes. */
-const READS_MAX = 16;
+/** The concurrent lookups of one queue. They share the disk in order of arrival, so those for writes get the most. */
+const LOOKUPS_MAX = { write: 32, query: 16 } as const;
 /** A call with at most this many ids has a queue of its own, so that a payment does not wait for a batch. */
 const FEW_IDS = 8;
+/** The concurrent reads of ranges. Each reads all of its runs at once. */
+const RANGES_MAX = 2;
 
 export class RunReads {
   readonly #probe: FilterProbe;
-  readonly #queues = { few: new ReadQueue(READS_MAX), many: new ReadQueue(READS_MAX) };
+  readonly #queues = { write: queuesFor('write'), query: queuesFor('query') };
+  readonly #ranges = new ReadQueue(RANGES_MAX);
 
   constructor(seed: number) {
     this.#probe = new FilterProbe(seed);
@@ -38,8 +41,8 @@ export class RunReads {
     return this.#mayBeInLevels(runs, id, 0);
   }
 
-  getMany(runs: RunSet<Run>, ids: readonly Uint8Array[]): Promise<(NamedKeyRecord | undefined)[]> {
-    const queue = ids.length <= FEW_IDS ? this.#queues.few : this.#queues.many;
+  getMany(runs: RunSet<Run>, ids: readonly Uint8Array[], purpose: LookupPurpose = 'query'): Promise<(NamedKeyRecord | undefined)[]> {
+    const queue = this.#queues[purpose][ids.length <= FEW_IDS ? 'few' : 'many'];
     const lookups = ids.map((id) => {
       this.#probe.select(id, 0);
       const candidates = runs.unleveled.concat(runs.leveledAt(id)).filter((run) => run.mayContain(this.#probe, id));
@@ -56,10 +59,14 @@ export class RunReads {
   }
 
   /** Filters cannot rule out a range, so it reads at least one block of most runs in the tiers, and of each level. */
-  async range(all: RunSet<Run>, wanted: RangeRead): Promise<RangeRows> {
+  range(all: RunSet<Run>, wanted: RangeRead): Promise<RangeRows> {
     const { runs, read } = all.select(wanted);
+    return withRuns(runs, () => this.#ranges.run(() => this.#readRange(runs, read)));
+  }
+
+  async #readRange(runs: readonly Run[], read: RangeRead): Promise<RangeRows> {
     const narrowed = runs.reduce((bounds, run) => run.narrow(bounds), read);
-    const results = await withRuns(runs, () => Promise.all(runs.map((run) => run.range(narrowed))));
+    const results = await Promise.all(runs.map((run) => run.range(narrowed)));
     let { from, to } = narrowed;
     for (const result of results) {
       if (compareIds(result.from, 0, from, 0) > 0) from = result.from;
@@ -89,4 +96,8 @@ export class RunReads {
       return record;
     });
   }
+}
+
+function queuesFor(purpose: LookupPurpose) {
+  return { few: new ReadQueue(LOOKUPS_MAX[purpose]), many: new ReadQueue(LOOKUPS_MAX[purpose]) };
 }

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { Level } from 'level';
 import { NoSpaceError } from '../../consensus/ports/errors.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { ReadQueue } from '../disk/read-queue.ts';
 import { checksum } from '../format/bytes.ts';
 import { hasCode, ioFailed, LogError, unknownVersion } from '../format/errors.ts';
 import { withoutSystemFiles } from '../format/system-files.ts';
@@ -20,6 +21,8 @@ export const PARTITION_BYTES = 2;
 /** Partitions are numbered from 1. The key of partition 0 holds the format version. */
 export const VERSION_KEY_PARTITION = 0;
 const CRC_BYTES = 4;
+/** Concurrent reads of one store. Each occupies a thread of the pool that also writes the log. */
+const READS_MAX = 4;
 
 type Database = Level<Uint8Array, Uint8Array>;
 /** A point-in-time snapshot of the store. The caller must close it. */
@@ -67,6 +70,7 @@ interface EntriesOptions extends StoreRange {
  * meanwhile because the disk was full.
  */
 export class LevelStore {
+  readonly #reads = new ReadQueue(READS_MAX);
   readonly #level: Database;
   readonly #location: StoreLocation;
   readonly #writes: LevelWrites;
@@ -134,7 +138,7 @@ export class LevelStore {
 
   /** Returns the sealed values in the order of `keys`. */
   getMany(keys: Uint8Array[], snapshot?: StoreSnapshot): Promise<(Uint8Array | undefined)[]> {
-    return this.#reading(() => this.#level.getMany(keys, { snapshot }));
+    return this.#reads.run(() => this.#reading(() => this.#level.getMany(keys, { snapshot })));
   }
 
   /** Keys with their sealed values. */
@@ -150,7 +154,7 @@ export class LevelStore {
     const iterator = await this.#reading(async () => begin());
     try {
       for (;;) {
-        const batch = await this.#reading(() => iterator.nextv(batchSize));
+        const batch = await this.#reads.run(() => this.#reading(() => iterator.nextv(batchSize)));
         if (batch.length === 0) return;
         yield batch;
       }
@@ -208,6 +212,8 @@ export class LevelStore {
 
   async close(): Promise<void> {
     await this.#writes.close();
+    // LevelDB waits only for reads that have started.
+    await this.#reads.run(async () => undefined);
     try {
       await this.#level.close();
       await markClosed(this.#location.path);

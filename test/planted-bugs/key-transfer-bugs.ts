@@ -8,8 +8,8 @@ export const KEY_TRANSFER_BUGS = {
   'gap-reads-as-absent': {
     story: 'A lookup ignores the gap of the index, and takes a committed key for a new one.',
     file: RUNS,
-    find: 'getMany(this.#completeRuns(), ids)',
-    replace: 'getMany(this.#runs, ids)',
+    find: 'getMany(this.#completeRuns(), ids,',
+    replace: 'getMany(this.#runs, ids,',
     simulator: ['answer', 'exactly-once'],
   },
   'donor-serves-unflushed-span': {

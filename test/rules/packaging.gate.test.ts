@@ -30,7 +30,7 @@ const locked = Object.entries((JSON.parse(read('package-lock.json')) as { packag
 const isRuntime = (entry: LockedPackage): boolean => entry.dev !== true && entry.devOptional !== true;
 
 const { satisfies } = createRequire(import.meta.url)('semver') as { satisfies(version: string, range: string): boolean };
-const bundle = readdirSync('build/bin').flatMap((name) => (name.endsWith('.js') ? [read(`build/bin/${name}`)] : []));
+const bundle = readdirSync('build/bin').flatMap((name) => (/\.m?js$/.test(name) ? [read(`build/bin/${name}`)] : []));
 /** The packages whose code is in the bundle, which precedes each module with a comment that has its path. */
 const bundledPaths = new Set(bundle.flatMap((text) => text.match(/(?<=^ *\/\/ )(?:node_modules\/(?:@[^/]+\/)?[^/]+\/)+/gm) ?? []));
 const bundled = locked.filter(({ path }) => bundledPaths.has(`${path}/`));

@@ -76,7 +76,7 @@ export class StorageFaults {
       mayContain: (partition, id) => this.isLoadingKeys || isFalsePositive(id) || index.mayContain(partition, id),
       screen: (...args) => (this.isLoadingKeys ? undefined : index.screen?.(...args)),
       transfer: (partition) => wrapTransfer(index.transfer?.(partition), partition),
-      getMany: (partition, ids) => index.getMany(partition, ids).finally(() => wait('key-read', partition)),
+      getMany: (partition, ...args) => index.getMany(partition, ...args).finally(() => wait('key-read', partition)),
       putBound: (partition, ...args) => index.putBound(partition, ...args).finally(() => wait('key-write', partition)),
       load: (partition, ...args) => wait('snapshot-load', partition).then(() => index.load(partition, ...args)),
     });

@@ -49,7 +49,7 @@ export class Gateways {
     this.#options = options;
     this.#program = options.program ?? MAIN;
     const { files, record } = options;
-    const command = [process.execPath, '--import', import.meta.resolve('#bin/node-agent.js'), this.#program, 'gateway'];
+    const command = [process.execPath, '--import', import.meta.resolve('#bin/node-agent.mjs'), this.#program, 'gateway'];
     this.instances = new Service({
       kind: 'gateway',
       count: GATEWAYS.length,

@@ -19,7 +19,7 @@ export class ProxyThread implements Network {
     const { port1, port2 } = new MessageChannel();
     this.#channel = { port: port1, hasResponse: new Int32Array(new SharedArrayBuffer(4)) };
     const workerData: ProxyChannel = { ...this.#channel, port: port2 };
-    this.#worker = new Worker(new URL(import.meta.resolve('#bin/chaos-proxy.js')), { workerData, transferList: [port2], execArgv: [] });
+    this.#worker = new Worker(new URL(import.meta.resolve('#bin/chaos-proxy.mjs')), { workerData, transferList: [port2], execArgv: [] });
     this.#worker.on('error', (error) => {
       this.#isClosed = true;
       onCrash(error);

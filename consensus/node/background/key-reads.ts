@@ -1,4 +1,5 @@
 // Looks up ids in the key index, and reports the progress to the fitness rule.
+import type { LookupPurpose } from '../../ports/key-index.ts';
 import type { NamedKeyRecord, Refusal } from '../../vocabulary/types.ts';
 import type { PartitionContext } from './context.ts';
 
@@ -16,8 +17,10 @@ export const MISSING_KEYS: Refusal = {
 export function readKeys(
   { keyIndex, partition, fitness }: PartitionContext,
   ids: readonly Uint8Array[],
+  purpose?: LookupPurpose,
 ): Promise<(NamedKeyRecord | undefined)[]> {
-  const read = (slice: number) => fitness.trackKeyRead(keyIndex.getMany(partition, ids.slice(slice * SLICE_IDS, (slice + 1) * SLICE_IDS)));
+  const read = (slice: number) =>
+    fitness.trackKeyRead(keyIndex.getMany(partition, ids.slice(slice * SLICE_IDS, (slice + 1) * SLICE_IDS), purpose));
   if (ids.length <= SLICE_IDS) return read(0);
   return Promise.all(Array.from({ length: Math.ceil(ids.length / SLICE_IDS) }, (_, slice) => read(slice))).then((slices) => slices.flat());
 }

@@ -65,8 +65,8 @@ async function lines(...args: string[]): Promise<Line[]> {
 /** Most tests run commands in-process from the unbundled modules, so this one covers the bundle. */
 test('every part of the bundled command can be loaded', async () => {
   // These run when they are loaded: the command, a thread, a preload of nodes and a browser script.
-  const entryPoints = [basename(MAIN), 'chaos-proxy.js', 'node-agent.js', 'chaos-report.js'];
-  const parts = (await readdir(dirname(MAIN))).filter((name) => name.endsWith('.js') && !entryPoints.includes(name));
+  const entryPoints = [basename(MAIN), 'main.mjs', 'chaos-proxy.mjs', 'node-agent.mjs', 'chaos-report.js'];
+  const parts = (await readdir(dirname(MAIN))).filter((name) => /\.m?js$/.test(name) && !entryPoints.includes(name));
   const program = parts.map((name) => `await import('${pathToFileURL(join(dirname(MAIN), name))}');`).join('\n');
   const child = spawn(process.execPath, ['--input-type=module', '--eval', program], { stdio: ['ignore', 'ignore', 'inherit'] });
   assert.deepEqual(await exitOf(child), [0, null]);

@@ -163,7 +163,7 @@ for (const file of ['index', 'with space']) {
 test('the bundle of the command is folded', () => {
   const bin = new URL('build/bin/', ROOT);
   const chunks = readdirSync(bin)
-    .filter((name) => name.endsWith('.js'))
+    .filter((name) => name.endsWith('.mjs'))
     .map((name) => readFileSync(new URL(name, bin)));
   const expected = ['defined = function', 'defined = defined$in', 'defined$out = defined', 'LedgerlineError = class'];
   for (const text of expected) {

@@ -1,4 +1,4 @@
-// Bounds the concurrent lookups of one partition, and starts them in order, so that the oldest call always advances.
+// Bounds concurrent reads, and starts them in order, so that the oldest call always advances.
 
 interface Waiter {
   readonly start: () => void;
