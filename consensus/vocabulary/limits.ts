@@ -148,6 +148,18 @@ export const ITERATION_BYTES_MAX = 1 * MiB;
 export const PENDING_TRANSACTIONS_MAX = 64 * KiB;
 /** Maximum bytes of those pending transactions. */
 export const PENDING_BYTES_MAX = 64 * MiB;
+/** How long a transaction may wait for admission before its stream sheds load: half of the SDK's default deadline. */
+export const ADMISSION_WAIT_MS_MAX = 5_000;
+/** The limit while a stream sheds load. Earlier SDKs resend every refused call at once, so it also paces them. */
+export const SHEDDING_WAIT_MS_MAX = 1_000;
+/** A stream stops shedding load after this long without a refusal. */
+export const SHEDDING_MS = 3_000;
+/** Keys after which a round of lookups for one message ends, so that its first transactions can be admitted. */
+export const LOOKUP_ROUND_KEYS_MAX = 64;
+/** Reads that a stream may make ahead of admission: enough to keep a disk busy, and little to lose if it closes. */
+export const LOOKUP_STREAM_READS_MAX = 128;
+/** Keys that the rounds of a partition read at once. Beyond them, the streams wait for their turns. */
+export const LOOKUP_KEYS_IN_FLIGHT_MAX = 256;
 /** Maximum pending linearizable reads per partition. */
 export const PENDING_READS_MAX = 16 * KiB;
 

@@ -22,6 +22,7 @@ import { KEY_TRANSFER_BUGS } from './key-transfer-bugs.ts';
 import { LOG_BUGS } from './log-bugs.ts';
 import { NODE_BUGS } from './node-bugs.ts';
 import { OPERATION_BUGS } from './operation-bugs.ts';
+import { OVERLOAD_BUGS } from './overload-bugs.ts';
 import { PACK_BUGS } from './pack-bugs.ts';
 import { RAFT_BUGS } from './raft-bugs.ts';
 import { REFUND_BUGS } from './refund-bugs.ts';
@@ -62,6 +63,7 @@ export const BANK: readonly PlantedBug[] = [
   needing(['refunds'], REFUND_BUGS),
   OPERATION_BUGS,
   needing(['key-transfers', 'no-accounts'], KEY_TRANSFER_BUGS),
+  OVERLOAD_BUGS,
   REGRESSION_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
