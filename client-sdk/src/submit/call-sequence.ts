@@ -53,9 +53,9 @@ export class CallSequence implements OrderedCalls {
     if (stopsSequence(error)) this.#failures.set(call, error);
   }
 
-  get hasWaiting(): boolean {
-    for (const call of this.isNew ? this.#calls : this.#waiting) if (!call.isDone) return true;
-    return false;
+  get firstWaiting(): SubmitCall | undefined {
+    for (const call of this.isNew ? this.#calls : this.#waiting) if (!call.isDone) return call;
+    return undefined;
   }
 
   get isInFlight(): boolean {

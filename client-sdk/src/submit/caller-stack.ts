@@ -21,6 +21,8 @@ async function throwToCaller(error: unknown): Promise<never> {
 export function withCallerStack(error: unknown): unknown {
   if (!(error instanceof LedgerlineError) || typeof error.stack !== 'string') return error;
   const { stack } = error;
+  // An overloaded client omits the stack traces, which cost several times as much as a call.
+  if (error.code === 'OVERLOADED' && !stack.includes('\n')) return error;
   const frames = String(new Error().stack).split('\n');
   error.stack = [stack, ...frames.slice(OWN_LINES).filter((frame) => !stack.includes(frame))].join('\n');
   return error;

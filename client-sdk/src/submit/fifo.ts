@@ -15,6 +15,10 @@ export class Fifo<T> {
     return this.#items[this.#head];
   }
 
+  get last(): T | undefined {
+    return this.#items.at(-1);
+  }
+
   push(item: T): void {
     this.#items.push(item);
   }
@@ -34,6 +38,10 @@ export class Fifo<T> {
       this.#head = 0;
     }
     return item;
+  }
+
+  dropLast(): void {
+    if (this.size > 0) this.#items.pop();
   }
 
   /** Removes the items for which `isWanted` returns false. */

@@ -19,12 +19,12 @@ export class ListErrors {
 }
 
 /** `create` must not run the caller's code. */
-export function withoutStackTraces(create: () => void): void {
+export function withoutStackTraces<T>(create: () => T): T {
   const { stackTraceLimit } = Error;
   // An assignment would throw under `--frozen-intrinsics`.
   Reflect.set(Error, 'stackTraceLimit', 0);
   try {
-    create();
+    return create();
   } finally {
     Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
   }

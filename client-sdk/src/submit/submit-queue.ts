@@ -1,13 +1,16 @@
-// The send queue of one partition. It yields messages: retries first, then new calls, each in order.
+// The send queue of one partition. It yields messages: retries first, then new calls, each in order. While
+// the send window is limited, they pass through the backlog instead.
 import type { BufferPool } from '../../protocol/buffer-pool.ts';
+import { Backlog } from './backlog.ts';
 import { Fifo } from './fifo.ts';
 import { BYTES_MAX, OutgoingMessage, TRANSACTIONS_MAX } from './outgoing-message.ts';
-import type { OrderedCalls, SubmitCall, SubmitMessage } from './submit-call.ts';
+import { type OrderedCalls, SubmitCall, type SubmitMessage } from './submit-call.ts';
 
 /** The capacity of a new message as a multiple of the previous one's size. Growing a buffer copies all its content. */
 const CAPACITY_FACTOR = 1.25;
 
 export class SubmitQueue {
+  readonly backlog = new Backlog();
   readonly #retries = new Fifo<SubmitCall>();
   /** Sequences with calls that need an attempt. */
   readonly #sequences = new Set<OrderedCalls>();
@@ -24,7 +27,7 @@ export class SubmitQueue {
 
   /** The number of queued calls if they are all new and do not fill a message, and otherwise 0. */
   get partialCount(): number {
-    if (this.#full.size + this.#retries.size > 0) return 0;
+    if (this.#full.size + this.#retries.size > 0 || !this.backlog.isEmpty) return 0;
     let count = this.#newest?.calls.length ?? 0;
     let bytes = this.#newest?.bytes ?? 0;
     for (const sequence of this.#sequences) {
@@ -78,6 +81,36 @@ export class SubmitQueue {
     return undefined;
   }
 
+  /** Like `next`, for about `callsMax` calls, at least 1. Do not use `next` again until this returns `undefined`. */
+  nextWithin(callsMax: number): SubmitMessage | undefined {
+    this.#fillBacklog();
+    for (let items = this.backlog.take(callsMax); items.length > 0; items = this.backlog.take(callsMax)) {
+      const message = new OutgoingMessage(this.#messageBytes, this.#buffers);
+      for (const item of new Set(items)) {
+        if (item instanceof SubmitCall) message.copy(item);
+        else {
+          // A delayed retry of one of its calls can queue a sequence a second time.
+          if (!item.isInFlight) item.moveTo(message);
+          if (item.firstWaiting !== undefined) this.#sequences.add(item);
+        }
+      }
+      if (message.calls.length > 0) return message;
+    }
+    return undefined;
+  }
+
+  #fillBacklog(): void {
+    const { retries, firstAttempts } = this.backlog;
+    for (let call = this.#retries.shift(); call !== undefined; call = this.#retries.shift()) retries.push(call);
+    for (const sequence of this.#sequences) {
+      if (sequence.isInFlight) continue;
+      this.#sequences.delete(sequence);
+      (sequence.isNew ? firstAttempts : retries).push(sequence);
+    }
+    for (let message = this.#shift(); message !== undefined; message = this.#shift())
+      for (const call of message.calls) firstAttempts.push(call);
+  }
+
   #nextRetries(): OutgoingMessage | undefined {
     if (this.#retries.size === 0) return undefined;
     const message = new OutgoingMessage(this.#messageBytes, this.#buffers);
@@ -97,7 +130,7 @@ export class SubmitQueue {
       const count = message.calls.length;
       if (count > 0 && (count + sequence.count > TRANSACTIONS_MAX || message.bytes + sequence.bytes > BYTES_MAX)) break;
       sequence.moveTo(message);
-      if (!sequence.hasWaiting) this.#sequences.delete(sequence);
+      if (sequence.firstWaiting === undefined) this.#sequences.delete(sequence);
     }
     return message?.calls.length === 0 ? undefined : message;
   }
@@ -116,8 +149,8 @@ export class SubmitQueue {
     this.#retries.retain(isOpen);
     this.#full.retain((message) => message.calls.some(isOpen));
     if (this.#newest?.calls.some(isOpen) === false) this.#newest = undefined;
-    for (const sequence of this.#sequences) if (!sequence.hasWaiting) this.#sequences.delete(sequence);
-    return this.#newest !== undefined || this.#full.size + this.#retries.size + this.#sequences.size > 0;
+    for (const sequence of this.#sequences) if (sequence.firstWaiting === undefined) this.#sequences.delete(sequence);
+    return !this.backlog.isEmpty || this.#newest !== undefined || this.#full.size + this.#retries.size + this.#sequences.size > 0;
   }
 
   #withoutCompleted(message: OutgoingMessage): OutgoingMessage {

@@ -9,7 +9,8 @@ import type { ClientContext } from '../cluster/call-scope.ts';
 import { isForbidden, type NodeConnection } from '../cluster/connection.ts';
 import { Timer } from '../cluster/timer.ts';
 import type { BulkAttempt } from './bulk-attempt.ts';
-import type { SubmitCall } from './submit-call.ts';
+import { SendWindow } from './send-window.ts';
+import type { SubmitCall, SubmitMessage } from './submit-call.ts';
 import { SubmitQueue } from './submit-queue.ts';
 import { RESULT_TIMEOUT_MS, SLICE_CALLS, type SubmitResults, SubmitStream, type SubmitStreamEvents } from './submit-stream.ts';
 
@@ -43,6 +44,7 @@ export class SubmitSender implements SubmitStreamEvents {
   readonly #streams = new Set<SubmitStream>();
   /** They precede everything in `queue`. */
   readonly #unsentBulks: BulkAttempt[] = [];
+  readonly #window = new SendWindow();
   readonly #timers = new Set<Timer>();
   /** Keeps the process alive after an idle stream is closed. A service may be waiting only for a signal. */
   #keepAliveTimer: NodeJS.Timeout | undefined;
@@ -90,7 +92,7 @@ export class SubmitSender implements SubmitStreamEvents {
 
   /** The stream that accepts a bulk attempt of `count` items now, unless it would overtake a queued call. */
   streamForBulk(count: number): SubmitStream | undefined {
-    return this.queue.hasWork() ? undefined : this.#streamWithRoom(count, this.unsentBulkItems);
+    return this.#window.isLimited || this.queue.hasWork() ? undefined : this.#streamWithRoom(count, this.unsentBulkItems);
   }
 
   #streamWithRoom(count: number, reserved = 0): SubmitStream | undefined {
@@ -188,10 +190,21 @@ export class SubmitSender implements SubmitStreamEvents {
       return;
     }
     while (hasCapacity(stream)) {
-      const message = this.queue.next();
+      const message = this.#window.isLimited ? this.#nextLimited(stream) : this.queue.next();
       if (message === undefined) return;
       stream.send(message);
     }
+    // Calls that wait for the capacity of the stream can also wait too long.
+    if (stream.outstanding >= OUTSTANDING_MAX) this.#window.limit();
+  }
+
+  #nextLimited(stream: SubmitStream): SubmitMessage | undefined {
+    const room = this.#window.room(stream.outstanding);
+    if (room <= 0) return undefined;
+    if (this.#window.isSustained) this.queue.backlog.shedIfLate(this.#context.ticker);
+    const message = this.queue.nextWithin(room);
+    if (message === undefined) this.#window.lift();
+    return message;
   }
 
   #maybeEstablish(): void {
@@ -283,7 +296,12 @@ export class SubmitSender implements SubmitStreamEvents {
     else this.scheduleFlush();
   }
 
-  onProgress(): void {
+  onTick(stream: SubmitStream): void {
+    if (stream === this.#stream) this.#window.onTick(stream.outstanding);
+  }
+
+  onProgress(count = 1): void {
+    this.#window.addResults(count);
     this.#failures = 0;
     this.#overloads = 0;
     this.#timeoutDoublings = 0;
@@ -304,6 +322,7 @@ export class SubmitSender implements SubmitStreamEvents {
 
   /** Backs off before sending anything more, because the leader's queue is full or too many disks are full. */
   slowDown(refusal: WireRefusal): void {
+    if (refusal.code === 'OVERLOADED') this.#window.limit();
     if (this.#pause !== undefined) return;
     this.#pause = refusal;
     this.#overloads++;
