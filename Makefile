@@ -283,7 +283,8 @@ bench-peers: build
 ## The same payments on Ledgerline and replicated PostgreSQL. SHORT=1 is a smoke test
 ## ONLY is a list of rows or their prefixes: many, receipts, pairs, merchant, treasury, checkout,
 ## annotated, transact, http-256, http-batches, and without PostgreSQL partitions, log-bytes,
-## steady, instrumented, scoped, tails, jwt. ONLY=sizing prints the manual's main tables
+## steady, instrumented, scoped, tails, jwt, http-no-receipts
+## ONLY=sizing prints the manual's main tables
 ## QUICK=1 omits PostgreSQL, halves the rounds' duration, and prints the CPU time of each transfer
 ## AGAINST=COMMIT, or the path of a built checkout, compares two builds in ROUNDS=7 rounds instead.
 ## Its rows: many, pairs, no-receipts, checkout, annotated, statement, tail, transact, http-1,

@@ -15,7 +15,7 @@ interface Result {
   readonly duplicate?: boolean;
 }
 
-type Response = Result & { readonly results?: readonly { readonly receipt?: Result; readonly error?: Result }[] };
+type Response = Result & { readonly results?: readonly (Result & { readonly receipt?: Result; readonly error?: Result })[] };
 
 /** The recorded members of a receipt. The rest is slow to parse, because account ids are the names of its members. */
 const RECEIPT_START = /^\{"partition":(\d+),"offset":(\d+),"duplicate":(true|false),"durable":/;
@@ -34,14 +34,14 @@ export function auditWrites(app: FastifyInstance, audit: AuditLog): void {
       if (status >= 400 && status < 500 && (status !== 422 || offset === undefined)) return;
       // Resolving a committed key only finds its transaction, which another subject may have written.
       if (kind === 'committed') return;
-      // A problem document has no partition.
+      // Neither a problem document nor a result without a receipt has a partition.
       partition ??= offset === undefined ? undefined : Number(body.partition ?? Object(request.query).partition ?? 1);
       const keyHash = offset === undefined && (typeof key === 'string' || Buffer.isBuffer(key)) ? hashOf(key) : undefined;
       audit.handleEvent('subject-wrote', { who, role, subject, remote, call, status, partition, offset, duplicate, keyHash });
     };
     const response = parseResponse(String(payload));
     if (response.results === undefined) record(response, response.offset === undefined ? keyOf(request) : undefined);
-    else for (const [at, { receipt, error }] of response.results.entries()) record(receipt ?? error ?? {}, body.transfers[at]?.key);
+    else for (const [at, result] of response.results.entries()) record(result.receipt ?? result.error ?? result, body.transfers[at]?.key);
     done();
   });
 }

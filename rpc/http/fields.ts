@@ -17,7 +17,11 @@ const SHORT_LIST_MAX = 16;
 const RFC_3339 = z.iso.datetime({ offset: true });
 const TIME_EXAMPLE = 'a time such as 2025-01-31T23:00:00Z';
 
-export const text = z.string().refine((value) => !/\p{Surrogate}/u.test(value), 'contains an unpaired surrogate');
+export function isText(value: unknown): value is string {
+  return typeof value === 'string' && !/\p{Surrogate}/u.test(value);
+}
+
+export const text = z.string().refine(isText, 'contains an unpaired surrogate');
 export const base64 = z
   .string()
   .refine((value) => Buffer.from(value, 'base64').toString('base64') === value, 'is not base64 with padding')
@@ -43,7 +47,7 @@ function amountError({ input }: { readonly input?: unknown }): string {
   return `is ${shown(input)}: expected a string of at most 39 digits, such as "1250"`;
 }
 
-const AMOUNT = /^\d{1,39}$/;
+export const AMOUNT = /^\d{1,39}$/;
 const SIGNED_AMOUNT = /^-?\d{1,39}$/;
 const LIMIT = /^(-?\d{1,39}|none)$/;
 const AMOUNT_NOTE = 'in the smallest unit of the asset, as a string of digits. A JSON number is also accepted if it is a safe integer';

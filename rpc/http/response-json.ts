@@ -16,7 +16,7 @@ const PAGE_MS = 2_000;
 const PLAIN = /^[ !#-[\]-~]*$/;
 
 /** Equivalent to `JSON.stringify`, which is slower for a short string. */
-function quoted(text: string): string {
+export function quoted(text: string): string {
   return PLAIN.test(text) ? `"${text}"` : JSON.stringify(text);
 }
 

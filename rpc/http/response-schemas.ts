@@ -351,8 +351,15 @@ export const ProblemDocument = z
   .meta({ id: 'Problem', description: 'An RFC 9457 problem document.' });
 
 const TransferResult = z
-  .object({ ok: z.boolean(), receipt: Receipt.optional(), error: ProblemDocument.optional() })
-  .meta({ id: 'TransferResult', description: 'It has `receipt` if `ok` is true, and otherwise `error`.' });
+  .object({
+    ok: z.boolean(),
+    receipt: Receipt.optional(),
+    error: ProblemDocument.optional(),
+    key: z.string().optional().describe('With `receipts: false`: the key of the transfer, even if it failed.'),
+    offset: integer.optional().describe('With `receipts: false`: the position of the transaction in its partition.'),
+    duplicate: z.boolean().optional().describe('With `receipts: false`: true if an earlier attempt committed first.'),
+  })
+  .meta({ id: 'TransferResult', description: 'If `ok` is true, it has `receipt`, or `offset` and `duplicate`. Otherwise it has `error`.' });
 export const TransferBatch = z
-  .object({ results: z.array(TransferResult) })
+  .object({ results: z.array(TransferResult), partition: integer.optional().describe('Present with `receipts: false`.') })
   .meta({ id: 'TransferBatch', description: 'One result for each transfer, in the order of the request.' });

@@ -41,10 +41,11 @@ import { KEY_HINTS } from './hints.ts';
 import { resolveKey } from './key-forms.ts';
 import { commitOperations, operationList } from './operation-list.ts';
 import { COUNT_MAX, checkTransfer, NewAccount, operationShape, TRANSFER_DOC, transferShape } from './operation-schemas.ts';
-import { Problem, problemResponse } from './problem.ts';
+import { Problem } from './problem.ts';
 import { keyAnswerText, receiptText } from './response-json.ts';
 import { deltaShape, KeyResolution, LockMode, Receipt, TransferBatch } from './response-schemas.ts';
 import { type Call, json, type Route, route } from './route.ts';
+import { type BatchItem, isPlainTransfer, transferBatch } from './transfer-batch.ts';
 
 /** Bounds the size of a response, and how much work counts as one request for the limits of a caller. */
 const BATCH_TRANSFERS_MAX = 1_000;
@@ -101,7 +102,8 @@ const BatchTransfer = z
   .meta({ id: 'BatchTransfer', description: TRANSFER_DOC });
 
 function batchOf<Item extends z.ZodType>(item: Item) {
-  return z.strictObject({ transfers: list(item, BATCH_TRANSFERS_MAX), partition: partitionField });
+  const receipts = z.boolean().optional().describe('If false, the results have no receipts, which is faster. Default: true.');
+  return z.strictObject({ transfers: list(item, BATCH_TRANSFERS_MAX), partition: partitionField, receipts });
 }
 
 const bytes = text.optional();
@@ -162,30 +164,16 @@ export function inputOf<Body extends Content>({ body, key }: Call<unknown, unkno
 }
 
 /** Returns the input of `transferMany`, or the reason why the item is invalid. */
-function batchItem(given: unknown): AccountWrite<AccountTransfer> | Problem {
+function batchItem(given: unknown): BatchItem | Problem {
+  if (isPlainTransfer(given)) return given;
   try {
     const item = checked(BatchTransfer, given, 'item');
     checkTransfer(item);
-    return fieldsOf(item) as AccountWrite<AccountTransfer>;
+    return fieldsOf(item) as BatchItem;
   } catch (error) {
     if (error instanceof Problem) return error;
     throw error;
   }
-}
-
-async function transferBatch(accounts: Accounts, transfers: readonly unknown[], { options, reply, caller }: Call): Promise<string> {
-  const items = transfers.map(batchItem);
-  const valid = items.filter((item): item is AccountWrite<AccountTransfer> => !(item instanceof Problem));
-  const sent = (await accounts.transferMany(valid, options)).values();
-  const request = { isWrite: true, partition: accounts.partition, caller };
-  const results = items.map((item) => {
-    const result = item instanceof Problem ? ({ ok: false, error: item } as const) : sent.next().value;
-    if (result?.ok) return `{"ok":true,"receipt":${receiptText(result.receipt)}}`;
-    const { headers, document } = problemResponse(result?.error, request);
-    if ('retry-after' in headers) reply.header('retry-after', headers['retry-after']);
-    return JSON.stringify({ ok: false, error: { ...document, hint: document.hint.replace('Idempotency-Key', '`key`') } });
-  });
-  return `{"results":[${results.join(',')}]}`;
 }
 
 function lockOf(lock: z.infer<typeof LockRequest>): Lock {
@@ -286,7 +274,7 @@ export const WRITE_ROUTES: readonly Route[] = [
     body: batchOf(z.unknown()),
     publishedBody: batchOf(BatchTransfer).meta({ id: 'TransferBatchRequest', description: 'Independent transfers in one partition.' }),
     responses: json(TransferBatch),
-    handle: async (ledger, call) => transferBatch(accountsOf(ledger, call), call.body.transfers, call),
+    handle: async (ledger, call) => transferBatch(accountsOf(ledger, call), call.body.transfers.map(batchItem), call),
   }),
   route({
     ...operationRoute('hold', { id: 'HoldRequest', description: 'An amount to reserve.' }),

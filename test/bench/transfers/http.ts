@@ -66,9 +66,11 @@ export async function withGateway(
     description: `the same cluster behind one gateway; ${VARIANTS[variant].credential}, and keep-alive connections with TLS`,
     pids: [...direct.pids, gateway.process.pid as number],
     pay: (name, legs) => client.post('/v1/transfers', bodyOf(legs), `${variant}-${name}`).then(answerOf),
-    async payMany(payments) {
+    async payMany(payments, { receipts }) {
       const response = await client.post('/v1/transfer-batches', {
         transfers: payments.map(({ key, legs }) => bodyOf(legs, `${variant}-${key}`)),
+        // The gateway of an earlier build rejects the field.
+        receipts: receipts ? undefined : false,
       });
       return response.status === 200 ? response.text.split('{"ok":').slice(1).map(answerOfResult) : payments.map(() => answerOf(response));
     },

@@ -161,8 +161,9 @@ const postgresRows = rateRows.filter(({ baseline }) => baseline.system === 'post
 const steadyRows = selected.filter((row) => row.kind === 'steady');
 /** Each group gets new servers. Instrumentation is last, because it changes how V8 compiles the SDK. */
 const featureGroups = [
+  { rows: rateRows.filter(({ system, baseline }) => system === 'http' && baseline.system === 'http'), plan: FEATURES },
   // The cost of a JWT is smaller than the variation of seven rounds.
-  { rows: rateRows.filter(({ baseline }) => baseline.system === 'http'), plan: { ...FEATURES, rounds: 21 } },
+  { rows: rateRows.filter(({ system }) => system === 'jwt' || system === 'audited'), plan: { ...FEATURES, rounds: 21 } },
   { rows: rateRows.filter(({ system }) => system === 'scoped'), plan: { ...FEATURES, warmUpSeconds: 3 } },
   { rows: rateRows.filter(({ system }) => system === 'partitions'), plan: FEATURES },
   { rows: rateRows.filter(({ system }) => isInstrument(system)), plan: { ...FEATURES, warmUpSeconds: 1.5 } },

@@ -62,6 +62,13 @@ function featureRow(fields: Omit<RateRow, 'kind' | 'baseline'>, baseline: System
   return { kind: 'rate', ...fields, baseline: { system: baseline, load: fields.load } };
 }
 
+/** The gain of `receipts: false` in HTTP batches of this length. */
+function noReceiptsRow(listLength: number): RateRow {
+  const baseline: Run = { system: 'http', load: { ...PAIRS, ...HTTP_BATCHES, listLength } };
+  const load = { ...baseline.load, receipts: false };
+  return { kind: 'rate', name: `http-no-receipts-${listLength}`, title: 'HTTP, `receipts: false`', system: 'http', load, baseline };
+}
+
 /** The rows of docs/performance.md and the costs of features, which `--only sizing` selects. */
 export const SIZING_ROWS = 'steady,many,pairs-1,pairs-1024,checkout-1024,http,instrumented,jwt-256,scoped-1024';
 
@@ -94,6 +101,7 @@ export const ROWS: readonly Row[] = [
     system: 'http',
     load: { ...PAIRS, ...HTTP_BATCHES },
   }),
+  ...[100, 1_000].map(noReceiptsRow),
   ...INSTRUMENT_NAMES.map((system) =>
     featureRow({ name: `instrumented-${system}`, title: INSTRUMENTS[system].title, system, load: BATCHES }, 'accounts'),
   ),

@@ -308,10 +308,11 @@ test('the audit log links each write of a shared name to its subject, even after
   const [ann, bob] = [await issuer.token('ann'), await issuer.token('bob')];
   await pay(ann, 's:1');
   await http.post('/v1/transfer-batches', { transfers: ['s:1', 's:2', 'foreign'].map((key) => ({ ...PAY, key })) }, bearer(bob));
+  await http.post('/v1/transfer-batches', { transfers: [{ ...PAY, key: 's:2' }], receipts: false }, bearer(ann));
   await http.get('/v1/accounts/shop', bearer(bob));
   await pay(ann, '"quoted"');
   await assert.rejects(pay(ann, 's:lost'));
-  await until('the last write ends', () => responses === 5);
+  await until('the last write ends', () => responses === 6);
   const records = recordsOf(await audited());
   assert.equal(records.find(({ event }) => event === 'refused').subject, 'bob');
   const writes = records.filter(({ event, who }) => event === 'write' && who === 'staff:support');
@@ -325,6 +326,7 @@ test('the audit log links each write of a shared name to its subject, even after
       ['ann', 200, [1, 3, false]],
       ['bob', 200, [1, 3, true]],
       ['bob', 200, [1, 4, false]],
+      ['ann', 200, [1, 4, true]],
       ['ann', 500, hashOf('quoted')],
       ['ann', 200, [1, 5, false]],
     ],

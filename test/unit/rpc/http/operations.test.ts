@@ -203,6 +203,28 @@ test('a batch has one result for each transfer, and an invalid one does not affe
   assert.match(json.results[0].error.hint, /partition 2 has no such account/);
 });
 
+test('without receipts, each result has its key, and the offset or the error that it has with receipts', async () => {
+  const transfers = [...keyed('bare', 'bare "é"', 'bare', ''), null, { key: 'bare-no', ...OVERDRAFT }, { key: 'bare', ...OVERDRAFT }];
+  const send = (receipts: unknown) => api.send('POST', '/v1/transfer-batches', { body: { transfers, receipts } });
+  const duplicates = (await send(false)).json.results.slice(0, 3).map(({ duplicate }: Received['json']) => duplicate);
+  assert.deepEqual(duplicates, [false, false, true]);
+  const results = (await send(true)).json.results.map(({ ok, receipt, error }: Received['json'], at: number) =>
+    ok
+      ? { ok, key: receipt.key, offset: receipt.offset, duplicate: true }
+      : { ok, ...(transfers[at] && { key: transfers[at].key }), error },
+  );
+  assert.deepEqual((await send(false)).json, { partition: 1, results });
+  for (const receipts of [null, 0, 'false']) assertProblem(await send(receipts), INVALID, /`receipts`/);
+});
+
+test('a plain item, which bypasses the schema, has the result of one that does not', async () => {
+  const values = [undefined, null, 5, ['5'], '', '05', '-5', '5\n', '9'.repeat(40), '\ud800'];
+  const changes = ['key', 'from', 'to', 'amount', 'other'].flatMap((name) => values.map((value) => ({ [name]: value })));
+  const plain = changes.map((change, at) => ({ key: `plain-${at}`, ...PAYMENT, ...change }));
+  await batch(plain);
+  assert.deepEqual((await batch(plain)).json, (await batch(plain.map((item) => ({ ...item, upTo: false })))).json);
+});
+
 test('a batch has at most 1,000 transfers', async () => {
   const transfers = keyed(...Array.from({ length: 1_001 }, (_, at) => `many-${at}`));
   assertProblem(await batch(transfers), INVALID, /more than 1000/);
