@@ -12,6 +12,7 @@ import { ACCOUNT_ROUTES } from './account-routes.ts';
 import { ACCOUNT_TRANSACTION_ROUTES } from './account-transaction-routes.ts';
 import { findAmbiguity } from './ambiguous-values.ts';
 import type { ApiContext, HttpCaller } from './api-context.ts';
+import { BodyQueue } from './body-queue.ts';
 import { CLUSTER_ROUTES } from './cluster-routes.ts';
 import { badUrl, handleClientError, notFound, sendProblem } from './error-handlers.ts';
 import { checked } from './fields.ts';
@@ -83,14 +84,9 @@ export function createApi(context: ApiContext, { extend, streamTiming, ...server
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (request, bytes: Buffer, done) => {
     request.admission?.body?.shrink(bytes.length);
-    let body: unknown;
-    try {
-      body = parseBody(bytes);
-      request.bodyBytes = bytes;
-    } catch (error) {
-      return done(error as Error);
-    }
-    done(null, body);
+    // The handler parses it, after the `BodyQueue`.
+    request.bodyBytes = bytes;
+    done(null, undefined);
   });
   for (const name of ['authenticated', 'caller', 'admission', 'bodyBytes']) app.decorateRequest(name, null);
   const timing = { ...STREAM_TIMING, ...streamTiming };
@@ -107,7 +103,7 @@ export function createApi(context: ApiContext, { extend, streamTiming, ...server
     done();
   });
   void app.register(async (scope) => {
-    const shared = { context, streams, inFlight, afterReads: sharedImmediate() };
+    const shared = { context, streams, inFlight, queue: new BodyQueue(context.deadlineMs), afterReads: sharedImmediate() };
     for (const route of ROUTES) addRoute(scope, route, shared);
     let document: string | undefined;
     addPlainRoute(scope, {
@@ -158,6 +154,7 @@ interface Shared {
   readonly context: ApiContext;
   readonly streams: Streams;
   readonly inFlight: InFlight;
+  readonly queue: BodyQueue;
   /**
    * Resolves when the event loop has read all ready sockets. Their requests then pass each later stage together, which
    * takes less CPU time than running all stages after each read.
@@ -165,11 +162,9 @@ interface Shared {
   readonly afterReads: () => Promise<void>;
 }
 
-function addRoute(app: FastifyInstance, route: Route, { context, streams, inFlight, afterReads }: Shared): void {
-  const options = { deadlineMs: context.deadlineMs };
-  const cutOffOptions = { deadlineMs: Math.min(context.deadlineMs, LOST_DEADLINE_MS) };
+function addRoute(app: FastifyInstance, route: Route, { context, streams, inFlight, queue, afterReads }: Shared): void {
   const isList = route.query instanceof z.ZodObject && 'cursor' in route.query.shape;
-  const callOf = (request: FastifyRequest, reply: FastifyReply): Call => {
+  const callOf = (request: FastifyRequest, reply: FastifyReply, deadlineMs: number): Call => {
     const caller = callerOf(request);
     checkEncoding(request.url);
     if (isList) request.query = resumedQuery(request);
@@ -190,9 +185,29 @@ function addRoute(app: FastifyInstance, route: Route, { context, streams, inFlig
       caller,
       request,
       reply,
-      options: isCutOff ? cutOffOptions : options,
+      options: { deadlineMs: isCutOff ? Math.min(deadlineMs, LOST_DEADLINE_MS) : deadlineMs, signal: admissionOf(request).abandoned },
       stream: (send) => streams.run({ caller, reply, partition }, send),
     };
+  };
+  const serve = async (request: FastifyRequest, reply: FastifyReply, deadlineMs: number): Promise<string | undefined> => {
+    if (request.bodyBytes !== null) request.body = parseBody(request.bodyBytes);
+    const call = callOf(request, reply, deadlineMs);
+    const ambiguity = call.body === undefined ? undefined : findAmbiguity(request.bodyBytes?.toString() ?? '');
+    if (ambiguity !== undefined) context.handleAmbiguity(ambiguity, call.caller, request);
+    // A load balancer may route the caller's next connection to another gateway.
+    if (call.isCutOff) reply.header('connection', 'close');
+    let body: string | undefined;
+    const release = admissionOf(request).hold();
+    try {
+      if ('handle' in route) {
+        const ledger = context.ledgerFor(call.caller, request);
+        body = await route.handle(ledger instanceof Promise ? await connected(ledger, call) : ledger, call);
+      } else body = route.handleLocally(call, context);
+    } finally {
+      release();
+    }
+    if (body !== undefined && !reply.hasHeader('content-type')) reply.header('content-type', JSON_TYPE);
+    return body;
   };
   app.route({
     method: route.method,
@@ -210,25 +225,7 @@ function addRoute(app: FastifyInstance, route: Route, { context, streams, inFlig
       else void admission.body.granted.then(proceed);
     },
     onSend: EVENTS_TYPE in route.responses ? [sendRetryableProblemAsEvent] : [],
-    handler: async (request, reply) => {
-      const call = callOf(request, reply);
-      const ambiguity = call.body === undefined ? undefined : findAmbiguity(request.bodyBytes?.toString() ?? '');
-      if (ambiguity !== undefined) context.handleAmbiguity(ambiguity, call.caller, request);
-      // A load balancer may route the caller's next connection to another gateway.
-      if (call.isCutOff) reply.header('connection', 'close');
-      let body: string | undefined;
-      const release = admissionOf(request).hold();
-      try {
-        if ('handle' in route) {
-          const ledger = context.ledgerFor(call.caller, request);
-          body = await route.handle(ledger instanceof Promise ? await connected(ledger, call) : ledger, call);
-        } else body = route.handleLocally(call, context);
-      } finally {
-        release();
-      }
-      if (body !== undefined && !reply.hasHeader('content-type')) reply.header('content-type', JSON_TYPE);
-      return body;
-    },
+    handler: (request, reply) => queue.run(request, (deadlineMs) => serve(request, reply, deadlineMs)),
   });
 }
 

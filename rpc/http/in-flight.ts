@@ -1,5 +1,6 @@
 // Bounds the memory that unfinished requests can pin: their number on each connection and for each caller, the size of
 // their bodies, and the time that a complete response may wait for its reader.
+import { setMaxListeners } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { FastifyReply, FastifyRequest } from 'fastify';
@@ -12,12 +13,23 @@ import { Problem } from './problem.ts';
 export const PIPELINE_MAX = 32;
 /** The total size of the large bodies that one caller can have in memory. */
 export const BODIES_BYTES_MAX = 32 * 1024 * 1024;
+/** The same for all callers together. */
+const ALL_BODIES_BYTES_MAX = 4 * BODIES_BYTES_MAX;
 /** Node.js reads this much together with the headers, so delaying a smaller body would save nothing. */
 const SMALL_BODY_BYTES = 64 * 1024;
 const SWEEP_MS = 1_000;
+/**
+ * How long calls continue after their connection has closed. A healthy cluster completes them in this time, which costs
+ * less than cancelling them, and gives the audit log their offsets.
+ */
+const DISCONNECT_GRACE_MS = 1_000;
 
 /** The slot of a request among those of its caller. */
 export interface Admission {
+  /** `performance.now()` when the headers were accepted. */
+  readonly admittedAt: number;
+  /** Aborted shortly after a disconnect. A signal is expensive, so the requests of a connection share one. */
+  readonly abandoned: AbortSignal;
   /** Defined for a large body, which must not be read until it is granted. */
   readonly body: Reservation | undefined;
   /** Keeps the slot until the returned function is called, even if the caller disconnects. */
@@ -43,12 +55,17 @@ interface Unfinished {
   readonly listeners: (() => void)[];
 }
 
+interface Connection {
+  /** In the order in which they are sent. */
+  readonly responses: Unfinished[];
+  readonly abandoned: AbortSignal;
+}
+
 export class InFlight {
   readonly #requestsMax: number;
-  /** The responses of each connection are in the order in which they are sent. */
-  readonly #connections = new Map<Socket, Unfinished[]>();
+  readonly #connections = new Map<Socket, Connection>();
   readonly #counts = new Map<string | undefined, number>();
-  readonly #bodies = new MemoryBudget(BODIES_BYTES_MAX);
+  readonly #bodies = new MemoryBudget(BODIES_BYTES_MAX, { totalBytesMax: ALL_BODIES_BYTES_MAX });
   readonly #timer: NodeJS.Timeout;
 
   constructor({ requestsMax, stallMs }: { readonly requestsMax: number; readonly stallMs: number }) {
@@ -68,7 +85,7 @@ export class InFlight {
   track({ raw: response, request }: FastifyReply): boolean {
     const { socket } = request.raw;
     if (socket.destroyed) return false;
-    const responses = this.#connections.get(socket) ?? this.#watch(socket);
+    const { responses } = this.#connections.get(socket) ?? this.#watch(socket);
     if (responses.length >= PIPELINE_MAX) {
       socket.destroy();
       return false;
@@ -87,7 +104,9 @@ export class InFlight {
    * Throws RATE_LIMITED.
    */
   admit({ name }: HttpCaller, { raw: response, request }: FastifyReply): Admission | undefined {
-    const responses = this.#connections.get(request.raw.socket) ?? [];
+    const connection = this.#connections.get(request.raw.socket);
+    if (connection === undefined) return undefined;
+    const { responses, abandoned } = connection;
     const unfinished = responses.find((one) => one.response === response);
     if (unfinished === undefined) return undefined;
     if ((this.#counts.get(name) ?? 0) >= this.#requestsMax)
@@ -109,7 +128,7 @@ export class InFlight {
       else listener();
     };
     onEnd(hold());
-    return { body, hold, onEnd };
+    return { admittedAt: performance.now(), abandoned, body, hold, onEnd };
   }
 
   close(): void {
@@ -122,22 +141,27 @@ export class InFlight {
     else this.#counts.set(name, count);
   }
 
-  #watch(socket: Socket): Unfinished[] {
+  #watch(socket: Socket): Connection {
     const responses: Unfinished[] = [];
-    this.#connections.set(socket, responses);
+    const abandon = new AbortController();
+    setMaxListeners(0, abandon.signal);
+    const connection = { responses, abandoned: abandon.signal };
+    this.#connections.set(socket, connection);
     // Each pipelined stream adds a listener.
     socket.setMaxListeners(socket.getMaxListeners() + PIPELINE_MAX);
     // A queued response emits no event when its connection closes.
     socket.once('close', () => {
       this.#connections.delete(socket);
+      if (responses.length > 0) setTimeout(() => abandon.abort(), DISCONNECT_GRACE_MS).unref();
       notify(responses.splice(0));
     });
-    return responses;
+    return connection;
   }
 
   #closeStalled(stallMs: number): void {
     const now = performance.now();
-    for (const [socket, [first]] of this.#connections) {
+    for (const [socket, { responses }] of this.#connections) {
+      const [first] = responses;
       if (!first?.response.writableEnded) continue;
       first.stalledAt ??= now;
       if (now - first.stalledAt >= stallMs) socket.destroy();

@@ -18,7 +18,7 @@ import { problemResponse } from './problem.ts';
 import { Page, transactionText } from './response-json.ts';
 import { LogPage } from './response-schemas.ts';
 import type { ResponseStream } from './response-stream.ts';
-import { type Call, json, type Route, route } from './route.ts';
+import { type Call, json, type Route, route, untilDisconnected } from './route.ts';
 import { beginEvents, EVENTS_TYPE, problemEvent, progressBlock, sendPage } from './server-events.ts';
 
 const READ = { method: 'GET', permission: GRANTED_READ, tag: 'Log' } as const;
@@ -85,11 +85,10 @@ async function nextPage(
   }
 }
 
-async function readPage(
-  ledger: Ledgerline,
-  { query, options, request, caller }: Call<unknown, z.infer<typeof PageQuery>>,
-): Promise<string> {
-  const reader = { isScoped: caller.role === 'scoped', options };
+async function readPage(ledger: Ledgerline, call: Call<unknown, z.infer<typeof PageQuery>>): Promise<string> {
+  const { query, options, request, caller } = call;
+  // In Node.js 20, a tail leaks memory for as long as its signal lives, so it must not get that of the connection.
+  const reader = { isScoped: caller.role === 'scoped', options: untilDisconnected(call) };
   const range = await logRange(ledger, query, query.cursor, reader);
   const to = Math.min(query.to ?? range.committed, range.committed);
   const page = new Page(request, query.limit);

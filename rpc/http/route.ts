@@ -1,5 +1,5 @@
 // The description of a route, from which api.ts serves it and openapi.ts documents it.
-import type { CallOptions, Ledgerline } from '@ledgerline/client';
+import type { Ledgerline } from '@ledgerline/client';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import type { Permission } from '../roles.ts';
@@ -22,8 +22,8 @@ export interface Call<Params = unknown, Query = unknown, Body = unknown> {
   readonly caller: HttpCaller;
   readonly request: FastifyRequest;
   readonly reply: FastifyReply;
-  /** The options of each SDK call. They have no signal, so a write continues if its caller disconnects. */
-  readonly options: { readonly deadlineMs: number };
+  /** The options of each SDK call. The signal lives as long as the connection: see `Admission.abandoned`. */
+  readonly options: { readonly deadlineMs: number; readonly signal: AbortSignal };
   /** Takes one of the caller's streams, and releases it when `send` settles. */
   stream(send: (stream: ResponseStream) => Promise<void>): Promise<undefined>;
 }
@@ -88,7 +88,7 @@ export function json(schema: z.ZodType): Route['responses'] {
 }
 
 /** The options of a read that can take long. The nodes stop working on it when the caller disconnects. */
-export function untilDisconnected({ options, request }: Call): CallOptions {
+export function untilDisconnected({ options, request }: Call): Call['options'] {
   const abort = new AbortController();
   admissionOf(request).onEnd(() => abort.abort());
   return { ...options, signal: abort.signal };

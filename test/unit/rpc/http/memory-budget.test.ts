@@ -22,3 +22,12 @@ test('reservations are granted in order while they fit, and callers do not wait 
   await turn();
   assert.deepEqual([granted, budget.usedBytes], [['third'], 0]);
 });
+
+test('beyond the total, each caller has one reservation at a time', () => {
+  const budget = new MemoryBudget(10, { totalBytesMax: 12 });
+  const all = ['a', 'a', 'b', 'b', 'c', 'c'].map((caller) => budget.reserve(caller, 4));
+  const waiting = () => all.flatMap((one, at) => (one.isWaiting() ? [at] : []));
+  assert.deepEqual(waiting(), [3, 5]);
+  all[4]?.release();
+  assert.deepEqual([waiting(), budget.usedBytes], [[3], 16]);
+});

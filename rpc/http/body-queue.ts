@@ -1,0 +1,63 @@
+// Bounds the heap and the latency of an overloaded gateway. A parsed body and its calls take many times its size, so a
+// body waits unparsed until there is room. It is refused if that takes too long, and dropped if its caller disconnects.
+import { LedgerlineError } from '@ledgerline/client';
+import type { FastifyRequest } from 'fastify';
+import { admissionOf } from './in-flight.ts';
+import { MemoryBudget } from './memory-budget.ts';
+import { withTimeout } from './with-timeout.ts';
+
+/** The bodies in progress for one caller. About 25,000 plain transfers, which keep a partition busy. */
+export const PARSED_BYTES_MAX = 2 * 1024 * 1024;
+/** The same for all callers together. Batches of this size fit into a heap of 256 MiB. */
+const ALL_PARSED_BYTES_MAX = 4 * 1024 * 1024;
+/** A single payment fits into this size, and never waits behind batches. */
+const UNQUEUED_BYTES_MAX = 2 * 1024;
+/** The part of its deadline for which a request may wait, so that an accepted one still has time to commit. */
+const WAIT_FRACTION = 1 / 4;
+
+/** Resolves with the body of the response, within `deadlineMs`. */
+type Serve = (deadlineMs: number) => Promise<string | undefined>;
+
+export class BodyQueue {
+  readonly #budget = new MemoryBudget(PARSED_BYTES_MAX, { totalBytesMax: ALL_PARSED_BYTES_MAX });
+  readonly #deadlineMs: number;
+
+  constructor(deadlineMs: number) {
+    this.#deadlineMs = deadlineMs;
+  }
+
+  /** Calls `serve` synchronously if there is room, which keeps pipelined writes in order. Rejects with OVERLOADED. */
+  run(request: FastifyRequest, serve: Serve): ReturnType<Serve> {
+    const bytes = request.bodyBytes?.length ?? 0;
+    return bytes <= UNQUEUED_BYTES_MAX ? serve(this.#deadlineMs) : this.#runQueued(request, bytes, serve);
+  }
+
+  async #runQueued(request: FastifyRequest, bytes: number, serve: Serve): ReturnType<Serve> {
+    // A partition without a leader must not block the others. The clients name the partition in the query.
+    const reservation = this.#budget.reserve(`${Number(Object(request.query).partition) || 1} ${request.caller?.name}`, bytes);
+    try {
+      const waitedMs = reservation.isWaiting() ? await this.#wait(request, reservation.granted) : 0;
+      return await serve(this.#deadlineMs - waitedMs);
+    } finally {
+      reservation.release();
+    }
+  }
+
+  /** Returns the milliseconds since the headers arrived, because a large body may also have waited to be read. */
+  async #wait(request: FastifyRequest, granted: Promise<void>): Promise<number> {
+    const { admittedAt, onEnd } = admissionOf(request);
+    const waitedMs = (): number => Math.floor(performance.now() - admittedAt);
+    const waitMsMax = this.#deadlineMs * WAIT_FRACTION;
+    await withTimeout(Promise.race([granted, new Promise<void>(onEnd)]), Math.max(0, waitMsMax - waitedMs()), overloaded);
+    if (request.raw.socket.destroyed) throw new LedgerlineError('ABORTED', 'the caller has disconnected');
+    // On a busy event loop, the grant can precede an overdue timer.
+    const elapsedMs = waitedMs();
+    if (elapsedMs > waitMsMax) throw overloaded();
+    return elapsedMs;
+  }
+}
+
+/** Unlike a 429, its 503 moves a client to another gateway. */
+function overloaded(): LedgerlineError {
+  return new LedgerlineError('OVERLOADED', 'the gateway is busy with earlier requests of this caller: send fewer batches at a time');
+}
