@@ -2,7 +2,6 @@
 // read, and validated before the cluster is contacted. The host owns listening, TLS, credentials and rate limits.
 import type { Server } from 'node:http';
 import type { ServerOptions as HttpsOptions } from 'node:https';
-import { setImmediate } from 'node:timers/promises';
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { type FastifyHttpOptions, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import { z } from 'zod';
@@ -10,6 +9,7 @@ import { defined } from '../../consensus/vocabulary/assert.ts';
 import { isPermitted, NODES_ONLY } from '../roles.ts';
 import { ACCOUNT_ROUTES } from './account-routes.ts';
 import { ACCOUNT_TRANSACTION_ROUTES } from './account-transaction-routes.ts';
+import { type AfterReads, afterReadsOf } from './after-reads.ts';
 import { findAmbiguity } from './ambiguous-values.ts';
 import type { ApiContext, HttpCaller } from './api-context.ts';
 import { BodyQueue } from './body-queue.ts';
@@ -103,7 +103,8 @@ export function createApi(context: ApiContext, { extend, streamTiming, ...server
     done();
   });
   void app.register(async (scope) => {
-    const shared = { context, streams, inFlight, queue: new BodyQueue(context.deadlineMs), afterReads: sharedImmediate() };
+    const afterReads = afterReadsOf(app.server);
+    const shared = { context, streams, inFlight, queue: new BodyQueue(context.deadlineMs, afterReads), afterReads };
     for (const route of ROUTES) addRoute(scope, route, shared);
     let document: string | undefined;
     addPlainRoute(scope, {
@@ -141,25 +142,12 @@ function callerOf({ caller }: FastifyRequest): HttpCaller {
   return defined(caller ?? undefined, 'the caller of an authorized request');
 }
 
-/** Unlike separate immediates, one promise resumes all its waiters before any callback that they schedule. */
-function sharedImmediate(): () => Promise<void> {
-  let pending: Promise<void> | undefined;
-  const reset = (): void => {
-    pending = undefined;
-  };
-  return () => (pending ??= setImmediate().then(reset));
-}
-
 interface Shared {
   readonly context: ApiContext;
   readonly streams: Streams;
   readonly inFlight: InFlight;
   readonly queue: BodyQueue;
-  /**
-   * Resolves when the event loop has read all ready sockets. Their requests then pass each later stage together, which
-   * takes less CPU time than running all stages after each read.
-   */
-  readonly afterReads: () => Promise<void>;
+  readonly afterReads: AfterReads;
 }
 
 function addRoute(app: FastifyInstance, route: Route, { context, streams, inFlight, queue, afterReads }: Shared): void {

@@ -2,13 +2,14 @@
 // body waits unparsed until there is room. It is refused if that takes too long, and dropped if its caller disconnects.
 import { LedgerlineError } from '@ledgerline/client';
 import type { FastifyRequest } from 'fastify';
+import type { AfterReads } from './after-reads.ts';
 import { admissionOf } from './in-flight.ts';
 import { MemoryBudget } from './memory-budget.ts';
 import { withTimeout } from './with-timeout.ts';
 
 /** The bodies in progress for one caller. About 25,000 plain transfers, which keep a partition busy. */
 export const PARSED_BYTES_MAX = 2 * 1024 * 1024;
-/** The same for all callers together. Batches of this size fit into a heap of 256 MiB. */
+/** The same for all callers together. */
 const ALL_PARSED_BYTES_MAX = 4 * 1024 * 1024;
 /** A single payment fits into this size, and never waits behind batches. */
 const UNQUEUED_BYTES_MAX = 2 * 1024;
@@ -21,8 +22,10 @@ type Serve = (deadlineMs: number) => Promise<string | undefined>;
 export class BodyQueue {
   readonly #budget = new MemoryBudget(PARSED_BYTES_MAX, { totalBytesMax: ALL_PARSED_BYTES_MAX });
   readonly #deadlineMs: number;
+  readonly #afterReads: AfterReads;
 
-  constructor(deadlineMs: number) {
+  constructor(deadlineMs: number, afterReads: AfterReads) {
+    this.#afterReads = afterReads;
     this.#deadlineMs = deadlineMs;
   }
 
@@ -49,6 +52,7 @@ export class BodyQueue {
     const waitedMs = (): number => Math.floor(performance.now() - admittedAt);
     const waitMsMax = this.#deadlineMs * WAIT_FRACTION;
     await withTimeout(Promise.race([granted, new Promise<void>(onEnd)]), Math.max(0, waitMsMax - waitedMs()), overloaded);
+    await this.#afterReads();
     if (request.raw.socket.destroyed) throw new LedgerlineError('ABORTED', 'the caller has disconnected');
     // On a busy event loop, the grant can precede an overdue timer.
     const elapsedMs = waitedMs();

@@ -3,7 +3,9 @@ import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import { connect } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
+import { afterReadsOf } from '../../../../rpc/http/after-reads.ts';
 import type { ApiOptions, ApiUsage } from '../../../../rpc/http/api.ts';
 import type { ApiContext } from '../../../../rpc/http/api-context.ts';
 import { PARSED_BYTES_MAX } from '../../../../rpc/http/body-queue.ts';
@@ -91,4 +93,17 @@ test('the gateway stops retrying a write whose caller has disconnected, and a re
     assert.equal((await api.post(path, 'gone', body)).status, 200);
   }
   assert.equal((await accounts.get('shop'))?.balance, 601n);
+});
+
+test('requests wait while each turn accepts a connection, for a limited time', async () => {
+  const turnsWith = async (connections: number): Promise<number> => {
+    const server = new EventEmitter();
+    let [turns, hasResumed] = [0, false];
+    void afterReadsOf(server, () => turns)().then(() => {
+      hasResumed = true;
+    });
+    for (; !hasResumed; await turn()) if (turns++ < connections) server.emit('connection');
+    return turns;
+  };
+  assert.deepEqual([await turnsWith(0), await turnsWith(5), await turnsWith(1_000)], [1, 6, 21]);
 });
