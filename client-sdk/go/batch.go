@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"strings"
 )
 
 const (
@@ -21,11 +22,41 @@ type TransferResult struct {
 	Err     error
 }
 
+// TransferStatus is the outcome of one transfer, without its receipt. It has committed if Err is nil.
+type TransferStatus struct {
+	Key       string
+	Offset    int64 // The position of the transaction in its partition, or 0 with an error.
+	Duplicate bool  // An earlier attempt under the same key committed first.
+	Err       error
+}
+
+// batchSender sends the batches of one call.
+type batchSender struct {
+	*Client
+	omitsReceipts bool
+}
+
 // TransferMany commits any number of transfers in order, but not atomically, and returns a result for each.
 //
 // It sends one batch at a time. If a transfer stays unsettled, later batches are not sent, and fail with
 // [ErrUnsettled]. If a transfer has an invalid key or cannot be encoded, nothing is sent.
 func (c *Client) TransferMany(ctx context.Context, transfers []BatchTransfer) []TransferResult {
+	return (&batchSender{Client: c}).sendAll(ctx, transfers)
+}
+
+// TransferManyWithoutReceipts is like [Client.TransferMany], but faster, because it returns no legs or balances.
+func (c *Client) TransferManyWithoutReceipts(ctx context.Context, transfers []BatchTransfer) []TransferStatus {
+	statuses := make([]TransferStatus, len(transfers))
+	for i, result := range (&batchSender{Client: c, omitsReceipts: true}).sendAll(ctx, transfers) {
+		statuses[i] = TransferStatus{Key: transfers[i].Key, Err: result.Err}
+		if result.Err == nil {
+			statuses[i].Offset, statuses[i].Duplicate = result.Receipt.Offset, result.Receipt.Duplicate
+		}
+	}
+	return statuses
+}
+
+func (c *batchSender) sendAll(ctx context.Context, transfers []BatchTransfer) []TransferResult {
 	results := make([]TransferResult, len(transfers))
 	encoded := make([][]byte, len(transfers))
 	var unsettled *Error
@@ -66,11 +97,27 @@ func batchLength(encoded [][]byte) int {
 }
 
 type batchResponse struct {
-	Results []struct {
-		OK      bool     `json:"ok"`
-		Receipt *Receipt `json:"receipt"`
-		Error   *Problem `json:"error"`
+	Partition int `json:"partition"`
+	Results   []struct {
+		OK        bool     `json:"ok"`
+		Receipt   *Receipt `json:"receipt"`
+		Error     *Problem `json:"error"`
+		Key       string   `json:"key"`
+		Offset    int64    `json:"offset"`
+		Duplicate bool     `json:"duplicate"`
 	} `json:"results"`
+}
+
+// decodeResponse returns nil for a foreign response. A result without a receipt gets a partial one.
+func (c *batchSender) decodeResponse(transfers []BatchTransfer, body []byte) *batchResponse {
+	return decode(body, func(r *batchResponse) bool {
+		for i := range r.Results {
+			if item := &r.Results[i]; c.omitsReceipts && item.Receipt == nil {
+				item.Receipt = &Receipt{Partition: r.Partition, Key: Key{Name: item.Key}, Offset: item.Offset, Duplicate: item.Duplicate}
+			}
+		}
+		return c.isResponseTo(transfers, r)
+	})
 }
 
 func (c *Client) isResponseTo(transfers []BatchTransfer, response *batchResponse) bool {
@@ -78,6 +125,9 @@ func (c *Client) isResponseTo(transfers []BatchTransfer, response *batchResponse
 		return false
 	}
 	for i, item := range response.Results {
+		if item.Key != "" && item.Key != transfers[i].Key {
+			return false
+		}
 		if (item.OK && !c.isReceiptOf(transfers[i].Key, item.Receipt)) || (!item.OK && !item.Error.isValid()) {
 			return false
 		}
@@ -85,13 +135,27 @@ func (c *Client) isResponseTo(transfers []BatchTransfer, response *batchResponse
 	return true
 }
 
-// sendBatch fills in results, and returns the error of the first unsettled transfer.
-func (c *Client) sendBatch(ctx context.Context, transfers []BatchTransfer, encoded [][]byte, results []TransferResult) *Error {
+// postBatch retries a batch within one deadline.
+func (c *batchSender) postBatch(ctx context.Context, items []byte, accept func(body []byte) *Error) *Error {
+	ctx, cancel := context.WithTimeout(ctx, c.config.Deadline)
+	defer cancel()
 	call := call{method: http.MethodPost, path: "/v1/transfer-batches", query: c.query(nil)}
-	call.body = fmt.Appendf(nil, `{"transfers":[%s]}`, bytes.Join(encoded, []byte(",")))
+	if c.omitsReceipts {
+		call.body = fmt.Appendf(nil, `{"transfers":[%s],"receipts":false}`, items)
+		if last := c.do(ctx, call, accept); last == nil || !strings.Contains(last.Message, `unknown field "receipts"`) {
+			return last
+		}
+		c.omitsReceipts = false // An older gateway. The same keys make it safe to continue with receipts.
+	}
+	call.body = fmt.Appendf(nil, `{"transfers":[%s]}`, items)
+	return c.do(ctx, call, accept)
+}
+
+// sendBatch fills in results, and returns the error of the first unsettled transfer.
+func (c *batchSender) sendBatch(ctx context.Context, transfers []BatchTransfer, encoded [][]byte, results []TransferResult) *Error {
 	failures := make([]*Error, len(transfers))
-	last := c.do(ctx, call, func(body []byte) (next *Error) {
-		response := decode(body, func(r *batchResponse) bool { return c.isResponseTo(transfers, r) })
+	last := c.postBatch(ctx, bytes.Join(encoded, []byte(",")), func(body []byte) (next *Error) {
+		response := c.decodeResponse(transfers, body)
 		if response == nil {
 			return foreign(http.StatusOK)
 		}

@@ -54,7 +54,8 @@ type Config struct {
 // Client accesses one partition of a ledger. It is safe for concurrent use.
 type Client struct {
 	*backend
-	partition int
+	partition         int
+	isPartitionChosen bool
 }
 
 // backend is the state that the clients of all partitions share.
@@ -97,7 +98,7 @@ func New(config Config) (*Client, error) {
 	}
 	b.http.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	b.lifetime, b.stop = context.WithCancel(context.Background())
-	return &Client{b, 1}, nil
+	return &Client{backend: b, partition: 1}, nil
 }
 
 func (c Config) validate() error {
@@ -123,7 +124,9 @@ func (c Config) validate() error {
 }
 
 // Partition returns a client for partition n, numbered from 1. It shares the connections of c.
-func (c *Client) Partition(n int) *Client { return &Client{c.backend, n} }
+func (c *Client) Partition(n int) *Client {
+	return &Client{backend: c.backend, partition: n, isPartitionChosen: true}
+}
 
 // Close cancels the calls and tails of all partitions, and closes the default HTTP client's connections.
 func (c *Client) Close() error {

@@ -65,12 +65,17 @@ func (c *Client) Submit(ctx context.Context, key string, transaction NewTransact
 
 // Resolve returns the final outcome of a key in this partition. If nothing has committed under the key, it voids it.
 // A decline has the Kind "void", and its reason is in Declined. The key can contain any bytes.
+//
+// If no partition was chosen, and a void key is used in another partition, it logs a warning.
 func (c *Client) Resolve(ctx context.Context, key string) (*KeyResolution, error) {
 	call := call{method: http.MethodPost, path: "/v1/keys/-/resolve", query: c.keyQuery(key), body: []byte("{}")}
 	result, err := fetch(ctx, c, call, func(r *KeyResolution) bool { return r.Kind == "committed" || r.Kind == "void" })
 	var failure *Error
 	if errors.As(err, &failure) {
 		failure.Key = key
+	}
+	if err == nil && result.Kind == "void" && !c.isPartitionChosen {
+		c.warnIfUsedElsewhere(ctx, key)
 	}
 	return result, err
 }

@@ -7,6 +7,7 @@ import { LOGIN_PATH, type Step } from './scenarios/scenario.ts';
 
 const PAYMENTS = ['transfer', 'transferMany', 'capture', 'reverse'];
 const LOOKUPS = ['resolve', 'transaction', 'getState'];
+const NO_RECEIPTS = /,"receipts":false|"receipts":false,/;
 /** Timers can fire slightly early. */
 const TIMER_SLACK_MS = 20;
 
@@ -40,7 +41,9 @@ export function reportsOf({ method, key, args, partition = 1 }: Step, result: Re
   if (method !== 'transferMany') return key === undefined ? [] : [{ method, key, partition, ...result }];
   const results = (result.value ?? []) as readonly Result[];
   assert.equal(results.length, keysOf(args).length, 'each transfer has a result');
-  return keysOf(args).map((key, at) => ({ method, key, partition, ...results[at] }));
+  // A result without a receipt has no partition.
+  const complete = (one?: Result) => (args?.receipts === false && one?.value ? { value: { ...Object(one.value), partition } } : one);
+  return keysOf(args).map((key, at) => ({ method, key, partition, ...complete(results[at]) }));
 }
 
 export function checkAttempts(step: Step, attempts: readonly Attempt[]): void {
@@ -55,7 +58,14 @@ export function checkAttempts(step: Step, attempts: readonly Attempt[]): void {
   const writes = attempts.filter(({ method }) => method !== 'GET');
   const texts = writes.map(({ method, url, headers, body }) => `${method} ${url} ${headers['idempotency-key']} ${body}`);
   if (step.method === 'transferMany') {
-    const sent = writes.filter((_, at) => texts[at] !== texts[at - 1]).flatMap(({ body }) => keysOf(JSON.parse(body)));
+    assert.equal(
+      NO_RECEIPTS.test(texts[0] ?? ''),
+      texts.length > 0 && step.args?.receipts === false,
+      '`receipts` must be sent if it is false',
+    );
+    // A client drops the field if an older gateway rejects it.
+    const batches = texts.map((text) => text.replace(NO_RECEIPTS, ''));
+    const sent = writes.filter((_, at) => batches[at] !== batches[at - 1]).flatMap(({ body }) => keysOf(JSON.parse(body)));
     assert.deepEqual(sent, keysOf(step.args).slice(0, sent.length), 'batches must be sent in order, and repeated unchanged');
   } else assert.ok(new Set(texts).size <= (step.copies ?? 1), `the attempts differ:\n${texts.join('\n')}`);
 }
@@ -70,7 +80,7 @@ export function checkRetries(attempts: readonly Attempt[]): void {
     // HTTP libraries repeat other requests by themselves after a reset.
     const isConnectionFailure = fault.kind === 'cut-body' || (fault.kind === 'reset' && method !== 'GET' && !isReusedConnection);
     if (isConnectionFailure) assert.notEqual(next.gateway, gateway, 'a retry must move to the next gateway');
-    if (fault.kind !== 'respond' || fault.status === 401) continue;
+    if (fault.kind !== 'respond' || fault.status === 401 || (fault.status === 400 && fault.body.includes('receipts'))) continue;
     assert.equal(next.gateway === gateway, fault.status === 429, 'a retry must move to the next gateway, except after 429');
     const waitMs = 1_000 * (Number(fault.headers['retry-after']) || 0);
     assert.ok(next.timeMs - timeMs >= waitMs - TIMER_SLACK_MS, 'a retry must wait for Retry-After');

@@ -12,7 +12,7 @@ import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { ensureGatewayCertificate, ensureNodeCertificate, tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
 import { startGateway } from '../../support/gateway.ts';
 import { HttpClient } from '../../support/http-client.ts';
-import { type CleanupScope, SETTLE_MS, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
+import { type CleanupScope, MAIN, SETTLE_MS, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 
 export interface Site {
   readonly directory: string;
@@ -35,7 +35,8 @@ async function startUntrustedServer(scope: CleanupScope, { certificate, key }: R
   return `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-export async function startSite(scope: CleanupScope): Promise<Site> {
+/** `program` runs the gateways. */
+export async function startSite(scope: CleanupScope, program = MAIN): Promise<Site> {
   const directory = await temporaryDirectory(scope);
   const cluster = await startCluster(scope, { directory, nodes: 1, partitions: 2, isTls: true });
   const { ca, certificate, key } = await ensureGatewayCertificate(directory);
@@ -46,7 +47,7 @@ export async function startSite(scope: CleanupScope): Promise<Site> {
   const https = { 'https-client-ca': ca, 'https-certificate': certificate, 'https-key': key };
   const args = Object.entries({ tokens, timeout: '60s', ...tls, ...https }).flatMap(([name, value]) => [`--${name}`, value]);
   const start = async (): Promise<string> => {
-    const { http } = await startGateway(scope, cluster.url, { args });
+    const { http } = await startGateway(scope, cluster.url, { args, program });
     const client = new HttpClient(http, { ca });
     await until('the gateway is ready', async () => (await client.get('/readyz')).status === 200);
     return http;

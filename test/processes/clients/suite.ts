@@ -4,6 +4,7 @@ import { after, describe, test } from 'node:test';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, Cleanups, temporaryDirectory } from '../../support/processes.ts';
+import { releasedVersion } from '../../support/released.ts';
 import { checkCutOffGateways } from './cut-off.ts';
 import { startDriver } from './driver.ts';
 import { checkFollower, checkFollowerExcerpt } from './follower.ts';
@@ -15,9 +16,9 @@ import { FAILOVER_SCENARIOS } from './scenarios/failover.ts';
 import { OUTCOME_SCENARIOS } from './scenarios/outcomes.ts';
 import { READ_SCENARIOS } from './scenarios/reads.ts';
 import { REFUND_SCENARIOS, UNTYPED_REFUNDS } from './scenarios/refunds.ts';
-import { SERVICE_SCENARIOS } from './scenarios/service.ts';
+import { PAID_ELSEWHERE, SERVICE_SCENARIOS } from './scenarios/service.ts';
 import { SOURCE_SCENARIOS } from './scenarios/sources.ts';
-import { WRITE_SCENARIOS } from './scenarios/writes.ts';
+import { NO_RECEIPTS, WRITE_SCENARIOS } from './scenarios/writes.ts';
 import { startSite } from './site.ts';
 
 const SCENARIOS = [
@@ -33,6 +34,8 @@ const SCENARIOS = [
 const CONCURRENCY = 6;
 /** The first release that has these clients. */
 const FIRST_CLIENTS = 'e106efe';
+/** The last release whose gateway rejects `receipts`. */
+const OLDER_GATEWAY = '6f3c8a0';
 
 /** A resource that is created on first use, and lasts until the end of the enclosing suite or file. */
 function shared<Value>(create: (scope: CleanupScope) => Promise<Value>): () => Promise<Value> {
@@ -52,15 +55,23 @@ export function testConformance(language: Language): void {
   assert.ok(scenarios.length > 0 || includesCutOff, `no scenario matches ${SCENARIO}`);
   describe(`conformance in ${language.name}`, { skip: language.skip }, () => {
     const site = shared(startSite);
+    const olderSite = shared(async (scope) => startSite(scope, (await releasedVersion(OLDER_GATEWAY)).main));
     const project = shared((scope) => install(scope, language));
     for (const client of language.clients) {
       describe(client, { concurrency: CONCURRENCY, skip: (CLIENT ?? client) !== client }, () => {
-        const driver = shared(async (scope) => startDriver(scope, await (await project()).driver(client)));
+        const command = shared(async () => (await project()).driver(client));
+        const driver = shared(async (scope) => startDriver(scope, await command()));
         for (const scenario of scenarios) {
           test(scenario.name, async (context) => {
             const started = await driver();
             await runScenario(context, await site(), started, scenario);
           });
+          if (scenario === NO_RECEIPTS || scenario === PAID_ELSEWHERE)
+            test(`${scenario.name}, with an older gateway`, { skip: needs('the release history') }, async (context) => {
+              // The sites use the same prefixes, so they cannot share a driver.
+              const own = startDriver(context, await command());
+              await runScenario(context, await olderSite(), own, scenario);
+            });
         }
       });
     }

@@ -2,6 +2,7 @@
 
 from ._async_client import AsyncLedgerline
 from ._async_transport import AsyncTail
+from ._batches import TransferStatus
 from ._client import Ledgerline
 from ._errors import Declined, KeyReused, LedgerlineError, Unsettled, Voided
 from ._testing import TestLedger
@@ -19,6 +20,7 @@ __all__ = [
     "LedgerlineError",
     "Tail",
     "TestLedger",
+    "TransferStatus",
     "Unsettled",
     "Voided",
 ]

@@ -7,15 +7,16 @@ import copy
 from collections.abc import Awaitable, Callable, Iterable, AsyncIterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, overload
+from typing import TYPE_CHECKING, Any, Literal, overload
 
 import httpx
 
 from . import _filters, models, params
-from ._batches import Batches, Results
+from ._batches import Batches, Results, Statuses
 from ._config import Config
 from ._errors import LedgerlineError
 from ._events import Events
+from ._other_partitions import OtherPartitions
 from ._routes import Routes
 from ._tls import FilePath
 from ._async_transport import AsyncTail, AsyncTransport
@@ -23,6 +24,8 @@ from ._values import Key
 
 if TYPE_CHECKING:
     from typing_extensions import Self, Unpack
+
+_Transfers = Iterable[params.BatchTransfer]
 
 
 class AsyncLedgerline:
@@ -72,11 +75,13 @@ class AsyncLedgerline:
         )
         self._transport = AsyncTransport(self._config, http_client)
         self._routes = Routes()
+        self._is_partition_chosen = False
 
     def partition(self, number: int) -> Self:
         """Returns a client for a partition other than 1. It shares the connections, so `close` closes both."""
         client = copy.copy(self)
         client._routes = Routes(number)
+        client._is_partition_chosen = True
         return client
 
     @overload
@@ -95,13 +100,19 @@ class AsyncLedgerline:
         """Moves `amount` from one account or from ordered `sources`, or posts several `legs` atomically."""
         return await self._transport.call(self._routes.write("transfers", key, fields))
 
-    async def transfer_many(self, transfers: Iterable[params.BatchTransfer]) -> Results:
+    @overload
+    async def transfer_many(self, transfers: _Transfers, *, receipts: Literal[True] = True) -> Results: ...
+    @overload
+    async def transfer_many(self, transfers: _Transfers, *, receipts: Literal[False]) -> Statuses: ...
+    @overload
+    async def transfer_many(self, transfers: _Transfers, *, receipts: bool) -> Results | Statuses: ...
+    async def transfer_many(self, transfers: Iterable[params.BatchTransfer], *, receipts: bool = True) -> Any:
         """Makes independent transfers in order, and returns a receipt or an error for each. Check every result.
 
         If a transfer stays unsettled, later batches are not sent, and are `Unsettled` too. An invalid key or type
-        raises before anything is sent.
+        raises before anything is sent. `receipts=False` is faster, and returns a `TransferStatus` for a success.
         """
-        batches = Batches(self._config, self._routes, transfers)
+        batches = Batches(self._config, self._routes, transfers, receipts=receipts)
         for attempts in batches:
             with suppress(LedgerlineError):  # The results report it.
                 await self._transport.run(attempts)
@@ -135,9 +146,17 @@ class AsyncLedgerline:
         """Finds the write that committed under a key, or voids the key so that none can.
 
         Pass the error of the write, which has its key and its partition. A plain key refers to this partition.
+        If none was chosen, and a void key is used in another partition, a warning is logged.
         A decline has the kind `void`, and its reason is in `declined`.
         """
-        return await self._transport.call(self._routes.resolve(key))
+        resolution = await self._transport.call(self._routes.resolve(key))
+        if resolution.kind == "void" and not self._is_partition_chosen and not isinstance(key, LedgerlineError):
+            others = OtherPartitions(self._config, self._routes, key)
+            try:
+                others.report(await self._transport.run(others.attempts))
+            except LedgerlineError as error:
+                others.report(error)
+        return resolution
 
     async def get(self, id: str, **filters: Unpack[_filters.Past]) -> models.Account | None:
         """Returns an account, or `None` if it does not exist."""

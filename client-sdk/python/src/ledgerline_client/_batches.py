@@ -1,6 +1,7 @@
 """Splits transfers into batches, and applies the outcome rules to each transfer."""
 
 from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
 from typing import Any, TypeGuard
 
 from ._config import Config
@@ -11,17 +12,35 @@ from ._values import serialize
 from .models import Receipt
 from .params import BatchTransfer, _encode_batch_transfer
 
+
+@dataclass(slots=True)
+class TransferStatus:
+    """A committed transfer of `transfer_many` with `receipts=False`."""
+
+    key: str
+    offset: int
+    """The position of the transaction in its partition, from 1."""
+    duplicate: bool
+    """True if an earlier attempt under the same key committed first."""
+
+
 Results = list[Receipt | LedgerlineError]
+Statuses = list[TransferStatus | LedgerlineError]
+_Commit = Receipt | TransferStatus
 
 _BATCH_TRANSFERS_MAX = 1000  # The gateway's limit.
 _BATCH_BYTES_MAX = 2**20  # The default limit of nginx.
+_NO_RECEIPTS = b',"receipts":false}'  # Replaces the closing brace of a body.
 
 
 class Batches:
     """Yields the attempts of each batch, for a transport to run. Afterwards, `results` is complete."""
 
-    def __init__(self, config: Config, routes: Routes, transfers: Iterable[BatchTransfer]) -> None:
-        self.results: Results = []
+    def __init__(self, config: Config, routes: Routes, transfers: Iterable[BatchTransfer], *, receipts: bool) -> None:
+        if not isinstance(receipts, bool):
+            raise TypeError(f"receipts is True or False, not {receipts!r}")
+        self.results: list[_Commit | LedgerlineError] = []
+        self._receipts = receipts
         self._config = config
         self._routes = routes
         self._batches: list[_Batch] = []
@@ -34,8 +53,8 @@ class Batches:
 
     def _add(self, items: list[Any]) -> None:
         body = serialize({"transfers": items})
-        if len(body) <= _BATCH_BYTES_MAX or len(items) == 1:
-            self._batches.append(_Batch(self._routes, [item.get("key") for item in items], body))
+        if len(body) + len(_NO_RECEIPTS) <= _BATCH_BYTES_MAX or len(items) == 1:
+            self._batches.append(_Batch(self._routes, [item.get("key") for item in items], body, self._receipts))
         else:
             self._add(items[: len(items) // 2])
             self._add(items[len(items) // 2 :])
@@ -43,12 +62,18 @@ class Batches:
     def __iter__(self) -> Iterator[Attempts[None]]:
         blocker: Unsettled | None = None
         target = self._routes.target("transfer-batches", {})
+        omits_receipts = not self._receipts
         for batch in self._batches:
-            call = Call("POST", target, self._routes.partition, batch.record, batch.body)
+            body = batch.body[:-1] + _NO_RECEIPTS if omits_receipts else batch.body
+            call = Call("POST", target, self._routes.partition, batch.record, body)
             attempts = Attempts(self._config, call, self._config.deadline)
             if blocker is None:
                 yield attempts
-            if _are_receipts(batch.outcomes):
+            if omits_receipts and attempts.failure and 'unknown field "receipts"' in attempts.failure.detail:
+                # An older gateway. The same keys make it safe to continue with receipts.
+                omits_receipts, call.body, attempts.failure.retryable = False, batch.body, True
+                yield attempts
+            if _are_commits(batch.outcomes):
                 self.results += batch.outcomes
                 continue
             last = attempts.failure or Failure("not sent, because an earlier transfer is unsettled")
@@ -57,7 +82,7 @@ class Batches:
             if last.code in SETTLING_CODES:
                 last = Failure(f"the batch as a whole failed with {last.code}, which settles none of its transfers")
             for key, outcome in zip(batch.keys, batch.outcomes, strict=True):
-                if isinstance(outcome, Receipt):
+                if isinstance(outcome, _Commit):
                     self.results.append(outcome)
                 else:
                     error = (last if outcome is None or outcome.retryable else outcome).error(call, key)
@@ -67,25 +92,36 @@ class Batches:
 
 
 class _Batch:
-    def __init__(self, routes: Routes, keys: list[str], body: bytes) -> None:
+    def __init__(self, routes: Routes, keys: list[str], body: bytes, receipts: bool) -> None:
         routes.check_keys(keys)
         self.keys = keys
         self.body = body
-        self.outcomes: list[Receipt | Failure | None] = [None] * len(keys)
+        self.outcomes: list[_Commit | Failure | None] = [None] * len(keys)
+        self._receipts = receipts
         self._routes = routes
 
     def record(self, json: Any) -> None:
         """Keeps the settled outcomes, and raises the failure that decides whether the batch is repeated."""
-        results, outcomes, receipt = json["results"], self.outcomes, self._routes.receipt
+        results, outcomes, partition = json["results"], self.outcomes, json.get("partition")
         if len(results) != len(self.keys):
             raise ValueError("the results of another batch")
         # A problem has no key, so one foreign receipt discredits the declines beside it.
-        received: list[Receipt | Failure] = []
+        received: list[_Commit | Failure] = []
         results.reverse()
         for key in self.keys:
             result = results.pop()  # Freeing each item offsets the allocations that trigger the garbage collector.
-            received.append(receipt(result["receipt"], key) if result["ok"] is True else _failure(result["error"]))
-        if not any(outcomes) and _are_receipts(received):
+            if result.get("key", key) != key:
+                raise ValueError("the result of another key")
+            if result["ok"] is not True:
+                received.append(_failure(result["error"]))
+            elif self._receipts or "receipt" in result:
+                receipt = self._routes.receipt(result["receipt"], key)
+                received.append(receipt if self._receipts else TransferStatus(key, receipt.offset, receipt.duplicate))
+            elif partition == self._routes.partition and type(result["offset"]) is int:
+                received.append(TransferStatus(result["key"], result["offset"], result["duplicate"]))
+            else:
+                raise ValueError("not a result of this partition")
+        if not any(outcomes) and _are_commits(received):
             outcomes[:] = received
             return
         decisive = None
@@ -101,8 +137,8 @@ class _Batch:
             raise decisive
 
 
-def _are_receipts(outcomes: Iterable[object]) -> TypeGuard[list[Receipt]]:
-    return set(map(type, outcomes)) == {Receipt}
+def _are_commits(outcomes: Iterable[object]) -> TypeGuard[list[_Commit]]:
+    return set(map(type, outcomes)) <= {Receipt, TransferStatus}
 
 
 def _failure(document: Any) -> Failure:

@@ -6,15 +6,16 @@ import copy
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, overload
+from typing import TYPE_CHECKING, Any, Literal, overload
 
 import httpx
 
 from . import _filters, models, params
-from ._batches import Batches, Results
+from ._batches import Batches, Results, Statuses
 from ._config import Config
 from ._errors import LedgerlineError
 from ._events import Events
+from ._other_partitions import OtherPartitions
 from ._routes import Routes
 from ._tls import FilePath
 from ._transport import Tail, Transport
@@ -22,6 +23,8 @@ from ._values import Key
 
 if TYPE_CHECKING:
     from typing_extensions import Self, Unpack
+
+_Transfers = Iterable[params.BatchTransfer]
 
 
 class Ledgerline:
@@ -71,11 +74,13 @@ class Ledgerline:
         )
         self._transport = Transport(self._config, http_client)
         self._routes = Routes()
+        self._is_partition_chosen = False
 
     def partition(self, number: int) -> Self:
         """Returns a client for a partition other than 1. It shares the connections, so `close` closes both."""
         client = copy.copy(self)
         client._routes = Routes(number)
+        client._is_partition_chosen = True
         return client
 
     @overload
@@ -94,13 +99,19 @@ class Ledgerline:
         """Moves `amount` from one account or from ordered `sources`, or posts several `legs` atomically."""
         return self._transport.call(self._routes.write("transfers", key, fields))
 
-    def transfer_many(self, transfers: Iterable[params.BatchTransfer]) -> Results:
+    @overload
+    def transfer_many(self, transfers: _Transfers, *, receipts: Literal[True] = True) -> Results: ...
+    @overload
+    def transfer_many(self, transfers: _Transfers, *, receipts: Literal[False]) -> Statuses: ...
+    @overload
+    def transfer_many(self, transfers: _Transfers, *, receipts: bool) -> Results | Statuses: ...
+    def transfer_many(self, transfers: Iterable[params.BatchTransfer], *, receipts: bool = True) -> Any:
         """Makes independent transfers in order, and returns a receipt or an error for each. Check every result.
 
         If a transfer stays unsettled, later batches are not sent, and are `Unsettled` too. An invalid key or type
-        raises before anything is sent.
+        raises before anything is sent. `receipts=False` is faster, and returns a `TransferStatus` for a success.
         """
-        batches = Batches(self._config, self._routes, transfers)
+        batches = Batches(self._config, self._routes, transfers, receipts=receipts)
         for attempts in batches:
             with suppress(LedgerlineError):  # The results report it.
                 self._transport.run(attempts)
@@ -134,9 +145,17 @@ class Ledgerline:
         """Finds the write that committed under a key, or voids the key so that none can.
 
         Pass the error of the write, which has its key and its partition. A plain key refers to this partition.
+        If none was chosen, and a void key is used in another partition, a warning is logged.
         A decline has the kind `void`, and its reason is in `declined`.
         """
-        return self._transport.call(self._routes.resolve(key))
+        resolution = self._transport.call(self._routes.resolve(key))
+        if resolution.kind == "void" and not self._is_partition_chosen and not isinstance(key, LedgerlineError):
+            others = OtherPartitions(self._config, self._routes, key)
+            try:
+                others.report(self._transport.run(others.attempts))
+            except LedgerlineError as error:
+                others.report(error)
+        return resolution
 
     def get(self, id: str, **filters: Unpack[_filters.Past]) -> models.Account | None:
         """Returns an account, or `None` if it does not exist."""

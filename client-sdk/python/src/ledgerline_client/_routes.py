@@ -108,6 +108,10 @@ class Routes:
 
         return Call("POST", self.target("keys/-/resolve", _key(key)), self.partition, decode, b"{}", key)
 
+    def partition_of(self, key: Key) -> Call[int]:
+        """Looks up a used key in all partitions. A payment takes precedence over a void."""
+        return Call("GET", _target("/v1/keys/-", _key(key)), self.partition, lambda json: int(json["partition"]))
+
     def get(self, id: str, filters: Fields) -> Call[models.Account | None]:
         return self._lookup("accounts/-", _id(id) | query_of(filters, _filters.Past), models._decode_account)
 

@@ -168,7 +168,8 @@ public final class Driver {
       Class<?> type = target instanceof String model ? Class.forName("ledgerline.model." + model) : target.getClass();
       for (var method : type.getMethods()) {
         int last = args.length - 1;
-        boolean matches = method.getName().equals(name) && method.getParameterTypes()[last].isInstance(args[last]);
+        boolean matches = method.getName().equals(name)
+            && (last < 0 || method.getParameterTypes()[last].isInstance(args[last]));
         if (matches) return (T) method.invoke(target, args);
       }
       throw new NoSuchMethodException(name);
@@ -227,6 +228,15 @@ public final class Driver {
     return builder.build();
   }
 
+  private static List<ObjectNode> transferWithoutReceipts(Ledgerline ledger, List<Object> transfers) {
+    List<Object> statuses = invoke(ledger, "transferManyWithoutReceipts", transfers);
+    return statuses.stream().map(status -> outcome(() -> {
+      LedgerlineException error = invoke(status, "error");
+      if (error != null) throw error;
+      return status;
+    })).toList();
+  }
+
   private static Object call(Ledgerline ledger, String method, String key, Args args) {
     String id = args.text("id");
     String prefix = args.text("prefix");
@@ -239,8 +249,10 @@ public final class Driver {
           .withStatus(args.get("status", text -> AccountUpdate.Status.valueOf(text.toUpperCase(Locale.ROOT)))));
       case "transfer" -> ledger.transfer(key, transfer(args).withTags(args.map("tags"))
           .withData(args.text("data")).withEffectiveAt(args.get("effectiveAt", Instant::parse)));
-      case "transferMany" -> ledger.transferMany(args.list("transfers", one -> leg("BatchTransfer", one)))
-          .stream().map(result -> outcome(result::orElseThrow)).toList();
+      case "transferMany" -> args.json.path("receipts").asBoolean(true)
+          ? ledger.transferMany(args.list("transfers", one -> leg("BatchTransfer", one)))
+              .stream().map(result -> outcome(result::orElseThrow)).toList()
+          : transferWithoutReceipts(ledger, args.list("transfers", one -> leg("BatchTransfer", one)));
       case "hold" -> ledger.hold(key, NewHold.of(args.text("from"), args.text("to"), args.amount()).withId(id));
       case "adjust" -> ledger.adjust(key, Adjustment.of(args.text("hold"), new BigInteger(args.text("by"))));
       case "capture" -> ledger.capture(key,

@@ -14,7 +14,32 @@ function paysAs(caller: string, key: string, files: TlsFiles): Step[] {
   ];
 }
 
+const RESOLVE_VOID = { method: 'resolve', key: '@pay', value: { kind: 'void' } };
+
+export const PAID_ELSEWHERE: Scenario = {
+  name: 'void-key-paid-elsewhere',
+  steps: [
+    { ...PAY, partition: 2 },
+    { ...RESOLVE_VOID, partition: 1, attemptsMax: 1 },
+    { ...RESOLVE_VOID, key: '@unused' },
+    { ...WARNINGS, value: [] },
+    RESOLVE_VOID,
+    { ...WARNINGS, value: [/void in partition 1, but is used in partition 2/] },
+  ],
+};
+
 export const SERVICE_SCENARIOS: readonly Scenario[] = [
+  PAID_ELSEWHERE,
+  {
+    name: 'void-key-with-failed-lookup',
+    steps: [
+      { ...RESOLVE_VOID, faults: [{ kind: 'pass' }, REFUSED] },
+      { ...WARNINGS, value: [] },
+      { ...RESOLVE_VOID, faults: [{ kind: 'pass' }, problem(400, 'INVALID', {}, { detail: 'in several partitions' })] },
+      { ...RESOLVE_VOID, faults: [{ kind: 'pass' }], otherwise: { kind: 'silence' } },
+      { ...WARNINGS, value: [/in several partitions/, /may be used in another/] },
+    ],
+  },
   {
     name: 'serialized-error-of-paid-key',
     steps: [

@@ -50,7 +50,7 @@ function forgedItem(fields: object): Fault {
   return { kind: 'patch', item: 2, fields: { ok: true, error: undefined, receipt } };
 }
 
-export const WRITE_SCENARIOS: readonly Scenario[] = [
+const WITH_RECEIPTS: readonly Scenario[] = [
   {
     name: 'open-and-update',
     steps: unreliable(
@@ -191,5 +191,42 @@ export const WRITE_SCENARIOS: readonly Scenario[] = [
         value: { 0: UNSETTLED, 1: PAID, 1000: { error: { kind: 'Unsettled', key: '@1000' } } },
       },
     ],
+  },
+];
+
+function withoutReceipts(step: Step): Step {
+  return step.method === 'transferMany' ? { ...step, args: { ...step.args, receipts: false } } : step;
+}
+
+const BARE_BATCH = withoutReceipts({ ...BATCH, value: [PAID, PAID, DECLINED] });
+const OLDER_GATEWAY = problem(400, 'INVALID', {}, { detail: 'the body has the unknown field "receipts"' });
+const FOREIGN_RESULTS: readonly Fault[] = [
+  { kind: 'patch', fields: { partition: 2 } },
+  ...[0, 2].map((item) => ({ kind: 'patch', item, fields: { key: '@b' } }) as const),
+  ...['key', 'offset'].map((name) => ({ kind: 'patch', item: 0, fields: { [name]: undefined } }) as const),
+];
+
+/** It also runs against the last gateway that rejects `receipts`. */
+export const NO_RECEIPTS: Scenario = {
+  name: 'no-receipts-repeated',
+  steps: [BARE_BATCH, { ...BARE_BATCH, value: [{ value: { duplicate: true, legs: null } }, PAID, DECLINED] }],
+};
+
+export const WRITE_SCENARIOS: readonly Scenario[] = [
+  ...WITH_RECEIPTS,
+  ...WITH_RECEIPTS.filter(({ name }) => name.startsWith('batch-')).map((one) => ({
+    ...one,
+    name: `no-receipts-${one.name}`,
+    steps: one.steps.map(withoutReceipts),
+  })),
+  NO_RECEIPTS,
+  { name: 'no-receipts-foreign-results', steps: [{ ...BARE_BATCH, faults: [...FOREIGN_RESULTS, { kind: 'pass' }] }] },
+  {
+    name: 'no-receipts-older-gateway-keeps-results',
+    steps: [{ ...BARE_BATCH, faults: [failedItem(1, 503, 'UNAVAILABLE'), OLDER_GATEWAY, failedItem(0, 403, 'FORBIDDEN')] }],
+  },
+  {
+    name: 'no-receipts-falls-back-once',
+    steps: [{ ...BARE_BATCH, otherwise: OLDER_GATEWAY, attemptsMax: 2, value: Array(3).fill(UNSETTLED) }],
   },
 ];

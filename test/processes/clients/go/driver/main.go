@@ -42,6 +42,7 @@ type arguments struct {
 	Accounts                                        []ledgerline.NewAccount
 	Transfers                                       []ledgerline.BatchTransfer
 	Query                                           map[string]string
+	Receipts                                        *bool
 	Body                                            any
 }
 
@@ -134,6 +135,20 @@ func optional(value any, err error) (any, error) {
 	return value, err
 }
 
+// transferWithoutReceipts uses reflection, because the first release lacks the method.
+func transferWithoutReceipts(ctx context.Context, c *ledgerline.Client, transfers []ledgerline.BatchTransfer) []object {
+	method := reflect.ValueOf(c).MethodByName("TransferManyWithoutReceipts")
+	statuses := method.Call([]reflect.Value{reflect.ValueOf(ctx), reflect.ValueOf(transfers)})[0]
+	results := []object{}
+	for i := range statuses.Len() {
+		field := func(name string) any { return statuses.Index(i).FieldByName(name).Interface() }
+		err, _ := field("Err").(error)
+		value := object{"key": field("Key"), "offset": field("Offset"), "duplicate": field("Duplicate")}
+		results = append(results, report(value, err))
+	}
+	return results
+}
+
 func invoke(ctx context.Context, c *ledgerline.Client, r request) (any, error) {
 	args := parse[arguments](r)
 	switch r.Method {
@@ -146,6 +161,9 @@ func invoke(ctx context.Context, c *ledgerline.Client, r request) (any, error) {
 	case "transfer":
 		return c.Transfer(ctx, r.Key, *parse[ledgerline.Transfer](r))
 	case "transferMany":
+		if args.Receipts != nil && !*args.Receipts {
+			return transferWithoutReceipts(ctx, c, args.Transfers), nil
+		}
 		results := []object{}
 		for _, result := range c.TransferMany(ctx, args.Transfers) {
 			results = append(results, report(result.Receipt, result.Err))

@@ -2,11 +2,13 @@ package ledgerline;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import ledgerline.model.BatchTransfer;
+import ledgerline.model.Key;
 import ledgerline.model.Receipt;
 
 /** One request of {@code transferMany}. It is repeated whole, and keeps each item's first settled result. */
@@ -16,21 +18,25 @@ final class Batch {
   /** Below the default body limits of the gateway and nginx. */
   private static final int BYTES_MAX = 1_000_000;
 
-  record Item(boolean ok, Receipt receipt, JsonNode error) {}
+  enum Form { RECEIPTS, STATUSES }
 
-  record Response(List<Item> results) {}
+  record Item(boolean ok, Receipt receipt, JsonNode error, String key, Long offset, Boolean duplicate) {}
+
+  record Response(List<Item> results, Long partition) {}
 
   private final List<String> keys;
   private final long partition;
   private final TransferResult[] results;
+  private Form form;
 
-  private Batch(List<String> keys, long partition) {
+  private Batch(List<String> keys, long partition, Form form) {
+    this.form = form;
     this.keys = keys;
     this.partition = partition;
     results = new TransferResult[keys.size()];
   }
 
-  static List<TransferResult> sendAll(Transport transport, long partition, List<BatchTransfer> transfers) {
+  static List<TransferResult> sendAll(Transport transport, long partition, List<BatchTransfer> transfers, Form form) {
     List<String> keys = transfers.stream().map(transfer -> (String) transfer.toMap().get("key")).toList();
     keys.forEach(key -> Request.checkKey(key, partition));
     keys.forEach(transport.keyWarnings::inspect);
@@ -39,12 +45,14 @@ final class Batch {
     while (isSettled && all.size() < keys.size()) {
       int start = all.size();
       int count = Math.min(TRANSFERS_MAX, keys.size() - start);
-      Request request = request(partition, transfers.subList(start, start + count));
+      Request request = request(partition, transfers.subList(start, start + count), form);
       while (request.body().length > BYTES_MAX && count > 1) {
         count /= 2;
-        request = request(partition, transfers.subList(start, start + count));
+        request = request(partition, transfers.subList(start, start + count), form);
       }
-      var results = new Batch(keys.subList(start, start + count), partition).send(transport, request);
+      var batch = new Batch(keys.subList(start, start + count), partition, form);
+      var results = batch.send(transport, request, transfers.subList(start, start + count));
+      form = batch.form;
       isSettled = results.stream().allMatch(Batch::isSettled);
       all.addAll(results);
     }
@@ -55,8 +63,9 @@ final class Batch {
     return Collections.unmodifiableList(all);
   }
 
-  private static Request request(long partition, List<BatchTransfer> transfers) {
-    var body = Map.of("transfers", transfers);
+  private static Request request(long partition, List<BatchTransfer> transfers, Form form) {
+    Object body =
+        form == Form.RECEIPTS ? Map.of("transfers", transfers) : Map.of("transfers", transfers, "receipts", false);
     return Request.of("POST", "/v1/transfer-batches", Map.of("partition", partition), null, body);
   }
 
@@ -64,9 +73,9 @@ final class Batch {
     return result != null && !(result.error() instanceof UnsettledException);
   }
 
-  private List<TransferResult> send(Transport transport, Request request) {
+  private List<TransferResult> send(Transport transport, Request request, List<BatchTransfer> transfers) {
     try {
-      transport.call(request, this::merge);
+      post(transport, request, transfers);
     } catch (Failure failure) {
       // The failure of a whole request settles no item, whatever its code.
       for (int i = 0; i < results.length; i++) {
@@ -77,13 +86,37 @@ final class Batch {
     return List.of(results);
   }
 
+  private void post(Transport transport, Request request, List<BatchTransfer> transfers) throws Failure {
+    long startNanos = System.nanoTime();
+    try {
+      transport.call(request, transport.deadline, this::merge);
+    } catch (Failure failure) {
+      if (form == Form.RECEIPTS || !failure.getMessage().contains("unknown field \"receipts\"")) throw failure;
+      // An older gateway. The same keys make it safe to continue with receipts.
+      form = Form.RECEIPTS;
+      Duration remaining = transport.deadline.minusNanos(System.nanoTime() - startNanos);
+      transport.call(request(partition, transfers, form), remaining, this::merge);
+    }
+  }
+
+  /** A result without a receipt gets a partial one, of which callers see only the {@link TransferStatus}. */
+  private Receipt receiptOf(Item item, Response response) throws IOException {
+    if (form == Form.RECEIPTS || item.receipt != null) return item.receipt;
+    boolean isComplete = item.key != null && item.offset != null && item.duplicate != null;
+    Json.expect(isComplete && response.partition != null, "a result for each transfer");
+    Key key = Key.of(item.key);
+    return new Receipt(response.partition, item.offset, item.duplicate, false, key, null, null, null, null, null);
+  }
+
   private Void merge(byte[] body) throws IOException, Failure {
-    List<Item> items = Json.read(body, Response.class).results();
+    Response response = Json.read(body, Response.class);
+    List<Item> items = response.results();
     Json.expect(items != null && items.size() == keys.size() && !items.contains(null), "a result for each transfer");
-    // An error does not name its key, so nothing is kept from a response that has another request's receipt.
+    // An error may not name its key, so nothing is kept from a response that has another request's receipt.
     for (int i = 0; i < results.length; i++) {
       Item item = items.get(i);
-      if (item.ok) Ledgerline.checkReceipt(item.receipt, keys.get(i), partition);
+      Json.expect(item.key == null || item.key.equals(keys.get(i)), "the result of this key");
+      if (item.ok) Ledgerline.checkReceipt(receiptOf(item, response), keys.get(i), partition);
       else Json.expect(item.error != null, "a result for each transfer");
     }
     Failure pending = null;
@@ -94,7 +127,7 @@ final class Batch {
       if (failure != null && failure.isWrongCluster()) pending = failure;
       if (isSettled(results[i])) continue;
       if (failure == null) {
-        results[i] = new TransferResult(key, item.receipt, null);
+        results[i] = new TransferResult(key, receiptOf(item, response), null);
       } else {
         results[i] = new TransferResult(key, null, failure.toWriteException(key, partition));
         if (pending == null && (failure.isRetryable() || failure.status == 401)) pending = failure;

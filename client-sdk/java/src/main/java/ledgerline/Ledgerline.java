@@ -57,10 +57,12 @@ public final class Ledgerline implements AutoCloseable {
 
   private final Transport transport;
   private final long partition;
+  private final boolean isPartitionChosen;
 
-  Ledgerline(Transport transport, long partition) {
+  Ledgerline(Transport transport, Long chosenPartition) {
     this.transport = transport;
-    this.partition = partition;
+    isPartitionChosen = chosenPartition != null;
+    partition = isPartitionChosen ? chosenPartition : 1;
   }
 
   public static LedgerlineBuilder builder() {
@@ -100,7 +102,13 @@ public final class Ledgerline implements AutoCloseable {
    * @throws UnsettledException if a key is invalid, before anything is sent
    */
   public List<TransferResult> transferMany(List<BatchTransfer> transfers) {
-    return Batch.sendAll(transport, partition, List.copyOf(transfers));
+    return Batch.sendAll(transport, partition, List.copyOf(transfers), Batch.Form.RECEIPTS);
+  }
+
+  /** Like {@link #transferMany}, but faster, because it returns no legs or balances. */
+  public List<TransferStatus> transferManyWithoutReceipts(List<BatchTransfer> transfers) {
+    var results = Batch.sendAll(transport, partition, List.copyOf(transfers), Batch.Form.STATUSES);
+    return results.stream().map(TransferStatus::of).toList();
   }
 
   /** Reserves an amount until it is captured, is released or expires. */
@@ -145,7 +153,8 @@ public final class Ledgerline implements AutoCloseable {
 
   /**
    * Returns the final outcome of any key in this partition. An unused key becomes void, so that nothing can commit
-   * under it. A decline also has the kind {@code void}, and its reason is in {@code declined}.
+   * under it. A decline also has the kind {@code void}, and its reason is in {@code declined}. If no partition was
+   * chosen, and a void key is used in another partition, a warning is logged.
    */
   public KeyResolution resolve(String key) {
     return resolve(Key.of(key));
@@ -154,11 +163,15 @@ public final class Ledgerline implements AutoCloseable {
   public KeyResolution resolve(Key key) {
     var request = Request.of("POST", "/v1/keys/-/resolve", scoped(query(key)), null, Map.of());
     try {
-      return call(request, key.toString(), body -> {
+      KeyResolution resolution = call(request, key.toString(), body -> {
         KeyResolution result = Json.read(body, KeyResolution.class);
         Json.expect("committed".equals(result.kind()) || "void".equals(result.kind()), "the resolution of a key");
         return result;
       });
+      if (!isPartitionChosen && resolution.kind().equals("void")) {
+        OtherPartitions.warnIfUsed(transport, key, query(key));
+      }
+      return resolution;
     } catch (LedgerlineException e) {
       throw e.withExactKey(key);
     }
@@ -332,7 +345,7 @@ public final class Ledgerline implements AutoCloseable {
   private <T> T call(Request request, String key, Transport.Decoder<T> decoder) {
     if (request.headers().containsKey("Idempotency-Key")) transport.keyWarnings.inspect(key);
     try {
-      return transport.call(request, decoder);
+      return transport.call(request, transport.deadline, decoder);
     } catch (Failure failure) {
       if (request.method().equals("GET")) throw new LedgerlineException(failure, key, partition);
       throw failure.toWriteException(key, partition);

@@ -95,7 +95,7 @@ public final class LedgerlineBuilder {
     check(
         httpClient == null || token == null || httpClient.authenticator().isEmpty(),
         "build the HTTP client without an Authenticator, which makes it drop the token");
-    return new Ledgerline(new Transport(this), 1);
+    return new Ledgerline(new Transport(this), null);
   }
 
   private LedgerlineBuilder loadToken(Token source) {

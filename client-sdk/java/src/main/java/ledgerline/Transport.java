@@ -47,10 +47,10 @@ final class Transport {
   final Set<Tail> tails = ConcurrentHashMap.newKeySet();
   final KeyWarnings keyWarnings = new KeyWarnings();
   final Duration silence;
+  final Duration deadline;
   private final List<String> urls;
   private final Token token;
   private final HttpClients clients;
-  private final Duration deadline;
   private final Duration attemptTimeout;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final GatewayChoice gateways;
@@ -65,8 +65,8 @@ final class Transport {
     silence = settings.silence;
   }
 
-  <T> T call(Request request, Decoder<T> decoder) throws Failure {
-    var attempts = new Attempts(deadline, closed);
+  <T> T call(Request request, Duration limit, Decoder<T> decoder) throws Failure {
+    var attempts = new Attempts(limit, closed);
     while (true) {
       try {
         Response response = attempts.send(request);
