@@ -283,7 +283,7 @@ bench-peers: build
 ## The same payments on Ledgerline and replicated PostgreSQL. SHORT=1 is a smoke test
 ## ONLY is a list of rows or their prefixes: many, receipts, pairs, merchant, treasury, checkout,
 ## annotated, transact, http-256, http-batches, and without PostgreSQL partitions, log-bytes,
-## steady, instrumented, scoped, tails, jwt, http-no-receipts
+## steady, instrumented, scoped, tails, jwt, omit-receipts
 ## ONLY=sizing prints the manual's main tables
 ## QUICK=1 omits PostgreSQL, halves the rounds' duration, and prints the CPU time of each transfer
 ## AGAINST=COMMIT, or the path of a built checkout, compares two builds in ROUNDS=7 rounds instead.

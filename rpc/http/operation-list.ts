@@ -1,12 +1,11 @@
 // The `operations` of `POST /v1/transactions`. Each element is one call on the SDK's transaction builder.
-import { type AccountOperations, LedgerlineError, type OpenTransaction, type SubmitReceipt } from '@ledgerline/client';
+import { type AccountOperations, type CallOptions, LedgerlineError, type OpenTransaction, type SubmitReceipt } from '@ledgerline/client';
 import { z } from 'zod';
 import { ACCOUNT_OPERATIONS_MAX, OPERATIONS, type OperationKind } from '#protocol';
 import { list } from './fields.ts';
 import { invalidHint } from './hints.ts';
 import { checkTransfer, NewAccount, operationShape, TRANSFER_DOC, transferShape } from './operation-schemas.ts';
 import { OPERATION_INDEX, Problem } from './problem.ts';
-import type { Call } from './route.ts';
 
 function operationSchema(kind: OperationKind, id: string, overrides: z.ZodRawShape = {}) {
   const { doc, httpDoc = doc } = OPERATIONS[kind];
@@ -68,7 +67,7 @@ function declinedIndex({ operation, leg = 0 }: LedgerlineError, operations: read
 export async function commitOperations(
   transaction: OpenTransaction,
   operations: readonly Operation[],
-  options: Call['options'],
+  options: CallOptions,
 ): Promise<SubmitReceipt> {
   for (const [at, operation] of operations.entries()) add(transaction, operation, at);
   try {

@@ -66,7 +66,7 @@ function featureRow(fields: Omit<RateRow, 'kind' | 'baseline'>, baseline: System
 function noReceiptsRow(listLength: number): RateRow {
   const baseline: Run = { system: 'http', load: { ...PAIRS, ...HTTP_BATCHES, listLength } };
   const load = { ...baseline.load, receipts: false };
-  return { kind: 'rate', name: `http-no-receipts-${listLength}`, title: 'HTTP, `receipts: false`', system: 'http', load, baseline };
+  return { kind: 'rate', name: `omit-receipts-${listLength}`, title: 'HTTP, `receipts: false`', system: 'http', load, baseline };
 }
 
 /** The rows of docs/performance.md and the costs of features, which `--only sizing` selects. */
