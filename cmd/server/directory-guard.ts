@@ -2,6 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
+import type { DiskSpace } from '../../consensus/ports/disk-space.ts';
 import { SCRUB_ROUND_MS } from '../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
@@ -12,7 +13,6 @@ import { NodeKeyIndex } from '../../log/keys/node-key-index.ts';
 import { KEY_INDEX_DIRECTORY } from '../../log/level/directories.ts';
 import { descriptorBudget } from '../shared/descriptor-budget.ts';
 import { KEY_READS_MAX } from '../shared/thread-pool.ts';
-import { FreeSpace } from './free-bytes.ts';
 import type { Log } from './log-lines.ts';
 import { keyMemoryOf, memoryLimitOf } from './memory-limit.ts';
 import type { NodeMetrics } from './metrics/node-metrics.ts';
@@ -49,14 +49,14 @@ const KEY_FILE_CHECK_MS = 10_000;
 /** Opens the key index of a node on the real disk, which also locks its data directory. */
 export function openKeyIndex(
   { node, storage }: ServerConfig,
+  space: DiskSpace,
   { log, metrics, onFailure }: { readonly log: Log; readonly metrics: NodeMetrics | undefined; readonly onFailure: (error: Error) => void },
 ): Promise<NodeKeyIndex> {
-  const space = new FreeSpace(node.data);
   return NodeKeyIndex.open({
     disk: nodeDisk({ readsMax: KEY_READS_MAX }),
     path: `${node.data}/${KEY_INDEX_DIRECTORY}`,
     timers: new NodeTimers(),
-    freeBytes: () => space.bytes(),
+    space,
     seed: randomBytes(4).readUInt32LE(),
     scrub: { bytesPerSecond: storage.scrubBytesPerSecond, roundMs: storage.scrubRoundMs ?? SCRUB_ROUND_MS },
     fileCheckMs: KEY_FILE_CHECK_MS,

@@ -17,7 +17,7 @@ export interface FileSystemQueries {
 /**
  * The free bytes of the file system that contains a path. The fragment size is constant for a mount, so it is cached.
  */
-export class FreeSpace {
+export class FileSystemSpace {
   readonly #path: string;
   readonly #queries: FileSystemQueries;
   #fragmentBytes: Promise<number | undefined> | undefined;

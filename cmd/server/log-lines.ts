@@ -65,6 +65,7 @@ const PROCESS_LINES = {
   'key-blocks-repaired': ['warn', 'replaced corrupt blocks of the key index with the keys of a peer; check the disk'],
   'key-file-deleted': ['warn', 'another program has deleted a file of the key index: writing it again while it is open'],
   'key-index-near-limit': ['warn', 'the key index of this partition has reached half of a hard limit; see docs/operating/sizing.md'],
+  'key-merge-waiting': ['warn', 'a merge of the key index is waiting for disk space; see docs/operating/sizing.md'],
   'keys-migrated': ['info', 'moved the named keys of this partition from LevelDB to sorted runs'],
   'format-not-raised': ['error', 'cannot write the cluster format to the data directory: free space or repair the disk'],
   'other-initial-members': ['info', 'cluster.initialMembers differs from the bootstrap members: using the current membership'],

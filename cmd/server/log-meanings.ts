@@ -60,6 +60,8 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
     'Another program has deleted `file`. If it is still open, the node writes a copy. Otherwise it needs [the keys of a peer](../operating/runbook.md#a-lost-key-index).',
   'key-index-near-limit':
     '`used` has reached half of `max`, a [hard limit](../operating/sizing.md#hard-limits) of `partition`. Estimate when the rest will be used.',
+  'key-merge-waiting':
+    'A merge in `partition` lacks [temporary space](../operating/sizing.md#temporary-space) for `bytes`. It starts automatically once it fits. If `ledgerline_key_index_waiting_merges` stays above 0, free space.',
   'keys-migrated': 'After an upgrade, the named keys of `partition` have moved to the current format of the key index.',
   'other-initial-members': '`cluster.initialMembers` differs from the members at bootstrap. The node uses the current membership.',
 

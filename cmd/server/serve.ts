@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { deltasOf } from '#protocol';
+import { FreeSpace } from '../../consensus/node/background/free-space.ts';
 import { UpgradeFinalizer } from '../../consensus/node/membership/upgrade-finalizer.ts';
 import { Node, type NodeOptions } from '../../consensus/node/node.ts';
 import type { StateStore } from '../../consensus/ports/state-store.ts';
@@ -35,7 +36,7 @@ import { createsDirectory, SET_MUST_EXIST } from './archive/archive-config.ts';
 import type { NodeArchive, NodeArchiveOptions } from './archive/node-archive.ts';
 import { tuneCompiler } from './compiler-tuning.ts';
 import { checkUsableDirectory, openKeyIndex } from './directory-guard.ts';
-import { FreeSpace } from './free-bytes.ts';
+import { FileSystemSpace } from './free-bytes.ts';
 import { watchAccountHistory } from './history-warning.ts';
 import type { Log } from './log-lines.ts';
 import { fitToMemory, memoryLimitOf } from './memory-limit.ts';
@@ -300,6 +301,8 @@ interface OpenStorage {
   readonly keyIndex: NodeKeyIndex;
   readonly stateStore: StateStore;
   readonly format: NodeFormat;
+  readonly space: FreeSpace;
+  readonly timers: NodeTimers;
 }
 
 /** If opening failed, there is nothing to close. The code that awaits `opening` reports the error. */
@@ -314,7 +317,16 @@ function closerOf(opening: Promise<{ close(): Promise<void> }>): Closer {
 async function openStorage(config: ServerConfig, { log, opened, metrics, exitNow }: ServeContext): Promise<OpenStorage> {
   const path = config.node.data;
   await checkUsableDirectory(path);
-  const keyIndex = await openKeyIndex(config, { log, metrics, onFailure: exitNow });
+  const timers = new NodeTimers();
+  const fileSystem = new FileSystemSpace(path);
+  const space = new FreeSpace({
+    freeBytes: () => fileSystem.bytes(),
+    reserveBytes: config.storage.spaceReserveBytes,
+    timers,
+    observe: (event) => logNodeEvent(log, event),
+  });
+  opened.push(() => space.close());
+  const keyIndex = await openKeyIndex(config, space, { log, metrics, onFailure: exitNow });
   opened.push(() => keyIndex.close());
   const untimed = nodeDisk({ readsMax: LOG_READS_MAX });
   const disk = metrics?.timed(untimed) ?? untimed;
@@ -326,7 +338,7 @@ async function openStorage(config: ServerConfig, { log, opened, metrics, exitNow
   ] as const;
   for (const one of opening) opened.push(closerOf(one));
   const [stateStore, directory] = await Promise.all(opening);
-  return { directory, keyIndex, stateStore, format: await NodeFormat.open({ directory, keyIndex }, log) };
+  return { directory, keyIndex, stateStore, space, timers, format: await NodeFormat.open({ directory, keyIndex }, log) };
 }
 
 interface Servers {
@@ -422,9 +434,8 @@ async function startNode(
   context: ServeContext & { readonly removed: AbortController; readonly tls: NodeTls },
 ): Promise<Node> {
   const { log, env, opened, exitNow, trace, metrics, tracing, removed, tls } = context;
-  const { config, genesis, directory, files, keyIndex, stateStore, format, formingDriver } = formed;
-  const { id, data } = config.node;
-  const space = new FreeSpace(data);
+  const { config, genesis, directory, files, keyIndex, stateStore, format, formingDriver, space, timers } = formed;
+  const { id } = config.node;
   let node: Node | undefined;
   const peers = new Peers({
     id,
@@ -442,7 +453,6 @@ async function startNode(
   });
   opened.push(() => peers.requests.close());
   opened.push(() => peers.transport.close());
-  const timers = new NodeTimers();
   const archive = await loadArchive({ config, genesis, directory, peerRequests: peers.requests, timers, env, log });
   const started = await Node.open({
     id,
@@ -461,7 +471,7 @@ async function startNode(
     stateStore,
     peerRequests: peers.requests,
     deltasOf,
-    freeBytes: () => space.bytes(),
+    space,
     storage: fitToMemory(config.storage, memoryLimitOf('self')),
     archiveOf: archive?.archiveOf,
     timers,

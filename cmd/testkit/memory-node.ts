@@ -4,6 +4,7 @@ import { hash, randomBytes } from 'node:crypto';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { ServerCredentials } from '@grpc/grpc-js';
 import { deltasOf } from '#protocol';
+import { FreeSpace } from '../../consensus/node/background/free-space.ts';
 import { Node } from '../../consensus/node/node.ts';
 import type { Replica } from '../../consensus/node/replica.ts';
 import { NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
@@ -74,6 +75,7 @@ export async function openMemoryNode({ partitions, seed, wrap, wallClock, tracin
     segmentBytes: SEGMENT_BYTES,
     firstSegmentBytes: FIRST_SEGMENT_BYTES,
   });
+  const timers = new HeadStartTimers(wallClock);
   const node = await Node.open({
     id: ID,
     genesis: genesisOf({ partitions, address, incarnation }),
@@ -88,9 +90,9 @@ export async function openMemoryNode({ partitions, seed, wrap, wallClock, tracin
     transport: { send: () => undefined },
     isConnected: () => false,
     deltasOf,
-    freeBytes: async () => Number.MAX_SAFE_INTEGER,
+    space: new FreeSpace({ freeBytes: async () => Number.MAX_SAFE_INTEGER, reserveBytes: 0, timers, observe: () => undefined }),
     storage: STORAGE,
-    timers: new HeadStartTimers(wallClock),
+    timers,
     // Tests advance the clock, and expect the next transaction to have the new time.
     clockSettleMs: 0,
     chainDigest,

@@ -3,7 +3,6 @@
 
 import { type TraceSink, traceTo } from '../core/trace.ts';
 import type { PartitionArchive } from '../ports/archive.ts';
-import type { FreeBytes } from '../ports/disk.ts';
 import type { KeyPage, KeyRange } from '../ports/key-transfer.ts';
 import type { LogEnds, Rollback } from '../ports/log-ends.ts';
 import type { MembershipAt, MembersView, Sender } from '../ports/members-view.ts';
@@ -22,7 +21,7 @@ import { fitnessTimeoutMs } from '../vocabulary/raft-timing.ts';
 import type { DamagedCopy, EntryBody, Genesis, NodeId, Refusal, SnapshotInfo } from '../vocabulary/types.ts';
 import { CoalescingScheduler } from './background/coalescing-scheduler.ts';
 import type { NodeContext, PartitionHost, Target } from './background/context.ts';
-import { FreeSpace } from './background/free-space.ts';
+import type { FreeSpace } from './background/free-space.ts';
 import { FullDisks } from './background/full-disks.ts';
 import { MemoryBudget } from './background/memory-budget.ts';
 import { OutageWatch } from './background/outage-watch.ts';
@@ -46,7 +45,8 @@ export interface NodeOptions extends NodeContext {
   readonly openPartition: (partition: number) => Promise<PartitionStorage>;
   /** Opens the snapshots of a partition whose storage is open. */
   readonly openSnapshots: (partition: number) => Promise<SnapshotStores>;
-  readonly freeBytes: FreeBytes;
+  /** Shared with the key index, which opens first. The node closes it before its partitions, which listen to it. */
+  readonly space: FreeSpace;
   /** The membership that this node received when it joined an existing cluster. Absent for initial members. */
   readonly joined?: MembershipAt | undefined;
   /** Probes the identity of the node at a peer address. Rejects if there is no response. */
@@ -91,9 +91,9 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
    * caller must route peer requests to the node (`PeerRequestHandler`).
    */
   static async open(options: NodeOptions): Promise<Node> {
-    const { timers, observe, freeBytes, storage } = options;
-    const space = new FreeSpace({ freeBytes, reserveBytes: storage.spaceReserveBytes, timers, observe });
-    const node = new Node(options, space);
+    // The data directory may not have existed at the last poll.
+    options.space.poll();
+    const node = new Node(options);
     try {
       await node.#openPartitions(options);
     } catch (error) {
@@ -103,8 +103,8 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
     return node;
   }
 
-  private constructor(options: NodeOptions, space: FreeSpace) {
-    const { id, genesis, timers, joined, introduce, onMembersChanged, observe, seed, stateStore, fatal } = options;
+  private constructor(options: NodeOptions) {
+    const { id, genesis, timers, joined, introduce, onMembersChanged, observe, seed, stateStore, space, fatal } = options;
     this.id = id;
     this.genesis = genesis;
     this.#space = space;

@@ -62,7 +62,7 @@ function copyOf(run: Run): Merge {
 
 /**
  * The final runs that wait for level 1. An earlier version loaded a snapshot as one run of any size. That run stays,
- * because it costs a lookup no more than a level does, and its merge would need twice its size in free space.
+ * because it costs a lookup no more than a level does, and its merge would need its whole size in free space.
  */
 export function backlogOf({ unleveled }: RunSet<Run>, { finalRunKeys }: MergeRules): Run[] {
   return unleveled.filter(({ info }) => info.keys >= finalRunKeys && info.keys <= LEVEL_GROWTH * finalRunKeys);

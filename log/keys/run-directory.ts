@@ -1,7 +1,8 @@
 // The directory that holds the runs and manifests of all partitions, with shared helpers for file names, errors,
 // cancellable delays, and retries on a full disk.
 
-import type { Disk, FreeBytes } from '../../consensus/ports/disk.ts';
+import type { Disk } from '../../consensus/ports/disk.ts';
+import type { DiskSpace } from '../../consensus/ports/disk-space.ts';
 import { KeysUnavailableError, NoSpaceError } from '../../consensus/ports/errors.ts';
 import type { Timers } from '../../consensus/ports/timers.ts';
 import { asLogError, isNoSpace, LogError } from '../format/errors.ts';
@@ -18,6 +19,7 @@ const POOLED_FILES_MAX = 512;
 export type KeyIndexEvent = { readonly partition: number } & (
   | { readonly kind: 'key-filter-repaired' | 'key-file-deleted'; readonly file: string }
   | { readonly kind: 'key-blocks-repaired'; readonly file: string; readonly blocks: number }
+  | { readonly kind: 'key-merge-waiting'; readonly bytes: number }
   | { readonly kind: 'key-index-near-limit'; readonly limit: string; readonly used: number; readonly max: number }
 );
 
@@ -36,7 +38,7 @@ export interface RunDirectoryOptions {
   /** Its parent directory must exist. The caller holds the lock of the data directory. */
   readonly path: string;
   readonly timers: Pick<Timers, 'after'>;
-  readonly freeBytes: FreeBytes;
+  readonly space: DiskSpace;
   /** Called when background work fails with `CORRUPT` or `IO`. The node must stop. */
   readonly onFailure: (error: Error) => void;
   readonly observe?: (event: KeyIndexEvent) => void;
@@ -85,7 +87,7 @@ export type RunFiles = Pick<RunDirectory, 'disk' | 'path' | 'damaged' | 'checkOp
 export class RunDirectory {
   readonly disk: Disk;
   readonly path: string;
-  readonly freeBytes: FreeBytes;
+  readonly space: DiskSpace;
   readonly observe?: RunDirectoryOptions['observe'];
   readonly finalRunKeys: number;
   readonly pool?: FilePool;
@@ -102,7 +104,7 @@ export class RunDirectory {
     this.#options = options;
     this.disk = options.disk;
     this.path = options.path;
-    this.freeBytes = options.freeBytes;
+    this.space = options.space;
     this.observe = options.observe;
     this.finalRunKeys = options.finalRunKeys ?? FINAL_RUN_KEYS;
     this.pool = new FilePool(options.pooledFilesMax ?? POOLED_FILES_MAX);
@@ -140,14 +142,14 @@ export class RunDirectory {
   }
 
   /** Retries `work` for as long as the disk is full. */
-  async retryWhileFull<T>(work: () => Promise<T>, retryMs = SPACE_RETRY_MS): Promise<T> {
+  async retryWhileFull<T>(work: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
         return await work();
       } catch (error) {
         if (!isDiskFull(error)) throw error;
       }
-      await this.pause(retryMs);
+      await this.pause(SPACE_RETRY_MS);
     }
   }
 

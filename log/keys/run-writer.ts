@@ -27,6 +27,7 @@ export interface WritePolicy {
   readonly attempt: <T>(call: () => Promise<T>) => Promise<T>;
   /** Awaited between steps to throttle the write. A rejection cancels the write. */
   readonly pace: () => Promise<void>;
+  readonly wrote?: (bytes: number) => void;
 }
 
 /** The file and its name are durable when this resolves. Leaves no file if it rejects, or if there are no rows. */
@@ -185,6 +186,7 @@ class RunWriter {
   async #append(bytes: Uint8Array): Promise<void> {
     await this.#policy.attempt(() => this.#handle.write(this.#position, [bytes]));
     this.#position += bytes.length;
+    this.#policy.wrote?.(bytes.length);
     if (++this.#steps % STEPS_PER_SYNC === 0) await this.#handle.sync();
     await this.#policy.pace();
   }

@@ -25,8 +25,8 @@ export function keyIndexImage(random: Random, delays: LevelDelays): LevelImage<T
 }
 
 /** The real index, with small batches so that a short history has many flushes and merges. */
-export async function openKeyRuns(options: Omit<RunKeyIndexOptions, 'freeBytes' | 'scrub'>, keysMax: number): Promise<RunKeyIndex> {
-  const index = await RunKeyIndex.open({ ...options, freeBytes: async () => 2 ** 40, scrub: { bytesPerSecond: 100_000, roundMs: 2000 } });
+export async function openKeyRuns(options: Omit<RunKeyIndexOptions, 'scrub'>, keysMax: number): Promise<RunKeyIndex> {
+  const index = await RunKeyIndex.open({ ...options, scrub: { bytesPerSecond: 100_000, roundMs: 2000 } });
   return Object.assign(index, { batching: { keysMax, delayMs: 500 } });
 }
 

@@ -3,6 +3,7 @@
 
 import { deltasOf } from '@ledgerline/client/internal';
 import type { NodeEvent } from '../../consensus/node/background/events.ts';
+import { FreeSpace } from '../../consensus/node/background/free-space.ts';
 import { Node } from '../../consensus/node/node.ts';
 import { NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { StorageStatus } from '../../consensus/ports/service.ts';
@@ -322,7 +323,12 @@ export class SimNode {
     const runs = { disk: this.disk.mount(process), path: this.#keyRunsPath, timers: new SimTimers(process, clock), seed: this.crashes };
     const onFailure = (error: Error) => this.#fail('node-failed', error);
     const observe = ({ kind }: { readonly kind: string }) => this.#options.coverage.hit(`keys: ${kind}`);
-    const keyRuns = plan.hasKeyRuns ? await openKeyRuns({ ...runs, ...plan.keyLimits, onFailure, observe }, plan.flushKeys) : undefined;
+    /** Damaged ranges that the driver knows of. */
+    const known = new Set<DamagedRange>();
+    const space = this.#watchSpace(runs.timers, known);
+    const keyRuns = plan.hasKeyRuns
+      ? await openKeyRuns({ ...runs, ...plan.keyLimits, space, onFailure, observe }, plan.flushKeys)
+      : undefined;
     if (keyRuns) this.keys?.watch(keyRuns);
     const keyIndex = keyRuns ?? new SimKeyIndex(this.#keys, process);
     const stateStore = new SimStateStore(this.#state, process);
@@ -344,8 +350,6 @@ export class SimNode {
     const indexedThrough = (partition: number) => store && (keyRuns ?? this.#keys).partition(partition).appliedOffset;
     const { disk, keys } = this;
     const files = new ObservedFiles({ ...this.#options, directory, disk, keys, hasArchive: store !== undefined, indexedThrough });
-    /** Damaged ranges that the driver knows of. */
-    const known = new Set<DamagedRange>();
     const node = await Node.open({
       id,
       clusterFormat: this.#options.clusterFormat,
@@ -361,7 +365,7 @@ export class SimNode {
       stateStore: this.storageFaults?.wrapState(stateStore, process) ?? stateStore,
       peerRequests,
       deltasOf,
-      freeBytes: () => Promise.resolve(this.freeBytes),
+      space,
       storage: { ...plan.storage, scrubRoundMs: 0 },
       timers: new SimTimers(process, clock),
       transport: { send: (to, message) => this.#send(process, to, message) },
@@ -380,6 +384,11 @@ export class SimNode {
     watchApplied(node, this.#options);
     archive?.start(node);
     this.#leave();
+  }
+
+  #watchSpace(timers: SimTimers, known: Set<DamagedRange>): FreeSpace {
+    const reserveBytes = this.#options.plan.storage.spaceReserveBytes;
+    return new FreeSpace({ freeBytes: async () => this.freeBytes, reserveBytes, timers, observe: (event) => this.#observe(event, known) });
   }
 
   /** Handles an event of the node. `known` has the damaged ranges that its driver has detected. */

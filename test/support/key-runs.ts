@@ -1,6 +1,7 @@
 // Opens the key index of sorted runs for tests, with timers that the test controls.
 import { createHash } from 'node:crypto';
-import type { Disk } from '../../consensus/ports/disk.ts';
+import { FreeSpace } from '../../consensus/node/background/free-space.ts';
+import type { Disk, FreeBytes } from '../../consensus/ports/disk.ts';
 import type { RunKeyIndexOptions } from '../../log/keys/run-key-index.ts';
 import type { NamedKey } from './key-rows.ts';
 
@@ -24,13 +25,21 @@ export class RunTimers {
   }
 }
 
+/** It polls only on demand. */
+export function spaceOf(freeBytes: FreeBytes, reserveBytes = 0): FreeSpace {
+  return new FreeSpace({ freeBytes, reserveBytes, timers: { every: () => () => undefined }, observe: () => undefined });
+}
+
+/** The index of an earlier release reads `freeBytes` itself. */
+export type TestRunOptions = Partial<RunKeyIndexOptions> & { readonly freeBytes?: FreeBytes };
+
 /** Without a scrubber. A background failure fails the test. */
-export function runOptions(disk: Disk, options: Partial<RunKeyIndexOptions> = {}): RunKeyIndexOptions {
+export function runOptions(disk: Disk, options: TestRunOptions = {}): RunKeyIndexOptions {
   return {
     disk,
     path: RUNS_PATH,
     timers: new RunTimers(),
-    freeBytes: async () => 2 ** 40,
+    space: spaceOf(options.freeBytes ?? (async () => 2 ** 40)),
     seed: 0x9abcdef1,
     scrub: { bytesPerSecond: 0, roundMs: 1000 },
     onFailure: (error) => {

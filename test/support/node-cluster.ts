@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { deltasOf, TRANSACTION_TAG } from '#protocol';
 import type { NodeEvent } from '../../consensus/node/background/events.ts';
+import { FreeSpace } from '../../consensus/node/background/free-space.ts';
 import type { ProbedIdentity } from '../../consensus/node/membership/members-changer.ts';
 import { Node } from '../../consensus/node/node.ts';
 import type { PartitionArchive } from '../../consensus/ports/archive.ts';
@@ -156,11 +157,16 @@ export class TestCluster {
   async start(host: Host): Promise<void> {
     for (const { log } of host.stores) log.isOpen = true;
     host.failure = undefined;
-    const freeBytes = async () => host.freeBytes;
+    const space = new FreeSpace({
+      freeBytes: async () => host.freeBytes,
+      reserveBytes: this.storage.spaceReserveBytes,
+      timers: this.time,
+      observe: (event) => host.events.push(event),
+    });
     const fatal = (error: unknown): void => {
       host.failure = error;
     };
-    await host.keyIndex.open({ timers: this.time, freeBytes, onFailure: fatal, ...this.keyIndexOptions });
+    await host.keyIndex.open({ timers: this.time, space, onFailure: fatal, ...this.keyIndexOptions });
     this.#adoptFormat(host);
     host.node = await Node.open({
       id: host.id,
@@ -187,7 +193,7 @@ export class TestCluster {
       peerRequests: this.#requestsOf(host),
       chainDigest: testDigest,
       deltasOf: (transaction) => (transaction[0] === TRANSACTION_TAG ? deltasOf(transaction) : deltasFrom(transaction)),
-      freeBytes,
+      space,
       storage: this.storage,
       timing: this.timingOf(host),
       seed: this.#seed++,

@@ -5,16 +5,17 @@ import assert from 'node:assert/strict';
 import { ClosableTimers } from '../../consensus/node/background/closable-timers.ts';
 import { CoalescingScheduler } from '../../consensus/node/background/coalescing-scheduler.ts';
 import type { PartitionContext, PartitionHost, PeerDirectory } from '../../consensus/node/background/context.ts';
-import type { FreeSpace } from '../../consensus/node/background/free-space.ts';
 import { FullDisks } from '../../consensus/node/background/full-disks.ts';
 import { MemoryBudget } from '../../consensus/node/background/memory-budget.ts';
 import { ReadThrottle } from '../../consensus/node/background/read-throttle.ts';
 import { StorageLock } from '../../consensus/node/background/storage-lock.ts';
 import { ReplicaFitness, type ReplicaFitnessOptions } from '../../consensus/node/fitness/replica-fitness.ts';
 import { NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
+import { DEFAULT_STORAGE_OPTIONS } from '../../consensus/ports/storage-options.ts';
 import { fitnessTimeoutMs } from '../../consensus/vocabulary/raft-timing.ts';
 import type { Genesis, NodeId } from '../../consensus/vocabulary/types.ts';
 import { chainDigest } from '../../log/format/chain-digest.ts';
+import { spaceOf } from './key-runs.ts';
 import { VirtualTime } from './virtual-time.ts';
 
 export const CLUSTER = 'c'.repeat(64);
@@ -32,7 +33,8 @@ export function partitionContext(named: Partial<PartitionContext>, node: Partial
     clusterFormat: () => NEWEST_CLUSTER_FORMAT,
     timers,
     chainDigest,
-    space: { isFull: false, wrote: () => undefined, poll: () => undefined } as Partial<FreeSpace> as FreeSpace,
+    storageOptions: DEFAULT_STORAGE_OPTIONS,
+    space: spaceOf(async () => 2 ** 40),
     fullDisks: new FullDisks(named.id ?? ('n1' as NodeId), named.space ?? { isFull: false }),
     fitness: fitnessOf({ isFull: (id) => context.fullDisks?.has(id) === true }),
     budget: new MemoryBudget(1),

@@ -8,7 +8,7 @@ import { BACKUP_START_MS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import type { NodeId } from '../../../consensus/vocabulary/types.ts';
 import type { History } from '../../../log/backup/manifest.ts';
 import { CONFIG_VARIABLES } from '../../server/config-schema.ts';
-import { FreeSpace } from '../../server/free-bytes.ts';
+import { FileSystemSpace } from '../../server/free-bytes.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
 import { outputPathOf } from '../../shared/output-paths.ts';
 import { pathOf } from '../../shared/paths.ts';
@@ -44,7 +44,7 @@ export async function withScratch<T>(
   body: (scratch: Scratch) => Promise<T>,
 ): Promise<T> {
   const parent = options.parent === undefined ? pathOf(tmpdir()) : outputPathOf(options.parent);
-  const free = await new FreeSpace(parent).bytes().catch((cause: NodeJS.ErrnoException) => {
+  const free = await new FileSystemSpace(parent).bytes().catch((cause: NodeJS.ErrnoException) => {
     const hint = 'create the directory, or name another one: --scratch DIR';
     throw new CommandError(`cannot use the scratch directory: ${cause.message}`, { code: cause.code ?? 'FAILED', hint, cause });
   });

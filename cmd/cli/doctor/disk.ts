@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { hasCode } from '../../../log/format/errors.ts';
 import { STATE_DIRECTORY } from '../../../log/level/directories.ts';
 import { zeros } from '../../../log/segments/segment.ts';
-import { FreeSpace } from '../../server/free-bytes.ts';
+import { FileSystemSpace } from '../../server/free-bytes.ts';
 import { timedDisk } from '../../server/metrics/timed-disk.ts';
 import { bytesAmount } from '../../shared/units.ts';
 import { type Finding, fail, ok, warn } from './finding.ts';
@@ -30,7 +30,7 @@ const HEADROOM_BYTES = 1024 ** 3;
 
 export async function spaceFindings({ config }: Machine): Promise<readonly Finding[]> {
   const { spaceReserveBytes } = config.storage;
-  const free = await new FreeSpace(nearestExisting(config.node.data)).bytes();
+  const free = await new FileSystemSpace(nearestExisting(config.node.data)).bytes();
   const summary = `${bytesAmount(free)} are free for ${config.node.data}`;
   const remedy = 'free some space, or retain less of the log: docs/operating/runbook.md';
   if (free < spaceReserveBytes)

@@ -24,7 +24,7 @@ export async function keyIndexFindings(machine: Machine): Promise<readonly Findi
     disk,
     path,
     timers: new NodeTimers(),
-    freeBytes: async () => 0,
+    space: { measure: async () => undefined, setAside: () => undefined },
     onFailure: () => undefined,
     seed: 0,
   });

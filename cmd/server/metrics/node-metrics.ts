@@ -276,6 +276,7 @@ function keyIndexMetrics(registry: Registry): (stats: KeyIndexStats | undefined)
   const gauges = [
     gauge('keys', 'ledgerline_key_index_keys', 'Named keys and derived account records in the sorted runs of the key index.'),
     gauge('runs', 'ledgerline_key_index_runs', 'Sorted runs of the key index. The number keeps growing if merges lack disk space.'),
+    gauge('waitingMerges', 'ledgerline_key_index_waiting_merges', 'Merges of the key index that are waiting for disk space.'),
     gauge('diskBytes', 'ledgerline_key_index_disk_bytes', 'Size of the sorted runs on disk.'),
     gauge('memoryBytes', 'ledgerline_key_index_memory_bytes', 'Memory of the filters and block indexes of the sorted runs.'),
     gauge('memoryLimitBytes', 'ledgerline_key_index_memory_limit_bytes', 'The setting storage.keyMemory, or its default.'),

@@ -16,6 +16,7 @@ import {
   REPAIR_RETRY_MS,
   REPAIR_SMALL_BYTES,
   REPAIR_SPACE_RETRY_MS,
+  SEGMENT_BYTES,
 } from '../../vocabulary/limits.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import type { DamagedRange, Entry, EntryBody, NodeId } from '../../vocabulary/types.ts';
@@ -264,8 +265,12 @@ export class Repairer implements KnownDamage {
 
   /** Returns `not-now` if the range has since been overwritten, compacted or reset. */
   async #writeRepair(range: DamagedRange, entries: readonly Entry[]): Promise<Outcome> {
-    const { storage, lock } = this.#context;
+    const { storage, storageOptions, lock, space } = this.#context;
+    const sealed = storage.sealedSegments().find(({ lastIndex }) => lastIndex >= range.from);
+    // The newest segment may be far smaller than its capacity, which must not delay its repair.
+    const allocation = space.setAside(sealed?.bytes ?? Math.min(SEGMENT_BYTES, storageOptions.spaceReserveBytes), 'essential');
     try {
+      if (allocation === undefined) throw new NoSpaceError('not enough free disk space to rewrite the segment');
       return await lock.run(async () => {
         // Other entries at the same indexes may have become corrupt in the meantime.
         if (!storage.damage.some((other) => keyOf(other) === keyOf(range) && equalBytes(other.digest, range.digest))) return 'not-now';
@@ -276,6 +281,8 @@ export class Repairer implements KnownDamage {
       if (!(error instanceof NoSpaceError)) throw error;
       this.#reportWaiting(range, { for: 'space', why: error.message });
       return 'no-space';
+    } finally {
+      allocation?.release();
     }
   }
 

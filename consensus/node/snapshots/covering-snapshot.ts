@@ -2,6 +2,7 @@
 // compacted those entries, or it replaces corrupt local snapshots. The partition then starts from it, and keeps the log
 // after it. snapshot-recovery.ts handles snapshots that are ahead of the log.
 
+import { NoSpaceError } from '../../ports/errors.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import type { DamagedRange, NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
@@ -147,15 +148,16 @@ export class CoveringSnapshot {
     const { partition, closableTimers, observe } = this.#context;
     if (this.#hasFailed(peer, info)) return 'unavailable';
     const name = `${peer} ${info.index}`;
-    const failed = this.#failed.get(name) ?? 0;
+    const failed = this.#failed.get(name);
     try {
-      if (failed === 0) observe({ kind: 'installing', partition, from: peer, index: info.index, bytes: info.bytes });
+      if (failed === undefined) observe({ kind: 'installing', partition, from: peer, index: info.index, bytes: info.bytes });
       await fetchSnapshot(this.#context, peer, info);
       return 'covered';
     } catch (error) {
       if (closableTimers.isClosed) return 'later';
-      this.#failed.set(name, failed + 1);
-      if (failed === 0) observe({ kind: 'install-failed', partition, from: peer, why: messageOf(error) });
+      // A lack of local space is no reason to give up on the peer's copy.
+      this.#failed.set(name, (failed ?? 0) + (error instanceof NoSpaceError ? 0 : 1));
+      if (failed === undefined) observe({ kind: 'install-failed', partition, from: peer, why: messageOf(error) });
       return 'later';
     }
   }

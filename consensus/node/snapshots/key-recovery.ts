@@ -14,7 +14,7 @@ import {
   type ArchiveStatus,
   ArchiveUnavailableError,
 } from '../../ports/archive.ts';
-import { DamagedEntriesError } from '../../ports/errors.ts';
+import { DamagedEntriesError, NoSpaceError } from '../../ports/errors.ts';
 import { AssertionError } from '../../vocabulary/assert.ts';
 import { READ_BYTES_MAX } from '../../vocabulary/limits.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
@@ -54,6 +54,7 @@ export class KeyRecovery {
   #replay: Replay | undefined;
   /** Whether the store failed during the last search for a snapshot. */
   #isSnapshotDelayed = false;
+  #hasReportedSpace = false;
   /** How far the entries after the index `start` are known to be readable. */
   #readable: { readonly start: number; index: number; digest: Uint8Array } | undefined;
   /** The indexes of the archive's snapshots that have been used, or have proved unusable. */
@@ -195,13 +196,22 @@ export class KeyRecovery {
         indexMax = info.index - 1;
       }
     } catch (error) {
-      if (!(error instanceof ArchiveUnavailableError)) throw error;
-      this.#isSnapshotDelayed = error.failureCode === 'STORE';
+      if (error instanceof NoSpaceError) this.#delayForSpace(error);
+      else if (error instanceof ArchiveUnavailableError) this.#isSnapshotDelayed = error.failureCode === 'STORE';
+      else throw error;
     }
     return undefined;
   }
 
-  /** Returns false if the snapshot is corrupt, or cannot be written. Rejects if the store fails. */
+  #delayForSpace({ message }: NoSpaceError): void {
+    const { partition, observe } = this.#context;
+    this.#isSnapshotDelayed = true;
+    if (this.#hasReportedSpace) return;
+    this.#hasReportedSpace = true;
+    observe({ kind: 'store-rebuilding', partition, store: 'key-index', why: `an archived snapshot is delayed: ${message}` });
+  }
+
+  /** Returns false if the snapshot is corrupt, or cannot be written. Rejects if the store fails or it does not fit. */
   async #maybeStore(snapshot: ArchivedSnapshot): Promise<boolean> {
     const { partition, snapshots, closableTimers, observe } = this.#context;
     const stored = snapshots.list().find(({ index }) => index === snapshot.info.index);
@@ -209,6 +219,7 @@ export class KeyRecovery {
       return equalBytes((stored ?? (await fetchArchivedSnapshot(this.#context, snapshot))).digest, snapshot.info.digest);
     } catch (error) {
       closableTimers.check();
+      if (error instanceof NoSpaceError) throw error;
       if (error instanceof AssertionError || (error instanceof ArchiveUnavailableError && error.failureCode === 'STORE')) throw error;
       observe({ kind: 'store-rebuilding', partition, store: 'key-index', why: `an archived snapshot is skipped: ${messageOf(error)}` });
       return false;

@@ -1,5 +1,6 @@
 // Writes one snapshot file in the background, throttled so that it does not slow down submissions.
 
+import type { SpaceAllocation } from '../../ports/disk-space.ts';
 import { KeysUnavailableError, NoSpaceError } from '../../ports/errors.ts';
 import { namedKeyRecords } from '../../ports/snapshot-records.ts';
 import { type SnapshotSection, type SnapshotWriter, storeOf } from '../../ports/snapshot-store.ts';
@@ -16,36 +17,43 @@ const CATCH_UP_MS = 100;
 /** A non-fatal failure to write a snapshot. `cause` has the reason. */
 export class SnapshotWriteError extends Error {}
 
+interface WriterOptions {
+  readonly header: SnapshotHeader;
+  /** The caller releases it. */
+  readonly allocation: SpaceAllocation;
+  /** Called between records, and throws to cancel. */
+  readonly check: () => void;
+}
+
 export class PacedWriter {
   readonly #context: PartitionContext;
   readonly #header: SnapshotHeader;
   readonly #writer: SnapshotWriter;
+  readonly #allocation: SpaceAllocation;
   readonly #check: () => void;
   /** The monotonic time at which the rate limit allows the next write. */
   #dueAt: number;
 
-  private constructor(context: PartitionContext, parts: { header: SnapshotHeader; writer: SnapshotWriter; check: () => void }) {
+  private constructor(context: PartitionContext, parts: WriterOptions & { writer: SnapshotWriter }) {
     this.#context = context;
     this.#header = parts.header;
     this.#writer = parts.writer;
+    this.#allocation = parts.allocation;
     this.#check = parts.check;
     this.#dueAt = context.timers.monotonic();
   }
 
-  /**
-   * `check` is called between records, and throws to cancel. All methods reject with `SnapshotWriteError` if the file
-   * cannot be written.
-   */
-  static async create(context: PartitionContext, header: SnapshotHeader, check: () => void): Promise<PacedWriter> {
-    const writer = await writing(() => storeOf(context.snapshots, header).create(header));
-    return new PacedWriter(context, { header, writer, check });
+  /** All methods reject with `SnapshotWriteError` or `NoSpaceError` if the file cannot be written. */
+  static async create(context: PartitionContext, options: WriterOptions): Promise<PacedWriter> {
+    const writer = await writing(() => storeOf(context.snapshots, options.header).create(options.header));
+    return new PacedWriter(context, { ...options, writer });
   }
 
   /** Appends one record. */
   async add(section: SnapshotSection, record: Uint8Array, bytesPerSecond = SNAPSHOT_BYTES_PER_SECOND): Promise<void> {
     this.#check();
     await writing(() => this.#writer.write(section, record));
-    this.#context.space.wrote(record.length);
+    this.#allocation.wrote(record.length);
     await this.#pause(record.length, bytesPerSecond);
   }
 
@@ -77,6 +85,7 @@ export class PacedWriter {
 
   async #pause(bytes: number, bytesPerSecond: number): Promise<void> {
     this.#check();
+    this.#allocation.check();
     const now = this.#context.timers.monotonic();
     this.#dueAt = Math.max(this.#dueAt, now - CATCH_UP_MS) + (bytes * 1000) / bytesPerSecond;
     if (this.#dueAt > now) await this.#context.closableTimers.wait(Math.ceil(this.#dueAt - now));
@@ -84,8 +93,8 @@ export class PacedWriter {
 }
 
 /**
- * Reports a non-fatal snapshot failure, and rethrows any other error. `NoSpaceError` is non-fatal: it occurs because a
- * full disk invalidates the views of the state and the key index.
+ * Reports a non-fatal snapshot failure, and rethrows any other error. `NoSpaceError` is non-fatal: the snapshot does
+ * not fit, or a full disk invalidates the views of the state and the key index.
  */
 export function reportFailure({ partition, observe }: PartitionContext, index: number, error: unknown): void {
   if (!(error instanceof SnapshotWriteError || error instanceof NoSpaceError || error instanceof KeysUnavailableError)) throw error;

@@ -1,8 +1,8 @@
 // Completes a thin snapshot: copies it and adds the named keys from the key index. The result has the same bytes as a
 // complete snapshot taken at that point. It runs concurrently with the snapshot taker, so periodic snapshots continue.
 
+import type { SpaceAllocation } from '../../ports/disk-space.ts';
 import { hasSnapshot } from '../../ports/snapshot-store.ts';
-import { KEY_ROW_BYTES } from '../../vocabulary/key-rows.ts';
 import { ENTRY_OVERHEAD_BYTES, SNAPSHOT_COMPLETION_RETRY_MS, SNAPSHOT_TAKEOVER_MS } from '../../vocabulary/limits.ts';
 import type { InstallSnapshot } from '../../vocabulary/messages.ts';
 import type { Entry, SnapshotInfo } from '../../vocabulary/types.ts';
@@ -10,10 +10,11 @@ import { ClosedError } from '../background/closable-timers.ts';
 import type { PartitionContext, ReplicaHost } from '../background/context.ts';
 import { isSnapshotInLog } from '../log/starting-log.ts';
 import { canCatchUp } from './follower-hold.ts';
-import { PacedWriter, reportFailure, SnapshotWriteError, writing } from './paced-writer.ts';
+import { PacedWriter, reportFailure, writing } from './paced-writer.ts';
 import type { SnapshotFallback } from './snapshot-fallback.ts';
 import { isCompletionDue } from './snapshot-kinds.ts';
 import { isAheadOfKeys } from './snapshot-loading.ts';
+import { setAsideForCompletion } from './snapshot-space.ts';
 import { ThinOffers } from './thin-offers.ts';
 
 export class SnapshotCompleter {
@@ -146,8 +147,8 @@ export class SnapshotCompleter {
     const { partition, timers, closableTimers, observe } = this.#context;
     let info: SnapshotInfo;
     try {
-      const release = await this.#checkSpace(thin);
-      info = await this.#write(thin).finally(release);
+      const allocation = await setAsideForCompletion(this.#context, thin.bytes);
+      info = await this.#write(thin, allocation).finally(allocation.release);
     } catch (error) {
       reportFailure(this.#context, thin.index, error);
       if (this.#isCancelled || closableTimers.isClosed) return;
@@ -162,21 +163,13 @@ export class SnapshotCompleter {
     await this.#host.handleSnapshotTaken(info);
   }
 
-  /** Otherwise each attempt would fill the disk, which stops commits. */
-  async #checkSpace(thin: SnapshotInfo): Promise<() => void> {
-    const { partition, keyIndex, space } = this.#context;
-    const keys = await keyIndex.all(partition);
-    await keys.close();
-    const bytes = thin.bytes + (keys.count ?? 0) * KEY_ROW_BYTES;
-    const release = space.setAside(bytes);
-    if (release !== undefined) return release;
-    const cause = new Error(`not enough free disk space for a complete snapshot of about ${bytes} bytes`);
-    throw new SnapshotWriteError('the snapshot cannot be written', { cause });
-  }
-
-  async #write({ partition, index, term, nextOffset, digest, timestamp }: SnapshotInfo): Promise<SnapshotInfo> {
+  async #write(
+    { partition, index, term, nextOffset, digest, timestamp }: SnapshotInfo,
+    allocation: SpaceAllocation,
+  ): Promise<SnapshotInfo> {
     if (this.#context.snapshots.list().some((info) => info.index === index)) throw new ClosedError('a peer has just supplied the snapshot');
-    const writer = await PacedWriter.create(this.#context, { partition, index, term, nextOffset, digest, timestamp }, () => this.#check());
+    const header = { partition, index, term, nextOffset, digest, timestamp };
+    const writer = await PacedWriter.create(this.#context, { header, allocation, check: () => this.#check() });
     const { thin } = this.#context.snapshots;
     const records = thin.read(index)[Symbol.asyncIterator]();
     try {
@@ -196,9 +189,7 @@ export class SnapshotCompleter {
   }
 
   #check(): void {
-    const { closableTimers, space } = this.#context;
-    closableTimers.check();
+    this.#context.closableTimers.check();
     if (this.#isCancelled) throw new ClosedError('the snapshot is no longer needed');
-    if (space.isFull) throw new SnapshotWriteError('the snapshot cannot be written', { cause: new Error('not enough free disk space') });
   }
 }

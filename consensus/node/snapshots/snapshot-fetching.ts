@@ -2,33 +2,31 @@
 // durable. The callers decide which snapshot to fetch and how to use it.
 
 import type { ArchivedSnapshot } from '../../ports/archive.ts';
+import type { SpaceAllocation } from '../../ports/disk-space.ts';
+import { NoSpaceError } from '../../ports/errors.ts';
 import { skipBytes } from '../../ports/skip-bytes.ts';
 import { storeOf } from '../../ports/snapshot-store.ts';
-import { SNAPSHOT_FETCH_BYTES } from '../../vocabulary/limits.ts';
+import { SNAPSHOT_FETCH_BYTES, SNAPSHOT_LARGE_BYTES } from '../../vocabulary/limits.ts';
 import type { NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 
-/** Both get the bytes that are stored so far, and may throw to end the download. */
-interface DownloadChecks {
-  onStart(received: number): void;
-  onProgress(received: number): void;
-}
-
 /**
- * Fetches a snapshot that `from` has listed. Rejects if the peer is unreachable or the data does not match `info`, and
- * with `ClosedError` if the partition closes.
+ * Fetches a snapshot that `from` has listed. Rejects if the peer is unreachable or the data does not match `info`,
+ * with `NoSpaceError` if the rest does not fit, and with `ClosedError` if the partition closes. `onProgress` gets the
+ * bytes that are stored so far, and may throw to end the download.
  */
 export async function fetchSnapshot(
   context: PartitionContext,
   from: NodeId,
   info: SnapshotInfo,
-  checks?: DownloadChecks,
+  onProgress?: (received: number) => void,
 ): Promise<SnapshotInfo> {
-  const { partition, snapshots, peerRequests, closableTimers, space } = context;
+  const { partition, snapshots, peerRequests, closableTimers } = context;
   const receiver = await storeOf(snapshots, info).receive(info);
+  let allocation: SpaceAllocation | undefined;
   try {
     let position = receiver.received;
-    checks?.onStart(position);
+    allocation = setAside(context, info.bytes - position);
     while (position < info.bytes) {
       const length = Math.min(SNAPSHOT_FETCH_BYTES, info.bytes - position);
       const bytes = await peerRequests.snapshotBytes(from, {
@@ -39,33 +37,46 @@ export async function fetchSnapshot(
         ...(info.isThin && { isThin: true }),
       });
       closableTimers.check();
+      allocation.check();
       if (bytes.length === 0 || bytes.length > length)
         throw new Error(`${from} sent ${bytes.length} bytes of its snapshot, but ${length} were requested`);
       await receiver.write(position, bytes);
-      space.wrote(bytes.length);
+      allocation.wrote(bytes.length);
       position += bytes.length;
-      checks?.onProgress(position);
+      onProgress?.(position);
     }
     return await receiver.finish();
   } finally {
+    allocation?.release();
     await receiver.close();
   }
 }
 
 /** Like `fetchSnapshot`, for a snapshot in the archive. */
 export async function fetchArchivedSnapshot(context: PartitionContext, snapshot: ArchivedSnapshot): Promise<SnapshotInfo> {
-  const { snapshots, closableTimers, space } = context;
+  const { snapshots, closableTimers } = context;
   const receiver = await snapshots.receive(snapshot.info);
+  let allocation: SpaceAllocation | undefined;
   try {
     let position = receiver.received;
+    allocation = setAside(context, snapshot.info.bytes - position);
     for await (const bytes of skipBytes(snapshot.bytes(), position)) {
       closableTimers.check();
+      allocation.check();
       if (bytes.length > 0) await receiver.write(position, bytes);
-      space.wrote(bytes.length);
+      allocation.wrote(bytes.length);
       position += bytes.length;
     }
     return await receiver.finish();
   } finally {
+    allocation?.release();
     await receiver.close();
   }
+}
+
+/** A download that cannot finish would fill the disk for the other partitions too. */
+function setAside({ space }: PartitionContext, bytes: number): SpaceAllocation {
+  const allocation = space.setAside(bytes, bytes <= SNAPSHOT_LARGE_BYTES ? 'essential' : 'recovery');
+  if (allocation === undefined) throw new NoSpaceError(`not enough free disk space for the remaining ${bytes} bytes of the snapshot`);
+  return allocation;
 }

@@ -146,22 +146,11 @@ export class SnapshotInstaller {
       return info;
     if (this.#reportedIndex !== info.index) observe({ kind: 'installing', partition, from, index: info.index, bytes: info.bytes });
     this.#reportedIndex = info.index;
-    return fetchSnapshot(this.#context, from, info, {
-      onStart: (received) => checkSpace(this.#context, info.bytes - received),
-      onProgress: (received) => {
-        // An offer can be in flight while the log continues from an earlier snapshot.
-        const isNeedless = received > SNAPSHOT_LARGE_BYTES && (this.#context.replica()?.status().commitIndex ?? 0) >= info.index;
-        if (isNeedless) throw new Error(`the log has reached entry ${info.index} without the snapshot`);
-        if (!info.isThin) this.#begun.handleProgress(info, received);
-      },
+    return fetchSnapshot(this.#context, from, info, (received) => {
+      // An offer can be in flight while the log continues from an earlier snapshot.
+      const isNeedless = received > SNAPSHOT_LARGE_BYTES && (this.#context.replica()?.status().commitIndex ?? 0) >= info.index;
+      if (isNeedless) throw new Error(`the log has reached entry ${info.index} without the snapshot`);
+      if (!info.isThin) this.#begun.handleProgress(info, received);
     });
   }
-}
-
-/** A download that cannot finish would fill the disk for the other partitions too. */
-function checkSpace({ space }: PartitionContext, bytes: number): void {
-  if (bytes <= SNAPSHOT_LARGE_BYTES) return;
-  const release = space.setAside(bytes);
-  if (release === undefined) throw new Error(`not enough free disk space for the remaining ${bytes} bytes of the snapshot`);
-  release();
 }

@@ -4,6 +4,7 @@
 
 import type { Ledger } from '../../ledger/ledger.ts';
 import { encodeTables, type LedgerTables } from '../../ledger/tables.ts';
+import type { SpaceAllocation } from '../../ports/disk-space.ts';
 import { encodeMembership } from '../../ports/membership.ts';
 import { statePairsOf, stateRecords } from '../../ports/snapshot-records.ts';
 import { allSnapshots } from '../../ports/snapshot-store.ts';
@@ -18,6 +19,7 @@ import type { Applier } from '../state/applier.ts';
 import type { StateApplier } from '../state/state-applier.ts';
 import { PacedWriter, reportFailure } from './paced-writer.ts';
 import { takesThinSnapshots } from './snapshot-kinds.ts';
+import { setAsideForPoint } from './snapshot-space.ts';
 
 /** The sources of a snapshot, and the callbacks of the taker. */
 export interface SnapshotTakerParts {
@@ -123,15 +125,18 @@ export class SnapshotTaker {
       tables.release();
       throw error;
     });
+    const check = (): void => this.#check();
+    let allocation: SpaceAllocation | undefined;
     let writer: PacedWriter | undefined;
     try {
       // A thin snapshot is valid only if the key index durably holds its keys.
       await this.#parts.applier.indexThrough(header.nextOffset - 1);
-      this.#check();
+      check();
+      allocation = await setAsideForPoint(this.#context, header, check);
       // A peer may have sent this snapshot meanwhile, if it was requested before the log reached the point.
       const existing = allSnapshots(this.#context.snapshots).find(({ index }) => index === header.index);
       if (existing !== undefined) return existing;
-      writer = await PacedWriter.create(this.#context, header, () => this.#check());
+      writer = await PacedWriter.create(this.#context, { header, allocation, check });
       await writer.add('membership', membership);
       for (const record of encodeTables(tables)) await writer.add('tables', record);
       if (!header.isThin) await writer.addNamedKeys();
@@ -140,6 +145,7 @@ export class SnapshotTaker {
     } finally {
       tables.release();
       await writer?.abort();
+      allocation?.release();
       await view.close();
     }
   }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
-import { FreeSpace } from '../../../../cmd/server/free-bytes.ts';
+import { FileSystemSpace } from '../../../../cmd/server/free-bytes.ts';
 import { needs } from '../../../support/prerequisites.ts';
 
 const MiB = 1024 * 1024;
@@ -11,7 +11,7 @@ const MiB = 1024 * 1024;
 // Regression test: on a FUSE mount with 1 MiB transfers, free space was overstated 256 times and the disk filled up.
 test('free blocks are counted in fragments, not in the preferred transfer size', async () => {
   const asked: string[] = [];
-  const space = new FreeSpace('/data', {
+  const space = new FileSystemSpace('/data', {
     statfs: async () => ({ bavail: 1000, bsize: MiB }),
     fragmentBytes: async (path) => {
       asked.push(path);
@@ -24,7 +24,7 @@ test('free blocks are counted in fragments, not in the preferred transfer size',
 });
 
 test('the fragment size from Node.js is used without consulting another source', async () => {
-  const space = new FreeSpace('/data', {
+  const space = new FileSystemSpace('/data', {
     statfs: async () => ({ bavail: 10, bsize: MiB, frsize: 512 }),
     fragmentBytes: async () => assert.fail('not asked'),
   });
@@ -32,14 +32,14 @@ test('the fragment size from Node.js is used without consulting another source',
 });
 
 test('an unknown fragment size defaults to the block size', async () => {
-  const space = new FreeSpace('/data', { statfs: async () => ({ bavail: 10, bsize: 4096 }), fragmentBytes: async () => undefined });
+  const space = new FileSystemSpace('/data', { statfs: async () => ({ bavail: 10, bsize: 4096 }), fragmentBytes: async () => undefined });
   assert.equal(await space.bytes(), 40_960);
 });
 
 test('the result for the real file system matches df', { skip: needs('Linux') }, async () => {
   const path = tmpdir();
   const dfBytes = (): number => Number(execFileSync('df', ['-B1', '--output=avail', path], { encoding: 'utf8' }).split('\n')[1]);
-  const [before, bytes, after] = [dfBytes(), await new FreeSpace(path).bytes(), dfBytes()];
+  const [before, bytes, after] = [dfBytes(), await new FileSystemSpace(path).bytes(), dfBytes()];
   const moved = 256 * MiB;
   assert.ok(bytes > Math.min(before, after) - moved && bytes < Math.max(before, after) + moved, `${bytes} beside ${before} and ${after}`);
 });

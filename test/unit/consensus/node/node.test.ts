@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LostEntriesError } from '../../../../consensus/node/background/events.ts';
+import { FreeSpace } from '../../../../consensus/node/background/free-space.ts';
 import { Node, type NodeOptions } from '../../../../consensus/node/node.ts';
 import { NEWEST_CLUSTER_FORMAT } from '../../../../consensus/ports/cluster-format.ts';
 import type { PartitionStorage } from '../../../../consensus/ports/partition-storage.ts';
@@ -130,7 +131,7 @@ function world(options: {
       keys: nobody,
     },
     deltasOf: () => [],
-    freeBytes: async () => Number.MAX_SAFE_INTEGER,
+    space: new FreeSpace({ freeBytes: async () => 2 ** 40, reserveBytes: 0, timers: { every: start }, observe: () => undefined }),
     storage: DEFAULT_STORAGE_OPTIONS,
     timers: { wallClock: () => 1, monotonic: () => 1, every: start, after: start, endOfIteration: () => undefined },
     transport: { send: () => undefined },

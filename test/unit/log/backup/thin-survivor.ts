@@ -134,7 +134,12 @@ async function takeSnapshot(index: number, snapshots: SnapshotStores, keyIndex?:
   const timers = Object.assign(new VirtualTime(), { monotonic: () => (now += 1000) });
   const context = partitionContext({ snapshots, timers, ...(keyIndex && { keyIndex }) });
   const header = { ...baseAt(entryAt(index)), partition: 1, timestamp: entryAt(index).timestamp };
-  const writer = await PacedWriter.create(context, keyIndex === undefined ? { ...header, isThin: true } : header, () => undefined);
+  const allocation = defined(context.space.setAside(0, 'snapshot'), 'an allocation');
+  const writer = await PacedWriter.create(context, {
+    header: keyIndex === undefined ? { ...header, isThin: true } : header,
+    allocation,
+    check: () => undefined,
+  });
   await writer.add('tables', Buffer.from(`tables at ${index}`));
   if (keyIndex !== undefined) await writer.addNamedKeys();
   // The older snapshot has an empty state, so its keys are its last section.

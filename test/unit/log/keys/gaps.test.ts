@@ -6,9 +6,9 @@ import { Random } from '../../../../cmd/shared/random.ts';
 import type { Disk } from '../../../../consensus/ports/disk.ts';
 import type { KeySource } from '../../../../consensus/ports/key-transfer.ts';
 import { concatRows } from '../../../../log/keys/row-streams.ts';
-import { RunKeyIndex, type RunKeyIndexOptions } from '../../../../log/keys/run-key-index.ts';
+import { RunKeyIndex } from '../../../../log/keys/run-key-index.ts';
 import { diskOfProcess, systemError } from '../../../support/disk-tree.ts';
-import { RUNS_PATH, RunTimers, runOptions } from '../../../support/key-runs.ts';
+import { RUNS_PATH, RunTimers, runOptions, type TestRunOptions } from '../../../support/key-runs.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
 import { powerCuts } from '../../../support/power-cuts.ts';
 import { hexRows, levelsOf, NO_MEMORY, settle } from './leveled-index.ts';
@@ -28,7 +28,7 @@ import {
 } from './transfers.ts';
 
 /** It has the offsets up to 4, and a gap up to 60. */
-async function withGap(t: TestContext, disk: Disk = new MemoryDisk(), options: Partial<RunKeyIndexOptions> = {}): Promise<RunKeyIndex> {
+async function withGap(t: TestContext, disk: Disk = new MemoryDisk(), options: TestRunOptions = {}): Promise<RunKeyIndex> {
   const index = await opened(t, disk, options);
   await flush(index, 4);
   await transferOf(index).skipTo(bindingAt(60));

@@ -5,14 +5,14 @@ import type { Disk } from '../../../../consensus/ports/disk.ts';
 import type { KeyIndex, RangeRead } from '../../../../consensus/ports/key-index.ts';
 import { KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
 import { nextMerge, queuesOf } from '../../../../log/keys/merge-plan.ts';
-import { RunKeyIndex, type RunKeyIndexOptions } from '../../../../log/keys/run-key-index.ts';
+import { RunKeyIndex } from '../../../../log/keys/run-key-index.ts';
 import { RunSet } from '../../../../log/keys/run-set.ts';
 import { chunksOf, type NamedKey } from '../../../support/key-rows.ts';
-import { runOptions, sortedById, yieldUntil } from '../../../support/key-runs.ts';
+import { runOptions, sortedById, type TestRunOptions, yieldUntil } from '../../../support/key-runs.ts';
 
 export const NO_MEMORY = { bytes: 0, backlogBytes: 0 };
 
-export async function openLeveled(disk: Disk, options: Partial<RunKeyIndexOptions> = {}): Promise<RunKeyIndex> {
+export async function openLeveled(disk: Disk, options: TestRunOptions = {}): Promise<RunKeyIndex> {
   const index = await RunKeyIndex.open(runOptions(disk, { finalRunKeys: 16, ...options }));
   index.enableLevels();
   return index;

@@ -76,7 +76,7 @@ test('a new cluster writes runs from its first key on', async () => {
   await index.put(1, packKeys(KEYS), 1500);
   const memoryBytes = 2944 + 2 * 1500;
   const memory = { memoryBytes, memoryNeededBytes: memoryBytes, memoryLimitBytes: Number.POSITIVE_INFINITY };
-  assert.deepEqual([index.stats(), migrated], [{ keys: 1500, runs: 1, diskBytes: 68_480, ...memory, levelKeys: 0 }, []]);
+  assert.deepEqual([index.stats(), migrated], [{ keys: 1500, runs: 1, waitingMerges: 0, diskBytes: 68_480, ...memory, levelKeys: 0 }, []]);
   assert.equal(index.batching.keysMax, 131_072);
   await index.close();
 });

@@ -244,9 +244,9 @@ for (const file of ['.run', '.tmp']) {
   });
 }
 
-test('a merge does not start unless twice its size is free, and does nothing if a load came first', async () => {
+test('a merge does not start unless it fits with headroom, and does nothing if a load came first', async () => {
   const [disk, timers] = [new MemoryDisk(), new RunTimers()];
-  const index = await RunKeyIndex.open(runOptions(disk, { timers, freeBytes: async () => 60_000 }));
+  const index = await RunKeyIndex.open(runOptions(disk, { timers, freeBytes: async () => 40_000 }));
   await putAll(index, KEYS.slice(0, 400), 100);
   await yieldUntil(() => timers.waiting.size === 1);
   assert.deepEqual(runSizes(index), [100, 100, 100, 100]);

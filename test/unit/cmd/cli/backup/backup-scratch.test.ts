@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { LedgerlineError, type PartitionSnapshots } from '@ledgerline/client';
 import { stateDigest, withScratch } from '../../../../../cmd/cli/backup/backup-scratch.ts';
 import { withTemporaryDirectory } from '../../../../../cmd/cli/common/temporary-directory.ts';
-import { FreeSpace } from '../../../../../cmd/server/free-bytes.ts';
+import { FileSystemSpace } from '../../../../../cmd/server/free-bytes.ts';
 import { BACKUP_START_MS_MAX } from '../../../../../consensus/vocabulary/limits.ts';
 
 /** A node that is busy writing its own snapshot for `busyMs`. */
@@ -33,7 +33,7 @@ test('a node that is writing a snapshot is waited for, but no longer than the st
 });
 
 test('a trial restore is refused when its known size, or the sum of what it has restored, leaves too little space', async () => {
-  const free = await new FreeSpace(tmpdir()).bytes();
+  const free = await new FileSystemSpace(tmpdir()).bytes();
   const restore = (bytes: number, restored: readonly number[]) =>
     withScratch({ parent: undefined, bytes }, async (scratch) => {
       for (const part of restored) scratch.reserveSpace(part);

@@ -4,14 +4,14 @@ import { readdir } from 'node:fs/promises';
 import { test } from 'node:test';
 import type { OutputContext } from '../../../../../cmd/cli/backup/backup-open.ts';
 import { FAILURE_NOTE_DELAY_MS, startTrial } from '../../../../../cmd/cli/backup/trial-restore.ts';
-import { FreeSpace } from '../../../../../cmd/server/free-bytes.ts';
+import { FileSystemSpace } from '../../../../../cmd/server/free-bytes.ts';
 import { commandInProcess } from '../../../../support/processes.ts';
 import { regularArchive } from '../../../log/archive/restore/saved-archive.ts';
 
 test('verify reports a lack of scratch space once, before or during the restore, and leaves no files', async (context) => {
   const { archive, directory } = await regularArchive(context, { entries: 3 });
   context.mock.timers.enable({ apis: ['setTimeout'] });
-  const { mock } = context.mock.method(FreeSpace.prototype, 'bytes');
+  const { mock } = context.mock.method(FileSystemSpace.prototype, 'bytes');
   // An archive without a snapshot needs only the margin of 64 MiB to start.
   for (const free of [0, 64 * 1024 * 1024]) {
     mock.mockImplementation(async () => free);

@@ -29,6 +29,7 @@ const RANGE: DamagedRange = { from: 3, to: 3, digestBefore: DIGEST, digest: DIGE
 const NO_SNAPSHOTS: Partial<SnapshotStores> = { list: () => [], thin: new MemorySnapshots().thin };
 /** A storage that returns no entries, as if the neighbours of the damage were damaged too. */
 const EMPTY: Partial<PartitionStorage> = {
+  sealedSegments: () => [],
   base: { index: 0, term: 0, nextOffset: 1, digest: DIGEST },
   lastIndex: 9,
   read: async () => [],

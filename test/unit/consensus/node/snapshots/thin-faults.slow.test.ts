@@ -93,7 +93,7 @@ test('concurrent completions of two partitions do not fill the disk', async (t) 
   }
   await cluster.time.pass(AFTER_GRACE_MS);
   const room = (host.snapshots.thin.list()[0]?.bytes ?? 0) + keys * KEY_ROW_BYTES;
-  host.freeBytes = cluster.storage.spaceReserveBytes + room + 100;
+  host.freeBytes = cluster.storage.spaceReserveBytes + 1.25 * room + 100;
   await cluster.time.pass(1_000);
   const reads = partitions.map((one) => one.readSnapshot({ index: one.storageStatus().snapshotIndex, position: 0, length: 1 }));
   await Promise.allSettled(reads);

@@ -247,6 +247,23 @@ for (const [what, { isUsed, of }] of Object.entries(NEWEST_SNAPSHOTS)) {
   });
 }
 
+test('an archived snapshot that does not fit on the disk is tried again', async (t) => {
+  const site = await started(t, 3);
+  const { cluster, archive } = site;
+  const { host, peer } = await withoutRecentSnapshots(site);
+  const newest = site.uploaded.at(-1) ?? assert.fail();
+  archive.snapshots = [{ ...newest, info: { ...newest.info, bytes: host.freeBytes } }];
+  archive.delayMs = 50;
+  await cluster.stop(peer);
+  await cluster.start(host);
+  await cluster.time.until(() => cluster.logged(host, 'store-rebuilding').some(({ why }) => /delayed: not enough free/.test(why)));
+  archive.snapshots = [newest];
+  await cluster.time.pass(REPLAY_MS);
+  await cluster.start(peer);
+  await site.assertKnowsKeys(host);
+  assert.equal(rebuildsOf(site, host).at(-1), newest.info.index + 1);
+});
+
 test('a replay writes the keys of many small chunks at once', async (t) => {
   const site = await started(t, 3);
   const { cluster } = site;
