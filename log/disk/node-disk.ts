@@ -4,7 +4,7 @@
 import { constants, writev } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir, rename, unlink } from 'node:fs/promises';
 import type { Disk, DiskFile } from '../../consensus/ports/disk.ts';
-import { ReadQueue } from './read-queue.ts';
+import { ReadQueue } from '../../consensus/ports/read-queue.ts';
 import { openedAs } from './synced-writes.ts';
 
 const FILE_MODE = 0o600;

@@ -1,10 +1,10 @@
 // Lookups by id and by range in the runs of one partition. Each call retains the runs that it needs synchronously, so
 // it sees one manifest whatever is merged meanwhile.
 import type { LookupPurpose, RangeRead, RangeRows } from '../../consensus/ports/key-index.ts';
+import { ReadQueue } from '../../consensus/ports/read-queue.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
 import { compareIds, orderedRowsIn } from '../../consensus/vocabulary/key-rows.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
-import { ReadQueue } from '../disk/read-queue.ts';
 import { type Run, withRuns } from './run.ts';
 import { FilterProbe } from './run-filter.ts';
 import { firstReaching, type RunSet } from './run-set.ts';

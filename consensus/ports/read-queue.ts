@@ -14,17 +14,27 @@ export class ReadQueue {
     this.#free = readsMax;
   }
 
-  async run<T>(read: () => Promise<T>): Promise<T> {
+  /** Starts `read` synchronously if it need not wait. It may call `release` to let the next one start early. */
+  async run<T>(read: (release: () => void) => T | Promise<T>): Promise<T> {
     if (this.#free > 0) this.#free--;
     else await new Promise<void>((start) => this.#enqueue({ start }));
+    let isCounted = true;
+    const release = (): void => {
+      if (isCounted) this.#startNext();
+      isCounted = false;
+    };
     try {
-      return await read();
+      return await read(release);
     } finally {
-      const waiter = this.#first;
-      this.#first = waiter?.next;
-      if (waiter === undefined) this.#free++;
-      else waiter.start();
+      release();
     }
+  }
+
+  #startNext(): void {
+    const waiter = this.#first;
+    this.#first = waiter?.next;
+    if (waiter === undefined) this.#free++;
+    else waiter.start();
   }
 
   #enqueue(waiter: Waiter): void {
