@@ -58,6 +58,11 @@ export interface ArchivedSnapshot {
   bytes(): AsyncIterable<Uint8Array>;
 }
 
+export interface ReadPriority {
+  /** A submit waits for the read, so its download does not queue behind those of queries. */
+  readonly isForSubmit?: boolean | undefined;
+}
+
 /** Verified reads of archived entries. A method may take seconds, and rejects only with `ArchiveUnavailableError`. */
 export interface ArchivedHistory {
   /** The offset up to which the operator has accepted that entries may be lost. */
@@ -69,9 +74,9 @@ export interface ArchivedHistory {
    */
   startBefore(base: LogBase): LogBase | undefined;
   /** Reads entries from `from` to at most `to`: at least one, and further ones up to about `bytesMax` of payloads. */
-  read(options: { readonly from: number; readonly to: number; readonly bytesMax: number }): Promise<Entry[]>;
+  read(options: { readonly from: number; readonly to: number; readonly bytesMax: number } & ReadPriority): Promise<Entry[]>;
   /** The index of the batch that holds the transaction at `offset`. */
-  indexOfOffset(offset: number): Promise<number>;
+  indexOfOffset(offset: number, priority?: ReadPriority): Promise<number>;
   /** The first entry up to the index `to` whose timestamp is `time` or later, if there is one. */
   firstEntryAt(options: { readonly time: number; readonly to: number }): Promise<Entry | undefined>;
   /** The batch that holds the transaction at `offset`, if it is next to one that was just read. Makes no request. */

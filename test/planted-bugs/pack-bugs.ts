@@ -26,7 +26,7 @@ export const PACK_BUGS = {
   'block-read-never-ends': {
     story: 'The read of a block neither succeeds nor fails, so every retry of a reader times out.',
     file: 'log/archive/read/pack-reader.js',
-    find: 'await cache.get(pack, number)',
+    find: 'await cache.get(pack, number, priority)',
     replace: 'await new Promise(() => {})',
     simulator: ['liveness'],
   },

@@ -7,6 +7,7 @@ import {
   ArchiveUnavailableError,
   type LossEnd,
   LostHistoryError,
+  type ReadPriority,
   type StoredBalances,
 } from '../../../consensus/ports/archive.ts';
 import { AssertionError, defined } from '../../../consensus/vocabulary/assert.ts';
@@ -120,8 +121,8 @@ export class ArchiveHistory implements ArchivedHistory {
     return this.#watched({ index: range.from }, () => this.#read(range));
   }
 
-  indexOfOffset(offset: number): Promise<number> {
-    return this.#watched({ offset }, () => this.#indexOfOffset(offset));
+  indexOfOffset(offset: number, priority?: ReadPriority): Promise<number> {
+    return this.#watched({ offset }, () => this.#indexOfOffset(offset, priority));
   }
 
   recentBatchAt(offset: number): Entry | undefined {
@@ -234,10 +235,10 @@ export class ArchiveHistory implements ArchivedHistory {
     );
   }
 
-  #indexOfOffset(offset: number): Promise<number> {
+  #indexOfOffset(offset: number, priority?: ReadPriority): Promise<number> {
     return this.#fromFirst(
       (position) => position.nextOffset <= offset,
-      (reader) => reader.indexOfOffset(offset),
+      (reader) => reader.indexOfOffset(offset, priority),
     );
   }
 

@@ -1,6 +1,7 @@
 // The cache of verified chunks and blocks of packs, which evicts the least recently used. It shares loads among
 // readers, and limits their concurrency and the read-ahead. It does not know which chunk holds which entry.
 
+import type { ReadPriority } from '../../../consensus/ports/archive.ts';
 import { ArchiveError, type EntryRun } from '../archive-types.ts';
 import { SharedRequests } from './shared-requests.ts';
 
@@ -11,7 +12,7 @@ const BLOCK_ENTRY_BYTES = 48;
 /** Reserved for each load: a chunk of the usual maximum size, as ciphertext and as plaintext. */
 const LOAD_BYTES = 8 * 1024 * 1024;
 const LOADS_MAX = 8;
-/** Beyond this many queued loads, a read fails instead of waiting. */
+/** Beyond this many loads in its queue, a read fails instead of waiting. */
 const WAITING_MAX = 1024;
 export const READ_AHEAD_CHUNKS_MAX = 6;
 /** The share of the cache that chunks may occupy between their read-ahead and their first use. */
@@ -45,7 +46,9 @@ export class ChunkCache {
   readonly #demands: SharedRequests<string, EntryRun | undefined>;
   /** Separate from `#demands`, so that a chunk that did not exist at its read-ahead is still found by a read. */
   readonly #readAheads: SharedRequests<string, EntryRun | undefined>;
-  readonly #waiting: (() => void)[] = [];
+  /** The loads that wait, by key, oldest first. The two queues take turns. */
+  readonly #waiting = { submits: new Map<string, () => void>(), queries: new Map<string, () => void>() };
+  #wasSubmitLast = false;
   #sources = 0;
   #chunkBytes = 0;
   #loads = 0;
@@ -64,14 +67,15 @@ export class ChunkCache {
   }
 
   /** Like `source.chunk(number)`. Chunks are shared only among callers that pass the same `source` object. */
-  async get(source: ChunkSource, number: number): Promise<EntryRun | undefined> {
+  async get(source: ChunkSource, number: number, { isForSubmit }: ReadPriority = {}): Promise<EntryRun | undefined> {
     const key = this.#keyOf(source, number);
+    if (isForSubmit) this.#promote(key);
     const chunk =
       this.#chunks.get(key) ??
       (await this.#demands.run(key, async () => {
         const readAhead = this.#readAheads.peek(key);
         const early = readAhead === undefined ? undefined : await readAhead.catch(() => undefined);
-        return early ?? (await this.#load(source, number));
+        return early ?? (await this.#load(source, number, { isForSubmit }));
       }));
     this.#unused.delete(key);
     if (chunk !== undefined && this.#chunks.delete(key)) this.#chunks.set(key, chunk);
@@ -112,14 +116,24 @@ export class ChunkCache {
     return `${this.#sourceIds.get(source)}/${number}`;
   }
 
-  async #load(source: ChunkSource, number: number): Promise<EntryRun | undefined> {
+  /** Moves a load that a query has queued to the queue of the submits. */
+  #promote(key: string): void {
+    const start = this.#waiting.queries.get(key);
+    if (start === undefined) return;
+    this.#waiting.queries.delete(key);
+    this.#waiting.submits.set(key, start);
+  }
+
+  /** Only `#demands` waits here, so a key is queued at most once. */
+  async #load(source: ChunkSource, number: number, { isForSubmit }: ReadPriority = {}): Promise<EntryRun | undefined> {
+    const key = this.#keyOf(source, number);
+    const queue = isForSubmit ? this.#waiting.submits : this.#waiting.queries;
     if (this.#loads < this.#loadsMax) this.#loads++;
-    else if (this.#waiting.length < WAITING_MAX) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    else if (queue.size < WAITING_MAX) await new Promise<void>((resolve) => queue.set(key, resolve));
     else throw new ArchiveError('STORE', { what: 'too many reads are waiting for the archive', next: 'Retry the read later.' });
     try {
       this.#evict();
       const chunk = await source.chunk(number);
-      const key = this.#keyOf(source, number);
       if (chunk !== undefined && !this.#chunks.has(key)) {
         this.#chunks.set(key, chunk);
         this.#chunkBytes += memoryOf(chunk);
@@ -127,11 +141,20 @@ export class ChunkCache {
       return chunk;
     } finally {
       // A waiting load takes over the reservation.
-      const next = this.#waiting.shift();
+      const next = this.#takeWaiting();
       if (next === undefined) this.#loads--;
       else next();
       this.#evict();
     }
+  }
+
+  #takeWaiting(): (() => void) | undefined {
+    const { submits, queries } = this.#waiting;
+    this.#wasSubmitLast = submits.size > 0 && (queries.size === 0 || !this.#wasSubmitLast);
+    const queue = this.#wasSubmitLast ? submits : queries;
+    const [oldest] = queue;
+    if (oldest !== undefined) queue.delete(oldest[0]);
+    return oldest?.[1];
   }
 
   #evict(): void {

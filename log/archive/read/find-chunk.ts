@@ -1,6 +1,7 @@
 // Finds the chunk that holds an index, an offset or a time, by interpolation search over the heads of chunks. It caches
 // the heads, skips missing and corrupt chunks, and checks that neighbouring chunks join.
 
+import type { ReadPriority } from '../../../consensus/ports/archive.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { hasCode } from '../../format/errors.ts';
 import { ignoreDamage } from '../archive-errors.ts';
@@ -15,7 +16,7 @@ const INTERPOLATIONS = 5;
 /** A search gives up after this many corrupt heads, because each costs a request. */
 const DAMAGED_MAX = 64;
 
-export type ChunkTarget = { readonly index: number } | { readonly offset: number } | { readonly time: number };
+export type ChunkTarget = ReadPriority & ({ readonly index: number } | { readonly offset: number } | { readonly time: number });
 
 /** Chunks, or packs, which are numbered and ordered in the same way. */
 type HeadSource = Pick<ArchivedPartition, 'partition' | 'chunkHead' | 'lastChunkNumber'>;

@@ -1,6 +1,7 @@
 // Finds and loads the block of a pack that holds an index, an offset or a time, and reads ahead of a sequential reader.
 // If no usable pack has the target, the caller reads the chunks.
 
+import type { ReadPriority } from '../../../consensus/ports/archive.ts';
 import { AssertionError, defined } from '../../../consensus/vocabulary/assert.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { objectDamaged } from '../archive-errors.ts';
@@ -55,7 +56,7 @@ export class PackReader {
     if (now() < this.#pausedUntil) return undefined;
     try {
       const found = await this.#locate(target);
-      const block = found && (await this.#load(found.pack, found.number));
+      const block = found && (await this.#load(found.pack, found.number, target));
       if (block !== undefined) this.#pauseMs = VALID_MS;
       return block;
     } catch (error) {
@@ -154,13 +155,13 @@ export class PackReader {
     return pack;
   }
 
-  async #load(pack: OpenPack, number: number): Promise<EntryRun | undefined> {
+  async #load(pack: OpenPack, number: number, priority?: ReadPriority): Promise<EntryRun | undefined> {
     const { cache, onSkipped } = this.#options;
     const block = defined(pack.index.blocks[number - 1], 'a block of the pack');
     for (const [index, until] of this.#failedBlocks) if (until <= cache.now()) this.#failedBlocks.delete(index);
     if (this.#failedBlocks.has(block.base.index)) return undefined;
     try {
-      const loaded = await cache.get(pack, number);
+      const loaded = await cache.get(pack, number, priority);
       if (loaded !== undefined) this.#maybeReadAhead(pack, loaded);
       this.#used = [block, ...this.#used.filter((used) => used !== block)].slice(0, USED_BLOCKS_MAX);
       return loaded;

@@ -2,7 +2,7 @@
 // otherwise from the chunks. Every method rejects with `ArchiveError`.
 // The choice among a cluster's archives is left to archive-history.ts.
 
-import type { ArchivedHistory } from '../../../consensus/ports/archive.ts';
+import type { ArchivedHistory, ReadPriority } from '../../../consensus/ports/archive.ts';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { Entry, LogBase } from '../../../consensus/vocabulary/types.ts';
 import { equalBytes } from '../../format/bytes.ts';
@@ -116,8 +116,8 @@ export class PartitionReader {
 
   /** Reads from one block or chunk. */
   async read(range: EntryRange): Promise<Entry[]> {
-    const { from, to } = range;
-    const target = { index: from };
+    const { from, to, isForSubmit } = range;
+    const target = { index: from, isForSubmit };
     const block = range.ignoresPacks ? undefined : await this.#blockWith(target);
     if (block !== undefined) return entriesIn(block, { ...range, to: Math.min(to, from + BLOCK_READ_ENTRIES_MAX - 1) });
     const chunk = await this.#retrying(async () =>
@@ -130,8 +130,8 @@ export class PartitionReader {
     return entries;
   }
 
-  async indexOfOffset(offset: number): Promise<number> {
-    const target = { offset };
+  async indexOfOffset(offset: number, priority?: ReadPriority): Promise<number> {
+    const target = { offset, ...priority };
     const chunk =
       (await this.#blockWith(target)) ??
       (await this.#retrying(async () => this.#scan(await this.#find(target), target, ({ last }) => last.nextOffset > offset)));
@@ -198,7 +198,7 @@ export class PartitionReader {
 
   async #load(number: number, target: ChunkTarget): Promise<EntryRun> {
     try {
-      const chunk = await this.#cache.get(this.#source, number);
+      const chunk = await this.#cache.get(this.#source, number, target);
       if (chunk === undefined) throw this.#missing(number, target);
       return chunk;
     } catch (error) {
