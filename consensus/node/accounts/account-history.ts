@@ -16,10 +16,11 @@ import { readKeys } from '../background/key-reads.ts';
 import type { ReplicaCore } from '../core/replica-core.ts';
 import type { ArchiveWait } from '../log/archive-fetches.ts';
 import type { HistoryReader } from '../log/history-reader.ts';
+import { RecentOriginals } from './recent-originals.ts';
 
 /**
- * The node is closing, restoring a snapshot or missing keys, or the entry is damaged. Another node, or a later attempt,
- * may succeed.
+ * The node is closing, overloaded, restoring a snapshot or missing keys, the entry is damaged, or the call has ended.
+ * Another node, or a later attempt, may succeed.
  */
 export const UNAVAILABLE = 'unavailable';
 export type Available<T> = T | typeof UNAVAILABLE;
@@ -50,6 +51,7 @@ const ARCHIVED_LINKS_MAX = 16 * 1024;
 const SAMPLE_ROWS = 64;
 
 export class AccountHistory {
+  readonly originals: RecentOriginals;
   readonly #context: PartitionContext;
   readonly #parts: AccountHistoryParts;
   /** The newest first. Committed entries never change. */
@@ -63,6 +65,7 @@ export class AccountHistory {
   constructor(context: PartitionContext, parts: AccountHistoryParts) {
     this.#context = context;
     this.#parts = parts;
+    this.originals = new RecentOriginals(context.closableTimers);
   }
 
   /** The first offset that is still in the log or the archive. */

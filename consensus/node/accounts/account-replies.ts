@@ -1,6 +1,7 @@
 // Fills in the response to a submission whose key is already used. The key record has only an offset, so the outcome
 // of a duplicate transfer is read from the log, and the reason for a decline from the key index.
 import { ArchiveUnavailableError } from '../../ports/archive.ts';
+import { ReadQueue } from '../../ports/read-queue.ts';
 import type { SubmitReply } from '../../ports/service.ts';
 import type { Decline } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
@@ -18,8 +19,10 @@ const COPY_BYTES_MAX = 16 * 1024;
  * after 2 s without a result.
  */
 const ARCHIVE_WAIT_MS = 1_500;
-/** The maximum number of concurrent archive reads for duplicates. */
-const ARCHIVE_READS_MAX = 8;
+/** The most concurrent reads of one stream. Serial reads of the log let consecutive duplicates share an entry. */
+const STREAM_READS_MAX = { log: 1, archive: 8, declines: 32 };
+
+type Source = keyof typeof STREAM_READS_MAX;
 
 /** The stream of a request. Once it is closed, nothing limits its queued reads, so they are skipped. */
 export interface ReplyStream {
@@ -29,10 +32,8 @@ export interface ReplyStream {
 export class AccountReplies {
   readonly #history: AccountHistory;
   readonly #context: Pick<PartitionContext, 'timers' | 'fatal'>;
-  /** Serializes the log reads for duplicates, which bounds memory and lets consecutive duplicates share an entry. */
-  #reading: Promise<unknown> = Promise.resolve();
-  /** The last read of each queue for archived transactions. The queues are used round robin. */
-  readonly #archiveQueues: Promise<unknown>[] = Array.from({ length: ARCHIVE_READS_MAX }, () => Promise.resolve());
+  /** Each stream has its own queues, so that the retry of one payment does not wait behind a repeated bulk job. */
+  readonly #queues = new WeakMap<ReplyStream, Partial<Record<Source, ReadQueue>>>();
 
   constructor(history: AccountHistory, context: Pick<PartitionContext, 'timers' | 'fatal'>) {
     this.#history = history;
@@ -49,34 +50,25 @@ export class AccountReplies {
   }
 
   #complete(result: SubmitResult, hasOperations: boolean, stream: ReplyStream): Promise<SubmitResult> | undefined {
-    if (result.kind === 'refused') return result.code === 'VOID' ? this.#withDecline(result, hasOperations) : undefined;
+    if (result.kind === 'refused')
+      return result.code === 'VOID' ? this.#queue(stream, 'declines', () => this.#withDecline(result, hasOperations)) : undefined;
     if (result.kind !== 'committed' || !hasOperations) return undefined;
-    return this.#history.isArchived(result.offset) ? this.#queueArchived(result, stream) : this.#queueLocal(result, stream);
+    // If the entry is compacted during the read, the next duplicate does not wait for the archive too.
+    if (!this.#history.isArchived(result.offset))
+      return this.#queue(stream, 'log', (onWait) => this.#withOutcome(result, { ms: ARCHIVE_WAIT_MS, purpose: 'receipt', onWait }));
+    // The time in the queue counts toward the wait, so that the waits of many duplicates do not add up.
+    const wait = sharedWait(this.#context.timers, ARCHIVE_WAIT_MS, 'receipt');
+    return this.#queue(stream, 'archive', async () => (wait.ms > 0 ? this.#withOutcome(result, wait) : result));
   }
 
-  #queueLocal(result: Committed, stream: ReplyStream): Promise<SubmitResult> {
-    let startNext = (): void => undefined;
-    // If the entry is compacted during the read, it takes two archive requests. The next duplicate does not wait.
-    const completed = this.#reading.then(() => this.#withOutcome(result, { ms: ARCHIVE_WAIT_MS / 2, onWait: startNext }, stream));
-    this.#reading = new Promise<void>((resolve) => {
-      startNext = resolve;
-    });
-    completed.then(startNext, startNext);
-    return completed;
+  #queue(stream: ReplyStream, source: Source, read: (release: () => void) => Promise<SubmitResult>): Promise<SubmitResult> {
+    const queues = this.#queues.get(stream) ?? {};
+    this.#queues.set(stream, queues);
+    queues[source] ??= new ReadQueue(STREAM_READS_MAX[source]);
+    return queues[source].run<SubmitResult>((release) => (stream.closed ? TRY_AGAIN : read(release)));
   }
 
-  /** The time in the queue counts toward the wait, so that the waits of many duplicates do not add up. */
-  #queueArchived(result: Committed, stream: ReplyStream): Promise<SubmitResult> {
-    const { timers } = this.#context;
-    const wait = sharedWait(timers, ARCHIVE_WAIT_MS);
-    const previous = defined(this.#archiveQueues.shift(), 'a queue');
-    const completed = previous.then(() => (wait.ms > 0 ? this.#withOutcome(result, wait, stream) : result));
-    this.#archiveQueues.push(completed);
-    return completed;
-  }
-
-  async #withOutcome(result: Committed, wait: ArchiveWait, stream: ReplyStream): Promise<SubmitResult> {
-    if (stream.closed) return TRY_AGAIN;
+  async #withOutcome(result: Committed, wait: ArchiveWait): Promise<SubmitResult> {
     const logged = await this.#history.transactionAt(result.offset, wait).catch((error: unknown) => {
       // The transaction is committed. An error could lead the client to pay again under a new key.
       if (error instanceof ArchiveUnavailableError) return 'compacted' as const;

@@ -116,6 +116,6 @@ export class MessageLookups {
     const into = message.accountLookup;
     if (into === undefined || offsets.size === 0 || isFinished(message)) return;
     if (this.#turns.size > 0) this.#parts.onProgress();
-    await runAccountLookups(this.#context, this.#parts.history, { wanted: { ids: new Map(), offsets }, appliedOffset: 0, into });
+    await runAccountLookups(this.#context, this.#parts.history, { offsets, into, isAbandoned: () => isFinished(message) });
   }
 }

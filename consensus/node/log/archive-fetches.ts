@@ -1,19 +1,35 @@
 // The requests of one partition to its archive. A caller waits only for a bounded time, while the request continues in
 // the background, so that a retry finds its result. Identical requests are merged, and a failure is briefly remembered.
+// Each purpose has its own queue and limits, so that queries cannot crowd out submits.
 import { ArchiveUnavailableError, LostHistoryError } from '../../ports/archive.ts';
+import { ReadQueue } from '../../ports/read-queue.ts';
 import type { Timers } from '../../ports/timers.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import type { PartitionContext } from '../background/context.ts';
 
-/** The maximum number of requests in progress or remembered. It bounds memory while the store hangs. */
-const FETCHES_MAX = 256;
+/** `decision`: a reversal or an operation on a hold. `receipt`: the effects of a duplicate. `query`: any other read. */
+export type ReadPurpose = 'decision' | 'receipt' | 'query';
+
+/**
+ * The most requests in progress, which cannot be cancelled. The cache of the archive loads eight chunks at once, but
+ * many requests share a chunk, or find it there.
+ */
+export const RUNNING_MAX: Readonly<Record<ReadPurpose, number>> = { decision: 64, receipt: 16, query: 64 };
+/** The most unfinished requests of one purpose, and the most callers waiting. It bounds memory while a store hangs. */
+export const WAITING_MAX = 512;
+/** The most results and failures of one purpose that are remembered. */
+const KEPT_MAX = 128;
 /** How long a failure is returned without a new request, so that retrying clients do not overload the store. */
 const FAILURE_KEPT_MS = 1_000;
-/** How long a result that a caller stopped waiting for is kept. Clients retry several times within that time. */
-const RESULT_KEPT_MS = 2_000;
+/** How long a queued request or a result is kept without a caller. Clients retry several times within that time. */
+const RETRY_MS = 2_000;
 
-/** How a read waits for the archive. It has no effect on reads of the local log. */
+/** How a read of the history waits. `ms` and `onWait` have no effect on reads of the local log. */
 export interface ArchiveWait {
+  /** Default: `query`. */
+  readonly purpose?: ReadPurpose;
+  /** Once it returns true, no client needs the result, and further reads find nothing. */
+  readonly isAbandoned?: (() => boolean) | undefined;
   /** The limit for one request, counted from its start, so that a retry does not wait for a hung request again. */
   readonly ms: number;
   /** Called before each request. The caller then releases whatever other reads may be waiting for. */
@@ -21,42 +37,76 @@ export interface ArchiveWait {
 }
 
 /** A wait for several requests, which together take at most `ms` from now. */
-export function sharedWait(timers: Timers, ms: number): ArchiveWait {
+export function sharedWait(timers: Timers, ms: number, purpose: ReadPurpose): ArchiveWait {
   const endsAt = timers.monotonic() + ms;
   return {
+    purpose,
     get ms() {
       return endsAt - timers.monotonic();
     },
   };
 }
 
-interface Fetch<T> {
+interface Waiter extends Pick<ArchiveWait, 'isAbandoned'> {
+  readonly settle: (result: Promise<unknown>) => void;
+}
+
+interface Fetch {
   readonly startedAt: number;
-  readonly result: Promise<T>;
-  isAbandoned: boolean;
+  readonly waiters: Set<Waiter>;
+  /** When a caller that may retry last stopped waiting. */
+  leftAt: number | undefined;
+}
+
+interface Queue {
+  readonly limit: ReadQueue;
+  readonly unfinished: Map<string, Fetch>;
+  /** The oldest first. */
+  readonly kept: Map<string, { readonly id: number; readonly result: Promise<unknown> }>;
+  waiterCount: number;
 }
 
 export class ArchiveFetches {
   readonly #context: Pick<PartitionContext, 'timers' | 'closableTimers' | 'archive'>;
-  readonly #fetches = new Map<string, Fetch<unknown>>();
+  readonly #queues = { decision: newQueue('decision'), receipt: newQueue('receipt'), query: newQueue('query') };
   /** The cause of the last failure, until a request succeeds. */
   #lastFailure: string | undefined;
+  #keptCount = 0;
 
   constructor(context: Pick<PartitionContext, 'timers' | 'closableTimers' | 'archive'>) {
     this.#context = context;
   }
 
   /** Starts `request`, or joins the one with the same `key`. Rejects only with `ArchiveUnavailableError`. */
-  async run<T>(key: string, request: () => Promise<T>, { ms, onWait }: ArchiveWait): Promise<T> {
+  async run<T>(key: string, request: () => Promise<T>, { ms, onWait, isAbandoned, purpose = 'query' }: ArchiveWait): Promise<T> {
     const { timers } = this.#context;
+    const queue = this.#queues[purpose];
     onWait?.();
-    const fetch = (this.#fetches.get(key) as Fetch<T> | undefined) ?? this.#start(key, request);
-    return new Promise((resolve, reject) => {
+    const kept = queue.kept.get(key);
+    if (kept !== undefined) return kept.result as Promise<T>;
+    const joined = queue.unfinished.get(key);
+    if (queue.waiterCount >= WAITING_MAX || (joined === undefined && queue.unfinished.size >= WAITING_MAX))
+      throw this.error(`${WAITING_MAX} reads are already waiting for it`);
+    const fetch = joined ?? { startedAt: timers.monotonic(), waiters: new Set(), leftAt: undefined };
+    return new Promise<T>((resolve) => {
+      const settle = (result: Promise<unknown>): void => {
+        cancel();
+        fetch.waiters.delete(waiter);
+        queue.waiterCount--;
+        resolve(result as Promise<T>);
+      };
+      const waiter = { settle, isAbandoned };
       const cancel = timers.after(Math.max(0, fetch.startedAt + ms - timers.monotonic()), () => {
-        fetch.isAbandoned = true;
-        reject(this.slowError());
+        // A duplicate succeeds without its effects, so its client does not retry.
+        if (purpose !== 'receipt' && !isAbandoned?.()) fetch.leftAt = timers.monotonic();
+        settle(Promise.reject(this.slowError()));
       });
-      fetch.result.then(resolve, reject).then(cancel, cancel);
+      fetch.waiters.add(waiter);
+      queue.waiterCount++;
+      if (joined !== undefined) return;
+      queue.unfinished.set(key, fetch);
+      // The waiters receive any failure.
+      void queue.limit.run(() => this.#execute(queue, key, fetch, request));
     });
   }
 
@@ -71,33 +121,49 @@ export class ArchiveFetches {
     return unavailable(cause === undefined ? reason : `${reason} (last failure: ${cause})`);
   }
 
-  #start<T>(key: string, request: () => Promise<T>): Fetch<T> {
-    if (this.#fetches.size >= FETCHES_MAX) throw this.error(`${FETCHES_MAX} reads are already waiting for it`);
-    const { timers, closableTimers } = this.#context;
-    const forget = (): void => void this.#fetches.delete(key);
-    const result = Promise.resolve()
-      .then(request)
-      .then(
-        (value) => {
-          this.#lastFailure = undefined;
-          if (fetch.isAbandoned) void closableTimers.wait(RESULT_KEPT_MS).then(forget);
-          else forget();
-          return value;
-        },
-        (cause: unknown) => {
-          if (cause instanceof LostHistoryError) {
-            void closableTimers.wait(fetch.isAbandoned ? RESULT_KEPT_MS : 0).then(forget);
-            throw cause;
-          }
-          this.#lastFailure = messageOf(cause);
-          void closableTimers.wait(FAILURE_KEPT_MS).then(forget);
-          throw unavailable(this.#lastFailure, cause);
-        },
-      );
-    const fetch: Fetch<T> = { startedAt: timers.monotonic(), result, isAbandoned: false };
-    this.#fetches.set(key, fetch);
-    return fetch;
+  /** Makes the request, unless all its callers have left while it was queued. Never rejects. */
+  async #execute(queue: Queue, key: string, fetch: Fetch, request: () => Promise<unknown>): Promise<void> {
+    const finish = (result: Promise<unknown>, keptMs: number): void => {
+      queue.unfinished.delete(key);
+      for (const { settle } of fetch.waiters) settle(result);
+      if (keptMs > 0) this.#keep(queue, key, result, keptMs);
+    };
+    if (!this.#isWanted(fetch)) return finish(failed(this.slowError()), 0);
+    const retryMs = (): number => (fetch.leftAt === undefined ? 0 : RETRY_MS);
+    try {
+      const value = await request();
+      this.#lastFailure = undefined;
+      finish(Promise.resolve(value), retryMs());
+    } catch (cause) {
+      if (cause instanceof LostHistoryError) return finish(failed(cause), retryMs());
+      this.#lastFailure = messageOf(cause);
+      finish(failed(unavailable(this.#lastFailure, cause)), FAILURE_KEPT_MS);
+    }
   }
+
+  #isWanted({ waiters, leftAt }: Fetch): boolean {
+    const { timers, closableTimers } = this.#context;
+    if (closableTimers.isClosed) return false;
+    return [...waiters].some(({ isAbandoned }) => !isAbandoned?.()) || (leftAt !== undefined && timers.monotonic() < leftAt + RETRY_MS);
+  }
+
+  #keep({ kept }: Queue, key: string, result: Promise<unknown>, ms: number): void {
+    const id = this.#keptCount++;
+    kept.set(key, { id, result });
+    if (kept.size > KEPT_MAX) kept.delete(kept.keys().next().value as string);
+    void this.#context.closableTimers.wait(ms).then(() => kept.get(key)?.id === id && kept.delete(key));
+  }
+}
+
+function newQueue(purpose: ReadPurpose): Queue {
+  return { limit: new ReadQueue(RUNNING_MAX[purpose]), unfinished: new Map(), kept: new Map(), waiterCount: 0 };
+}
+
+/** A rejected promise that may have no caller left. */
+function failed(error: ArchiveUnavailableError): Promise<never> {
+  const result = Promise.reject(error);
+  result.catch(() => undefined);
+  return result;
 }
 
 function unavailable(reason: string, cause?: unknown): ArchiveUnavailableError {

@@ -8,6 +8,7 @@ import { type Entry, type LogBase, ZERO_DIGEST } from '../../vocabulary/types.ts
 import type { PartitionContext } from '../background/context.ts';
 import { ArchiveFetches, type ArchiveWait } from './archive-fetches.ts';
 import type { EntryReader } from './entry-reader.ts';
+import { SubmitReads } from './submit-reads.ts';
 
 const ORIGIN: LogBase = { index: 0, term: 0, nextOffset: 1, digest: ZERO_DIGEST };
 
@@ -34,12 +35,14 @@ export class HistoryReader {
   readonly #local: EntryReader;
   readonly #readersBase: () => LogBase;
   readonly #fetches: ArchiveFetches;
+  readonly #submitReads: SubmitReads;
 
   constructor(context: PartitionContext, local: EntryReader, readersBase: () => LogBase) {
     this.#context = context;
     this.#local = local;
     this.#readersBase = readersBase;
     this.#fetches = new ArchiveFetches(context);
+    this.#submitReads = new SubmitReads(context.timers, local);
   }
 
   /** The base of the local log. The storage drops entries shortly before the replica is notified. */
@@ -61,6 +64,7 @@ export class HistoryReader {
 
   /** See `EntryReader.read`. A result never spans both the archive and the local log. */
   async read(range: EntryRange, wait: ArchiveWait): Promise<Entry[]> {
+    if (wait.isAbandoned?.()) return [];
     const entries = await this.#local.read(range);
     const { from, bytesMax } = range;
     if (entries.length > 0 || from > this.base.index) return entries;
@@ -77,13 +81,23 @@ export class HistoryReader {
     return this.#fetch(`offset ${offset}`, (history) => history.indexOfOffset(offset), wait, isGone);
   }
 
-  /** The batch that holds the applied transaction at `offset`, if it is still in the history. */
+  /** The batch that holds the applied transaction at `offset`. `undefined` if it is compacted or unreadable now. */
   async batchAtOffset(offset: number, wait: ArchiveWait): Promise<Entry | undefined> {
-    const recent = offset < this.base.nextOffset ? this.#context.archive?.history.recentBatchAt?.(offset) : undefined;
-    const found = recent ?? (await this.#local.batchAtOffset(offset));
-    if (found !== undefined) return found;
-    const index = await this.indexOfOffset(offset, wait);
-    return index === undefined ? undefined : (await this.read({ from: index, to: index, bytesMax: 1 }, wait))[0];
+    if (wait.isAbandoned?.()) return undefined;
+    const isForSubmit = (wait.purpose ?? 'query') !== 'query';
+    const isLocal = offset >= this.base.nextOffset;
+    const recent = isLocal ? undefined : this.#context.archive?.history.recentBatchAt?.(offset);
+    const found = recent ?? (await (isLocal && isForSubmit ? this.#submitReads : this.#local).batchAtOffset(offset));
+    if (found !== undefined) return found === 'overloaded' ? undefined : found;
+    const index = await this.#local.indexOfOffset(offset);
+    const [entry] = index === undefined ? [] : await this.#local.read({ from: index, to: index, bytesMax: 1 });
+    if (entry !== undefined || offset >= this.base.nextOffset) return entry;
+    // Both steps are one request, because the cache may evict the chunk before the caller retries.
+    const request = async (history: ArchivedHistory): Promise<Entry | undefined> => {
+      const from = await history.indexOfOffset(offset, { isForSubmit });
+      return (await history.read({ from, to: from, bytesMax: 1, isForSubmit }))[0];
+    };
+    return this.#fetch(`batch ${offset}`, request, wait, () => offset < this.start.nextOffset);
   }
 
   /**
