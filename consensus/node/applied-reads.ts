@@ -6,7 +6,7 @@ import { DamagedEntriesError, KeysUnavailableError } from '../ports/errors.ts';
 import type { AppliedRange, EntriesRefusal, ReleaseBudget } from '../ports/service.ts';
 import { type Entry, type Key, type LookupResult, type NamedKeyRecord, type Refusal, ZERO_DIGEST } from '../vocabulary/types.ts';
 import type { PartitionContext } from './background/context.ts';
-import { MISSING_KEYS } from './background/key-reads.ts';
+import { MISSING_KEYS, readKeys } from './background/key-reads.ts';
 import type { ArchiveWait } from './log/archive-fetches.ts';
 import type { Replica } from './replica.ts';
 
@@ -33,7 +33,6 @@ export class AppliedReads {
    * the log.
    */
   async lookup(key: Key): Promise<LookupResult> {
-    const { partition, keyIndex } = this.#context;
     const { ledger } = this.#replica;
     if (this.#replica.restorer.isActive) return OVERLOADED;
     const first = ledger.lookup(key, undefined);
@@ -42,7 +41,7 @@ export class AppliedReads {
       const { appliedOffset } = ledger;
       let record: NamedKeyRecord | undefined;
       try {
-        [record] = (await this.#ignoreIfHalted(this.#context.fitness.trackKeyRead(keyIndex.getMany(partition, [key.id])))) ?? [];
+        [record] = (await this.#ignoreIfHalted(readKeys(this.#context, [key.id]))) ?? [];
       } catch (error) {
         if (error instanceof KeysUnavailableError) return MISSING_KEYS;
         throw error;

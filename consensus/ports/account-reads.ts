@@ -85,6 +85,11 @@ export type AccountQuery =
   | { readonly kind: 'keyAccess'; readonly key: OtherKey }
   | HistoryQuery;
 
+/** Whether the query reads one transaction or hold. A payment may wait for it, so long reads must not delay it. */
+export function isPointQuery({ kind }: Pick<AccountQuery, 'kind'>): boolean {
+  return kind === 'transaction' || kind === 'hold';
+}
+
 /** The fields of a statement line that come from the encoded transaction and its outcome. */
 export interface TransactionLabel extends Pick<TransactionRef, 'key'>, Readonly<Record<Link, readonly TransactionRef[]>> {
   readonly type: string;
@@ -214,8 +219,8 @@ export interface ScanPart {
 /** A read at one offset that spans several event-loop iterations. It holds memory until it ends or is closed. */
 export interface AccountScan {
   readonly kind: 'scan';
-  /** Calls must not overlap. The scan ends after the last part or a refusal. */
-  next(): Promise<ScanPart | Refusal>;
+  /** Calls must not overlap. The scan ends after the last part or a refusal. `release` is a `ReleaseBudget`. */
+  next(release?: () => void): Promise<ScanPart | Refusal>;
   /** Idempotent. */
   close(): void;
 }

@@ -78,6 +78,8 @@ export interface AccountReadOptions {
   readonly timeoutMs: number;
   /** Runs the read as soon as there is memory for one log entry. The wait for the leader happens before this call. */
   readonly schedule: <T>(read: (release?: ReleaseBudget) => Promise<T>) => Promise<T>;
+  /** Whether the call has ended. A read of the history then stops at its next step. */
+  readonly isCancelled?: (() => boolean) | undefined;
 }
 
 export type StateQuery =

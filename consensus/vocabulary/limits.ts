@@ -357,7 +357,7 @@ export const CLIENT_REQUEST_BYTES_MAX = 512 * KiB;
 export const CLIENT_WAITING_BYTES_MAX = 96 * MiB;
 /** Estimated memory of the object that represents one decoded key, filter value or transaction. */
 export const DECODED_VALUE_BYTES = 100;
-/** Bytes that the reads in progress for all clients may reserve: 32 log reads, or two of the largest multiGets. */
+/** Bytes that one kind of reads may reserve for all clients: 32 log reads, or two of the largest multiGets. */
 export const CLIENT_READS_BYTES_MAX = 32 * MiB;
 /**
  * Bytes of unsent replies above which a client's state reads are delayed, and how long a reply counts toward that

@@ -1,21 +1,26 @@
 // The calls that a grant can allow, except submits. Each decodes its request, queries the partition, and encodes the
 // response. Each throws `CallFailure` or `WireError` if it cannot respond.
 import * as client from '@ledgerline/client/internal';
-import type { AccountAnswer, AccountQuery, AccountScan } from '../../consensus/ports/account-reads.ts';
+import { type AccountAnswer, type AccountQuery, type AccountScan, isPointQuery } from '../../consensus/ports/account-reads.ts';
 import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
 import type { Refusal } from '../../consensus/vocabulary/types.ts';
 import { envelopeHold, envelopeKey, envelopeReference, voidEnvelope } from '../protocol/envelope.ts';
 import { ADMIN } from '../roles.ts';
+import { CallFailure } from './call-failure.ts';
+import type { CallReads } from './call-reads.ts';
 import type { CallRights } from './call-rights.ts';
-import { logReadBytes, negotiateProtocol, partitionOf, type SchedulerOf } from './client-session.ts';
+import { logReadBytes, negotiateProtocol, partitionOf } from './client-session.ts';
 import type { ReadSource } from './read-handler.ts';
 import { checkNotRedirected } from './redirects.ts';
 
-export async function lookUp(node: NodeService, request: Buffer, rights: CallRights): Promise<Buffer> {
+/** What a lookup reserves. It lets 64 run at once, which compete with submits for reads of the key index. */
+const LOOKUP_BYTES = 512 * 1024;
+
+export async function lookUp(node: NodeService, request: Buffer, { schedulerOf }: CallReads, rights: CallRights): Promise<Buffer> {
   const { hello, partition, key } = client.decodeLookupRequest(request);
   const serverHello = negotiateProtocol(node, hello);
   const service = partitionOf(node, partition);
-  const found = await service.lookup(envelopeKey(key));
+  const found = await schedulerOf(partition, 'lookup')(LOOKUP_BYTES, () => service.lookup(envelopeKey(key)));
   const access = rights.scope === undefined || found.kind === 'refused' ? undefined : await checkKey(service, key, { scope: rights.scope });
   const answer = access?.kind === 'refused' ? access : found;
   return client.encodeLookupResponse({ hello: serverHello, answer: rights.audited(answer) });
@@ -44,20 +49,34 @@ function checkKey(
   return service.readAccounts(query, { timeoutMs: client.STATE_WAIT_MS_MAX, schedule: (read) => read(), scope });
 }
 
-export async function readAccounts(node: NodeService, request: Buffer, schedulerOf: SchedulerOf, rights: CallRights): Promise<Buffer> {
+export async function readAccounts(
+  node: NodeService,
+  request: Buffer,
+  { schedulerOf, isCancelled }: CallReads,
+  rights: CallRights,
+): Promise<Buffer> {
   const { hello, partition, timeoutMs, query } = client.decodeReadAccountsRequest(request);
   const serverHello = negotiateProtocol(node, hello);
   const { scope } = rights;
   const refusal = query.kind === 'grants' ? rights.refusal('listing the grants', ADMIN) : undefined;
   if (refusal !== undefined) return client.encodeReadAccountsResponse({ hello: serverHello, answer: rights.audited(refusal) });
   const service = partitionOf(node, partition);
-  const answer = await service.readAccounts(withDigests(query), {
-    timeoutMs: Math.min(timeoutMs, client.STATE_WAIT_MS_MAX),
-    schedule: (read) => schedulerOf(partition)(logReadBytes(node), read),
-    scope,
-  });
+  const answer = await service
+    .readAccounts(withDigests(query), {
+      timeoutMs: Math.min(timeoutMs, client.STATE_WAIT_MS_MAX),
+      schedule: (read) => schedulerOf(partition, isPointQuery(query) ? 'short' : 'report')(logReadBytes(node), read),
+      scope,
+      isCancelled,
+    })
+    .catch(overloadRefusal);
   checkNotRedirected(service, answer);
   return client.encodeReadAccountsResponse({ hello: serverHello, answer: rights.audited(visibleAnswer(answer, rights)) });
+}
+
+/** Clients retry a refusal. After a failed call they also suspect the node, which may be their leader. */
+function overloadRefusal(cause: unknown): Refusal {
+  if (!(cause instanceof CallFailure) || cause.code !== 'OVERLOADED') throw cause;
+  return { kind: 'refused', code: 'OVERLOADED', outcome: 'none', detail: cause.message };
 }
 
 function visibleAnswer(answer: AccountAnswer | Refusal, rights: CallRights): AccountAnswer | Refusal {
@@ -87,12 +106,13 @@ export function openAccountScan(node: NodeService, request: Buffer, rights: Call
     partition: service,
     greeting: client.encodeScanAccountsMessage({ hello: serverHello, content: undefined }),
     opening,
-    async next() {
+    kind: 'report',
+    async next(release) {
       if (hasEnded) return undefined;
       const scan = await opening;
       // A later refusal must reach the client, which counts those to limit its retries.
       checkNotRedirected(service, scan);
-      const content = scan.kind === 'scan' ? await scan.next() : rights.audited(scan);
+      const content = scan.kind === 'scan' ? await scan.next(release) : rights.audited(scan);
       hasEnded = content.kind === 'refused' || content.isLast;
       return client.encodeScanAccountsMessage({ hello: undefined, content });
     },

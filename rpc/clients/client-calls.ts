@@ -11,8 +11,9 @@ import { isAddress, isNodeId } from '../../consensus/vocabulary/node-id.ts';
 import type { NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import type { ClientCertificate } from '../tls/client-certificates.ts';
 import { CallFailure } from './call-failure.ts';
+import type { CallReads } from './call-reads.ts';
 import type { CallRights } from './call-rights.ts';
-import { logReadBytes, negotiateProtocol, partitionOf, type SchedulerOf } from './client-session.ts';
+import { logReadBytes, negotiateProtocol, partitionOf } from './client-session.ts';
 import { checkNotRedirected } from './redirects.ts';
 
 export async function readCommittedOffset(node: NodeService, request: Buffer): Promise<Buffer> {
@@ -22,7 +23,7 @@ export async function readCommittedOffset(node: NodeService, request: Buffer): P
   return client.encodeCommittedOffsetResponse({ hello: serverHello, answer });
 }
 
-export async function digestAt(node: NodeService, request: Buffer, schedulerOf: SchedulerOf, { scope }: CallRights): Promise<Buffer> {
+export async function digestAt(node: NodeService, request: Buffer, { schedulerOf }: CallReads, { scope }: CallRights): Promise<Buffer> {
   const { hello, partition, index } = client.decodeDigestAtRequest(request);
   const serverHello = negotiateProtocol(node, hello);
   const service = partitionOf(node, partition);
@@ -96,7 +97,7 @@ function storageOf(partition: PartitionService): client.StorageDescription {
   return { ...storage, damage: ranges, damagedRanges: damage.length };
 }
 
-export async function readState(node: NodeService, request: Buffer, schedulerOf: SchedulerOf, format: ClusterFormat): Promise<Buffer> {
+export async function readState(node: NodeService, request: Buffer, { schedulerOf }: CallReads, format: ClusterFormat): Promise<Buffer> {
   const { hello, partition, at, query, timeoutMs } = client.decodeReadStateRequest(request, STATE_READ_KEYS_MAX);
   const serverHello = negotiateProtocol(node, hello);
   checkQuery(query);

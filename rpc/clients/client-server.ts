@@ -7,7 +7,7 @@ import * as client from '@ledgerline/client/internal';
 import { HEARTBEAT_MS } from '#protocol';
 import { NEWEST_CLUSTER_FORMAT, type UpgradeService } from '../../consensus/ports/cluster-format.ts';
 import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
-import { CLIENT_FIRST_WINDOW_BYTES, SERVER_CLOSE_MS, STATE_READ_VALUES_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
+import { CLIENT_FIRST_WINDOW_BYTES, SERVER_CLOSE_MS } from '../../consensus/vocabulary/limits.ts';
 import { Activity } from '../activity/activity.ts';
 import type { PortLimit } from '../connection-limit.ts';
 import type { ClientAction, ClientMeter, LogRpc, SubmitTracer } from '../events.ts';
@@ -16,18 +16,17 @@ import { limitCalls } from '../limits/call-limits.ts';
 import { type ClientLimits, DEFAULT_CLIENT_LIMITS } from '../limits/client-usage.ts';
 import { ConnectedClients } from '../limits/connected-clients.ts';
 import { HeldMemory } from '../limits/held-memory.ts';
-import { ReadBudget } from '../limits/read-budget.ts';
-import { StalledReads } from '../limits/stalled-reads.ts';
 import { safeText } from '../safe-status.ts';
 import { createServer, listen, shutDown } from '../server-options.ts';
 import { lookUp, openAccountScan, readAccounts, resolve } from './account-calls.ts';
 import { AccountGuard, type LimitsRole } from './account-guard.ts';
 import { auditCalls } from './audited-calls.ts';
 import { CallFailure, failureOf, statusOf } from './call-failure.ts';
+import { type CallReads, type ReadingCall, ReadQueues } from './call-reads.ts';
 import { CallRights } from './call-rights.ts';
 import { callerOf, type IdentifiedCall } from './caller.ts';
 import * as calls from './client-calls.ts';
-import { negotiateProtocol, type SchedulerOf, type StreamOptions } from './client-session.ts';
+import { negotiateProtocol, type StreamOptions } from './client-session.ts';
 import { LeaderLookups } from './leader-lookups.ts';
 import { authorizeProxiedCalls } from './proxied-calls.ts';
 import { type OpenReadSource, ReadHandler } from './read-handler.ts';
@@ -41,9 +40,6 @@ import { SubmitScheduler } from './submit-scheduler.ts';
 import { TailFeed } from './tail-feed.ts';
 import { TailHandler } from './tail-handler.ts';
 import { TailScheduler } from './tail-scheduler.ts';
-
-/** Replies below this size are sent immediately, so they are not tracked as unsent. Tracking one costs a timer. */
-const LARGE_REPLY_BYTES = 16 * 1024;
 
 export interface ClientServerOptions extends calls.TlsStatus {
   /** The host:port to listen on. Port 0 selects a free port. */
@@ -97,10 +93,7 @@ export class ClientServer {
   readonly #redirects = new TailRedirects();
   readonly #feeds = new Map<PartitionService, TailFeed>();
   readonly #submitScheduler = new SubmitScheduler();
-  readonly #reads = new ReadBudget();
-  /** A separate budget for multi-step `multiGet` reads, so that they do not delay tails and short reads. */
-  readonly #longReads = new ReadBudget();
-  readonly #stalledReads = new StalledReads();
+  readonly #reads = new ReadQueues();
   readonly #leaderLookups = new LeaderLookups();
   readonly #health = new HealthService();
   readonly #heartbeats = new Heartbeats();
@@ -203,7 +196,7 @@ export class ClientServer {
   #sendHeartbeats(): void {
     const nextMs = this.#heartbeats.send(this.#streams.keys());
     this.#held.enforce();
-    if (this.#node !== undefined) this.#stalledReads.update(this.#node);
+    if (this.#node !== undefined) this.#reads.update(this.#node);
     this.#updateHealth();
     this.#isTimerIdle = this.#streams.size === 0;
     this.#timer = setTimeout(() => this.#sendHeartbeats(), this.#isTimerIdle ? IDLE_HEARTBEAT_MS : nextMs);
@@ -220,15 +213,13 @@ export class ClientServer {
       submit: (call: ServerDuplexStream<Buffer, Buffer>) => this.#submit(call, call, 'submit'),
       submitOne: (call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>) => this.#submitOne(call, respond),
       tail: (call: ServerWritableStream<Buffer, Buffer>) => this.#tail(call),
-      lookup: this.#unary('lookup', (node, request, call) => lookUp(node, request, this.#rightsOf(call, 'lookup'))),
+      lookup: this.#unaryRead('lookup', lookUp),
       resolve: this.#unary('resolve', (node, request, call) => resolve(node, request, this.#rightsOf(call, 'resolve'))),
       committedOffset: this.#unary('committedOffset', calls.readCommittedOffset),
       describe: this.#unary('describe', (node, request, call) => this.#describe(node, request, call)),
       activity: this.#unary('activity', (node, request) => this.#reportActivity(node, request)),
       digestAt: this.#unaryRead('digestAt', calls.digestAt),
-      readState: this.#unaryRead('readState', (node, request, schedulerOf) =>
-        calls.readState(node, request, schedulerOf, this.#upgrade.format()),
-      ),
+      readState: this.#unaryRead('readState', (node, request, reads) => calls.readState(node, request, reads, this.#upgrade.format())),
       readAccounts: this.#unaryRead('readAccounts', readAccounts),
       scanAccounts: this.#readStream(openAccountScan, 'scanAccounts'),
       takeSnapshot: this.#unary('takeSnapshot', calls.takeSnapshot),
@@ -259,7 +250,7 @@ export class ClientServer {
     }
   }
 
-  #submit(call: IdentifiedCall, stream: SubmitChannel, name: string): void {
+  #submit(call: IdentifiedCall & ReadingCall, stream: SubmitChannel, name: string): void {
     const { meter, tracer, log, limitsRole = 'admin' } = this.#options;
     const rights = this.#rightsOf(call, name);
     const guard = new AccountGuard({ rights, limitsRole, log });
@@ -293,14 +284,14 @@ export class ClientServer {
     };
   }
 
-  #openStream<T extends Stream>(create: (options: StreamOptions) => T, call: { getPeer(): string }, name: string): void {
+  #openStream<T extends Stream>(create: (options: StreamOptions) => T, call: IdentifiedCall & ReadingCall, name: string): void {
     let hasEnded = false;
     let stream: T | undefined;
     const usage = this.#clients.at(call.getPeer());
     stream = create({
       node: () => this.#requireNode(),
       client: usage,
-      schedulerOf: (partition) => this.#stalledReads.schedulerOf(partition, this.#reads, usage.reads),
+      schedulerOf: this.#reads.of(call, usage.reads).schedulerOf,
       failed: (failure) => this.#logFailure(failure, call.getPeer(), name),
       ended: () => {
         hasEnded = true;
@@ -316,19 +307,12 @@ export class ClientServer {
     this.#timer = setTimeout(() => this.#sendHeartbeats(), BUSY_HEARTBEAT_MS);
   }
 
-  /** A unary call that reads within a budget. Skips the read if the call was cancelled while it waited for memory. */
-  #unaryRead(name: string, serve: (node: NodeService, request: Buffer, schedulerOf: SchedulerOf, rights: CallRights) => Promise<Buffer>) {
+  /** A unary call that reads within a budget. */
+  #unaryRead(name: string, serve: (node: NodeService, request: Buffer, reads: CallReads, rights: CallRights) => Promise<Buffer>) {
     return this.#unary(name, async (node, request, call) => {
-      const { calls: rates } = this.#clients.at(call.getPeer());
-      let budget = this.#reads;
-      const schedulerOf: SchedulerOf = (partition) => (bytes, read) => {
-        if (bytes > STATE_READ_VALUES_BYTES_MAX) budget = this.#longReads;
-        const schedule = this.#stalledReads.schedulerOf(partition, budget, rates);
-        return schedule(bytes, (release) => (call.cancelled ? Promise.reject(new CallFailure('OVERLOADED', 'cancelled')) : read(release)));
-      };
-      const reply = await serve(node, request, schedulerOf, this.#rightsOf(call, name));
-      // grpc-js emits `cancelled` whenever a call ends, even after a reply.
-      if (reply.length >= LARGE_REPLY_BYTES && !call.cancelled) call.once('cancelled', budget.holdReply(rates, reply.length));
+      const reads = this.#reads.of(call, this.#clients.at(call.getPeer()).calls);
+      const reply = await serve(node, request, reads, this.#rightsOf(call, name));
+      reads.holdReply(reply);
       return reply;
     });
   }

@@ -1,11 +1,12 @@
 // The checks common to all client calls: cluster id, protocol version and partition number. Also defines the
 // options that all stream handlers share.
 import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, type ServerHello } from '#protocol';
-import type { NodeService, PartitionService, ReadScheduler } from '../../consensus/ports/service.ts';
+import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
 import { FEW_TRANSACTIONS_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { ClientUsage } from '../limits/client-usage.ts';
 import { VERSION } from '../version.ts';
 import { CallFailure } from './call-failure.ts';
+import type { SchedulerOf } from './call-reads.ts';
 
 /** Validates the client's hello, and returns the server's. Throws `CallFailure`. */
 export function negotiateProtocol(node: NodeService, hello: ClientHello | undefined): ServerHello {
@@ -44,9 +45,6 @@ export function partitionOf(node: NodeService, partition: number): PartitionServ
   }
   return service;
 }
-
-/** Returns the scheduler for the reads of one call in a partition. */
-export type SchedulerOf = (partition: number) => ReadScheduler;
 
 /** The options common to all stream handlers. */
 export interface StreamOptions {

@@ -3,6 +3,7 @@
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import type { NodeService, PartitionService, ReleaseBudget } from '../../consensus/ports/service.ts';
 import type { CallFailure } from './call-failure.ts';
+import type { ReadKind } from './call-reads.ts';
 import { logReadBytes, type StreamOptions } from './client-session.ts';
 import { isOutOfDate, redirectFailure } from './redirects.ts';
 import { ResponseStream } from './response-stream.ts';
@@ -20,6 +21,7 @@ export interface ReadSource {
   readonly greeting: Buffer;
   /** Awaited before the first `next`, outside the read budget. */
   readonly opening?: Promise<unknown>;
+  readonly kind?: ReadKind;
   /** The next message, `undefined` at the end. One call at a time. */
   next(release?: ReleaseBudget): Promise<Buffer | undefined>;
   /** A message without content. */
@@ -83,8 +85,8 @@ export class ReadHandler {
   async #send(): Promise<void> {
     if (this.#source === undefined) return;
     const { node, schedulerOf } = this.#options;
-    const { partition, opening } = this.#source;
-    const schedule = schedulerOf(partition.partition);
+    const { partition, opening, kind } = this.#source;
+    const schedule = schedulerOf(partition.partition, kind);
     this.#readingSince = performance.now();
     if (opening !== undefined) await opening;
     while (this.#stream.isWritable) {

@@ -9,9 +9,12 @@ interface WaitingRead {
   readonly start: () => void;
 }
 
+/** Called when a read has to wait. `withdraw` rejects it, unless it has started. Returns the cleanup of the wait. */
+export type WatchWaiting = (withdraw: (reason: Error) => void) => () => void;
+
 export class ReadBudget {
   /** In round-robin order. No queue is empty. */
-  readonly #queues = new Map<Rates, WaitingRead[]>();
+  readonly #queues = new Map<Rates, Set<WaitingRead>>();
   /** The bytes of unsent replies, per client. A client without any has no entry. */
   readonly #unsent = new Map<Rates, number>();
   readonly #bytesMax: number;
@@ -23,9 +26,9 @@ export class ReadBudget {
   }
 
   /** Runs `read` with `bytes` reserved. It also waits while the client is suspended or has too many unsent replies. */
-  async run<T>(client: Rates, bytes: number, read: (release: ReleaseBudget) => Promise<T>): Promise<T> {
+  async run<T>(client: Rates, bytes: number, read: (release: ReleaseBudget) => Promise<T>, watch?: WatchWaiting): Promise<T> {
     if (this.#queues.size === 0 && this.#fits(bytes) && client.suspendedMs() === 0 && !this.#isBacklogged(client)) this.#reserved += bytes;
-    else await new Promise<void>((start) => this.#enqueue(client, { bytes, start }));
+    else await this.#wait(client, bytes, watch);
     let isReserved = true;
     const release = (): void => {
       if (!isReserved) return;
@@ -73,13 +76,28 @@ export class ReadBudget {
     return this.#reserved === 0 || this.#reserved + bytes <= this.#bytesMax;
   }
 
+  async #wait(client: Rates, bytes: number, watch: WatchWaiting | undefined): Promise<void> {
+    let stopWatching: (() => void) | undefined;
+    await new Promise<void>((start, reject) => {
+      const read = { bytes, start };
+      this.#enqueue(client, read);
+      stopWatching = watch?.((reason) => {
+        const queue = this.#queues.get(client);
+        if (!queue?.delete(read)) return;
+        if (queue.size === 0) this.#queues.delete(client);
+        reject(reason);
+        this.#startWaiting();
+      });
+    }).finally(() => stopWatching?.());
+  }
+
   #enqueue(client: Rates, read: WaitingRead): void {
     const queue = this.#queues.get(client);
     if (queue !== undefined) {
-      queue.push(read);
+      queue.add(read);
       return;
     }
-    this.#queues.set(client, [read]);
+    this.#queues.set(client, new Set([read]));
     this.#startWaiting();
   }
 
@@ -96,9 +114,9 @@ export class ReadBudget {
       const [read] = queue;
       // Smaller reads must not overtake one that does not fit, or it could starve. This reruns when a read finishes.
       if (read === undefined || !this.#fits(read.bytes)) return;
-      queue.shift();
+      queue.delete(read);
       this.#queues.delete(client);
-      if (queue.length > 0) this.#queues.set(client, queue);
+      if (queue.size > 0) this.#queues.set(client, queue);
       this.#reserved += read.bytes;
       read.start();
     }

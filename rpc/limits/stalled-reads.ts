@@ -3,7 +3,7 @@
 import type { NodeService, ReadScheduler, ReleaseBudget } from '../../consensus/ports/service.ts';
 import { CLIENT_READS_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { Rates } from './client-usage.ts';
-import { ReadBudget } from './read-budget.ts';
+import { ReadBudget, type WatchWaiting } from './read-budget.ts';
 
 /** The budget of one stalled partition. It is small, because all partitions of a node can stall together. */
 const STALLED_READS_BYTES_MAX = CLIENT_READS_BYTES_MAX / 8;
@@ -15,21 +15,26 @@ export class StalledReads {
   readonly #running = new Map<ReleaseBudget, number>();
 
   /** Runs the reads of a partition in `shared`, except while it is stalled. */
-  schedulerOf(partition: number, shared: ReadBudget, client: Rates): ReadScheduler {
+  schedulerOf(partition: number, shared: ReadBudget, client: Rates, watch?: WatchWaiting): ReadScheduler {
     return (bytes, read) =>
-      shared.run(client, bytes, async (release) => {
-        const own = this.#budgets.get(partition);
-        if (own !== undefined) {
-          release();
-          return own.run(client, bytes, read);
-        }
-        this.#running.set(release, partition);
-        try {
-          return await read(release);
-        } finally {
-          this.#running.delete(release);
-        }
-      });
+      shared.run(
+        client,
+        bytes,
+        async (release) => {
+          const own = this.#budgets.get(partition);
+          if (own !== undefined) {
+            release();
+            return own.run(client, bytes, read, watch);
+          }
+          this.#running.set(release, partition);
+          try {
+            return await read(release);
+          } finally {
+            this.#running.delete(release);
+          }
+        },
+        watch,
+      );
   }
 
   /** Finds the stalled partitions, and releases the shared memory of their reads. Call it periodically. */

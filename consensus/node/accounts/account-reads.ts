@@ -5,7 +5,15 @@ import type { AccountBook } from '../../accounts/account-book.ts';
 import { Grant } from '../../accounts/grant.ts';
 import { forbidden, noGrant } from '../../accounts/grant-checks.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
-import type { AccountAnswer, AccountQuery, AccountScan, AccountScanQuery, HistoryQuery, PastQuery } from '../../ports/account-reads.ts';
+import {
+  type AccountAnswer,
+  type AccountQuery,
+  type AccountScan,
+  type AccountScanQuery,
+  type HistoryQuery,
+  isPointQuery,
+  type PastQuery,
+} from '../../ports/account-reads.ts';
 import { ArchiveUnavailableError, LostHistoryError } from '../../ports/archive.ts';
 import type { ScopedLog, ScopedLogOptions } from '../../ports/scoped-log.ts';
 import type { AccountReadOptions, PartitionService, ReleaseBudget } from '../../ports/service.ts';
@@ -20,6 +28,7 @@ import type { ArchiveWait } from '../log/archive-fetches.ts';
 import type { HistoryReader } from '../log/history-reader.ts';
 import { linearizableOffset } from '../state/read-index.ts';
 import type { AccountHistory } from './account-history.ts';
+import { DatedBalances } from './dated-balance.ts';
 import { DatedStatements } from './dated-statements.ts';
 import { GrantIndex } from './grant-index.ts';
 import { HistoryQueries, NO_TRANSACTIONS, type QueryParts, resolveAsOf } from './history-queries.ts';
@@ -64,6 +73,8 @@ const UNPACED_IDS_MAX = 99;
 const ARCHIVE_CALL_MS = 1_200;
 /** How long the read behind such a call waits for one request. */
 const ARCHIVE_REQUEST_MS = 10_000;
+/** How long that read continues after the call. Meanwhile, the client tries up to four other nodes, and returns. */
+export const ARCHIVE_RETRY_MS = 6_000;
 /** How long the sums of a report over past counters are kept for its next page. */
 const UNDONE_KEPT_MS = 120_000;
 /** A page of movements consists of two reports. */
@@ -76,13 +87,18 @@ export interface ReadReplica extends RunningReplica {
   readonly isHalted: boolean;
 }
 
+interface HistoryCall extends Pick<AccountReadOptions, 'isCancelled'> {
+  readonly release: ReleaseBudget | undefined;
+}
+
 export class AccountReads {
   readonly #context: PartitionContext;
   readonly #replica: ReadReplica;
   readonly #service: PartitionService;
   readonly #pacer: ReadPacer;
   readonly #scans: OpenScans;
-  readonly #datedStatements = new DatedStatements();
+  readonly #datedBalances = new DatedBalances();
+  readonly #datedStatements = new DatedStatements(this.#datedBalances);
   readonly #placements = new HoldPlacements();
   readonly #grantIndex: GrantIndex;
   /** The sums of recent reports, oldest first, and the timers that drop them. */
@@ -100,7 +116,7 @@ export class AccountReads {
   }
 
   /** See `PartitionService.readAccounts`. */
-  async read(query: AccountQuery, { timeoutMs, schedule, scope }: AccountReadOptions): Promise<AccountAnswer | Refusal> {
+  async read(query: AccountQuery, { timeoutMs, schedule, scope, isCancelled }: AccountReadOptions): Promise<AccountAnswer | Refusal> {
     const grant = (await this.#catchUp(query.kind, timeoutMs)) ?? this.#authorize(query, scope);
     if (grant !== undefined && !(grant instanceof Grant)) return grant;
     if (query.kind === 'keyAccess') return NO_TRANSACTIONS;
@@ -109,11 +125,12 @@ export class AccountReads {
       if (query.ids.length <= UNPACED_IDS_MAX) return this.#unavailability() ?? this.#get(query.ids);
       return this.#pacer.run(() => this.#interruption(grant) ?? this.#get(query.ids));
     }
-    // A payment may be waiting for one of these lookups.
-    const isThrottled = query.kind !== 'transaction' && query.kind !== 'hold';
+    const isThrottled = !isPointQuery(query);
     if (isThrottled) await this.#pacer.throttle();
     try {
-      const answer = await schedule(async (release) => this.#interruption(grant) ?? this.#readHistory(query, grant, release));
+      const answer = await schedule(
+        async (release) => this.#interruption(grant) ?? this.#readHistory(query, grant, { release, isCancelled }),
+      );
       if (isThrottled) this.#charge(answer);
       return answer;
     } catch (error) {
@@ -219,7 +236,7 @@ export class AccountReads {
       get isCatchingUp() {
         return steps.isCatchingUp;
       },
-      next: () => whileActive(steps.next()),
+      next: (release) => whileActive(steps.next(release)),
       close: () => steps.close(),
     };
   }
@@ -229,7 +246,7 @@ export class AccountReads {
     parts: Pick<PastParts, 'book' | 'grant' | 'onSummed'>,
   ): Promise<PastSteps | Refusal> {
     const { book } = parts;
-    const appliedLog = (): AppliedLog => this.#appliedLog({ ms: ARCHIVE_REQUEST_MS });
+    const appliedLog = (onWait?: ReleaseBudget): AppliedLog => this.#appliedLog({ ms: ARCHIVE_REQUEST_MS, onWait });
     // With `asOf`, the result ignores what commits from now on, so a later close does not make it final.
     const wasClosed = effectiveBefore <= book.closedBefore;
     const resolved = await resolveAsOf(asOf, appliedLog());
@@ -299,19 +316,32 @@ export class AccountReads {
   }
 
   /**
-   * If the archive takes too long, the call is rejected, but the read continues to its first line or balance. The links
-   * that it has followed are remembered, so the client's retries make progress.
+   * The read ends with its call, with one exception. If the archive takes too long, the call is rejected, but the read
+   * continues for a while. The links that it has followed are remembered, so the client's retries make progress.
    */
-  #readHistory(query: HistoryQuery, grant: QueryParts['grant'], release?: ReleaseBudget): Promise<AccountAnswer | Refusal> {
+  #readHistory(query: HistoryQuery, grant: QueryParts['grant'], { release, isCancelled }: HistoryCall): Promise<AccountAnswer | Refusal> {
+    const { timers } = this.#context;
     return new Promise((resolve, reject) => {
       let cancel: Cancel | undefined;
+      let continuesUntil: number | undefined;
+      const isAbandoned = (): boolean => (continuesUntil === undefined ? isCancelled?.() === true : timers.monotonic() >= continuesUntil);
       const onWait = (): void => {
         release?.();
-        cancel ??= this.#context.timers.after(ARCHIVE_CALL_MS, () => reject(this.#replica.historyReader.slowError()));
+        cancel ??= timers.after(ARCHIVE_CALL_MS, () => {
+          if (!isAbandoned()) continuesUntil = timers.monotonic() + ARCHIVE_RETRY_MS;
+          reject(this.#replica.historyReader.slowError());
+        });
       };
-      const log = this.#appliedLog({ ms: ARCHIVE_REQUEST_MS, onWait });
+      const log = this.#appliedLog({ ms: ARCHIVE_REQUEST_MS, onWait, isAbandoned });
       const { ledger, history } = this.#replica;
-      const parts = { ledger, history, pacer: this.#pacer, datedStatements: this.#datedStatements, placements: this.#placements };
+      const parts = {
+        ledger,
+        history,
+        pacer: this.#pacer,
+        datedBalances: this.#datedBalances,
+        datedStatements: this.#datedStatements,
+        placements: this.#placements,
+      };
       const { hideCompactedTags } = this.#context.storageOptions;
       const read = new HistoryQueries({ ...parts, hideCompactedTags, grant, log, isTimeUp: this.#startTimeBudget() }).run(query);
       void read.then(resolve, reject).then(() => cancel?.());

@@ -4,7 +4,7 @@ import type { AccountBook } from '../../accounts/account-book.ts';
 import { chainHeadOf, datePrefix, EARLIEST, LATEST, linkPrefix, orderedId } from '../../accounts/ordered-records.ts';
 import type { DatedStatementQuery, StatementLine } from '../../ports/account-reads.ts';
 import { STATEMENT_PAGE_LINES_MAX } from '../../vocabulary/limits.ts';
-import { balanceAtCut, cutAt, type DatePosition } from './dated-balance.ts';
+import { cutAt, type DatedBalances, type DatePosition } from './dated-balance.ts';
 import type { LegChain } from './leg-chain.ts';
 import { type AppliedLog, firstOffsetAt } from './offset-at-time.ts';
 import { recordsIn } from './ordered-reads.ts';
@@ -42,8 +42,13 @@ export interface DatedSource extends StatementSource {
 export class DatedStatements {
   /** Keyed by account, direction and position. The oldest first. */
   readonly #resumePoints = new WeakMap<AccountBook, Map<string, ResumePoint>>();
+  readonly #balances: DatedBalances;
 
-  /** `source` must have been read from `book`. */
+  constructor(balances: DatedBalances) {
+    this.#balances = balances;
+  }
+
+  /** `source` must have been read from `book`, in the synchronous step of this call. */
   async page(book: AccountBook, source: DatedSource, query: DatedStatementQuery): Promise<Page> {
     const { since = EARLIEST, until = LATEST, newestFirst } = query;
     const { number } = source.chain.account;
@@ -61,7 +66,7 @@ export class DatedStatements {
     const isValid =
       known !== undefined &&
       (known.end === source.end || (known.wasCurrent === true && known.end < source.end && book.lastDatedOffset(number) < known.end));
-    const start = isValid ? known : await startAt(source, position);
+    const start = isValid ? known : await this.#startAt(book, source, position);
     const { page, last } = await mergePage(source, { ...query, after, since, until }, { position, start });
     const line = page.lines.at(-1);
     if (page.more && line !== undefined && dateOf(line) <= line.timestamp) {
@@ -70,13 +75,14 @@ export class DatedStatements {
     }
     return page;
   }
-}
 
-async function startAt({ chain, log, end }: DatedSource, position: DatePosition): Promise<ResumePoint> {
-  if (position.effectiveAt === EARLIEST) return { end, balance: 0n, undatedEdge: 1, undatedTime: undefined };
-  if (position.effectiveAt >= LATEST) return { end, balance: await balanceAt(chain, end - 1), undatedEdge: end, undatedTime: undefined };
-  const { balance, undatedEnd } = await balanceAtCut(chain, await cutAt(log, position, end));
-  return { end, balance, undatedEdge: undatedEnd, undatedTime: undefined };
+  async #startAt(book: AccountBook, { chain, log, end }: DatedSource, position: DatePosition): Promise<ResumePoint> {
+    const view = { book, log, closedBefore: book.closedBefore };
+    if (position.effectiveAt === EARLIEST) return { end, balance: 0n, undatedEdge: 1, undatedTime: undefined };
+    if (position.effectiveAt >= LATEST) return { end, balance: await balanceAt(chain, end - 1), undatedEdge: end, undatedTime: undefined };
+    const { balance, undatedEnd } = await this.#balances.at(view, chain, await cutAt(log, position, end));
+    return { end, balance, undatedEdge: undatedEnd, undatedTime: undefined };
+  }
 }
 
 /** `last` is the state before the transaction of the page's last line. */
@@ -181,9 +187,13 @@ async function* undatedRangesDown(whole: UndatedRange): AsyncGenerator<UndatedRa
   yield { chain, from: whole.from, end };
 }
 
-function linkRecordsIn({ chain, from, end }: UndatedRange, { isDescending }: { readonly isDescending: boolean }) {
+/** An account with only dated transactions can have millions of them in a row, so an abandoned read ends here. */
+async function* linkRecordsIn({ chain, from, end }: UndatedRange, { isDescending }: { readonly isDescending: boolean }) {
   const prefix = linkPrefix(chain.account.number);
-  return recordsIn(chain.history, { from: orderedId(prefix, from), to: orderedId(prefix, end), isDescending }, end);
+  for await (const records of recordsIn(chain.history, { from: orderedId(prefix, from), to: orderedId(prefix, end), isDescending }, end)) {
+    chain.checkWanted();
+    yield records;
+  }
 }
 
 function dateOf({ effectiveAt, timestamp }: StatementLine): number {

@@ -23,7 +23,7 @@ import { defined } from '../../vocabulary/assert.ts';
 import { ACCOUNT_PAGE_BYTES_MAX } from '../../vocabulary/limits.ts';
 import type { Refusal } from '../../vocabulary/types.ts';
 import { type AccountHistory, UNAVAILABLE } from './account-history.ts';
-import { balanceAtCut, cutAt } from './dated-balance.ts';
+import { cutAt, type DatedBalances } from './dated-balance.ts';
 import type { DatedStatements } from './dated-statements.ts';
 import type { HoldPlacements } from './hold-placements.ts';
 import { HoldReader } from './hold-reader.ts';
@@ -43,6 +43,7 @@ export interface QueryParts {
   readonly ledger: Ledger;
   readonly history: AccountHistory;
   readonly pacer: ReadPacer;
+  readonly datedBalances: DatedBalances;
   readonly datedStatements: DatedStatements;
   readonly placements: HoldPlacements;
   /** The rights of the caller, if it is scoped. The query has been checked against them. */
@@ -83,14 +84,15 @@ export class HistoryQueries {
   }
 
   async #balances({ ids, asOf, effectiveBefore }: BalancesQuery): Promise<AccountAnswer | Refusal> {
-    const { log, pacer, isTimeUp } = this.#parts;
+    const { log, pacer, isTimeUp, datedBalances } = this.#parts;
+    const view = { book: this.#book, log, closedBefore: this.#book.closedBefore };
     const isClosed = effectiveBefore !== undefined && effectiveBefore <= this.#book.closedBefore;
     const resolved = await resolveAsOf(asOf, log);
     if ('kind' in resolved) return resolved;
     const { offset, isFinal } = resolved;
     const cut = effectiveBefore === undefined ? undefined : await cutAt(log, { effectiveAt: effectiveBefore, offset: 0 }, offset + 1);
     const balanceOf = async (chain: LegChain): Promise<bigint> =>
-      cut === undefined ? balanceAt(chain, offset) : (await balanceAtCut(chain, cut)).balance;
+      cut === undefined ? balanceAt(chain, offset) : (await datedBalances.at(view, chain, cut)).balance;
     const balances: (PastBalance | undefined)[] = [];
     for (const id of ids) {
       const account = await pacer.run(() => this.#book.find(id));

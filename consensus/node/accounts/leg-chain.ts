@@ -63,6 +63,11 @@ export class LegChain {
     this.#head = Math.floor(account.transactions / CHECKPOINT_TRANSACTIONS) + 1;
   }
 
+  /** Throws `HistoryError` if the read is abandoned. */
+  checkWanted(): void {
+    if (this.#wait.isAbandoned?.()) throw new HistoryError(UNAVAILABLE);
+  }
+
   /** The chain as it was earlier. Its account keeps the current counters. */
   asOf(head: ChainHead): LegChain {
     return new LegChain({ ...this.account, ...head }, this.history, this.#pacer, this.#wait);
@@ -207,6 +212,7 @@ export class LegChain {
 
   async #offsetOf(checkpoint: number): Promise<number> {
     if (checkpoint === this.#head) return this.account.lastOffset;
+    this.checkWanted();
     const records = await this.history.records([checkpointId(this.account.number, checkpoint)]);
     if (records === UNAVAILABLE) throw new HistoryError(records);
     return defined(records[0], 'a statement checkpoint').offset;

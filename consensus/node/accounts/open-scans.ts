@@ -1,6 +1,7 @@
 // Runs the scans of one partition step by step, and bounds their number and their memory. A scan that completes in its
 // first step does not count toward the limits. The reader of an aborted scan gets a refusal, and can resume.
 import type { AccountScan, ScanPart } from '../../ports/account-reads.ts';
+import type { ReleaseBudget } from '../../ports/service.ts';
 import type { Cancel } from '../../ports/timers.ts';
 import { ACCOUNT_SCAN_CHECK_MS, ACCOUNT_SCAN_IDLE_MS, ACCOUNT_SCANS_BYTES_MAX, ACCOUNT_SCANS_MAX } from '../../vocabulary/limits.ts';
 import type { Refusal } from '../../vocabulary/types.ts';
@@ -16,7 +17,7 @@ export interface Steps extends Pick<ScanSteps, 'close' | 'memoryBytes'> {
   /** The next step reads what was written during the scan. If it were throttled, the writers could outrun it. */
   readonly isCatchingUp?: boolean;
   /** A refusal ends the scan. */
-  next(): ScanPart | Promise<ScanPart | Refusal>;
+  next(release?: ReleaseBudget): ScanPart | Promise<ScanPart | Refusal>;
 }
 
 interface Scan {
@@ -45,9 +46,9 @@ export class OpenScans {
     this.#pacer.charge('call');
     return {
       kind: 'scan',
-      next: async () => {
+      next: async (release) => {
         if (!steps.isCatchingUp) await this.#pacer.throttle();
-        return this.#pacer.run(() => this.#step(scan, checkRefusal()));
+        return this.#pacer.run(() => this.#step(scan, checkRefusal(), release));
       },
       close: () => this.#end(scan, SHUTTING_DOWN),
     };
@@ -57,10 +58,10 @@ export class OpenScans {
     for (const scan of this.#open) this.#end(scan, SHUTTING_DOWN);
   }
 
-  async #step(scan: Scan, checkRefusal: Refusal | undefined): Promise<ScanPart | Refusal> {
+  async #step(scan: Scan, checkRefusal: Refusal | undefined, release?: ReleaseBudget): Promise<ScanPart | Refusal> {
     if (checkRefusal !== undefined) this.#end(scan, checkRefusal);
     if (scan.end !== undefined) return scan.end;
-    const part = await this.#pacer.timed(() => scan.steps.next());
+    const part = await this.#pacer.timed(() => scan.steps.next(release));
     if (part.kind === 'refused') this.#end(scan, part);
     if (part.kind === 'refused' || scan.end !== undefined) return scan.end ?? part;
     this.#pacer.charge('message');

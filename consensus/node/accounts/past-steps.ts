@@ -7,6 +7,7 @@ import type { TableView } from '../../accounts/table-view.ts';
 import { type PastBounds, UndonePostings } from '../../accounts/undone-postings.ts';
 import type { ReportQuery, ScanPart } from '../../ports/account-reads.ts';
 import { type AccountCounters, ArchiveUnavailableError, type StoredBalances } from '../../ports/archive.ts';
+import type { ReleaseBudget } from '../../ports/service.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import type { PartitionContext } from '../background/context.ts';
 import { entriesFrom } from './log-scan.ts';
@@ -34,7 +35,7 @@ export interface PastParts extends Pick<PartitionContext, 'timers' | 'closableTi
   readonly book: AccountBook;
   readonly grant?: Grant | undefined;
   readonly pacer: ReadPacer;
-  readonly appliedLog: () => AppliedLog;
+  readonly appliedLog: (onWait?: ReleaseBudget) => AppliedLog;
   /** Whether the result can never change. Called when the view opens. */
   readonly isFinal: () => boolean;
   /** Called when the report has finished reading the log, and when it is closed. */
@@ -78,10 +79,10 @@ export class PastSteps {
   }
 
   /** Rejects with `HistoryError` or `ArchiveUnavailableError`. The result is meaningless once the scan is closed. */
-  async next(): Promise<ScanPart> {
+  async next(release?: ReleaseBudget): Promise<ScanPart> {
     if (this.#steps !== undefined) return { ...this.#steps.next(), final: this.#final };
     const { book, grant, appliedLog, timers, closableTimers, isFinal } = this.#parts;
-    const log = appliedLog();
+    const log = appliedLog(release);
     const sums = this.#sums;
     if (sums === undefined) {
       const firstOffset = await this.#firstOffset(log);
