@@ -828,6 +828,7 @@ export namespace ledgerline {
 				firstId: number;
 				traces: ledgerline.client.v1.TraceContext[];
 				acceptsRuns: boolean;
+				strictRefunds: boolean;
 				transactions: ledgerline.client.v1.Transaction[];
 				static encode(message: ledgerline.client.v1.SubmitRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.SubmitRequest & ledgerline.client.v1.SubmitRequest.$Shape;
@@ -839,6 +840,7 @@ export namespace ledgerline {
 					firstId?: number;
 					traces?: ledgerline.client.v1.TraceContext.$Properties[];
 					acceptsRuns?: boolean;
+					strictRefunds?: boolean;
 					transactions?: ledgerline.client.v1.Transaction.$Properties[];
 					$unknowns?: Uint8Array[];
 				}
@@ -848,6 +850,7 @@ export namespace ledgerline {
 				  firstId?: number;
 				  traces?: ledgerline.client.v1.TraceContext.$Shape[];
 				  acceptsRuns?: boolean;
+				  strictRefunds?: boolean;
 				  transactions?: ledgerline.client.v1.Transaction.$Shape[];
 				  $unknowns?: Uint8Array[];
 				};
@@ -1027,6 +1030,7 @@ export namespace ledgerline {
 				entries: ledgerline.client.v1.EntryPlace[];
 				runs: ledgerline.client.v1.CommittedRun[];
 				acceptsPackedLegs: boolean;
+				strictRefunds: boolean;
 				results: ledgerline.client.v1.Result[];
 				static encode(message: ledgerline.client.v1.SubmitResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.SubmitResponse & ledgerline.client.v1.SubmitResponse.$Shape;
@@ -1040,6 +1044,7 @@ export namespace ledgerline {
 					entries?: ledgerline.client.v1.EntryPlace.$Properties[];
 					runs?: ledgerline.client.v1.CommittedRun.$Properties[];
 					acceptsPackedLegs?: boolean;
+					strictRefunds?: boolean;
 					results?: ledgerline.client.v1.Result.$Properties[];
 					$unknowns?: Uint8Array[];
 				}
@@ -1051,6 +1056,7 @@ export namespace ledgerline {
 				  entries?: ledgerline.client.v1.EntryPlace.$Shape[];
 				  runs?: ledgerline.client.v1.CommittedRun.$Shape[];
 				  acceptsPackedLegs?: boolean;
+				  strictRefunds?: boolean;
 				  results?: ledgerline.client.v1.Result.$Shape[];
 				  $unknowns?: Uint8Array[];
 				};
@@ -1061,6 +1067,7 @@ export namespace ledgerline {
 				hello: ledgerline.client.v1.ClientHello;
 				partition: number;
 				transaction: ledgerline.client.v1.Transaction;
+				strictRefunds: boolean;
 				static encode(message: ledgerline.client.v1.SubmitOneRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.SubmitOneRequest & ledgerline.client.v1.SubmitOneRequest.$Shape;
 			}
@@ -1069,12 +1076,14 @@ export namespace ledgerline {
 					hello?: ledgerline.client.v1.ClientHello.$Properties;
 					partition?: number;
 					transaction?: ledgerline.client.v1.Transaction.$Properties;
+					strictRefunds?: boolean;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = {
 				  hello?: ledgerline.client.v1.ClientHello.$Shape;
 				  partition?: number;
 				  transaction?: ledgerline.client.v1.Transaction.$Shape;
+				  strictRefunds?: boolean;
 				  $unknowns?: Uint8Array[];
 				};
 			}

@@ -4031,6 +4031,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				SubmitRequest.prototype.firstId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 				SubmitRequest.prototype.traces = $util.emptyArray;
 				SubmitRequest.prototype.acceptsRuns = false;
+				SubmitRequest.prototype.strictRefunds = false;
 				SubmitRequest.prototype.transactions = $util.emptyArray;
 				SubmitRequest.encode = function (message, writer, _depth) {
 					if (!writer)
@@ -4050,6 +4051,8 @@ export const ledgerline = $root.ledgerline = (() => {
 							$root.ledgerline.client.v1.TraceContext.encode(message.traces[i], writer.uint32(34).fork(), _depth + 1).ldelim();
 					if (message.acceptsRuns != null && $Object.hasOwnProperty.call(message, "acceptsRuns") && message.acceptsRuns !== false)
 						writer.uint32(40).bool(message.acceptsRuns);
+					if (message.strictRefunds != null && $Object.hasOwnProperty.call(message, "strictRefunds") && message.strictRefunds !== false)
+						writer.uint32(48).bool(message.strictRefunds);
 					if (message.transactions != null && message.transactions.length)
 						for (let i = 0; i < message.transactions.length; ++i)
 							$root.ledgerline.client.v1.Transaction.encode(message.transactions[i], writer.uint32(122).fork(), _depth + 1).ldelim();
@@ -4124,6 +4127,15 @@ export const ledgerline = $root.ledgerline = (() => {
 									message.acceptsRuns = value;
 								else
 									delete message.acceptsRuns;
+								continue;
+							}
+						case 6: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.bool())
+									message.strictRefunds = value;
+								else
+									delete message.strictRefunds;
 								continue;
 							}
 						case 15: {
@@ -4855,6 +4867,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				SubmitResponse.prototype.entries = $util.emptyArray;
 				SubmitResponse.prototype.runs = $util.emptyArray;
 				SubmitResponse.prototype.acceptsPackedLegs = false;
+				SubmitResponse.prototype.strictRefunds = false;
 				SubmitResponse.prototype.results = $util.emptyArray;
 				SubmitResponse.encode = function (message, writer, _depth) {
 					if (!writer)
@@ -4879,6 +4892,8 @@ export const ledgerline = $root.ledgerline = (() => {
 							$root.ledgerline.client.v1.CommittedRun.encode(message.runs[i], writer.uint32(50).fork(), _depth + 1).ldelim();
 					if (message.acceptsPackedLegs != null && $Object.hasOwnProperty.call(message, "acceptsPackedLegs") && message.acceptsPackedLegs !== false)
 						writer.uint32(56).bool(message.acceptsPackedLegs);
+					if (message.strictRefunds != null && $Object.hasOwnProperty.call(message, "strictRefunds") && message.strictRefunds !== false)
+						writer.uint32(64).bool(message.strictRefunds);
 					if (message.results != null && message.results.length)
 						for (let i = 0; i < message.results.length; ++i)
 							$root.ledgerline.client.v1.Result.encode(message.results[i], writer.uint32(122).fork(), _depth + 1).ldelim();
@@ -4972,6 +4987,15 @@ export const ledgerline = $root.ledgerline = (() => {
 									delete message.acceptsPackedLegs;
 								continue;
 							}
+						case 8: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.bool())
+									message.strictRefunds = value;
+								else
+									delete message.strictRefunds;
+								continue;
+							}
 						case 15: {
 								if (wireType !== 2)
 									break;
@@ -5008,6 +5032,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				SubmitOneRequest.prototype.hello = null;
 				SubmitOneRequest.prototype.partition = 0;
 				SubmitOneRequest.prototype.transaction = null;
+				SubmitOneRequest.prototype.strictRefunds = false;
 				SubmitOneRequest.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -5021,6 +5046,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						writer.uint32(16).uint32(message.partition);
 					if (message.transaction != null && $Object.hasOwnProperty.call(message, "transaction"))
 						$root.ledgerline.client.v1.Transaction.encode(message.transaction, writer.uint32(26).fork(), _depth + 1).ldelim();
+					if (message.strictRefunds != null && $Object.hasOwnProperty.call(message, "strictRefunds") && message.strictRefunds !== false)
+						writer.uint32(32).bool(message.strictRefunds);
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -5072,6 +5099,15 @@ export const ledgerline = $root.ledgerline = (() => {
 								if (wireType !== 2)
 									break;
 								message.transaction = $root.ledgerline.client.v1.Transaction.decode(reader, reader.size(), $undefined, _depth + 1, message.transaction);
+								continue;
+							}
+						case 4: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.bool())
+									message.strictRefunds = value;
+								else
+									delete message.strictRefunds;
 								continue;
 							}
 						}

@@ -161,6 +161,13 @@ export function isRequired(field: FieldDescription): boolean {
   return field.type !== 'flag' && field.optional === undefined && field.default === undefined;
 }
 
+const MONEY_TYPES: readonly Field['type'][] = ['amount', 'amounts', 'signedAmount', 'sources', 'bounds', 'limit'];
+
+/** Whether omitting the field can lift a limit on money. An empty value is then a mistake, also in its members. */
+export function limitsMoney(field: FieldDescription): boolean {
+  return MONEY_TYPES.includes(field.type) && !isRequired(field);
+}
+
 export function absentValue(field: FieldDescription): FieldValue {
   if (field.replacedBy !== undefined) return '';
   return field.type === 'flag' ? false : field.default;

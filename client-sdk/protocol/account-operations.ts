@@ -153,7 +153,7 @@ const UPDATE: OperationDescription = {
   movesMoney: false,
   defaultType: 'ledgerline.account.update',
   input: 'AccountUpdate',
-  doc: 'The input of `accounts.update()`. A field that is absent or `undefined` stays unchanged.',
+  doc: 'The input of `accounts.update()`. An absent field stays unchanged.',
   httpDoc: 'A change to an account. An absent field stays unchanged.',
   protoDoc: 'Fields as in Open, except that an empty field leaves the value unchanged.',
   fields: {
@@ -340,7 +340,7 @@ const REVERSE: OperationDescription = {
       format: 5,
       type: 'amount',
       optional: true,
-      doc: 'What the payers get back together, above zero. Every other leg returns its proportion.',
+      doc: 'What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses it if an account of the original was credited and paid out more than it received.',
     },
     amounts: {
       number: 4,

@@ -12,6 +12,7 @@ export {
   type FieldDescription,
   isRequired,
   LEG_SOURCES_MAX,
+  limitsMoney,
 } from './account-fields.ts';
 export { ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX } from './account-operation-writer.ts';
 export { ACCOUNT_STATUS, OPERATION_FIELDS, OPERATIONS, type OperationKind } from './account-operations.ts';

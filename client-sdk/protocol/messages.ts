@@ -50,6 +50,7 @@ export interface SubmitRequest {
   readonly traces?: readonly WireTraceContext[];
   /** In the first message of a stream: the client can read `CommittedRun`. Absent if false. */
   readonly acceptsRuns?: boolean;
+  readonly strictRefunds?: boolean;
 }
 
 export interface WireTraceContext {
@@ -82,6 +83,7 @@ export interface SubmitResponse {
   readonly results: readonly IdentifiedResult[];
   /** In the first message of a stream: the node reads packed legs. Absent if false. */
   readonly acceptsPackedLegs?: boolean;
+  readonly strictRefunds?: boolean;
 }
 
 export interface TailRequest {

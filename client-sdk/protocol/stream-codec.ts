@@ -16,7 +16,8 @@ export function encodeSubmitRequest(request: SubmitRequest): Buffer {
   const firstId = checkUint(request.firstId, 'first_id');
   let bytes = (hello === undefined ? 0 : bytesField(hello.length)) + numberField(partition) + numberField(firstId);
   const acceptsRuns = request.acceptsRuns ? 1 : 0;
-  bytes += numberField(acceptsRuns);
+  const strictRefunds = request.strictRefunds ? 1 : 0;
+  bytes += numberField(acceptsRuns) + numberField(strictRefunds);
   const traces = request.traces?.map(encodeTraceContext) ?? [];
   for (const trace of traces) bytes += bytesField(trace.length);
   for (const transaction of request.transactions) bytes += transaction.length;
@@ -26,6 +27,7 @@ export function encodeSubmitRequest(request: SubmitRequest): Buffer {
   writer.number(SUBMIT_REQUEST.firstId, firstId);
   for (const trace of traces) writer.bytes(SUBMIT_REQUEST.traces, trace);
   writer.number(SUBMIT_REQUEST.acceptsRuns, acceptsRuns);
+  writer.number(SUBMIT_REQUEST.strictRefunds, strictRefunds);
   for (const transaction of request.transactions) writer.raw(transaction);
   return writer.done();
 }
@@ -107,6 +109,7 @@ export function scanSubmitResponse(bytes: Uint8Array): ScannedResponse {
   let appliedOffset = 0;
   let leader: string | undefined;
   let acceptsPackedLegs = false;
+  let strictRefunds = false;
   while (!reader.isAtEnd) {
     const fieldTag = reader.varint();
     if (fieldTag === SUBMIT_RESPONSE.results) results.push(reader.field());
@@ -117,10 +120,11 @@ export function scanSubmitResponse(bytes: Uint8Array): ScannedResponse {
     else if (fieldTag === SUBMIT_RESPONSE.leader) leader = reader.string() || undefined;
     else if (fieldTag === SUBMIT_RESPONSE.entries) entries.push(decodeEntryRef(reader.field()));
     else if (fieldTag === SUBMIT_RESPONSE.acceptsPackedLegs) acceptsPackedLegs = reader.boolean();
+    else if (fieldTag === SUBMIT_RESPONSE.strictRefunds) strictRefunds = reader.boolean();
     else reader.skip(fieldTag);
   }
   const response = { hello: hello.decode(decodeServerHello), partition, appliedOffset, leader, results, entries };
-  return acceptsPackedLegs ? { ...response, acceptsPackedLegs } : response;
+  return Object.assign(response, acceptsPackedLegs && { acceptsPackedLegs }, strictRefunds && { strictRefunds });
 }
 
 function decodeEntryRef(reader: WireReader): WireEntryRef {

@@ -8,6 +8,7 @@ export const SUBMIT_REQUEST = {
   firstId: varintTag(3),
   traces: bytesTag(4),
   acceptsRuns: varintTag(5),
+  strictRefunds: varintTag(6),
   transactions: bytesTag(15),
 } as const;
 
@@ -24,6 +25,7 @@ export const SUBMIT_RESPONSE = {
   entries: bytesTag(5),
   runs: bytesTag(6),
   acceptsPackedLegs: varintTag(7),
+  strictRefunds: varintTag(8),
   results: bytesTag(15),
 } as const;
 

@@ -23,11 +23,11 @@ export function ambiguityHandler({ strictLevel }: GatewaySettings, log: Logger):
   };
 }
 
-/** The options of a caller's client. Level 2 includes the guards of the SDK, which report each finding once. */
+/** The options of a caller's client. Levels 2 and 3 include the guards of the SDK, which report each finding once. */
 export function clientGuards({ strictLevel }: GatewaySettings, log: Logger): (who: string | undefined) => ConnectOptions {
   return (who) => {
     const onWarning: WarningListener = ({ code, subject }) =>
       log.warn({ event: EVENT, who, code, detail: subject }, 'accepted a request that is probably a mistake');
-    return { strict: strictLevel === 2 ? 2 : 0, [ON_WARNING]: onWarning };
+    return { strict: strictLevel >= 2 ? strictLevel : 0, [ON_WARNING]: onWarning };
   };
 }

@@ -133,6 +133,7 @@ const COMMANDS: readonly (readonly [string | RegExp, string])[] = [
   ['the `require` at the index in `operation`', 'the `--require` condition at the index in `leg`'],
   ['`reinstate: true`', '`--reinstate`'],
   [/`amount`, `amounts` with .*, and `reinstate`/g, '`--amount`, `--leg N=AMOUNT` for each leg to refund, and `--reinstate`'],
+  [/`amounts` with what each posted leg returns/g, '`--leg N=AMOUNT` for the amounts that the legs return'],
   ['`transaction`', '`ledgerline accounts transaction KEY`'],
   ['a later limit', 'a later --commit-before'],
   ['so call `resolve(error.key)`', 'so run `ledgerline resolve KEY`'],

@@ -1,6 +1,7 @@
 // The rules of reversals, partial refunds and reinstatements (docs/internals/refunds.md). No leg ever returns more than
 // it moved: every step starts from the remainders that the previous one logged.
 import type { LegPosting } from '#model/effects-layout.js';
+import { hasToppedUpPayer } from '#model/topped-up-payer.js';
 import type { Decline } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';
 import { legsIn, type Mutation, type ReversalStep, tagsIn } from '../vocabulary/effects.ts';
@@ -52,6 +53,7 @@ function reverse(operation: Reverse, context: RuleContext): Failure | undefined 
   if (!(operation.reinstate ? isReinstatable(original) : isReversible(original))) return declined('UNKNOWN_TRANSFER');
   const invalid = checkDivisible(operation, legs);
   if (invalid !== undefined) return invalid;
+  if (context.strictRefunds && operation.amount !== undefined && hasToppedUpPayer(legs)) return 'topped-up-payer';
   if (!state.isEmpty) return operation.reinstate ? reinstate(operation, original, context) : refund(operation, original, context);
   const last = legs.at(-1) as LegPosting;
   context.draft.attempts.push({ ...opposite(last, context.draft), amount: last.amount });

@@ -41,6 +41,7 @@ export interface RuleContext {
   readonly effectiveAt?: number | undefined;
   /** The rights of the caller, if it is scoped. */
   readonly grant?: Grant | undefined;
+  readonly strictRefunds?: boolean | undefined;
 }
 
 /** The reason why the operations can be neither accepted nor declined. The key stays unused. */
@@ -60,6 +61,7 @@ export type DependentRefusal =
   | 'incomplete-clearing'
   | 'mixed-original'
   | 'circular-original'
+  | 'topped-up-payer'
   | 'wrong-amounts'
   | 'too-many-refunded-legs'
   | 'too-many-refunds';

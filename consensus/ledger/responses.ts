@@ -2,6 +2,7 @@
 
 import { equalBytes } from '#model/bytes.js';
 import { writePlainContent } from '#model/posted-columns.js';
+import { TOPPED_UP_PAYER } from '#model/topped-up-payer.js';
 import type { AccountTable } from '../accounts/account-table.ts';
 import { GRANTS_MAX } from '../accounts/grant.ts';
 import { PARTIAL_LEGS_MAX, PARTIAL_STEPS_MAX } from '../accounts/reversal-rules.ts';
@@ -59,6 +60,7 @@ export const DEPENDENT_REFUSALS: Readonly<Record<DependentRefusal, Refusal>> = {
     code: 'INVALID',
     detail: 'the original credits an account after debiting it, so `amount` cannot be divided among its legs: pass `amounts`',
   }),
+  'topped-up-payer': refused({ code: 'INVALID', detail: TOPPED_UP_PAYER }),
   'wrong-amounts': refused({ code: 'INVALID', detail: '`amounts` needs exactly one entry for each posted leg of the original' }),
   'too-many-refunded-legs': refused({
     code: 'TOO_LARGE',

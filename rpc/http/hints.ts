@@ -1,7 +1,7 @@
 // The hints of SDK errors for HTTP callers, who have routes and headers instead of methods and options. A hint follows
 // from the code and the fields of the error. The SDK's own hint is used where it names nothing of the SDK.
 import type { AccountDeclineReason, ErrorCode, LedgerlineError } from '@ledgerline/client';
-import { ABSENT_PART_HINT, EARLIER_ATTEMPT, isInvalidRefund, keyReusedHint } from '@ledgerline/client/internal';
+import { ABSENT_PART_HINT, EARLIER_ATTEMPT, isInvalidRefund, keyReusedHint, TOPPED_UP_HINT } from '@ledgerline/client/internal';
 import type { Role } from '../roles.ts';
 
 export const RETRY_WRITE =
@@ -65,6 +65,7 @@ function declineAdvice(reason: AccountDeclineReason | undefined, partition: numb
 }
 
 export function invalidHint(error: LedgerlineError): string {
+  if (error.hint.startsWith(TOPPED_UP_HINT)) return TOPPED_UP_HINT;
   return isInvalidRefund(error) ? CORRECT_REFUND : CORRECT_REQUEST;
 }
 

@@ -21,6 +21,7 @@ import {
 const HELLO_TAG = tag(1, WIRE_BYTES);
 const PARTITION_TAG = tag(2, WIRE_VARINT);
 const ONE_TRANSACTION_TAG = tag(3, WIRE_BYTES);
+const STRICT_REFUNDS_TAG = tag(4, WIRE_VARINT);
 /** Limits the memory needed to merge repeated occurrences of the transaction field. */
 const TRANSACTION_PARTS_MAX = 4_096;
 const DEFAULT_HELLO = { cluster: undefined, protocolMin: PROTOCOL_MIN, protocolMax: PROTOCOL_MIN, client: '' };
@@ -34,10 +35,12 @@ export function submitRequestOf(submitOneRequest: Uint8Array): Buffer {
   const parts = new MessageParts('the transaction');
   let partCount = 0;
   let partition = 0;
+  let strictRefunds = false;
   for (const reader = new WireReader(submitOneRequest); !reader.isAtEnd; ) {
     const fieldTag = reader.varint();
     if (fieldTag === HELLO_TAG) hello.read(reader);
     else if (fieldTag === PARTITION_TAG) partition = reader.uint32();
+    else if (fieldTag === STRICT_REFUNDS_TAG) strictRefunds = reader.boolean();
     else if (fieldTag !== ONE_TRANSACTION_TAG) reader.skip(fieldTag);
     else if (++partCount <= TRANSACTION_PARTS_MAX) parts.read(reader);
     else throw new WireError(`the transaction has more than ${TRANSACTION_PARTS_MAX} parts`);
@@ -48,7 +51,7 @@ export function submitRequestOf(submitOneRequest: Uint8Array): Buffer {
     return writer.done();
   });
   if (transaction === undefined) throw new WireError('the field `transaction` is missing');
-  const head = { hello: hello.decode(decodeClientHello) ?? DEFAULT_HELLO, partition: partition || 1, firstId: 1 };
+  const head = { hello: hello.decode(decodeClientHello) ?? DEFAULT_HELLO, partition: partition || 1, strictRefunds, firstId: 1 };
   return encodeSubmitRequest({ ...head, transactions: [transaction] });
 }
 

@@ -73,7 +73,7 @@ export interface AccountOpen {
   readonly metadata?: object | undefined;
 }
 
-/** The input of `accounts.update()`. A field that is absent or `undefined` stays unchanged. */
+/** The input of `accounts.update()`. An absent field stays unchanged. */
 export interface AccountUpdate {
   /** The id of the account. */
   readonly id: string;
@@ -140,7 +140,10 @@ export interface AccountReverse {
   readonly of: AccountKey;
   /** Posts every leg of the reversal with `force`. */
   readonly force?: boolean | undefined;
-  /** What the payers get back together, above zero. Every other leg returns its proportion. */
+  /**
+   * What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses it if
+   * an account of the original was credited and paid out more than it received.
+   */
   readonly amount?: AccountAmount | undefined;
   /** Instead of `amount`: what each posted leg of the original returns, in their order. Not all may be zero. */
   readonly amounts?: readonly AccountAmount[] | undefined;

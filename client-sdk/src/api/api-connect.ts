@@ -56,10 +56,10 @@ export interface ConnectOptions<Types extends PayloadTypes = NoTypes> extends Ca
   readonly onBehalfOf?: OnBehalfOf | undefined;
   /**
    * Fails a call with INVALID, instead of emitting a process warning, if it has an unknown option, moves money without
-   * an idempotency key, or has a key that contains `[object Object]`. That is level 1, or `true`. Level 2 adds further
-   * checks, and is recommended. Default: false.
+   * an idempotency key, or has a key that contains `[object Object]`. That is level 1, or `true`. Levels 2 and 3 add
+   * further checks, and 3 is recommended. Default: false.
    */
-  readonly strict?: boolean | 0 | 1 | 2 | undefined;
+  readonly strict?: boolean | 0 | 1 | 2 | 3 | undefined;
   /** An OpenTelemetry tracer, with which the client creates a span for each submit. Default: no tracing. */
   readonly tracer?: Tracer | undefined;
 }

@@ -12,6 +12,7 @@ import type { ConnectOptions } from '../api/api-connect.ts';
 import type { HandlerContext } from '../api/api-derive.ts';
 import { EARLIER_ATTEMPT, invalid, LedgerlineError } from '../api/errors.ts';
 import { NO_OPTIONS, shown } from './arguments.ts';
+import { EMPTY_LIMIT } from './empty-limits.ts';
 import { ENCODED_KEY_TEXT, hasText } from './key-forms.ts';
 import { isKeyHandle } from './keys.ts';
 import { nearestName } from './nearest-name.ts';
@@ -36,6 +37,7 @@ export const ABSENT_PART_HINT =
   'this key may already be paid: `resolve` it before you choose another. Build keys only from values that are always present';
 const OBJECT_KEY_HINT = 'this key may already be paid: `resolve` it in a client without `strict` before you choose another';
 const UNSET_TIME_HINT = `correct the time${EARLIER_ATTEMPT}. KEY_REUSED then means that the earlier attempt was processed`;
+const EMPTY_LIMIT_HINT = `pass a value, or omit the property if you intend its default${EARLIER_ATTEMPT}`;
 const TIME_OPTIONS: ReadonlySet<string> = new Set(['effectiveAt', 'effectiveBefore', 'asOf', 'since', 'until']);
 /** An unset time may have been given any time zone, which moves it by less than a day. */
 const UNSET_TIME_MARGIN_MS = 86_400_000;
@@ -62,8 +64,8 @@ export class Guards {
   constructor(options: Pick<ConnectOptions, 'strict'> = {}) {
     const { strict = false } = options;
     this.#onWarning = Reflect.get(options, ON_WARNING);
-    if (![false, true, 0, 1, 2].includes(strict))
-      throw invalid(`strict: expected true or false, or a level from 0 to 2, found ${shown(strict)}`);
+    if (![false, true, 0, 1, 2, 3].includes(strict))
+      throw invalid(`strict: expected true or false, or a level from 0 to 3, found ${shown(strict)}`);
     this.level = Number(strict);
   }
 
@@ -109,6 +111,16 @@ export class Guards {
     this.checkTime('effectiveAt', annotations?.effectiveAt);
     for (const operation of accountOperations) {
       for (const { name, property } of TIME_FIELDS[operation.kind]) this.checkTime(name, Reflect.get(operation, property));
+    }
+  }
+
+  /** Reports a field that limits money, and that the caller passed as `undefined`. */
+  checkLimits(operations: readonly { readonly kind: OperationKind; readonly [EMPTY_LIMIT]?: string }[] | undefined): void {
+    for (const { kind, [EMPTY_LIMIT]: name } of operations ?? []) {
+      if (name === undefined) continue;
+      const subject = `${kind === 'leg' ? 'transfer' : kind}: \`${name}\` is undefined, so its default applies`;
+      if (this.level >= 3) throw new LedgerlineError('INVALID', subject, { hint: EMPTY_LIMIT_HINT });
+      this.warn('LEDGERLINE_EMPTY_LIMIT', subject, `${subject}: pass a value, or omit the property. Strict level 3 refuses this`);
     }
   }
 
@@ -172,7 +184,7 @@ export class Guards {
       });
     }
     if (KEY_JSON.test(text)) this.warn('LEDGERLINE_SUSPICIOUS_KEY', KEY_JSON_SUBJECT, `${KEY_JSON_SUBJECT}: ${shown(text)}`);
-    if (use === 'write' && this.#isNew(FOREIGN_ABSENT_SUBJECT) && FOREIGN_ABSENT_PART.test(withoutDigests(text)))
+    if (use === 'write' && this.isNew(FOREIGN_ABSENT_SUBJECT) && FOREIGN_ABSENT_PART.test(withoutDigests(text)))
       this.warn('LEDGERLINE_SUSPICIOUS_KEY', FOREIGN_ABSENT_SUBJECT, `${FOREIGN_ABSENT_SUBJECT}: ${shown(text)}`);
     const hasAbsentPart = use === 'write' && ABSENT_PART.test(withoutDigests(text));
     if (!hasAbsentPart && !text.includes('undefined')) return;
@@ -184,7 +196,7 @@ export class Guards {
 
   #reportOption(call: string, name: string, names: OptionNames): void {
     const subject = `${call}: unknown option \`${name}\``;
-    if (!this.#isNew(subject)) return;
+    if (!this.isNew(subject)) return;
     const nearest = nearestName(name, names);
     const advice = nearest === undefined ? `The options are ${[...names].join(', ')}` : `Did you mean \`${nearest}\`?`;
     this.#report('LEDGERLINE_UNKNOWN_OPTION', subject, `${subject}. ${advice}`);
@@ -195,7 +207,8 @@ export class Guards {
     this.#report('LEDGERLINE_UNKNOWN_OPTION', subject, `${subject}, and is ignored. Pass an object with named fields`);
   }
 
-  #isNew(subject: string): boolean {
+  /** Whether `warn` would emit a warning about `subject`. */
+  isNew(subject: string): boolean {
     return this.#warned.size < WARNINGS_MAX && !this.#warned.has(subject);
   }
 
@@ -206,7 +219,7 @@ export class Guards {
 
   /** Emits one process warning for each `subject`. */
   warn(code: string, subject: string, message: string): void {
-    if (!this.#isNew(subject)) return;
+    if (!this.isNew(subject)) return;
     this.#warned.add(subject);
     if (this.#onWarning === undefined) process.emitWarning(message, { type: 'LedgerlineWarning', code });
     else this.#onWarning({ code, subject });

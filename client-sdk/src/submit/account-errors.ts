@@ -1,6 +1,7 @@
 // The errors of transactions with account operations: declines, and rejections that write nothing.
 
 import { FORMATS, formatOfRequest } from '../../model/formats.ts';
+import { TOPPED_UP_PAYER } from '../../model/topped-up-payer.ts';
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { Writable } from '../../protocol/transaction.ts';
 import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
@@ -14,6 +15,8 @@ const AFTER_HOLD = "place a new hold, use `transfer`, or capture a late clearing
 
 const REFUND_HINT =
   'pass one of `amount`, `amounts` with an entry for each posted leg of the original, and `reinstate`, or none to return the rest. Keep the key';
+export const TOPPED_UP_HINT =
+  'pass `amounts` with what each posted leg returns, which `reverseKeys` alone do not allow. Post top-ups in their own transaction';
 /** Registered, because a process can have several copies of the SDK. */
 const INVALID_REFUND = Symbol.for('ledgerline.invalidRefund');
 
@@ -160,6 +163,7 @@ export function maybeAccountRefusal(
     }
     case 'INVALID': {
       const message = detail ?? `refused: ${code}`;
+      if (message === TOPPED_UP_PAYER) return new LedgerlineError(code, message, { ...details, hint: TOPPED_UP_HINT });
       const isRefund = call.accountOperations?.some((one) => one.kind === 'reverse' && (one.amount ?? one.amounts) !== undefined);
       return isRefund ? invalidRefund(message, details) : new LedgerlineError(code, message, details);
     }

@@ -14,6 +14,7 @@ import {
   COUNT_VALUE_MAX,
   type Field,
   type FieldValue,
+  type FieldValues,
   HOLD_EXPIRY_MS_MAX,
   isRequired,
   isSet,
@@ -31,6 +32,7 @@ import type { AccountSourcedLeg, AccountTransferInput } from '../api/api-account
 import { invalid } from '../api/errors.ts';
 import { checkTime } from '../input/annotations.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
+import { EMPTY_LIMIT, findEmptyLimit } from '../input/empty-limits.ts';
 import type { OriginalKey } from '../input/guards.ts';
 import { hasText } from '../input/key-forms.ts';
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
@@ -104,7 +106,7 @@ function legOperations(input: AccountTransferInput, legs: readonly (AccountLegIn
 
 /** `input` has no unknown fields. */
 function operationOf(kind: OperationKind, input: object, what: string, context: OperationContext = {}): WireAccountOperation {
-  const operation: Record<string, FieldValue> = { kind };
+  const operation: Record<string | symbol, FieldValue> = { kind };
   for (const field of CHECKED_FIELDS[kind]) {
     const given = (input as Readonly<Record<string, unknown>>)[field.name];
     const isAbsent =
@@ -123,16 +125,19 @@ function operationOf(kind: OperationKind, input: object, what: string, context: 
   }
   const error = OPERATIONS[kind].check?.(operation, (name) => `\`${name}\``);
   if (error !== undefined) throw (kind === 'reverse' ? invalidRefund : invalid)(`${what}: ${error}`);
-  if (kind === 'reverse') checkRefundAmount(input, what);
+  const empty = findEmptyLimit(kind, input);
+  if (empty !== undefined) {
+    if (kind === 'reverse') checkRefundAmount(operation, what, empty);
+    operation[EMPTY_LIMIT] = empty;
+  }
   // The type is generated from the same description.
   return operation as WireAccountOperation;
 }
 
-/** Elsewhere, `undefined` means absent. Here, a misspelled property of the caller would refund the whole payment. */
-function checkRefundAmount(input: Partial<Record<'amount' | 'amounts' | 'reinstate', unknown>>, what: string): void {
-  if (input.amount !== undefined || input.amounts !== undefined || input.reinstate === true) return;
-  for (const name of ['amount', 'amounts'])
-    if (name in input) throw invalidRefund(`${what}: \`${name}\` is undefined: omit the property to return all that is left`);
+/** Every strict level refuses an empty field that would refund the whole payment. */
+function checkRefundAmount({ amount, amounts, reinstate }: FieldValues, what: string, empty: string): void {
+  if (amount === undefined && amounts === undefined && !reinstate)
+    throw invalidRefund(`${what}: \`${empty}\` is undefined: omit the property to return all that is left`);
 }
 
 function checkValue(value: unknown, field: Field, what: string, { key, partition = 1 }: OperationContext): FieldValue {

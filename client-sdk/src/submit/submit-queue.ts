@@ -75,7 +75,7 @@ export class SubmitQueue {
     const retries = this.#nextRetries() ?? (this.#sequences.size === 0 ? undefined : this.#nextSequences());
     if (retries !== undefined) return retries;
     for (let message = this.#shift(); message !== undefined; message = this.#shift()) {
-      const remaining = this.#withoutCompleted(message);
+      const remaining = message.calls.every(isOpen) ? message : this.filter(message, isOpen);
       if (remaining.calls.length > 0) return remaining;
     }
     return undefined;
@@ -153,10 +153,12 @@ export class SubmitQueue {
     return !this.backlog.isEmpty || this.#newest !== undefined || this.#full.size + this.#retries.size + this.#sequences.size > 0;
   }
 
-  #withoutCompleted(message: OutgoingMessage): OutgoingMessage {
-    if (message.calls.every(isOpen)) return message;
+  /** Returns a message of the wanted calls. It calls `isWanted` once for each. */
+  filter(message: SubmitMessage, isWanted: (call: SubmitCall) => boolean): SubmitMessage {
+    const wanted = message.calls.filter(isWanted);
+    if (wanted.length === message.calls.length) return message;
     const remaining = new OutgoingMessage(message.bytes, this.#buffers);
-    for (const call of message.calls) if (isOpen(call)) remaining.copy(call);
+    for (const call of wanted) remaining.copy(call);
     return remaining;
   }
 }

@@ -31,6 +31,7 @@ const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
 export interface SubmitSenderOwner {
   readonly partition: number;
   readonly results: SubmitResults;
+  readonly refunds: { maybeHold(call: SubmitCall): boolean };
   /** Fails every call that has not completed. */
   failAll(code: ErrorCode, message: string, cause?: unknown): void;
 }
@@ -192,7 +193,8 @@ export class SubmitSender implements SubmitStreamEvents {
     while (hasCapacity(stream)) {
       const message = this.#window.isLimited ? this.#nextLimited(stream) : this.queue.next();
       if (message === undefined) return;
-      stream.send(message);
+      const sendable = stream.ignoresStrictRefunds ? this.queue.filter(message, (call) => !this.#owner.refunds.maybeHold(call)) : message;
+      if (sendable.calls.length > 0) stream.send(sendable);
     }
     // Calls that wait for the capacity of the stream can also wait too long.
     if (stream.outstanding >= OUTSTANDING_MAX) this.#window.limit();
@@ -231,10 +233,19 @@ export class SubmitSender implements SubmitStreamEvents {
   }
 
   #openStream(connection: NodeConnection): void {
-    const { cluster, ticker } = this.#context;
+    const { cluster, ticker, guards } = this.#context;
     const { results } = this.#owner;
     const resultTimeoutMs = RESULT_TIMEOUT_MS * 2 ** Math.min(this.#timeoutDoublings, TIMEOUT_DOUBLINGS_MAX);
-    const stream = new SubmitStream({ cluster, ticker, connection, partition: this.#partition, resultTimeoutMs, events: this, results });
+    const stream = new SubmitStream({
+      cluster,
+      ticker,
+      connection,
+      partition: this.#partition,
+      resultTimeoutMs,
+      strictRefunds: guards.level >= 3,
+      events: this,
+      results,
+    });
     this.#streams.add(stream);
     this.#stream = stream;
   }

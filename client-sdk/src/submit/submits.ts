@@ -17,6 +17,7 @@ import { rejectWithCallerStack } from './caller-stack.ts';
 import type { KeySearch } from './expired-key.ts';
 import type { InDoubtKeys } from './in-doubt-keys.ts';
 import type { CommitStatus } from './receipts.ts';
+import type { Completion } from './refund-guard.ts';
 import { type RetryCalls, submitIfKeyTaken } from './retries.ts';
 import { type RetryCheck, SubmitCall, type SubmitCallOptions } from './submit-call.ts';
 import { SubmitEvents } from './submit-events.ts';
@@ -38,15 +39,10 @@ export interface TransferOptions extends CallOptions {
   readonly receipts?: boolean | undefined;
 }
 
-interface Completion {
-  resolve(receipt: SubmitReceipt): void;
-  reject(error: unknown): void;
-}
-
 type Keyed = Pick<TransactOptions, 'key' | 'partition' | 'route'>;
 
 /** The dependencies that the client provides to `Submits`. */
-export interface SubmitsParts extends Pick<RetryCalls, 'get' | 'transaction' | 'readStored' | 'lookup'> {
+export interface SubmitsParts extends Pick<RetryCalls, 'get' | 'transaction' | 'readStored' | 'legsOf' | 'lookup'> {
   readonly search: KeySearch;
   limits(): Parameters<typeof checkInput>[2]['limits'];
   /** Throws CLOSED if the client is closed. */
@@ -79,6 +75,7 @@ export class Submits {
       isScoped: () => context.cluster.isScoped(),
       transaction: parts.transaction,
       readStored: parts.readStored,
+      legsOf: parts.legsOf,
       lookup: parts.lookup,
     };
   }
@@ -187,6 +184,7 @@ export class Submits {
     const operations = checked.fields.accountOperations;
     if (key === undefined) guards.checkKeyless(input.type, operations);
     for (const operation of operations ?? []) if (operation.kind === 'reverse') guards.checkOriginal(operation.of);
+    guards.checkLimits(operations);
     guards.checkWriteTimes(checked.fields);
     return checked;
   }
@@ -199,21 +197,28 @@ export class Submits {
     const partition = own?.partition ?? checkPartition(input.partition, cluster.partitions);
     const submitter = this.submitter(partition);
     const checked = this.check(input, own?.wire);
+    const { signal } = options;
+    const deadlineMs = options.deadlineMs === undefined ? defaultDeadlineMs : checkDeadline(options.deadlineMs);
+    const { resolve, reject } = submitter.refunds.withWarning(completion, checked.fields.accountOperations, {
+      partition,
+      deadlineMs,
+      signal,
+    });
     const call = new SubmitCall({
       owner: submitter,
       partition,
       givenKey: own?.handle,
       isInDoubt: isKeyHandle(input.key),
       seen: input.seen,
-      deadlineMs: options.deadlineMs === undefined ? defaultDeadlineMs : checkDeadline(options.deadlineMs),
-      signal: options.signal,
+      deadlineMs,
+      signal,
       span: tracer === undefined ? undefined : new SpanStarter(tracer, { partition, type: input.type }).start(),
       events: SubmitEvents.maybeStart(),
       retry,
       accountOperations: checked.fields.accountOperations,
       annotations: checked.fields.annotations,
-      resolve: completion.resolve as SubmitCallOptions['resolve'],
-      reject: completion.reject,
+      resolve: resolve as SubmitCallOptions['resolve'],
+      reject,
     });
     submitter.submit(call, checked);
   }

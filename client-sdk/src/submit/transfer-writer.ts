@@ -161,8 +161,9 @@ function hasOnlyLegFields(leg: unknown): boolean {
   return isFixed(leg);
 }
 
-function isFixed({ sources, atLeast }: Fields): boolean {
-  return sources === undefined && atLeast === undefined;
+/** The general path reports these fields if they are `undefined`. */
+function isFixed(leg: Fields): boolean {
+  return !('sources' in leg || 'atLeast' in leg);
 }
 
 function isLegList(legs: unknown, { from, to, amount, upTo, force }: Fields): legs is readonly unknown[] {

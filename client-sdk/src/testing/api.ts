@@ -10,7 +10,7 @@ export interface MemoryLedgerOptions<Types extends PayloadTypes = NoTypes> {
   /** The payload schemas of `ledger`, as in `ConnectOptions.types`. */
   readonly types?: Types | undefined;
   /** Whether `ledger` rejects likely mistakes, as in `ConnectOptions.strict`. Default: false. */
-  readonly strict?: boolean | 0 | 1 | 2 | undefined;
+  readonly strict?: boolean | 0 | 1 | 2 | 3 | undefined;
   /** The number of partitions, 1 to 64. Default: 1. */
   readonly partitions?: number | undefined;
   /** An integer that seeds all randomness, such as the delays. Default: 1. */

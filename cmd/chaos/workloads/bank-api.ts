@@ -67,7 +67,7 @@ function sendRequest(accounts: Accounts, request: AccountRequest, options: CallO
     case 'adjust':
       return accounts.adjust({ ...common, hold: request.hold, by: request.by }, options);
     case 'capture':
-      return accounts.capture({ ...common, hold: request.hold, amount: request.amount }, options);
+      return accounts.capture({ ...common, hold: request.hold, ...(request.amount !== undefined && { amount: request.amount }) }, options);
     case 'release':
       return accounts.release({ ...common, hold: request.hold }, options);
     case 'reverse':

@@ -9,6 +9,7 @@ import type { ArgumentsOf } from '../common/declaration.ts';
 import type { CLOSE_PERIOD, OPEN, UPDATE } from './account-commands.ts';
 import { accountIds, either, parseFixedTime, parseLimit, parseMetadata, parseStatus, type TypedAmount } from './arguments.ts';
 import { type AccountsContext, withAccounts } from './connection.ts';
+import { withoutUndefined } from './without-undefined.ts';
 import { parseAnyWrite, receiptJson, runWrite } from './write.ts';
 
 const STRAY = 'has control characters, or white space at an end';
@@ -23,7 +24,7 @@ export async function runOpen(args: ArgumentsOf<typeof OPEN>, context: CommandCo
   const max = limitIn(asset, parseLimit(args.max, { flag: '--max' }));
   const metadata = parseMetadata(args.metadata);
   const common = parseAnyWrite(args, context);
-  const opened = ids.map((id) => ({ id, asset, min, max, metadata }));
+  const opened = ids.map((id) => withoutUndefined({ id, asset, min, max, metadata }));
   return withAccounts(args, context, async ({ accounts, render, signal, send }) => {
     for (const id of ids.filter(hasStrayCharacters)) render.note(`warning: the id '${id}' ${STRAY}`);
     if (!hasKnownDecimals(asset))

@@ -8,6 +8,7 @@ import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import type { TRANSFER } from './account-commands.ts';
 import { inUnits, parseSigned, parseUnsigned, requiredAmount, type TypedAmount } from './arguments.ts';
+import { withoutUndefined } from './without-undefined.ts';
 import { runWrite } from './write.ts';
 
 type Flags = ArgumentsOf<typeof TRANSFER>;
@@ -37,10 +38,11 @@ async function legInUnits({ from, amount, atLeast, ...others }: TypedLeg, assets
   const debited = typeof from === 'string' ? [from] : from.map(({ account }) => account);
   const findAsset = () => assets.find([...debited, others.to]);
   const optional = (bound: TypedAmount | undefined) => (bound === undefined ? undefined : inUnits(bound, findAsset));
-  const leg = { ...others, amount: await inUnits(amount, findAsset), atLeast: await optional(atLeast) };
+  const leg = withoutUndefined({ ...others, amount: await inUnits(amount, findAsset), atLeast: await optional(atLeast) });
   if (typeof from === 'string') return { ...leg, from };
   const sources = [];
-  for (const { account, atMost, keep } of from) sources.push({ account, atMost: await optional(atMost), keep: await optional(keep) });
+  for (const { account, atMost, keep } of from)
+    sources.push(withoutUndefined({ account, atMost: await optional(atMost), keep: await optional(keep) }));
   return { ...leg, sources };
 }
 

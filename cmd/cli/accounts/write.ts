@@ -14,6 +14,7 @@ import { parseFixedTime } from './arguments.ts';
 import { parseConditions } from './conditions.ts';
 import { type AccountsContext, withAccounts } from './connection.ts';
 import { tableOf } from './listing.ts';
+import { withoutUndefined } from './without-undefined.ts';
 
 /** Parses the flags that every write takes, including `accounts open`. */
 export function parseAnyWrite({ tag, commitBefore }: AnyWriteFlags, context: CommandContext) {
@@ -44,7 +45,8 @@ export function runWrite(
   const conditions = parseConditions(flags.require);
   const write = async (client: AccountsContext): Promise<SubmitReceipt> => {
     const { ledger, accounts, assets, signal } = client;
-    const [kind, input] = await operation(client);
+    const [kind, fields] = await operation(client);
+    const input = withoutUndefined(fields);
     // The compiler does not correlate `kind` with `input`.
     if (conditions.length === 0 || kind === 'closePeriod') return accounts[kind]({ ...common, ...input, signal } as never);
     const transaction = ledger.begin({ ...common, type: type ?? `ledgerline.account.${kind}`, partition: accounts.partition });

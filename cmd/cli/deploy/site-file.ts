@@ -60,7 +60,7 @@ const schema = z.strictObject({
       keyFile: line.optional(),
     })
     .refine(({ enabled, url }) => enabled === (url !== undefined), 'expected either url or enabled: false'),
-  strictLevel: z.literal([0, 1, 2]).default(2),
+  strictLevel: z.literal([0, 1, 2, 3]).default(2),
   gateway: z
     .strictObject({
       machines,

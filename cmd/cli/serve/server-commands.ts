@@ -29,7 +29,7 @@ export const DEV = command('dev', 'Run a cluster of real processes on this machi
   'take-orders': { type: 'boolean', default: false, hidden: true },
   output: OUTPUT,
   'time-zone': CONSOLE_TIME_ZONE,
-}).example('$0 dev --strict-level 2', 'the HTTP API refuses likely mistakes');
+}).example('$0 dev --strict-level 3', 'the HTTP API refuses likely mistakes');
 export type DevArguments = ArgumentsOf<typeof DEV>;
 
 export const DEMO = command('demo', 'Move money through three nodes while they are killed, and check that none was lost', {

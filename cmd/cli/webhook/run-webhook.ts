@@ -26,7 +26,7 @@ export async function runWebhook(args: RunArguments, context: Context): Promise<
   const options = parseOptions(args);
   const url = parseDestination(args.to, args);
   const keys = await readSecrets(args.secretFile);
-  const isStrict = context.strictLevel === 2;
+  const isStrict = (context.strictLevel ?? 0) >= 2;
   await runFeed({ name: `${KIND}/${args.name}`, listen: parseFeedListen(args.listen), signal: context.signal }, (follow) =>
     withWebhook(args, context, async (connected) => {
       const webhook = { ...connected, client: webhookClient(await tailClient(connected.client)) };

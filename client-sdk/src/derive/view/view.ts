@@ -42,7 +42,7 @@ const BUILDING_HINT = 'the build continues: `view.status()` shows its progress. 
 const TYPES_HINT = 'finish the deployment: once an instance with these `types` holds the lease, it rebuilds the view';
 const OTHER_RIGHTS: Shortfall = {
   message: 'cannot be read yet: its tables were built with other read rights',
-  hint: "try again: once an instance with this caller's rights and `strict: 2` holds the lease, it rebuilds the view. Otherwise call `view.rebuild()`",
+  hint: "try again: once an instance with this caller's rights and `strict: 2` or higher holds the lease, it rebuilds the view. Otherwise call `view.rebuild()`",
   needsBuild: true,
 };
 
@@ -72,7 +72,7 @@ export class LedgerView<Db> implements View<Db>, HasRows {
     const callers = new CallerCheck({
       ...{ ledger, guards, label, signal, filter: conditionsOf(plan) },
       caller: () => cluster.caller(),
-      acceptHint: () => 'call `view.rebuild()`. At strict level 2, a changed grant starts the rebuild automatically',
+      acceptHint: () => 'call `view.rebuild()`. From strict level 2 on, a changed grant starts the rebuild automatically',
     });
     this.#callers = callers;
     this.#plan = plan;

@@ -11,7 +11,8 @@ test('the flag overrides the variable, and the default is 0', () => {
 });
 
 test('an invalid level is refused with its origin', () => {
-  assert.throws(() => parseStrictLevel('3', {}), /--strict-level: '3'/);
+  assert.equal(parseStrictLevel('3', {}), 3);
+  assert.throws(() => parseStrictLevel('4', {}), /--strict-level: '4'/);
   assert.throws(() => parseStrictLevel(undefined, { LEDGERLINE_STRICT_LEVEL: 'true' }), /LEDGERLINE_STRICT_LEVEL: 'true'/);
 });
 
