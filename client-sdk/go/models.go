@@ -387,7 +387,8 @@ type Reversal struct {
 	// Posts every leg of the reversal with Force.
 	Force bool `json:"force"`
 
-	// What the payers get back together, above zero. Every other leg returns its proportion.
+	// What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses
+	// it if an account of the original was credited and paid out more than it received.
 	Amount Part `json:"amount"`
 
 	// Instead of Amount: what each posted leg of the original returns, in their order. Not all may be zero.
@@ -573,7 +574,8 @@ type ReverseOperation struct {
 	// Posts every leg of the reversal with Force.
 	Force bool `json:"force"`
 
-	// What the payers get back together, above zero. Every other leg returns its proportion.
+	// What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses
+	// it if an account of the original was credited and paid out more than it received.
 	Amount Part `json:"amount"`
 
 	// Instead of Amount: what each posted leg of the original returns, in their order. Not all may be zero.

@@ -10,7 +10,7 @@ from ledgerline_client import Ledgerline, TestLedger
 
 class CheckoutTest(unittest.TestCase):
     def setUp(self) -> None:
-        self.server = TestLedger()
+        self.server = TestLedger(strict_level=3)
         self.addCleanup(self.server.close)
         self.ledger = Ledgerline(self.server.url)
         self.addCleanup(self.ledger.close)

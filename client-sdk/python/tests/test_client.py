@@ -210,6 +210,14 @@ class ClientTest(unittest.TestCase):
             with self.assertLogs("ledgerline_client", "WARNING"):
                 self.assertRaisesRegex(Unsettled, "INVALID", admin.release, key="order-undefined", hold="h")
 
+    def test_none_as_the_amount_of_a_capture_warns_once(self) -> None:
+        self.ledger.hold(key="unlimited", from_="bank", to=self.account, amount=9)
+        with self.assertLogs("ledgerline_client", "WARNING") as logs:
+            for _ in range(2):
+                self.ledger.capture(key="unlimited-capture", hold="unlimited", amount=None)
+        self.assertRegex("\n".join(logs.output), "^.*amount is None.*$")
+        self.assertTrue(self.ledger.capture(key="unlimited-capture", hold="unlimited").duplicate)
+
     def test_a_scoped_caller_refunds_with_reverse_keys(self) -> None:
         self.ledger.transfer(key="sale:1", legs=[{"sources": [{"account": "bank"}], "to": self.account, "amount": 9}])
         rights = {"keyPrefix": "support:", "reverseKeys": ["sale:"]}

@@ -1,5 +1,6 @@
 // Describes the models of the HTTP API without reference to a language, from the OpenAPI document. The emitters beside
 // this file turn the description into source code.
+import { limitsMoney, OPERATION_FIELDS } from '#protocol';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { ROUTES } from '../../../rpc/http/api.ts';
 import { openApiDocument } from '../../../rpc/http/openapi.ts';
@@ -33,8 +34,8 @@ export interface Field {
   readonly type: FieldType;
   /** False if the field can be absent or null. */
   readonly isRequired: boolean;
-  /** Omitting it lifts a limit on the money that moves, so a client must not treat null as absent. */
-  readonly refusesNull?: boolean;
+  /** Set if omitting it lifts a limit on money, so that a client must not silently treat null as absent. */
+  readonly onNull?: 'refuse' | 'warn' | undefined;
   /** Its row in `ADDED_RESPONSE_FIELDS`, from 1. Otherwise 0. */
   readonly revision?: number;
 }
@@ -75,7 +76,11 @@ const JSON_NOTES = [
   / An RFC 3339 time is also accepted\./,
 ];
 
-/** The `amount` of a capture is not listed, because released clients omit a null one. */
+/** Null is a valid `min` or `max`. */
+const LIMIT_NAMES = Object.values(OPERATION_FIELDS).flatMap((fields) =>
+  fields.filter((field) => limitsMoney(field) && field.type !== 'limit').map(({ name }) => name),
+);
+/** The limits for which every release has refused null. Released programs may pass it for the others. */
 const REFUSES_NULL = /^(Source\.(atMost|keep)$|Revers\w+\.amounts?$|(LegRequest|\w*Transfer\w*)\.(sources|atLeast)$)/;
 /** One row for each release that extends a released response. These fields come last, so constructors stay valid. */
 const ADDED_RESPONSE_FIELDS = [['partlyReverses', 'reinstates', 'refundedLegs', 'reversible', 'reversalOffsets']];
@@ -93,7 +98,7 @@ export function describeModels(names: readonly string[]): Model[] {
       doc: JSON_NOTES.reduce((doc, note) => doc.replace(note, ''), field.description ?? ''),
       type: typeOf(withoutNull(field)),
       isRequired: schema.required?.includes(fieldName) === true && withoutNull(field) === field,
-      refusesNull: REFUSES_NULL.test(`${name}.${fieldName}`),
+      onNull: REFUSES_NULL.test(`${name}.${fieldName}`) ? ('refuse' as const) : isLimit(schema, fieldName) ? ('warn' as const) : undefined,
       revision: ADDED_RESPONSE_FIELDS.findIndex((row) => row.includes(fieldName)) + 1,
     }));
     fields.sort((a, b) => a.revision - b.revision);
@@ -116,6 +121,14 @@ export function describeModels(names: readonly string[]): Model[] {
 
   for (const name of names) componentType(name);
   return [...models.values()];
+}
+
+/** An optional field of a request that limits money, or an amount inside such a field. */
+function isLimit({ additionalProperties, required = [], properties = {} }: Schema, name: string): boolean {
+  if (additionalProperties !== false || required.includes(name)) return false;
+  // A transfer needs its `amount`, unless it has `legs`.
+  if (name === 'amount' && 'legs' in properties) return false;
+  return LIMIT_NAMES.includes(name) || properties[name]?.['x-ledgerline-type'] === 'amount';
 }
 
 /** Returns the same object if the schema does not allow null. */

@@ -38,12 +38,12 @@ function typeName(type: FieldType): string {
 }
 
 /** An optional field is a pointer if its zero value differs from its absence. */
-function fieldType({ isRequest, name: model }: Model, { name, type, isRequired, refusesNull }: Field): string {
+function fieldType({ isRequest, name: model }: Model, { name, type, isRequired, onNull }: Field): string {
   if (name === 'partition') return 'int';
   // The gateway accepts RFC 3339 for every time in a request.
   if (isRequest && type.kind === 'timeMs') return SCALARS.timeText;
   // A nil slice would be omitted. The pointer also keeps `LegRequest` and `ReverseOperation` comparable.
-  if (refusesNull && type.kind === 'list') return `*${typeName(type)}`;
+  if (onNull !== undefined && type.kind === 'list') return `*${typeName(type)}`;
   // An unset `Amount` would be omitted, which refunds everything.
   if (isRequest && model.startsWith('Revers') && name === 'amount') return 'Part';
   const isZeroValid = isRequest ? type.kind === 'integer' || ['value', 'record'].includes(name) : name === 'operation';

@@ -3,6 +3,9 @@ import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { ROUTES } from '../../../rpc/http/api.ts';
 import { describeModels, type Emitter, type Field, type FieldType, type Model, type Scalar } from './description.ts';
 
+/** The method of `Params` that sets a limit, and the note for its documentation. */
+const NULL_CHECKS = { refuse: ['withNonNull', ' It cannot be null.'], warn: ['withLimit', ' Null logs a warning.'] };
+
 const COLUMNS_MAX = 120;
 const COMPONENTS = [
   'OpenAccountsRequest UpdateRequest TransferRequest BatchTransfer HoldRequest AdjustmentRequest CaptureRequest ReleaseRequest',
@@ -181,7 +184,7 @@ function request(name: string, model: Model): string {
     overloads((form) => {
       const { declaration, value } = argument(field, form);
       const signature = `public ${name} with${capitalized(javaName(field))}(${declaration})`;
-      const [method, note] = field.refusesNull && !declaration.startsWith('long ') ? ['withNonNull', ' It cannot be null.'] : ['with', ''];
+      const [method, note] = field.onNull && !declaration.startsWith('long ') ? NULL_CHECKS[field.onNull] : ['with', ''];
       return `${javadoc('  ', field.doc + note)}  ${signature} {\n    return new ${name}(${method}("${field.name}", ${value}));\n  }\n`;
     }),
   );

@@ -41,3 +41,15 @@ test('amounts, limits, times and keys have their own types, and a nullable field
     [],
   );
 });
+
+test('the clients warn of null in every limit for which they do not refuse it, except `min` and `max`', () => {
+  const warned = describeModels(['TransactionRequest']).flatMap(({ name: model, fields }) =>
+    fields.filter(({ onNull }) => onNull === 'warn').map(({ name }) => `${model}.${name}`),
+  );
+  assert.deepEqual(warned, [
+    'HoldOperation.atLeast',
+    'CaptureOperation.amount',
+    ...['eq', 'gte', 'lte'].map((name) => `AmountBounds.${name}`),
+    ...['balance', 'available', 'heldDebits', 'heldCredits'].map((name) => `RequireOperation.${name}`),
+  ]);
+});

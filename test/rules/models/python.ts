@@ -93,9 +93,9 @@ function absent({ kind }: FieldType): string {
 }
 
 function declarations(fields: readonly Field[], model: Model): string[] {
-  return fields.flatMap(({ name, type, doc, isRequired, refusesNull, revision }) => {
+  return fields.flatMap(({ name, type, doc, isRequired, onNull, revision }) => {
     const byDefault = absent(type) === 'None' ? 'None' : `field(default_factory=${type.kind === 'list' ? 'list' : 'dict'})`;
-    const isNullable = !isRequired && !refusesNull && (model.isRequest || absent(type) === 'None');
+    const isNullable = !isRequired && onNull !== 'refuse' && (model.isRequest || absent(type) === 'None');
     return [
       `    ${snakeCase(name)}: ${annotation(type, model)}${isNullable ? ' | None' : ''}${revision ? ` = ${byDefault}` : ''}`,
       ...docstring(doc),
@@ -142,7 +142,7 @@ function request(model: Model): string[] {
   return [
     ...variants(model).flatMap(typedDict),
     `_encode_${snakeCase(model.name)} = _values.object_encoder(`,
-    ...fields.filter(({ refusesNull }) => refusesNull).map(({ name }) => `    "${snakeCase(name)}",`),
+    ...fields.filter(({ onNull }) => onNull).map(({ name, onNull }) => `    ("${snakeCase(name)}", _empty_limits.${onNull}),`),
     ...fields.map(({ name, type }) => `    ${snakeCase(name)}=("${name}", ${encoder(type)}),`),
     ')',
   ];
@@ -171,7 +171,8 @@ function response(model: Model): string[] {
 }
 
 function file(doc: string, imports: readonly string[], classes: readonly string[][]): string {
-  const header = [NOTICE, `"""${doc}"""`, '', ...imports, '', 'from . import _values'];
+  const modules = ['_empty_limits', '_values'].filter((name) => classes.flat().some((line) => line.includes(`${name}.`)));
+  const header = [NOTICE, `"""${doc}"""`, '', ...imports, '', `from . import ${modules.join(', ')}`];
   return `${[header, ...classes].map((lines) => lines.join('\n')).join('\n\n\n')}\n`;
 }
 

@@ -27,12 +27,13 @@ def serialize(body: object) -> bytes:
 
 
 def object_encoder(
-    *never_none: str, **fields: tuple[str, Encoder | None]
+    *limits: tuple[str, Callable[[str], None]], **fields: tuple[str, Encoder | None]
 ) -> Callable[[Mapping[str, object]], dict[str, Any]]:
     """`fields` has the JSON name and the encoder of each parameter. The encoder `str` only checks the type.
 
-    The parameters in `never_none` limit the money that moves, so `None` must not omit them.
+    `limits` has each parameter that limits money, and the function that reports `None` for it.
     """
+    on_none = dict(limits)
 
     def encode(params: Mapping[str, object]) -> dict[str, Any]:
         members = {}
@@ -42,8 +43,8 @@ def object_encoder(
             except KeyError:
                 raise TypeError(f"unknown parameter {param!r}: expected one of {', '.join(fields)}") from None
             if value is None:
-                if param in never_none:
-                    raise TypeError(f"{param} cannot be None: pass a value, or omit the parameter for its default")
+                if param in on_none:
+                    on_none[param](param)
                 continue
             if convert is None or (convert is str and isinstance(value, str)):
                 members[name] = value

@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any, Literal, TypedDict
 
-from . import _values
+from . import _empty_limits, _values
 
 
 class _OpenAccountRequest(TypedDict):
@@ -156,8 +156,8 @@ class Source(_Source, total=False):
 
 
 _encode_source = _values.object_encoder(
-    "at_most",
-    "keep",
+    ("at_most", _empty_limits.refuse),
+    ("keep", _empty_limits.refuse),
     account=("account", str),
     at_most=("atMost", _values.encode_amount),
     keep=("keep", _values.encode_amount),
@@ -207,8 +207,8 @@ class SourcedLegRequest(_SourcedLegRequest, total=False):
 
 
 _encode_leg_request = _values.object_encoder(
-    "sources",
-    "at_least",
+    ("sources", _empty_limits.refuse),
+    ("at_least", _empty_limits.refuse),
     from_=("from", str),
     to=("to", str),
     amount=("amount", _values.encode_amount),
@@ -255,8 +255,8 @@ class TransferRequest(TypedDict, total=False):
 
 
 _encode_transfer_request = _values.object_encoder(
-    "sources",
-    "at_least",
+    ("sources", _empty_limits.refuse),
+    ("at_least", _empty_limits.refuse),
     from_=("from", str),
     to=("to", str),
     amount=("amount", _values.encode_amount),
@@ -314,8 +314,8 @@ class BatchTransfer(_BatchTransfer, total=False):
 
 
 _encode_batch_transfer = _values.object_encoder(
-    "sources",
-    "at_least",
+    ("sources", _empty_limits.refuse),
+    ("at_least", _empty_limits.refuse),
     key=("key", str),
     from_=("from", str),
     to=("to", str),
@@ -368,6 +368,7 @@ class HoldRequest(_HoldRequest, total=False):
 
 
 _encode_hold_request = _values.object_encoder(
+    ("at_least", _empty_limits.warn),
     from_=("from", str),
     to=("to", str),
     amount=("amount", _values.encode_amount),
@@ -445,6 +446,7 @@ class CaptureRequest(_CaptureRequest, total=False):
 
 
 _encode_capture_request = _values.object_encoder(
+    ("amount", _empty_limits.warn),
     hold=("hold", str),
     amount=("amount", _values.encode_amount),
     keep_rest=("keepRest", None),
@@ -496,7 +498,8 @@ class ReversalRequest(_ReversalRequest, total=False):
     force: bool | None
     """Posts every leg of the reversal with `force`."""
     amount: int
-    """What the payers get back together, above zero. Every other leg returns its proportion."""
+    """What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses
+    it if an account of the original was credited and paid out more than it received."""
     amounts: Sequence[int]
     """Instead of `amount`: what each posted leg of the original returns, in their order. Not all may be zero."""
     reinstate: bool | None
@@ -515,8 +518,8 @@ class ReversalRequest(_ReversalRequest, total=False):
 
 
 _encode_reversal_request = _values.object_encoder(
-    "amount",
-    "amounts",
+    ("amount", _empty_limits.refuse),
+    ("amounts", _empty_limits.refuse),
     of=("of", _values.encode_key),
     force=("force", None),
     amount=("amount", _values.encode_amount),
@@ -583,8 +586,8 @@ class TransferOperation(TypedDict, total=False):
 
 
 _encode_transfer_operation = _values.object_encoder(
-    "sources",
-    "at_least",
+    ("sources", _empty_limits.refuse),
+    ("at_least", _empty_limits.refuse),
     from_=("from", str),
     to=("to", str),
     amount=("amount", _values.encode_amount),
@@ -622,6 +625,7 @@ class HoldOperation(_HoldOperation, total=False):
 
 
 _encode_hold_operation = _values.object_encoder(
+    ("at_least", _empty_limits.warn),
     from_=("from", str),
     to=("to", str),
     amount=("amount", _values.encode_amount),
@@ -671,6 +675,7 @@ class CaptureOperation(_CaptureOperation, total=False):
 
 
 _encode_capture_operation = _values.object_encoder(
+    ("amount", _empty_limits.warn),
     hold=("hold", str),
     amount=("amount", _values.encode_amount),
     keep_rest=("keepRest", None),
@@ -701,7 +706,8 @@ class ReverseOperation(_ReverseOperation, total=False):
     force: bool | None
     """Posts every leg of the reversal with `force`."""
     amount: int
-    """What the payers get back together, above zero. Every other leg returns its proportion."""
+    """What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses
+    it if an account of the original was credited and paid out more than it received."""
     amounts: Sequence[int]
     """Instead of `amount`: what each posted leg of the original returns, in their order. Not all may be zero."""
     reinstate: bool | None
@@ -709,8 +715,8 @@ class ReverseOperation(_ReverseOperation, total=False):
 
 
 _encode_reverse_operation = _values.object_encoder(
-    "amount",
-    "amounts",
+    ("amount", _empty_limits.refuse),
+    ("amounts", _empty_limits.refuse),
     of=("of", _values.encode_key),
     force=("force", None),
     amount=("amount", _values.encode_amount),
@@ -731,6 +737,9 @@ class AmountBounds(TypedDict, total=False):
 
 
 _encode_amount_bounds = _values.object_encoder(
+    ("eq", _empty_limits.warn),
+    ("gte", _empty_limits.warn),
+    ("lte", _empty_limits.warn),
     eq=("eq", _values.encode_amount),
     gte=("gte", _values.encode_amount),
     lte=("lte", _values.encode_amount),
@@ -758,6 +767,10 @@ class RequireOperation(_RequireOperation, total=False):
 
 
 _encode_require_operation = _values.object_encoder(
+    ("balance", _empty_limits.warn),
+    ("available", _empty_limits.warn),
+    ("held_debits", _empty_limits.warn),
+    ("held_credits", _empty_limits.warn),
     account=("account", str),
     status=("status", None),
     balance=("balance", _encode_amount_bounds),

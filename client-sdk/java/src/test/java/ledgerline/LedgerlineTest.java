@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -27,9 +28,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import ledgerline.model.AccountUpdate;
 import ledgerline.model.BatchTransfer;
+import ledgerline.model.CaptureOperation;
 import ledgerline.model.Key;
 import ledgerline.model.Limit;
 import ledgerline.model.NewAccount;
@@ -68,6 +71,21 @@ class LedgerlineTest {
   static void stop() {
     test.close();
     assertEquals(0, ProcessHandle.current().children().count());
+  }
+
+  @Test
+  void nullAsALimitWarnsOnceAndLeavesTheFieldUnset() {
+    var messages = new ArrayList<String>();
+    var logger = Logger.getLogger("ledgerline");
+    logger.setFilter(record -> !messages.add(record.getMessage()));
+    try {
+      var capture = CaptureOperation.of("hold");
+      for (int i = 0; i < 2; i++) assertEquals(capture, capture.withAmount(null));
+    } finally {
+      logger.setFilter(null);
+    }
+    assertEquals(1, messages.size());
+    assertTrue(messages.get(0).startsWith("CaptureOperation.amount is null"));
   }
 
   @Test

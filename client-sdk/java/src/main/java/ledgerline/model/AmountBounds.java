@@ -14,9 +14,9 @@ public final class AmountBounds extends Params {
     return new AmountBounds(required());
   }
 
-  /** An amount that may be negative, in the smallest unit of the asset. */
+  /** An amount that may be negative, in the smallest unit of the asset. Null logs a warning. */
   public AmountBounds withEq(BigInteger eq) {
-    return new AmountBounds(with("eq", eq));
+    return new AmountBounds(withLimit("eq", eq));
   }
 
   /** An amount that may be negative, in the smallest unit of the asset. */
@@ -24,9 +24,9 @@ public final class AmountBounds extends Params {
     return new AmountBounds(with("eq", BigInteger.valueOf(eq)));
   }
 
-  /** An amount that may be negative, in the smallest unit of the asset. */
+  /** An amount that may be negative, in the smallest unit of the asset. Null logs a warning. */
   public AmountBounds withGte(BigInteger gte) {
-    return new AmountBounds(with("gte", gte));
+    return new AmountBounds(withLimit("gte", gte));
   }
 
   /** An amount that may be negative, in the smallest unit of the asset. */
@@ -34,9 +34,9 @@ public final class AmountBounds extends Params {
     return new AmountBounds(with("gte", BigInteger.valueOf(gte)));
   }
 
-  /** An amount that may be negative, in the smallest unit of the asset. */
+  /** An amount that may be negative, in the smallest unit of the asset. Null logs a warning. */
   public AmountBounds withLte(BigInteger lte) {
-    return new AmountBounds(with("lte", lte));
+    return new AmountBounds(withLimit("lte", lte));
   }
 
   /** An amount that may be negative, in the smallest unit of the asset. */

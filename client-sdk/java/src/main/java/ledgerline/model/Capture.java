@@ -22,9 +22,9 @@ public final class Capture extends Params {
     return new Capture(required("hold", hold));
   }
 
-  /** An amount in the smallest unit of the asset. */
+  /** An amount in the smallest unit of the asset. Null logs a warning. */
   public Capture withAmount(BigInteger amount) {
-    return new Capture(with("amount", amount));
+    return new Capture(withLimit("amount", amount));
   }
 
   /** An amount in the smallest unit of the asset. */

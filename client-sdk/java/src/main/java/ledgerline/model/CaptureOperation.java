@@ -21,9 +21,9 @@ public final class CaptureOperation extends Params {
     return new CaptureOperation(required("hold", hold));
   }
 
-  /** An amount in the smallest unit of the asset. */
+  /** An amount in the smallest unit of the asset. Null logs a warning. */
   public CaptureOperation withAmount(BigInteger amount) {
-    return new CaptureOperation(with("amount", amount));
+    return new CaptureOperation(withLimit("amount", amount));
   }
 
   /** An amount in the smallest unit of the asset. */

@@ -54,9 +54,12 @@ public final class HoldOperation extends Params {
     return new HoldOperation(with("upTo", upTo));
   }
 
-  /** With {@code upTo}, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1. */
+  /**
+   * With {@code upTo}, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1.
+   * Null logs a warning.
+   */
   public HoldOperation withAtLeast(BigInteger atLeast) {
-    return new HoldOperation(with("atLeast", atLeast));
+    return new HoldOperation(withLimit("atLeast", atLeast));
   }
 
   /** With {@code upTo}, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1. */

@@ -57,9 +57,12 @@ public final class NewHold extends Params {
     return new NewHold(with("upTo", upTo));
   }
 
-  /** With {@code upTo}, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1. */
+  /**
+   * With {@code upTo}, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1.
+   * Null logs a warning.
+   */
   public NewHold withAtLeast(BigInteger atLeast) {
-    return new NewHold(with("atLeast", atLeast));
+    return new NewHold(withLimit("atLeast", atLeast));
   }
 
   /** With {@code upTo}, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1. */

@@ -28,23 +28,23 @@ public final class RequireOperation extends Params {
     return new RequireOperation(with("status", status));
   }
 
-  /** Bounds on the balance. */
+  /** Bounds on the balance. Null logs a warning. */
   public RequireOperation withBalance(AmountBounds balance) {
-    return new RequireOperation(with("balance", balance));
+    return new RequireOperation(withLimit("balance", balance));
   }
 
-  /** Bounds on the available balance. */
+  /** Bounds on the available balance. Null logs a warning. */
   public RequireOperation withAvailable(AmountBounds available) {
-    return new RequireOperation(with("available", available));
+    return new RequireOperation(withLimit("available", available));
   }
 
-  /** Bounds on the sum of the open holds from the account. */
+  /** Bounds on the sum of the open holds from the account. Null logs a warning. */
   public RequireOperation withHeldDebits(AmountBounds heldDebits) {
-    return new RequireOperation(with("heldDebits", heldDebits));
+    return new RequireOperation(withLimit("heldDebits", heldDebits));
   }
 
-  /** Bounds on the sum of the open holds to the account. */
+  /** Bounds on the sum of the open holds to the account. Null logs a warning. */
   public RequireOperation withHeldCredits(AmountBounds heldCredits) {
-    return new RequireOperation(with("heldCredits", heldCredits));
+    return new RequireOperation(withLimit("heldCredits", heldCredits));
   }
 }
