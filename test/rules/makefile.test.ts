@@ -39,8 +39,8 @@ test('make help lists every target in a group, and starts with the first steps',
   assert.doesNotMatch(make(['help']), /^.{121}/m);
 });
 
-test('make dev runs at strict level 2, unless the variable selects another', () => {
-  assert.match(commandsOf('dev'), / dev --strict-level 2$/m);
+test('make dev runs at strict level 3, unless the variable selects another', () => {
+  assert.match(commandsOf('dev'), / dev --strict-level 3$/m);
   assert.match(commandsOf('dev', 'LEDGERLINE_STRICT_LEVEL=0'), / dev --strict-level 0$/m);
 });
 

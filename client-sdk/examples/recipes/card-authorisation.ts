@@ -45,8 +45,8 @@ async function dayAccount(accounts: Accounts, { user, at, dailyLimit }: Authoris
   const commitBefore = new Date((day + HOLD_DAYS) * DAY_MS);
   const sweep = { from: id, to: 'network:other', amount: account.balance };
   if (sweep.amount > 0n) await tryReset(accounts.transfer({ key: `${prefix}sweep:${name}`, ...sweep, commitBefore }));
-  const max = account.max === dailyLimit ? undefined : dailyLimit;
-  await tryReset(accounts.update({ key: `${prefix}day:${name}`, id, max, metadata: { date }, commitBefore }));
+  const limit = account.max === dailyLimit ? {} : { max: dailyLimit };
+  await tryReset(accounts.update({ key: `${prefix}day:${name}`, id, ...limit, metadata: { date }, commitBefore }));
   return id;
 }
 

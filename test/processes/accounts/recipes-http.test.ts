@@ -39,7 +39,7 @@ before(async () => {
   await shared.clock.advance(RUN_AT - SET_UP_AT);
   const path = join(await temporaryDirectory(cleanups), 'tokens.txt');
   for (const role of ['admin', 'scoped'] as const) tokens.set(role, await createToken(path, { name: role, role }));
-  client = new HttpClient((await startGateway(cleanups, shared.url, { args: ['--strict-level', '2', '--tokens', path] })).http);
+  client = new HttpClient((await startGateway(cleanups, shared.url, { args: ['--strict-level', '3', '--tokens', path] })).http);
 });
 after(() => cleanups.run());
 
@@ -80,7 +80,7 @@ for (const { page, scenario, role, partitions } of PAGES) {
     }
 
     await using reference = await memoryLedger({ partitions: partitions.length, startTime: SET_UP_AT });
-    await using typed = await Ledgerline.connect(reference.url, partitions.length > 1 ? { types, strict: 2 } : { strict: 2 });
+    await using typed = await Ledgerline.connect(reference.url, partitions.length > 1 ? { types, strict: 3 } : { strict: 3 });
     await scenario.setUp(reference.ledger.accounts());
     await reference.clock.advance(RUN_AT - SET_UP_AT);
     const result = await scenario.run(typed as unknown as Ledgerline, context, prefix);

@@ -148,7 +148,7 @@ step(`${RELEASED} installs a site, and revokes a certificate and a token`, async
   forward(9000, { host: '127.0.0.1', port: Number(new URL(s3.endpoint).port) });
   writeCredentials();
   await installPackage(RELEASED);
-  const keys = yamlIn(INSTALL);
+  const keys = Object.assign(yamlIn(INSTALL), { strictLevel: 2 }); // The highest level of that release.
   edit({ ...keys, archive: { ...keys.archive, url: 's3://ledgerline/released' }, gateway: { machines: ['n1'] } });
   const keep = (name: string) => `${INIT}; cp -r site/n1 ${name}; scp -r ${name} n1:`;
   await asReleased(`${keep('old-crl')}; . site/operator.env; ledgerline certs revoke payments --dir site/certs

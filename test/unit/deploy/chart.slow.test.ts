@@ -251,7 +251,8 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
   test('gives a new installation level 2 and hidden tags, and a moved one neither', () => {
     const levelsOf = (manifests: Manifest[]) =>
       manifests.filter(({ kind }) => kind === 'Deployment').map((one) => environmentOf(one).LEDGERLINE_STRICT_LEVEL);
-    assert.deepEqual([releases.full, releases.moved].map(levelsOf), [['2', '2', '2'], ['0']]);
+    const byDefault = render({ ...FULL, strictLevel: undefined });
+    assert.deepEqual([byDefault, releases.full, releases.moved].map(levelsOf), [['2', '2', '2'], ['3', '3', '3'], ['0']]);
     assert.equal(environmentOf(find(releases.full, 'StatefulSet/ledger')).LEDGERLINE_HIDE_COMPACTED_TAGS, 'true');
     assert.equal(environmentOf(find(releases.moved, 'StatefulSet/ledgerline')).LEDGERLINE_HIDE_COMPACTED_TAGS, undefined);
   });

@@ -1,4 +1,4 @@
-// New installations use strict level 2. The units and manifests that an upgrade replaces do not change the level.
+// New installations use strict level 3. The units and manifests that an upgrade replaces do not change the level.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -7,12 +7,12 @@ import { commandsUnder, readCompose } from '../../support/deployment.ts';
 test('the Compose file passes the level through, and defaults to 0', () => {
   for (const name of ['gateway', 'mirror', 'webhook']) {
     const levels = [readCompose({}), readCompose()].map(({ services }) => services[name].environment.LEDGERLINE_STRICT_LEVEL);
-    assert.deepEqual(levels, ['0', '2'], name);
+    assert.deepEqual(levels, ['0', '3'], name);
   }
 });
 
-test('the Compose commands select level 2', () => {
-  assert.match(commandsUnder('Docker Compose').join('\n'), /LEDGERLINE_STRICT_LEVEL=2/);
+test('the Compose commands select level 3', () => {
+  assert.match(commandsUnder('Docker Compose').join('\n'), /LEDGERLINE_STRICT_LEVEL=3/);
 });
 
 test('the units and manifests select no level', () => {
