@@ -11,9 +11,12 @@ import { counted, countText } from '../ui/format.ts';
 import { Badge, Empty, Loaded, Table } from '../ui/page.tsx';
 import { Text } from '../ui/text.tsx';
 import { AccountLink, Amount, ForcedBadge, KeyText, OffsetLink, Tags, Time, TypeText } from '../ui/values.tsx';
+import { connectedGroups, type Movement, paidAmount } from './paid-amount.ts';
 import { LOOKBACK } from './use-log.ts';
 
 const PREVIEW_CHARACTERS = 60;
+/** The accounts that are read for one row, so that a large transaction does not delay the amounts of the others. */
+const ASSET_LOOKUPS_MAX = 8;
 
 export type LogRow = Outcome & Pick<Transaction, 'timestamp' | 'key' | 'type' | 'balances' | 'deltas' | 'data' | 'assets' | 'tags'>;
 
@@ -27,7 +30,7 @@ export function LogTable({ log, partition, empty }: Props) {
   const timeZone = useTimeZone();
   const assetOf = useAssets(
     partition,
-    (log.rows ?? []).map(assetGroup),
+    (log.rows ?? []).flatMap(assetGroups),
     log.rows?.map(({ assets }) => assets),
   );
   return (
@@ -63,35 +66,23 @@ function NoTransactions({ partition }: Pick<Props, 'partition'>) {
   );
 }
 
-/**
- * What a decline attempted, or the largest leg, or else the largest hold. The first one wins a tie. Amounts of
- * different assets are not comparable, so only movements that are known to have the asset of the first one count.
- */
-function mainMovement({ legs = [], holds = [], attempted, assets }: LogRow) {
-  if (attempted !== undefined) return attempted;
-  const movements = legs.length > 0 ? legs : holds;
-  let main = movements[0];
-  if (main === undefined) return undefined;
-  const asset = assets?.[main.from];
-  const holders = new Set([main.from]);
-  for (const movement of movements) {
-    const { from, to, amount } = movement;
-    if (![from, to].some((id) => holders.has(id) || (asset !== undefined && assets?.[id] === asset))) continue;
-    holders.add(from).add(to);
-    if (BigInt(amount) > BigInt(main.amount)) main = movement;
-  }
-  return main;
+/** The legs, or else the holds that end in the same state as the first, which the verdict names. */
+function movementsOf({ legs = [], holds = [], attempted }: LogRow): readonly Movement[] {
+  if (attempted !== undefined) return [attempted];
+  if (legs.length > 0) return legs;
+  const latest = [...new Map(holds.map((hold) => [hold.id, hold])).values()];
+  return latest.filter(({ state }) => state === latest[0]?.state);
 }
 
 /** The accounts of a declined leg can have different assets. */
-function assetGroup(row: LogRow): string[] {
-  const movement = mainMovement(row);
-  return movement === undefined ? [] : [movement.from, ...(row.isVoid ? [] : [movement.to])];
+function assetGroups(row: LogRow): string[][] {
+  const groups = connectedGroups(movementsOf(row)).slice(0, ASSET_LOOKUPS_MAX);
+  return groups.map(([{ from, to }]) => (row.isVoid ? [from] : [from, to]));
 }
 
 function Row({ transaction, assetOf }: { readonly transaction: LogRow; readonly assetOf: AssetOf }) {
   const { tone, title } = verdictOf(transaction);
-  const movement = mainMovement(transaction);
+  const movement = paidAmount(movementsOf(transaction), assetOf);
   const { key, tags = {}, partition } = transaction;
   // The tags that a grant reveals are the only reference of a transaction whose key is hidden.
   const reference =
@@ -112,20 +103,21 @@ function Row({ transaction, assetOf }: { readonly transaction: LogRow; readonly 
         <Badge tone={tone}>{title}</Badge> {transaction.forcedLegs !== undefined && <ForcedBadge />}
       </td>
       <td>
-        <Summary transaction={transaction} />
+        <Summary transaction={transaction} movement={movement} />
       </td>
       <td class="number">
         {title === 'Hold adjusted' && <span class="muted">to </span>}
-        {movement !== undefined && <Amount units={movement.amount} asset={assetOf(movement.from)} />}
+        {movement?.isPartial && <span class="muted">at least </span>}
+        {movement !== undefined && Boolean(transaction.declined?.leg) && <span class="muted">failed leg: </span>}
+        {movement !== undefined && <Amount units={movement.amount} asset={movement.asset} />}
       </td>
     </tr>
   );
 }
 
-function Summary({ transaction }: { readonly transaction: LogRow }) {
+function Summary({ transaction, movement }: { readonly transaction: LogRow; readonly movement: Movement | undefined }) {
   const { partition, declined, legs = [], holds = [], created = [], balances = {}, deltas = [], data = '' } = transaction;
   if (declined !== undefined) return <DeclineText declined={declined} partition={partition} />;
-  const movement = mainMovement(transaction);
   const others = (legs.length || holds.length) - 1;
   if (movement !== undefined)
     return (

@@ -159,6 +159,8 @@ export function Explanation({ outcome, assetOf }: { readonly outcome: Outcome; r
     );
   if (GRANT_CHANGES.has(outcome.type)) return <>{GRANT_CHANGES.get(outcome.type)}. The audit log has its name and rights.</>;
   if (legs.length > 1) return <>{legs.length} legs were posted atomically.</>;
+  const holdCount = new Set(holds.map(({ id }) => id)).size;
+  if (legs.length === 0 && holdCount > 1) return <>{holdCount} holds were placed or changed atomically. This transaction moved no money.</>;
   const movement = legs[0] ?? holds[0];
   if (movement === undefined && created.length > 0) return <>Opened {counted(created.length, 'account')}.</>;
   if (movement === undefined)

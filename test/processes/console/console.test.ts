@@ -785,7 +785,7 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await shows(rowsOf('Transactions').locator('td:nth-child(5)'), Array(3).fill('Nothing moved'));
   });
 
-  test('a list shows the largest leg of a payment with a fee and a reward in another asset', async () => {
+  test('a list shows what was paid, with a fee, a reward in another asset, or several payers', async () => {
     const accounts = ledger.accounts({ partition: 3 });
     await accounts.open(['payer', 'payee', 'commission'].map((id) => ({ id, asset: 'NOK/2', min: null })));
     await accounts.open(['issuer', 'member'].map((id) => ({ id, asset: 'MILES', min: null })));
@@ -797,6 +797,10 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await accounts.transfer({ key: 'with-fee', legs, tags: { fee: 'first' } });
     await open('?q=fee:first');
     await shows(rowsOf('Transactions').locator('td:nth-child(n+6)'), ['payer → payee and 2 more legs', '43.58 NOK']);
+    const shared = ['payer', 'commission'].map((from) => ({ from, to: 'payee', amount: 500n }));
+    await accounts.transfer({ key: 'shared', legs: shared, tags: { payers: 'two' } });
+    await open('?q=payers:two');
+    await shows(rowsOf('Transactions').locator('td:nth-child(n+6)'), ['payer → payee and 1 more leg', '10.00 NOK']);
   });
 
   test('a gateway with tokens asks for one, and the console recovers after the gateway restarts', async (t) => {
