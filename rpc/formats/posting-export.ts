@@ -7,7 +7,7 @@ import { BYTE_ORDER_MARK, referenceText, reversibleCell } from './statement-csv.
 
 /** The columns that the export of every release has. */
 export const BASE_POSTING_COLUMNS = ['id', 'date', 'account', 'amount', 'units', 'asset', 'tags', 'type', 'offset', 'timestamp'] as const;
-const POSTING_COLUMNS = [...BASE_POSTING_COLUMNS, 'reverses', 'description', 'partlyReverses', 'reinstates', 'refundedLeg'] as const;
+const POSTING_COLUMNS = [...BASE_POSTING_COLUMNS, 'reverses', 'description', 'partlyReverses', 'reinstates', 'refundedLeg', 'leg'] as const;
 /**
  * Marks partial refunds and reinstatements. A real tag cannot have a colon in its name, so an importer that would post
  * them as plain transfers rejects the file, and prints this name.
@@ -15,7 +15,7 @@ const POSTING_COLUMNS = [...BASE_POSTING_COLUMNS, 'reverses', 'description', 'pa
 export const REFUND_MARKER = 'import:needs-0.6.0';
 /** Every posting of a transaction repeats its description, which must also fit in a cell of a spreadsheet. */
 export const DESCRIPTION_BYTES_MAX = 16_384;
-const NUMBER_COLUMNS: readonly string[] = ['amount', 'units', 'offset'];
+const NUMBER_COLUMNS: readonly string[] = ['amount', 'units', 'offset', 'leg'];
 
 /** The leg whose money a refund returns. `leg` counts from 0, and skips legs of zero. */
 export interface OriginalLeg {
@@ -72,7 +72,7 @@ function postingsOf(transaction: Exported) {
     const refundedLeg = refunded === undefined ? null : { id: referenceText(refunded.original), leg: refunded.leg };
     const asset = assets[account] ?? '';
     const amount = hasKnownDecimals(asset) ? decimalText(units, asset) : null;
-    return { ...head, account, amount, units: String(units), asset, ...tail, refundedLeg };
+    return { ...head, account, amount, units: String(units), asset, ...tail, refundedLeg, leg: at };
   };
   return legs.flatMap(({ from, to, amount }, at) => [posting(from, -amount, at), posting(to, amount, at)]);
 }
@@ -95,9 +95,14 @@ function journalEntry(transaction: AccountTransaction, day: string): string {
   const tags = [...Object.entries(transaction.tags ?? {}), ...links].map(
     ([name, value]) => `    ; ${encoded(name, /[ ,]/g)}:${encoded(value, /,/g)}\n`,
   );
-  const lines = postings.map(({ account, amount, units, asset }) => {
+  const written = new Set<string>();
+  const lines = postings.map(({ account, amount, units, asset, leg }) => {
     const code = encoded(assetCode(asset), /[";]/g);
-    return `    ${encoded(account, /^[([*!;]/g)}  ${amount ?? units} ${/^[\p{L}\p{Sc}]+$/u.test(code) ? code : `"${code}"`}\n`;
+    const line = `    ${encoded(account, /^[([*!;]/g)}  ${amount ?? units} ${/^[\p{L}\p{Sc}]+$/u.test(code) ? code : `"${code}"`}`;
+    // Without the comment, an import could not distinguish an equal leg from a copy.
+    const comment = written.has(line) ? `  ; leg ${leg}` : '';
+    written.add(line);
+    return `${line}${comment}\n`;
   });
   const note = postings[0]?.description ? ` | ${postings[0].description}` : '';
   return `\n${day} (${encoded(postings[0]?.id ?? '', /\)/g)}) ${encoded(transaction.type + note, /;/g)}\n${tags.join('')}${lines.join('')}`;

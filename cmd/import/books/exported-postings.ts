@@ -10,23 +10,29 @@ import type { FileTransfer, RefundedLeg, RefundLinks } from './transfer-rows.ts'
 
 type Row = Readonly<Record<string, unknown>>;
 
+export function isExportedRow({ value }: ImportRecord): boolean {
+  return BASE_POSTING_COLUMNS.every((name) => name in Object(value));
+}
+
+/** The exports of earlier releases do not number their legs, so equal legs look like copies there. */
+export function hasLegNumber(record: ImportRecord): boolean {
+  return (Object(record.value).leg ?? '') !== '' && isExportedRow(record);
+}
+
 /** `record` is the first row of a transaction of any file of postings. */
 export function exportedFields(
   record: ImportRecord,
-  { originalIds = [], links }: Pick<FileTransfer, 'originalIds' | 'links'>,
+  originalIds: readonly string[],
   file: RowFile,
-): Pick<FileTransfer, 'reverses' | 'losses'> {
+): Pick<FileTransfer, 'reverses' | 'originalKeys' | 'losses'> {
   const row: Row = Object(record.value);
   if (file.origin === 'hledger') return String(row.description).startsWith(REVERSAL_TYPE) ? { losses: [UNLINKED_REVERSAL] } : {};
-  const isExported = BASE_POSTING_COLUMNS.every((name) => name in row);
+  const isExported = isExportedRow(record);
   if (!isExported && originalIds.length === 0) return {};
   const losses = isExported ? lossesOf(row, file) : [];
-  const { reverses } = reversalLink(originalIds, record, file);
-  if (reverses !== undefined) return { losses, reverses };
-  if (links !== undefined) return { losses };
+  if (originalIds.length > 0) return { losses, ...reversalLink(originalIds, record, file) };
   // The exports of earlier releases show a reversal only by its type.
-  if (originalIds.length > 0 || row.type === REVERSAL_TYPE || String(row.partlyReverses ?? '') || String(row.reinstates ?? ''))
-    losses.push(UNLINKED_REVERSAL);
+  if (row.type === REVERSAL_TYPE || String(row.partlyReverses ?? '') || String(row.reinstates ?? '')) losses.push(UNLINKED_REVERSAL);
   return { losses };
 }
 
@@ -47,7 +53,7 @@ export function refundLinks(debits: readonly ImportRecord[], reader: RowReader, 
       "this refund needs the exported 'partlyReverses', 'reinstates' and 'refundedLeg' (to post it as a plain transfer, pass --column refundedLeg=)",
     );
   if (!needsLinks && reverses.length === 0) return undefined;
-  return { reverses, partlyReverses, reinstates, refundedLegs, needsLinks, keyOf: (id) => reversalLink([id], first, file).reverses };
+  return { reverses, partlyReverses, reinstates, refundedLegs, needsLinks };
 }
 
 function refundedLegOf(cell: object | undefined, originalIds: readonly string[]): RefundedLeg | undefined {

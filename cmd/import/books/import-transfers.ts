@@ -9,6 +9,7 @@ import { checkFirstUses, missingAccounts } from './missing-accounts.ts';
 import { surveyPostings } from './posting-groups.ts';
 import { postedTransfers } from './posting-rows.ts';
 import { PredictedDeclines } from './predicted-declines.ts';
+import { previewRefunds } from './refund-preview.ts';
 import { ReversedRows } from './reversed-rows.ts';
 import { checkedRows, checkRows } from './row-check.ts';
 import type { RowFile, RowSettings } from './row-file.ts';
@@ -24,6 +25,7 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
   const options = { client, type: settings.type, force: settings.force };
   const predicted = new PredictedDeclines(file, options);
   const check = await checkRows({ ...file, records: () => reversed.survey(file) }, (view) => predicted.check(pass(view)), client);
+  await reversed.findOriginals(file);
   if (settings.isDryRun && reversed.hasReversals)
     client.note('a reversal may be withheld: it is not sent if its original is skipped or declined, which a dry run does not predict');
   if (await isScoped(file, client)) {
@@ -32,10 +34,10 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
   }
   if (file.origin === 'hledger' && file.keyFields[0]?.name === 'txnidx') await checkPositions(file, checkedRows(file, pass), client.signal);
   if (missing.length > 0 && !file.skipBad) await checkFirstUses(missing, checkedRows(file, pass), { file, signal: client.signal });
+  if (settings.isDryRun && reversed.hasReversals) await previewRefunds(checkedRows(file, pass), { file, reversed, client });
   const assets = [...new Set(missing.map(({ account }) => account.asset))].join(', ');
   if (missing.length > 0) client.note(`${settings.isDryRun ? 'would open' : 'opening'} ${missing.length} accounts in ${assets}`);
   const send: CheckedFile['send'] = async (onTotals) => {
-    await reversed.findOriginals(file);
     return await withTotals(file, { client, check, onTotals }, async (view, totals) => {
       await openAccounts(missing, file, { client, totals: { ...noTotals(), declined: totals.declined }, type: undefined });
       if (totals.declined.length > 0) return;

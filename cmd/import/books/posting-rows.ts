@@ -5,7 +5,7 @@ import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { assetCode, decimalText } from '../../../rpc/formats/amounts.ts';
 import type { BadLine, ImportRecord } from '../formats/import-records.ts';
 import { untrimmedKeyParts, withoutPadding } from '../records/import-key.ts';
-import { exportedFields, refundLinks } from './exported-postings.ts';
+import { exportedFields, hasLegNumber, isExportedRow, refundLinks } from './exported-postings.ts';
 import { withQuotientsAdded } from './hledger-quotients.ts';
 import { termsOf } from './posting-amounts.ts';
 import type { GroupPass, PostingGroup } from './posting-groups.ts';
@@ -85,17 +85,31 @@ function postingsOf({ key, line, runs }: PostingGroup, { file, reader }: Reading
     for (const record of run.records) records.push(record);
   }
   const once = file.equalRows === 'count' ? records : firstCopy(records);
+  const copies = records.length / once.length;
+  const occurs = `the rows of '${key}' occur ${copies} times`;
+  const numbered = records.filter(hasLegNumber).length;
+  if (numbered > 0 && records.some((record) => isExportedRow(record) && !hasLegNumber(record)))
+    return { kind: 'bad', line, reason: `the rows of '${key}' are from two exports, of which only one has 'leg' (import them separately)` };
+  if (numbered > 0 && copies > 1 && file.equalRows !== 'once')
+    return { kind: 'bad', line, reason: `${occurs}, as in overlapping exports (pass --equal-rows once to ignore the copies)` };
   const postings: Posting[] = [];
   for (const record of file.equalRows === 'once' ? once : records) {
     const posting = orBadLine(record, () => postingOf(record, reader, file));
     if ('kind' in posting) return posting;
     postings.push(posting);
   }
-  const warning =
-    postings.length > once.length
-      ? `the rows of '${key}' occur ${postings.length / once.length} times, and are all posted (pass --equal-rows once to ignore the copies, or count to confirm them)`
-      : undefined;
+  const warning = copies > 1 && numbered === 0 ? copiesWarning(occurs, records, file) : undefined;
   return { key, line, warning, postings: file.origin === 'hledger' ? withQuotientsAdded(postings) : postings };
+}
+
+function copiesWarning(occurs: string, records: readonly ImportRecord[], { equalRows }: RowFile): string | undefined {
+  if (!records.every(isExportedRow))
+    return equalRows === 'once'
+      ? undefined
+      : `${occurs}, and are all posted (pass --equal-rows once to ignore the copies, or count to confirm them)`;
+  return equalRows === 'once'
+    ? `${occurs}: they may be equal legs, and only one is posted (import each export separately, without --equal-rows)`
+    : `${occurs}, and are posted as equal legs, which is correct unless the file joins overlapping exports`;
 }
 
 /** If the records are several copies of the same rows, in any order, returns one copy. Otherwise returns all. */
@@ -123,7 +137,7 @@ function transferOf({ key, line, postings, warning }: ReadGroup, reading: Readin
   const originalIds = reading.reader.reversedIds(records);
   const debits = moving.filter(({ terms }) => terms[0]?.sign === -1n).map(({ record }) => record);
   const links = refundLinks(debits, reading.reader, reading.file);
-  const exported = exportedFields(defined(records[0], 'a row with a date'), { originalIds, links }, reading.file);
+  const exported = exportedFields(defined(records[0], 'a row with a date'), originalIds, reading.file);
   const losses = [...(exported.losses ?? []), ...(moving.some(({ isVirtual }) => isVirtual) ? [VIRTUAL_POSTINGS] : [])];
   const [tags, data] = [reading.reader.tags(records), reading.reader.description(records)];
   const head = { kind: 'row', line, key, warning, effectiveAt, tags, data, originalIds, links, ...exported, losses } as const;

@@ -4,8 +4,13 @@ import type { AccountTransaction } from '@ledgerline/client';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { Leg, RefundLinks } from './transfer-rows.ts';
 
-export interface Original extends Pick<AccountTransaction, 'offset' | 'legs' | 'reversible' | 'reverses' | 'partlyReverses'> {
+type Offsets = readonly { readonly offset: number }[];
+
+export interface Original extends Pick<AccountTransaction, 'status' | 'offset' | 'legs' | 'reversible'> {
   readonly key: string;
+  readonly reverses: Offsets;
+  readonly partlyReverses?: Offsets;
+  readonly reinstates?: Offsets;
 }
 
 export interface Reversal {

@@ -6,7 +6,7 @@ import { trimmed } from '../records/import-key.ts';
 import { orBadLine } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
 import { RowReader } from './row-reader.ts';
-import type { FileTransfer } from './transfer-rows.ts';
+import type { FileTransfer, Leg } from './transfer-rows.ts';
 
 export interface Original {
   /** The text by which a reversal names it. */
@@ -22,8 +22,8 @@ export interface Original {
 export class ReversedRows {
   /** By trimmed id. The list is empty if the file lacks the original. */
   readonly #originals = new Map<string, Original[]>();
-  /** By the key of an original. */
-  readonly #isPaid = new Map<string | undefined, boolean>();
+  /** By the key of an original. `undefined` until it is paid. */
+  readonly #paidLegs = new Map<string | undefined, readonly Leg[] | undefined>();
   #unreadableLine: number | undefined;
 
   get hasReversals(): boolean {
@@ -63,20 +63,28 @@ export class ReversedRows {
           if (found === undefined) continue;
           if (!found.some((other) => other.id === id && other.key === key))
             found.push({ id, isNamedByKey: id === byKey, key, line: record.line });
-          this.#isPaid.set(key, false);
+          this.#paidLegs.set(key, undefined);
         }
       }
     }
   }
 
   /** Call this for each row that has committed, in this run or an earlier one, or that moves nothing. */
-  addPaid({ key }: FileTransfer): void {
-    if (this.#isPaid.has(key)) this.#isPaid.set(key, true);
+  addPaid({ key, legs }: FileTransfer): void {
+    if (this.#paidLegs.has(key)) this.#paidLegs.set(key, legs);
+  }
+
+  paidLegsOf(key: string): readonly Leg[] | undefined {
+    return this.#paidLegs.get(key);
+  }
+
+  isOriginal({ key }: FileTransfer): boolean {
+    return this.#paidLegs.has(key);
   }
 
   /** An original of the row that is in the file, and has not been paid so far. */
   unpaidOriginalOf(row: FileTransfer): Original | undefined {
-    return this.#originalsOf(row).find(({ key }) => !this.#isPaid.get(key));
+    return this.#originalsOf(row).find(({ key }) => !this.#paidLegs.get(key));
   }
 
   /** The key of the transaction that has this id in the file, if there is exactly one. */
@@ -109,7 +117,7 @@ export class ReversedRows {
         }
         ready.push(row);
         delayed.delete(row.key);
-        if (this.#isPaid.has(row.key)) passed.add(row.key);
+        if (this.#paidLegs.has(row.key)) passed.add(row.key);
         for (const reversal of waiting.get(row.key) ?? []) stack.push(reversal);
         waiting.delete(row.key);
       }

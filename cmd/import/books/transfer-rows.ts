@@ -25,8 +25,6 @@ export interface RefundLinks extends Readonly<Record<Link, readonly string[]>> {
   readonly refundedLegs: readonly (RefundedLeg | undefined)[];
   /** It has a partial refund or a reinstatement. */
   readonly needsLinks: boolean;
-  /** `undefined` if the keys come from another column than `id`. */
-  readonly keyOf: (id: string) => string | undefined;
 }
 
 export interface FileTransfer extends ValidRow {
@@ -39,6 +37,8 @@ export interface FileTransfer extends ValidRow {
   readonly reverses?: string;
   /** The ids that a reversal lists as its originals, even if it cannot be linked to them by `reverses`. */
   readonly originalIds?: readonly string[];
+  /** One for each of those ids. Absent if the keys come from another column than `id`. */
+  readonly originalKeys?: readonly string[];
   readonly links?: RefundLinks | undefined;
   /** An account that does not exist, if any. Such a transfer is not sent, so its id stays unused. */
   readonly unknownAccount: string | undefined;

@@ -174,7 +174,7 @@ export class TransferSender {
         cause = await this.#unpaidOriginalCause(row);
       }
       if (cause === undefined && row.originalIds?.length) cause = await this.#absentOriginalCause(row);
-      if (cause === undefined && (row.reverses ?? row.links) !== undefined) {
+      if (cause === undefined && row.originalIds?.length) {
         await this.#send(queued.splice(0));
         cause = await this.#sendRefund(row);
       } else if (cause === undefined) queued.push(row);
@@ -254,11 +254,12 @@ export class TransferSender {
       this.#highestOffset = Math.max(this.#highestOffset, result.receipt.offset);
       return undefined;
     }
-    const { error } = result;
-    if (error.code === 'DECLINED') {
-      totals.declined.push({ line: row.line, id: row.key, reason: error.reason, account: error.account });
+    if ('declined' in result || result.error.code === 'DECLINED') {
+      const { reason, account } = 'declined' in result ? result.declined : result.error;
+      totals.declined.push({ line: row.line, id: row.key, reason, account });
       return undefined;
     }
+    const { error } = result;
     if (!this.#file.skipBad || !TAKEN_ID_CODES.includes(error.code)) return { row, error };
     totals.bad++;
     client.note(`skipped ${this.#file.name}: line ${row.line}: ${error.code}: ${error.message}`);

@@ -14,6 +14,7 @@ import { commandsOf, MAIN, makeLeader, READY_MS, ready, temporaryDirectory, unti
 import { releasedVersion } from '../../support/released.ts';
 import { digestsIn, runProgram } from '../../support/released-programs.ts';
 import { startUpgradedCluster } from '../../support/upgraded-cluster.ts';
+import { runImporter } from '../../unit/cmd/import/books/run-importer.ts';
 import { untilArchived } from '../archive/progress.ts';
 
 const skip = needs('the release history');
@@ -63,6 +64,14 @@ test('a cluster of 0.5.0 refuses the new fields and can be rolled back, until it
     await checkNotFinalized(ledger, 'the upgrade of the cluster is not finalized');
     assert.match((await commands.run('status')).out, /^upgrade not finalized: rollback is possible, and partial refunds, /m);
     await until('the check passes', async () => (await commands.run('status', '--check')).code === 0);
+  });
+
+  await context.test('in format 4, an imported partial refund is a plain transfer, as its dry run reports', async () => {
+    await accounts.open(['buyer', 'seller'].map((id) => ({ id, asset: 'EUR/2', min: null })));
+    const content = 'id,from,to,units,reverses\nsale,buyer,seller,100,\npart,seller,buyer,60,sale\n';
+    for (const flags of ['--transfers --dry-run', '--transfers'])
+      assert.match((await runImporter(ledger, flags, content)).notes, /line 3: .*plain transfer.*cluster format 5/);
+    assert.equal((await accounts.get('seller'))?.balance, 40n);
   });
 
   await context.test('after a rollback, a leader of 0.5.0 knows every reversal, and its refusal is NOT_FINALIZED', async () => {

@@ -103,3 +103,22 @@ test('the journal of an export has the description of each transaction', async (
   await accounts.transfer({ key: 'pay', type: 'rent.v1', from: 'bank', to: 'shop', amount: 100n, data: 'May; late' });
   assert.match(await out('accounts export -o hledger'), /^\S+ \(pay\) rent\.v1 \| May%3B late$/m);
 });
+
+test('equal legs of an export are not copies, but those of overlapping exports are', async (context) => {
+  const [source, copy] = [await openBank(context), await openBank(context)];
+  const leg = { from: 'bank', to: 'shop', amount: 5n };
+  await source.accounts.transfer({ key: 'pay', legs: [leg, leg] });
+  const [csv, ndjson] = [await source.out('accounts export'), await source.out('accounts export -o ndjson')];
+  const unnumbered = ndjson.replace(/,"leg":\d/g, '');
+  const load = async (content: string, flags = '') => copy.run(`import --postings${flags}`, await copy.file(content, 'export'));
+  const once = ' --equal-rows once';
+  for (const [content = '', flags] of [[csv], [ndjson], [unnumbered], [csv, once], [ndjson + ndjson, once]]) {
+    const { code, err } = await load(content, flags);
+    assert.deepEqual([code, await copy.balance('shop')], [0, 10n], err);
+    assert.doesNotMatch(err, /--equal-rows/);
+  }
+  assert.match((await load(ndjson + ndjson)).err, /BAD_LINE: .*--equal-rows once/);
+  assert.match((await load(unnumbered + ndjson, once)).err, /BAD_LINE: .*two exports/);
+  assert.match((await load(unnumbered, `${once} --dry-run`)).err, /may be equal legs, and only one is posted/);
+  assert.match(await source.out('accounts export -o hledger'), /shop {2}0.05 EUR\n.*\n {4}shop {2}0.05 EUR {2}; leg 1\n/);
+});

@@ -1,0 +1,83 @@
+// For `--dry-run`: reports the refunds that would be posted as plain transfers, or not at all. It assumes that every
+// other row commits.
+import { LINKS } from '#model/outcome.js';
+import type { ImportClient } from '../records/import-client.ts';
+import { isUnused } from './predicted-declines.ts';
+import { type Original, type Reversal, refundedOffsets } from './refund-plan.ts';
+import { type ReadOriginal, RefundPlanner, readTransaction } from './refund-planner.ts';
+import { unlinkedWarning } from './reversal-link.ts';
+import type { ReversedRows } from './reversed-rows.ts';
+import type { RowFile } from './row-file.ts';
+import type { FileTransfer } from './transfer-rows.ts';
+
+export async function previewRefunds(
+  transfers: AsyncIterable<readonly FileTransfer[]>,
+  { file, reversed, client }: { readonly file: RowFile; readonly reversed: ReversedRows; readonly client: ImportClient },
+): Promise<void> {
+  const originals = new ExpectedOriginals((key) => readTransaction(key, file, client));
+  const planner = new RefundPlanner(file, reversed, client, (key) => originals.read(key));
+  const preview = async (row: FileTransfer): Promise<string | undefined> => {
+    const isRefund = Boolean(row.originalIds?.length);
+    if (row.legs.length === 0 || originals.has(row.key) || !(isRefund || reversed.isOriginal(row))) return undefined;
+    if (!(await isUnused(row.key, file, client))) {
+      const found = isRefund ? await readTransaction(row.key, file, client) : undefined;
+      const isPlain = found?.status === 'committed' && !LINKS.some((link) => found[link]?.length);
+      return isPlain ? unlinkedWarning() : undefined;
+    }
+    const plan = isRefund ? await planner.plan(row) : undefined;
+    if (plan?.withheld !== undefined) return plan.withheld.text;
+    originals.add(row, plan?.requests[0]?.filter((operation) => 'original' in operation) ?? []);
+    return plan?.unlinked && unlinkedWarning(plan.unlinked);
+  };
+  for await (const rows of reversed.ordered(transfers))
+    for (const row of rows) {
+      const warning = await preview(row);
+      if (warning !== undefined) client.note(`warning: ${file.name}: line ${row.line}: ${warning}`);
+    }
+}
+
+/** The originals as the earlier rows would leave them. A row that is not committed has its negative line as offset. */
+class ExpectedOriginals {
+  readonly #readCommitted: ReadOriginal;
+  readonly #rows = new Map<string, Original & { readonly reversals: readonly Reversal[] }>();
+  /** By offset: what the rows would return of each leg. */
+  readonly #returned = new Map<number, readonly bigint[]>();
+  /** The offsets of originals that would regain an unknown amount. No excess is predicted for them. */
+  readonly #restored = new Set<number>();
+
+  constructor(readCommitted: ReadOriginal) {
+    this.#readCommitted = readCommitted;
+  }
+
+  async read(key: string): ReturnType<ReadOriginal> {
+    const found = this.#rows.get(key) ?? (await this.#readCommitted(key));
+    if (found === undefined) return undefined;
+    const { offset, legs, reversible } = found;
+    const left = legs.map(({ amount }, at) =>
+      this.#restored.has(offset) ? amount : (reversible?.[at] ?? amount) - (this.#returned.get(offset)?.[at] ?? 0n),
+    );
+    return { ...found, reversible: left };
+  }
+
+  has(key: string): boolean {
+    return this.#rows.has(key);
+  }
+
+  add({ key, line, legs }: FileTransfer, reversals: readonly Reversal[]): void {
+    const reverses = reversals.flatMap(({ original, reinstate }) => (reinstate ? [] : { offset: original.offset }));
+    const reinstates = reversals.flatMap(({ original, reinstate }) => (reinstate ? { offset: original.offset } : []));
+    this.#rows.set(key, { key, status: 'committed', offset: -line, legs, reverses, reinstates, reversals });
+    for (const reversal of reversals) {
+      this.#count(reversal, 1n);
+      if (!reversal.reinstate) continue;
+      const undone = this.#rows.get(reversal.original.key)?.reversals;
+      if (undone === undefined) for (const offset of refundedOffsets(reversal.original)) this.#restored.add(offset);
+      else for (const refund of undone) this.#count(refund, -1n);
+    }
+  }
+
+  #count({ original: { offset, legs }, amounts }: Reversal, sign: bigint): void {
+    const returned = legs.map(({ amount }, at) => (this.#returned.get(offset)?.[at] ?? 0n) + sign * (amounts?.[at] ?? amount));
+    this.#returned.set(offset, returned);
+  }
+}
