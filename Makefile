@@ -319,7 +319,7 @@ bench-refunds: build
 	@$(NODE) build/test/bench/refunds.js $(if $(SHORT),--short) $(if $(ONLY),--only $(ONLY)) $(if $(PAYMENTS),--payments $(PAYMENTS))
 
 ## An old ledger on a slow disk under overload, beside 0.6.0: ONLY=steady,resend,overload,bulk
-## BUILDS=0.6.0,current,old-client (this node with the client of 0.6.0) NODES=3. SHORT=1 is a smoke test
+## BUILDS=0.6.0,current,old-client (the SDK of 0.6.0) NODES=3. SHORT=1 is a smoke test
 bench-overload: build
 	@$(NODE) build/test/bench/overload/main.js $(if $(SHORT),--short) $(if $(ONLY),--only $(ONLY)) $(if $(BUILDS),--builds $(BUILDS)) $(if $(NODES),--nodes $(NODES))
 
