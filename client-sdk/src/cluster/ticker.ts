@@ -52,11 +52,6 @@ export class Ticker {
     if (this.#size === 1) this.#timer?.ref();
   }
 
-  /** The time until a scheduled entry is due. */
-  remainingMs({ dueTick }: Timed): number {
-    return (dueTick - this.#tick) * TICK_MS;
-  }
-
   /** Cancels an entry. Does nothing if it is not scheduled. */
   remove(entry: Timed): void {
     this.#maybeRemove(entry);

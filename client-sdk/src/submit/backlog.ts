@@ -1,48 +1,64 @@
-// The single calls and sequences that wait for room in the send window. It selects them oldest first while all can
+// The single calls and sequences that wait for room in the send window. It selects them oldest first while most can
 // still meet their deadlines, and otherwise newest first: in order of arrival, each would then expire in flight.
 
-import type { Ticker } from '../cluster/ticker.ts';
 import { Fifo } from './fifo.ts';
 import { BYTES_MAX, TRANSACTIONS_MAX } from './outgoing-message.ts';
 import { type OrderedCalls, SubmitCall } from './submit-call.ts';
 
-/** A waiting call is late once only this share of its deadline is left. */
-const LATE_SHARE = 1 / 4;
+/**
+ * Shedding ends after this many reviews, a second apart, have found no need for it. A fixed number of workers would
+ * otherwise keep the backlog filled, and its oldest calls waiting, for ever.
+ */
+const SHEDDING_REVIEWS = 10;
+
+export interface Load {
+  readonly resultsPerSecond: number;
+  readonly inFlight: number;
+}
 
 export type BacklogItem = SubmitCall | OrderedCalls;
 
 export class Backlog {
-  /** Each is in order of arrival. Retries count as older than all first attempts. */
+  /** Retries always come first, because they may be in doubt, or be the rest of a list. */
   readonly retries = new Fifo<BacklogItem>();
   readonly firstAttempts = new Fifo<BacklogItem>();
-  #isShedding = false;
+  #sheddingReviews = 0;
 
-  /** Whether the oldest calls are left to expire. */
+  /** Whether the oldest first attempts are left to expire. */
   get isShedding(): boolean {
-    return this.#isShedding;
+    return this.#sheddingReviews > 0;
   }
 
-  get isEmpty(): boolean {
-    return this.#oldest() === undefined;
+  /** Drops the completed items at the heads. Returns whether any items remain. */
+  hasWork(): boolean {
+    for (const items of [this.retries, this.firstAttempts]) while (items.first !== undefined && !isWaiting(items.first)) items.shift();
+    const hasWork = this.retries.size + this.firstAttempts.size > 0;
+    if (!hasWork) this.#sheddingReviews = 0;
+    return hasWork;
   }
 
-  /** Starts shedding if the oldest call is late. It lasts until the backlog is empty. */
-  shedIfLate(ticker: Pick<Ticker, 'remainingMs'>): void {
-    const oldest = this.#oldest();
-    this.#isShedding ||= oldest !== undefined && ticker.remainingMs(oldest) < LATE_SHARE * oldest.deadlineMs;
+  /** Drops all completed items, and sheds load if the others need longer than the whole deadline of most of them. */
+  review({ resultsPerSecond, inFlight }: Load): void {
+    this.retries.retain(isWaiting);
+    this.firstAttempts.retain(isWaiting);
+    const items = this.retries.toArray().concat(this.firstAttempts.toArray());
+    const drainMs = (1_000 * items.reduce((calls, item) => calls + callsIn(item), inFlight)) / resultsPerSecond;
+    const late = items.filter((item) => (firstWaiting(item)?.deadlineMs ?? 0) < drainMs);
+    const isTooLong = resultsPerSecond > 0 && 2 * late.length > items.length;
+    this.#sheddingReviews = isTooLong ? SHEDDING_REVIEWS : Math.max(0, this.#sheddingReviews - 1);
   }
 
   /** Removes the items of one message, in order of arrival. A sequence is never split, so it may exceed `callsMax`. */
   take(callsMax: number): BacklogItem[] {
-    const isNewestFirst = !this.isEmpty && this.#isShedding;
-    const [preferred, other] = isNewestFirst ? [this.firstAttempts, this.retries] : [this.retries, this.firstAttempts];
+    if (!this.hasWork()) return [];
+    const items = this.retries.size > 0 ? this.retries : this.firstAttempts;
+    const isNewestFirst = this.isShedding && items === this.firstAttempts;
     const taken: BacklogItem[] = [];
     for (let calls = 0, bytes = 0; calls < callsMax; ) {
-      const items = preferred.size > 0 ? preferred : other;
       const item = isNewestFirst ? items.last : items.first;
       if (item === undefined) break;
-      if (firstWaiting(item) !== undefined) {
-        calls += item instanceof SubmitCall ? 1 : item.count;
+      if (isWaiting(item)) {
+        calls += callsIn(item);
         bytes += item instanceof SubmitCall ? item.length : item.bytes;
         if (taken.length > 0 && (calls > TRANSACTIONS_MAX || bytes > BYTES_MAX)) break;
         taken.push(item);
@@ -52,19 +68,14 @@ export class Backlog {
     }
     return isNewestFirst ? taken.reverse() : taken;
   }
-
-  #oldest(): SubmitCall | undefined {
-    const [retry, firstAttempt] = [dropCompleted(this.retries), dropCompleted(this.firstAttempts)];
-    const oldest = retry ?? firstAttempt;
-    if (oldest === undefined) this.#isShedding = false;
-    return oldest;
-  }
 }
 
-/** Drops the completed items at the head, and returns the first call that still waits. */
-function dropCompleted(items: Fifo<BacklogItem>): SubmitCall | undefined {
-  while (items.first !== undefined && firstWaiting(items.first) === undefined) items.shift();
-  return items.first && firstWaiting(items.first);
+function callsIn(item: BacklogItem): number {
+  return item instanceof SubmitCall ? 1 : item.count;
+}
+
+function isWaiting(item: BacklogItem): boolean {
+  return firstWaiting(item) !== undefined;
 }
 
 function firstWaiting(item: BacklogItem): SubmitCall | undefined {

@@ -44,6 +44,10 @@ export class Fifo<T> {
     if (this.size > 0) this.#items.pop();
   }
 
+  toArray(): T[] {
+    return this.#items.slice(this.#head) as T[];
+  }
+
   /** Removes the items for which `isWanted` returns false. */
   retain(isWanted: (item: T) => boolean): void {
     this.#items = this.#items.slice(this.#head).filter((item) => item !== undefined && isWanted(item));

@@ -1,78 +1,107 @@
-// Limits the calls in flight while a partition cannot keep up, to about what it completes in half a second. The others
-// wait in the client, where they cost the leader nothing (docs/internals/overload.md).
+// Limits the calls in flight while they queue at the leader. The others wait in the client, where they cost the leader
+// nothing. Like TCP's BBR, it distinguishes a queue from slow commits by measuring a round trip with few calls in
+// flight (docs/internals/overload.md).
 
 import { TICK_MS } from '../cluster/ticker.ts';
 
+const SECOND_MS = 1_000;
 /** The smallest window. A client with fewer calls is never limited. */
 const CALLS_MIN = 64;
-/** The window is the results of this many ticks. Ticks without results do not count, so slow commits widen it. */
-const SAMPLE_TICKS = 10;
-/** Older results never count. A stream is replaced if its commits take this long. */
-const HISTORY_TICKS = 2_000 / TICK_MS;
-/** The partition cannot keep up if it has fewer results in this time than there were calls in flight at its start. */
-const PERIOD_TICKS = 1_000 / TICK_MS;
-/** A backlog that lasts for this many ticks with results is not merely the remainder of an outage. */
-const SUSTAINED_TICKS = 2 * SAMPLE_TICKS;
-/** The window is sent in this many messages. The results of a few large ones would look like slow commits. */
-const WINDOW_MESSAGES = 2 * SAMPLE_TICKS;
+/** The rate of results is measured over this many seconds. */
+const RATE_SECONDS = 5;
+/** The window holds the results of twice the shortest round trip, within these bounds. */
+const TARGET_MS = { min: 500, max: 5_000 };
+/** Until that round trip is measured, it holds the results of this time. */
+const PROBING_TARGET_MS = TARGET_MS.min / 2;
 
-interface Tick {
-  readonly results: number;
-  /** At the end of the tick. */
-  readonly inFlight: number;
+/** The calls of one stream. */
+export interface CallCounts {
+  readonly sent: number;
+  readonly outstanding: number;
 }
 
 export class SendWindow {
-  /** The results of the current tick. */
-  #results = 0;
-  /** The latest tick comes first. */
-  readonly #history: Tick[] = [];
-  /** The ticks with results since the limit began, or `undefined` without a limit. */
-  #limitedTicks: number | undefined;
+  /** The results and the age of the current second, and the results of earlier ones, latest first. */
+  #second = { results: 0, elapsedMs: 0 };
+  readonly #rates: number[] = [];
+  #hasResultsInTick = false;
+  /** The round trip that is being measured. It ends when the stream has more responses than `sentBefore`. */
+  #probe: { readonly sentBefore: number; elapsedMs: number } | undefined;
+  /** `undefined` while it is being measured again. */
+  #shortestMs: number | undefined = 0;
+  /** A refusal reveals nothing about the rate, so it only halves the calls in flight. */
+  #sizeAfterRefusal = 0;
+  /** How long the limit has lasted on this stream, or `undefined` without a limit. */
+  #limitedMs: number | undefined;
 
   get isLimited(): boolean {
-    return this.#limitedTicks !== undefined;
-  }
-
-  get isSustained(): boolean {
-    return (this.#limitedTicks ?? 0) >= SUSTAINED_TICKS;
+    return this.#limitedMs !== undefined;
   }
 
   /** The calls that may be in flight under the limit. */
   get size(): number {
-    const samples = this.#history.filter(({ results }) => results > 0).slice(0, SAMPLE_TICKS);
-    return Math.max(CALLS_MIN, this.#results + resultsIn(samples));
+    const perSecond = Math.max(this.#second.results, ...this.#rates);
+    return Math.max(CALLS_MIN, this.#sizeAfterRefusal, Math.ceil((perSecond * this.#targetMs) / SECOND_MS));
   }
 
-  /** The calls that the next message may have under the limit. It is at most 0 if the window is full. */
-  room(inFlight: number): number {
-    const { size } = this;
-    return Math.min(size - inFlight, Math.ceil(size / WINDOW_MESSAGES));
+  get #targetMs(): number {
+    if (this.#shortestMs === undefined) return PROBING_TARGET_MS;
+    return Math.min(TARGET_MS.max, Math.max(TARGET_MS.min, 2 * this.#shortestMs));
   }
 
   limit(): void {
-    this.#limitedTicks ??= 0;
+    this.#limitedMs ??= 0;
   }
 
   lift(): void {
-    this.#limitedTicks = undefined;
+    this.#limitedMs = undefined;
+  }
+
+  onNewStream(): void {
+    this.#probe = undefined;
+    if (this.isLimited) this.#limitedMs = 0;
+  }
+
+  beforeSend({ sent }: CallCounts): void {
+    this.#probe ??= { sentBefore: sent, elapsedMs: 0 };
   }
 
   /** Counts results that end their calls. */
-  addResults(count: number): void {
-    this.#results += count;
+  onResults(count: number): void {
+    this.#second.results += count;
+    this.#hasResultsInTick = true;
   }
 
-  onTick(inFlight: number): void {
-    const [history, results] = [this.#history, this.#results];
-    this.#results = 0;
-    if (history.unshift({ results, inFlight }) > HISTORY_TICKS) history.pop();
-    if (results === 0) return;
-    if (this.#limitedTicks !== undefined) this.#limitedTicks++;
-    else if (resultsIn(history.slice(0, PERIOD_TICKS)) < (history[PERIOD_TICKS]?.inFlight ?? 0)) this.limit();
+  onOverloaded({ outstanding }: CallCounts): void {
+    this.#sizeAfterRefusal = Math.ceil(outstanding / 2);
+    this.limit();
   }
-}
 
-function resultsIn(ticks: readonly Tick[]): number {
-  return ticks.reduce((sum, { results }) => sum + results, 0);
+  /** Once a second, returns the results per second, if the limit has lasted long enough for that to be the capacity. */
+  onTick(calls: CallCounts): number | undefined {
+    this.#advanceProbe(calls);
+    this.#hasResultsInTick = false;
+    if (this.#limitedMs !== undefined) this.#limitedMs += TICK_MS;
+    this.#second.elapsedMs += TICK_MS;
+    if (this.#second.elapsedMs < SECOND_MS) return undefined;
+    if (this.#rates.unshift(this.#second.results) > RATE_SECONDS) this.#rates.pop();
+    this.#second = { results: 0, elapsedMs: 0 };
+    if ((this.#limitedMs ?? 0) < RATE_SECONDS * SECOND_MS) return undefined;
+    return this.#rates.reduce((sum, rate) => sum + rate) / RATE_SECONDS;
+  }
+
+  #advanceProbe({ sent, outstanding }: CallCounts): void {
+    const probe = this.#probe;
+    if (probe === undefined) return;
+    probe.elapsedMs += TICK_MS;
+    if (this.#shortestMs !== undefined && this.#hasResultsInTick && probe.elapsedMs > 2 * this.#targetMs) {
+      this.#shortestMs = undefined;
+      this.#sizeAfterRefusal = 0;
+      this.#probe = undefined;
+      this.limit();
+    } else if (sent - outstanding > probe.sentBefore) {
+      this.#shortestMs = Math.min(this.#shortestMs ?? probe.elapsedMs, probe.elapsedMs);
+      this.#probe = undefined;
+    }
+  }
 }

@@ -27,7 +27,7 @@ export class SubmitQueue {
 
   /** The number of queued calls if they are all new and do not fill a message, and otherwise 0. */
   get partialCount(): number {
-    if (this.#full.size + this.#retries.size > 0 || !this.backlog.isEmpty) return 0;
+    if (this.#full.size + this.#retries.size > 0 || this.backlog.hasWork()) return 0;
     let count = this.#newest?.calls.length ?? 0;
     let bytes = this.#newest?.bytes ?? 0;
     for (const sequence of this.#sequences) {
@@ -81,7 +81,7 @@ export class SubmitQueue {
     return undefined;
   }
 
-  /** Like `next`, for about `callsMax` calls, at least 1. Do not use `next` again until this returns `undefined`. */
+  /** Like `next`, for about `callsMax` calls. The others join the backlog, which `next` ignores. */
   nextWithin(callsMax: number): SubmitMessage | undefined {
     this.#fillBacklog();
     for (let items = this.backlog.take(callsMax); items.length > 0; items = this.backlog.take(callsMax)) {
@@ -102,13 +102,13 @@ export class SubmitQueue {
   #fillBacklog(): void {
     const { retries, firstAttempts } = this.backlog;
     for (let call = this.#retries.shift(); call !== undefined; call = this.#retries.shift()) retries.push(call);
+    for (let message = this.#shift(); message !== undefined; message = this.#shift())
+      for (const call of message.calls) firstAttempts.push(call);
     for (const sequence of this.#sequences) {
       if (sequence.isInFlight) continue;
       this.#sequences.delete(sequence);
       (sequence.isNew ? firstAttempts : retries).push(sequence);
     }
-    for (let message = this.#shift(); message !== undefined; message = this.#shift())
-      for (const call of message.calls) firstAttempts.push(call);
   }
 
   #nextRetries(): OutgoingMessage | undefined {
@@ -150,7 +150,7 @@ export class SubmitQueue {
     this.#full.retain((message) => message.calls.some(isOpen));
     if (this.#newest?.calls.some(isOpen) === false) this.#newest = undefined;
     for (const sequence of this.#sequences) if (sequence.firstWaiting === undefined) this.#sequences.delete(sequence);
-    return !this.backlog.isEmpty || this.#newest !== undefined || this.#full.size + this.#retries.size + this.#sequences.size > 0;
+    return this.backlog.hasWork() || this.#newest !== undefined || this.#full.size + this.#retries.size + this.#sequences.size > 0;
   }
 
   /** Returns a message of the wanted calls. It calls `isWanted` once for each. */

@@ -114,6 +114,7 @@ export class SubmitSender implements SubmitStreamEvents {
       const stream = this.#streamWithRoom(attempt.count);
       if (stream === undefined) break;
       this.#unsentBulks.shift();
+      this.#window.beforeSend(stream);
       stream.sendBulk(attempt);
     }
     this.#expandUnsent();
@@ -194,18 +195,18 @@ export class SubmitSender implements SubmitStreamEvents {
       const message = this.#window.isLimited ? this.#nextLimited(stream) : this.queue.next();
       if (message === undefined) return;
       const sendable = stream.ignoresStrictRefunds ? this.queue.filter(message, (call) => !this.#owner.refunds.maybeHold(call)) : message;
-      if (sendable.calls.length > 0) stream.send(sendable);
+      if (sendable.calls.length === 0) continue;
+      this.#window.beforeSend(stream);
+      stream.send(sendable);
     }
     // Calls that wait for the capacity of the stream can also wait too long.
     if (stream.outstanding >= OUTSTANDING_MAX) this.#window.limit();
   }
 
   #nextLimited(stream: SubmitStream): SubmitMessage | undefined {
-    const room = this.#window.room(stream.outstanding);
-    if (room <= 0) return undefined;
-    if (this.#window.isSustained) this.queue.backlog.shedIfLate(this.#context.ticker);
+    const room = this.#window.size - stream.outstanding;
     const message = this.queue.nextWithin(room);
-    if (message === undefined) this.#window.lift();
+    if (message === undefined && room > 0) this.#window.lift();
     return message;
   }
 
@@ -248,6 +249,7 @@ export class SubmitSender implements SubmitStreamEvents {
     });
     this.#streams.add(stream);
     this.#stream = stream;
+    this.#window.onNewStream();
   }
 
   /** Starts a timer that `close` stops. */
@@ -308,11 +310,12 @@ export class SubmitSender implements SubmitStreamEvents {
   }
 
   onTick(stream: SubmitStream): void {
-    if (stream === this.#stream) this.#window.onTick(stream.outstanding);
+    const resultsPerSecond = stream === this.#stream ? this.#window.onTick(stream) : undefined;
+    if (resultsPerSecond !== undefined) this.queue.backlog.review({ resultsPerSecond, inFlight: stream.outstanding });
   }
 
   onProgress(count = 1): void {
-    this.#window.addResults(count);
+    this.#window.onResults(count);
     this.#failures = 0;
     this.#overloads = 0;
     this.#timeoutDoublings = 0;
@@ -333,8 +336,10 @@ export class SubmitSender implements SubmitStreamEvents {
 
   /** Backs off before sending anything more, because the leader's queue is full or too many disks are full. */
   slowDown(refusal: WireRefusal): void {
-    if (refusal.code === 'OVERLOADED') this.#window.limit();
     if (this.#pause !== undefined) return;
+    // Other causes, such as missing keys or a slow archive, are named.
+    const isLoad = refusal.code === 'OVERLOADED' && (refusal.detail ?? refusal.blockedBy) === undefined;
+    if (isLoad && this.#stream !== undefined) this.#window.onOverloaded(this.#stream);
     this.#pause = refusal;
     this.#overloads++;
     this.after(refusal.code === 'NO_SPACE' ? spaceMs() : backoffMs(this.#overloads), () => {

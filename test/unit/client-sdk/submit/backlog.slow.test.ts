@@ -24,7 +24,7 @@ test('refused calls are resent in order through the window, which ends with the 
   const { node, submit } = await connected(t, 300);
   assert.ok((await Promise.all(submit(300))).every(({ offset }, at) => offset === at + 1));
   await Promise.all(submit(1_000));
-  assert.deepEqual([...node.submitMessages.slice(0, 17), node.submitMessages.at(-1)], [300, ...new Array(16).fill(4), 1_000]);
+  assert.deepEqual([...node.submitMessages.slice(0, 2), node.submitMessages.at(-1)], [300, 150, 1_000]);
 });
 
 test('when not all calls can meet their deadlines, the newest are sent, and the others fail unsent', async (t) => {
@@ -38,7 +38,7 @@ test('when not all calls can meet their deadlines, the newest are sent, and the 
     return busyUntil - performance.now();
   };
   const batches: Promise<PromiseSettledResult<{ offset: number }>[]>[] = [];
-  for (; batches.length < 1_000; await sleep(10)) batches.push(Promise.allSettled(submit(15, 4_000)));
+  for (; batches.length < 1_200; await sleep(10)) batches.push(Promise.allSettled(submit(15, 4_000)));
   const results = (await Promise.all(batches)).flat();
   await Promise.all([...first, ...submit(1)]);
   const offsets = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value.offset] : []));
