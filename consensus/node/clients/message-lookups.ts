@@ -107,11 +107,13 @@ export class MessageLookups {
   }
 
   async #read(message: WaitingMessage, { keys, offsets }: Round): Promise<void> {
-    this.#keysInFlight += keys.length;
+    // One transaction can need thousands of keys, and must not keep the other streams from their turns.
+    const counted = Math.min(keys.length, LOOKUP_ROUND_KEYS_MAX);
+    this.#keysInFlight += counted;
     try {
       await this.#keyReads.read(keys);
     } finally {
-      this.#keysInFlight -= keys.length;
+      this.#keysInFlight -= counted;
     }
     const into = message.accountLookup;
     if (into === undefined || offsets.size === 0 || isFinished(message)) return;
