@@ -56,7 +56,8 @@ async function measure(name: string, build: Build): Promise<string[]> {
     const cleanups = new Cleanups();
     try {
       const site = await startSite(cleanups, build, nodes);
-      await closedRates(site, PLAN, IN_FLIGHT.slice(0, 1));
+      // The first seconds are slower, until the code is compiled, and would understate the capacity.
+      await closedRates(site, PLAN, IN_FLIGHT);
       assert.ok(site.keyReads() > 0, 'the reads of the nodes bypass the delay');
       if (capacity === undefined) {
         const rates = await closedRates(site, PLAN, IN_FLIGHT);

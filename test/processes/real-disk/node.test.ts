@@ -48,7 +48,9 @@ async function runInjected(cluster: DevCluster, node: string, inject: string): P
   // Without the filter, strace stops the node at every system call.
   const filter = ['--seccomp-bpf', '-e', `trace=${inject.split(':')[0]}`];
   const tracer = ['strace', '-f', '-qq', ...filter, '-o', '/dev/null', '-e', `inject=${inject}`];
-  const child: ChildProcess = spawn('sh', ['-c', `exec ${tracer.join(' ')} ${command}`], { stdio: ['ignore', 'ignore', 'pipe'] });
+  // strace counts the calls of each thread, so the node starts without the launcher, which enlarges its pool.
+  const direct = command.replace('ledgerline.js', 'main.mjs');
+  const child: ChildProcess = spawn('sh', ['-c', `exec ${tracer.join(' ')} ${direct}`], { stdio: ['ignore', 'ignore', 'pipe'] });
   let err = '';
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
     err += text;
