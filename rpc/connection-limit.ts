@@ -36,9 +36,13 @@ export class ConnectionLimit {
     this.#onFull = onFull;
   }
 
+  get isFull(): boolean {
+    return this.#openCalls.size >= this.#max;
+  }
+
   /** Returns false if there is no room. The caller must then close the connection. */
   maybeAdmit(connection: LimitedConnection): boolean {
-    if (this.#openCalls.size >= this.#max) {
+    if (this.isFull) {
       this.#onFull();
       const replaced = this.#replaceable();
       if (replaced === undefined) return false;
@@ -96,6 +100,10 @@ export class PortLimit {
 
   constructor(max: number, onFull?: () => void) {
     this.#limit = new ConnectionLimit(max, onFull);
+  }
+
+  get isFull(): boolean {
+    return this.#limit.isFull;
   }
 
   /** The caller reports the calls of this server through `callsOf`. */

@@ -1,5 +1,5 @@
 // Detects the protocol of a connection from its first bytes, on a port that serves several protocols: TLS or plaintext,
-// and HTTP/2 or a pipe (raw TCP).
+// and HTTP/2, a pipe (raw TCP) or an address probe.
 import type { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { FIRST_BYTE_TIMEOUT_MS } from '../consensus/vocabulary/limits.ts';

@@ -1624,6 +1624,7 @@ export namespace ledgerline {
 				matchIndex: number;
 				isActive: boolean;
 				isLinkStalled: boolean;
+				unfit: ledgerline.client.v1.UnfitStatus;
 				static encode(message: ledgerline.client.v1.Follower.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.Follower & ledgerline.client.v1.Follower.$Shape;
 			}
@@ -1633,6 +1634,7 @@ export namespace ledgerline {
 					matchIndex?: number;
 					isActive?: boolean;
 					isLinkStalled?: boolean;
+					unfit?: ledgerline.client.v1.UnfitStatus.$Properties;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.client.v1.Follower.$Properties;

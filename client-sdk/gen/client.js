@@ -7648,6 +7648,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				Follower.prototype.matchIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 				Follower.prototype.isActive = false;
 				Follower.prototype.isLinkStalled = false;
+				Follower.prototype.unfit = null;
 				Follower.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -7663,6 +7664,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						writer.uint32(24).bool(message.isActive);
 					if (message.isLinkStalled != null && $Object.hasOwnProperty.call(message, "isLinkStalled") && message.isLinkStalled !== false)
 						writer.uint32(32).bool(message.isLinkStalled);
+					if (message.unfit != null && $Object.hasOwnProperty.call(message, "unfit"))
+						$root.ledgerline.client.v1.UnfitStatus.encode(message.unfit, writer.uint32(42).fork(), _depth + 1).ldelim();
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -7729,6 +7732,12 @@ export const ledgerline = $root.ledgerline = (() => {
 									message.isLinkStalled = value;
 								else
 									delete message.isLinkStalled;
+								continue;
+							}
+						case 5: {
+								if (wireType !== 2)
+									break;
+								message.unfit = $root.ledgerline.client.v1.UnfitStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.unfit);
 								continue;
 							}
 						}

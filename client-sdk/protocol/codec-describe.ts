@@ -61,7 +61,9 @@ const partition = message({
   firstOffset: uint64,
   storage: required(optional(storage), 'the description of a partition has no storage field'),
   membership: optional(membership),
-  followers: repeated(message({ id: string, matchIndex: uint64, isActive: bool, isLinkStalled: omitted(nonDefault(bool)) })),
+  followers: repeated(
+    message({ id: string, matchIndex: uint64, isActive: bool, isLinkStalled: omitted(nonDefault(bool)), unfit: omitted(optional(unfit)) }),
+  ),
   unfit: omitted(optional(unfit)),
   brokenLinks: omitted(nonDefault(repeated(string))),
 });

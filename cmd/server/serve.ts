@@ -15,6 +15,7 @@ import { chainDigest } from '../../log/format/chain-digest.ts';
 import type { NodeKeyIndex } from '../../log/keys/node-key-index.ts';
 import { STATE_DIRECTORY } from '../../log/level/directories.ts';
 import { openLevelStateStore } from '../../log/level/level-state-store.ts';
+import { TcpAddressProber } from '../../rpc/address-probe.ts';
 import { ClientServer } from '../../rpc/clients/client-server.ts';
 import { PortLimit } from '../../rpc/connection-limit.ts';
 import type { RpcEvent } from '../../rpc/events.ts';
@@ -344,6 +345,7 @@ async function openStorage(config: ServerConfig, { log, opened, metrics, exitNow
 interface Servers {
   readonly peer: PeerServer;
   readonly client: ClientServer;
+  readonly prober: TcpAddressProber;
 }
 
 async function listen(
@@ -372,10 +374,13 @@ async function listen(
   });
   opened.push(() => peer.close());
   const address = config.listen.client;
+  const portLimit = limitOf('client');
+  const prober = new TcpAddressProber({ id: config.node.id, portLimit, versionOf: (node) => peer.versionOf(node) });
   const client = await ClientServer.listen({
     ...common,
     credentials: tls.clientPort,
-    portLimit: limitOf('client'),
+    portLimit,
+    prober,
     isProtected: tls.isProtected,
     clientCertificates: tls.clientCertificates,
     address,
@@ -387,7 +392,8 @@ async function listen(
     loadReflector: () => import('../../rpc/reflection/reflector.ts'),
   });
   opened.push(() => client.close());
-  return { peer, client };
+  opened.push(() => prober.close());
+  return { peer, client, prober };
 }
 
 async function serveMetrics({ metrics: { listen: address } }: ServerConfig, { opened, metrics }: ServeContext): Promise<void> {
@@ -479,6 +485,7 @@ async function startNode(
     transport: peers.transport,
     isConnected: (other) => peers.transport.isConnected(other),
     laneProgress: (other) => peers.transport.laneProgress(other),
+    prober: servers.prober,
     chainDigest,
     seed: randomBytes(4).readUInt32LE(),
     invariants: 'cheap',

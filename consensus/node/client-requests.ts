@@ -127,6 +127,7 @@ export class ClientRequests implements PartitionService {
         matchIndex,
         isActive,
         ...(fitness.isLinkStalled(id) && { isLinkStalled: true as const }),
+        ...fitness.relayedVerdict(id),
       })),
       ...(stalledPeers.length + downPeers.length > 0 && { brokenLinks: [...stalledPeers, ...downPeers] }),
       ...(unfit && { unfit }),

@@ -2,6 +2,7 @@
 // partition.
 
 import { type TraceSink, traceTo } from '../core/trace.ts';
+import type { AddressProber } from '../ports/address-prober.ts';
 import type { PartitionArchive } from '../ports/archive.ts';
 import type { KeyPage, KeyRange } from '../ports/key-transfer.ts';
 import type { LogEnds, Rollback } from '../ports/log-ends.ts';
@@ -29,7 +30,9 @@ import { ReadThrottle } from './background/read-throttle.ts';
 import { Ticker } from './background/ticker.ts';
 import { ClockWatch, type LedPartition } from './clock/clock-watch.ts';
 import { Clocks } from './clock/clocks.ts';
+import { AddressWatch } from './fitness/address-watch.ts';
 import { LinkWatch } from './fitness/link-watch.ts';
+import { RecentStalls } from './fitness/recent-stalls.ts';
 import type { NodeConditions } from './fitness/replica-fitness.ts';
 import { type BalancedPartition, LeaderBalance } from './leadership/leader-balance.ts';
 import { isBehind, KnownMembers } from './membership/known-members.ts';
@@ -59,6 +62,8 @@ export interface NodeOptions extends NodeContext {
   readonly isConnected: (node: NodeId) => boolean;
   /** Absent if the transport has no lanes. */
   readonly laneProgress?: ((node: NodeId) => LaneProgress) | undefined;
+  /** Absent if the node has no network. */
+  readonly prober?: AddressProber | undefined;
   readonly storage: StorageOptions;
   /** The archive of a partition, if the node has one. Called once for each partition, before `onLogsOpen`. */
   readonly archiveOf?: ((partition: number) => PartitionArchive) | undefined;
@@ -79,6 +84,7 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
   readonly #clockWatch: ClockWatch;
   readonly #outageWatch: OutageWatch;
   readonly #fullDisks: FullDisks;
+  readonly #stalls: RecentStalls;
   readonly #conditions: NodeConditions;
   readonly #acknowledged: AcknowledgedLogs;
   readonly #acknowledgementStore: AcknowledgementStore;
@@ -144,22 +150,45 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
     const replicas = () => this.#partitions.flatMap(({ replica }) => replica ?? []);
     this.#outageWatch = new OutageWatch({ id, timers, observe, replicas, isConnected: options.isConnected, timing: options.timing });
     this.#fullDisks = new FullDisks(id, space);
+    this.#stalls = new RecentStalls(id);
     this.#conditions = this.#watchFitness(options);
     this.#balance = new LeaderBalance({ id, partitions: () => this.#partitions.map(balanced), timers });
   }
 
-  /** Checks the links and all partitions whenever the ticker fires. Ticks exclude the pauses of this process. */
-  #watchFitness({ isConnected, laneProgress, timing }: NodeOptions): NodeConditions {
-    const links = new LinkWatch({ peers: () => this.#others(), isConnected, laneProgress, timeoutMs: fitnessTimeoutMs(timing) });
+  /** Checks the network and all partitions whenever the ticker fires. Ticks exclude the pauses of this process. */
+  #watchFitness({ id, isConnected, laneProgress, prober, timing }: NodeOptions): NodeConditions {
+    const timeoutMs = fitnessTimeoutMs(timing);
+    const addStall = (node: NodeId): void => this.#stalls.add(node);
+    const links = new LinkWatch({ peers: () => this.#others(), isConnected, laneProgress, timeoutMs, onSilence: addStall });
+    const addresses =
+      prober &&
+      new AddressWatch({
+        id,
+        prober,
+        links,
+        timeoutMs,
+        members: () => this.membersView().members,
+        voters: () => this.newestMembership().membership.voters,
+        isLeader: () => this.#partitions.some(({ replica }) => replica?.status().role === 'leader'),
+        onInterrupted: addStall,
+      });
     const ticks = this.#ticker.add({
       tick: () => {
         const interval = { elapsedMs: (ticks.takeElapsed() + 1) * TICK_MS, lateMs: this.#ticker.lateMs };
         if (this.#partitions.length < this.genesis.partitions) return;
         links.check(interval.elapsedMs);
+        addresses?.check(interval.elapsedMs);
+        this.#stalls.check(interval.elapsedMs, links);
         for (const partition of this.#partitions) partition.checkFitness(interval, this.#partitions[0] ?? partition);
       },
     });
-    return { links, isFull: (node) => this.#fullDisks.has(node), isClockSkewed: (node) => this.#clockWatch.isSkewed(node) };
+    return {
+      links,
+      addresses,
+      hasStalled: (node) => this.#stalls.has(node),
+      isFull: (node) => this.#fullDisks.has(node),
+      isClockSkewed: (node) => this.#clockWatch.isSkewed(node),
+    };
   }
 
   async #openPartitions(options: NodeOptions): Promise<void> {
@@ -305,6 +334,8 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
   receive(from: NodeId, message: PeerMessage): void {
     if (!('entries' in message) && message.clock !== undefined) this.#clocks.record(from, message.clock);
     this.#fullDisks.record(from, message);
+    this.#stalls.record(from, message);
+    this.#conditions.addresses?.record(from, message);
     // A vote request may depose this leader, so record its follower progress first.
     if (!('entries' in message) && message.message.kind === 'vote-request') this.#recordAcknowledged();
     this.#partitions[message.partition - 1]?.receive(from, message);

@@ -219,6 +219,8 @@ export interface FollowerStatus {
   readonly isActive: boolean;
   /** One lane between it and the leader delivers nothing, although the other one works. */
   readonly isLinkStalled?: true;
+  /** Set only for `unreachable-address`, which the follower cannot report to clients itself. */
+  readonly unfit?: Pick<Unfit, 'reason' | 'forMs'>;
 }
 
 export interface PartitionStatus {

@@ -15,6 +15,8 @@ export const UNFIT_REASONS = {
   'unreachable-archive': { rank: 1, canServe: true, canAcknowledge: true },
   'wrong-clock': { rank: 1, canServe: true, canAcknowledge: true },
   'slow-disk': { rank: 2, canServe: true, canAcknowledge: true },
+  // Clients on another network may still reach it, so it must block neither maintenance nor its own promotion.
+  'unreachable-address': { rank: 3, canServe: true, canAcknowledge: true },
   lagging: { rank: 3, canServe: false, canAcknowledge: true },
   loading: { rank: 4, canServe: false, canAcknowledge: true },
   'missing-keys': { rank: 4, canServe: false, canAcknowledge: true },
@@ -71,6 +73,15 @@ export interface BrokenLinks {
   readonly downPeers: readonly NodeId[];
 }
 
+/** What a node knows about client addresses (docs/internals/consensus.md#client-addresses). */
+export interface AddressReport {
+  /** The running peers that answered its latest probe, and those that did not. */
+  readonly reached: readonly NodeId[];
+  readonly missed: readonly NodeId[];
+  /** The nodes that no peer reaches, although others can be reached. Only a leader's list counts. */
+  readonly suspects: readonly NodeId[];
+}
+
 /** The condition of a key index that supports transfers (docs/internals/key-transfer.md). */
 export interface KeyReport {
   /** It has a gap or a corrupt block, or a snapshot is being installed. */
@@ -86,4 +97,5 @@ export interface FitnessReport extends StorageTimes, BrokenLinks {
   readonly reason: UnfitReason | undefined;
   readonly appliedIndex: number;
   readonly keys?: KeyReport;
+  readonly addresses?: AddressReport;
 }

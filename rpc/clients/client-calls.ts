@@ -74,11 +74,12 @@ function descriptionOf(partition: PartitionService): client.PartitionDescription
   return {
     ...status,
     // Earlier clients know only `isActive`, and must not count a follower with a stalled link towards the quorum.
-    followers: followers.map(({ id, matchIndex, isActive, isLinkStalled = false }) => ({
+    followers: followers.map(({ id, matchIndex, isActive, isLinkStalled = false, unfit: relayed }) => ({
       id,
       matchIndex,
       isActive: isActive && !isLinkStalled,
       isLinkStalled: isActive && isLinkStalled,
+      ...(relayed && { unfit: unfitStatusOf(relayed) }),
     })),
     ...(unfit && { unfit: unfitStatusOf(unfit) }),
     firstOffset: partition.firstOffset(),
@@ -87,7 +88,7 @@ function descriptionOf(partition: PartitionService): client.PartitionDescription
   };
 }
 
-function unfitStatusOf({ reason, forMs, missingKeys }: Unfit): NonNullable<client.PartitionDescription['unfit']> {
+function unfitStatusOf({ reason, forMs, missingKeys }: Omit<Unfit, 'hasFitterPeer'>): NonNullable<client.PartitionDescription['unfit']> {
   return { reason, forMs: Math.round(forMs), canServe: consequencesOf(reason).canServe, ...(missingKeys && { missingKeys }) };
 }
 

@@ -9,6 +9,7 @@ import { NEWEST_CLUSTER_FORMAT, type UpgradeService } from '../../consensus/port
 import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
 import { CLIENT_FIRST_WINDOW_BYTES, SERVER_CLOSE_MS } from '../../consensus/vocabulary/limits.ts';
 import { Activity } from '../activity/activity.ts';
+import type { TcpAddressProber } from '../address-probe.ts';
 import type { PortLimit } from '../connection-limit.ts';
 import type { ClientAction, ClientMeter, LogRpc, SubmitTracer } from '../events.ts';
 import { HealthService } from '../health/health.ts';
@@ -46,6 +47,7 @@ export interface ClientServerOptions extends calls.TlsStatus {
   readonly address: string;
   readonly credentials: ServerCredentials;
   readonly portLimit?: PortLimit;
+  readonly prober?: TcpAddressProber;
   readonly log: LogRpc;
   /** Describes what bootstrap is waiting for. Included in the error for calls that arrive too early. */
   readonly waitingFor: () => string;
@@ -130,6 +132,7 @@ export class ClientServer {
         activity.connections.interceptor,
       ],
       watch: (http2Server) => {
+        options.prober?.answerOn(http2Server);
         clients.watch(http2Server);
         held.watch(http2Server);
         activity.connections.watch(http2Server);

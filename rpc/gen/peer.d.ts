@@ -270,6 +270,7 @@ export namespace ledgerline {
 				stalledPeers: string[];
 				downPeers: string[];
 				keys: ledgerline.peer.v1.KeyReport;
+				addresses: ledgerline.peer.v1.AddressReport;
 				static encode(message: ledgerline.peer.v1.Fitness.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.Fitness & ledgerline.peer.v1.Fitness.$Shape;
 			}
@@ -283,9 +284,28 @@ export namespace ledgerline {
 					stalledPeers?: string[];
 					downPeers?: string[];
 					keys?: ledgerline.peer.v1.KeyReport.$Properties;
+					addresses?: ledgerline.peer.v1.AddressReport.$Properties;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.peer.v1.Fitness.$Properties;
+			}
+			class AddressReport {
+				constructor(properties?: ledgerline.peer.v1.AddressReport.$Properties);
+				$unknowns?: Uint8Array[];
+				reached: string[];
+				missed: string[];
+				suspects: string[];
+				static encode(message: ledgerline.peer.v1.AddressReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.AddressReport & ledgerline.peer.v1.AddressReport.$Shape;
+			}
+			namespace AddressReport {
+				interface $Properties {
+					reached?: string[];
+					missed?: string[];
+					suspects?: string[];
+					$unknowns?: Uint8Array[];
+				}
+				type $Shape = ledgerline.peer.v1.AddressReport.$Properties;
 			}
 			class KeyReport {
 				constructor(properties?: ledgerline.peer.v1.KeyReport.$Properties);

@@ -1139,6 +1139,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				Fitness.prototype.stalledPeers = $util.emptyArray;
 				Fitness.prototype.downPeers = $util.emptyArray;
 				Fitness.prototype.keys = null;
+				Fitness.prototype.addresses = null;
 				Fitness.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -1164,6 +1165,8 @@ export const ledgerline = $root.ledgerline = (() => {
 							writer.uint32(58).string(message.downPeers[i]);
 					if (message.keys != null && $Object.hasOwnProperty.call(message, "keys"))
 						$root.ledgerline.peer.v1.KeyReport.encode(message.keys, writer.uint32(66).fork(), _depth + 1).ldelim();
+					if (message.addresses != null && $Object.hasOwnProperty.call(message, "addresses"))
+						$root.ledgerline.peer.v1.AddressReport.encode(message.addresses, writer.uint32(74).fork(), _depth + 1).ldelim();
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -1263,6 +1266,12 @@ export const ledgerline = $root.ledgerline = (() => {
 								message.keys = $root.ledgerline.peer.v1.KeyReport.decode(reader, reader.size(), $undefined, _depth + 1, message.keys);
 								continue;
 							}
+						case 9: {
+								if (wireType !== 2)
+									break;
+								message.addresses = $root.ledgerline.peer.v1.AddressReport.decode(reader, reader.size(), $undefined, _depth + 1, message.addresses);
+								continue;
+							}
 						}
 						reader.skipType(wireType, _depth, tag);
 						if (!reader.discardUnknown) {
@@ -1280,6 +1289,109 @@ export const ledgerline = $root.ledgerline = (() => {
 					return message;
 				};
 				return Fitness;
+			})();
+			v1.AddressReport = (function() {
+				const AddressReport = function (properties) {
+					this.reached = [];
+					this.missed = [];
+					this.suspects = [];
+					if (properties)
+						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+							if (properties[keys[i]] != null && keys[i] !== "__proto__")
+								this[keys[i]] = properties[keys[i]];
+				};
+				AddressReport.prototype.reached = $util.emptyArray;
+				AddressReport.prototype.missed = $util.emptyArray;
+				AddressReport.prototype.suspects = $util.emptyArray;
+				AddressReport.encode = function (message, writer, _depth) {
+					if (!writer)
+						writer = $Writer.create();
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $util.recursionLimit)
+						throw $Error("max depth exceeded");
+					if (message.reached != null && message.reached.length)
+						for (let i = 0; i < message.reached.length; ++i)
+							writer.uint32(10).string(message.reached[i]);
+					if (message.missed != null && message.missed.length)
+						for (let i = 0; i < message.missed.length; ++i)
+							writer.uint32(18).string(message.missed[i]);
+					if (message.suspects != null && message.suspects.length)
+						for (let i = 0; i < message.suspects.length; ++i)
+							writer.uint32(26).string(message.suspects[i]);
+					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+						for (let i = 0; i < message.$unknowns.length; ++i)
+							writer.raw(message.$unknowns[i]);
+					return writer;
+				};
+				AddressReport.decode = function (reader, length, _end, _depth, _target) {
+					if (!(reader instanceof $Reader))
+						reader = $Reader.create(reader);
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $Reader.recursionLimit)
+						throw $Error("max depth exceeded");
+					let end, message;
+					if (length === $undefined)
+						end = reader.len;
+					else {
+						end = reader.pos + length;
+						if (end > reader.len)
+							throw $RangeError("index out of range");
+						length = reader.len;
+						reader.len = end;
+					}
+					message = _target || new $root.ledgerline.peer.v1.AddressReport();
+					while (reader.pos < end) {
+						let start = reader.pos;
+						let tag = reader.tag();
+						if (tag === _end) {
+							_end = $undefined;
+							break;
+						}
+						let wireType = tag & 7;
+						switch (tag >>>= 3) {
+						case 1: {
+								if (wireType !== 2)
+									break;
+								if (!(message.reached && message.reached.length))
+									message.reached = [];
+								message.reached.push(reader.stringVerify());
+								continue;
+							}
+						case 2: {
+								if (wireType !== 2)
+									break;
+								if (!(message.missed && message.missed.length))
+									message.missed = [];
+								message.missed.push(reader.stringVerify());
+								continue;
+							}
+						case 3: {
+								if (wireType !== 2)
+									break;
+								if (!(message.suspects && message.suspects.length))
+									message.suspects = [];
+								message.suspects.push(reader.stringVerify());
+								continue;
+							}
+						}
+						reader.skipType(wireType, _depth, tag);
+						if (!reader.discardUnknown) {
+							$util.makeProp(message, "$unknowns", false);
+							(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+						}
+					}
+					if (length !== $undefined) {
+						if (reader.pos !== end)
+							throw $RangeError("index out of range");
+						reader.len = length;
+					}
+					if (_end !== $undefined)
+						throw $Error("missing end group");
+					return message;
+				};
+				return AddressReport;
 			})();
 			v1.KeyReport = (function() {
 				const KeyReport = function (properties) {

@@ -6,7 +6,13 @@ import { ledgerline } from '#gen/peer.js';
 import { asBuffer, checkUint, ENTRY_TYPES, varintBytes, writeVarint } from '#protocol';
 import { MembershipError, readMembership } from '../../consensus/ports/membership.ts';
 import { isBatch } from '../../consensus/vocabulary/batch.ts';
-import { type FitnessReport, type KeyReport, UNFIT_REASONS, type UnfitReason } from '../../consensus/vocabulary/fitness.ts';
+import {
+  type AddressReport,
+  type FitnessReport,
+  type KeyReport,
+  UNFIT_REASONS,
+  type UnfitReason,
+} from '../../consensus/vocabulary/fitness.ts';
 import {
   ENTRY_OVERHEAD_BYTES,
   ENTRY_PAYLOAD_BYTES_MAX,
@@ -35,6 +41,10 @@ const TAG_FITNESS_REASON = (1 << 3) | 2;
 const TAG_FITNESS_STALLED_PEER = (6 << 3) | 2;
 const TAG_FITNESS_DOWN_PEER = (7 << 3) | 2;
 const TAG_FITNESS_KEYS = (8 << 3) | 2;
+const TAG_FITNESS_ADDRESSES = (9 << 3) | 2;
+const TAG_ADDRESSES_REACHED = (1 << 3) | 2;
+const TAG_ADDRESSES_MISSED = (2 << 3) | 2;
+const TAG_ADDRESSES_SUSPECT = (3 << 3) | 2;
 const TAG_APPEND_DIGEST = (4 << 3) | 2;
 const TAG_APPEND_ENTRY = (5 << 3) | 2;
 const TAG_ENTRY_PAYLOAD = (6 << 3) | 2;
@@ -164,6 +174,15 @@ function pushFitness(parts: Parts, report: FitnessReport): void {
   for (const node of report.stalledPeers) pushAscii(parts, TAG_FITNESS_STALLED_PEER, node);
   for (const node of report.downPeers) pushAscii(parts, TAG_FITNESS_DOWN_PEER, node);
   if (report.keys !== undefined) pushKeyReport(parts, report.keys);
+  if (report.addresses !== undefined) pushAddressReport(parts, report.addresses);
+  endNested(parts, lengthAt);
+}
+
+function pushAddressReport(parts: Parts, { reached, missed, suspects }: AddressReport): void {
+  const lengthAt = beginNested(parts, TAG_FITNESS_ADDRESSES);
+  for (const node of reached) pushAscii(parts, TAG_ADDRESSES_REACHED, node);
+  for (const node of missed) pushAscii(parts, TAG_ADDRESSES_MISSED, node);
+  for (const node of suspects) pushAscii(parts, TAG_ADDRESSES_SUSPECT, node);
   endNested(parts, lengthAt);
 }
 
@@ -300,7 +319,13 @@ function readFitness(report: ledgerline.peer.v1.Fitness.$Properties): FitnessRep
     stalledPeers: (report.stalledPeers ?? []).map((node) => readNodeId(node, 'a stalled peer')),
     downPeers: (report.downPeers ?? []).map((node) => readNodeId(node, 'a down peer')),
     ...(report.keys && { keys: readKeyReport(report.keys) }),
+    ...(report.addresses && { addresses: readAddressReport(report.addresses) }),
   };
+}
+
+function readAddressReport({ reached, missed, suspects }: ledgerline.peer.v1.AddressReport.$Properties): AddressReport {
+  const read = (nodes: typeof reached) => (nodes ?? []).map((node) => readNodeId(node, 'a probed peer'));
+  return { reached: read(reached), missed: read(missed), suspects: read(suspects) };
 }
 
 function readKeyReport({ missing, flushedOffset, replicatedOffset }: ledgerline.peer.v1.KeyReport.$Properties): KeyReport {

@@ -143,6 +143,11 @@ export class PeerServer {
     return [...new Map(hellos.map(({ node, version }) => [node, version])).values()];
   }
 
+  versionOf(node: NodeId): string | undefined {
+    for (const { hello } of this.#streams.values()) if (hello?.node === node) return hello.version;
+    return undefined;
+  }
+
   /** Ends all streams and stops listening. */
   async close(): Promise<void> {
     for (const stream of this.#streams.values()) stream.end({ code: 'REPLACED', detail: 'the node is shutting down' });

@@ -35,7 +35,7 @@ export type PermanentFault =
   | { readonly kind: 'slow'; readonly part: StoragePart; readonly partition?: number; readonly delayMs: number }
   | { readonly kind: 'lost'; readonly what: LinkLoss; readonly direction: (typeof DIRECTIONS)[number]; readonly peers?: number }
   | { readonly kind: 'slow-links'; readonly delayMs: number }
-  | { readonly kind: (typeof NODE_FAULTS)[number] };
+  | { readonly kind: (typeof NODE_FAULTS)[number] | 'unreachable-address' };
 
 export interface SickNodePlan {
   /** Whether the node is chosen among the leaders, if one of them is still healthy. */
@@ -102,6 +102,13 @@ function uniformFault(random: Random): PermanentFault {
   const delayMs = random.pick([30, 100, 400, 1000, 2000, 3000]);
   // Only the leader may have reads, so it cannot distinguish its first read of several seconds from one that hangs.
   return { kind: 'slow', part: part === 'disk' && delayMs > 1000 ? 'log writes' : part, delayMs };
+}
+
+/** Replaces the fault of all nodes, or the first fault of a minority. */
+export function withUnreachableAddress(plan: AvailabilityPlan): AvailabilityPlan {
+  const fault = { kind: 'unreachable-address', afterMs: 0 } as const;
+  if (plan.kind === 'uniform') return { ...plan, fault };
+  return { ...plan, sick: plan.sick.map((node, at) => (at === 0 ? { ...node, faults: node.faults.with(0, fault) } : node)) };
 }
 
 export function faultsOf(plan: AvailabilityPlan): readonly PermanentFault[] {

@@ -8,6 +8,7 @@ export type Feature =
   | 'leveldb'
   | 'earlier-format'
   | 'permanent-faults'
+  | 'blocked-addresses'
   | 'key-transfers'
   | 'accounts'
   | 'transfer-groups'
@@ -34,6 +35,7 @@ export const FEATURE_RULES: Readonly<Record<Feature, FeatureRule>> = {
   leveldb: { share: 0.07, isIn: (plan) => !plan.hasKeyRuns },
   'earlier-format': { share: 0.05, isIn: (plan) => plan.format < NEWEST_CLUSTER_FORMAT && plan.finalizesAtMs === undefined },
   'permanent-faults': { share: 0.2, isIn: (plan) => plan.availability !== undefined },
+  'blocked-addresses': { share: 0.1, needs: 'permanent-faults', excludes: ['earlier-format'], isIn: (plan) => plan.probesAddresses },
   'key-transfers': { share: 0.25, excludes: ['leveldb', 'earlier-format'], isIn: (plan) => plan.keyLimits !== undefined },
   accounts: { share: 0.3, isIn: (plan) => plan.hasAccounts },
   'transfer-groups': { share: 0.3, needs: 'accounts', isIn: (plan) => plan.hasTransferGroups },

@@ -7,7 +7,7 @@ import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { Format } from '../support/account-books.ts';
 import { SCOPED_CALLERS } from '../support/grant-requests.ts';
-import { faultsOf, planAvailability } from './availability-plan.ts';
+import { faultsOf, planAvailability, withUnreachableAddress } from './availability-plan.ts';
 import { drawFeatures, type Feature } from './features.ts';
 import { type ArchivePlan, type FaultKind, makePlan, type Plan } from './plan.ts';
 import { DAMAGE_KINDS } from './store-damage.ts';
@@ -39,6 +39,7 @@ const ADJUSTMENTS: Readonly<Record<Feature, (plan: Plan, random: Random) => Plan
   packs: withPacks,
   'key-transfers': withKeyTransfers,
   'permanent-faults': withPermanentFaults,
+  'blocked-addresses': withBlockedAddresses,
   'earlier-format': (plan, random) => ({ ...plan, format: random.integer(formatNeededBy(plan), NEWEST_CLUSTER_FORMAT - 1) as Format }),
   upgrade: withUpgrade,
 };
@@ -168,6 +169,16 @@ function withKeyTransfers(plan: Plan, random: Random): Plan {
     flushKeys: finalRunKeys / 4,
     keyPageMs: random.pick([20, 100, 250]),
     keyLimits: { finalRunKeys, pooledFilesMax: random.pick([1, 4]), memory: { bytes, backlogBytes: bytes * random.pick([1, 2]) } },
+  };
+}
+
+/** Some histories keep their faults, none of which may be taken for an unreachable address. */
+function withBlockedAddresses(plan: Plan, random: Random): Plan {
+  const { availability } = plan;
+  return {
+    ...plan,
+    probesAddresses: true,
+    ...(availability && random.chance(0.75) && { availability: withUnreachableAddress(availability) }),
   };
 }
 

@@ -57,6 +57,9 @@ export class PermanentFaults {
       case 'wrong-clock':
         node.setClockError(this.#random.pick([CLOCK_ERROR_MS, -CLOCK_ERROR_MS]));
         break;
+      case 'unreachable-address':
+        node.isAddressBlocked = true;
+        break;
       case 'dead':
         this.maybeKill(node);
         break;
@@ -73,6 +76,7 @@ export class PermanentFaults {
       node.storageFaults?.heal();
       node.freeBytes = Number.MAX_SAFE_INTEGER;
       node.setClockError(0);
+      node.isAddressBlocked = false;
     }
     this.#injected.clear();
   }

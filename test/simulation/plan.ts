@@ -118,6 +118,8 @@ export interface Plan {
   readonly archive?: ArchivePlan;
   /** Permanent faults, which replace those of the nemesis. */
   readonly availability?: AvailabilityPlan;
+  /** The nodes probe each other's client addresses. */
+  readonly probesAddresses?: boolean;
 }
 
 export type KeyLimits = Required<Pick<RunKeyIndexOptions, 'finalRunKeys' | 'pooledFilesMax' | 'memory'>>;

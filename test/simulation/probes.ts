@@ -90,7 +90,9 @@ export class Probes {
 
   /** Moves each probe to the node that it should use now. */
   route(): void {
-    const leader = leaderOf(this.#options.world, this.partition);
+    const { world } = this.#options;
+    const elected = leaderOf(world, this.partition);
+    const leader = elected !== undefined && isBlocked(world, elected) ? undefined : elected;
     for (const probe of this.all) {
       const node = probe.operation === 'log read' ? this.#nodeOfReader(probe) : leader;
       if (node === probe.node && probe.process?.alive !== false) continue;
@@ -103,7 +105,7 @@ export class Probes {
   #nodeOfReader(probe: Probe): SimNode | undefined {
     const { scheduler, cluster } = this.#options.world;
     const node = defined(probe.node, 'the node of a log reader');
-    const status = node.isPaused ? undefined : node.door(this.partition)?.service.status();
+    const status = node.isPaused || isBlocked(this.#options.world, node) ? undefined : node.door(this.partition)?.service.status();
     if (status?.leader !== undefined) probe.ledAt = scheduler.now;
     const isUnfit = status?.unfit?.hasFitterPeer === true && consequencesOf(status.unfit.reason).rank >= 2;
     if (!isUnfit && node.node !== undefined && scheduler.now - probe.ledAt < LEADERLESS_MS) return node;
@@ -187,6 +189,11 @@ export class Probes {
       return isRead === true;
     };
   }
+}
+
+/** If all addresses are blocked, that is a network policy between the nodes, and callers still reach them. */
+function isBlocked({ plan }: World, node: SimNode): boolean {
+  return node.isAddressBlocked && plan.availability?.kind === 'minority';
 }
 
 function attemptOnce(probe: Probe, attempt: Attempt): Promise<boolean> {

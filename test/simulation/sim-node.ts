@@ -11,6 +11,7 @@ import type { PeerMessage } from '../../consensus/vocabulary/messages.ts';
 import type { DamagedRange, Genesis, NodeId } from '../../consensus/vocabulary/types.ts';
 import { openDataDirectory } from '../../log/data-directory.ts';
 import type { DirectoryImage, LossKind } from '../support/disk-image.ts';
+import { simProber } from './address-prober.ts';
 import { watchApplied } from './applied-watch.ts';
 import { Belonging } from './belonging.ts';
 import type { Door } from './client-link.ts';
@@ -62,6 +63,8 @@ export class SimNode {
   #shuttingDown: SimProcess | undefined;
   /** Free bytes on the disk. */
   freeBytes = Number.MAX_SAFE_INTEGER;
+  /** Neither its peers nor the callers of probes.ts reach its client address. */
+  isAddressBlocked = false;
   /** Only in a history with permanent faults. */
   readonly storageFaults: StorageFaults | undefined;
   /** Only if the key index has levels. */
@@ -371,6 +374,7 @@ export class SimNode {
       transport: { send: (to, message) => this.#send(process, to, message) },
       isConnected: (node) => this.#options.other(node)?.isUp === true,
       ...(lanes && { laneProgress: (node: NodeId) => lanes.progress(id, node) }),
+      prober: plan.probesAddresses ? simProber(process, (node) => this.#options.other(node)) : undefined,
       chainDigest,
       seed: random.next(),
       invariants: this.#options.invariants,

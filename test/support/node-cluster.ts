@@ -8,6 +8,7 @@ import type { NodeEvent } from '../../consensus/node/background/events.ts';
 import { FreeSpace } from '../../consensus/node/background/free-space.ts';
 import type { ProbedIdentity } from '../../consensus/node/membership/members-changer.ts';
 import { Node } from '../../consensus/node/node.ts';
+import type { AddressProber } from '../../consensus/ports/address-prober.ts';
 import type { PartitionArchive } from '../../consensus/ports/archive.ts';
 import { type ClusterFormat, NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { KeyIndex } from '../../consensus/ports/key-index.ts';
@@ -86,6 +87,8 @@ export class TestCluster {
   clusterFormat: (host: Host) => ClusterFormat = () => NEWEST_CLUSTER_FORMAT;
   /** The archive of a node's partitions. It applies to the nodes that start afterwards. */
   archiveOf: ((host: Host, partition: number) => PartitionArchive) | undefined;
+  /** The prober with which a node starts. */
+  proberOf: (host: Host) => AddressProber | undefined = () => undefined;
   /** The settings with which a node opens its key index. */
   keyIndexOptions: Partial<RunKeyIndexOptions> = {};
   /** The timing with which a node starts. */
@@ -190,6 +193,7 @@ export class TestCluster {
       isConnected: (node) =>
         this.hosts.some(({ id, node: running }) => id === node && running !== undefined && this.#isReachable(host.id, id)),
       laneProgress: this.#laneProgressOf(host),
+      prober: this.proberOf(host),
       peerRequests: this.#requestsOf(host),
       chainDigest: testDigest,
       deltasOf: (transaction) => (transaction[0] === TRANSACTION_TAG ? deltasOf(transaction) : deltasFrom(transaction)),

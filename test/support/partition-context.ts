@@ -62,6 +62,7 @@ export function fitnessOf(options: Partial<ReplicaFitnessOptions> = {}): Replica
     links: { stalledPeers: [], downPeers: [] },
     isFull: () => false,
     isClockSkewed: () => false,
+    hasStalled: () => false,
     isLoading: () => false,
     observe: () => undefined,
     ...options,

@@ -19,7 +19,10 @@ export class SickNodes {
 
   /** With three nodes, only the first two `followers` exist. */
   static async started(...settings: Parameters<typeof TestCluster.started>): Promise<SickNodes> {
-    const cluster = await TestCluster.started(...settings);
+    return SickNodes.of(await TestCluster.started(...settings));
+  }
+
+  static async of(cluster: TestCluster): Promise<SickNodes> {
     const nodes = new SickNodes(cluster, await cluster.leading());
     await nodes.write(1_000);
     return nodes;

@@ -3,8 +3,8 @@
 /** Why a node cannot do its job in a partition. A few seconds of unfitness are normal, for example after a restart. */
 export interface UnfitStatus {
   /**
-   * `full-disk`, `stalled-disk`, `stalled-network`, `loading`, `missing-keys`, `lagging`, `slow-disk`, `wrong-clock`
-   * or `unreachable-archive`. Later releases may add others.
+   * `full-disk`, `stalled-disk`, `stalled-network`, `loading`, `missing-keys`, `lagging`, `unreachable-address`,
+   * `slow-disk`, `wrong-clock` or `unreachable-archive`. Later releases may add others.
    */
   readonly reason: string;
   /** How long the node has been unfit without interruption, for any reason, in milliseconds. */

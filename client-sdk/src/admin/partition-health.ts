@@ -44,6 +44,12 @@ export function stalledLinks(view: PartitionView): string[] {
   return (view.get(leaderOf(view).id)?.followers ?? []).filter(({ isLinkStalled }) => isLinkStalled).map(({ id }) => id);
 }
 
+/** The verdict on a node that did not respond, if the leader knows that its client address is unreachable. */
+export function relayedVerdict(view: PartitionView, id: string): Pick<WireFollower, 'unfit'> {
+  const unfit = view.get(leaderOf(view).id)?.followers.find((follower) => follower.id === id)?.unfit;
+  return unfit === undefined || view.has(id) ? {} : { unfit };
+}
+
 /** The leader and the followers that it can replicate to. Empty if no leader responded. */
 function activeNodes(view: PartitionView): string[] {
   const { id } = leaderOf(view);

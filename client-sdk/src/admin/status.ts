@@ -18,6 +18,7 @@ import {
   isStalled,
   leaderOf,
   type PartitionView,
+  relayedVerdict,
   stalledLinks,
   viewOf,
 } from './partition-health.ts';
@@ -144,6 +145,7 @@ async function partitionStatus(
   const nodes = described.map(
     (node): NodeStatus => ({
       ...node,
+      ...relayedVerdict(view, node.id),
       ...(cutOff.includes(node.id) ? { isCutOff: true } : {}),
       ...(links.includes(node.id) ? { isLinkStalled: true } : {}),
       ...(brokenLinksOf(view, node.id).length > 0 ? { brokenLinks: brokenLinksOf(view, node.id) } : {}),

@@ -283,7 +283,10 @@ export interface NodeStatus {
   readonly isLinkStalled?: true;
   /** For a voting follower, the ids of the other running ones to which its link is stalled or down. */
   readonly brokenLinks?: readonly string[];
-  /** Absent if the node is fit or unreachable, or runs a release that does not report its fitness. */
+  /**
+   * Absent if the node is fit, or runs a release that does not report its fitness. For an unreachable node, it is
+   * present only with the reason `unreachable-address`.
+   */
   readonly unfit?: UnfitStatus;
 }
 

@@ -27,7 +27,6 @@ export interface LocalTargetOptions {
   readonly isTls: boolean;
   /** The nodes retain little log, and archive the rest. */
   readonly hasArchive?: boolean | undefined;
-  readonly hasGateway?: boolean | undefined;
   /** Gives each node a file system of its own. */
   readonly withVolumes: boolean;
   readonly record: RecordEvent;
@@ -110,8 +109,7 @@ class LocalTarget implements Target {
   }
 
   async start(): Promise<void> {
-    const { directory, nodes, partitions, isTls, program, hasArchive, hasGateway } = this.#options;
-    if (hasGateway === true) this.#proxy.identifyGateways();
+    const { directory, nodes, partitions, isTls, program, hasArchive } = this.#options;
     if (hasArchive === true) {
       this.#archive = new LocalArchive({ ...this.#options, setSlowStore: (slow) => this.#prepared?.setSlowStore(slow) });
       this.controls.archive = this.#archive;

@@ -26,11 +26,6 @@ export class ProxyThread implements Network {
     });
   }
 
-  /** Makes the client ports of later calls of `listen` distinguish the gateways from other clients. */
-  identifyGateways(): void {
-    this.#call('identifyGateways');
-  }
-
   /**
    * Opens a client port and a peer port that forward to these ports of the node, and returns their numbers. The node
    * takes over the client port of `replaced`, if that is given.

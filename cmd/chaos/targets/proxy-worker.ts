@@ -18,11 +18,11 @@ function methodsOf(proxy: FaultProxy) {
   const nodes = new Set<string>();
   const rules = new Map<number, LinkRule>();
   const clientPorts = new Map<string, { readonly client: number; readonly route: Route }>();
-  let identifyClient: IdentifySource = (_, accept) => accept(CLIENTS);
+  const identify = identifyByPreamble(() => [...GATEWAYS, ...nodes], CLIENTS);
+  // A node that probes a client address takes the path of the clients.
+  const identifyClient: IdentifySource = (socket, accept) =>
+    identify(socket, (source) => accept(nodes.has(source ?? '') ? CLIENTS : source));
   return {
-    identifyGateways() {
-      identifyClient = identifyByPreamble(() => GATEWAYS, CLIENTS);
-    },
     async listen(to: string, ports: Readonly<Record<'client' | 'peer', number>>, replaced?: string) {
       nodes.add(to);
       const inherited = replaced === undefined ? undefined : clientPorts.get(replaced);

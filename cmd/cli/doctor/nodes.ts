@@ -1,6 +1,6 @@
 // The node checks of a cluster: reachability, peer connectivity, commit progress, fitness, lag and fault tolerance.
 import type { ClusterStatus, NodeStatus } from '@ledgerline/client';
-import { blockedText, fitnessProblems, isAvailable } from '../../shared/status/fitness.ts';
+import { ADDRESS_REMEDY, blockedText, fitnessProblems, isAvailable, unfitText } from '../../shared/status/fitness.ts';
 import { voterFindings } from './configuration.ts';
 import { type Finding, fail, orOk, warn } from './finding.ts';
 import type { Cluster } from './subjects.ts';
@@ -26,14 +26,13 @@ export function reachabilityFindings({ status }: Pick<Cluster, 'status'>): reado
   return orOk([...unreachable, ...cutOff], `${nodes.map(({ id }) => id).join(', ')} respond`);
 }
 
-function unreachableFinding({ id, refusal }: NodeStatus, leaders: readonly string[]): Finding {
+function unreachableFinding({ id, refusal, unfit }: NodeStatus, leaders: readonly string[]): Finding {
+  const remedy = `${ADDRESS_REMEDY}: ${RUNBOOK}#an-unreachable-leader`;
+  if (unfit !== undefined) return fail(`${id} ${unfitText(unfit)}`, remedy);
   if (refusal !== undefined)
     return fail(`${id} cannot be queried: ${refusal}`, isStarting(refusal) ? 'read its log' : 'docs/operating/tls.md');
   if (!leaders.includes(id)) return fail(`${id} does not respond`, `start it, and check why it exited: ${RUNBOOK}`);
-  return fail(
-    `${id} leads, but cannot be reached from here`,
-    `check its client address, firewalls and MTU: ${RUNBOOK}#an-unreachable-leader`,
-  );
+  return fail(`${id} leads, but cannot be reached from here`, remedy);
 }
 
 function isStarting(refusal: string): boolean {

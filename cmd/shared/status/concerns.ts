@@ -4,7 +4,7 @@ import type { ClusterStatus, NodeStatus } from '@ledgerline/client';
 import { bytesAmount } from '../units.ts';
 import { type ArchiveConcern, archiveConcerns } from './archive-status.ts';
 import { clockWarnings } from './clock-text.ts';
-import { blockedText, canServe, fitnessProblems } from './fitness.ts';
+import { blockedText, canServe, fitnessProblems, unfitText } from './fitness.ts';
 import { lostEntries } from './lost-entries.ts';
 
 /** The category of a problem. `ledgerline doctor` maps each one to a finding. */
@@ -70,8 +70,10 @@ const NEEDS_SNAPSHOT =
   'waits for a snapshot, and does not count towards the quorum. If this persists, check the logs and the free disk space of all nodes';
 
 function nodeConcerns(node: NodeStatus, { name, leader }: { readonly name: string; readonly leader: string }): Concern[] {
-  const { id, storage, refusal } = node;
+  const { id, storage, refusal, unfit } = node;
   if (storage === undefined) {
+    // A proxy without its backend looks like a refused TLS handshake, so the verdict of the peers comes first.
+    if (unfit !== undefined) return [{ topic: 'unreachable', message: `${id}: ${unfitText(unfit)}` }];
     if (refusal !== undefined) return [{ topic: 'unreachable', message: `${id}: cannot be queried: ${refusal}` }];
     return [{ topic: 'unreachable', message: id === leader ? `${name}: leads, but cannot be reached from here` : `${id}: unreachable` }];
   }

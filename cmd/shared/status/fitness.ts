@@ -12,6 +12,7 @@ const LASTING_MS = 10_000;
 const RUNBOOK = 'docs/operating/runbook.md#an-unfit-node';
 const NETWORK_REMEDY = 'check the MTU and the firewalls between the peer ports';
 const LINK_REMEDY = `${NETWORK_REMEDY}: docs/operating/runbook.md#a-stalled-link`;
+export const ADDRESS_REMEDY = 'check its client address, firewalls and MTU';
 const REASONS = new Map(
   Object.entries({
     'full-disk': { text: 'has a full disk', remedy: 'free disk space' },
@@ -20,6 +21,7 @@ const REASONS = new Map(
     loading: { text: 'is loading its keys or a snapshot', remedy: 'wait, and check its log and its free disk space' },
     'missing-keys': { text: 'is fetching missing keys', remedy: 'keep the other nodes running, and check its log and its free disk space' },
     lagging: { text: 'is lagging behind its peers', remedy: 'unless it is catching up, check its log, CPU and bandwidth' },
+    'unreachable-address': { text: 'runs, but its peers cannot reach its client address', remedy: ADDRESS_REMEDY },
     'slow-disk': { text: 'has a much slower disk than its peers', remedy: 'check its volume for throttling and other workloads' },
     'wrong-clock': { text: 'has a wrong clock', remedy: 'set up NTP' },
     'unreachable-archive': {
@@ -84,7 +86,8 @@ interface NodeProblem extends FitnessProblem {
 }
 
 function ownProblem({ id, unfit, storage }: NodeStatus, { clocks }: ClusterStatus): NodeProblem[] {
-  if (!isLasting(unfit)) return [];
+  // The message about an unreachable node includes its reason.
+  if (!isLasting(unfit) || storage === undefined) return [];
   // These two have messages with the free space and the skew, which also work for earlier releases.
   if (storage?.isFull || (unfit.reason === 'wrong-clock' && clocks?.differences.some(({ node }) => node === id))) return [];
   if (unfit.reason === 'unreachable-archive' && storage?.archive?.failure !== undefined) return [];

@@ -2,6 +2,7 @@
 // bytes, and stalled if only one does. Raft handles the first case itself, but takes the second for a working link.
 
 import type { BrokenLinks, LaneProgress } from '../../vocabulary/fitness.ts';
+import { PEER_PING_MS } from '../../vocabulary/limits.ts';
 import type { NodeId } from '../../vocabulary/types.ts';
 
 /** A link is down after this many election timeouts of silence. They span at least three pings. */
@@ -14,6 +15,8 @@ const STALLED_CONFIRMATIONS = 4;
 const STALLED_TIMEOUTS = 3;
 /** A new connection may deliver a few bytes before it stalls too, so one confirmation does not end a stall. */
 const RECOVERED_CONFIRMATIONS = 2;
+/** A healthy lane has a confirmation within this many ping intervals and a round trip. */
+const SILENT_PINGS = 2;
 
 export interface LinkWatchOptions {
   readonly peers: () => readonly NodeId[];
@@ -21,6 +24,8 @@ export interface LinkWatchOptions {
   /** Absent if the transport has no lanes. A link then works whenever it is connected. */
   readonly laneProgress?: ((node: NodeId) => LaneProgress) | undefined;
   readonly timeoutMs: number;
+  /** Called when a working lane misses a ping although it stays connected, as with packet loss or a frozen peer. */
+  readonly onSilence?: (node: NodeId) => void;
 }
 
 export class LinkWatch implements BrokenLinks {
@@ -45,10 +50,12 @@ export class LinkWatch implements BrokenLinks {
   }
 
   #checkLink(node: NodeId, elapsedMs: number): LinkState {
-    const { laneProgress, isConnected, timeoutMs } = this.#options;
+    const { laneProgress, isConnected, timeoutMs, onSilence } = this.#options;
     const link = this.#links.get(node) ?? new Link(timeoutMs);
     this.#links.set(node, link);
     const state = laneProgress === undefined ? 'up' : link.check(laneProgress(node), elapsedMs);
+    if (!isConnected(node)) link.laneSilenceMs.clear();
+    for (const ms of link.laneSilenceMs.values()) if (ms > SILENT_PINGS * PEER_PING_MS + timeoutMs) onSilence?.(node);
     return state === 'up' && !isConnected(node) ? 'down' : state;
   }
 }
@@ -56,6 +63,8 @@ export class LinkWatch implements BrokenLinks {
 type LinkState = 'up' | 'stalled' | 'down';
 
 class Link {
+  /** The time since the last confirmation, for each lane that has had one since the link connected. */
+  readonly laneSilenceMs = new Map<keyof LaneProgress, number>();
   readonly #timeoutMs: number;
   #progress: LaneProgress = { control: 0, bulk: 0 };
   #silentMs = 0;
@@ -69,6 +78,7 @@ class Link {
 
   check(progress: LaneProgress, elapsedMs: number): LinkState {
     this.#silentMs += elapsedMs;
+    for (const [lane, ms] of this.laneSilenceMs) this.laneSilenceMs.set(lane, ms + elapsedMs);
     if (this.#streak !== undefined) this.#streak.ageMs += elapsedMs;
     if (progress.control !== this.#progress.control) this.#handleConfirmation('control');
     if (progress.bulk !== this.#progress.bulk) this.#handleConfirmation('bulk');
@@ -81,6 +91,7 @@ class Link {
 
   #handleConfirmation(lane: keyof LaneProgress): void {
     this.#silentMs = 0;
+    this.laneSilenceMs.set(lane, 0);
     if (this.#stall?.lane === lane && ++this.#stall.confirmations >= RECOVERED_CONFIRMATIONS) this.#stall = undefined;
     if (this.#streak?.lane !== lane) this.#streak = { lane, count: 0, ageMs: 0 };
     if (++this.#streak.count >= STALLED_CONFIRMATIONS && this.#streak.ageMs >= STALLED_TIMEOUTS * this.#timeoutMs)

@@ -5,11 +5,9 @@ import type { Message, PeerMessage } from '../../vocabulary/messages.ts';
 import type { NodeId } from '../../vocabulary/types.ts';
 
 /** A report expires after this many election timeouts. An idle follower replies once in each. */
-const EXPIRY_TIMEOUTS = 4;
+export const EXPIRY_TIMEOUTS = 4;
 /** After this many election timeouts, a leader whose control lanes have all stalled has been replaced. */
 const MISSING_HEARTBEATS_TIMEOUTS = 12;
-/** How long a slow disk is remembered. A throttled disk can look fast on a follower, which writes less often. */
-const SLOW_MEMORY_MS = 300_000;
 
 /** Acknowledgements are on the path of every commit, so they carry a report only when it has changed. */
 export function isAcknowledgement({ kind }: Message): boolean {
@@ -26,8 +24,6 @@ export class PeerReports {
   readonly #timeoutMs: number;
   /** A peer of an earlier release has no report. */
   readonly #peers = new Map<NodeId, { report: FitnessReport | undefined; ageMs: number }>();
-  /** For each peer that has reported a slow disk, the time since it last did. */
-  readonly #sinceSlowMs = new Map<NodeId, number>();
 
   constructor(timeoutMs: number) {
     this.#timeoutMs = timeoutMs;
@@ -51,10 +47,6 @@ export class PeerReports {
 
   isRecent(node: NodeId): boolean {
     return this.#peers.has(node);
-  }
-
-  wasSlow(node: NodeId): boolean {
-    return this.#sinceSlowMs.has(node);
   }
 
   of(node: NodeId): FitnessReport | undefined {
@@ -82,7 +74,6 @@ export class PeerReports {
       this.#appendsOnlyMs = undefined;
       this.#lacksHeartbeatsMs = 0;
     }
-    if (message.fitness?.reason === 'slow-disk') this.#sinceSlowMs.set(from, 0);
     this.replicatedKeysOffset = Math.max(this.replicatedKeysOffset, message.fitness?.keys?.replicatedOffset ?? 0);
     const known = this.#peers.get(from);
     if (known !== undefined && message.fitness === undefined && isAcknowledgement(message.message)) known.ageMs = 0;
@@ -95,10 +86,6 @@ export class PeerReports {
     for (const [node, peer] of this.#peers) {
       peer.ageMs += elapsedMs;
       if (peer.ageMs > EXPIRY_TIMEOUTS * this.#timeoutMs) this.#peers.delete(node);
-    }
-    for (const [node, ms] of this.#sinceSlowMs) {
-      if (ms < SLOW_MEMORY_MS) this.#sinceSlowMs.set(node, ms + elapsedMs);
-      else this.#sinceSlowMs.delete(node);
     }
   }
 }

@@ -8,6 +8,7 @@ import type { Configuration } from '../../vocabulary/configuration.ts';
 import { type BrokenLinks, consequencesOf, type FitnessReport, type Unfit, type UnfitReason } from '../../vocabulary/fitness.ts';
 import type { PeerMessage } from '../../vocabulary/messages.ts';
 import type { NodeId } from '../../vocabulary/types.ts';
+import type { AddressWatch } from './address-watch.ts';
 import { ArchiveWatch } from './archive-watch.ts';
 import { type FitnessEvent, FitnessEvents } from './fitness-events.ts';
 import { KeyCopies, type KeyCopiesOptions } from './key-copies.ts';
@@ -22,6 +23,9 @@ const LONG_BEHIND_MS = 20_000;
 /** What the node knows for all of its partitions. The functions take this node or a peer. */
 export interface NodeConditions {
   readonly links: BrokenLinks;
+  /** Absent if the node has no network. */
+  readonly addresses?: AddressWatch | undefined;
+  readonly hasStalled: (node: NodeId) => boolean;
   readonly isFull: (node: NodeId) => boolean;
   readonly isClockSkewed: (node: NodeId) => boolean;
 }
@@ -73,13 +77,14 @@ export class ReplicaFitness {
 
   /** Why this replica is unfit, or `undefined` if it is fit. */
   get reason(): UnfitReason | undefined {
-    const { id, isFull, isLoading, isClockSkewed } = this.#options;
+    const { id, isFull, isLoading, isClockSkewed, addresses } = this.#options;
     if (isFull(id)) return 'full-disk';
     if (this.#storage.stalled !== undefined) return 'stalled-disk';
     if (this.isCutOff) return 'stalled-network';
     if (isLoading()) return 'loading';
     if (this.keys.isMissing) return 'missing-keys';
     if (this.#lag.isLagging || this.hasStaleMembership) return 'lagging';
+    if (addresses?.isUnreachable) return 'unreachable-address';
     if (this.#storage.isSlow) return 'slow-disk';
     if (isClockSkewed(id)) return 'wrong-clock';
     return this.archive.isUnreachable ? 'unreachable-archive' : undefined;
@@ -150,15 +155,23 @@ export class ReplicaFitness {
 
   /** The reason of this node or a peer. A peer of which nothing is known counts as fit. */
   reasonOf(node: NodeId): UnfitReason | undefined {
-    const { id, isFull, isClockSkewed } = this.#options;
+    const { id, isFull, isClockSkewed, addresses } = this.#options;
     if (node === id) return this.reason;
     if (isFull(node)) return 'full-disk';
-    return this.reports.of(node)?.reason ?? (isClockSkewed(node) ? 'wrong-clock' : undefined);
+    const reported = this.reports.of(node)?.reason;
+    if (addresses?.isSuspect(node) && consequencesOf(reported).canServe) return 'unreachable-address';
+    return reported ?? (isClockSkewed(node) ? 'wrong-clock' : undefined);
   }
 
   /** What this leader can expect of a follower. A stalled link counts against the follower, whichever end is faulty. */
   ofFollower(node: NodeId): ReturnType<typeof consequencesOf> {
     return consequencesOf(this.isLinkStalled(node) ? 'stalled-network' : this.reasonOf(node));
+  }
+
+  /** The verdict of a follower whose client address is unreachable, and which therefore cannot report it to clients. */
+  relayedVerdict(node: NodeId): { readonly unfit?: Pick<Unfit, 'reason' | 'forMs'> } {
+    const reason = this.reports.of(node)?.reason;
+    return reason === 'unreachable-address' ? { unfit: { reason, forMs: this.#options.addresses?.suspectMs(node) ?? 0 } } : {};
   }
 
   /** A stable sort of followers by their rank. If this node is cut off, its stalled links only break ties. */
@@ -176,6 +189,7 @@ export class ReplicaFitness {
     const report = this.reports.of(node);
     if (reason === 'stalled-disk') return report === undefined || this.#storage.waitsLongerThan(report);
     if (reason === 'lagging') return report === undefined || report.appliedIndex >= this.#lag.goalIndex;
+    if (reason === 'unreachable-address') return this.#options.addresses?.isReached(node) === true;
     if (reason === 'slow-disk') return report !== undefined && this.#storage.writesSlowerThan(report);
     // An earlier release does not report whether it reaches the archive.
     if (reason === 'unreachable-archive') return report !== undefined;
@@ -192,7 +206,9 @@ export class ReplicaFitness {
 
   /** Whether this follower would keep a leadership that the balancer gave it. */
   isStableTarget(node: NodeId, configuration: Configuration): boolean {
-    return this.ofFollower(node).rank === 0 && !this.reports.wasSlow(node) && this.couldCommit(node, configuration);
+    const { addresses, hasStalled } = this.#options;
+    if (hasStalled(node) || addresses?.isPending(node)) return false;
+    return this.ofFollower(node).rank === 0 && this.couldCommit(node, configuration);
   }
 
   /** Whether the link to this peer is stalled in either direction. */
@@ -219,7 +235,8 @@ export class ReplicaFitness {
 
   #newReport(reason: UnfitReason | undefined, appliedIndex: number): FitnessReport {
     const { stalledPeers, downPeers } = this.#options.links;
-    return { reason, appliedIndex, stalledPeers, downPeers, ...this.#storage.times, ...this.#keysField() };
+    const addresses = this.#options.addresses?.report;
+    return { reason, appliedIndex, stalledPeers, downPeers, ...this.#storage.times, ...this.#keysField(), ...(addresses && { addresses }) };
   }
 
   #keysField(): Pick<FitnessReport, 'keys'> {

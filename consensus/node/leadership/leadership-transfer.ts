@@ -36,7 +36,8 @@ export class LeadershipTransferer {
     // No follower is reachable.
     if (to === undefined) return { kind: 'refused', code: 'OVERLOADED', outcome: 'none' };
     // Such a node would stop the ledger until it has transferred leadership again.
-    const isUnable = consequencesOf(this.#fitness.reasonOf(to)).rank >= UNFIT_REASONS.loading.rank;
+    const isUnreachable = this.#fitness.reports.of(to)?.reason === 'unreachable-address';
+    const isUnable = isUnreachable || consequencesOf(this.#fitness.reasonOf(to)).rank >= UNFIT_REASONS.loading.rank;
     if (isUnable && (wanted !== undefined || consequencesOf(this.#fitness.reason).canServe)) return { kind: 'not-taken', to };
     const ended = new Promise<TransferResult | Refusal>((resolve) => this.#waiting.push(resolve));
     this.#core.input({ kind: 'transfer', to });

@@ -60,6 +60,8 @@ export class Resignation {
    */
   declinesTransferFrom(leader: NodeId): boolean {
     const { fitness } = this.#context;
+    const isUnaware = fitness.reason === 'unreachable-address' && fitness.reports.of(leader)?.addresses === undefined;
+    if (isUnaware && consequencesOf(fitness.reasonOf(leader)).canServe) return true;
     return this.#isCampaignDelayed && fitness.reports.of(leader) === undefined && fitness.reasonOf(leader) !== 'full-disk';
   }
 
@@ -76,7 +78,7 @@ export class Resignation {
     // Followers that commit without this disk are a working quorum, whatever else is wrong with them.
     const isOvertaken = reason === 'stalled-disk' && commitIndex > persistedIndex;
     const targets = fitter.filter((node) => isOvertaken || this.#couldLead(node));
-    if (consequencesOf(reason).canServe) return { ...UNHURRIED, targets };
+    if (consequencesOf(reason).canServe && reason !== 'unreachable-address') return { ...UNHURRIED, targets };
     // Nothing commits either way, but a node with free space is ready when a quorum returns.
     if (reason === 'full-disk' && targets.length === 0) return { ...UNHURRIED, targets: fitter };
     return {

@@ -33,8 +33,9 @@ test('every pair of features occurs, except the incompatible ones', () => {
   assert.deepEqual(Object.fromEntries(absent), {
     'new-cluster': ['leveldb', 'earlier-format', 'upgrade'],
     leveldb: ['key-transfers'],
-    'earlier-format': ['key-transfers', 'refunds', 'upgrade'],
+    'earlier-format': ['blocked-addresses', 'key-transfers', 'refunds', 'upgrade'],
     'permanent-faults': ['archive-outages', 'archive-damage'],
+    'blocked-addresses': ['archive-outages', 'archive-damage'],
     accounts: ['archive-damage'],
     'transfer-groups': ['archive-damage'],
     cards: ['archive-damage'],

@@ -144,7 +144,11 @@ const withoutKeys = fc.record(
   { noNullPrototype: true },
 );
 const keyReport = fc.record({ isMissing: fc.boolean(), flushedOffset: fc.maxSafeNat(), replicatedOffset: fc.maxSafeNat() });
+const nodes = fc.subarray([FROM, TO]);
 const fitness = fc.oneof(
+  fc
+    .tuple(withoutKeys, nodes, nodes, nodes)
+    .map(([report, reached, missed, suspects]) => ({ ...report, addresses: { reached, missed, suspects } })),
   withoutKeys,
   fc.tuple(withoutKeys, keyReport).map(([report, keys]) => ({ ...report, keys: { ...keys } })),
 );
