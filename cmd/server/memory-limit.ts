@@ -45,7 +45,7 @@ function textOf(file: string): string {
   }
 }
 
-/** It stays below half of the limit, because metadata and holds are on the heap, which needs room for garbage. */
+/** It stays below half of the limit, which leaves room for the key index, the reserve of holds, and garbage. */
 export function accountsMemoryWithin(limitBytes: number): number {
   return Math.floor(Math.max((limitBytes - BASE_BYTES) / 2, limitBytes / 8));
 }

@@ -8,7 +8,7 @@ import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'n
  */
 const HEAP_GROWTH_PERCENT_MAX = 300;
 /**
- * Metadata and open holds can make the heap large. Its growth between two major collections is then capped at about
+ * Caches and queues can make the heap large. Its growth between two major collections is then capped at about
  * this size, but the percentage never falls below `HEAP_GROWTH_PERCENT_STEP`.
  */
 const HEAP_GROWTH_BYTES = 512 * 1024 * 1024;
@@ -31,6 +31,8 @@ const HAS_OPTION = /^(13\.([6-9]|\d\d)|14\.[0-7])\./;
  * turned off.
  */
 const LARGE_BUFFER_BYTES = 768 * 1024 * 1024;
+/** The same threshold, as a share of the memory limit of the process. */
+const LARGE_BUFFER_SHARE = 1 / 4;
 const LIMIT_BUFFER_GROWTH = '--external-memory-max-growing-factor=1.1';
 const HAS_BUFFER_LIMIT = /^14\.[67]\./;
 const COUNT_ALL_BUFFERS = '--no-external-memory-accounted-in-global-limit';
@@ -51,7 +53,7 @@ export function gcOptions(
   const steps = Math.max(1, Math.floor((100 * growthBytes) / heapBytes / HEAP_GROWTH_PERCENT_STEP));
   const growth = `--heap-growing-percent=${Math.min(HEAP_GROWTH_PERCENT_MAX, steps * HEAP_GROWTH_PERCENT_STEP)}`;
   if (!HAS_OPTION.test(v8Version)) return [growth];
-  if (bufferBytes < LARGE_BUFFER_BYTES) return [growth, COUNT_LIVE_BUFFERS];
+  if (bufferBytes < Math.min(LARGE_BUFFER_BYTES, LARGE_BUFFER_SHARE * limitBytes)) return [growth, COUNT_LIVE_BUFFERS];
   return HAS_BUFFER_LIMIT.test(v8Version) ? [growth, COUNT_LIVE_BUFFERS, LIMIT_BUFFER_GROWTH] : [growth, COUNT_ALL_BUFFERS];
 }
 

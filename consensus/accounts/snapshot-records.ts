@@ -11,6 +11,7 @@ import { AccountBook } from './account-book.ts';
 import { COUNTER_WORDS, CREDITS, DEBITS, LAST_OFFSET, numberAt, OPENED_AT, ROW_WORDS, setNumber, TRANSACTIONS } from './account-row.ts';
 import type { AccountTable, NewRow } from './account-table.ts';
 import type { Hold } from './holds.ts';
+import { type FrozenList, itemsOf } from './record-store.ts';
 import { assetOf } from './settings.ts';
 import type { TableView } from './table-view.ts';
 
@@ -30,7 +31,7 @@ export interface AccountsCopy extends Pick<AccountBook, 'closedBefore' | 'dataFo
   readonly view: TableView;
   /** Used only to read the ids, which never change. */
   readonly table: AccountTable;
-  readonly holds: readonly Hold[];
+  readonly holds: FrozenList<Hold>;
   /** Sorted by name. */
   readonly grants: readonly GrantFields[];
 }
@@ -71,7 +72,7 @@ export function* encodeAccounts(copy: AccountsCopy): Generator<Uint8Array> {
     yield writer.take();
   }
   balance.verify();
-  for (const hold of holds) {
+  for (const hold of itemsOf(holds)) {
     if (writer.length === 0) writer.u8(RECORD_HOLDS);
     writer.u64(hold.placedAt);
     if (hold.tags !== '') writeMutation(writer, { kind: 'tags', tags: hold.tags });

@@ -1,6 +1,7 @@
 // A copy-on-write view of the account table as of one offset. Before the table first changes a part of an account, it
 // saves the old value here. A view therefore costs memory in proportion to the accounts that change while it is open:
 // at most 50 bytes for each account of the table, plus the accounts whose settings or holds change.
+import { ByteWriter } from '#model/bytes.js';
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';
 import {
@@ -15,7 +16,9 @@ import {
   ROW_WORDS,
   TRANSACTIONS,
 } from './account-row.ts';
-import type { Settings } from './settings.ts';
+import type { HeldAmounts } from './holds.ts';
+import { RecordStore } from './record-store.ts';
+import { decodeSettings, type Settings } from './settings.ts';
 
 /** A copy of one account. */
 export interface Account {
@@ -52,8 +55,6 @@ export interface ViewedTable {
 }
 
 const FIRST_SAVED_ROWS = 16;
-/** An estimate of the heap bytes of an `Account` in a map. */
-const SAVED_ACCOUNT_BYTES = 300;
 
 /** The before-images of the rows of one page that legs have changed. */
 class SavedRows {
@@ -86,8 +87,10 @@ export class TableView {
   readonly #onClose: () => void;
   /** Indexed by page. */
   readonly #rows: (SavedRows | undefined)[];
-  /** Copies of the accounts whose settings or held amounts have changed. Only those fields are valid for the view. */
-  readonly #accounts = new Map<number, Account>();
+  /** The before-images of the held amounts and of the settings, by account number. */
+  readonly #held = new RecordStore();
+  readonly #settings = new RecordStore();
+  readonly #writer = new ByteWriter();
   readonly #row = new Uint32Array(ROW_WORDS);
   /** Accounts below this number are not read again. */
   #first = 0;
@@ -101,14 +104,18 @@ export class TableView {
 
   /** The memory used by the saved rows and accounts. */
   get memoryBytes(): number {
-    let bytes = this.#accounts.size * SAVED_ACCOUNT_BYTES;
+    let bytes = this.#held.memoryBytes + this.#settings.memoryBytes;
     for (const rows of this.#rows) bytes += rows?.memoryBytes ?? 0;
     return bytes;
   }
 
   read(account: number): Account {
     assert(this.#isReadable(account), 'an account is within the open part of a view');
-    const state = this.#accounts.get(account) ?? this.#table.read(account);
+    let state = this.#table.read(account);
+    const held = this.#held.get(account);
+    if (held !== undefined) state = { ...state, heldDebits: held.u128(), heldCredits: held.u128() };
+    const settings = this.#settings.get(account);
+    if (settings !== undefined) state = { ...state, settings: decodeSettings(settings.text()) };
     const row = this.#row;
     if (!this.#maybeRestore(account, row)) return state;
     return {
@@ -140,13 +147,13 @@ export class TableView {
   }
 
   encodedSettingsOf(account: number): ByteString {
-    const saved = this.#accounts.size === 0 ? undefined : this.#accounts.get(account);
-    return saved?.settings.encoded ?? this.#table.encodedSettingsOf(account);
+    return this.#settings.get(account)?.text() ?? this.#table.encodedSettingsOf(account);
   }
 
   /** For a scan by account number: accounts below `end` are not read again. Saved rows are freed page by page. */
   releaseBelow(end: number): void {
-    if (this.#accounts.size > 0) for (let account = this.#first; account < end; account++) this.#accounts.delete(account);
+    this.#held.releaseBelow(end);
+    this.#settings.releaseBelow(end);
     this.#rows.fill(undefined, this.#first >>> PAGE_BITS, end >>> PAGE_BITS);
     this.#first = Math.max(this.#first, end);
   }
@@ -160,16 +167,27 @@ export class TableView {
     if (rows.positions[row] === 0) rows.add(row, page);
   }
 
-  /** Called by the table before the settings or the held amounts of the account change. */
-  saveAccount(account: number): void {
-    if (this.#isReadable(account) && !this.#accounts.has(account)) this.#accounts.set(account, this.#table.read(account));
+  /** Called by the table before the held amounts of the account change. */
+  saveHeld(account: number, { debits, credits }: HeldAmounts): void {
+    if (!this.#isReadable(account) || this.#held.get(account) !== undefined) return;
+    this.#writer.u128(debits);
+    this.#writer.u128(credits);
+    this.#held.set(account, this.#writer.take());
+  }
+
+  /** Called by the table before the settings of the account change. */
+  saveSettings(account: number, encoded: ByteString): void {
+    if (!this.#isReadable(account) || this.#settings.get(account) !== undefined) return;
+    this.#writer.text(encoded);
+    this.#settings.set(account, this.#writer.take());
   }
 
   /** Idempotent. */
   close(): void {
     this.#first = this.count;
     this.#rows.fill(undefined);
-    this.#accounts.clear();
+    this.#held.clear();
+    this.#settings.clear();
     this.#onClose();
   }
 

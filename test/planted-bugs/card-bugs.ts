@@ -115,8 +115,8 @@ export const CARD_BUGS = {
   'applied-hold-keeps-its-expiry': {
     story: 'A node that applies an adjustment keeps the old expiry time of the hold.',
     file: 'consensus/accounts/holds.js',
-    find: 'slot.hold = { ...before, amount, expiresAt };',
-    replace: 'slot.hold = { ...before, amount }; return;',
+    find: 'this.#write(slot, { ...before, amount, expiresAt });',
+    replace: 'this.#write(slot, { ...before, amount }); return;',
     simulator: ['accounts', 'expiry'],
   },
   'pending-renewal-ignored': {

@@ -1,6 +1,8 @@
 // Compares the accounts that a node has applied with the model at the same offset.
+
 import { textOfBytes } from '@ledgerline/client/internal';
 import type { AccountBook } from '../../consensus/accounts/account-book.ts';
+import { itemsOf } from '../../consensus/accounts/record-store.ts';
 import { type Account, type Hold, RIGHTS } from '../support/account-books.ts';
 import type { AccountModel } from '../support/account-model.ts';
 import { show } from './account-checker.ts';
@@ -44,12 +46,12 @@ export function differenceOf({ table, holds, closedBefore, grants }: AccountBook
     };
     if (!isSameAccount(found, expected) || table.find(id) !== number) return `${show(found)}, not ${show(expected)}`;
   }
-  for (const { id, tags } of holds.all()) {
+  for (const { id, tags } of itemsOf(holds.all())) {
     const expected = model.placementOf(textOfBytes(id))?.tags ?? {};
     if (tags !== encodedTagsOf(expected)) return `the hold ${textOfBytes(id)} with the tags ${show(tags)}, not ${show(expected)}`;
   }
   const idOf = (account: number) => textOfBytes(table.idOf(account));
-  const found = holds.all().map(
+  const found = [...itemsOf(holds.all())].map(
     ({ id, from, to, amount, expiresAt }): Hold => ({
       id: textOfBytes(id),
       from: idOf(from),

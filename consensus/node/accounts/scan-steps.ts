@@ -3,8 +3,9 @@
 // open-scans.ts runs and bounds them.
 import type { AccountBook } from '../../accounts/account-book.ts';
 import type { Grant } from '../../accounts/grant.ts';
-import type { Hold } from '../../accounts/holds.ts';
+import { type Hold, NO_HOLDS } from '../../accounts/holds.ts';
 import { type IdRange, prefixRange, successorOf } from '../../accounts/ordered-ids.ts';
+import type { FrozenList } from '../../accounts/record-store.ts';
 import { type Account, TableView } from '../../accounts/table-view.ts';
 import { visibleHoldId } from '../../accounts/visible-outcome.ts';
 import type { AccountState, CurrentScanQuery, ScanPart } from '../../ports/account-reads.ts';
@@ -13,7 +14,7 @@ import { AssetSums } from './asset-sums.ts';
 import { readableRanges } from './scoped-reads.ts';
 import { TreeLevel } from './tree-level.ts';
 
-/** The estimated heap usage of one hold in a copied list. */
+/** The estimated memory that a frozen list retains for one hold. */
 const LISTED_HOLD_BYTES = 64;
 /** Summing current counters is at least this many times as fast as summing past ones, so a step covers more. */
 const CURRENT_STEP_FACTOR = 4;
@@ -179,15 +180,16 @@ export class ScanSteps {
   *#holds({ account, afterOffset }: Query<'holds'>): Steps {
     const { table } = this.#book;
     const number = table.find(account);
-    const all = number === undefined ? [] : this.#book.holds.of(number);
+    const all = number === undefined ? NO_HOLDS : this.#book.holds.of(number);
     const offset = this.#appliedOffset();
     this.#ownBytes = () => all.length * LISTED_HOLD_BYTES;
     let from = firstPlacedAfter(all, afterOffset);
     do {
       // A part ends with the last hold of a transaction, because a reader resumes after an offset.
-      const last = all[from + ACCOUNT_SCAN_PART_ITEMS - 1];
-      const end = last === undefined ? all.length : firstPlacedAfter(all, last.placedAt);
-      const holds = all.slice(from, end).map((hold) => {
+      const last = from + ACCOUNT_SCAN_PART_ITEMS - 1;
+      const end = last >= all.length ? all.length : firstPlacedAfter(all, all.at(last).placedAt);
+      const holds = Array.from({ length: end - from }, (_, position) => {
+        const hold = all.at(from + position);
         const { id, amount, expiresAt, placedAt } = hold;
         return {
           id: this.#grant === undefined ? id : visibleHoldId(this.#grant, id),
@@ -259,11 +261,11 @@ function* partsOf<T>(all: Iterable<T>): Generator<{ readonly items: T[]; readonl
 }
 
 /** `holds` must be in placement order. Returns `holds.length` if no hold was placed after `offset`. */
-function firstPlacedAfter(holds: readonly Hold[], offset: number): number {
+function firstPlacedAfter(holds: FrozenList<Hold>, offset: number): number {
   let [low, high] = [0, holds.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((holds[middle] as Hold).placedAt > offset) high = middle;
+    if (holds.at(middle).placedAt > offset) high = middle;
     else low = middle + 1;
   }
   return low;

@@ -173,7 +173,7 @@ export class TransactionSearch {
     { transaction, outcome, fields, showsKey }: VisibleTransaction,
   ): Promise<FoundTransaction> {
     const { table } = this.#parts;
-    const assetOf = (id: ByteString) => table.read(defined(table.find(id), 'an account of an outcome'), id).settings.asset;
+    const assetOf = (id: ByteString) => table.assetOf(defined(table.find(id), 'an account of an outcome'));
     return {
       offset,
       entry: referenceTo(entry),

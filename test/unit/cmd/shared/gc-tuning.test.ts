@@ -46,3 +46,9 @@ test('the heap grows less under a memory limit', () => {
   assert.deepEqual(gcOptions('15.0.1', usage, 4 * 1024 ** 3), ['--heap-growing-percent=200']);
   assert.deepEqual(gcOptions('15.0.1', usage, 1024 ** 3), ['--heap-growing-percent=50']);
 });
+
+test('dead buffers are limited once buffers take a quarter of the memory limit', () => {
+  const isLimited = (bufferBytes: number) =>
+    gcOptions('14.6.1', { heapBytes: 0, bufferBytes }, 2 ** 30).some((one) => one.endsWith('=1.1'));
+  assert.deepEqual([2 ** 28 - 1, 2 ** 28].map(isLimited), [false, true]);
+});

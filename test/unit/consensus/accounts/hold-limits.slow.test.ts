@@ -189,7 +189,7 @@ test('the count includes pending transactions, and forgets those that are lost',
 
 test('once a grant is applied, no leader reads all holds, however often the leadership changes', (t) => {
   const leader = new Leader({ 'a:': 10, 'b:': 10 });
-  const scans = t.mock.method(leader.ledger.accounts.holds, 'all');
+  const scans = t.mock.method(leader.ledger.accounts.holds, 'scanForPrefix');
   for (let at = 0; at < 20; at++) {
     for (const prefix of ['a:', 'b:']) assert.equal(leader.admit(holdOf(`${prefix}${at}`), prefix), at < 10);
     leader.commit();

@@ -8,6 +8,7 @@ import { PAGE_ROWS } from '../../../../consensus/accounts/account-row.ts';
 import { declineOfParts, declinePartCount, declineParts } from '../../../../consensus/accounts/derived-records.ts';
 import { type Hold, HoldTable } from '../../../../consensus/accounts/holds.ts';
 import { IdIndex } from '../../../../consensus/accounts/id-index.ts';
+import { itemsOf } from '../../../../consensus/accounts/record-store.ts';
 import { decodeSettings, settingsOf } from '../../../../consensus/accounts/settings.ts';
 import { AccountsReader, copyAccounts, encodeAccounts } from '../../../../consensus/accounts/snapshot-records.ts';
 import { AMOUNT_MAX } from '../../../../consensus/vocabulary/accounts.ts';
@@ -178,9 +179,9 @@ test('the holds that are due equal those of a plain list, while holds come and g
     assert.equal(table.due(50, 1000).length, times.filter((time) => time <= 50).length);
     assert.equal(table.heldOn(0).debits, BigInt(10 * open.size));
   }
-  assert.deepEqual(table.all(), [...open.values()]);
+  assert.deepEqual([...itemsOf(table.all())], [...open.values()]);
   for (const digest of open.keys()) table.remove(digest);
-  assert.deepEqual([table.memoryBytes, table.of(0)], [0, []]);
+  assert.deepEqual([table.memoryBytes, [...itemsOf(table.of(0))]], [0, []]);
 });
 
 test('a snapshot holds the accounts of its point although transfers continue, and restores to the same bytes', () => {

@@ -1,0 +1,92 @@
+// The structures that keep settings and holds outside the JavaScript heap, against plain maps.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { bytesOf } from '#model/bytes.js';
+import { AccountBook } from '../../../../consensus/accounts/account-book.ts';
+import { type Hold, HoldTable } from '../../../../consensus/accounts/holds.ts';
+import { itemsOf, RecordStore } from '../../../../consensus/accounts/record-store.ts';
+import { settingsOf } from '../../../../consensus/accounts/settings.ts';
+import { hashWord } from '../../../../consensus/vocabulary/key-rows.ts';
+
+const HOLD: Hold = { digest: '', id: '', from: 0, to: 1, amount: 1n, expiresAt: undefined, placedAt: 1, tags: '' };
+
+function randomBelow(): (end: number) => number {
+  let count = 0;
+  return (end) => (hashWord(1, count++) >>> 0) % end;
+}
+
+test('the hold table equals a map while it grows and shrinks, and its lists keep their moment', () => {
+  const below = randomBelow();
+  const table = new HoldTable(7);
+  const model = new Map<string, Hold>();
+  const frozen = [];
+  for (let step = 1; step <= 12_000; step++) {
+    const digest = `${below(2_000)}`.padStart(16, '\xff');
+    const before = model.get(digest);
+    assert.equal(table.get(digest)?.amount, before?.amount);
+    const change = { amount: 3n ** BigInt(below(70)) - 1n, expiresAt: below(3) === 0 ? before?.expiresAt : below(99) * 3 ** below(29) };
+    const isShrinking = step > 5_000 && step <= 10_000;
+    if (before === undefined && !isShrinking) {
+      const hold = { digest, id: `${step}`, from: below(40), to: below(400), ...change, placedAt: step, tags: 't'.repeat(below(50)) };
+      table.add(hold);
+      model.set(digest, hold);
+    } else if (before !== undefined && (isShrinking || below(3) === 0)) {
+      table.remove(digest);
+      model.delete(digest);
+    } else if (before !== undefined) {
+      table.change(digest, change);
+      model.set(digest, { ...before, ...change });
+    }
+    if (step % 2_000 !== 0) continue;
+    const holds = [...model.values()];
+    frozen.push({ list: table.all(), holds });
+    for (let account = 0; account < 400; account += 13) {
+      const own = holds.filter(({ from, to }) => from === account || to === account);
+      const sum = (side: 'from' | 'to') => own.reduce((total, hold) => total + (hold[side] === account ? hold.amount : 0n), 0n);
+      assert.deepEqual(table.heldOn(account), { debits: sum('from'), credits: sum('to') });
+      frozen.push({ list: table.of(account), holds: own });
+    }
+    const ids = (some: Hold[]) => some.map(({ id }) => id).sort();
+    assert.deepEqual(ids(table.due(2 ** 40, step)), ids(holds.filter(({ expiresAt = 2 ** 41 }) => expiresAt <= 2 ** 40)));
+    const prefixed = holds.filter(({ id }) => id.startsWith('11')).length;
+    assert.deepEqual([table.countWithPrefix('11'), table.scanForPrefix('11')], [prefixed, prefixed]);
+  }
+  for (const { list, holds } of frozen) assert.deepEqual([...itemsOf(list)], holds);
+});
+
+test('holds whose digests have the same hash stay apart', () => {
+  const table = new HoldTable(0);
+  const [first, second] = ['15298'.padStart(16), '44138'.padStart(16)] as const;
+  table.add({ ...HOLD, digest: first });
+  assert.equal(table.get(second), undefined);
+  table.add({ ...HOLD, digest: second, amount: 2n });
+  assert.deepEqual([table.get(first)?.amount, table.get(second)?.amount], [1n, 2n]);
+  table.remove(first);
+  assert.deepEqual([table.get(first)?.amount, table.get(second)?.amount], [undefined, 2n]);
+});
+
+test('replaced and deleted records give their memory back', () => {
+  const below = randomBelow();
+  const store = new RecordStore();
+  const record = bytesOf('x'.repeat(200));
+  for (let number = 0; number <= 2_048; number++) store.set(number, record);
+  const { memoryBytes } = store;
+  assert.ok(memoryBytes < 1.1 * 2_048 * record.length);
+  for (let step = 0; step < 4_000; step++) store.set(below(2_048), record);
+  assert.ok(store.memoryBytes < 1.13 * memoryBytes);
+  for (let number = 0; number <= 2_048; number++) store.delete(number);
+  assert.ok(store.memoryBytes < memoryBytes / 10);
+});
+
+test('lazy settings and views keep their values after the account is updated', () => {
+  const { table } = new AccountBook();
+  const limits = { min: -7n, max: null, minAtOpening: 7n, maxAtOpening: 2n ** 127n };
+  const versionOf = (number: number) =>
+    settingsOf({ asset: 'EUR/2', status: 'frozen', ...limits, metadata: `${number}`.padEnd(1024, '\xe4') });
+  table.add({ id: 'a', settings: versionOf(0).encoded, debits: 0n, credits: 0n, lastOffset: 0, transactions: 0, openedAt: 1 });
+  const { settings } = table.readLazily(0, 'a');
+  const view = table.openView();
+  for (let number = 1; number <= 20; number++) table.update(0, versionOf(number).encoded);
+  assert.deepEqual({ ...settings, metadata: settings.metadata, encoded: settings.encoded }, versionOf(0));
+  assert.deepEqual([view.read(0).settings, table.read(0).settings, table.assetOf(0)], [versionOf(0), versionOf(20), 'EUR/2']);
+});
