@@ -36,6 +36,13 @@ const LARGE_BUFFER_SHARE = 1 / 4;
 const LIMIT_BUFFER_GROWTH = '--external-memory-max-growing-factor=1.1';
 const HAS_BUFFER_LIMIT = /^14\.[67]\./;
 const COUNT_ALL_BUFFERS = '--no-external-memory-accounted-in-global-limit';
+/**
+ * The option also counts buffers against the limit of the old generation, near which V8 collects continuously. It is
+ * therefore turned off once the heap and the buffers together reach this share of that limit.
+ */
+const COUNTED_SHARE_MAX = 1 / 2;
+/** The heap limit that V8 reports includes the young generation, which is largest in Node.js 24. */
+const YOUNG_GENERATION_BYTES_MAX = 192 * 1024 * 1024;
 
 /**
  * The objects of a pending transaction often survive one minor collection, so V8 would start to allocate them in the
@@ -43,16 +50,23 @@ const COUNT_ALL_BUFFERS = '--no-external-memory-accounted-in-global-limit';
  */
 const NO_PRETENURING = '--no-allocation-site-pretenuring';
 
+interface Usage {
+  readonly heapBytes: number;
+  readonly bufferBytes: number;
+  readonly heapLimitBytes?: number;
+}
+
 /** The options for a version of V8, such as "14.6.202.34-node.34". V8 prints a warning for an unknown option. */
 export function gcOptions(
   v8Version: string,
-  { heapBytes, bufferBytes } = { heapBytes: 0, bufferBytes: 0 },
+  { heapBytes, bufferBytes, heapLimitBytes = Number.POSITIVE_INFINITY }: Usage = { heapBytes: 0, bufferBytes: 0 },
   limitBytes = Number.POSITIVE_INFINITY,
 ): readonly string[] {
   const growthBytes = Math.min(HEAP_GROWTH_BYTES, HEAP_GROWTH_SHARE * limitBytes);
   const steps = Math.max(1, Math.floor((100 * growthBytes) / heapBytes / HEAP_GROWTH_PERCENT_STEP));
   const growth = `--heap-growing-percent=${Math.min(HEAP_GROWTH_PERCENT_MAX, steps * HEAP_GROWTH_PERCENT_STEP)}`;
   if (!HAS_OPTION.test(v8Version)) return [growth];
+  if (heapBytes + bufferBytes >= COUNTED_SHARE_MAX * (heapLimitBytes - YOUNG_GENERATION_BYTES_MAX)) return [growth, COUNT_ALL_BUFFERS];
   if (bufferBytes < Math.min(LARGE_BUFFER_BYTES, LARGE_BUFFER_SHARE * limitBytes)) return [growth, COUNT_LIVE_BUFFERS];
   return HAS_BUFFER_LIMIT.test(v8Version) ? [growth, COUNT_LIVE_BUFFERS, LIMIT_BUFFER_GROWTH] : [growth, COUNT_ALL_BUFFERS];
 }
@@ -65,8 +79,8 @@ export function gcOptions(
 export function tuneGc(limitBytes?: number): void {
   let current: readonly string[] = [];
   const adapt = (): void => {
-    const { used_heap_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
-    const options = gcOptions(process.versions.v8, { heapBytes, bufferBytes }, limitBytes);
+    const { used_heap_size: heapBytes, external_memory: bufferBytes, heap_size_limit: heapLimitBytes } = getHeapStatistics();
+    const options = gcOptions(process.versions.v8, { heapBytes, bufferBytes, heapLimitBytes }, limitBytes);
     for (const option of options) if (!current.includes(option)) setFlagsFromString(option);
     current = options;
   };

@@ -52,3 +52,9 @@ test('dead buffers are limited once buffers take a quarter of the memory limit',
     gcOptions('14.6.1', { heapBytes: 0, bufferBytes }, 2 ** 30).some((one) => one.endsWith('=1.1'));
   assert.deepEqual([2 ** 28 - 1, 2 ** 28].map(isLimited), [false, true]);
 });
+
+test('buffers stop counting against the limit of the old generation at half of it', () => {
+  const isCounted = (bufferBytes: number) =>
+    !gcOptions('14.6.1', { heapBytes: 0, bufferBytes, heapLimitBytes: 192 * 2 ** 20 + 200 }).some((one) => one.startsWith('--no-'));
+  assert.deepEqual([99, 100].map(isCounted), [true, false]);
+});
