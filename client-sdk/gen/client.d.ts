@@ -1775,6 +1775,7 @@ export namespace ledgerline {
 				freeBytes: number;
 				isFull: boolean;
 				archive: ledgerline.client.v1.ArchiveProgress;
+				lowAccountMemory: ledgerline.client.v1.AccountMemory;
 				static encode(message: ledgerline.client.v1.Storage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.Storage & ledgerline.client.v1.Storage.$Shape;
 			}
@@ -1794,9 +1795,26 @@ export namespace ledgerline {
 					freeBytes?: number;
 					isFull?: boolean;
 					archive?: ledgerline.client.v1.ArchiveProgress.$Properties;
+					lowAccountMemory?: ledgerline.client.v1.AccountMemory.$Properties;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.client.v1.Storage.$Properties;
+			}
+			class AccountMemory {
+				constructor(properties?: ledgerline.client.v1.AccountMemory.$Properties);
+				$unknowns?: Uint8Array[];
+				usedBytes: number;
+				limitBytes: number;
+				static encode(message: ledgerline.client.v1.AccountMemory.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountMemory & ledgerline.client.v1.AccountMemory.$Shape;
+			}
+			namespace AccountMemory {
+				interface $Properties {
+					usedBytes?: number;
+					limitBytes?: number;
+					$unknowns?: Uint8Array[];
+				}
+				type $Shape = ledgerline.client.v1.AccountMemory.$Properties;
 			}
 			class ArchiveProgress {
 				constructor(properties?: ledgerline.client.v1.ArchiveProgress.$Properties);

@@ -8412,6 +8412,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				Storage.prototype.freeBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 				Storage.prototype.isFull = false;
 				Storage.prototype.archive = null;
+				Storage.prototype.lowAccountMemory = null;
 				Storage.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -8449,6 +8450,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						writer.uint32(104).bool(message.isFull);
 					if (message.archive != null && $Object.hasOwnProperty.call(message, "archive"))
 						$root.ledgerline.client.v1.ArchiveProgress.encode(message.archive, writer.uint32(114).fork(), _depth + 1).ldelim();
+					if (message.lowAccountMemory != null && $Object.hasOwnProperty.call(message, "lowAccountMemory"))
+						$root.ledgerline.client.v1.AccountMemory.encode(message.lowAccountMemory, writer.uint32(122).fork(), _depth + 1).ldelim();
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -8599,6 +8602,12 @@ export const ledgerline = $root.ledgerline = (() => {
 								message.archive = $root.ledgerline.client.v1.ArchiveProgress.decode(reader, reader.size(), $undefined, _depth + 1, message.archive);
 								continue;
 							}
+						case 15: {
+								if (wireType !== 2)
+									break;
+								message.lowAccountMemory = $root.ledgerline.client.v1.AccountMemory.decode(reader, reader.size(), $undefined, _depth + 1, message.lowAccountMemory);
+								continue;
+							}
 						}
 						reader.skipType(wireType, _depth, tag);
 						if (!reader.discardUnknown) {
@@ -8616,6 +8625,94 @@ export const ledgerline = $root.ledgerline = (() => {
 					return message;
 				};
 				return Storage;
+			})();
+			v1.AccountMemory = (function() {
+				const AccountMemory = function (properties) {
+					if (properties)
+						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+							if (properties[keys[i]] != null && keys[i] !== "__proto__")
+								this[keys[i]] = properties[keys[i]];
+				};
+				AccountMemory.prototype.usedBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				AccountMemory.prototype.limitBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				AccountMemory.encode = function (message, writer, _depth) {
+					if (!writer)
+						writer = $Writer.create();
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $util.recursionLimit)
+						throw $Error("max depth exceeded");
+					if (message.usedBytes != null && $Object.hasOwnProperty.call(message, "usedBytes") && (typeof message.usedBytes === "object" ? message.usedBytes.low || message.usedBytes.high : message.usedBytes !== 0))
+						writer.uint32(8).uint64(message.usedBytes);
+					if (message.limitBytes != null && $Object.hasOwnProperty.call(message, "limitBytes") && (typeof message.limitBytes === "object" ? message.limitBytes.low || message.limitBytes.high : message.limitBytes !== 0))
+						writer.uint32(16).uint64(message.limitBytes);
+					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+						for (let i = 0; i < message.$unknowns.length; ++i)
+							writer.raw(message.$unknowns[i]);
+					return writer;
+				};
+				AccountMemory.decode = function (reader, length, _end, _depth, _target) {
+					if (!(reader instanceof $Reader))
+						reader = $Reader.create(reader);
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $Reader.recursionLimit)
+						throw $Error("max depth exceeded");
+					let end, message, value;
+					if (length === $undefined)
+						end = reader.len;
+					else {
+						end = reader.pos + length;
+						if (end > reader.len)
+							throw $RangeError("index out of range");
+						length = reader.len;
+						reader.len = end;
+					}
+					message = _target || new $root.ledgerline.client.v1.AccountMemory();
+					while (reader.pos < end) {
+						let start = reader.pos;
+						let tag = reader.tag();
+						if (tag === _end) {
+							_end = $undefined;
+							break;
+						}
+						let wireType = tag & 7;
+						switch (tag >>>= 3) {
+						case 1: {
+								if (wireType !== 0)
+									break;
+								if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+									message.usedBytes = value;
+								else
+									delete message.usedBytes;
+								continue;
+							}
+						case 2: {
+								if (wireType !== 0)
+									break;
+								if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+									message.limitBytes = value;
+								else
+									delete message.limitBytes;
+								continue;
+							}
+						}
+						reader.skipType(wireType, _depth, tag);
+						if (!reader.discardUnknown) {
+							$util.makeProp(message, "$unknowns", false);
+							(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+						}
+					}
+					if (length !== $undefined) {
+						if (reader.pos !== end)
+							throw $RangeError("index out of range");
+						reader.len = length;
+					}
+					if (_end !== $undefined)
+						throw $Error("missing end group");
+					return message;
+				};
+				return AccountMemory;
 			})();
 			v1.ArchiveProgress = (function() {
 				const ArchiveProgress = function (properties) {

@@ -60,5 +60,6 @@ export const storage = message({
   freeBytes: uint64,
   isFull: bool,
   archive: optionalKey(omitted(optional(archive))),
+  lowAccountMemory: optionalKey(omitted(optional(message({ usedBytes: uint64, limitBytes: uint64 })))),
 });
 export type StorageDescription = ValueOf<typeof storage>;

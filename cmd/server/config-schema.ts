@@ -359,7 +359,7 @@ const accounts = z.strictObject({
     .optional()
     .meta({
       description:
-        'The memory for the accounts and open holds of all partitions. At the limit, new ones are refused with `ACCOUNTS_FULL`. The default is lower on a node with [less than 3.25 GiB](../operating/sizing.md#memory-for-accounts).',
+        'The memory for the accounts and open holds of all partitions. At the limit, new accounts are refused with `ACCOUNTS_FULL`, and holds may use a quarter more. The default is lower on a node with [less than 3.25 GiB](../operating/sizing.md#memory-for-accounts).',
       defaultText: sizeText(ACCOUNTS_MEMORY_BYTES),
     }),
 });

@@ -147,6 +147,11 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
   'append-dropped':
     'The node ignored invalid entries from the node `from`. If this recurs, [report a bug](../operating/runbook.md#report-a-bug).',
   'write-queue-full': 'Entries arrive faster than the disk writes them, so replication to this node slows down. Check its fsync latency.',
+  'account-memory-low':
+    'Accounts and open holds use 80% of `limitBytes`. [Make room](../operating/runbook.md#account-memory-is-nearly-full).',
+  'account-memory-full':
+    'The leader has begun to refuse what `refused` names: `accounts` at `limitBytes`, or `holds` at the end of their reserve.',
+  'account-memory-back': 'Accounts and open holds use less than 70% of `limitBytes` again.',
   'space-low': 'Less than `reserveBytes` is free, so the node appends nothing. [Free space](../operating/runbook.md#full-disk).',
   'space-back': 'The disk has enough free space again, and the node resumes appending.',
 

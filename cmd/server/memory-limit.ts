@@ -1,17 +1,19 @@
 // Finds the memory limit of a node's process, and derives the defaults of its memory budgets from it.
 import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
-import { getHeapStatistics } from 'node:v8';
-import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
-import { ACCOUNTS_MEMORY_BYTES } from '../../consensus/vocabulary/limits.ts';
+import type { AccountMemoryCeilings, StorageOptions } from '../../consensus/ports/storage-options.ts';
+import { ACCOUNTS_MEMORY_BYTES, HOLDS_RESERVE_SHARE } from '../../consensus/vocabulary/limits.ts';
 import type { KeyMemory } from '../../log/keys/run-directory.ts';
 
 /** Reserved for the runtime, the caches and the queues. */
 const BASE_BYTES = 256 * 1024 ** 2;
 /** The share of the limit that open holds may always use, even if accounts have filled the default. */
 const HOLDS_SHARE = 1 / 16;
-/** Above that share, holds are admitted while the process uses less than this share of its limits. */
+/** Above that share, holds are admitted while the process uses less than this share of its limit. */
 const USAGE_MAX = 3 / 4;
+/** New accounts leave this share of the limit free, and at least these bytes, for bursts. Holds may use half of it. */
+const HEADROOM_SHARE = 1 / 6;
+const HEADROOM_BYTES_MIN = 160 * 1024 ** 2;
 /** The default share of the key index. Accounts take less than half, which leaves 30% for everything else. */
 const KEYS_SHARE = 1 / 5;
 
@@ -52,17 +54,32 @@ export function accountsMemoryWithin(limitBytes: number): number {
 
 /**
  * Lowers the default of `accounts.memory` to fit the limit. An existing ledger may exceed that, and its payments
- * depend on holds, so those continue while memory is free.
+ * depend on holds, so those continue while memory is free. A configured value that may not fit is kept, and applies
+ * while memory is free.
  */
-export function fitToMemory(storage: StorageOptions, limitBytes: number): StorageOptions {
-  const accountsMemoryBytes = accountsMemoryWithin(limitBytes);
-  if (storage.accountsMemoryBytes !== undefined || accountsMemoryBytes >= ACCOUNTS_MEMORY_BYTES) return storage;
-  const hasRoomForHolds = (holdsBytes: number): boolean => {
-    if (holdsBytes <= HOLDS_SHARE * limitBytes) return true;
-    const heap = getHeapStatistics();
-    return process.memoryUsage.rss() < USAGE_MAX * limitBytes && heap.used_heap_size < USAGE_MAX * heap.heap_size_limit;
+export function fitToMemory(storage: StorageOptions, limitBytes: number, processBytes = anonymousBytes): StorageOptions {
+  const safeBytes = accountsMemoryWithin(limitBytes);
+  if ((storage.accountsMemoryBytes ?? ACCOUNTS_MEMORY_BYTES) <= safeBytes) return storage;
+  const isInShare = (holdsBytes: number): boolean => holdsBytes <= HOLDS_SHARE * limitBytes;
+  if (storage.accountsMemoryBytes === undefined) {
+    const hasRoomForHolds = (holdsBytes: number): boolean => isInShare(holdsBytes) || process.memoryUsage.rss() < USAGE_MAX * limitBytes;
+    return { ...storage, accountsMemoryBytes: safeBytes, hasRoomForHolds };
+  }
+  const headroomBytes = Math.max(HEADROOM_SHARE * limitBytes, HEADROOM_BYTES_MIN);
+  const accountCeilings = (usedBytes: number): AccountMemoryCeilings => {
+    const fullBytes = usedBytes + limitBytes - processBytes();
+    return {
+      accounts: Math.floor(Math.max(safeBytes, fullBytes - headroomBytes)),
+      holds: Math.floor(Math.max((1 + HOLDS_RESERVE_SHARE) * safeBytes, fullBytes - headroomBytes / 2)),
+    };
   };
-  return { ...storage, accountsMemoryBytes, hasRoomForHolds };
+  return { ...storage, accountCeilings, hasRoomForHolds: isInShare };
+}
+
+/** The resident memory of this process. On Linux it excludes mapped files, which the kernel can evict. */
+function anonymousBytes(): number {
+  const kibibytes = /^RssAnon:\s*(\d+) kB$/m.exec(textOf('/proc/self/status'))?.[1];
+  return kibibytes === undefined ? process.memoryUsage.rss() : 1024 * Number(kibibytes);
 }
 
 /**

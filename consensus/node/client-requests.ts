@@ -23,7 +23,6 @@ import type {
 import { allSnapshots, hasSnapshot } from '../ports/snapshot-store.ts';
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';
-import { ACCOUNTS_MEMORY_BYTES } from '../vocabulary/limits.ts';
 import { messageOf } from '../vocabulary/message-of.ts';
 import type { Entry, Key, LogBase, LookupResult, NodeId, Refusal, ResolveResult, SnapshotInfo, Submission } from '../vocabulary/types.ts';
 import { UNAVAILABLE } from './accounts/account-history.ts';
@@ -313,6 +312,7 @@ export class ClientRequests implements PartitionService {
     const scrubber = this.#partition.running?.scrubber;
     const { rebuildFailure } = this.#partition.snapshotRecovery;
     const archiveStatus = archive?.progress?.status() ?? archive?.sourceStatus?.();
+    const lowAccountMemory = this.#context.accountMemory.check();
     return {
       firstIndex: base.index + 1,
       logBytes: bytes,
@@ -327,6 +327,7 @@ export class ClientRequests implements PartitionService {
       diverged: this.#partition.comparison.diverged,
       freeBytes: space.freeBytes,
       isFull: space.isFull,
+      ...(lowAccountMemory && { lowAccountMemory }),
       ...(archiveStatus && { archive: { ...archiveStatus, failure: archiveStatus.failure ?? rebuildFailure } }),
     };
   }
@@ -335,13 +336,12 @@ export class ClientRequests implements PartitionService {
     const ledger = this.#partition.replica?.ledger;
     if (ledger === undefined) return undefined;
     const { table, holds, memoryBytes } = ledger.accounts;
-    const { accountsMemoryBytes: memoryBytesMax = ACCOUNTS_MEMORY_BYTES } = this.#context.storageOptions;
     return {
       accounts: table.count,
       openHolds: holds.count,
       nextExpiry: holds.nextExpiry,
       memoryBytes,
-      memoryBytesMax,
+      memoryBytesMax: this.#context.accountMemory.limitBytes,
       ...ledger.accountCounters,
     };
   }

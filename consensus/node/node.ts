@@ -20,6 +20,7 @@ import { TICK_MS } from '../vocabulary/limits.ts';
 import type { PeerMessage } from '../vocabulary/messages.ts';
 import { fitnessTimeoutMs } from '../vocabulary/raft-timing.ts';
 import type { DamagedCopy, EntryBody, Genesis, NodeId, Refusal, SnapshotInfo } from '../vocabulary/types.ts';
+import { AccountMemory } from './background/account-memory.ts';
 import { CoalescingScheduler } from './background/coalescing-scheduler.ts';
 import type { NodeContext, PartitionHost, Target } from './background/context.ts';
 import type { FreeSpace } from './background/free-space.ts';
@@ -195,6 +196,8 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
     const { genesis, openPartition, openSnapshots, seed, storage: storageOptions, trace: sink, transport, ...shared } = options;
     const trace = sink === undefined ? undefined : traceTo(sink);
     const budget = new MemoryBudget(genesis.partitions);
+    const accountMemory = new AccountMemory({ budget, storage: storageOptions, timers: options.timers, observe: options.observe });
+    this.#ticker.add({ tick: () => void accountMemory.check() });
     const readThrottle = new ReadThrottle(options.timers, () => budget.entryCaches.entriesAdded);
     await this.#acknowledgementStore.open();
     for (let partition = 1; partition <= genesis.partitions; partition++) {
@@ -213,6 +216,7 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
         genesis,
         space: this.#space,
         budget,
+        accountMemory,
         readThrottle,
         fullDisks: this.#fullDisks,
         conditions: this.#conditions,

@@ -7,7 +7,7 @@ import { Ledger } from '../ledger/ledger.ts';
 import { configurationOf, type Membership } from '../ports/membership.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { participantsOf } from '../vocabulary/configuration.ts';
-import { ACCOUNTS_MEMORY_BYTES, PENDING_READS_MAX } from '../vocabulary/limits.ts';
+import { PENDING_READS_MAX } from '../vocabulary/limits.ts';
 import type { PeerMessage } from '../vocabulary/messages.ts';
 import type { Entry, LogBase, LogPosition, NodeId, SnapshotInfo } from '../vocabulary/types.ts';
 import { AccountHistory } from './accounts/account-history.ts';
@@ -372,12 +372,8 @@ function isUrgentWrite({ write, replies }: Ready): boolean {
   return write?.append?.source.kind === 'no-op' || replies.some(({ kind }) => kind !== 'append-accepted');
 }
 
-function ledgerOf({ genesis, partition, seed, budget, storageOptions, clusterFormat }: PartitionContext, start: StartingPoint): Ledger {
-  const { accountsMemoryBytes = ACCOUNTS_MEMORY_BYTES, hasRoomForHolds } = storageOptions;
-  const hasAccountsCapacity = (bytes: number, use: 'accounts' | 'holds'): boolean => {
-    const total = budget.accountsBytes + bytes;
-    return total <= accountsMemoryBytes || (use === 'holds' && hasRoomForHolds?.(total - budget.accountTablesBytes) === true);
-  };
+function ledgerOf({ genesis, partition, seed, budget, accountMemory, clusterFormat }: PartitionContext, start: StartingPoint): Ledger {
+  const hasAccountsCapacity = accountMemory.admits.bind(accountMemory);
   const options = { limits: genesis.limits, namedKeysIndexedThrough: start.indexedThrough, seed, hasAccountsCapacity, clusterFormat };
   const { snapshot } = start;
   const ledger = snapshot === undefined ? new Ledger(options) : Ledger.restored({ ...options, tables: defined(snapshot.tables, 'tables') });

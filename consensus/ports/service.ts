@@ -154,6 +154,14 @@ export interface StorageStatus {
   readonly isFull: boolean;
   /** Absent unless this node is configured with an archive. */
   readonly archive?: ArchiveStatus;
+  /** Present while the memory for accounts and open holds is nearly full. */
+  readonly lowAccountMemory?: AccountMemoryStatus;
+}
+
+/** The memory of the accounts and open holds of all partitions of a node. */
+export interface AccountMemoryStatus {
+  readonly usedBytes: number;
+  readonly limitBytes: number;
 }
 
 /** Account statistics of a partition, as of this node's applied index. */

@@ -13,6 +13,12 @@ export type Retention =
   | { readonly keep: 'bytes'; readonly bytes: number }
   | { readonly keep: 'age'; readonly ms: number };
 
+/** The total bytes of accounts and open holds up to which new accounts, and new holds, are admitted. */
+export interface AccountMemoryCeilings {
+  readonly accounts: number;
+  readonly holds: number;
+}
+
 export interface StorageOptions {
   readonly retention: Retention;
   /** Minimum bytes of log between two snapshots that this node proposes as leader. */
@@ -27,8 +33,10 @@ export interface StorageOptions {
   readonly accountsMemoryBytes?: number;
   /** Every scoped search by tag fails when it reaches compacted offsets, whatever their tags. Default: false. */
   readonly hideCompactedTags?: boolean;
-  /** Whether a hold may exceed `accountsMemoryBytes`, if all open holds then use `holdsBytes`. Default: never. */
+  /** Whether a hold may exceed the reserve of holds, if all open holds then use `holdsBytes`. Default: never. */
   readonly hasRoomForHolds?: (holdsBytes: number) => boolean;
+  /** What the memory of the process allows, given that accounts and holds use `usedBytes` now. Default: no limit. */
+  readonly accountCeilings?: (usedBytes: number) => AccountMemoryCeilings;
 }
 
 export const DEFAULT_STORAGE_OPTIONS: StorageOptions = {

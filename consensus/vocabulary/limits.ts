@@ -195,6 +195,8 @@ export const KEY_INDEX_WRITE_MS = 50;
  * no metadata. The process needs more: see docs/operating/sizing.md.
  */
 export const ACCOUNTS_MEMORY_BYTES = 1536 * MiB;
+/** Open holds may exceed that memory by this share of it, so that new accounts cannot stop the payments of others. */
+export const HOLDS_RESERVE_SHARE = 1 / 4;
 /** Holds that a leader expires in one round. The next round starts when this one is applied. */
 export const EXPIRY_ROUND_HOLDS = 1024;
 /** Maximum interval between checks for holds that are due to expire. */

@@ -49,6 +49,10 @@ const StorageStatus = z
     freeBytes: z.number(),
     isFull: z.boolean(),
     archive: ArchiveStatus.optional(),
+    lowAccountMemory: z
+      .object({ usedBytes: integer, limitBytes: integer.describe('The usage at which new accounts are refused.') })
+      .optional()
+      .describe("Present while the node's memory for the accounts and open holds of all partitions is nearly full."),
   })
   .meta({ id: 'StorageStatus', description: 'The storage of one partition on one node.' });
 

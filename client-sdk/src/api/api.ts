@@ -243,6 +243,11 @@ export interface StorageStatus {
    * archive from which it was restored is `UNRESTORABLE`.
    */
   readonly archive?: ArchiveStatus | undefined;
+  /**
+   * Present while the node's memory for the accounts and open holds of all partitions is nearly full. At `limitBytes`,
+   * new accounts are refused with `ACCOUNTS_FULL`. Holds have a reserve above it.
+   */
+  readonly lowAccountMemory?: { readonly usedBytes: number; readonly limitBytes: number } | undefined;
 }
 
 /** The status of one partition on one node. */

@@ -2,6 +2,7 @@
 
 import type { ArchiveStatus, ClusterStatus, NodeStatus } from '@ledgerline/client';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { accountMemoryWarnings } from '../../shared/status/account-memory.ts';
 import { archiveProgressOf, archiveProgressText } from '../../shared/status/archive-status.ts';
 import { lagOf, warningsOf } from '../../shared/status/concerns.ts';
 import { blockedText } from '../../shared/status/fitness.ts';
@@ -116,6 +117,7 @@ export function statusText(status: ClusterStatus, warnings = warningsOf(status))
   // Not part of `warningsOf`, because a rolling restart waits for `--check` to pass.
   if (status.isUpgradePending)
     lines.push(`upgrade not finalized: rollback is possible, and ${pendingFeatures(status)} need \`ledgerline upgrade finalize\``);
+  lines.push(...accountMemoryWarnings(status).map((message) => `warning: ${message}`));
   for (const each of status.partitions) {
     const { partition, leader, term, committed, blocked, digestIndex, joint, nodes } = each;
     const known = committed === undefined ? 'unknown, no quorum' : String(committed);

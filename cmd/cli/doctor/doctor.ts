@@ -18,7 +18,7 @@ import type { DoctorArguments } from './doctor-commands.ts';
 import { type Check, type Diagnosis, diagnosisJson, type Finding, fail } from './finding.ts';
 import { keyIndexFindings } from './key-index.ts';
 import { clusterLogFindings, logFileFindings, machineLogFindings } from './log.ts';
-import { memoryFindings } from './memory.ts';
+import { accountMemoryFindings, memoryFindings } from './memory.ts';
 import { fitnessFindings, lagFindings, leaderFindings, reachabilityFindings, votersFindings } from './nodes.ts';
 import { clusterProtectionFindings, portFindings, protectionFindings } from './ports.ts';
 import { clusterRetentionFindings, machineRetentionFindings } from './retention.ts';
@@ -51,6 +51,7 @@ const CLUSTER_CHECKS: readonly Check<Cluster>[] = [
   { name: 'versions', run: clusterVersionFindings },
   { name: 'fitness', run: fitnessFindings },
   { name: 'lag', run: lagFindings },
+  { name: 'memory', run: accountMemoryFindings },
   { name: 'log', run: clusterLogFindings },
   { name: 'archive', run: clusterArchiveFindings },
   { name: 'retention', run: clusterRetentionFindings },

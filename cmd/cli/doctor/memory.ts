@@ -1,9 +1,15 @@
-// The memory check: whether a node reaches its memory budgets before the kernel kills it.
+// The memory checks: whether the budgets of a node fit its machine, and whether accounts are filling theirs.
 import { ACCOUNTS_MEMORY_BYTES } from '../../../consensus/vocabulary/limits.ts';
 import { accountsMemoryWithin, fitToMemory, keyMemoryWithin, memoryLimitOf } from '../../server/memory-limit.ts';
+import { ACCOUNT_MEMORY_REMEDY, accountMemoryWarnings } from '../../shared/status/account-memory.ts';
 import { bytesAmount } from '../../shared/units.ts';
 import { type Finding, fail, ok, warn } from './finding.ts';
-import type { Machine } from './subjects.ts';
+import type { Cluster, Machine } from './subjects.ts';
+
+/** Never reports `OK`, because earlier releases do not report their usage. */
+export function accountMemoryFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {
+  return accountMemoryWarnings(status).map((message) => warn(message, ACCOUNT_MEMORY_REMEDY));
+}
 
 /** Uses the limit of the running node, or else of this process. */
 export function memoryFindings({ config, pid }: Pick<Machine, 'config' | 'pid'>): readonly Finding[] {
@@ -15,7 +21,10 @@ export function memoryFindings({ config, pid }: Pick<Machine, 'config' | 'pid'>)
   if (accountsMemoryBytes <= safeBytes) return keys.length > 0 ? keys : [ok(summary)];
   const remedy = `add memory, or lower accounts.memory to ${Math.floor(safeBytes / 1024 ** 2)}MiB: docs/operating/sizing.md`;
   return [
-    (accountsMemoryBytes >= limitBytes ? fail : warn)(`${summary}, so it may be killed before it refuses new accounts`, remedy),
+    (accountsMemoryBytes >= limitBytes ? fail : warn)(
+      `${summary}, so its memory may run out first, and it then refuses new accounts`,
+      remedy,
+    ),
     ...keys,
   ];
 }

@@ -306,7 +306,7 @@ function accountMetrics(registry: Registry): (node: NodeService | undefined) => 
   const memory = gauge('ledgerline_account_memory_bytes', 'Estimated memory of the accounts and open holds.', 'partition');
   const limit = gauge(
     'ledgerline_account_memory_limit_bytes',
-    'The setting accounts.memory: the limit for the account memory of all partitions together.',
+    'The limit for the account memory of all partitions: accounts.memory, or less if the node lacks the memory.',
   );
   const transfers = counter(
     'ledgerline_account_transfers_total',

@@ -19,6 +19,7 @@ import type { Timers } from '../../ports/timers.ts';
 import type { RaftTiming } from '../../vocabulary/raft-timing.ts';
 import type { DamagedRange, Genesis, LogBase, NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { NodeConditions, ReplicaFitness } from '../fitness/replica-fitness.ts';
+import type { AccountMemory } from './account-memory.ts';
 import type { ClosableTimers } from './closable-timers.ts';
 import type { CoalescingScheduler } from './coalescing-scheduler.ts';
 import type { NodeEvent } from './events.ts';
@@ -83,6 +84,7 @@ export interface PartitionOptions extends NodeContext {
   readonly scheduler: CoalescingScheduler;
   readonly space: FreeSpace;
   readonly budget: MemoryBudget;
+  readonly accountMemory: AccountMemory;
   readonly readThrottle: ReadThrottle;
   readonly fullDisks: FullDisks;
   readonly conditions: NodeConditions;

@@ -91,6 +91,15 @@ export type NodeEvent =
   | ({ readonly kind: 'clock-differs' } & ClockDifference)
   /** Emitted once by each leader. */
   | ({ readonly kind: 'time-ahead' } & TimeAhead)
+  /** Accounts and open holds have come near their memory limit, or are well below it again. */
+  | { readonly kind: 'account-memory-low' | 'account-memory-back'; readonly usedBytes: number; readonly limitBytes: number }
+  /** The first refusal of accounts, or of holds, since `account-memory-low`. */
+  | {
+      readonly kind: 'account-memory-full';
+      readonly refused: 'accounts' | 'holds';
+      readonly usedBytes: number;
+      readonly limitBytes: number;
+    }
   /** Free space on this node is below the reserve. Transactions are refused until space is freed. */
   | { readonly kind: 'space-low'; readonly freeBytes: number; readonly reserveBytes: number }
   | { readonly kind: 'space-back'; readonly freeBytes: number; readonly reserveBytes: number };

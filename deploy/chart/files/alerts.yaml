@@ -157,7 +157,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: accounts and open holds use more than 90% of accounts.memory on {{ $labels.node }}"
-          description: "At the limit, new accounts and holds are refused: docs/operating/runbook.md#account-memory-is-nearly-full"
+          description: "At the limit, new accounts are refused: docs/operating/runbook.md#account-memory-is-nearly-full"
       - alert: LedgerlineKeyMemory
         expr: >-
           ledgerline_key_index_memory_needed_bytes > ledgerline_key_index_memory_bytes

@@ -221,4 +221,7 @@ const archive = record({
   failures: uint,
   uploadedBytes: uint,
 });
-export const storage: fc.Arbitrary<StorageDescription> = fc.oneof(record(storageFields), record({ ...storageFields, archive }));
+export const storage: fc.Arbitrary<StorageDescription> = fc.oneof(
+  record(storageFields),
+  record({ ...storageFields, archive, lowAccountMemory: record({ usedBytes: uint, limitBytes: uint }) }),
+);

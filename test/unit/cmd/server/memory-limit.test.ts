@@ -44,7 +44,15 @@ test('the default fits the limit, and a configured value is kept', () => {
   const defaults = [256, 1024, 2048, 3328].map((limit) => fitToMemory(DEFAULT_STORAGE_OPTIONS, limit * MiB).accountsMemoryBytes);
   assert.deepEqual(defaults, [32 * MiB, 384 * MiB, 896 * MiB, undefined]);
   const configured = { ...DEFAULT_STORAGE_OPTIONS, accountsMemoryBytes: 2048 * MiB };
-  assert.equal(fitToMemory(configured, 1024 * MiB), configured);
+  assert.equal(fitToMemory(configured, 4352 * MiB), configured);
+  assert.equal(fitToMemory(configured, 1024 * MiB).accountsMemoryBytes, 2048 * MiB);
+});
+
+test('a configured value that may not fit applies while memory is free, and never allows less than the default', () => {
+  const configured = { ...DEFAULT_STORAGE_OPTIONS, accountsMemoryBytes: 2048 * MiB };
+  const ceilings = (usedBytes: number) => fitToMemory(configured, 1200 * MiB, () => 900 * MiB).accountCeilings?.(usedBytes);
+  assert.deepEqual(ceilings(700 * MiB), { accounts: 800 * MiB, holds: 900 * MiB });
+  assert.deepEqual(ceilings(0), { accounts: 472 * MiB, holds: 590 * MiB });
 });
 
 test('only the default budget of the key index lets final runs exceed it', () => {

@@ -103,6 +103,16 @@ test('full memory refuses new accounts and leaves the key unused, but allows tra
   assert.equal(leader.admit(request(2, [open('alice'), update, leg('alice', 'shop', 105n)])), 'accepted');
 });
 
+test('full memory refuses a hold only if it outlasts its transaction', () => {
+  let hasRoom = true;
+  const leader = new Leader({ hasAccountsCapacity: () => hasRoom });
+  const hold = { kind: 'hold', hold: HOLD, from: 'alice', to: 'shop', amount: 5n } as const;
+  hasRoom = false;
+  leader.lookUp(request(2, [hold]));
+  assert.equal(leader.admit(request(2, [hold])), 'ACCOUNTS_FULL');
+  assert.equal(leader.admit(request(2, [hold, { kind: 'release', hold: HOLD }, leg('alice', 'shop', 5n)])), 'accepted');
+});
+
 test('effects that do not fit a row are refused, and change nothing', () => {
   const leader = new Leader();
   assert.equal(leader.admit(request(2, new Array(22_000).fill(leg('bank', 'alice', 1n)))), 'TOO_LARGE');

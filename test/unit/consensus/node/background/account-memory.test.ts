@@ -1,0 +1,49 @@
+// The limit of accounts, the reserve of holds, and the warnings before both.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { AccountMemory } from '../../../../../consensus/node/background/account-memory.ts';
+import type { StorageOptions } from '../../../../../consensus/ports/storage-options.ts';
+import { VirtualTime } from '../../../../support/virtual-time.ts';
+
+function world(usedBytes: number, storage: Partial<StorageOptions> = {}) {
+  const budget = { accountsBytes: usedBytes, accountTablesBytes: usedBytes };
+  const timers = new VirtualTime();
+  const events: string[] = [];
+  const memory = new AccountMemory({
+    budget,
+    storage: { accountsMemoryBytes: 1000, ...storage },
+    timers,
+    observe: ({ kind }) => events.push(kind),
+  });
+  const roomFor = (use: 'accounts' | 'holds'): number => {
+    let bytes = 0;
+    while (memory.admits(bytes + 1, use)) bytes++;
+    return bytes;
+  };
+  return { budget, timers, events, memory, room: () => [roomFor('accounts'), roomFor('holds')] };
+}
+
+test('accounts may use the whole limit, and holds a quarter more, even if the accounts exceed it', () => {
+  assert.deepEqual(world(900).room(), [100, 350]);
+  assert.deepEqual(world(5000).room(), [0, 250]);
+});
+
+test('the memory of the process lowers both limits, and is measured again', () => {
+  let ceilings = { accounts: 600, holds: 700 };
+  const { room, memory, timers } = world(500, { accountCeilings: () => ceilings });
+  assert.deepEqual([room(), memory.check()], [[100, 200], { usedBytes: 500, limitBytes: 600 }]);
+  ceilings = { accounts: 2000, holds: 2000 };
+  timers.now += 100;
+  assert.deepEqual([room(), memory.check()], [[500, 750], undefined]);
+});
+
+test('the warning lasts from 80% until below 70%, and each kind of refusal is reported once', () => {
+  const { budget, events, memory, room } = world(0);
+  const warns = [799, 800, 700, 699].map((bytes) => {
+    budget.accountsBytes = bytes;
+    room();
+    return memory.check() !== undefined;
+  });
+  assert.deepEqual(warns, [false, true, true, false]);
+  assert.deepEqual(events, ['account-memory-low', 'account-memory-full', 'account-memory-full', 'account-memory-back']);
+});
