@@ -43,6 +43,11 @@ const COUNT_ALL_BUFFERS = '--no-external-memory-accounted-in-global-limit';
 const COUNTED_SHARE_MAX = 1 / 2;
 /** The heap limit that V8 reports includes the young generation, which is largest in Node.js 24. */
 const YOUNG_GENERATION_BYTES_MAX = 192 * 1024 * 1024;
+/**
+ * `--max-old-space-size` does not shrink the young generation. Below this heap limit, the old generation may have no
+ * room for it, and V8 would then also collect continuously.
+ */
+const SMALL_HEAP_BYTES = 2 * YOUNG_GENERATION_BYTES_MAX;
 
 /**
  * The objects of a pending transaction often survive one minor collection, so V8 would start to allocate them in the
@@ -85,6 +90,7 @@ export function tuneGc(limitBytes?: number): void {
     current = options;
   };
   setFlagsFromString(NO_PRETENURING);
+  if (getHeapStatistics().heap_size_limit < SMALL_HEAP_BYTES) limitYoungGeneration();
   adapt();
   setInterval(adapt, HEAP_CHECK_MS).unref();
 }
