@@ -2,6 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
+import { getHeapStatistics } from 'node:v8';
 import { deltasOf } from '#protocol';
 import { FreeSpace } from '../../consensus/node/background/free-space.ts';
 import { UpgradeFinalizer } from '../../consensus/node/membership/upgrade-finalizer.ts';
@@ -479,6 +480,7 @@ async function startNode(
     deltasOf,
     space,
     storage: fitToMemory(config.storage, memoryLimitOf('self')),
+    heapBytes: getHeapStatistics().heap_size_limit,
     archiveOf: archive?.archiveOf,
     timers,
     timing: config.raft,

@@ -66,6 +66,8 @@ export interface NodeOptions extends NodeContext {
   /** Absent if the node has no network. */
   readonly prober?: AddressProber | undefined;
   readonly storage: StorageOptions;
+  /** The limit of the JavaScript heap. Default: none. */
+  readonly heapBytes?: number | undefined;
   /** The archive of a partition, if the node has one. Called once for each partition, before `onLogsOpen`. */
   readonly archiveOf?: ((partition: number) => PartitionArchive) | undefined;
   /** An optional sink for the steps of the core (consensus/core/TRACE.md). */
@@ -195,7 +197,7 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
   async #openPartitions(options: NodeOptions): Promise<void> {
     const { genesis, openPartition, openSnapshots, seed, storage: storageOptions, trace: sink, transport, ...shared } = options;
     const trace = sink === undefined ? undefined : traceTo(sink);
-    const budget = new MemoryBudget(genesis.partitions);
+    const budget = new MemoryBudget(genesis.partitions, options);
     const accountMemory = new AccountMemory({ budget, storage: storageOptions, timers: options.timers, observe: options.observe });
     this.#ticker.add({ tick: () => void accountMemory.check() });
     const readThrottle = new ReadThrottle(options.timers, () => budget.entryCaches.entriesAdded);

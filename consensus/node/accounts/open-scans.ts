@@ -20,6 +20,8 @@ export interface Steps extends Pick<ScanSteps, 'close' | 'memoryBytes'> {
   next(release?: ReleaseBudget): ScanPart | Promise<ScanPart | Refusal>;
 }
 
+type Context = Pick<PartitionContext, 'partition' | 'budget' | 'timers' | 'closableTimers'>;
+
 interface Scan {
   readonly steps: Steps;
   /** The time of its latest step, on the monotonic clock. */
@@ -29,15 +31,16 @@ interface Scan {
 }
 
 export class OpenScans {
-  readonly #context: Pick<PartitionContext, 'timers' | 'closableTimers'>;
+  readonly #context: Context;
   readonly #pacer: ReadPacer;
   /** The oldest first. */
   readonly #open = new Set<Scan>();
   #timer: Cancel | undefined;
 
-  constructor(context: Pick<PartitionContext, 'timers' | 'closableTimers'>, pacer: ReadPacer) {
+  constructor(context: Context, pacer: ReadPacer) {
     this.#context = context;
     this.#pacer = pacer;
+    context.budget.scanBytes.track(context.partition, () => this.#memoryBytes());
   }
 
   /** `checkRefusal` is called before each step, and aborts the scan if it returns a refusal. */
@@ -84,11 +87,15 @@ export class OpenScans {
 
   /** Aborts idle scans first, and then the newest, so that the oldest active scan can finish. */
   #limitMemory(): void {
-    for (;;) {
-      const open = [...this.#open];
-      if (open.reduce((bytes, { steps }) => bytes + steps.memoryBytes, 0) <= ACCOUNT_SCANS_BYTES_MAX) return;
-      this.#end(this.#findIdleScan() ?? (open.at(-1) as Scan), TOO_LARGE);
+    const { budget, partition } = this.#context;
+    while (this.#open.size > 0) {
+      if (this.#memoryBytes() <= ACCOUNT_SCANS_BYTES_MAX && budget.scanBytes.hasCapacity(partition, { more: 0 })) return;
+      this.#end(this.#findIdleScan() ?? ([...this.#open].at(-1) as Scan), TOO_LARGE);
     }
+  }
+
+  #memoryBytes(): number {
+    return [...this.#open].reduce((bytes, { steps }) => bytes + steps.memoryBytes, 0);
   }
 
   #findIdleScan(): Scan | undefined {

@@ -13,6 +13,8 @@ import { CachePool } from './cache-pool.ts';
 
 /** Headroom above the limit for idle partitions, as a fraction of it. It exceeds the largest client message. */
 const RESERVE = 1 / 4;
+/** The share of the JavaScript heap for open scans. Trees and totals collect their results there. */
+const SCANS_HEAP_SHARE = 1 / 4;
 
 /**
  * A limit on the sum over all partitions. A busy partition cannot starve the others: each is guaranteed an equal share,
@@ -76,12 +78,14 @@ export class MemoryBudget {
   /** Applied and not yet written to the state store or the key index. */
   readonly stateBytes: SharedLimit;
   readonly namedKeys: SharedLimit;
+  readonly scanBytes: SharedLimit;
   /** A repair must hold this permit to buffer more than `REPAIR_SMALL_BYTES`. */
   readonly largeRepair = new Permit();
   /** Each partition's accounts and open holds. They are never evicted, so they have no quota. */
   readonly accounts = new Map<number, Ledger>();
 
-  constructor(partitions: number) {
+  constructor(partitions: number, { heapBytes = Number.POSITIVE_INFINITY }: { readonly heapBytes?: number | undefined } = {}) {
+    this.scanBytes = new SharedLimit({ max: SCANS_HEAP_SHARE * heapBytes, partitions });
     this.pendingBytes = new SharedLimit({ max: PENDING_BYTES_MAX, partitions });
     this.pendingTransactions = new SharedLimit({ max: PENDING_TRANSACTIONS_MAX, partitions });
     this.writeQueueBytes = new SharedLimit({ max: WRITE_QUEUE_BYTES_MAX, partitions });
@@ -104,7 +108,7 @@ export class MemoryBudget {
 
   /** Stops counting the queues of a partition whose replica has closed. */
   forget(partition: number): void {
-    const limits = [this.pendingBytes, this.pendingTransactions, this.writeQueueBytes, this.stateBytes, this.namedKeys];
+    const limits = [this.pendingBytes, this.pendingTransactions, this.writeQueueBytes, this.stateBytes, this.namedKeys, this.scanBytes];
     for (const limit of limits) limit.forget(partition);
     this.accounts.delete(partition);
   }

@@ -1,12 +1,15 @@
 // The cache of verified chunks and blocks of packs, which evicts the least recently used. It shares loads among
 // readers, and limits their concurrency and the read-ahead. It does not know which chunk holds which entry.
 
+import { getHeapStatistics } from 'node:v8';
 import type { ReadPriority } from '../../../consensus/ports/archive.ts';
 import { ArchiveError, type EntryRun } from '../archive-types.ts';
 import { SharedRequests } from './shared-requests.ts';
 
 /** The heap that a decoded entry occupies: the object, a view of its payload, and two digests. */
 const ENTRY_BYTES = 768;
+/** The share of the JavaScript heap that entries may occupy, however large the cache is. Their payloads are outside. */
+const HEAP_SHARE = 1 / 4;
 /** What a block keeps for each entry: its position, its offset and its digest. */
 const BLOCK_ENTRY_BYTES = 48;
 /** Reserved for each load: a chunk of the usual maximum size, as ciphertext and as plaintext. */
@@ -25,6 +28,13 @@ interface ChunkSource {
   chunk(number: number): Promise<EntryRun | undefined>;
 }
 
+interface ChunkCacheOptions {
+  readonly bytesMax: number;
+  /** The limit of the JavaScript heap. Default: that of this process. */
+  readonly heapBytes?: number;
+  readonly now?: () => number;
+}
+
 /** The memory that a chunk occupies. */
 function memoryOf({ bytes, entries }: EntryRun): number {
   return bytes + entries.length * (Array.isArray(entries) ? ENTRY_BYTES : BLOCK_ENTRY_BYTES);
@@ -38,6 +48,7 @@ export class ChunkCache {
   /** A monotonic clock in milliseconds. */
   readonly now: () => number;
   readonly #bytesMax: number;
+  readonly #entryBytesMax: number;
   readonly #loadsMax: number;
   readonly #sourceIds = new WeakMap<ChunkSource, number>();
   /** Least recently used first. */
@@ -51,11 +62,14 @@ export class ChunkCache {
   #wasSubmitLast = false;
   #sources = 0;
   #chunkBytes = 0;
+  /** The part of `#chunkBytes` that is not payload. */
+  #entryBytes = 0;
   #loads = 0;
 
-  constructor({ bytesMax, now = () => performance.now() }: { readonly bytesMax: number; readonly now?: () => number }) {
+  constructor({ bytesMax, heapBytes = getHeapStatistics().heap_size_limit, now = () => performance.now() }: ChunkCacheOptions) {
     this.now = now;
     this.#bytesMax = bytesMax;
+    this.#entryBytesMax = HEAP_SHARE * heapBytes;
     this.#loadsMax = Math.max(1, Math.min(LOADS_MAX, Math.floor(bytesMax / 2 / LOAD_BYTES)));
     this.#demands = new SharedRequests(now);
     this.#readAheads = new SharedRequests(now);
@@ -137,6 +151,7 @@ export class ChunkCache {
       if (chunk !== undefined && !this.#chunks.has(key)) {
         this.#chunks.set(key, chunk);
         this.#chunkBytes += memoryOf(chunk);
+        this.#entryBytes += memoryOf(chunk) - chunk.bytes;
       }
       return chunk;
     } finally {
@@ -159,10 +174,11 @@ export class ChunkCache {
 
   #evict(): void {
     for (const [key, chunk] of this.#chunks) {
-      if (this.bytes <= this.#bytesMax || this.#chunks.size === 1) return;
+      if ((this.bytes <= this.#bytesMax && this.#entryBytes <= this.#entryBytesMax) || this.#chunks.size === 1) return;
       this.#chunks.delete(key);
       this.#unused.delete(key);
       this.#chunkBytes -= memoryOf(chunk);
+      this.#entryBytes -= memoryOf(chunk) - chunk.bytes;
     }
   }
 }

@@ -30,6 +30,13 @@ test('chunks and loads stay within the limit, and the least recently used chunk 
   assert.equal(site.takeRequests().chunks, 1);
 });
 
+test('the entries of a cache that is larger than the heap stay within a quarter of the heap', async (t) => {
+  const { site, source } = await setUp(t, { bytesMax: 1, chunks: 3 });
+  const cache = new ChunkCache({ bytesMax: 1024 * MiB, heapBytes: 4 * 2 * 768 });
+  for (const number of [1, 2, 1, 3, 1, 2]) await cache.get(source, number);
+  assert.equal(site.takeRequests().chunks, 4);
+});
+
 test('a cache that is smaller than a chunk still keeps the chunk in use', async (t) => {
   const { site, source, cache } = await setUp(t, { bytesMax: 1, chunks: 2 });
   for (const number of [1, 1, 2, 2, 1]) assert.equal((await cache.get(source, number))?.number, number);

@@ -7,6 +7,7 @@ import { OpenScans, type Steps } from '../../../../../consensus/node/accounts/op
 import { ReadPacer } from '../../../../../consensus/node/accounts/read-pacer.ts';
 import { ScanSteps } from '../../../../../consensus/node/accounts/scan-steps.ts';
 import { ClosableTimers } from '../../../../../consensus/node/background/closable-timers.ts';
+import { MemoryBudget } from '../../../../../consensus/node/background/memory-budget.ts';
 import { READ_DELAY_MS_MAX, ReadThrottle } from '../../../../../consensus/node/background/read-throttle.ts';
 import type { AccountScan } from '../../../../../consensus/ports/account-reads.ts';
 import {
@@ -20,11 +21,11 @@ import { VirtualTime } from '../../../../support/virtual-time.ts';
 
 const FIELDS = { asset: 'X', status: 'open', min: null, max: null, minAtOpening: null, maxAtOpening: null, metadata: '' } as const;
 
-function world(countEntries = () => 0) {
+function world(countEntries = () => 0, { partition = 1, budget = new MemoryBudget(1) } = {}) {
   const time = new VirtualTime();
   const context = { timers: time, closableTimers: new ClosableTimers(time), readThrottle: new ReadThrottle(time, countEntries) };
   const pacer = new ReadPacer(context);
-  const scans = new OpenScans(context, pacer);
+  const scans = new OpenScans({ ...context, partition, budget }, pacer);
   const book = new AccountBook();
   const { encoded: settings } = settingsOf(FIELDS);
   for (let at = 0; at < 2_000; at++)
@@ -101,6 +102,20 @@ test('a view grows with the accounts that change, and holds nothing after its sc
   scan.close();
   book.table.beforeChange(8);
   assert.equal(steps.memoryBytes, 0);
+});
+
+test('the scans of all partitions share a quarter of the heap', async () => {
+  const budget = new MemoryBudget(2, { heapBytes: 400 });
+  const outcomes: string[] = [];
+  for (const partition of [1, 2]) {
+    const { time, listing, open, step } = world(undefined, { partition, budget });
+    const steps = listing();
+    const scan = open({ next: () => steps.next(), close: () => steps.close(), memoryBytes: 60 });
+    await step(scan);
+    await time.pass(ACCOUNT_SCAN_CHECK_MS);
+    outcomes.push(await step(scan));
+  }
+  assert.deepEqual(outcomes, ['part', 'OVERLOADED']);
 });
 
 test('above the memory limit the newest scan is ended, and the oldest continues', async () => {
