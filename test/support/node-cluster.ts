@@ -93,6 +93,8 @@ export class TestCluster {
   keyIndexOptions: Partial<RunKeyIndexOptions> = {};
   /** The timing with which a node starts. */
   timingOf: (host: Host) => RaftTiming | undefined = () => undefined;
+  /** The heap limit with which a node starts. */
+  heapBytes: number | undefined;
   /** The one-way delay of messages, in milliseconds. */
   delayMs = 1;
   #keys = 0;
@@ -174,6 +176,7 @@ export class TestCluster {
     host.node = await Node.open({
       id: host.id,
       joined: host.joined,
+      heapBytes: this.heapBytes,
       introduce: async (peerAddress) => {
         const introduced = this.unformed.get(peerAddress);
         if (introduced === undefined) throw new Error('connection refused');

@@ -15,6 +15,8 @@ import { CachePool } from './cache-pool.ts';
 const RESERVE = 1 / 4;
 /** The share of the JavaScript heap for open scans. Trees and totals collect their results there. */
 const SCANS_HEAP_SHARE = 1 / 4;
+/** Pending account operations take about seven times their logged size on the heap, and may fill half of it. */
+const PENDING_HEAP_SHARE = 1 / 16;
 
 /**
  * A limit on the sum over all partitions. A busy partition cannot starve the others: each is guaranteed an equal share,
@@ -72,6 +74,8 @@ export class MemoryBudget {
   readonly entryCaches = new CachePool(ENTRY_CACHE_BYTES_MAX);
   /** Submitted to a leader and not yet applied. */
   readonly pendingBytes: SharedLimit;
+  /** The same usage, limited by the heap. It is checked without the new message, which may exceed the whole limit. */
+  readonly pendingOnHeap: SharedLimit;
   readonly pendingTransactions: SharedLimit;
   /** Not yet written to the log. */
   readonly writeQueueBytes: SharedLimit;
@@ -87,6 +91,7 @@ export class MemoryBudget {
   constructor(partitions: number, { heapBytes = Number.POSITIVE_INFINITY }: { readonly heapBytes?: number | undefined } = {}) {
     this.scanBytes = new SharedLimit({ max: SCANS_HEAP_SHARE * heapBytes, partitions });
     this.pendingBytes = new SharedLimit({ max: PENDING_BYTES_MAX, partitions });
+    this.pendingOnHeap = new SharedLimit({ max: PENDING_HEAP_SHARE * heapBytes, partitions });
     this.pendingTransactions = new SharedLimit({ max: PENDING_TRANSACTIONS_MAX, partitions });
     this.writeQueueBytes = new SharedLimit({ max: WRITE_QUEUE_BYTES_MAX, partitions });
     this.stateBytes = new SharedLimit({ max: STATE_PENDING_BYTES_MAX, partitions });
@@ -108,7 +113,15 @@ export class MemoryBudget {
 
   /** Stops counting the queues of a partition whose replica has closed. */
   forget(partition: number): void {
-    const limits = [this.pendingBytes, this.pendingTransactions, this.writeQueueBytes, this.stateBytes, this.namedKeys, this.scanBytes];
+    const limits = [
+      this.pendingBytes,
+      this.pendingOnHeap,
+      this.pendingTransactions,
+      this.writeQueueBytes,
+      this.stateBytes,
+      this.namedKeys,
+      this.scanBytes,
+    ];
     for (const limit of limits) limit.forget(partition);
     this.accounts.delete(partition);
   }

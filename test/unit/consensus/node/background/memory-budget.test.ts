@@ -48,3 +48,19 @@ test('a node refuses submits when its partitions together hold the limit of pend
   for (const stream of streams) stream.close();
   await cluster.close();
 });
+
+test('a node with a small heap accepts a large transaction, and no more until it is applied', async (t) => {
+  const cluster = new TestCluster(1);
+  t.after(() => cluster.close());
+  cluster.heapBytes = 16 * 500;
+  await cluster.start(cluster.host(1));
+  const stream = cluster.partition(await cluster.leading()).openSubmitStream();
+  const submit = () =>
+    new Promise((resolve) =>
+      stream.submit([{ ...cluster.submission(), bytes: new Uint8Array(600) }], (_, one) =>
+        resolve(one.kind === 'refused' ? one.code : one.kind),
+      ),
+    );
+  assert.deepEqual(await cluster.resolved(Promise.all([submit(), submit()])), ['committed', 'OVERLOADED']);
+  assert.equal(await cluster.resolved(submit()), 'committed');
+});
