@@ -4,15 +4,15 @@ import type { EventEmitter } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 
 /**
- * How long requests yield to a series of new connections. libuv accepts one in each turn of the event loop, so with
+ * The most new connections to which requests yield. libuv accepts one in each turn of the event loop, so with
  * long turns they would queue in the kernel, where no limit refuses them, and probes would wait behind them.
  */
-const ACCEPT_MS_MAX = 20;
+const ACCEPTS_MAX = 64;
 
 export type AfterReads = () => Promise<void>;
 
 /** Unlike separate immediates, one promise resumes all its waiters before any callback that they schedule. */
-export function afterReadsOf(server: EventEmitter, now = () => performance.now()): AfterReads {
+export function afterReadsOf(server: EventEmitter): AfterReads {
   let pending: Promise<void> | undefined;
   let hasAccepted = false;
   server.on('connection', () => {
@@ -20,8 +20,7 @@ export function afterReadsOf(server: EventEmitter, now = () => performance.now()
   });
   async function wait(): Promise<void> {
     await setImmediate();
-    const endsAt = now() + ACCEPT_MS_MAX;
-    while (hasAccepted && now() < endsAt) {
+    for (let turns = 0; hasAccepted && turns < ACCEPTS_MAX; turns++) {
       hasAccepted = false;
       await setImmediate();
     }

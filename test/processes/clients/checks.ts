@@ -58,11 +58,8 @@ export function checkAttempts(step: Step, attempts: readonly Attempt[]): void {
   const writes = attempts.filter(({ method }) => method !== 'GET');
   const texts = writes.map(({ method, url, headers, body }) => `${method} ${url} ${headers['idempotency-key']} ${body}`);
   if (step.method === 'transferMany') {
-    assert.equal(
-      NO_RECEIPTS.test(texts[0] ?? ''),
-      texts.length > 0 && step.args?.receipts === false,
-      '`receipts` must be sent if it is false',
-    );
+    if (step.args?.receipts !== false) assert.doesNotMatch(texts.join(), NO_RECEIPTS);
+    else if (texts[0] !== undefined) assert.match(texts[0], NO_RECEIPTS);
     // A client drops the field if an older gateway rejects it.
     const batches = texts.map((text) => text.replace(NO_RECEIPTS, ''));
     const sent = writes.filter((_, at) => batches[at] !== batches[at - 1]).flatMap(({ body }) => keysOf(JSON.parse(body)));

@@ -95,15 +95,15 @@ test('the gateway stops retrying a write whose caller has disconnected, and a re
   assert.equal((await accounts.get('shop'))?.balance, 601n);
 });
 
-test('requests wait while each turn accepts a connection, for a limited time', async () => {
+test('requests wait while each turn accepts a connection, up to a limit', async () => {
   const turnsWith = async (connections: number): Promise<number> => {
     const server = new EventEmitter();
     let [turns, hasResumed] = [0, false];
-    void afterReadsOf(server, () => turns)().then(() => {
+    void afterReadsOf(server)().then(() => {
       hasResumed = true;
     });
     for (; !hasResumed; await turn()) if (turns++ < connections) server.emit('connection');
     return turns;
   };
-  assert.deepEqual([await turnsWith(0), await turnsWith(5), await turnsWith(1_000)], [1, 6, 21]);
+  assert.deepEqual([await turnsWith(0), await turnsWith(5), await turnsWith(1_000)], [1, 6, 65]);
 });
