@@ -19,10 +19,11 @@ export interface Load {
 export type BacklogItem = SubmitCall | OrderedCalls;
 
 export class Backlog {
-  /** Retries always come first, because they may be in doubt, or be the rest of a list. */
+  /** Retries come first, because they may be in doubt, or be the rest of a list. */
   readonly retries = new Fifo<BacklogItem>();
   readonly firstAttempts = new Fifo<BacklogItem>();
   #sheddingReviews = 0;
+  #wasBlockedLast = false;
 
   /** Whether the oldest first attempts are left to expire. */
   get isShedding(): boolean {
@@ -51,7 +52,7 @@ export class Backlog {
   /** Removes the items of one message, in order of arrival. A sequence is never split, so it may exceed `callsMax`. */
   take(callsMax: number): BacklogItem[] {
     if (!this.hasWork()) return [];
-    const items = this.retries.size > 0 ? this.retries : this.firstAttempts;
+    const items = this.#takeTurn();
     const isNewestFirst = this.isShedding && items === this.firstAttempts;
     const taken: BacklogItem[] = [];
     for (let calls = 0, bytes = 0; calls < callsMax; ) {
@@ -67,6 +68,16 @@ export class Backlog {
       else items.shift();
     }
     return isNewestFirst ? taken.reverse() : taken;
+  }
+
+  /** Retries that a read has blocked get every other turn. They would fill the window while an archive hangs. */
+  #takeTurn(): Fifo<BacklogItem> {
+    const retry = this.retries.first;
+    if (retry === undefined) return this.firstAttempts;
+    const isBlocked = firstWaiting(retry)?.refusal?.blockedBy !== undefined;
+    const yields = isBlocked && this.#wasBlockedLast && this.firstAttempts.size > 0;
+    this.#wasBlockedLast = isBlocked && !yields;
+    return yields ? this.firstAttempts : this.retries;
   }
 }
 

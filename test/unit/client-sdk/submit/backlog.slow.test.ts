@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Ledgerline, type LedgerlineError } from '@ledgerline/client';
 import { worldOf } from '../../../support/account-cluster.ts';
 import { FakeCluster } from '../../../support/fake-server.ts';
+import { until } from '../../../support/until.ts';
 
 const OVERLOADED = { kind: 'refused', code: 'OVERLOADED', outcome: 'none' } as const;
 
@@ -81,4 +82,32 @@ test('lists and single calls that are refused repeatedly commit once, and each l
     );
   }
   assert.equal((await run(accounts.get('b')))?.balance, 2_000n);
+});
+
+test('a list that the archive blocks does not keep other calls from the window', async (t) => {
+  const { leader, connect, run } = await worldOf(t);
+  const BLOCKED = { ...OVERLOADED, blockedBy: 'read' } as const;
+  let [attempts, isHung] = [0, true];
+  const accounts = await connect([leader], (real) => ({
+    openSubmitStream: () => {
+      const stream = real.openSubmitStream();
+      return {
+        close: () => stream.close(),
+        submit: (submissions, reply, ...rest) => {
+          if (!isHung || submissions.length === 1) return stream.submit(submissions, reply, ...rest);
+          // The first refusal limits the window.
+          const refusal = ++attempts === 1 ? OVERLOADED : BLOCKED;
+          for (const at of submissions.keys()) reply(at, refusal, false);
+          isHung = attempts < 15;
+        },
+      };
+    },
+  }));
+  const payment = (key: string) => ({ key, from: 'a', to: 'b', amount: 1n });
+  const payments = Array.from({ length: 100 }, (_, at) => payment(`blocked-${at}`));
+  const list = accounts.transferMany(payments, { deadlineMs: 60_000 });
+  await until(() => attempts > 1, 'a blocked attempt');
+  const { offset } = await run(accounts.transfer(payment('other'), { deadlineMs: 60_000 }));
+  isHung = false;
+  assert.ok((await run(list)).every((result) => result.ok && result.receipt.offset > offset));
 });
