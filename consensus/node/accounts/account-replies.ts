@@ -7,7 +7,7 @@ import type { Decline } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import type { Committed, Refusal, SubmitResult } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
-import { type ArchiveWait, sharedWait } from '../log/archive-fetches.ts';
+import { type ArchiveWait, sharedWait, WAITING_MAX } from '../log/archive-fetches.ts';
 import { type AccountHistory, UNAVAILABLE } from './account-history.ts';
 
 /** The key is used, but this node cannot read its outcome now. The client must retry, and must not assume failure. */
@@ -21,6 +21,8 @@ const COPY_BYTES_MAX = 16 * 1024;
 const ARCHIVE_WAIT_MS = 1_500;
 /** The most concurrent reads of one stream. Serial reads of the log let consecutive duplicates share an entry. */
 const STREAM_READS_MAX = { log: 1, archive: 8, declines: 32 };
+/** The most archive reads of all streams. The others wait here, because the archive's queue refuses its excess. */
+const ARCHIVE_READS_MAX = WAITING_MAX / 2;
 
 type Source = keyof typeof STREAM_READS_MAX;
 
@@ -34,6 +36,7 @@ export class AccountReplies {
   readonly #context: Pick<PartitionContext, 'timers' | 'fatal'>;
   /** Each stream has its own queues, so that the retry of one payment does not wait behind a repeated bulk job. */
   readonly #queues = new WeakMap<ReplyStream, Partial<Record<Source, ReadQueue>>>();
+  readonly #archiveReads = new ReadQueue(ARCHIVE_READS_MAX);
 
   constructor(history: AccountHistory, context: Pick<PartitionContext, 'timers' | 'fatal'>) {
     this.#history = history;
@@ -58,7 +61,8 @@ export class AccountReplies {
       return this.#queue(stream, 'log', (onWait) => this.#withOutcome(result, { ms: ARCHIVE_WAIT_MS, purpose: 'receipt', onWait }));
     // The time in the queue counts toward the wait, so that the waits of many duplicates do not add up.
     const wait = sharedWait(this.#context.timers, ARCHIVE_WAIT_MS, 'receipt');
-    return this.#queue(stream, 'archive', async () => (wait.ms > 0 ? this.#withOutcome(result, wait) : result));
+    const read = async () => (wait.ms > 0 && !stream.closed ? this.#withOutcome(result, wait) : result);
+    return this.#queue(stream, 'archive', () => this.#archiveReads.run(read));
   }
 
   #queue(stream: ReplyStream, source: Source, read: (release: () => void) => Promise<SubmitResult>): Promise<SubmitResult> {

@@ -12,13 +12,13 @@ export type ReadPurpose = 'decision' | 'receipt' | 'query';
 
 /**
  * The most requests in progress, which cannot be cancelled. The cache of the archive loads eight chunks at once, but
- * many requests share a chunk, or find it there.
+ * many requests share a chunk, or find it there. One round of refunds can make 64 requests for a single hung chunk.
  */
-export const RUNNING_MAX: Readonly<Record<ReadPurpose, number>> = { decision: 64, receipt: 16, query: 64 };
+const RUNNING_MAX: Readonly<Record<ReadPurpose, number>> = { decision: 256, receipt: 16, query: 64 };
 /** The most unfinished requests of one purpose, and the most callers waiting. It bounds memory while a store hangs. */
 export const WAITING_MAX = 512;
-/** The most results and failures of one purpose that are remembered. */
-const KEPT_MAX = 128;
+/** The most results and failures of one purpose that are remembered. All running requests can end at once. */
+const KEPT_MAX: Readonly<Record<ReadPurpose, number>> = { decision: RUNNING_MAX.decision, receipt: 128, query: 128 };
 /** How long a failure is returned without a new request, so that retrying clients do not overload the store. */
 const FAILURE_KEPT_MS = 1_000;
 /** How long a queued request or a result is kept without a caller. Clients retry several times within that time. */
@@ -63,6 +63,7 @@ interface Queue {
   readonly unfinished: Map<string, Fetch>;
   /** The oldest first. */
   readonly kept: Map<string, { readonly id: number; readonly result: Promise<unknown> }>;
+  readonly keptMax: number;
   waiterCount: number;
 }
 
@@ -147,16 +148,16 @@ export class ArchiveFetches {
     return [...waiters].some(({ isAbandoned }) => !isAbandoned?.()) || (leftAt !== undefined && timers.monotonic() < leftAt + RETRY_MS);
   }
 
-  #keep({ kept }: Queue, key: string, result: Promise<unknown>, ms: number): void {
+  #keep({ kept, keptMax }: Queue, key: string, result: Promise<unknown>, ms: number): void {
     const id = this.#keptCount++;
     kept.set(key, { id, result });
-    if (kept.size > KEPT_MAX) kept.delete(kept.keys().next().value as string);
+    if (kept.size > keptMax) kept.delete(kept.keys().next().value as string);
     void this.#context.closableTimers.wait(ms).then(() => kept.get(key)?.id === id && kept.delete(key));
   }
 }
 
 function newQueue(purpose: ReadPurpose): Queue {
-  return { limit: new ReadQueue(RUNNING_MAX[purpose]), unfinished: new Map(), kept: new Map(), waiterCount: 0 };
+  return { limit: new ReadQueue(RUNNING_MAX[purpose]), unfinished: new Map(), kept: new Map(), keptMax: KEPT_MAX[purpose], waiterCount: 0 };
 }
 
 /** A rejected promise that may have no caller left. */

@@ -187,6 +187,26 @@ test('queries that fill their queue do not keep refunds and receipts from the ar
   assert.deepEqual([requests, archive.requests], [64 + 4, 64 + 4]);
 });
 
+test('more duplicates than may wait for a healthy archive all have their effects', async (t) => {
+  const { archive, send } = await oldLedger(t, 'archive');
+  archive.delayMs = 20;
+  const streams = numbers(80).map(() => send(numbers(8).map((key) => payment(key))));
+  for (const stream of streams) await stream.done();
+  assert.equal(streams.flatMap(({ results }) => results).filter((result) => 'accountOutcome' in result).length, 640);
+});
+
+test('the hung reads of one bulk refund do not keep another refund from the archive', async (t) => {
+  const { archive, send, time } = await oldLedger(t, 'archive');
+  archive.store = 'hung';
+  await send(numbers(64).map((key) => refund(key))).done();
+  await time.pass(10);
+  archive.store = 'up';
+  const other = send([refund(70)]);
+  await other.done();
+  archive.recover();
+  assert.deepEqual(kindsOf(other.results), new Set(['committed']));
+});
+
 test('a report that waits for the archive releases its part of the read budget', async (t) => {
   const { connect, leader, archive, run, time } = await oldLedger(t, 'archive');
   archive.store = 'hung';
