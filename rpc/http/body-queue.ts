@@ -1,5 +1,6 @@
 // Bounds the heap and the latency of an overloaded gateway. A parsed body and its calls take many times its size, so a
 // body waits unparsed until there is room. It is refused if that takes too long, and dropped if its caller disconnects.
+import type { Socket } from 'node:net';
 import { LedgerlineError } from '@ledgerline/client';
 import type { FastifyRequest } from 'fastify';
 import type { AfterReads } from './after-reads.ts';
@@ -11,7 +12,7 @@ import { withTimeout } from './with-timeout.ts';
 export const PARSED_BYTES_MAX = 2 * 1024 * 1024;
 /** The same for all callers together. */
 const ALL_PARSED_BYTES_MAX = 4 * 1024 * 1024;
-/** A single payment fits into this size, and never waits behind batches. */
+/** A single payment fits into this size, and never waits behind the batches of other connections. */
 const UNQUEUED_BYTES_MAX = 2 * 1024;
 /** The part of its deadline for which a request may wait, so that an accepted one still has time to commit. */
 const WAIT_FRACTION = 1 / 4;
@@ -21,6 +22,8 @@ type Serve = (deadlineMs: number) => Promise<string | undefined>;
 
 export class BodyQueue {
   readonly #budget = new MemoryBudget(PARSED_BYTES_MAX, { totalBytesMax: ALL_PARSED_BYTES_MAX });
+  /** The wait of the latest request of each connection, while it lasts. */
+  readonly #lastWaits = new WeakMap<Socket, Promise<unknown>>();
   readonly #deadlineMs: number;
   readonly #afterReads: AfterReads;
 
@@ -29,29 +32,42 @@ export class BodyQueue {
     this.#deadlineMs = deadlineMs;
   }
 
-  /** Calls `serve` synchronously if there is room, which keeps pipelined writes in order. Rejects with OVERLOADED. */
+  /** Calls `serve` for the pipelined requests of a connection in their order. Rejects with OVERLOADED. */
   run(request: FastifyRequest, serve: Serve): ReturnType<Serve> {
     const bytes = request.bodyBytes?.length ?? 0;
-    return bytes <= UNQUEUED_BYTES_MAX ? serve(this.#deadlineMs) : this.#runQueued(request, bytes, serve);
+    return bytes <= UNQUEUED_BYTES_MAX ? this.#runInOrder(request, undefined, serve) : this.#runQueued(request, bytes, serve);
   }
 
   async #runQueued(request: FastifyRequest, bytes: number, serve: Serve): ReturnType<Serve> {
     // A partition without a leader must not block the others. The clients name the partition in the query.
     const reservation = this.#budget.reserve(`${Number(Object(request.query).partition) || 1} ${request.caller?.name}`, bytes);
     try {
-      const waitedMs = reservation.isWaiting() ? await this.#wait(request, reservation.granted) : 0;
-      return await serve(this.#deadlineMs - waitedMs);
+      return await this.#runInOrder(request, reservation.isWaiting() ? reservation.granted : undefined, serve);
     } finally {
       reservation.release();
     }
   }
 
+  /** `granted` is `undefined` if there is room. */
+  #runInOrder(request: FastifyRequest, granted: Promise<void> | undefined, serve: Serve): ReturnType<Serve> {
+    const { socket } = request.raw;
+    const earlier = this.#lastWaits.get(socket);
+    if (earlier === undefined && granted === undefined) return serve(this.#deadlineMs);
+    const wait = this.#wait(request, Promise.allSettled([earlier, granted]));
+    const forget = (): void => {
+      if (this.#lastWaits.get(socket) === wait) this.#lastWaits.delete(socket);
+    };
+    this.#lastWaits.set(socket, wait);
+    void wait.then(forget, forget);
+    return wait.then((waitedMs) => serve(this.#deadlineMs - waitedMs));
+  }
+
   /** Returns the milliseconds since the headers arrived, because a large body may also have waited to be read. */
-  async #wait(request: FastifyRequest, granted: Promise<void>): Promise<number> {
+  async #wait(request: FastifyRequest, ready: Promise<unknown>): Promise<number> {
     const { admittedAt, onEnd } = admissionOf(request);
     const waitedMs = (): number => Math.floor(performance.now() - admittedAt);
     const waitMsMax = this.#deadlineMs * WAIT_FRACTION;
-    await withTimeout(Promise.race([granted, new Promise<void>(onEnd)]), Math.max(0, waitMsMax - waitedMs()), overloaded);
+    await withTimeout(Promise.race([ready, new Promise<void>(onEnd)]), Math.max(0, waitMsMax - waitedMs()), overloaded);
     await this.#afterReads();
     if (request.raw.socket.destroyed) throw new LedgerlineError('ABORTED', 'the caller has disconnected');
     // On a busy event loop, the grant can precede an overdue timer.

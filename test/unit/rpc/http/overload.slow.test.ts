@@ -17,6 +17,11 @@ const SMALL = '{"type":"t","data":"x"}';
 const MEDIUM = SMALL.padEnd(10_000);
 const NEVER_MS = 3_600_000;
 
+function requestText({ path, key, body }: Record<'path' | 'key' | 'body', string>): string {
+  const headers = `Host: x\r\nIdempotency-Key: ${key}\r\nContent-Type: application/json\r\nContent-Length: ${body.length}`;
+  return `POST ${path} HTTP/1.1\r\n${headers}\r\n\r\n${body}`;
+}
+
 async function serve(t: TestContext, deadlineMs: number) {
   const memory = await memoryLedger({ partitions: 2 });
   const events = new EventEmitter();
@@ -41,8 +46,7 @@ async function serve(t: TestContext, deadlineMs: number) {
   /** Disconnects after the gateway has read the request, and waits until it is cancelled. */
   async function abandon(path: string, body: string): Promise<void> {
     const socket = connect(api.port, '127.0.0.1');
-    const headers = `Host: x\r\nIdempotency-Key: gone\r\nContent-Type: application/json\r\nContent-Length: ${body.length}`;
-    socket.write(`POST ${path} HTTP/1.1\r\n${headers}\r\n\r\n${body}`);
+    socket.write(requestText({ path, key: 'gone', body }));
     await once(events, 'read');
     const { requests } = usage();
     socket.destroy();
@@ -61,6 +65,26 @@ test('a body waits for room, but delays no small request, other caller or other 
   assert.equal((await api.post(`${PATH}?partition=2`, 'second', MEDIUM)).json.offset, 1);
   await resume();
   assert.equal((await waiting).json.offset, 4);
+});
+
+// A payment that overtakes the batch that funds it is declined, and a decline is final.
+test('a pipelined write does not overtake a waiting body of its connection', async (t) => {
+  const { api, events, stall } = await serve(t, NEVER_MS);
+  const resume = await stall();
+  const socket = connect(api.port, '127.0.0.1');
+  const bodies = [MEDIUM, SMALL, MEDIUM, SMALL];
+  for (const [at, body] of bodies.entries()) {
+    socket.write(requestText({ path: PATH, key: `write-${at}`, body }));
+    await once(events, 'read');
+  }
+  await resume();
+  let received = '';
+  const offsets = () => [...received.matchAll(/"offset":(\d+)/g)].map(([, offset]) => Number(offset));
+  for await (const chunk of socket) {
+    received += chunk;
+    if (offsets().length === bodies.length) break;
+  }
+  assert.deepEqual(offsets(), [2, 3, 4, 5]);
 });
 
 test('a body that waits too long is refused before it is parsed', async (t) => {
