@@ -16,6 +16,7 @@ export async function previewRefunds(
 ): Promise<void> {
   const originals = new ExpectedOriginals((key) => readTransaction(key, file, client));
   const planner = new RefundPlanner(file, reversed, client, (key) => originals.read(key));
+  const unsent = new Set<string>();
   const preview = async (row: FileTransfer): Promise<string | undefined> => {
     const isRefund = Boolean(row.originalIds?.length);
     if (row.legs.length === 0 || originals.has(row.key) || !(isRefund || reversed.isOriginal(row))) return undefined;
@@ -24,8 +25,13 @@ export async function previewRefunds(
       const isPlain = found?.status === 'committed' && !LINKS.some((link) => found[link]?.length);
       return isPlain ? unlinkedWarning() : undefined;
     }
+    const lacksOriginal = planner.originalKeys(row).some(([, key]) => unsent.has(key) && !originals.has(key));
     const plan = isRefund ? await planner.plan(row) : undefined;
-    if (plan?.withheld !== undefined) return plan.withheld.text;
+    const withheld = lacksOriginal ? 'it is not sent, because it reverses a row that is not sent' : plan?.withheld?.text;
+    if (withheld !== undefined) {
+      unsent.add(row.key);
+      return withheld;
+    }
     originals.add(row, plan?.requests[0]?.filter((operation) => 'original' in operation) ?? []);
     return plan?.unlinked && unlinkedWarning(plan.unlinked);
   };

@@ -102,6 +102,15 @@ test('a refund of the rest returns only what the imported refund has left, and a
   await assert.rejects(load('--transfers', CSV.replace('60', '61')), { code: 'KEY_REUSED' });
 });
 
+test('a dry run does not announce a transfer for a row whose original is not sent', async (context) => {
+  const { load } = await setUp(context);
+  const content = postings(PAY, 'r p: shop bank 101', 'u r: bank shop 101', 'v u: shop bank 1');
+  for (const flags of ['--postings --dry-run', '--postings']) {
+    const { notes } = await load(flags, content);
+    assert.deepEqual(notes.match(/\d+(?=: it is not sent)/g), ['3', '5', '7'], notes);
+  }
+});
+
 test('a scoped caller imports a refund', async (context) => {
   const { testing, accounts, left } = await setUp(context);
   const ids = ['bank', 'shop'];
