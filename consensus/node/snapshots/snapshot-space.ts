@@ -17,11 +17,14 @@ export async function setAsideForCompletion(context: PartitionContext, thinBytes
   const bytes = thinBytes + (await keyBytes(context));
   const { space, storageOptions } = context;
   const freesLog = storageOptions.retention.keep !== 'everything' && !reliesOnArchive(context);
-  let allocation = space.setAside(bytes, 'snapshot');
-  // It then needs no headroom. It still leaves the reserve, because payments could otherwise stop for hours.
-  if (freesLog && !space.hasWritersBefore('snapshot')) allocation ??= space.setAside(bytes, 'recovery');
+  const allocation = space.setAside(bytes, freesLog ? 'recovery' : 'snapshot');
   if (allocation === undefined) throw new NoSpaceError(`not enough free disk space for a complete snapshot of about ${bytes} bytes`);
-  return allocation;
+  if (!freesLog) return allocation;
+  // A further attempt would have less space, so only the reserve stops it. Using that could stop payments for hours.
+  const check = (): void => {
+    if (space.isFull) allocation.check();
+  };
+  return { ...allocation, check };
 }
 
 /** Waits for the writers before it, and rejects with `NoSpaceError` if that does not help. `check` throws to cancel. */

@@ -1,7 +1,14 @@
 // Snapshots on a disk with little free space.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { setAsideForCompletion } from '../../../../../consensus/node/snapshots/snapshot-space.ts';
+import { NoSpaceError } from '../../../../../consensus/ports/errors.ts';
+import { DEFAULT_STORAGE_OPTIONS } from '../../../../../consensus/ports/storage-options.ts';
+import { RunKeyIndex } from '../../../../../log/keys/run-key-index.ts';
+import { runOptions, spaceOf } from '../../../../support/key-runs.ts';
+import { MemoryDisk } from '../../../../support/memory-disk.ts';
 import { TestCluster } from '../../../../support/node-cluster.ts';
+import { partitionContext } from '../../../../support/partition-context.ts';
 
 /** Two partitions take a snapshot at once, with room for `room` snapshots above a reserve of `spaceReserveBytes`. */
 async function eventsOf(
@@ -52,4 +59,20 @@ test('a snapshot that frees no log leaves the reserve', async (t) => {
 test('snapshots that free log use the reserve in turn, even if the previous one would not fit', async (t) => {
   for (const spaceReserveBytes of [1_000_000, 1])
     assert.deepEqual(await eventsOf(t, 'snapshot', { room: 0.2, spaceReserveBytes }), { ...IN_TURN, wasFull: true });
+});
+
+// Each further attempt would have less space, because the log grows until one succeeds.
+test('a completion that compaction needs continues until the disk is full', async (t) => {
+  const keyIndex = await RunKeyIndex.open(runOptions(new MemoryDisk()));
+  t.after(() => keyIndex.close());
+  const space = spaceOf(async () => 1500, 500);
+  await space.measure();
+  const context = partitionContext({ space, keyIndex, storageOptions: { ...DEFAULT_STORAGE_OPTIONS, retention: { keep: 'snapshot' } } });
+  const completion = await setAsideForCompletion(context, 800);
+  space.wrote(150);
+  completion.check();
+  assert.ok(space.setAside(100, 'essential'), 'a periodic snapshot starts');
+  completion.check();
+  space.wrote(851);
+  assert.throws(completion.check, NoSpaceError);
 });
