@@ -9,6 +9,8 @@ import type { WritePolicy } from './run-writer.ts';
 const ADMISSION_RETRY_MS = 1_000;
 /** A merge that ran out of space has wasted its writes, and a quota would stop it again. */
 const ABORTED_RETRY_MS = 30_000;
+/** That delay doubles up to this factor, because periodic snapshots may take the space of every attempt. */
+const BACKOFF_FACTOR_MAX = 64;
 
 export interface RunWrite {
   /** An estimate. */
@@ -47,6 +49,7 @@ export class RunSpace {
 
   /** Retries until the merge fits or `plan` returns none. It holds no space while it waits, and reports that once. */
   async merge(plan: () => RunWrite | undefined): Promise<void> {
+    let aborts = 0;
     for (let write = plan(), isFirst = true; write !== undefined; write = plan(), isFirst = false) {
       try {
         return await this.write(write);
@@ -54,9 +57,17 @@ export class RunSpace {
         if (!isDiskFull(error)) throw error;
         if (isFirst) this.#directory.observe?.({ kind: 'key-merge-waiting', partition: this.#partition, bytes: write.bytes });
         this.waitingMerges++;
-        await this.#directory.pause(error instanceof NotAdmittedError ? ADMISSION_RETRY_MS : ABORTED_RETRY_MS);
+        await (error instanceof NotAdmittedError ? this.#directory.pause(ADMISSION_RETRY_MS) : this.#backOff(aborts++, plan));
         this.waitingMerges--;
       }
+    }
+  }
+
+  /** Ends early if the merge is no longer due, or its queue has a more urgent write. */
+  async #backOff(earlierAborts: number, plan: () => RunWrite | undefined): Promise<void> {
+    for (let left = Math.min(2 ** earlierAborts, BACKOFF_FACTOR_MAX); left > 0; left--) {
+      await this.#directory.pause(ABORTED_RETRY_MS);
+      if (plan()?.priority !== 'merge') return;
     }
   }
 }

@@ -161,7 +161,8 @@ export class RunTransfer implements KeyTransfer {
     await this.#runs.addFetched({
       chunks: chunks(),
       range,
-      rows: rowsMax,
+      // A part ends only after a whole page.
+      rows: rowsMax + keyCountOf(firstPage.rows),
       // The tiers would merge the parts again, although their ids are disjoint.
       level: target?.level ?? (firstPage.spanRows > PAGE_ROWS_MAX ? 1 : undefined),
       transfer: (state) => ({ ...state, gaps: state.gaps.flatMap(shortened) }),

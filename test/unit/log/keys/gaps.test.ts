@@ -8,7 +8,7 @@ import type { KeySource } from '../../../../consensus/ports/key-transfer.ts';
 import { concatRows } from '../../../../log/keys/row-streams.ts';
 import { RunKeyIndex } from '../../../../log/keys/run-key-index.ts';
 import { diskOfProcess, systemError } from '../../../support/disk-tree.ts';
-import { RUNS_PATH, RunTimers, runOptions, type TestRunOptions } from '../../../support/key-runs.ts';
+import { RUNS_PATH, RunTimers, runOptions, spaceOf, type TestRunOptions } from '../../../support/key-runs.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
 import { powerCuts } from '../../../support/power-cuts.ts';
 import { hexRows, levelsOf, NO_MEMORY, settle } from './leveled-index.ts';
@@ -193,6 +193,14 @@ test('a full disk in any call of a fetch loses no key, and is fatal only once a 
 test('a fetch leaves the last free space to the log', async (t) => {
   const index = await withGap(t, new MemoryDisk(), { freeBytes: async () => 100 });
   await assert.rejects(fetchAll(index, await donorOf(t, { through: 60, pageRows: 9 })), { ...UNAVAILABLE, message: /free disk space/ });
+});
+
+test('a part does not start if its last page would fill the disk', async (t) => {
+  const space = spaceOf(async () => 1000);
+  const index = await withGap(t, new MemoryDisk(), { space });
+  await space.measure();
+  space.onChanged(() => assert.ok(!space.isFull, 'the fetch leaves the reserve'));
+  await assert.rejects(fetchAll(index, await donorOf(t, { through: 60, pageRows: 100 })), { ...UNAVAILABLE, message: /free disk space/ });
 });
 
 for (const page of [1, 2]) {

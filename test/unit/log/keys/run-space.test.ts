@@ -1,8 +1,11 @@
 // Merges within the disk space that they share with each other and with flushes.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import type { SpacePriority } from '../../../../consensus/ports/disk-space.ts';
+import { NoSpaceError } from '../../../../consensus/ports/errors.ts';
 import type { KeyIndexEvent } from '../../../../log/keys/run-directory.ts';
 import { RunKeyIndex } from '../../../../log/keys/run-key-index.ts';
+import type { WritePolicy } from '../../../../log/keys/run-writer.ts';
 import { keysOf, packKeys } from '../../../support/key-rows.ts';
 import { hashedKeys, RUNS_PATH, RunTimers, runOptions, sortedById, spaceOf, yieldUntil } from '../../../support/key-runs.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
@@ -73,4 +76,54 @@ test('a finished merge gives its space to a flush that cannot write the manifest
   disk.noSpaceFor = undefined;
   timers.fire();
   await flushed;
+});
+
+/** Its merge is admitted and then loses its space, as it does to each periodic snapshot if only one of them fits. */
+async function withAbortingMerge(t: TestContext) {
+  const { timers, index, leave } = await withWaitingMerges(t, []);
+  await leave(ROOM_BYTES);
+  const merge = { attempts: 0, priority: 'merge' as SpacePriority };
+  const run = async (): Promise<void> => {
+    merge.attempts++;
+    throw new NoSpaceError('not enough free disk space');
+  };
+  const policy: WritePolicy = { attempt: (call) => call(), pace: async () => undefined };
+  const { space } = index.partition(1);
+  index.directory.background(() => space.merge(() => ({ bytes: 1, priority: merge.priority, policy, run })));
+  const pass = async (delays: number): Promise<void> => {
+    for (let done = 0; done < delays; done++) {
+      timers.fire();
+      await yieldUntil(() => timers.waiting.size > 0);
+    }
+  };
+  await pass(1);
+  return { merge, pass };
+}
+
+test('a merge that keeps losing its space doubles its delay, up to a limit', async (t) => {
+  const { merge, pass } = await withAbortingMerge(t);
+  for (const [at, delays] of [1, 2, 4, 8, 16, 32, 64, 64].entries()) {
+    await pass(delays);
+    assert.equal(merge.attempts, at + 2);
+  }
+});
+
+test('the copy of a deleted file does not wait for that delay', async (t) => {
+  const { merge, pass } = await withAbortingMerge(t);
+  await pass(1 + 2 + 4);
+  merge.priority = 'essential';
+  await pass(1);
+  assert.equal(merge.attempts, 5);
+});
+
+test('a migration stops waiting for space once a load has replaced its keys', async (t) => {
+  const { timers, index } = await withWaitingMerges(t, []);
+  const runs = index.partition(1);
+  await runs.continueFromLevel(4);
+  index.directory.background(() => runs.importFromLevel(4, () => assert.fail('the migration does not fit')));
+  await yieldUntil(() => runs.space.waitingMerges === 1);
+  await runs.load([packKeys(hashedKeys(1, 1))], 5, 1);
+  timers.fire();
+  await new Promise(setImmediate);
+  assert.equal(runs.space.waitingMerges, 0);
 });
