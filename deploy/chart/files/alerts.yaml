@@ -149,6 +149,14 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the disk of {{ $labels.node }} will be full within three days"
           description: "Free space, or retain less of the log: docs/operating/runbook.md#a-disk-is-filling"
+      # Merges take turns, and an attempt that fails later interrupts the wait, so this uses the median.
+      - alert: LedgerlineKeyMergeWaits
+        expr: quantile_over_time(0.5, ledgerline_key_index_waiting_merges[1h]) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.node }} lacks the disk space to merge its key index"
+          description: "Key lookups slow down until you free space: docs/operating/runbook.md#a-key-merge-waits"
       - alert: LedgerlineAccountMemory
         expr: >-
           sum by (job, node) (ledgerline_account_memory_bytes)

@@ -108,6 +108,7 @@ const CASES: Readonly<Record<string, Case>> = {
     'ledgerline_key_index_memory_bytes 900',
     'ledgerline_key_index_memory_limit_bytes 1000',
   ],
+  LedgerlineKeyMergeWaits: ['ledgerline_key_index_waiting_merges', '0x70 7x20 0x30', '1x100 0x5 1x15'],
   LedgerlineDamage: ['ledgerline_damage_repaired_total', '3x120', '0x60 1x60'],
   LedgerlineFollowerBehind: ['ledgerline_follower_lag_entries', '500x120', '0+1000x120'],
   LedgerlineEvenVoters: ['ledgerline_voters{partition="1"}', '3x120', '3 4x119'],
