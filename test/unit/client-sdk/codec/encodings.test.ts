@@ -33,7 +33,7 @@ describe('a submitted transaction', () => {
     fc.assert(
       fc.property(admissibleTransaction, fc.nat(), (bytes, seed) => {
         const [submitted] = decodeSubmitRequest(reencode('SubmitRequest', bytes, new Random(seed))).transactions;
-        assert.deepEqual(parseEnvelope(submitted ?? assert.fail(), LIMITS), parseEnvelope(bytes, LIMITS));
+        assert.deepEqual(parseEnvelope(Buffer.from(submitted ?? assert.fail()), LIMITS), parseEnvelope(bytes, LIMITS));
       }),
       { numRuns: runsOf(500) },
     );
