@@ -57,12 +57,12 @@ export function accountsMemoryWithin(limitBytes: number): number {
  * depend on holds, so those continue while memory is free. A configured value that may not fit is kept, and applies
  * while memory is free.
  */
-export function fitToMemory(storage: StorageOptions, limitBytes: number, processBytes = anonymousBytes): StorageOptions {
+export function fitToMemory(storage: StorageOptions, limitBytes: number, processBytes = memoryGauge()): StorageOptions {
   const safeBytes = accountsMemoryWithin(limitBytes);
   if ((storage.accountsMemoryBytes ?? ACCOUNTS_MEMORY_BYTES) <= safeBytes) return storage;
   const isInShare = (holdsBytes: number): boolean => holdsBytes <= HOLDS_SHARE * limitBytes;
   if (storage.accountsMemoryBytes === undefined) {
-    const hasRoomForHolds = (holdsBytes: number): boolean => isInShare(holdsBytes) || process.memoryUsage.rss() < USAGE_MAX * limitBytes;
+    const hasRoomForHolds = (holdsBytes: number): boolean => isInShare(holdsBytes) || processBytes() < USAGE_MAX * limitBytes;
     return { ...storage, accountsMemoryBytes: safeBytes, hasRoomForHolds };
   }
   const headroomBytes = Math.max(HEADROOM_SHARE * limitBytes, HEADROOM_BYTES_MIN);
@@ -74,6 +74,19 @@ export function fitToMemory(storage: StorageOptions, limitBytes: number, process
     };
   };
   return { ...storage, accountCeilings, hasRoomForHolds: isInShare };
+}
+
+/** Linux needs a free file descriptor for a measurement. Without one, the gauge repeats its last value. */
+function memoryGauge(): () => number {
+  let bytes = 0;
+  return () => {
+    try {
+      bytes = anonymousBytes();
+      return bytes;
+    } catch {
+      return bytes;
+    }
+  };
 }
 
 /** The resident memory of this process. On Linux it excludes mapped files, which the kernel can evict. */

@@ -1,5 +1,6 @@
 // The memory limit of a node, and the accounts and holds that it admits under that limit.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -55,6 +56,21 @@ test('a configured value that may not fit applies while memory is free, and neve
   assert.deepEqual(ceilings(0), { accounts: 472 * MiB, holds: 590 * MiB });
 });
 
+// Every node measures its memory on a timer, where an exception would stop it.
+test('a process without a free file descriptor uses its last measurement', () => {
+  const script = `
+    import { openSync } from 'node:fs';
+    import { fitToMemory } from '${new URL('../../../../cmd/server/memory-limit.js', import.meta.url)}';
+    const { stdout } = process;
+    const { accountCeilings } = fitToMemory({ accountsMemoryBytes: 2 ** 31 }, 2 ** 30);
+    const { hasRoomForHolds } = fitToMemory({}, 2 ** 30);
+    const before = accountCeilings(0).accounts;
+    try { for (;;) openSync('/dev/null'); } catch {}
+    stdout.write([Math.abs(accountCeilings(0).accounts - before) < 2 ** 22, hasRoomForHolds(2 ** 28)].join());`;
+  const command = ['-c', 'ulimit -n 64 && exec "$@"', 'sh', process.execPath, '--input-type=module', '-e', script];
+  assert.equal(execFileSync('sh', command, { encoding: 'utf8' }), 'true,true');
+});
+
 test('only the default budget of the key index lets final runs exceed it', () => {
   assert.deepEqual(keyMemoryOf({}, 2000 * MiB), { bytes: 400 * MiB, backlogBytes: 1500 * MiB });
   assert.deepEqual(keyMemoryOf({ keyMemoryBytes: MiB }, 2000 * MiB), { bytes: MiB, backlogBytes: MiB });
@@ -78,13 +94,17 @@ test('a ledger above the default starts, refuses accounts, and places holds whil
   assert.equal(await submit(...Array.from({ length: 50 }, (_, at) => open(`a${at}`))), 'committed');
   await cluster.stop(cluster.host(1));
   // The default is then 2 KiB, and the share of holds is enough for one.
-  Object.assign(cluster.storage, fitToMemory(cluster.storage, 16 * 1024));
+  let processBytes = 16 * 1024;
+  Object.assign(
+    cluster.storage,
+    fitToMemory(cluster.storage, 16 * 1024, () => processBytes),
+  );
   await cluster.start(cluster.host(1));
   assert.equal(await submit(open('new'), hold(1)), 'ACCOUNTS_FULL');
   assert.equal(await submit(open('a0'), hold(1)), 'committed');
   assert.equal(await submit(hold(2)), 'ACCOUNTS_FULL');
   assert.deepEqual([await submit({ kind: 'release', hold: hold(1).hold }), await submit(hold(3))], ['committed', 'committed']);
-  t.mock.method(process.memoryUsage, 'rss', () => 8 * 1024);
+  processBytes = 8 * 1024;
   assert.equal(await submit(hold(2)), 'committed');
   assert.equal(await submit(open('new')), 'ACCOUNTS_FULL');
 });
