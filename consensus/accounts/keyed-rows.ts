@@ -26,6 +26,10 @@ export class KeyedRows {
     this.words = new Uint32Array(INITIAL_ROWS * this.#rowWords);
   }
 
+  get memoryBytes(): number {
+    return this.words.byteLength + this.#buckets.byteLength;
+  }
+
   /** The position of a field in `words`. */
   at(row: number, field: number): number {
     return (row - 1) * this.#rowWords + HEADER_WORDS + field;

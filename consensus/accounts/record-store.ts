@@ -9,15 +9,22 @@ const PAGE_RECORDS = 1024;
 const LENGTH_BYTES = 4;
 /** The free space of a repacked page, as a share of its records. Less would save memory, but copy more often. */
 const SLACK_SHARE = 1 / 8;
+/** The same for a page that is trimmed. Without any, one batch of scattered updates would copy every page. */
+const TRIMMED_SLACK_SHARE = 1 / 32;
+/** A nearly empty page grows by this much, so that it is not repacked for every record. */
+const SLACK_BYTES_MIN = 1024;
 /** The last page doubles instead, and by at least this much, because it receives the new records. */
 const GROWTH_BYTES_MIN = 4096;
-/** A page shrinks when its records take less than this share of it. */
-const USED_SHARE_MIN = 1 / 3;
+/** A page is trimmed when its records take less than this share of it. `accounts.memory` counts only the records. */
+const USED_SHARE_MIN = 3 / 4;
+const LAST_PAGE_USED_SHARE_MIN = 1 / 3;
 
 /** A list as of one moment, whose items are decoded on demand. */
 export interface FrozenList<Item> {
   readonly length: number;
   at(position: number): Item;
+  /** Includes the buffers that the store has replaced since. It visits every page. */
+  memoryBytes(): number;
 }
 
 class Page {
@@ -41,7 +48,10 @@ class Page {
     if (start === 0) return;
     this.starts[row] = 0;
     this.liveBytes -= LENGTH_BYTES + lengthAt(this.bytes, start);
-    if (this.liveBytes + GROWTH_BYTES_MIN < USED_SHARE_MIN * this.bytes.length) this.repack(0);
+  }
+
+  trim(): void {
+    this.repack(TRIMMED_SLACK_SHARE * this.liveBytes);
   }
 
   /** Moves the live records to a new buffer. Adjacent ones are copied together. */
@@ -83,24 +93,18 @@ export class RecordStore {
   /** Copies the record. */
   set(number: number, record: Uint8Array): void {
     const page = this.#pages[pageOf(number)] ?? this.#addPage(pageOf(number));
-    page.delete(number % PAGE_RECORDS);
+    this.delete(number);
     const bytes = LENGTH_BYTES + record.length;
-    if (page.end + bytes > page.bytes.length)
-      page.repack(bytes + (page === this.#pages.at(-1) ? Math.max(page.liveBytes, GROWTH_BYTES_MIN) : SLACK_SHARE * page.liveBytes));
+    if (page.end + bytes > page.bytes.length) page.repack(bytes + this.#growthOf(page));
     page.append(number % PAGE_RECORDS, record);
   }
 
   delete(number: number): void {
-    this.#pages[pageOf(number)]?.delete(number % PAGE_RECORDS);
-  }
-
-  clear(): void {
-    this.#pages.length = 0;
-  }
-
-  /** Frees the pages that have only numbers below `end`. */
-  releaseBelow(end: number): void {
-    this.#pages.fill(undefined, 0, pageOf(end));
+    const page = this.#pages[pageOf(number)];
+    if (page === undefined) return;
+    page.delete(number % PAGE_RECORDS);
+    const shareMin = page === this.#pages.at(-1) ? LAST_PAGE_USED_SHARE_MIN : USED_SHARE_MIN;
+    if (page.liveBytes + GROWTH_BYTES_MIN < shareMin * page.bytes.length) page.trim();
   }
 
   /** The current records with these numbers, which must exist. It copies only their positions. */
@@ -117,11 +121,21 @@ export class RecordStore {
       const number = defined(numbers[position], 'an item of the list');
       return decode(readerAt(buffers[pageOf(number)] as Uint8Array, starts[position] as number));
     };
-    return { length: numbers.length, at };
+    const memoryBytes = (): number =>
+      buffers.reduce(
+        (bytes, buffer, index) => bytes + (buffer === this.#pages[index]?.bytes ? 0 : buffer.length),
+        numbers.byteLength + starts.byteLength,
+      );
+    return { length: numbers.length, at, memoryBytes };
+  }
+
+  #growthOf(page: Page): number {
+    const { liveBytes } = page;
+    return page === this.#pages.at(-1) ? Math.max(liveBytes, GROWTH_BYTES_MIN) : Math.max(SLACK_SHARE * liveBytes, SLACK_BYTES_MIN);
   }
 
   #addPage(index: number): Page {
-    if (index >= this.#pages.length) this.#pages.at(-1)?.repack(0);
+    if (index >= this.#pages.length) this.#pages.at(-1)?.trim();
     while (this.#pages.length < index) this.#pages.push(undefined);
     const page = new Page();
     this.#pages[index] = page;

@@ -1,7 +1,7 @@
 // A copy-on-write view of the account table as of one offset. Before the table first changes a part of an account, it
 // saves the old value here. A view therefore costs memory in proportion to the accounts that change while it is open:
 // at most 50 bytes for each account of the table, plus the accounts whose settings or holds change.
-import { ByteWriter } from '#model/bytes.js';
+import { type ByteReader, ByteWriter } from '#model/bytes.js';
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';
 import {
@@ -17,6 +17,7 @@ import {
   TRANSACTIONS,
 } from './account-row.ts';
 import type { HeldAmounts } from './holds.ts';
+import { KeyedRows, NO_ROW } from './keyed-rows.ts';
 import { RecordStore } from './record-store.ts';
 import { decodeSettings, type Settings } from './settings.ts';
 
@@ -80,6 +81,43 @@ class SavedRows {
   }
 }
 
+/** Before-images by account number. They are renumbered, because scattered numbers would each take a page. */
+class SavedRecords {
+  /** Absent while there are none. */
+  #saved: { readonly rows: KeyedRows; readonly records: RecordStore } | undefined;
+
+  get memoryBytes(): number {
+    return this.#saved === undefined ? 0 : this.#saved.rows.memoryBytes + this.#saved.records.memoryBytes;
+  }
+
+  get(account: number): ByteReader | undefined {
+    const row = this.#saved?.rows.find(account) ?? NO_ROW;
+    return row === NO_ROW ? undefined : this.#saved?.records.get(row);
+  }
+
+  /** The account must have none yet. */
+  add(account: number, record: Uint8Array): void {
+    this.#saved ??= { rows: new KeyedRows({ fieldWords: 0, seed: 0 }), records: new RecordStore() };
+    this.#saved.records.set(this.#saved.rows.add(account), record);
+  }
+
+  release({ from, to }: { readonly from: number; readonly to: number }): void {
+    if (this.#saved === undefined) return;
+    const { rows, records } = this.#saved;
+    for (let account = from; account <= to; account++) {
+      const row = rows.find(account);
+      if (row === NO_ROW) continue;
+      records.delete(row);
+      rows.remove(row);
+    }
+    if (rows.count === 0) this.clear();
+  }
+
+  clear(): void {
+    this.#saved = undefined;
+  }
+}
+
 export class TableView {
   /** The view contains the accounts whose numbers are below this count. */
   readonly count: number;
@@ -88,8 +126,8 @@ export class TableView {
   /** Indexed by page. */
   readonly #rows: (SavedRows | undefined)[];
   /** The before-images of the held amounts and of the settings, by account number. */
-  readonly #held = new RecordStore();
-  readonly #settings = new RecordStore();
+  readonly #held = new SavedRecords();
+  readonly #settings = new SavedRecords();
   readonly #writer = new ByteWriter();
   readonly #row = new Uint32Array(ROW_WORDS);
   /** Accounts below this number are not read again. */
@@ -152,8 +190,8 @@ export class TableView {
 
   /** For a scan by account number: accounts below `end` are not read again. Saved rows are freed page by page. */
   releaseBelow(end: number): void {
-    this.#held.releaseBelow(end);
-    this.#settings.releaseBelow(end);
+    this.#held.release({ from: this.#first, to: end - 1 });
+    this.#settings.release({ from: this.#first, to: end - 1 });
     this.#rows.fill(undefined, this.#first >>> PAGE_BITS, end >>> PAGE_BITS);
     this.#first = Math.max(this.#first, end);
   }
@@ -172,14 +210,14 @@ export class TableView {
     if (!this.#isReadable(account) || this.#held.get(account) !== undefined) return;
     this.#writer.u128(debits);
     this.#writer.u128(credits);
-    this.#held.set(account, this.#writer.take());
+    this.#held.add(account, this.#writer.take());
   }
 
   /** Called by the table before the settings of the account change. */
   saveSettings(account: number, encoded: ByteString): void {
     if (!this.#isReadable(account) || this.#settings.get(account) !== undefined) return;
     this.#writer.text(encoded);
-    this.#settings.set(account, this.#writer.take());
+    this.#settings.add(account, this.#writer.take());
   }
 
   /** Idempotent. */

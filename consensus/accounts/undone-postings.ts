@@ -41,7 +41,12 @@ export class UndonePostings implements LegVisitor {
   }
 
   get memoryBytes(): number {
-    return this.#sums.byteLength + 64 * this.#large.size;
+    return this.#sums.byteLength + this.heapBytes;
+  }
+
+  /** The part of `memoryBytes` that is on the JavaScript heap. */
+  get heapBytes(): number {
+    return 64 * this.#large.size;
   }
 
   /** Whether every posting from `nextOffset` on is excluded: it is after `asOf`, or after the close of the period. */

@@ -233,6 +233,9 @@ export class AccountReads {
       get memoryBytes() {
         return steps.memoryBytes;
       },
+      get heapBytes() {
+        return steps.heapBytes;
+      },
       get isCatchingUp() {
         return steps.isCatchingUp;
       },

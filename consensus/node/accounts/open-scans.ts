@@ -13,7 +13,7 @@ const SHUTTING_DOWN: Refusal = { kind: 'refused', code: 'SHUTTING_DOWN', outcome
 const TOO_MANY = overloaded(`the node is already serving ${ACCOUNT_SCANS_MAX} long reads of accounts in this partition`);
 const TOO_LARGE = overloaded('too many accounts changed during a long read: read faster, or when there is less load');
 
-export interface Steps extends Pick<ScanSteps, 'close' | 'memoryBytes'> {
+export interface Steps extends Pick<ScanSteps, 'close' | 'memoryBytes' | 'heapBytes'> {
   /** The next step reads what was written during the scan. If it were throttled, the writers could outrun it. */
   readonly isCatchingUp?: boolean;
   /** A refusal ends the scan. */
@@ -40,7 +40,7 @@ export class OpenScans {
   constructor(context: Context, pacer: ReadPacer) {
     this.#context = context;
     this.#pacer = pacer;
-    context.budget.scanBytes.track(context.partition, () => this.#memoryBytes());
+    context.budget.scanBytes.track(context.partition, () => this.#total('heapBytes'));
   }
 
   /** `checkRefusal` is called before each step, and aborts the scan if it returns a refusal. */
@@ -89,13 +89,13 @@ export class OpenScans {
   #limitMemory(): void {
     const { budget, partition } = this.#context;
     while (this.#open.size > 0) {
-      if (this.#memoryBytes() <= ACCOUNT_SCANS_BYTES_MAX && budget.scanBytes.hasCapacity(partition, { more: 0 })) return;
+      if (this.#total('memoryBytes') <= ACCOUNT_SCANS_BYTES_MAX && budget.scanBytes.hasCapacity(partition, { more: 0 })) return;
       this.#end(this.#findIdleScan() ?? ([...this.#open].at(-1) as Scan), TOO_LARGE);
     }
   }
 
-  #memoryBytes(): number {
-    return [...this.#open].reduce((bytes, { steps }) => bytes + steps.memoryBytes, 0);
+  #total(measure: 'memoryBytes' | 'heapBytes'): number {
+    return [...this.#open].reduce((bytes, { steps }) => bytes + steps[measure], 0);
   }
 
   #findIdleScan(): Scan | undefined {

@@ -73,6 +73,10 @@ export class PastSteps {
     return (undone?.memoryBytes ?? 0) + storedBytes + (this.#steps?.memoryBytes ?? this.#view?.memoryBytes ?? 0);
   }
 
+  get heapBytes(): number {
+    return (this.#sums?.undone.heapBytes ?? 0) + (this.#steps?.heapBytes ?? 0);
+  }
+
   /** The view is open, and the sums are being extended to its offset. */
   get isCatchingUp(): boolean {
     return this.#view !== undefined && this.#steps === undefined;

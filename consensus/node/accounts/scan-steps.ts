@@ -14,8 +14,6 @@ import { AssetSums } from './asset-sums.ts';
 import { readableRanges } from './scoped-reads.ts';
 import { TreeLevel } from './tree-level.ts';
 
-/** The estimated memory that a frozen list retains for one hold. */
-const LISTED_HOLD_BYTES = 64;
 /** Summing current counters is at least this many times as fast as summing past ones, so a step covers more. */
 const CURRENT_STEP_FACTOR = 4;
 
@@ -53,6 +51,7 @@ export class ScanSteps {
   readonly #appliedOffset: () => number;
   readonly #steps: Steps;
   #view: ScannedView | undefined;
+  #listedHolds = NO_HOLDS;
   #ownBytes: () => number = () => 0;
   /** The number of accounts that the current step has examined. */
   #examined = 0;
@@ -67,7 +66,12 @@ export class ScanSteps {
   }
 
   get memoryBytes(): number {
-    return this.#ownBytes() + (this.#view?.memoryBytes ?? 0);
+    return this.heapBytes + this.#listedHolds.memoryBytes() + (this.#view?.memoryBytes ?? 0);
+  }
+
+  /** The part of `memoryBytes` that is on the JavaScript heap. */
+  get heapBytes(): number {
+    return this.#ownBytes();
   }
 
   /** Must not be called after the last part, or after `close`. */
@@ -80,6 +84,7 @@ export class ScanSteps {
   close(): void {
     this.#steps.return();
     this.#view?.close();
+    this.#listedHolds = NO_HOLDS;
     this.#ownBytes = () => 0;
   }
 
@@ -182,7 +187,7 @@ export class ScanSteps {
     const number = table.find(account);
     const all = number === undefined ? NO_HOLDS : this.#book.holds.of(number);
     const offset = this.#appliedOffset();
-    this.#ownBytes = () => all.length * LISTED_HOLD_BYTES;
+    this.#listedHolds = all;
     let from = firstPlacedAfter(all, afterOffset);
     do {
       // A part ends with the last hold of a transaction, because a reader resumes after an offset.

@@ -78,6 +78,54 @@ test('replaced and deleted records give their memory back', () => {
   assert.ok(store.memoryBytes < memoryBytes / 10);
 });
 
+/** Two full pages, followed by one record. */
+function storeOf(record: Uint8Array): RecordStore {
+  const store = new RecordStore();
+  for (let number = 0; number <= 2_048; number++) store.set(number, record);
+  return store;
+}
+
+// The limit admits new accounts in place of erased metadata, so its memory must really be free.
+test('deleting half of the records frees their memory', () => {
+  const store = storeOf(new Uint8Array(1000));
+  const { memoryBytes } = store;
+  for (let number = 0; number < 2_048; number += 2) store.delete(number);
+  assert.ok(store.memoryBytes < 0.7 * memoryBytes);
+});
+
+test('a few changes copy neither a full page nor a nearly empty one', () => {
+  const record = new Uint8Array(100);
+  const store = storeOf(record);
+  const copiesOver = (changes: number): number => {
+    const buffers = new Set([store.get(0)?.bytes]);
+    for (let change = 0; change < changes; change++) {
+      store.set(0, record);
+      buffers.add(store.get(0)?.bytes);
+    }
+    return buffers.size - 1;
+  };
+  assert.equal(copiesOver(20), 0);
+  for (let number = 1; number < 2_048; number++) store.delete(number);
+  assert.ok(copiesOver(200) <= 20);
+});
+
+test('a view needs little memory for changes that are far apart, and frees them after a scan has passed', () => {
+  const { table } = new AccountBook();
+  table.count = 200_000;
+  const view = table.openView();
+  for (let account = 0; account < view.count; account += 500) {
+    view.saveHeld(account, { debits: 1n, credits: 2n });
+    view.saveSettings(account, `${account}`);
+  }
+  assert.ok(view.memoryBytes < 400 * 300);
+  view.releaseBelow(1_000);
+  view.saveSettings(1_001, 'first');
+  view.saveSettings(1_001, 'second');
+  assert.deepEqual([view.encodedSettingsOf(1_000), view.encodedSettingsOf(1_001)], ['1000', 'first']);
+  view.releaseBelow(view.count);
+  assert.equal(view.memoryBytes, 0);
+});
+
 test('lazy settings and views keep their values after the account is updated', () => {
   const { table } = new AccountBook();
   const limits = { min: -7n, max: null, minAtOpening: 7n, maxAtOpening: 2n ** 127n };

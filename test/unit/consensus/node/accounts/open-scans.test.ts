@@ -65,7 +65,7 @@ test('the step after a slow one waits only if the node has writes', async () => 
       time.now += 100;
       return steps.next();
     };
-    const scan = open({ next, memoryBytes: 0, close: () => steps.close() });
+    const scan = open({ next, memoryBytes: 0, heapBytes: 0, close: () => steps.close() });
     await scan.next();
     const second = scan.next();
     await time.pass(10);
@@ -110,7 +110,7 @@ test('the scans of all partitions share a quarter of the heap', async () => {
   for (const partition of [1, 2]) {
     const { time, listing, open, step } = world(undefined, { partition, budget });
     const steps = listing();
-    const scan = open({ next: () => steps.next(), close: () => steps.close(), memoryBytes: 60 });
+    const scan = open({ next: () => steps.next(), close: () => steps.close(), memoryBytes: 60, heapBytes: 60 });
     await step(scan);
     await time.pass(ACCOUNT_SCAN_CHECK_MS);
     outcomes.push(await step(scan));
@@ -118,11 +118,32 @@ test('the scans of all partitions share a quarter of the heap', async () => {
   assert.deepEqual(outcomes, ['part', 'OVERLOADED']);
 });
 
+test('a view does not count against the heap', async () => {
+  const { time, book, listing, open, step } = world(undefined, { budget: new MemoryBudget(1, { heapBytes: 400 }) });
+  const scan = open(listing());
+  await step(scan);
+  book.table.beforeChange(7);
+  await time.pass(ACCOUNT_SCAN_CHECK_MS);
+  assert.equal(await step(scan), 'part');
+});
+
+test('a list of holds counts the ended holds of other accounts that its pages keep in memory', () => {
+  const { book } = world();
+  const digests = Array.from({ length: 500 }, (_, at) => `${at}`.padStart(16));
+  for (const [at, digest] of digests.entries())
+    book.addHold({ digest, id: digest, from: at, to: 999, amount: 1n, expiresAt: undefined }, { placedAt: 1, tags: 't'.repeat(1000) });
+  const steps = new ScanSteps({ kind: 'holds', account: 'a0', afterOffset: 0 }, book, () => 1);
+  steps.next();
+  assert.ok(steps.memoryBytes < 1000);
+  for (const digest of digests.slice(1)) book.holds.remove(digest);
+  assert.ok(steps.memoryBytes > 500 * 1000);
+});
+
 test('above the memory limit the newest scan is ended, and the oldest continues', async () => {
   const { time, scans, listing, open, step } = world();
   const [oldest, newest] = [0, 1].map(() => {
     const steps = listing();
-    return open({ next: () => steps.next(), close: () => steps.close(), memoryBytes: 0.6 * ACCOUNT_SCANS_BYTES_MAX });
+    return open({ next: () => steps.next(), close: () => steps.close(), memoryBytes: 0.6 * ACCOUNT_SCANS_BYTES_MAX, heapBytes: 0 });
   }) as [AccountScan, AccountScan];
   assert.deepEqual([await step(oldest), await step(newest)], ['part', 'part']);
   await time.pass(ACCOUNT_SCAN_CHECK_MS);
