@@ -37,10 +37,14 @@ export function divertConnections(server: EventEmitter, { event, matches, accept
  */
 function onFirstBytes(socket: Socket, onBytes: (bytes: Buffer) => void): void {
   const timer = setTimeout(() => socket.destroy(), FIRST_BYTE_TIMEOUT_MS);
-  socket.once('close', () => clearTimeout(timer));
+  const stopTimer = (): void => {
+    clearTimeout(timer);
+    socket.off('close', stopTimer);
+  };
+  socket.on('close', stopTimer);
   socket.on('error', () => socket.destroy()).once('end', () => socket.destroy());
   const read = (): void => {
-    clearTimeout(timer);
+    stopTimer();
     // Read everything as one chunk: the HTTP/2 module of Node.js throws if the first of several chunks ends the
     // session.
     const bytes: Buffer | null = socket.read();

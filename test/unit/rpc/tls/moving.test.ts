@@ -6,8 +6,11 @@ import { after, before, type TestContext, test } from 'node:test';
 import { ServerCredentials } from '@grpc/grpc-js';
 import { Ledgerline, type TlsOptions } from '@ledgerline/client';
 import { TlsIdentity } from '@ledgerline/client/internal';
+import type { NodeId } from '../../../../consensus/vocabulary/types.ts';
+import { TcpAddressProber } from '../../../../rpc/address-probe.ts';
 import { CLIENT_ROLES } from '../../../../rpc/clients/client-roles.ts';
 import { ClientServer } from '../../../../rpc/clients/client-server.ts';
+import { PortLimit } from '../../../../rpc/connection-limit.ts';
 import { accessBy } from '../../../../rpc/tls/access.ts';
 import { peerCredentials } from '../../../../rpc/tls/node-name.ts';
 import { tlsServerCredentials } from '../../../../rpc/tls/server-credentials.ts';
@@ -65,7 +68,9 @@ test('nodes at adjacent steps communicate, and a TLS-only node never uses plaint
 
 async function clientPort(t: TestContext, step: Step): Promise<string> {
   const common = { address: '127.0.0.1:0', log: () => undefined, waitingFor: () => '' };
-  const server = await ClientServer.listen({ ...common, credentials: await portAt(step) });
+  const portLimit = new PortLimit(100);
+  const prober = new TcpAddressProber({ id: 'n2' as NodeId, portLimit, versionOf: () => undefined });
+  const server = await ClientServer.listen({ ...common, portLimit, prober, credentials: await portAt(step) });
   t.after(() => server.close());
   server.serve(new FakeNode());
   return `127.0.0.1:${server.port}`;
