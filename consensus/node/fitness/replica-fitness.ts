@@ -174,10 +174,14 @@ export class ReplicaFitness {
     return reason === 'unreachable-address' ? { unfit: { reason, forMs: this.#options.addresses?.suspectMs(node) ?? 0 } } : {};
   }
 
-  /** A stable sort of followers by their rank. If this node is cut off, its stalled links only break ties. */
+  /** A stable sort of followers by rank, then by recent stalls. A cut-off node's stalled links only break ties. */
   bestFirst(nodes: readonly NodeId[]): NodeId[] {
     const ownRank = (node: NodeId) => (this.isCutOff ? consequencesOf(this.reasonOf(node)).rank : 0);
-    return nodes.toSorted((left, right) => ownRank(left) - ownRank(right) || this.ofFollower(left).rank - this.ofFollower(right).rank);
+    const stalls = (node: NodeId) => Number(this.#options.hasStalled(node));
+    return nodes.toSorted(
+      (left, right) =>
+        ownRank(left) - ownRank(right) || this.ofFollower(left).rank - this.ofFollower(right).rank || stalls(left) - stalls(right),
+    );
   }
 
   /** A peer that does nearly as badly is not fitter, although it may not have reached its limit yet. */

@@ -55,6 +55,21 @@ for (const [name, [inject, ms]] of Object.entries(STALLS)) {
   });
 }
 
+for (const at of [0, 1] as const) {
+  test(`a leader that resigns avoids follower ${at + 1} after a stall, unless no other is fit`, async () => {
+    const { network, cluster, nodes, leader, followers } = await ClientNetwork.started(3);
+    const [stalled, steady = assert.fail()] = [followers[at], followers[1 - at]];
+    const leaderWithout = async (...hosts: readonly Host[]) => {
+      network.block(...hosts);
+      await cluster.time.pass(4_000);
+      return nodes.leaderOf()?.id;
+    };
+    assert.equal(await leaderWithout(stalled), leader.id);
+    assert.equal(await leaderWithout(leader), steady.id);
+    assert.equal(await leaderWithout(leader, steady), stalled.id);
+  });
+}
+
 test('lag is a stall unless the peer is catching up, and is forgotten after five minutes', () => {
   const [from, to] = ['n2', 'n1'] as [NodeId, NodeId];
   const links = { stalledPeers: [], downPeers: [] };
