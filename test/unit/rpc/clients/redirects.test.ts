@@ -19,7 +19,7 @@ test('readers leave from a slow disk on, and only for a fitter replica', () => {
     (Object.keys(UNFIT_REASONS) as UnfitReason[]).filter((reason) => holds(unfit(reason, options)));
   const stale = ['lagging', 'loading', 'missing-keys', 'stalled-network', 'stalled-disk', 'full-disk'];
   assert.deepEqual([shouldReadersLeave(FIT), isOutOfDate(FIT)], [false, false]);
-  assert.deepEqual(reasons(shouldReadersLeave), ['slow-disk', ...stale]);
+  assert.deepEqual(reasons(shouldReadersLeave), ['slow-disk', 'unreachable-address', ...stale]);
   assert.deepEqual(reasons(shouldReadersLeave, { hasFitterPeer: false }), []);
   assert.deepEqual(reasons(isOutOfDate), stale);
   assert.deepEqual(reasons(isOutOfDate, { hasFitterPeer: false }), ['lagging']);
