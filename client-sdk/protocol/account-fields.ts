@@ -103,6 +103,8 @@ interface CommonDescription extends Documented {
   readonly optional?: true;
   /** The value of an absent field. It is not encoded either, so both forms of a request have the same digest. */
   readonly default?: FieldValue;
+  /** It limits money, although its type does not show that. */
+  readonly isCondition?: true;
   /** The SDK sends the idempotency key of the call for an absent value. */
   readonly defaultsToKey?: true;
   /** The property of the `WireAccountOperation`. Default: the name of the field. */
@@ -165,7 +167,7 @@ const MONEY_TYPES: readonly Field['type'][] = ['amount', 'amounts', 'signedAmoun
 
 /** Whether omitting the field can lift a limit on money. An empty value is then a mistake, also in its members. */
 export function limitsMoney(field: FieldDescription): boolean {
-  return MONEY_TYPES.includes(field.type) && !isRequired(field);
+  return (field.isCondition ?? MONEY_TYPES.includes(field.type)) && !isRequired(field);
 }
 
 export function absentValue(field: FieldDescription): FieldValue {

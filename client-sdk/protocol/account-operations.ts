@@ -416,7 +416,16 @@ const REQUIRE: OperationDescription = {
   doc: 'A condition on an account, checked after the earlier operations of the transaction. Unless the account meets all of it, the transaction is declined with CONDITION_FAILED.',
   fields: {
     account: { number: 1, format: 3, type: 'accountId', doc: 'The id of the account.', httpDoc: null },
-    status: { number: 2, format: 3, type: 'enum', enumeration: ACCOUNT_STATUS, optional: true, doc: 'The required status.', httpDoc: null },
+    status: {
+      number: 2,
+      format: 3,
+      type: 'enum',
+      enumeration: ACCOUNT_STATUS,
+      optional: true,
+      isCondition: true,
+      doc: 'The required status.',
+      httpDoc: null,
+    },
     balance: { number: 3, format: 3, type: 'bounds', optional: true, doc: 'Bounds on the balance.' },
     available: { number: 4, format: 3, type: 'bounds', optional: true, doc: 'Bounds on the available balance.' },
     heldDebits: { number: 5, format: 3, type: 'bounds', optional: true, doc: 'Bounds on the sum of the open holds from the account.' },

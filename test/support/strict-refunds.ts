@@ -2,7 +2,12 @@
 import assert from 'node:assert/strict';
 import { Ledgerline } from '@ledgerline/client';
 
-export const REFUSED = { code: 'INVALID', outcome: 'none', message: /paid out more than it received/, hint: /`amounts`/ };
+export const REFUSED = {
+  code: 'INVALID',
+  outcome: 'none',
+  message: /paid out more than it received/,
+  hint: /`amounts`.*a scoped caller needs/,
+};
 export const WALLETS = ['bank', 'ann', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: null }));
 
 /** Tops up a wallet, and pays 10.00 from it. */

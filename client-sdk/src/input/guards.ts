@@ -118,8 +118,10 @@ export class Guards {
   checkLimits(operations: readonly { readonly kind: OperationKind; readonly [EMPTY_LIMIT]?: string }[] | undefined): void {
     for (const { kind, [EMPTY_LIMIT]: name } of operations ?? []) {
       if (name === undefined) continue;
-      const subject = `${kind === 'leg' ? 'transfer' : kind}: \`${name}\` is undefined, so its default applies`;
-      if (this.level >= 3) throw new LedgerlineError('INVALID', subject, { hint: EMPTY_LIMIT_HINT });
+      const problem = `${kind === 'leg' ? 'transfer' : kind}: \`${name}\` is undefined`;
+      if (this.level >= 3)
+        throw new LedgerlineError('INVALID', `${problem}, so strict level 3 refuses the call`, { hint: EMPTY_LIMIT_HINT });
+      const subject = `${problem}, so its default applies`;
       this.warn('LEDGERLINE_EMPTY_LIMIT', subject, `${subject}: pass a value, or omit the property. Strict level 3 refuses this`);
     }
   }

@@ -16,7 +16,7 @@ const AFTER_HOLD = "place a new hold, use `transfer`, or capture a late clearing
 const REFUND_HINT =
   'pass one of `amount`, `amounts` with an entry for each posted leg of the original, and `reinstate`, or none to return the rest. Keep the key';
 export const TOPPED_UP_HINT =
-  'pass `amounts` with what each posted leg returns, which `reverseKeys` alone do not allow. Post top-ups in their own transaction';
+  'pass `amounts` with what each posted leg returns (a scoped caller needs the rights `debit` and `credit` for that). Post top-ups in their own transaction';
 /** Registered, because a process can have several copies of the SDK. */
 const INVALID_REFUND = Symbol.for('ledgerline.invalidRefund');
 

@@ -128,6 +128,8 @@ function isLimit({ additionalProperties, required = [], properties = {} }: Schem
   if (additionalProperties !== false || required.includes(name)) return false;
   // A transfer needs its `amount`, unless it has `legs`.
   if (name === 'amount' && 'legs' in properties) return false;
+  // `status` is a condition in `require`, but a setting in `update`.
+  if (name === 'status' && !('balance' in properties)) return false;
   return LIMIT_NAMES.includes(name) || properties[name]?.['x-ledgerline-type'] === 'amount';
 }
 

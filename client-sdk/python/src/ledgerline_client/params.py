@@ -767,6 +767,7 @@ class RequireOperation(_RequireOperation, total=False):
 
 
 _encode_require_operation = _values.object_encoder(
+    ("status", _empty_limits.warn),
     ("balance", _empty_limits.warn),
     ("available", _empty_limits.warn),
     ("held_debits", _empty_limits.warn),

@@ -16,7 +16,7 @@ const INPUTS = {
   hold: { ...PAY, id: 'hold' },
   capture: { hold: 'hold' },
   reverse: { of: 'refund', reinstate: true },
-  require: { account: 'shop', status: 'open' },
+  require: { account: 'shop', status: 'open', balance: { gte: 0n } },
 };
 type Case = readonly [method: keyof typeof INPUTS, field: string, input: object];
 const FIELDS = Object.entries(OPERATION_FIELDS).flatMap(([kind, fields]) => {
@@ -57,7 +57,7 @@ test('level 2 makes that refund, and warns once before it resolves', async (t) =
 });
 
 test('level 3 refuses every undefined limit in every call, and writes nothing', async () => {
-  const names = 'sources atLeast min max min max atLeast amount amount amounts balance available heldDebits heldCredits';
+  const names = 'sources atLeast min max min max atLeast amount amount amounts status balance available heldDebits heldCredits';
   assert.equal(FIELDS.map(([, name]) => name).join(' '), names);
   await using testing = await memoryLedger({ strict: 3 });
   const { ledger } = testing;
@@ -65,7 +65,11 @@ test('level 3 refuses every undefined limit in every call, and writes nothing', 
   const { offset } = await accounts.open(WALLETS.map((account) => ({ ...account, max: null, metadata: undefined })));
   const options = { type: 'test', key: 'key' };
   for (const [method, field, input] of CASES) {
-    const error = { code: 'INVALID', message: new RegExp(`^${method}: \`${field}\` is undefined`), hint: /keep its key/ };
+    const error = {
+      code: 'INVALID',
+      message: new RegExp(`^${method}: \`${field}\` is undefined, so strict level 3 refuses`),
+      hint: /keep its key/,
+    };
     if (method !== 'require') await assert.rejects(Reflect.apply(accounts[method], accounts, [{ ...input, key: 'key' }]), error);
     await assert.rejects(
       ledger

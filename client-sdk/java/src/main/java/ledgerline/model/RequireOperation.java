@@ -24,8 +24,9 @@ public final class RequireOperation extends Params {
     return new RequireOperation(required("account", account));
   }
 
+  /** Null logs a warning. */
   public RequireOperation withStatus(Status status) {
-    return new RequireOperation(with("status", status));
+    return new RequireOperation(withLimit("status", status));
   }
 
   /** Bounds on the balance. Null logs a warning. */
