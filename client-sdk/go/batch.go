@@ -109,58 +109,76 @@ type batchResponse struct {
 }
 
 // decodeResponse returns nil for a foreign response. A result without a receipt gets a partial one.
-func (c *batchSender) decodeResponse(transfers []BatchTransfer, body []byte) *batchResponse {
+func (c *batchSender) decodeResponse(keys []string, body []byte) *batchResponse {
 	return decode(body, func(r *batchResponse) bool {
 		for i := range r.Results {
 			if item := &r.Results[i]; c.omitsReceipts && item.Receipt == nil {
 				item.Receipt = &Receipt{Partition: r.Partition, Key: Key{Name: item.Key}, Offset: item.Offset, Duplicate: item.Duplicate}
 			}
 		}
-		return c.isResponseTo(transfers, r)
+		return c.isResponseTo(keys, r)
 	})
 }
 
-func (c *Client) isResponseTo(transfers []BatchTransfer, response *batchResponse) bool {
-	if len(response.Results) != len(transfers) {
+func (c *Client) isResponseTo(keys []string, response *batchResponse) bool {
+	if len(response.Results) != len(keys) {
 		return false
 	}
 	for i, item := range response.Results {
-		if item.Key != "" && item.Key != transfers[i].Key {
+		if item.Key != "" && item.Key != keys[i] {
 			return false
 		}
-		if (item.OK && !c.isReceiptOf(transfers[i].Key, item.Receipt)) || (!item.OK && !item.Error.isValid()) {
+		if (item.OK && !c.isReceiptOf(keys[i], item.Receipt)) || (!item.OK && !item.Error.isValid()) {
 			return false
 		}
 	}
 	return true
 }
 
-// postBatch retries a batch within one deadline.
-func (c *batchSender) postBatch(ctx context.Context, items []byte, accept func(body []byte) *Error) *Error {
+// postBatch retries a batch within one deadline. items returns the transfers of the next attempt.
+func (c *batchSender) postBatch(ctx context.Context, items func() []byte, accept func(body []byte) *Error) *Error {
 	ctx, cancel := context.WithTimeout(ctx, c.config.Deadline)
 	defer cancel()
 	call := call{method: http.MethodPost, path: "/v1/transfer-batches", query: c.query(nil)}
 	if c.omitsReceipts {
-		call.body = fmt.Appendf(nil, `{"transfers":[%s],"receipts":false}`, items)
+		call.nextBody = func() []byte { return fmt.Appendf(nil, `{"transfers":[%s],"receipts":false}`, items()) }
 		if last := c.do(ctx, call, accept); last == nil || !strings.Contains(last.Message, `unknown field "receipts"`) {
 			return last
 		}
 		c.omitsReceipts = false // An older gateway. The same keys make it safe to continue with receipts.
 	}
-	call.body = fmt.Appendf(nil, `{"transfers":[%s]}`, items)
+	call.nextBody = func() []byte { return fmt.Appendf(nil, `{"transfers":[%s]}`, items()) }
 	return c.do(ctx, call, accept)
 }
 
+// withoutResult returns the items whose result is not set, in order.
+func withoutResult[T any](items []T, results []TransferResult) []T {
+	rest := make([]T, 0, len(items))
+	for i, result := range results {
+		if result == (TransferResult{}) {
+			rest = append(rest, items[i])
+		}
+	}
+	return rest
+}
+
 // sendBatch fills in results, and returns the error of the first unsettled transfer.
+// Each attempt sends only the unsettled transfers, because duplicates count against a node's rate limit.
 func (c *batchSender) sendBatch(ctx context.Context, transfers []BatchTransfer, encoded [][]byte, results []TransferResult) *Error {
 	failures := make([]*Error, len(transfers))
-	last := c.postBatch(ctx, bytes.Join(encoded, []byte(",")), func(body []byte) (next *Error) {
-		response := c.decodeResponse(transfers, body)
+	keys, indexes := make([]string, len(transfers)), make([]int, len(transfers))
+	for i := range transfers {
+		keys[i], indexes[i] = transfers[i].Key, i
+	}
+	items := func() []byte { return bytes.Join(withoutResult(encoded, results), []byte(",")) }
+	last := c.postBatch(ctx, items, func(body []byte) (next *Error) {
+		response := c.decodeResponse(withoutResult(keys, results), body)
 		if response == nil {
 			return foreign(http.StatusOK)
 		}
 		var wrongCluster *Error
-		for i, item := range response.Results {
+		for at, i := range withoutResult(indexes, results) {
+			item := response.Results[at]
 			var failure *Error
 			if !item.OK {
 				if failure = item.Error.toError(int(item.Error.Status)); failure.Code == "WRONG_CLUSTER" {
@@ -168,7 +186,6 @@ func (c *batchSender) sendBatch(ctx context.Context, transfers []BatchTransfer, 
 				}
 			}
 			switch {
-			case results[i] != TransferResult{}: // An earlier attempt settled it.
 			case item.OK:
 				results[i].Receipt = item.Receipt
 			case failure.isSettled():

@@ -30,6 +30,7 @@ type call struct {
 	query        url.Values
 	key          string
 	body         []byte
+	nextBody     func() []byte // If set, it returns the body of each attempt.
 	lastEventID  string
 	onFile       func([]byte) // If set, it receives a response that is an attachment.
 }
@@ -205,6 +206,9 @@ func (b *backend) do(ctx context.Context, call call, accept func(body []byte) *E
 	return r.run(ctx, func() *Error {
 		ctx, cancel := context.WithTimeout(ctx, b.config.AttemptTimeout)
 		defer cancel()
+		if call.nextBody != nil {
+			call.body = call.nextBody()
+		}
 		response, failure := r.send(ctx, call)
 		if failure != nil {
 			return failure

@@ -63,8 +63,16 @@ export function checkAttempts(step: Step, attempts: readonly Attempt[]): void {
     // A client drops the field if an older gateway rejects it.
     const batches = texts.map((text) => text.replace(NO_RECEIPTS, ''));
     const sent = writes.filter((_, at) => batches[at] !== batches[at - 1]).flatMap(({ body }) => keysOf(JSON.parse(body)));
-    assert.deepEqual(sent, keysOf(step.args).slice(0, sent.length), 'batches must be sent in order, and repeated unchanged');
+    if (step.sentKeys !== undefined) checkPartialRetries(writes, step.sentKeys);
+    else assert.deepEqual(sent, keysOf(step.args).slice(0, sent.length), 'batches must be sent in order, and repeated unchanged');
   } else assert.ok(new Set(texts).size <= (step.copies ?? 1), `the attempts differ:\n${texts.join('\n')}`);
+}
+
+function checkPartialRetries(writes: readonly Attempt[], sentKeys: NonNullable<Step['sentKeys']>): void {
+  const bodies = writes.map(({ body }) => JSON.parse(body));
+  assert.deepEqual(bodies.map(keysOf), sentKeys, 'a retry must have exactly the unsettled transfers, in order');
+  const items = writes.flatMap(({ url }, at) => bodies[at].transfers.map((item: unknown) => `${url} ${JSON.stringify(item)}`));
+  assert.equal(new Set(items).size, new Set(sentKeys.flat()).size, 'a transfer must be repeated unchanged');
 }
 
 /** Checks where and when each retry was sent. It needs two gateways, one call at a time, and no lost attempt. */

@@ -101,7 +101,7 @@ async function applyFault(site: Site, attempt: Attempt, response: ServerResponse
     case 'patch': {
       const upstream = await forward(site, attempt);
       const body = JSON.parse(await text(upstream));
-      Object.assign(fault.item === undefined ? body : body.results[fault.item], fault.fields);
+      for (const item of [fault.item].flat()) Object.assign(item === undefined ? body : body.results[item], fault.fields);
       return response.writeHead(upstream.statusCode ?? 502, { 'content-type': upstream.headers['content-type'] }).end(JSON.stringify(body));
     }
     case 'empty-page': {

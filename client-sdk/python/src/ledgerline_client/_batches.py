@@ -1,7 +1,8 @@
 """Splits transfers into batches, and applies the outcome rules to each transfer."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from json import loads
 from typing import Any, TypeGuard
 
 from ._config import Config
@@ -64,14 +65,14 @@ class Batches:
         target = self._routes.target("transfer-batches", {})
         omits_receipts = not self._receipts
         for batch in self._batches:
-            body = batch.body[:-1] + _NO_RECEIPTS if omits_receipts else batch.body
-            call = Call("POST", target, self._routes.partition, batch.record, body)
+            call = batch.call(target, omits_receipts=omits_receipts)
             attempts = Attempts(self._config, call, self._config.deadline)
             if blocker is None:
                 yield attempts
             if omits_receipts and attempts.failure and 'unknown field "receipts"' in attempts.failure.detail:
                 # An older gateway. The same keys make it safe to continue with receipts.
-                omits_receipts, call.body, attempts.failure.retryable = False, batch.body, True
+                omits_receipts, attempts.failure.retryable = False, True
+                attempts.call = batch.call(target, omits_receipts=False)
                 yield attempts
             if _are_commits(batch.outcomes):
                 self.results += batch.outcomes
@@ -95,20 +96,36 @@ class _Batch:
     def __init__(self, routes: Routes, keys: list[str], body: bytes, receipts: bool) -> None:
         routes.check_keys(keys)
         self.keys = keys
-        self.body = body
         self.outcomes: list[_Commit | Failure | None] = [None] * len(keys)
         self._receipts = receipts
         self._routes = routes
+        self._body = body
+        self._pending: Sequence[int] = range(len(keys))
+        """The indexes of the transfers in `_body`."""
 
-    def record(self, json: Any) -> None:
-        """Keeps the settled outcomes, and raises the failure that decides whether the batch is repeated."""
+    def call(self, target: str, *, omits_receipts: bool) -> Call[None]:
+        """Each attempt sends only the unsettled transfers, because duplicates count against a node's rate limit."""
+
+        def body() -> bytes:
+            return self._body[:-1] + _NO_RECEIPTS if omits_receipts else self._body
+
+        return Call("POST", target, self._routes.partition, self._record, body)
+
+    def _drop_settled(self) -> None:
+        sent = zip(self._pending, loads(self._body)["transfers"], strict=True)
+        rest = {index: item for index, item in sent if _is_unsettled(self.outcomes[index])}
+        self._pending, self._body = list(rest), serialize({"transfers": list(rest.values())})
+
+    def _record(self, json: Any) -> None:
+        """Keeps the outcomes, and raises the failure that decides whether there is another attempt."""
         results, outcomes, partition = json["results"], self.outcomes, json.get("partition")
-        if len(results) != len(self.keys):
+        if len(results) != len(self._pending):
             raise ValueError("the results of another batch")
         # A problem has no key, so one foreign receipt discredits the declines beside it.
         received: list[_Commit | Failure] = []
         results.reverse()
-        for key in self.keys:
+        for index in self._pending:
+            key = self.keys[index]
             result = results.pop()  # Freeing each item offsets the allocations that trigger the garbage collector.
             if result.get("key", key) != key:
                 raise ValueError("the result of another key")
@@ -125,16 +142,19 @@ class _Batch:
             outcomes[:] = received
             return
         decisive = None
-        for index, outcome in enumerate(received):
-            known = outcomes[index]
-            if known is None or (isinstance(known, Failure) and known.code not in SETTLING_CODES):
-                outcomes[index] = outcome
-                if isinstance(outcome, Failure) and outcome.retryable:
-                    decisive = decisive or outcome
+        for index, outcome in zip(self._pending, received, strict=True):
+            outcomes[index] = outcome
+            if isinstance(outcome, Failure) and outcome.retryable:
+                decisive = decisive or outcome
             if isinstance(outcome, Failure) and outcome.code == "WRONG_CLUSTER":
                 decisive = outcome
         if decisive:
+            self._drop_settled()
             raise decisive
+
+
+def _is_unsettled(outcome: object) -> bool:
+    return isinstance(outcome, Failure) and outcome.code not in SETTLING_CODES
 
 
 def _are_commits(outcomes: Iterable[object]) -> TypeGuard[list[_Commit]]:

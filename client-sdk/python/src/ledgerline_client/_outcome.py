@@ -42,7 +42,8 @@ class Call(Generic[T]):
     target: str
     partition: int
     decode: Callable[[Any], T]
-    body: bytes | None = None
+    body: bytes | Callable[[], bytes] | None = None
+    """A function returns the body of each attempt."""
     key: Key | None = None
     sends_key: bool = False
     may_be_absent: bool = False
@@ -158,8 +159,9 @@ class Attempts(Generic[T]):
         url = httpx.URL(self._config.urls[self._gateway_index] + call.target)
         # The default parameters of the user's HTTP client would otherwise replace the query.
         params = url.params if http.params else None
+        body = call.body() if callable(call.body) else call.body
         self._sent_at = time.monotonic()
-        return http.build_request(call.method, url, params=params, content=call.body, headers=headers, timeout=timeout)
+        return http.build_request(call.method, url, params=params, content=body, headers=headers, timeout=timeout)
 
     def result(self, response: httpx.Response, body: bytearray) -> T:
         value = self._decode(response, body)

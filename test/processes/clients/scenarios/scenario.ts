@@ -12,8 +12,8 @@ export type Fault =
   | { readonly kind: 'rotate-token'; readonly failure?: Failure }
   /** Forwards it twice, and returns the second response. The other gateway gets `token`. */
   | { readonly kind: 'hidden-retry'; readonly token: string }
-  /** Overwrites fields of the gateway's response, or of one result of a batch. */
-  | { readonly kind: 'patch'; readonly fields: Fields; readonly item?: number }
+  /** Overwrites fields of the gateway's response, or of some results of a batch. */
+  | { readonly kind: 'patch'; readonly fields: Fields; readonly item?: number | readonly number[] }
   /** Inserts a page without items into a list. */
   | { readonly kind: 'empty-page' }
   /** Forwards `count` events, and the next one without its last `missingBytes`. */
@@ -45,6 +45,8 @@ export interface Step {
   readonly otherwise?: Fault;
   /** The gateway that must get all attempts. */
   readonly gateway?: number;
+  /** The keys in each attempt of `transferMany`. By default, a batch must be repeated unchanged. */
+  readonly sentKeys?: readonly (readonly string[])[];
   readonly attemptsMax?: number;
   readonly withinMs?: number;
   /** The expected fields of the result. A regular expression matches a field's text. */

@@ -29,6 +29,7 @@ const BATCH = {
     ],
   },
 };
+const KEYS = ['@a', '@b', '@c'];
 /** One transfer more than a request can have. The tails do not read this partition. */
 const TWO_BATCHES = {
   method: 'transferMany',
@@ -41,7 +42,7 @@ function unreliable(...steps: readonly Step[]): Step[] {
   return steps.map((step) => ({ faults: [respond(200, {}), RESET_AFTER_COMMIT], ...step }));
 }
 
-function failedItem(item: number, status: number, code: string): Fault {
+function failedItem(item: number | readonly number[], status: number, code: string): Fault {
   return { kind: 'patch', item, fields: { ok: false, receipt: undefined, error: problemDocument(status, code) } };
 }
 
@@ -166,16 +167,28 @@ const WITH_RECEIPTS: readonly Scenario[] = [
   ...Object.entries({
     'response-lost': [RESET_AFTER_COMMIT],
     'foreign-200': [respond(200, {}), respond(200, { results: [] }), respond(200, { results: Array(3).fill({ ok: true }) })],
-    'item-retried': [failedItem(1, 503, 'UNAVAILABLE')],
     'receipt-of-other-key': [forgedItem({ key: '@a' })],
     'receipt-of-other-partition': [forgedItem({ partition: 2 })],
-    'keeps-earlier-receipt': [failedItem(1, 504, 'DEADLINE'), failedItem(0, 403, 'FORBIDDEN')],
   }).map(([name, faults]) => ({ name: `batch-${name}`, steps: [{ ...BATCH, faults, value: [PAID, PAID, DECLINED] }] })),
   ...Object.entries({
-    'keeps-settled-results': [failedItem(1, 503, 'UNAVAILABLE'), problem(403, 'FORBIDDEN')],
     'item-forbidden': [failedItem(1, 403, 'FORBIDDEN')],
     'wrong-cluster': [failedItem(1, 503, 'WRONG_CLUSTER')],
   }).map(([name, faults]) => ({ name: `batch-${name}`, steps: [{ ...BATCH, faults, value: [PAID, UNSETTLED, DECLINED] }] })),
+  // Whole batches were once repeated, so under a rate limit their duplicates kept the rest from getting a result.
+  ...Object.entries({
+    'item-retried': { faults: [failedItem(1, 503, 'UNAVAILABLE')], sentKeys: [KEYS, ['@b']] },
+    'retries-shrink': {
+      faults: [failedItem([0, 2], 504, 'DEADLINE'), RESET_AFTER_COMMIT, failedItem(1, 503, 'OVERLOADED')],
+      sentKeys: [KEYS, ['@a', '@c'], ['@a', '@c'], ['@c']],
+    },
+  }).map(([name, step]) => ({ name: `batch-${name}`, steps: [{ ...BATCH, ...step, value: [PAID, PAID, DECLINED] }] })),
+  ...Object.entries({
+    'keeps-earlier-receipt': [failedItem(1, 504, 'DEADLINE'), failedItem(0, 403, 'FORBIDDEN')],
+    'keeps-settled-results': [failedItem(1, 503, 'UNAVAILABLE'), problem(403, 'FORBIDDEN')],
+  }).map(([name, faults]) => ({
+    name: `batch-${name}`,
+    steps: [{ ...BATCH, faults, sentKeys: [KEYS, ['@b']], value: [PAID, UNSETTLED, DECLINED] }],
+  })),
   { name: 'batch-split', steps: [{ ...TWO_BATCHES, faults: [{ kind: 'pass' }, RESET_AFTER_COMMIT], value: Array(1_001).fill(PAID) }] },
   {
     name: 'batch-stops-when-refused',
@@ -223,7 +236,13 @@ export const WRITE_SCENARIOS: readonly Scenario[] = [
   { name: 'no-receipts-foreign-results', steps: [{ ...BARE_BATCH, faults: [...FOREIGN_RESULTS, { kind: 'pass' }] }] },
   {
     name: 'no-receipts-older-gateway-keeps-results',
-    steps: [{ ...BARE_BATCH, faults: [failedItem(1, 503, 'UNAVAILABLE'), OLDER_GATEWAY, failedItem(0, 403, 'FORBIDDEN')] }],
+    steps: [
+      {
+        ...BARE_BATCH,
+        faults: [failedItem([1, 2], 503, 'UNAVAILABLE'), OLDER_GATEWAY, failedItem(0, 504, 'DEADLINE')],
+        sentKeys: [KEYS, ['@b', '@c'], ['@b', '@c'], ['@b']],
+      },
+    ],
   },
   {
     name: 'no-receipts-falls-back-once',

@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import ledgerline.model.BatchTransfer;
 import ledgerline.model.Key;
 import ledgerline.model.Receipt;
 
-/** One request of {@code transferMany}. It is repeated whole, and keeps each item's first settled result. */
+/** One request of {@code transferMany}. A retry omits the settled items, which would count against a rate limit. */
 final class Batch {
   /** The gateway's limit. */
   private static final int TRANSFERS_MAX = 1_000;
@@ -51,7 +52,7 @@ final class Batch {
         request = request(partition, transfers.subList(start, start + count), form);
       }
       var batch = new Batch(keys.subList(start, start + count), partition, form);
-      var results = batch.send(transport, request, transfers.subList(start, start + count));
+      var results = batch.send(transport, request, List.copyOf(transfers.subList(start, start + count)));
       form = batch.form;
       isSettled = results.stream().allMatch(Batch::isSettled);
       all.addAll(results);
@@ -89,14 +90,22 @@ final class Batch {
   private void post(Transport transport, Request request, List<BatchTransfer> transfers) throws Failure {
     long startNanos = System.nanoTime();
     try {
-      transport.call(request, transport.deadline, this::merge);
+      transport.call(() -> results[0] == null ? request : retry(transfers), transport.deadline, this::merge);
     } catch (Failure failure) {
       if (form == Form.RECEIPTS || !failure.getMessage().contains("unknown field \"receipts\"")) throw failure;
       // An older gateway. The same keys make it safe to continue with receipts.
       form = Form.RECEIPTS;
       Duration remaining = transport.deadline.minusNanos(System.nanoTime() - startNanos);
-      transport.call(request(partition, transfers, form), remaining, this::merge);
+      transport.call(() -> retry(transfers), remaining, this::merge);
     }
+  }
+
+  private IntStream unsettledIndexes() {
+    return IntStream.range(0, results.length).filter(i -> !isSettled(results[i]));
+  }
+
+  private Request retry(List<BatchTransfer> transfers) {
+    return request(partition, unsettledIndexes().mapToObj(transfers::get).toList(), form);
   }
 
   /** A result without a receipt gets a partial one, of which callers see only the {@link TransferStatus}. */
@@ -111,21 +120,23 @@ final class Batch {
   private Void merge(byte[] body) throws IOException, Failure {
     Response response = Json.read(body, Response.class);
     List<Item> items = response.results();
-    Json.expect(items != null && items.size() == keys.size() && !items.contains(null), "a result for each transfer");
+    int[] sent = unsettledIndexes().toArray();
+    Json.expect(items != null && items.size() == sent.length && !items.contains(null), "a result for each transfer");
     // An error may not name its key, so nothing is kept from a response that has another request's receipt.
-    for (int i = 0; i < results.length; i++) {
-      Item item = items.get(i);
+    for (int at = 0; at < sent.length; at++) {
+      int i = sent[at];
+      Item item = items.get(at);
       Json.expect(item.key == null || item.key.equals(keys.get(i)), "the result of this key");
       if (item.ok) Ledgerline.checkReceipt(receiptOf(item, response), keys.get(i), partition);
       else Json.expect(item.error != null, "a result for each transfer");
     }
     Failure pending = null;
-    for (int i = 0; i < results.length; i++) {
-      Item item = items.get(i);
+    for (int at = 0; at < sent.length; at++) {
+      int i = sent[at];
+      Item item = items.get(at);
       String key = keys.get(i);
       Failure failure = item.ok ? null : Failure.ofDocument(item.error);
       if (failure != null && failure.isWrongCluster()) pending = failure;
-      if (isSettled(results[i])) continue;
       if (failure == null) {
         results[i] = new TransferResult(key, receiptOf(item, response), null);
       } else {

@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /** Sends requests to the gateways, with retries, failover and a deadline. */
 final class Transport {
@@ -66,10 +67,15 @@ final class Transport {
   }
 
   <T> T call(Request request, Duration limit, Decoder<T> decoder) throws Failure {
+    return call(() -> request, limit, decoder);
+  }
+
+  /** {@code request} returns the request of each attempt. */
+  <T> T call(Supplier<Request> request, Duration limit, Decoder<T> decoder) throws Failure {
     var attempts = new Attempts(limit, closed);
     while (true) {
       try {
-        Response response = attempts.send(request);
+        Response response = attempts.send(request.get());
         byte[] bytes = attempts.readAll(response);
         boolean isFile = response.headers().firstValue("Content-Disposition").orElse("").startsWith("attachment");
         T result = isFile ? decoder.decodeFile(bytes) : decoder.decode(bytes);
