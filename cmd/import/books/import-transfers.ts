@@ -34,7 +34,8 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
   }
   if (file.origin === 'hledger' && file.keyFields[0]?.name === 'txnidx') await checkPositions(file, checkedRows(file, pass), client.signal);
   if (missing.length > 0 && !file.skipBad) await checkFirstUses(missing, checkedRows(file, pass), { file, signal: client.signal });
-  if (settings.isDryRun && reversed.hasReversals) await previewRefunds(checkedRows(file, pass), { file, reversed, client });
+  const declinedRefunds =
+    settings.isDryRun && reversed.hasReversals ? await previewRefunds(checkedRows(file, pass), { file, reversed, predicted, client }) : 0;
   const assets = [...new Set(missing.map(({ account }) => account.asset))].join(', ');
   if (missing.length > 0) client.note(`${settings.isDryRun ? 'would open' : 'opening'} ${missing.length} accounts in ${assets}`);
   const send: CheckedFile['send'] = async (onTotals) => {
@@ -44,5 +45,5 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
       await new TransferSender(file, { predicted, reversed }, { ...options, totals }).run(checkedRows(view, pass));
     });
   };
-  return { check, send };
+  return { check: { ...check, mismatched: check.mismatched + declinedRefunds }, send };
 }

@@ -57,6 +57,11 @@ export class PredictedDeclines {
     return decline !== undefined && STATUS_REASONS.includes(decline.reason) ? undefined : decline;
   }
 
+  /** Whether `check` has reported the row. */
+  isMismatched(row: FileTransfer): boolean {
+    return this.#withMismatch(row).mismatch !== undefined;
+  }
+
   #withMismatch(row: FileTransfer): FileTransfer {
     const decline = this.#unusedKeys.has(row.key) ? this.#predict(row) : undefined;
     if (decline === undefined) return row;

@@ -2,7 +2,7 @@
 // other row commits.
 import { LINKS } from '#model/outcome.js';
 import type { ImportClient } from '../records/import-client.ts';
-import { isUnused } from './predicted-declines.ts';
+import { isUnused, type PredictedDeclines } from './predicted-declines.ts';
 import { type Original, type Reversal, refundedOffsets } from './refund-plan.ts';
 import { type ReadOriginal, RefundPlanner, readTransaction } from './refund-planner.ts';
 import { unlinkedWarning } from './reversal-link.ts';
@@ -10,13 +10,22 @@ import type { ReversedRows } from './reversed-rows.ts';
 import type { RowFile } from './row-file.ts';
 import type { FileTransfer } from './transfer-rows.ts';
 
+interface PreviewOptions {
+  readonly file: RowFile;
+  readonly reversed: ReversedRows;
+  readonly predicted: PredictedDeclines;
+  readonly client: ImportClient;
+}
+
+/** Returns the number of refunds that would be declined, besides those that `predicted` has reported. */
 export async function previewRefunds(
   transfers: AsyncIterable<readonly FileTransfer[]>,
-  { file, reversed, client }: { readonly file: RowFile; readonly reversed: ReversedRows; readonly client: ImportClient },
-): Promise<void> {
+  { file, reversed, predicted, client }: PreviewOptions,
+): Promise<number> {
   const originals = new ExpectedOriginals((key) => readTransaction(key, file, client));
   const planner = new RefundPlanner(file, reversed, client, (key) => originals.read(key));
-  const unsent = new Set<string>();
+  const unpaid = new Set<string>();
+  let declined = 0;
   const preview = async (row: FileTransfer): Promise<string | undefined> => {
     const isRefund = Boolean(row.originalIds?.length);
     if (row.legs.length === 0 || originals.has(row.key) || !(isRefund || reversed.isOriginal(row))) return undefined;
@@ -25,14 +34,22 @@ export async function previewRefunds(
       const isPlain = found?.status === 'committed' && !LINKS.some((link) => found[link]?.length);
       return isPlain ? unlinkedWarning() : undefined;
     }
-    const lacksOriginal = planner.originalKeys(row).some(([, key]) => unsent.has(key) && !originals.has(key));
-    const plan = isRefund ? await planner.plan(row) : undefined;
-    const withheld = lacksOriginal ? 'it is not sent, because it reverses a row that is not sent' : plan?.withheld?.text;
-    if (withheld !== undefined) {
-      unsent.add(row.key);
-      return withheld;
+    if (isRefund && predicted.isMismatched(row)) {
+      unpaid.add(row.key);
+      return undefined;
     }
-    originals.add(row, plan?.requests[0]?.filter((operation) => 'original' in operation) ?? []);
+    const lacksOriginal = planner.originalKeys(row).some(([, key]) => unpaid.has(key) && !originals.has(key));
+    const plan = isRefund ? await planner.plan(row) : undefined;
+    const reversals = plan?.requests[0]?.filter((operation) => 'original' in operation) ?? [];
+    const decline = lacksOriginal
+      ? 'it is not sent, because it reverses a row that is not paid'
+      : (plan?.withheld?.text ?? repeatedReversal(reversals));
+    if (decline !== undefined) {
+      declined++;
+      unpaid.add(row.key);
+      return decline;
+    }
+    originals.add(row, reversals);
     return plan?.unlinked && unlinkedWarning(plan.unlinked);
   };
   for await (const rows of reversed.ordered(transfers))
@@ -40,6 +57,14 @@ export async function previewRefunds(
       const warning = await preview(row);
       if (warning !== undefined) client.note(`warning: ${file.name}: line ${row.line}: ${warning}`);
     }
+  return declined;
+}
+
+/** The import sends a whole reversal of an original that has nothing left, and the cluster declines it. */
+function repeatedReversal(reversals: readonly Reversal[]): string | undefined {
+  if (reversals.some(({ reinstate }) => reinstate)) return undefined;
+  const isSpent = ({ original: { status, reversible } }: Reversal) => status === 'committed' && reversible?.every((amount) => amount <= 0n);
+  return reversals.some(isSpent) ? "its original is already reversed, and a decline uses up the row's id" : undefined;
 }
 
 /** The originals as the earlier rows would leave them. A row that is not committed has its negative line as offset. */

@@ -1,4 +1,5 @@
 // Validates the whole file of `import --accounts`, `--transfers` or `--postings` before anything is sent.
+import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
 import { CommandError } from '../../shared/exit.ts';
 import { positionsOf } from '../formats/field-path.ts';
 import type { BadLine, ImportLine } from '../formats/import-records.ts';
@@ -108,5 +109,7 @@ async function* collectingNames(
 function ignoredFields(names: readonly string[], { keyFields, columns, tagColumns }: RowFile): string[] {
   const fields = [...keyFields, ...columns.values(), ...tagColumns.values()].filter((field) => field !== undefined);
   const positions = new Set(fields.flatMap(({ name, path }) => [name, path?.[0] ?? name]).flatMap((name) => positionsOf(names, name)));
+  // `leg` is read only from an export, so it is not among the columns.
+  if (columns.has('account') && BASE_POSTING_COLUMNS.every((name) => names.includes(name))) positions.add(names.indexOf('leg'));
   return names.filter((name, at) => !positions.has(at) && (columns.has('asset') || !isAssetField(name)));
 }

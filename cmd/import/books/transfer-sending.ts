@@ -96,6 +96,7 @@ export class TransferSender {
   /** New rows commit at ascending offsets, so a row at or below this offset is a duplicate. */
   #highestOffset = 0;
   #unsent = 0;
+  readonly #unsentReasons = new Set<string>();
 
   constructor(
     file: RowFile,
@@ -131,7 +132,7 @@ export class TransferSender {
     }
     if (this.#unsent > 0)
       client.note(
-        `warning: ${this.#unsent} of the declined rows were not sent. Retry UNKNOWN_ACCOUNT, UNKNOWN_TRANSFER, ASSET_MISMATCH and PERIOD_CLOSED under the same ids: a new id pays twice if a later run commits the original row`,
+        `warning: ${this.#unsent} of the declined rows were not sent. Correct and retry those with ${[...this.#unsentReasons].join(', ')} under the same ids: a new id pays twice if a later run commits the original row`,
       );
   }
 
@@ -181,6 +182,7 @@ export class TransferSender {
       if (cause === undefined) continue;
       this.#dependents.addUnsent(row, cause);
       this.#unsent++;
+      this.#unsentReasons.add(cause.reason);
       totals.submitted++;
       totals.declined.push({ line: row.line, id: row.key, ...cause });
     }

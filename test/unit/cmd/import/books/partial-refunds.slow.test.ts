@@ -88,6 +88,7 @@ for (const [name, { rows, left: expected, declined = [], warning }] of Object.en
       const content = postings(...rows);
       const results = [await load(`${flags} --dry-run`, content), await load(flags, content)];
       for (const { notes } of results) assert.ok(warning?.test(notes) ?? !notes.includes('warning'), notes);
+      assert.equal(results[0]?.check.mismatched, declined.filter((reason) => reason !== 'INSUFFICIENT_FUNDS').length);
       const before = await offset();
       const rerun = await load(flags, content);
       assert.deepEqual([await left(key), await offset(), rerun.duplicates], [expected, before, rows.length - declined.length]);
@@ -109,6 +110,24 @@ test('a dry run does not announce a transfer for a row whose original is not sen
     const { notes } = await load(flags, content);
     assert.deepEqual(notes.match(/\d+(?=: it is not sent)/g), ['3', '5', '7'], notes);
   }
+});
+
+test('a dry run counts each declined refund once and fails, and the import names the reasons to retry', async (context) => {
+  const { run, file } = await setUp(context);
+  const path = await file(`${CSV}s,shop,bank,41,p\nt,shop,nobody,41,s\nq,bank,shop,5,\nu,shop,bank,5,q\nv,shop,bank,5,q\n`);
+  const dry = await run('import --transfers --dry-run', path);
+  assert.match(`${dry.code} ${dry.out}`, /^1 .* 3 would be declined/);
+  const { out, err } = await run('import --transfers', path);
+  assert.match(out, / 3 declined/);
+  assert.match(err, /2 of the declined rows were not sent.* with EXCEEDS_ORIGINAL, UNKNOWN_ACCOUNT under the same ids/);
+});
+
+test('`leg` is an ignored column only outside an export', async (context) => {
+  const { load, out } = await setUp(context);
+  await load('--transfers', CSV);
+  for (const format of ['csv', 'ndjson'])
+    assert.doesNotMatch((await load('--postings --dry-run', await out(`accounts export -o ${format}`))).notes, /ignored.*\bleg\b/);
+  assert.match((await load('--postings --dry-run', postings(PAY).replaceAll('"other"', '"leg"'))).notes, /ignored fields: leg/);
 });
 
 test('a scoped caller imports a refund', async (context) => {
