@@ -19,10 +19,11 @@ export async function runLookup(args: KeyArguments, context: Context): Promise<E
     const isVoid = committed && answer.isVoid;
     const offset = committed ? answer.offset : null;
     const partition = requested ?? ('partition' in answer ? answer.partition : 1);
+    const where = requested === undefined ? '' : ` in partition ${requested}`;
     render.document({ key: keyJson(key), partition, state: answer.kind, offset, void: isVoid }, () => {
       if (!committed)
-        return 'not-yet: no committed transaction has this key so far (it may still commit; `ledgerline resolve` returns the final outcome)';
-      return isVoid ? `void at offset ${answer.offset}: nothing can ever commit under this key` : committedText(answer);
+        return `not-yet: no committed transaction has this key so far${where} (it may still commit; \`ledgerline resolve\` returns the final outcome)`;
+      return isVoid ? `void at offset ${answer.offset}: nothing can ever commit under this key${where}` : committedText(answer);
     });
     return EXIT.ok;
   });
@@ -40,10 +41,16 @@ export async function runResolve(args: KeyArguments, context: Context): Promise<
     const offset = answer.kind === 'committed' ? answer.offset : null;
     const partition = requested ?? ('partition' in answer ? answer.partition : 1);
     render.document({ key: keyJson(key), partition, state: answer.kind, offset }, () =>
-      answer.kind === 'committed' ? committedText(answer) : 'void: it did not commit and never will',
+      answer.kind === 'committed' ? committedText(answer) : voidText(requested),
     );
     return EXIT.ok;
   });
+}
+
+/** The key may be committed in another partition than the requested one. */
+function voidText(partition: number | undefined): string {
+  if (partition === undefined) return 'void: it did not commit and never will';
+  return `void: it did not commit in partition ${partition}, and never will there`;
 }
 
 function committedText({ offset, partition }: KeyCommit): string {
