@@ -117,7 +117,7 @@ export function statusText(status: ClusterStatus, warnings = warningsOf(status))
   // Not part of `warningsOf`, because a rolling restart waits for `--check` to pass.
   if (status.isUpgradePending)
     lines.push(`upgrade not finalized: rollback is possible, and ${pendingFeatures(status)} need \`ledgerline upgrade finalize\``);
-  lines.push(...accountMemoryWarnings(status).map((message) => `warning: ${message}`));
+  lines.push(...accountMemoryWarnings(status).map(({ message }) => `warning: ${message}`));
   for (const each of status.partitions) {
     const { partition, leader, term, committed, blocked, digestIndex, joint, nodes } = each;
     const known = committed === undefined ? 'unknown, no quorum' : String(committed);

@@ -8,7 +8,7 @@ import type { Cluster, Machine } from './subjects.ts';
 
 /** Never reports `OK`, because earlier releases do not report their usage. */
 export function accountMemoryFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {
-  return accountMemoryWarnings(status).map((message) => warn(message, ACCOUNT_MEMORY_REMEDY));
+  return accountMemoryWarnings(status).map(({ message, refused }) => (refused === 'holds' ? fail : warn)(message, ACCOUNT_MEMORY_REMEDY));
 }
 
 /** Uses the limit of the running node, or else of this process. */

@@ -58,14 +58,21 @@ test('accounts that fill the memory are reported early, and do not stop the hold
   const open = (prefix: string, length: number) =>
     ledger.accounts({ partition: 2 }).open(Array.from({ length }, (_, at) => ({ id: `${prefix}${at}`.padEnd(216, 'x'), asset: ASSET })));
   await open('first', 180);
-  const status = await commandInProcess(['status', '--check'], { url: cluster.url });
-  assert.deepEqual([status.code, status.out.match(/n1: account memory is 83% full/g)?.length], [0, 1]);
-  assert.match((await commandInProcess(['doctor'], { url: cluster.url })).out, /WARN +memory +n1: account memory is 83% full/);
+  const checkReports = async (level: 'WARN' | 'FAIL', text: string) => {
+    const status = await commandInProcess(['status', '--check'], { url: cluster.url });
+    assert.deepEqual([status.code, status.out.match(new RegExp(`n1: account memory is ${text}`, 'g'))?.length], [0, 1], status.out);
+    const doctor = await commandInProcess(['doctor'], { url: cluster.url });
+    assert.match(doctor.out, new RegExp(`${level} +memory +n1: account memory is ${text}`));
+    if (level === 'FAIL') assert.equal(doctor.code, 1);
+  };
+  await checkReports('WARN', '83% full.*new accounts will be refused');
   await open('second', 37);
   await assert.rejects(open('third', 1), { code: 'ACCOUNTS_FULL' });
+  await checkReports('WARN', '100% full.*; new accounts are refused');
   const hold = (key: string) => ledger.accounts({ partition: 1 }).hold({ key, ...LEG });
   for (let at = 0; at < 25; at++) await hold(`hold-${at}`);
   await assert.rejects(hold('beyond'), { code: 'ACCOUNTS_FULL' });
+  await checkReports('FAIL', '12[45]% full.*; new accounts and new holds are refused');
   await cluster.kill('n1', 'SIGTERM');
   assert.deepEqual((await cluster.lastLines('n1', 100)).match(/account-memory-\w+/g), [
     'account-memory-low',
