@@ -356,6 +356,9 @@ export class FakeNode {
     for (const event of ['cancelled', 'error', 'close', 'finish']) call.on(event, stop);
   }
 
+  /** Sends the results of a message. */
+  submitDelivery = (results: IdentifiedResult[], send: (part: IdentifiedResult[]) => void): void => send(results);
+
   /** Replaces the encoded response that carries these results. */
   responseScript: (results: readonly IdentifiedResult[]) => Buffer | undefined = () => undefined;
 
@@ -397,7 +400,7 @@ export class FakeNode {
       }
       const holdMs = this.submitHoldMs(this.submits);
       if (holdMs > 0) setTimeout(() => send(results), holdMs);
-      else if (results.length > 0) send(this.reorder(results));
+      else if (results.length > 0) this.submitDelivery(this.reorder(results), send);
     });
   }
 

@@ -20,13 +20,20 @@ export interface CallCounts {
   readonly outstanding: number;
 }
 
+/** A round trip that is being measured. It ends when the stream has more responses than `sentBefore`. */
+interface Probe {
+  readonly sentBefore: number;
+  /** It began after its call was sent, as for the end of a burst, so it can only show that the round trip is long. */
+  readonly isPartial: boolean;
+  elapsedMs: number;
+}
+
 export class SendWindow {
   /** The results and the age of the current second, and the results of earlier ones, latest first. */
   #second = { results: 0, elapsedMs: 0 };
   readonly #rates: number[] = [];
   #hasResultsInTick = false;
-  /** The round trip that is being measured. It ends when the stream has more responses than `sentBefore`. */
-  #probe: { readonly sentBefore: number; elapsedMs: number } | undefined;
+  #probe: Probe | undefined;
   /** `undefined` while it is being measured again. */
   #shortestMs: number | undefined = 0;
   /** A refusal reveals nothing about the rate, so it only halves the calls in flight. */
@@ -63,7 +70,7 @@ export class SendWindow {
   }
 
   beforeSend({ sent }: CallCounts): void {
-    this.#probe ??= { sentBefore: sent, elapsedMs: 0 };
+    if (this.#probe?.isPartial !== false) this.#probe = { sentBefore: sent, isPartial: false, elapsedMs: 0 };
   }
 
   /** Counts results that end their calls. */
@@ -91,6 +98,7 @@ export class SendWindow {
   }
 
   #advanceProbe({ sent, outstanding }: CallCounts): void {
+    if (outstanding > 0 && !this.isLimited) this.#probe ??= { sentBefore: sent - 1, isPartial: true, elapsedMs: 0 };
     const probe = this.#probe;
     if (probe === undefined) return;
     probe.elapsedMs += TICK_MS;
@@ -100,7 +108,7 @@ export class SendWindow {
       this.#probe = undefined;
       this.limit();
     } else if (sent - outstanding > probe.sentBefore) {
-      this.#shortestMs = Math.min(this.#shortestMs ?? probe.elapsedMs, probe.elapsedMs);
+      if (!probe.isPartial) this.#shortestMs = Math.min(this.#shortestMs ?? probe.elapsedMs, probe.elapsedMs);
       this.#probe = undefined;
     }
   }

@@ -23,6 +23,12 @@ export class SentCalls {
     return this.#size;
   }
 
+  /** Whether any caller still waits for one of the calls. */
+  get hasOpenCalls(): boolean {
+    const isOpen = (call: SubmitCall | undefined): boolean => call?.isDone === false;
+    return this.#bulks.size > 0 || this.#slots.some(isOpen) || [...this.#overflow.values()].some(isOpen);
+  }
+
   /** The id of the next call. */
   get nextId(): number {
     return this.#nextId;

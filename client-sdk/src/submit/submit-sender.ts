@@ -272,6 +272,10 @@ export class SubmitSender implements SubmitStreamEvents {
   /** Closes an idle stream. The next call opens a new one. */
   onIdle(stream: SubmitStream): void {
     if (this.queue.hasWork()) return;
+    this.#retire(stream);
+  }
+
+  #retire(stream: SubmitStream): void {
     if (this.#keepAliveTimer === undefined) this.#keepAlive();
     stream.isDraining = true;
     if (this.#stream === stream) this.#stream = undefined;
@@ -310,8 +314,11 @@ export class SubmitSender implements SubmitStreamEvents {
   }
 
   onTick(stream: SubmitStream): void {
-    const resultsPerSecond = stream === this.#stream ? this.#window.onTick(stream) : undefined;
+    if (stream !== this.#stream) return;
+    const resultsPerSecond = this.#window.onTick(stream);
     if (resultsPerSecond !== undefined) this.queue.backlog.review({ resultsPerSecond, inFlight: stream.outstanding });
+    // Only calls that have already failed keep the others waiting. The leader drops what a closed stream has queued.
+    if (this.#window.isLimited && stream.outstanding > 2 * this.#window.size && !stream.hasOpenCalls) this.#retire(stream);
   }
 
   onProgress(count = 1): void {

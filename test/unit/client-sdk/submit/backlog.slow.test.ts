@@ -53,6 +53,20 @@ test('when not all calls can meet their deadlines, the newest are sent, and the 
   assert.equal(await ledger.committedOffset(), 65 + results.length - unsent.length);
 });
 
+test('a call does not wait behind a burst whose callers have given up', async (t) => {
+  const { node, submit } = await connected(t, 0);
+  let timer: NodeJS.Timeout | undefined;
+  t.after(() => clearInterval(timer));
+  node.submitDelivery = (results, send) => {
+    clearInterval(timer);
+    timer = setInterval(() => send(results.splice(0, 1)), 100);
+  };
+  // Its results would take 100 s.
+  const burst = await Promise.allSettled(submit(1_000, 4_000));
+  assert.equal((burst.at(-1) as PromiseRejectedResult).reason.outcome, 'unknown');
+  assert.equal((await submit(1, 20_000)[0])?.offset, 1_001);
+});
+
 test('lists and single calls that are refused repeatedly commit once, and each list in order', async (t) => {
   const { leader, connect, run } = await worldOf(t);
   const accounts = await connect([leader], (real) => ({
