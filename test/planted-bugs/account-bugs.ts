@@ -11,6 +11,14 @@ const LEDGER = 'consensus/ledger/ledger.js';
 const ADMISSION = 'consensus/node/clients/admission.js';
 export const LOADING = 'consensus/node/snapshots/snapshot-loading.js';
 export const LOAD_KEYS = "namedKeys(sections.take('named-keys')), offset, info.namedKeys);";
+/** The table returns a new copy of a hold for each read. With this change, a rule that modifies one has an effect. */
+const SHARED_HOLDS = {
+  file: 'consensus/accounts/holds.js',
+  find: 'return slot === NO_ROW ? undefined : this.#read(slot);',
+  replace: `if (slot === NO_ROW) return undefined;
+    const hold = this.#read(slot);
+    return ((this.shared ??= {})[[digest, hold.amount, hold.expiresAt]] ??= hold);`,
+};
 const GROUP_TESTS = 'unit/consensus/accounts/transfer-group';
 const PACKED_LEGS = 'unit/client-sdk/codec/packed-legs';
 const SCAN_MODEL = 'unit/consensus/node/accounts/scan-steps: the list, totals and the tree match the model at their offset (3 assets)';
@@ -99,6 +107,7 @@ export const ACCOUNT_BUGS = {
     find: 'if (amount > held.amount && operation.excess === undefined)',
     replace:
       "if (amount > held.amount && operation.excess === undefined) { held.amount = 0n; return declined('EXCEEDS_HOLD'); }\nif (false)",
+    also: [SHARED_HOLDS],
     simulator: ['accounts'],
   },
   'held-credits-spendable': {
