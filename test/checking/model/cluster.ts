@@ -40,6 +40,8 @@ export class ModelCluster {
   readonly #sent = new Map<string, Sending[]>();
   /** The parts of all appends that could leave at once. */
   readonly #appendParts = new Set<string>();
+  /** The snapshot offers, without their positions. */
+  readonly #offers = new Set<string>();
   /** For every entry that any log has held, by index and term: the term of the preceding entry. */
   readonly #before = new Map<string, number>();
 
@@ -47,6 +49,7 @@ export class ModelCluster {
     const key = keyOf(message);
     const terms = termsOf(message);
     if (waitsFor <= by.persistedSequence) for (const part of partsOf(message)) this.#appendParts.add(part);
+    if (message.kind === 'install-snapshot') this.#offers.add(offerKeyOf(message));
     const others = this.#sent.get(key);
     if (others === undefined) this.#sent.set(key, [{ by, waitsFor, terms }]);
     // A duplicate from the same instance can be delivered as soon as the first copy can.
@@ -57,14 +60,19 @@ export class ModelCluster {
   /**
    * Whether this message was sent, and whether the write that it waits for is durable. A message may arrive late,
    * repeatedly, or never. An append may be truncated to a non-empty prefix of its entries, and the driver may coalesce
-   * the appends of one term to one follower.
+   * the appends of one term to one follower. It may also replace an offered snapshot with that of any committed entry.
    */
   sendingOf(message: Message): 'never-sent' | 'held' | 'left' {
     const terms = termsOf(message);
     const sendings = (this.#sent.get(keyOf(message)) ?? []).filter((sending) => isBeginning(terms, sending.terms));
-    if (sendings.length === 0)
-      return terms.length > 0 && partsOf(message).every((part) => this.#appendParts.has(part)) ? 'left' : 'never-sent';
+    if (sendings.length === 0) return this.#isFromDriver(message) ? 'left' : 'never-sent';
     return sendings.some(({ by, waitsFor }) => waitsFor <= by.persistedSequence) ? 'left' : 'held';
+  }
+
+  #isFromDriver(message: Message): boolean {
+    if (message.kind === 'install-snapshot')
+      return this.#offers.has(offerKeyOf(message)) && this.committed[message.index] === message.indexTerm;
+    return termsOf(message).length > 0 && partsOf(message).every((part) => this.#appendParts.has(part));
   }
 
   noteChange({ index, term }: LogPosition, configuration: Configuration): void {
@@ -98,6 +106,10 @@ export class ModelCluster {
 
 function termsOf(message: Message): readonly number[] {
   return message.kind === 'append' ? message.terms : [];
+}
+
+function offerKeyOf(offer: Extract<Message, { kind: 'install-snapshot' }>): string {
+  return keyOf({ ...offer, index: 0, indexTerm: 0 });
 }
 
 /** Keys for the start, the commit index and each entry of an append. Each also has all its other fields. */

@@ -344,3 +344,14 @@ test('a coalesced append has only entries and a commit index that the leader sen
   for (const change of [{ terms: [2, 2, 2] }, { terms: [1, 2] }, { commit: 6 }, { previousTerm: 2 }, { term: 3 }, { to: N3 }])
     assert.equal(cluster.sendingOf({ ...merged, ...change }), 'never-sent');
 });
+
+test('the driver may offer another snapshot than the core, but only one of a committed entry', () => {
+  const cluster = new ModelCluster();
+  const by = { persistedSequence: 0 } as Parameters<ModelCluster['noteSent']>[1]['by'];
+  const offer = { kind: 'install-snapshot', from: N1, to: N2, term: 2, index: 2, indexTerm: 2 } as const;
+  cluster.committed.push(1, 2);
+  cluster.noteSent(offer, { by, waitsFor: 0 });
+  assert.equal(cluster.sendingOf({ ...offer, index: 1, indexTerm: 1 }), 'left');
+  for (const change of [{ index: 1 }, { index: 3 }, { term: 3 }, { to: N3 }])
+    assert.equal(cluster.sendingOf({ ...offer, ...change }), 'never-sent');
+});
