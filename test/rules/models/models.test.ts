@@ -50,6 +50,6 @@ test('the clients warn of null in every limit for which they do not refuse it, e
     'HoldOperation.atLeast',
     'CaptureOperation.amount',
     ...['eq', 'gte', 'lte'].map((name) => `AmountBounds.${name}`),
-    ...['balance', 'available', 'heldDebits', 'heldCredits'].map((name) => `RequireOperation.${name}`),
+    ...['status', 'balance', 'available', 'heldDebits', 'heldCredits'].map((name) => `RequireOperation.${name}`),
   ]);
 });

@@ -206,7 +206,8 @@ describe('account writes', () => {
       assert.deepEqual([acknowledged, committed.filter((key) => key.startsWith(`${prefix}/`))], [keys, keys]);
     };
     await Promise.all([500, 500, 24, 1].map(send));
-    assert.deepEqual(node.submitMessages, [1_024, 1, 324]);
+    // The refusal halves the calls in flight, so the two retries no longer fit together.
+    assert.deepEqual(node.submitMessages, [1_024, 1, 300, 24]);
   });
 
   for (const [messageMs, messages] of [
