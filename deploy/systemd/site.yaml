@@ -56,5 +56,5 @@ webhooks:
     # By default, the signing secret is generated as SITE/secrets/orders.secret.
     # secretFile: orders.secret
 
-# See docs/operating/restore.md#with-bundles.
+# See docs/operating/bundle-restore.md.
 # restore: { from: s3://acme-ledger/old, fenced: true, reconciled: false }

@@ -16,7 +16,7 @@ import { type Installation, refusal } from './installation.ts';
 const ATTEMPTS_MAX = 30;
 /** The limit while the restarted node responds. A node of a large ledger needs minutes to load its keys. */
 const LOADING_ATTEMPTS_MAX = 600;
-const RESTORE = 'docs/operating/restore.md#with-bundles';
+const RESTORE = 'docs/operating/bundle-restore.md';
 const AFTER_LOSS = `if the other nodes have a quorum, replace this one (docs/operating/maintenance.md#with-bundles); otherwise follow ${RESTORE}`;
 
 /** The environment for reading the node's configuration. The operator's own variables would override its keys. */

@@ -152,7 +152,7 @@ async function createForOperator(directory: string, { SUDO_UID }: NodeJS.Process
 function sourceOf({ manifest }: Installation): string {
   if (manifest.node === undefined) throw refusal('this bundle has no node', 'run install.sh instead');
   if (manifest.restoreFrom !== undefined) return manifest.restoreFrom;
-  throw refusal('this bundle has no restore, or it is already reconciled', 'follow docs/operating/restore.md#with-bundles');
+  throw refusal('this bundle has no restore, or it is already reconciled', 'follow docs/operating/bundle-restore.md');
 }
 
 function thisMachine({ env, signal, streams }: Context): Machine {

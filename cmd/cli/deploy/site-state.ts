@@ -30,7 +30,7 @@ export type Cluster = z.infer<typeof clusterSchema>;
 export type SiteState = z.infer<typeof stateSchema>;
 
 const MEMBERSHIP = 'docs/operating/maintenance.md#with-bundles';
-const RESTORE = 'docs/operating/restore.md#with-bundles';
+const RESTORE = 'docs/operating/bundle-restore.md';
 
 export function isRestoring({ restore }: Site): boolean {
   return restore?.reconciled === false;

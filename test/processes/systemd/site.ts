@@ -27,7 +27,7 @@ const RIG = `bash '${resolve('test/rigs/systemd.sh')}'`;
 const WORKSTATION = '10.95.0.1';
 const HOSTS = ['n1', 'n2', 'n3'];
 const INSTALL = 'docs/operating/first-install.md';
-const RESTORE = 'docs/operating/restore.md#with-bundles';
+const RESTORE = 'docs/operating/bundle-restore.md';
 const ABANDON = 'docs/operating/fencing.md#abandon-a-restore';
 /** Its machines have no record of their revocations, so the upgrade must derive one. */
 const RELEASED = '0.5.0';
