@@ -1,8 +1,8 @@
 // Package ledgerline is a client for the HTTP API of Ledgerline.
 //
 // A write is retried under its idempotency key until the deadline. It returns a receipt, or an [*Error] that matches
-// one of [ErrDeclined], [ErrVoided], [ErrKeyReused] and [ErrUnsettled]. Use a new key for the same payment only after
-// the first two.
+// one of [ErrDeclined], [ErrVoided], [ErrKeyReused], [ErrAlreadyPaid] and [ErrUnsettled]. Use a new key for the same
+// payment only after the first two.
 package ledgerline
 
 import (

@@ -122,6 +122,10 @@ func checkUTF8(value any) (err error) {
 		}
 	case *string:
 		return checkUTF8(*value)
+	case []string:
+		for _, text := range value {
+			err = cmp.Or(err, checkUTF8(text))
+		}
 	case map[string]string:
 		for name, text := range value {
 			err = cmp.Or(err, checkUTF8(name), checkUTF8(text))

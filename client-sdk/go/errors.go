@@ -12,12 +12,14 @@ import (
 
 // The kinds of an [Error], for use with [errors.Is].
 var (
-	// ErrDeclined means that no money moved, and the key is consumed. A new key is safe.
+	// ErrDeclined means that no money moved, and the key is consumed. A new attempt needs a new key and Replaces.
 	ErrDeclined = errors.New("declined")
-	// ErrVoided means that nothing can commit under the key. A new key is safe.
+	// ErrVoided means that nothing can commit under the key. A new attempt needs a new key and Replaces.
 	ErrVoided = errors.New("voided")
 	// ErrKeyReused means that a different request committed under the key. The payment may have been made.
 	ErrKeyReused = errors.New("key reused")
+	// ErrAlreadyPaid means that the earlier attempt PaidKey has paid, so this one was not sent.
+	ErrAlreadyPaid = errors.New("already paid")
 	// ErrUnsettled means that the write may have committed, or may still commit. Repeat it with the same key, or call
 	// [Client.ResolveError].
 	ErrUnsettled = errors.New("outcome unknown")
@@ -41,6 +43,7 @@ type Error struct {
 	Retryable bool     // Whether the same call can succeed later without a correction.
 	Problem   *Problem // The gateway's problem document, or nil.
 	Kind      string   // The text of the kind that [errors.Is] matches, or empty.
+	PaidKey   string   // With ErrAlreadyPaid, the key in Replaces that has paid. Use it for refunds and captures.
 
 	cause  error
 	status int
@@ -68,7 +71,7 @@ func (e *Error) summary() string { return strings.TrimPrefix(e.Code+": "+e.Messa
 // Is reports whether target is the kind of e.
 func (e *Error) Is(target error) bool {
 	switch target {
-	case ErrDeclined, ErrVoided, ErrKeyReused, ErrUnsettled, ErrNotFound:
+	case ErrDeclined, ErrVoided, ErrKeyReused, ErrAlreadyPaid, ErrUnsettled, ErrNotFound:
 		return e.Kind == target.Error()
 	}
 	return false
@@ -78,7 +81,7 @@ func (e *Error) Is(target error) bool {
 func (e *Error) Unwrap() error { return e.cause }
 
 func (e *Error) isSettled() bool {
-	return e.Is(ErrDeclined) || e.Is(ErrVoided) || e.Is(ErrKeyReused)
+	return e.Is(ErrDeclined) || e.Is(ErrVoided) || e.Is(ErrKeyReused) || e.Is(ErrAlreadyPaid)
 }
 
 func invalid(cause error, hint string) *Error {
@@ -121,6 +124,8 @@ func (p *Problem) toError(status int) *Error {
 		e.Kind = ErrVoided.Error()
 	case p.Code == "KEY_REUSED":
 		e.Kind = ErrKeyReused.Error()
+	case p.Code == "ALREADY_PAID":
+		e.Kind, e.PaidKey = ErrAlreadyPaid.Error(), p.PaidKey
 	case p.Code == "WRONG_CLUSTER":
 	// A retry on another gateway could hide that the cluster was restored.
 	case status == http.StatusUnauthorized, status == http.StatusRequestTimeout, status == http.StatusTooManyRequests,

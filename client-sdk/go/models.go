@@ -61,6 +61,10 @@ type Update struct {
 
 	// Fails with TOO_LATE from this time on.
 	CommitBefore time.Time `json:"commitBefore"`
+
+	// The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+	// ALREADY_PAID.
+	Replaces []string `json:"replaces"`
 }
 
 // MarshalJSON omits unset fields.
@@ -163,6 +167,10 @@ type Transfer struct {
 
 	// Fails with TOO_LATE from this time on.
 	CommitBefore time.Time `json:"commitBefore"`
+
+	// The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+	// ALREADY_PAID.
+	Replaces []string `json:"replaces"`
 
 	// The value date, at most a minute after the cluster's time. Default: the timestamp.
 	EffectiveAt time.Time `json:"effectiveAt"`
@@ -271,6 +279,10 @@ type NewHold struct {
 
 	// Fails with TOO_LATE from this time on.
 	CommitBefore time.Time `json:"commitBefore"`
+
+	// The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+	// ALREADY_PAID.
+	Replaces []string `json:"replaces"`
 }
 
 // MarshalJSON omits unset fields.
@@ -305,6 +317,10 @@ type Adjustment struct {
 
 	// Fails with TOO_LATE from this time on.
 	CommitBefore time.Time `json:"commitBefore"`
+
+	// The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+	// ALREADY_PAID.
+	Replaces []string `json:"replaces"`
 }
 
 // MarshalJSON omits unset fields.
@@ -342,6 +358,10 @@ type Capture struct {
 	// Fails with TOO_LATE from this time on.
 	CommitBefore time.Time `json:"commitBefore"`
 
+	// The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+	// ALREADY_PAID.
+	Replaces []string `json:"replaces"`
+
 	// The value date, at most a minute after the cluster's time. Default: the timestamp.
 	EffectiveAt time.Time `json:"effectiveAt"`
 }
@@ -371,6 +391,10 @@ type Release struct {
 
 	// Fails with TOO_LATE from this time on.
 	CommitBefore time.Time `json:"commitBefore"`
+
+	// The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+	// ALREADY_PAID.
+	Replaces []string `json:"replaces"`
 }
 
 // MarshalJSON omits unset fields.
@@ -412,6 +436,10 @@ type Reversal struct {
 
 	// Fails with TOO_LATE from this time on.
 	CommitBefore time.Time `json:"commitBefore"`
+
+	// The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+	// ALREADY_PAID.
+	Replaces []string `json:"replaces"`
 
 	// The value date, at most a minute after the cluster's time. Default: the timestamp.
 	EffectiveAt time.Time `json:"effectiveAt"`
@@ -718,6 +746,10 @@ type NewTransaction struct {
 
 	// Fails with TOO_LATE from this time on.
 	CommitBefore time.Time `json:"commitBefore"`
+
+	// The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+	// ALREADY_PAID.
+	Replaces []string `json:"replaces"`
 
 	// The value date, at most a minute after the cluster's time. Default: the timestamp.
 	EffectiveAt time.Time `json:"effectiveAt"`
@@ -1341,4 +1373,7 @@ type Problem struct {
 	Duplicate bool `json:"duplicate"`
 
 	Declined *Decline `json:"declined"`
+
+	// With ALREADY_PAID, the key in replaces that has paid.
+	PaidKey string `json:"paidKey"`
 }

@@ -2,7 +2,7 @@
 // that they share. Applications must not use it, because it may change in any release.
 
 export * from '../protocol/index.ts';
-export { EARLIER_ATTEMPT, keyReusedHint } from './api/errors.ts';
+export { EARLIER_ATTEMPT, keyReusedHint, NEW_ATTEMPT } from './api/errors.ts';
 export { sleep } from './cluster/backoff.ts';
 export { CHANNEL_OPTIONS, NodeConnection, TransportError } from './cluster/connection.ts';
 export { handshakeOptions, RAW_SOCKET_OPTION } from './cluster/dial-credentials.ts';
@@ -34,6 +34,7 @@ export { boundToCluster, ON_SEARCH_END, parseCursor, positionInCluster, STATEMEN
 export { ABSENT_PART_HINT, Guards, ON_WARNING, type WarningListener } from './input/guards.ts';
 export { REPORTS_WILDCARDS } from './input/literal-wildcards.ts';
 export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts';
+export { REPLACED_KEYS_MAX } from './input/replaced-keys.ts';
 export { committedTransaction } from './read/committed-transaction.ts';
 export { presentRights } from './read/present-rights.ts';
 export { RAW_TRANSACTIONS, type RawTransaction } from './read/raw-transaction.ts';
@@ -48,4 +49,5 @@ export { ONLY_SPACE } from './stores/space-name.ts';
 export { isTransientError as isTransientSqliteError } from './stores/sqlite-library.ts';
 export { isInvalidRefund, TOPPED_UP_HINT } from './submit/account-errors.ts';
 export { singleOperation } from './submit/account-input.ts';
+export { COMPACTED_ATTEMPT_HINT } from './submit/earlier-attempts.ts';
 export { OVERTAKING_CHANNEL } from './transact/key-queues.ts';

@@ -112,6 +112,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
         return originalLegs(context, key, options);
       },
       lookup: (key, options) => this.lookup(key, { ...options, linearizable: true }),
+      resolve: (key, options) => this.resolve(key, options),
       limits: () => this.limits,
       checkOpen: () => this.#checkOpen(),
       checkAcceptsWrites: () => this.#checkAcceptsWrites(),
@@ -200,7 +201,13 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   async transact<T>(options: TransactOptions, decide: Decide<T>): Promise<TransactResult<T>> {
     const plan = this.#planOf(options, decide);
     const calls = this.#transactCallsOf(plan.partition);
-    const run = () => withScope(this.#context, plan, (scope) => new Transact(calls, plan, decide, scope).run());
+    const transact = (limited: TransactPlan) =>
+      withScope(this.#context, limited, (scope) => new Transact(calls, plan, decide, scope).run());
+    const { replacement } = plan;
+    const run = () =>
+      replacement === undefined
+        ? transact(plan)
+        : this.#submits.replace(replacement, plan, RETRY).then((deadlineMs) => transact({ ...plan, deadlineMs }));
     return this.#submits.submitter(plan.partition).during(() => this.#submits.callbacks.run(run));
   }
 
@@ -208,7 +215,6 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     const calls = this.#transactCalls.get(partition) ?? {
       ...this.#submits.calls,
       inDoubtKeys: this.#submits.submitter(partition).inDoubtKeys,
-      resolve: (key, options) => this.resolve(key, options),
       clock: this.#clock,
       reads: new StateReads(this.#context, partition),
       queues: new KeyQueues(),

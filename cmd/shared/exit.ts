@@ -62,6 +62,8 @@ export interface ErrorReport {
   /** The name of the conflicting lock, as text or in base64. */
   readonly lock?: string;
   readonly lockBase64?: string;
+  /** With ALREADY_PAID: the key in `--replaces` that has paid. */
+  readonly paidKey?: string;
   /** These describe a decline. `duplicate`: an earlier attempt under the key was declined. */
   readonly reason?: string;
   readonly leg?: number;
@@ -75,6 +77,7 @@ const EXIT_OF_CODE: Readonly<Record<string, ExitCode>> = {
   STALE: EXIT.conflict,
   VOID: EXIT.conflict,
   KEY_REUSED: EXIT.conflict,
+  ALREADY_PAID: EXIT.conflict,
   DECLINED: EXIT.declined,
   INVALID: EXIT.usage,
   TOO_LARGE: EXIT.usage,
@@ -111,6 +114,7 @@ export function describeError(error: unknown): ErrorReport {
       exit,
       ...positionsOf(error),
       ...declineOf(error),
+      ...(error.paidKey === undefined ? {} : { paidKey: error.paidKey }),
     };
   }
   const message = redacted(messageOf(error));
@@ -138,6 +142,8 @@ const COMMANDS: readonly (readonly [string | RegExp, string])[] = [
   ['a later limit', 'a later --commit-before'],
   ['so call `resolve(error.key)`', 'so run `ledgerline resolve KEY`'],
   ['omit `effectiveAt`', 'omit `--effective-at`'],
+  ['`replaces`', '`--replaces`'],
+  ['`paidKey`', 'the key of that attempt'],
   ['`deadlineMs`', '`--timeout`'],
   ['`connect` needs `tls`', 'give the command `--tls-ca`, `--tls-certificate` and `--tls-key`'],
 ];
@@ -187,6 +193,7 @@ interface CodedError extends Error {
   readonly snapshot?: SnapshotPosition | undefined;
   readonly lock?: Uint8Array | undefined;
   readonly key?: KeyInput | undefined;
+  readonly paidKey?: string | undefined;
   readonly declined?: object | undefined;
   readonly reason?: string | undefined;
   readonly leg?: number | undefined;

@@ -1,7 +1,15 @@
 // The hints of SDK errors for HTTP callers, who have routes and headers instead of methods and options. A hint follows
 // from the code and the fields of the error. The SDK's own hint is used where it names nothing of the SDK.
 import type { AccountDeclineReason, ErrorCode, LedgerlineError } from '@ledgerline/client';
-import { ABSENT_PART_HINT, EARLIER_ATTEMPT, isInvalidRefund, keyReusedHint, TOPPED_UP_HINT } from '@ledgerline/client/internal';
+import {
+  ABSENT_PART_HINT,
+  COMPACTED_ATTEMPT_HINT,
+  EARLIER_ATTEMPT,
+  isInvalidRefund,
+  keyReusedHint,
+  NEW_ATTEMPT,
+  TOPPED_UP_HINT,
+} from '@ledgerline/client/internal';
 import type { Role } from '../roles.ts';
 
 export const RETRY_WRITE =
@@ -75,7 +83,7 @@ function generalHint(error: LedgerlineError, partition: number): string | undefi
   switch (code) {
     case 'DECLINED': {
       const advice = declineAdvice(reason, partition);
-      return advice && `${advice}. No money moved. Every retry under this key is declined again, so a new attempt needs a new key`;
+      return advice && `${advice}. No money moved. Every retry under this key is declined again, so ${NEW_ATTEMPT}`;
     }
     case 'KEY_REUSED':
       if (declined !== undefined || offset === undefined) return undefined;
@@ -119,7 +127,7 @@ function scopedHint({ code, declined }: LedgerlineError, partition: number): str
 }
 
 /** These codes describe the key itself. Any other refusal describes only one attempt. */
-const KEY_CODES: readonly ErrorCode[] = ['DECLINED', 'VOID', 'KEY_REUSED', 'KEY_EXPIRED'];
+const KEY_CODES: readonly ErrorCode[] = ['DECLINED', 'VOID', 'KEY_REUSED', 'KEY_EXPIRED', 'ALREADY_PAID'];
 
 /** A scoped caller cannot resolve a key beyond its grant, and without `partition` it needs a grant in all of them. */
 function resolveRoute(partition: number, isScoped: boolean): string {
@@ -147,6 +155,7 @@ export function gatewayHint({ status, hint }: { readonly status: number; readonl
 
 export function httpHint(error: LedgerlineError, { isWrite, partition = 1, hints, caller }: FailedRequest): string {
   if (error.outcome === 'unknown') return `a write under this key is in doubt: ${RETRY_READ}`;
+  if (error.hint === COMPACTED_ATTEMPT_HINT) return error.hint;
   const own = hints?.[error.code];
   const where = error.key?.partition ?? partition;
   const isScoped = caller?.role === 'scoped';

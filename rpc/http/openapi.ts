@@ -12,7 +12,8 @@ type JsonSchema = z.core.JSONSchema.JSONSchema;
 const DESCRIPTION = `A replicated double-entry ledger. Amounts are strings of digits in the smallest unit of the asset.
 
 Every payment needs an \`Idempotency-Key\`. Only a receipt with that key means that it is paid. Even a 4xx can follow \
-a commit, because proxies repeat requests: retry with the same key. Use a new key for the same payment only after \`DECLINED\` or \`VOID\`.`;
+a commit, because proxies repeat requests: retry with the same key. Use a new key for the same payment only after \`DECLINED\` or \`VOID\`, \
+and list all earlier keys in \`replaces\`.`;
 
 const TAGS: Readonly<Record<Route['tag'], string>> = {
   Payments: 'Transfers, holds and reversals.',
@@ -40,7 +41,10 @@ const PROBLEMS = {
   Forbidden: { status: '403', description: 'The role or the grant of the caller does not permit the request.' },
   NotFound: { status: '404', description: 'There is no such account, hold, transaction or state key.' },
   Conflict: { status: '409', description: 'The request conflicts with the state of the ledger: see `code` and `hint`.' },
-  Declined: { status: '422', description: 'No money moved, and the key is consumed. Resolve the `reason`, then use a new key.' },
+  Declined: {
+    status: '422',
+    description: 'No money moved, and the key is consumed. Resolve the `reason`, then use a new key with `replaces`.',
+  },
   RateLimited: { status: '429', description: 'The caller has exceeded a limit. Repeat the request later.', headers: RETRY_AFTER },
   Unavailable: {
     status: '5XX',

@@ -45,6 +45,7 @@ const SDK_STATUSES: Partial<Record<ErrorCode, number>> = {
   SEEN_AHEAD: 409,
   VOID: 409,
   KEY_REUSED: 409,
+  ALREADY_PAID: 409,
   KEY_EXPIRED: 409,
   TOO_LATE: 409,
   NOT_FINALIZED: 409,
@@ -129,6 +130,17 @@ function sdkStatus({ code, outcome }: LedgerlineError): number {
 
 function sdkMembers(error: LedgerlineError & { readonly [OPERATION_INDEX]?: number }) {
   const { reason, leg, [OPERATION_INDEX]: operation, account, lock, duplicate, declined } = error;
+  // A request can list only keys that are text.
+  const paidKey = error.paidKey?.toString();
   const lockMember = lock === undefined ? {} : bytesMember('lock', lock);
-  return { reason: reason ?? null, leg, operation, account, ...lockMember, duplicate, declined: declined && declineFields(declined) };
+  return {
+    reason: reason ?? null,
+    leg,
+    operation,
+    account,
+    ...lockMember,
+    duplicate,
+    declined: declined && declineFields(declined),
+    paidKey,
+  };
 }

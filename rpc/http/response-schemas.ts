@@ -347,6 +347,7 @@ export const ProblemDocument = z
     lockBase64: base64,
     duplicate: z.boolean().optional(),
     declined: Decline.optional(),
+    paidKey: z.string().optional().describe('With `ALREADY_PAID`, the key in `replaces` that has paid.'),
   })
   .meta({ id: 'Problem', description: 'An RFC 9457 problem document.' });
 

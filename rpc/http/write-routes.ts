@@ -13,6 +13,7 @@ import type {
   TransactionInput,
 } from '@ledgerline/client';
 import { LedgerlineError } from '@ledgerline/client';
+import { REPLACED_KEYS_MAX } from '@ledgerline/client/internal';
 import { z } from 'zod';
 import { DELTAS_MAX } from '#protocol';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
@@ -38,6 +39,7 @@ import {
   uint32,
 } from './fields.ts';
 import { KEY_HINTS } from './hints.ts';
+import { headerForm } from './idempotency-key.ts';
 import { resolveKey } from './key-forms.ts';
 import { commitOperations, operationList } from './operation-list.ts';
 import { COUNT_MAX, checkTransfer, NewAccount, operationShape, TRANSFER_DOC, transferShape } from './operation-schemas.ts';
@@ -53,7 +55,7 @@ const BATCH_TRANSFERS_MAX = 1_000;
 const WRITE = { method: 'POST', permission: GRANTED_WRITE, query: partitionQuery, responses: json(Receipt) } as const;
 export const PAYMENT = { ...WRITE, tag: 'Payments', needsKey: true } as const;
 
-export const content = {
+const keylessContent = {
   type: z.string().optional().describe('The type of the transaction, 1 to 64 bytes. Default: `ledgerline.account.` and the operation.'),
   data: text.optional().describe('Opaque content for readers of the log.'),
   dataBase64: base64.optional().describe('Instead of `data`, for bytes that are not UTF-8.'),
@@ -73,6 +75,14 @@ export const content = {
       description: 'Fails with TOO_LATE from this time on, in milliseconds since 1970. An RFC 3339 time is also accepted.',
     }),
 };
+/** The earlier attempt may have used the header or the SDK, which would read such a text as different keys. */
+const replacedKey = text.refine((key) => headerForm(key) === key, 'has outer white space or quotes: list the key as the ledger reports it');
+export const content = {
+  ...keylessContent,
+  replaces: list(replacedKey, REPLACED_KEYS_MAX)
+    .optional()
+    .describe('The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is ALREADY_PAID.'),
+};
 const datedContent = {
   ...content,
   effectiveAt: instant.optional().describe("The value date, at most a minute after the cluster's time. Default: the timestamp."),
@@ -82,9 +92,9 @@ type Content = z.infer<z.ZodObject<typeof content>>;
 
 const OpenRequest = z
   .union([
-    z.strictObject({ ...NewAccount.shape, ...content }).meta({ id: 'OpenAccountRequest', description: 'One account.' }),
+    z.strictObject({ ...NewAccount.shape, ...keylessContent }).meta({ id: 'OpenAccountRequest', description: 'One account.' }),
     z
-      .strictObject({ accounts: list(NewAccount, COUNT_MAX), ...content })
+      .strictObject({ accounts: list(NewAccount, COUNT_MAX), ...keylessContent })
       .meta({ id: 'OpenAccountsRequest', description: 'Several accounts.' }),
     list(NewAccount, COUNT_MAX),
   ])
@@ -98,7 +108,7 @@ const UpdateRequest = z
 const TransferRequest = z.strictObject({ ...transferShape, ...datedContent }).meta({ id: 'TransferRequest', description: TRANSFER_DOC });
 const BatchTransfer = z
   .strictObject({ key: text.describe('The idempotency key: 1 to 64 bytes, the same in every retry.'), ...TransferRequest.shape })
-  .omit({ partition: true })
+  .omit({ partition: true, replaces: true })
   .meta({ id: 'BatchTransfer', description: TRANSFER_DOC });
 
 function batchOf<Item extends z.ZodType>(item: Item) {
@@ -345,9 +355,9 @@ export const WRITE_ROUTES: readonly Route[] = [
         'replace the `reverse` or the late `capture` with a `transfer`, less any earlier refunds, under the same key: a new key could pay twice',
     },
     handle: async (ledger, { query, body, key, options }) => {
-      const { type, seen, header, tags, effectiveAt, commitBefore, operations } = body;
+      const { type, seen, header, tags, effectiveAt, commitBefore, replaces, operations } = body;
       const parts = { data: bytesField(body, 'data'), deltas: body.deltas && deltasOf(body.deltas), locks: body.locks?.map(lockOf) };
-      const input = { type, seen, header, commitBefore, key, ...parts, ...partitionOf(query, body) };
+      const input = { type, seen, header, commitBefore, key, replaces, ...parts, ...partitionOf(query, body) };
       if ((operations ?? tags ?? effectiveAt) === undefined) return receiptText(await ledger.submit(input, options));
       return receiptText(await commitOperations(begun(ledger, { ...input, tags, effectiveAt }), operations ?? [], options));
     },

@@ -45,6 +45,7 @@ import { AccountReader } from './account-reader.ts';
 /** The fields that every write takes in addition to those of its operation. Only postings take `effectiveAt`. */
 interface WriteFields extends CallOptions, AnnotationOptions {
   readonly key?: AccountKey | undefined;
+  readonly replaces?: TransactionInput['replaces'];
   readonly type?: string | undefined;
   readonly data?: string | Uint8Array | undefined;
   readonly payload?: unknown;
@@ -63,7 +64,7 @@ interface Write<Operation> {
 
 const OPTION_FIELDS = ['deadlineMs', 'signal'];
 const TRANSFER_OPTION_FIELDS = [...OPTION_FIELDS, 'receipts'];
-const WRITE_FIELDS = ['key', 'type', 'data', 'payload', 'tags', 'commitBefore', ...OPTION_FIELDS];
+const WRITE_FIELDS = ['key', 'type', 'data', 'payload', 'tags', 'commitBefore', 'replaces', ...OPTION_FIELDS];
 const POSTING_FIELDS = [...WRITE_FIELDS, 'effectiveAt'];
 const NO_DATA = new Uint8Array(0);
 
@@ -128,6 +129,7 @@ export class LedgerAccounts implements AccountReads {
       checkFields(options, 'the options', WRITE_FIELDS);
       if (!Array.isArray(accounts)) {
         const given = checkRecord(accounts, 'open') as WriteFields;
+        if (given.replaces !== undefined && options.replaces !== undefined) throw invalid('open: `replaces` is given twice');
         fields = Object.fromEntries(WRITE_FIELDS.map((name) => [name, Reflect.get(options, name) ?? Reflect.get(given, name)]));
       }
       const transaction = this.#transaction(WRITES.open, fields, openOperations(accounts, WRITE_FIELDS));
@@ -213,6 +215,7 @@ export class LedgerAccounts implements AccountReads {
   #addItem(ordered: OrderedSubmit, position: number, input: TransferInput, options: CallOptions): void {
     try {
       if (ordered.maybeAddTransfer(position, input, options)) return;
+      if (input?.replaces !== undefined) throw invalid('transferMany: a batch does not support `replaces`: use `transfer`');
       const prepared = this.#submits.prepareOwn(this.#keyedTransaction(TRANSFER, input));
       const own = callOptions(input, options);
       ordered.add(position, prepared, own === options ? own : checkTransferOptions(own, 'transferMany'));
@@ -243,7 +246,7 @@ export class LedgerAccounts implements AccountReads {
     fields: WriteFields,
     operations: WireAccountOperation[],
   ): TransactionInput | RetryInput {
-    const { key, type = write.type, data, payload, commitBefore } = fields;
+    const { key, replaces, type = write.type, data, payload, commitBefore } = fields;
     if (type !== write.type) checkType(type);
     const hasSchema = this.#context.payloads.has(type);
     if (payload !== undefined && !hasSchema)
@@ -255,6 +258,7 @@ export class LedgerAccounts implements AccountReads {
       type,
       partition,
       key,
+      replaces,
       commitBefore: commitBefore === undefined ? undefined : checkCommitBefore(commitBefore),
       data: data === undefined && !hasSchema ? NO_DATA : data,
       [ACCOUNT_OPERATIONS]: operations,

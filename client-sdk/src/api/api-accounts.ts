@@ -87,6 +87,7 @@ export type AccountWriteOptions = Pick<TransactionInput, 'commitBefore'> & CallO
 
 /** The input of a write: the operation, its idempotency key and its content. */
 export type AccountWrite<Operation, Types = NoTypes> = Operation & { readonly key: AccountKey } & AccountContent<Types> &
+  Pick<TransactionInput, 'replaces'> &
   AccountWriteOptions;
 
 /**
@@ -171,7 +172,8 @@ export interface AccountWrites<Types = NoTypes> {
    * Commits transfers in list order, each under its own key, and resolves with one result for each. It is not atomic:
    * an item that is declined, invalid, beyond a grant or past its `commitBefore` does not affect the others. After any
    * other failure, such as a missed deadline, no further item is sent: retry the list with the same keys. `deadlineMs`
-   * covers the whole list. By default, the client's deadline applies to each batch of up to 8,192 items.
+   * covers the whole list. By default, the client's deadline applies to each batch of up to 8,192 items. An item with
+   * `replaces` is INVALID.
    */
   transferMany(
     list: readonly AccountWrite<AccountTransferInput & AnnotationOptions, Types>[],

@@ -5,7 +5,10 @@ import type { AccountOperations } from './api-accounts.ts';
 import type { View } from './api-derive.ts';
 
 /** The options of `ledger.transact()`. */
-export interface TransactOptions extends CallOptions, AnnotationOptions, Pick<TransactionInput, 'type' | 'header' | 'partition'> {
+export interface TransactOptions
+  extends CallOptions,
+    AnnotationOptions,
+    Pick<TransactionInput, 'type' | 'header' | 'partition' | 'replaces'> {
   /** Instead of `partition`: a routing key, such as a customer id, which selects the partition `partitionOf(route)`. */
   readonly route?: string | Uint8Array | undefined;
   /**

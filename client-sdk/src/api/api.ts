@@ -59,6 +59,12 @@ export interface TransactionInput {
    */
   readonly key?: string | Uint8Array | undefined;
   /**
+   * The named keys of all earlier attempts of this write in its partition, at most 256. The client resolves them before
+   * it sends the write, and fails with ALREADY_PAID if one has paid. It needs `key`. Pass it in every retry too. A key
+   * that ends in `:attempt-N` must list each lower number, where the bare key counts as 1. Default: no check.
+   */
+  readonly replaces?: readonly (string | Uint8Array | KeyInput)[] | undefined;
+  /**
    * The read offset: the `offset` of the state read that this transaction depends on, or how far the caller had applied
    * the log. If a later transaction wrote one of the locks, this one fails with CONFLICT. Default: no check.
    */
@@ -390,6 +396,11 @@ export type ErrorCode =
   | 'VOID'
   /** A different transaction with this idempotency key is committed at `offset`. */
   | 'KEY_REUSED'
+  /**
+   * The earlier attempt `paidKey`, which `replaces` lists, has paid at `offset`. This attempt was not sent.
+   * @outcome always `none`
+   */
+  | 'ALREADY_PAID'
   /**
    * The cluster no longer remembers generated keys this old.
    * @outcome `none` or `unknown`

@@ -13,6 +13,9 @@ interface Meaning {
   readonly hint: string;
 }
 
+/** Ends the hint of a decline. */
+export const NEW_ATTEMPT = 'a new attempt needs a new key, with all earlier keys in `replaces`';
+
 const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
   CONFLICT: { retryable: true, hint: 'read the log up to `offset`, build the transaction again with that offset as `seen`, and submit it' },
   STALE: {
@@ -25,11 +28,15 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
   },
   VOID: {
     retryable: false,
-    hint: 'this key has a tombstone, so nothing will ever commit under it. Submit with a new key, unless another caller has already done so',
+    hint: 'this key has a tombstone, so nothing will ever commit under it. Submit with a new key and all earlier keys in `replaces`, unless another caller has already done so',
   },
   KEY_REUSED: {
     retryable: false,
     hint: keyReusedHint('the one at `offset`'),
+  },
+  ALREADY_PAID: {
+    retryable: false,
+    hint: 'record `paidKey` as the key of this payment, and use it for refunds and captures. Make no further attempt',
   },
   KEY_EXPIRED: {
     retryable: false,
@@ -41,7 +48,7 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
   },
   DECLINED: {
     retryable: false,
-    hint: 'no money moved, and every retry under this key is declined again: resolve the `reason`, then use a new key',
+    hint: 'no money moved, and every retry under this key is declined again: resolve the `reason`, then use a new key, with all earlier keys in `replaces`',
   },
   NOT_FINALIZED: {
     retryable: false,
@@ -153,6 +160,7 @@ export interface ErrorDetails {
   readonly snapshot?: SnapshotPosition | undefined;
   readonly declined?: AccountDecline | undefined;
   readonly duplicate?: boolean | undefined;
+  readonly paidKey?: string | Uint8Array | undefined;
   /** With FORBIDDEN. Default: that of `cause`. */
   readonly denial?: Denial | undefined;
   /** Overrides the default hint of the code. */
@@ -191,6 +199,7 @@ export class LedgerlineError extends Error {
    * An offset whose meaning depends on the code:
    * - CONFLICT: the conflicting transaction.
    * - VOID, KEY_REUSED, DECLINED: the transaction or tombstone committed under the key.
+   * - ALREADY_PAID: the transaction of `paidKey`.
    * - SEEN_AHEAD: the latest committed offset.
    * - STALE, COMPACTED: the first usable offset.
    * - OTHER_HISTORY: the caller's position.
@@ -201,6 +210,8 @@ export class LedgerlineError extends Error {
   // Declared only, so that errors of other codes do not print these fields.
   /** With FORBIDDEN: whose rights or credentials are insufficient. */
   declare readonly denial?: Denial;
+  /** With ALREADY_PAID: the key of the attempt that has paid. It is a string, unless the key is not UTF-8. */
+  declare readonly paidKey?: string | Uint8Array;
   /** With DECLINED: the rule that the operation would have broken. */
   declare readonly reason?: AccountDeclineReason;
   /**
@@ -239,6 +250,7 @@ export class LedgerlineError extends Error {
     this.lock = details.lock;
     this.offset = details.offset;
     this.snapshot = details.snapshot;
+    if (details.paidKey !== undefined) this.paidKey = details.paidKey;
     const { declined, duplicate = false } = details;
     if (declined === undefined) return;
     this.declined = declined;

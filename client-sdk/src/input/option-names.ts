@@ -32,7 +32,7 @@ const PAST = [...PARTITION, 'asOf', 'effectiveBefore'] as const;
 const PAGE = ['after', 'limit'] as const;
 const REPORT = ['prefix', 'onProgress'] as const;
 const ANNOTATIONS = ['tags', 'effectiveAt'] as const;
-const TRANSACTION = ['type', 'header', 'locks', 'data', 'payload', 'key', 'seen', 'commitBefore', 'partition'] as const;
+const TRANSACTION = ['type', 'header', 'locks', 'data', 'payload', 'key', 'replaces', 'seen', 'commitBefore', 'partition'] as const;
 const FILTER = ['types', 'accounts', 'accountPrefixes', 'callers', 'tags'] as const;
 const FOLLOW = [...FILTER, 'name', 'store', 'partitions', 'takeoverMs', 'slowMs', 'onState', 'onFailure'] as const;
 const DETAILS = ['declined', 'assets'] as const;
@@ -67,7 +67,17 @@ export const OPTION_NAMES = {
   'a lock': namesOf<api.Lock>()('mode', 'name'),
   'a delta': namesOf<api.DeltaInput>()('put', 'value', 'delete', 'record'),
   begin: namesOf<Omit<Transaction, 'deltas'> & AnnotationOptions>()(...TRANSACTION, ...ANNOTATIONS),
-  transact: namesOf<RowsTransactOptions<unknown>>()(...PARTITION, ...ANNOTATIONS, 'type', 'header', 'route', 'key', 'request', 'view'),
+  transact: namesOf<RowsTransactOptions<unknown>>()(
+    ...PARTITION,
+    ...ANNOTATIONS,
+    'type',
+    'header',
+    'route',
+    'key',
+    'replaces',
+    'request',
+    'view',
+  ),
   transfers: namesOf<TransfersOptions>()('name', 'debit', 'credit', 'onStuck'),
   'transfers.pay': call,
 

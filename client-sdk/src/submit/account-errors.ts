@@ -6,7 +6,7 @@ import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { Writable } from '../../protocol/transaction.ts';
 import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
 import { denialInMessage } from '../api/compat.ts';
-import { type ErrorDetails, LedgerlineError } from '../api/errors.ts';
+import { type ErrorDetails, LedgerlineError, NEW_ATTEMPT } from '../api/errors.ts';
 
 /** `account` is quoted. */
 type Explain = (account: string, partition: number) => readonly [message: string, advice: string];
@@ -104,7 +104,7 @@ interface DeclineDetails extends Pick<ErrorDetails, 'key' | 'offset' | 'attempts
 export function declinedError(declined: AccountDecline, { partition, ...details }: DeclineDetails): LedgerlineError {
   const { reason, leg, account } = declined;
   const [message, advice] = REASONS[reason](JSON.stringify(account ?? ''), partition);
-  const hint = `${advice}. No money moved. Every retry under this key is declined again, so a new attempt needs a new key`;
+  const hint = `${advice}. No money moved. Every retry under this key is declined again, so ${NEW_ATTEMPT}`;
   return new LedgerlineError('DECLINED', `${message} (${reason}, leg ${leg})`, { ...details, declined, hint });
 }
 
@@ -115,7 +115,7 @@ export function declinedKeyError(
   details: Pick<ErrorDetails, 'key' | 'offset' | 'attempts'>,
 ): LedgerlineError {
   const message = `another request with this key was declined at offset ${details.offset} (${declined.reason})`;
-  const hint = 'no money moved under this key, and nothing can commit under it: use a new key';
+  const hint = 'no money moved under this key, and nothing can commit under it: use a new key, with all earlier keys in `replaces`';
   return new LedgerlineError(code, message, { ...details, declined, hint });
 }
 

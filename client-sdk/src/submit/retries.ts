@@ -12,6 +12,7 @@ import type {
   KeyInput,
   LookupAnswer,
   ReadOptions,
+  ResolveAnswer,
   RetryInput,
   SubmitReceipt,
   TransactionInput,
@@ -38,6 +39,7 @@ export interface RetryCalls {
   legsOf(key: WireKey, options: KeyReadOptions): Promise<AccountEffects['legs'] | undefined>;
   /** Must be linearizable. */
   lookup(key: KeyInput, options: CallOptions): Promise<LookupAnswer>;
+  resolve(key: KeyInput, options: CallOptions): Promise<ResolveAnswer>;
   /** Sends the input as it is, without applying a schema. */
   submit(input: (TransactionInput | RetryInput) & WithAccountOperations, options: CallOptions, retry?: RetryCheck): Promise<SubmitReceipt>;
 }

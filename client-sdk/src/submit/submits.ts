@@ -6,14 +6,16 @@ import type { WritableKey } from '../../protocol/transaction.ts';
 import type { CallOptions, KeyInput, RetryInput, SubmitReceipt, TransactionInput } from '../api/api.ts';
 import type { TransactOptions } from '../api/api-transact.ts';
 import { asUnknown, LedgerlineError } from '../api/errors.ts';
-import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
+import { type ClientContext, checkDeadline, withScope } from '../cluster/call-scope.ts';
 import { Callbacks } from '../cluster/callbacks.ts';
 import { checkOptions, checkSubmitOptions, checkTransactionRecord } from '../input/arguments.ts';
 import { copyInput } from '../input/copy-input.ts';
 import { isKeyHandle, keyOfFailed, submittedKey } from '../input/keys.ts';
+import { checkReplaces, type ListedKeys, type Replacement } from '../input/replaced-keys.ts';
 import { type CheckedInput, checkInput, checkPartition, KnownTypes } from '../input/transaction-input.ts';
 import { type EncodedPayload, withPayloadText } from '../payload/payloads.ts';
 import { rejectWithCallerStack } from './caller-stack.ts';
+import { resolveEarlierAttempts } from './earlier-attempts.ts';
 import type { KeySearch } from './expired-key.ts';
 import type { InDoubtKeys } from './in-doubt-keys.ts';
 import type { CommitStatus } from './receipts.ts';
@@ -42,7 +44,7 @@ export interface TransferOptions extends CallOptions {
 type Keyed = Pick<TransactOptions, 'key' | 'partition' | 'route'>;
 
 /** The dependencies that the client provides to `Submits`. */
-export interface SubmitsParts extends Pick<RetryCalls, 'get' | 'transaction' | 'readStored' | 'legsOf' | 'lookup'> {
+export interface SubmitsParts extends Pick<RetryCalls, 'get' | 'transaction' | 'readStored' | 'legsOf' | 'lookup' | 'resolve'> {
   readonly search: KeySearch;
   limits(): Parameters<typeof checkInput>[2]['limits'];
   /** Throws CLOSED if the client is closed. */
@@ -77,6 +79,7 @@ export class Submits {
       readStored: parts.readStored,
       legsOf: parts.legsOf,
       lookup: parts.lookup,
+      resolve: parts.resolve,
     };
   }
 
@@ -160,8 +163,42 @@ export class Submits {
 
   /** Submits the transaction. Throws if it is rejected before it is queued: pass that error through `unsent`. */
   #start({ input, payload }: PreparedInput, options: CallOptions, completion: Completion): void {
-    if (payload?.unstable === undefined) this.#send(input, options, completion, payload ?? NO_PAYLOAD);
+    if (input.replaces !== undefined)
+      this.#sendReplacing({ input, payload }, input.replaces, options).then(completion.resolve, completion.reject);
+    else if (payload?.unstable === undefined) this.#send(input, options, completion, payload ?? NO_PAYLOAD);
     else this.#sendUnstable(copyInput(input), options, payload).then(completion.resolve, completion.reject);
+  }
+
+  /** Throws before it voids any key if the write is invalid. */
+  #sendReplacing({ input: given, payload }: PreparedInput, replaces: ListedKeys, options: CallOptions): Promise<SubmitReceipt> {
+    const { cluster, guards, defaultDeadlineMs } = this.#context;
+    const input = { ...copyInput(given), replaces: undefined };
+    checkSubmitOptions(input, options);
+    const own = submittedKey(input, cluster.partitions);
+    const replacement = checkReplaces(replaces, own, guards);
+    this.check(input, own?.wire);
+    const { deadlineMs = defaultDeadlineMs, signal } = options;
+    return this.submitter(replacement.partition).during(async () => {
+      const remainingMs = await this.replace(replacement, { deadlineMs, signal, isRetry: isKeyHandle(input.key) });
+      return this.submitPrepared({ input, payload }, { deadlineMs: remainingMs, signal });
+    });
+  }
+
+  /** Resolves the earlier attempts of a write, and returns what is left of `deadlineMs` for sending it. */
+  async replace(replacement: Replacement, options: CallOptions & { readonly isRetry: boolean }, unknownHint?: string): Promise<number> {
+    const { partition, key } = replacement;
+    const { deadlineMs, signal, isRetry } = options;
+    try {
+      return await withScope(this.#context, { partition, key, deadlineMs, signal }, async (scope) => {
+        await resolveEarlierAttempts(this.calls, replacement, { scope, signal });
+        scope.check();
+        return Math.ceil(scope.remainingMs);
+      });
+    } catch (error) {
+      // No call with this list can have been sent, so ALREADY_PAID is final.
+      if (!LedgerlineError.is(error) || error.code === 'ALREADY_PAID') throw error;
+      throw isRetry || this.inDoubtKeys(partition)?.has(key) ? asUnknown(error, key, unknownHint) : error;
+    }
   }
 
   /** A payload that readers would parse differently is INVALID, unless this is a retry of a committed transaction. */

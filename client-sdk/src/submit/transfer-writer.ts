@@ -43,6 +43,7 @@ type Fields = Readonly<
       | 'effectiveAt'
       | 'payload'
       | 'commitBefore'
+      | 'replaces'
       | 'deadlineMs'
       | 'signal',
       unknown
@@ -149,6 +150,7 @@ function hasOnlySupportedFields(input: Fields): boolean {
   return (
     input.payload === undefined &&
     input.commitBefore === undefined &&
+    input.replaces === undefined &&
     input.deadlineMs === undefined &&
     input.signal === undefined &&
     isFixed(input)

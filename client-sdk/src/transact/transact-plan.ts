@@ -8,6 +8,7 @@ import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
 import { checkAnnotations } from '../input/annotations.ts';
 import { checkOptions, checkTransactionRecord, shown } from '../input/arguments.ts';
 import { isKeyHandle, submittedKey } from '../input/keys.ts';
+import { checkReplaces, type Replacement } from '../input/replaced-keys.ts';
 import { routed } from '../input/route.ts';
 import { checkPartition, checkType } from '../input/transaction-input.ts';
 import { canonicalRequest } from './first-answer.ts';
@@ -23,6 +24,7 @@ export interface TransactPlan {
   readonly key: Extract<KeyInput, { readonly named: unknown }> | undefined;
   /** The key comes from an error or a receipt, so a transaction may be committed under it. */
   readonly isRetry: boolean;
+  readonly replacement: Replacement | undefined;
   /** As canonical JSON. */
   readonly request: string | undefined;
   readonly annotations: WireAnnotations | undefined;
@@ -34,7 +36,7 @@ export interface TransactPlan {
 
 /** Throws INVALID. */
 export function planOf(options: TransactOptions, { cluster, guards, defaultDeadlineMs }: ClientContext): TransactPlan {
-  const { type, header, key, request, deadlineMs, signal } = checkOptions(checkTransactionRecord(options));
+  const { type, header, key, replaces, request, deadlineMs, signal } = checkOptions(checkTransactionRecord(options));
   for (const field of FIELDS_OF_SUBMIT) {
     if (Reflect.get(options, field) !== undefined)
       throw invalid(`\`${field}\` is a field of \`submit\`: a transaction function reads and writes through its \`decision\` argument`);
@@ -52,6 +54,7 @@ export function planOf(options: TransactOptions, { cluster, guards, defaultDeadl
     partition: submitted?.partition ?? checkPartition(partition, cluster.partitions),
     key: submitted === undefined ? undefined : namedOf(submitted.handle),
     isRetry: isKeyHandle(key),
+    replacement: replaces === undefined ? undefined : checkReplaces(replaces, submitted, guards),
     request: canonicalRequest(request),
     annotations: checkAnnotations(options, 'transact'),
     deadlineMs: checkDeadline(deadlineMs ?? defaultDeadlineMs),

@@ -3,7 +3,7 @@
 
 import { ANSWER_TYPE } from '../../protocol/transaction.ts';
 import type { AccountDecline } from '../../protocol/types/account-effects.ts';
-import type { CallOptions, CommittedTransaction, KeyInput, ResolveAnswer, SubmitReceipt } from '../api/api.ts';
+import type { CallOptions, CommittedTransaction, KeyInput, SubmitReceipt } from '../api/api.ts';
 import { publishEvent } from '../api/api-events.ts';
 import type { Decision, RowsDecision, TransactResult } from '../api/api-transact.ts';
 import { asUnknown, invalid, isOutOfScope, LedgerlineError } from '../api/errors.ts';
@@ -53,7 +53,6 @@ const READ_ONLY_IN_TURN: ReadMode = { ...READ_ONLY, takesTurns: true };
 export interface TransactCalls extends RetryCalls {
   /** The partition's idempotency keys whose outcome is unknown. */
   readonly inDoubtKeys: InDoubtKeys;
-  resolve(key: KeyInput, options: CallOptions): Promise<ResolveAnswer>;
   readonly clock: DecisionClock;
   readonly reads: StateReads;
   readonly queues: KeyQueues;

@@ -15,6 +15,8 @@ const KNOWN: readonly string[] = [...REQUIRED, ...ROUTES];
  */
 export function checkPayment(given: Payment, onOmitted: (field: string, reason: string) => void): Payment {
   checkRecord(given, 'the payment');
+  // Any other value is an extra field of the application.
+  if (Array.isArray(Reflect.get(given, 'replaces'))) throw invalid('`pay` does not support `replaces`: use `accounts().transfer()`');
   const fields: [string, unknown][] = [];
   for (const field of [...REQUIRED, ...ROUTES.filter((route) => given[route] !== undefined)]) {
     const value: unknown = given[field];

@@ -1,7 +1,7 @@
 // The flags of `accounts`, and of the commands for transfers and holds. Every value is declared as a string, so that
 // the parser never converts an amount, an id or a key to a number.
 import { command, type ValuesOf } from '../common/declaration.ts';
-import { KEY, KEY_FORMS, PARTITION, SHARED, STRICT_LEVEL, TAG_FILTER, TIME_ZONE, text, texts, toggle } from '../common/flags.ts';
+import { KEY, KEY_FORMS, PARTITION, REPLACES, SHARED, STRICT_LEVEL, TAG_FILTER, TIME_ZONE, text, texts, toggle } from '../common/flags.ts';
 
 export const CONNECTION = { ...SHARED, partition: PARTITION } as const;
 const ANY_WRITE = {
@@ -11,6 +11,7 @@ const ANY_WRITE = {
 } as const;
 export const KEYED_WRITE = {
   key: { ...text('Idempotency key, at most 64 bytes: a retry with the same key commits only once'), demandOption: true },
+  replaces: REPLACES,
   type: text('Type of the transaction (default: ledgerline.account.COMMAND)'),
   data: text('Data to store in the transaction, such as a memo'),
   ...ANY_WRITE,

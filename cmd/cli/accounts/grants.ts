@@ -65,8 +65,9 @@ export function runRevoke(args: ArgumentsOf<typeof REVOKE>, context: CommandCont
 
 /** Sets `grant`, or revokes the grant without one. The previous grant is read first, because a receipt lacks it. */
 function change(args: ArgumentsOf<typeof REVOKE>, context: CommandContext, grant: AccountGrant | undefined): Promise<ExitCode> {
-  const { name, type, data, key = `grants-${randomUUID()}` } = args;
-  const common = { key, type, data, ...parseAnyWrite(args, context), [REPORTS_WILDCARDS]: true };
+  if (args.replaces !== undefined && args.key === undefined) throw usageError('--replaces needs --key', 'give the key of this attempt');
+  const { name, type, data, replaces, key = `grants-${randomUUID()}` } = args;
+  const common = { key, replaces, type, data, ...parseAnyWrite(args, context), [REPORTS_WILDCARDS]: true };
   // The command that retries an unknown outcome must have the same key.
   const { words } = context;
   const end = words.includes('--') ? words.indexOf('--') : words.length;

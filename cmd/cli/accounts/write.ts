@@ -34,9 +34,10 @@ export function runWrite(
   operation: (client: AccountsContext) => Promise<Operation>,
   readMore?: (client: AccountsContext) => Promise<{ readonly json: object; readonly line: string }>,
 ): Promise<ExitCode> {
-  const { key, type, data } = flags;
+  const { key, replaces, type, data } = flags;
   const common = {
     key,
+    replaces,
     type,
     data,
     effectiveAt: parseFixedTime(flags.effectiveAt, '--effective-at', context),

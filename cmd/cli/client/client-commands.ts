@@ -1,6 +1,6 @@
 // Declares the commands that connect to a running cluster, and their flags.
 import { type ArgumentsOf, command } from '../common/declaration.ts';
-import { KEY, KEY_FORMS, NODE, PARTITION, SHARED, TAG_FILTER, TIME_ZONE, text, texts, toggle } from '../common/flags.ts';
+import { KEY, KEY_FORMS, NODE, PARTITION, REPLACES, SHARED, TAG_FILTER, TIME_ZONE, text, texts, toggle } from '../common/flags.ts';
 
 /** Does not default to partition 1, because a key would appear unused in the wrong partition. */
 const KEY_PARTITION = text('Partition that the key was submitted to (default: all partitions)');
@@ -56,6 +56,7 @@ export const SUBMIT = command('submit [data]', 'Commit one transaction and print
     default: [],
   },
   key: text('Idempotency key, at most 64 bytes: commits once in its partition (default: a generated one)'),
+  replaces: REPLACES,
   seen: text('Read offset: the transaction is refused if one of its locks was written after it (default: unchecked)'),
   partition: PARTITION,
 }).example(`$0 submit --type transfer.v1 --seen 1 --deltas '[{"put":"alice","value":"400"},{"put":"bob","value":"100"}]'`, '');

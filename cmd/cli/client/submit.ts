@@ -99,6 +99,7 @@ export function parseSubmit(args: SubmitArguments): Omit<TransactionInput, 'data
     partition,
     ...(args.deltas === undefined || args.deltas === '-' ? {} : { deltas: parseDeltasFlag(args.deltas) }),
     ...(args.key === undefined ? {} : { key: args.key }),
+    ...(args.replaces === undefined ? {} : { replaces: args.replaces }),
     ...(seen === undefined ? {} : { seen }),
   };
 }

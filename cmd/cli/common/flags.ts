@@ -47,6 +47,7 @@ export const KEY_FORMS = {
   base64: toggle('KEY is base64, for a key that is not printable text'),
 } as const;
 export const FEED_LISTEN = text('Serve /metrics, /livez and /readyz at HOST:PORT, or at PORT on loopback');
+export const REPLACES = texts('Key of an earlier attempt, which is voided first unless it has paid; repeat it for all of them');
 export const TAG_FILTER = texts('Only transactions with this tag, as NAME=VALUE; if repeated, all must match');
 
 /** Parses a partition number. The cluster checks whether the partition exists. */

@@ -61,6 +61,7 @@ function encoder(type: FieldType): string {
     case 'enum':
       return 'None';
     case 'list':
+      if (type.of.kind === 'string') return '_values.encode_texts';
       return type.of.kind === 'amount' ? '_values.encode_amounts' : `_values.list_encoder(${encoder(type.of)})`;
     case 'map':
       return type.of.kind === 'string' ? '_values.encode_tags' : 'dict';

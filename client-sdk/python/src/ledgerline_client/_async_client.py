@@ -32,7 +32,8 @@ class AsyncLedgerline:
     """A client for the gateways of one cluster. The tasks of one event loop can share it.
 
     A write is retried with the same `key` until the deadline. It returns a receipt, or raises `Declined`, `Voided`,
-    `KeyReused` or `Unsettled`. A key has 1 to 64 printable ASCII characters, without outer spaces or enclosing quotes.
+    `KeyReused`, `AlreadyPaid` or `Unsettled`. A key has 1 to 64 printable ASCII characters, without outer spaces or
+    enclosing quotes.
     A write that is interrupted or cancelled can still commit. A failed read raises `LedgerlineError`.
 
     Args:

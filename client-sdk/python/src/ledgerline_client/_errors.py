@@ -65,7 +65,7 @@ class LedgerlineError(Exception):
 
 
 class Declined(LedgerlineError):
-    """No money moved, and the key is consumed. Another attempt at the payment needs a new key."""
+    """No money moved, and the key is consumed. Another attempt at the payment needs a new key and `replaces`."""
 
     @property
     def reason(self) -> str:
@@ -74,11 +74,20 @@ class Declined(LedgerlineError):
 
 
 class Voided(LedgerlineError):
-    """`resolve` voided the key, so nothing can commit under it. A new key is safe."""
+    """`resolve` voided the key, so nothing can commit under it. Another attempt needs a new key and `replaces`."""
 
 
 class KeyReused(LedgerlineError):
     """A different request used the key, at `offset`. The payment may have been made."""
+
+
+class AlreadyPaid(LedgerlineError):
+    """An earlier attempt in `replaces` has paid, so this one was not sent. Make no further attempt."""
+
+    @property
+    def paid_key(self) -> str:
+        """The key that has paid. Record it, and use it for refunds and captures."""
+        return self.problem.get("paidKey") or ""
 
 
 class Unsettled(LedgerlineError):

@@ -17,13 +17,18 @@ from typing import Any, Generic, TypeVar, cast
 import httpx
 
 from ._config import Config
-from ._errors import Declined, KeyReused, LedgerlineError, Unsettled, Voided
+from ._errors import AlreadyPaid, Declined, KeyReused, LedgerlineError, Unsettled, Voided
 from ._tls import is_untrusted
 from ._values import Key
 
 T = TypeVar("T", covariant=True)
 
-SETTLING_CODES: dict[str, type[LedgerlineError]] = {"DECLINED": Declined, "VOID": Voided, "KEY_REUSED": KeyReused}
+SETTLING_CODES: dict[str, type[LedgerlineError]] = {
+    "DECLINED": Declined,
+    "VOID": Voided,
+    "KEY_REUSED": KeyReused,
+    "ALREADY_PAID": AlreadyPaid,
+}
 MALFORMED = (AttributeError, LookupError, TypeError, ValueError)
 """What a decoder raises for JSON of another shape."""
 

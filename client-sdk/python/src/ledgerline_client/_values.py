@@ -65,6 +65,14 @@ def list_encoder(encode: Encoder) -> Encoder:
     return lambda items: [encode(item) for item in items]
 
 
+def encode_texts(texts: Iterable[object]) -> list[object]:
+    """A str also yields strings, but only its characters."""
+    items = None if isinstance(texts, str) else list(texts)
+    if items is None or not all(isinstance(item, str) for item in items):
+        raise TypeError(f"expected a list of str, not {texts!r}")
+    return items
+
+
 def encode_tags(tags: Mapping[str, object]) -> dict[str, object]:
     tags = dict(tags)
     for name, value in tags.items():

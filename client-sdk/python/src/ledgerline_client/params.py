@@ -127,6 +127,9 @@ class UpdateRequest(TypedDict, total=False):
     erased."""
     commit_before: datetime | None
     """Fails with TOO_LATE from this time on."""
+    replaces: Sequence[str] | None
+    """The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+    ALREADY_PAID."""
 
 
 _encode_update_request = _values.object_encoder(
@@ -138,6 +141,7 @@ _encode_update_request = _values.object_encoder(
     data=("data", _values.encode_bytes),
     tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
+    replaces=("replaces", _values.encode_texts),
 )
 
 
@@ -250,6 +254,9 @@ class TransferRequest(TypedDict, total=False):
     erased."""
     commit_before: datetime | None
     """Fails with TOO_LATE from this time on."""
+    replaces: Sequence[str] | None
+    """The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+    ALREADY_PAID."""
     effective_at: datetime | None
     """The value date, at most a minute after the cluster's time. Default: the timestamp."""
 
@@ -269,6 +276,7 @@ _encode_transfer_request = _values.object_encoder(
     data=("data", _values.encode_bytes),
     tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
+    replaces=("replaces", _values.encode_texts),
     effective_at=("effectiveAt", _values.encode_time),
 )
 
@@ -365,6 +373,9 @@ class HoldRequest(_HoldRequest, total=False):
     erased."""
     commit_before: datetime | None
     """Fails with TOO_LATE from this time on."""
+    replaces: Sequence[str] | None
+    """The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+    ALREADY_PAID."""
 
 
 _encode_hold_request = _values.object_encoder(
@@ -381,6 +392,7 @@ _encode_hold_request = _values.object_encoder(
     data=("data", _values.encode_bytes),
     tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
+    replaces=("replaces", _values.encode_texts),
 )
 
 
@@ -406,6 +418,9 @@ class AdjustmentRequest(_AdjustmentRequest, total=False):
     erased."""
     commit_before: datetime | None
     """Fails with TOO_LATE from this time on."""
+    replaces: Sequence[str] | None
+    """The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+    ALREADY_PAID."""
 
 
 _encode_adjustment_request = _values.object_encoder(
@@ -416,6 +431,7 @@ _encode_adjustment_request = _values.object_encoder(
     data=("data", _values.encode_bytes),
     tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
+    replaces=("replaces", _values.encode_texts),
 )
 
 
@@ -441,6 +457,9 @@ class CaptureRequest(_CaptureRequest, total=False):
     erased."""
     commit_before: datetime | None
     """Fails with TOO_LATE from this time on."""
+    replaces: Sequence[str] | None
+    """The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+    ALREADY_PAID."""
     effective_at: datetime | None
     """The value date, at most a minute after the cluster's time. Default: the timestamp."""
 
@@ -455,6 +474,7 @@ _encode_capture_request = _values.object_encoder(
     data=("data", _values.encode_bytes),
     tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
+    replaces=("replaces", _values.encode_texts),
     effective_at=("effectiveAt", _values.encode_time),
 )
 
@@ -476,6 +496,9 @@ class ReleaseRequest(_ReleaseRequest, total=False):
     erased."""
     commit_before: datetime | None
     """Fails with TOO_LATE from this time on."""
+    replaces: Sequence[str] | None
+    """The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+    ALREADY_PAID."""
 
 
 _encode_release_request = _values.object_encoder(
@@ -484,6 +507,7 @@ _encode_release_request = _values.object_encoder(
     data=("data", _values.encode_bytes),
     tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
+    replaces=("replaces", _values.encode_texts),
 )
 
 
@@ -513,6 +537,9 @@ class ReversalRequest(_ReversalRequest, total=False):
     erased."""
     commit_before: datetime | None
     """Fails with TOO_LATE from this time on."""
+    replaces: Sequence[str] | None
+    """The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+    ALREADY_PAID."""
     effective_at: datetime | None
     """The value date, at most a minute after the cluster's time. Default: the timestamp."""
 
@@ -529,6 +556,7 @@ _encode_reversal_request = _values.object_encoder(
     data=("data", _values.encode_bytes),
     tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
+    replaces=("replaces", _values.encode_texts),
     effective_at=("effectiveAt", _values.encode_time),
 )
 
@@ -856,6 +884,9 @@ class TransactionRequest(_TransactionRequest, total=False):
     erased."""
     commit_before: datetime | None
     """Fails with TOO_LATE from this time on."""
+    replaces: Sequence[str] | None
+    """The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+    ALREADY_PAID."""
     effective_at: datetime | None
     """The value date, at most a minute after the cluster's time. Default: the timestamp."""
     operations: Sequence[Operation] | None
@@ -875,6 +906,7 @@ _encode_transaction_request = _values.object_encoder(
     data=("data", _values.encode_bytes),
     tags=("tags", _values.encode_tags),
     commit_before=("commitBefore", _values.encode_time),
+    replaces=("replaces", _values.encode_texts),
     effective_at=("effectiveAt", _values.encode_time),
     operations=("operations", _values.list_encoder(_encode_operation)),
     deltas=("deltas", _values.list_encoder(_encode_delta_request)),

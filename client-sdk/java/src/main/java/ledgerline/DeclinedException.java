@@ -1,6 +1,6 @@
 package ledgerline;
 
-/** The ledger declined the write. No money moved, and another attempt needs a new key. */
+/** The ledger declined the write. No money moved, and another attempt needs a new key and {@code replaces}. */
 public final class DeclinedException extends LedgerlineException {
   private static final long serialVersionUID = 1;
 

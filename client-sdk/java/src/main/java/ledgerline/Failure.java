@@ -62,7 +62,7 @@ final class Failure extends Exception {
   }
 
   boolean isSettled() {
-    return code.equals("DECLINED") || code.equals("VOID") || code.equals("KEY_REUSED");
+    return code.equals("DECLINED") || code.equals("VOID") || code.equals("KEY_REUSED") || code.equals("ALREADY_PAID");
   }
 
   /** A retry on another gateway could hide that the cluster was restored. */
@@ -84,6 +84,7 @@ final class Failure extends Exception {
       case "DECLINED" -> new DeclinedException(this, key, partition);
       case "VOID" -> new VoidedException(this, key, partition);
       case "KEY_REUSED" -> new KeyReusedException(this, key, partition);
+      case "ALREADY_PAID" -> new AlreadyPaidException(this, key, partition);
       default -> new UnsettledException(this, key, partition);
     };
   }

@@ -44,9 +44,10 @@ import ledgerline.model.Transfer;
  * A thread-safe client for one partition of a ledger. Create one, and share it.
  *
  * <p>A write is retried under its idempotency key until the deadline. It returns a receipt, or throws
- * {@link DeclinedException}, {@link VoidedException}, {@link KeyReusedException} or {@link UnsettledException}. A key
- * has 1 to 64 printable ASCII characters, without outer spaces or enclosing quotes. A failed read throws
- * {@link LedgerlineException}. Interrupting the thread ends a call, and leaves the interrupt status set.
+ * {@link DeclinedException}, {@link VoidedException}, {@link KeyReusedException}, {@link AlreadyPaidException} or
+ * {@link UnsettledException}. A key has 1 to 64 printable ASCII characters, without outer spaces or enclosing quotes.
+ * A failed read throws {@link LedgerlineException}. Interrupting the thread ends a call, and leaves the interrupt
+ * status set.
  *
  * <p>Amounts are in the smallest unit of their asset. In a response, an absent list or map is empty, and any other
  * absent field is null.

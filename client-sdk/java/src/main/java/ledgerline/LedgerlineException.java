@@ -8,7 +8,7 @@ import ledgerline.model.Key;
  * {@link DeclinedException} or {@link VoidedException}.
  */
 public sealed class LedgerlineException extends RuntimeException
-    permits DeclinedException, VoidedException, KeyReusedException, UnsettledException {
+    permits DeclinedException, VoidedException, KeyReusedException, AlreadyPaidException, UnsettledException {
   private static final long serialVersionUID = 1;
 
   final Failure failure;

@@ -1,6 +1,6 @@
 package ledgerline;
 
-/** The key is void. Nothing has committed under it or ever will, so a new key is safe. */
+/** The key is void. Nothing can commit under it, and another attempt needs a new key and {@code replaces}. */
 public final class VoidedException extends LedgerlineException {
   private static final long serialVersionUID = 1;
 

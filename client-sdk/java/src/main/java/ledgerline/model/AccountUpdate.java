@@ -3,6 +3,7 @@ package ledgerline.model;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /** An absent field stays unchanged. {@code metadata} replaces all existing metadata. */
@@ -72,5 +73,13 @@ public final class AccountUpdate extends Params {
   /** Fails with TOO_LATE from this time on. */
   public AccountUpdate withCommitBefore(Instant commitBefore) {
     return new AccountUpdate(with("commitBefore", commitBefore));
+  }
+
+  /**
+   * The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+   * ALREADY_PAID.
+   */
+  public AccountUpdate withReplaces(List<String> replaces) {
+    return new AccountUpdate(with("replaces", replaces));
   }
 }

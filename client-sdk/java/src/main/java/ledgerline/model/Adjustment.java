@@ -3,6 +3,7 @@ package ledgerline.model;
 
 import java.math.BigInteger;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /** A change to an open hold. */
@@ -60,5 +61,13 @@ public final class Adjustment extends Params {
   /** Fails with TOO_LATE from this time on. */
   public Adjustment withCommitBefore(Instant commitBefore) {
     return new Adjustment(with("commitBefore", commitBefore));
+  }
+
+  /**
+   * The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+   * ALREADY_PAID.
+   */
+  public Adjustment withReplaces(List<String> replaces) {
+    return new Adjustment(with("replaces", replaces));
   }
 }

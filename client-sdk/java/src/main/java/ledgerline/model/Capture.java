@@ -4,6 +4,7 @@ package ledgerline.model;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.math.BigInteger;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /** Without {@code amount}, the whole remaining amount is posted. */
@@ -67,6 +68,14 @@ public final class Capture extends Params {
   /** Fails with TOO_LATE from this time on. */
   public Capture withCommitBefore(Instant commitBefore) {
     return new Capture(with("commitBefore", commitBefore));
+  }
+
+  /**
+   * The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+   * ALREADY_PAID.
+   */
+  public Capture withReplaces(List<String> replaces) {
+    return new Capture(with("replaces", replaces));
   }
 
   /** The value date, at most a minute after the cluster's time. Default: the timestamp. */

@@ -3,6 +3,7 @@ package ledgerline.model;
 
 import java.math.BigInteger;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /** An amount to reserve. */
@@ -96,5 +97,13 @@ public final class NewHold extends Params {
   /** Fails with TOO_LATE from this time on. */
   public NewHold withCommitBefore(Instant commitBefore) {
     return new NewHold(with("commitBefore", commitBefore));
+  }
+
+  /**
+   * The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+   * ALREADY_PAID.
+   */
+  public NewHold withReplaces(List<String> replaces) {
+    return new NewHold(with("replaces", replaces));
   }
 }

@@ -39,6 +39,14 @@ public final class NewTransaction extends Params {
     return new NewTransaction(with("commitBefore", commitBefore));
   }
 
+  /**
+   * The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+   * ALREADY_PAID.
+   */
+  public NewTransaction withReplaces(List<String> replaces) {
+    return new NewTransaction(with("replaces", replaces));
+  }
+
   /** The value date, at most a minute after the cluster's time. Default: the timestamp. */
   public NewTransaction withEffectiveAt(Instant effectiveAt) {
     return new NewTransaction(with("effectiveAt", effectiveAt));

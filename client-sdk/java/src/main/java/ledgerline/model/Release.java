@@ -2,6 +2,7 @@
 package ledgerline.model;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /** A hold to release. */
@@ -41,5 +42,13 @@ public final class Release extends Params {
   /** Fails with TOO_LATE from this time on. */
   public Release withCommitBefore(Instant commitBefore) {
     return new Release(with("commitBefore", commitBefore));
+  }
+
+  /**
+   * The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+   * ALREADY_PAID.
+   */
+  public Release withReplaces(List<String> replaces) {
+    return new Release(with("replaces", replaces));
   }
 }

@@ -84,6 +84,14 @@ public final class Reversal extends Params {
     return new Reversal(with("commitBefore", commitBefore));
   }
 
+  /**
+   * The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+   * ALREADY_PAID.
+   */
+  public Reversal withReplaces(List<String> replaces) {
+    return new Reversal(with("replaces", replaces));
+  }
+
   /** The value date, at most a minute after the cluster's time. Default: the timestamp. */
   public Reversal withEffectiveAt(Instant effectiveAt) {
     return new Reversal(with("effectiveAt", effectiveAt));

@@ -114,6 +114,14 @@ public final class Transfer extends Params {
     return new Transfer(with("commitBefore", commitBefore));
   }
 
+  /**
+   * The keys of all earlier attempts in this partition. They are resolved first: if one has paid, the error is
+   * ALREADY_PAID.
+   */
+  public Transfer withReplaces(List<String> replaces) {
+    return new Transfer(with("replaces", replaces));
+  }
+
   /** The value date, at most a minute after the cluster's time. Default: the timestamp. */
   public Transfer withEffectiveAt(Instant effectiveAt) {
     return new Transfer(with("effectiveAt", effectiveAt));
