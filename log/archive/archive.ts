@@ -92,7 +92,7 @@ export async function holdsHistory(store: ObjectStore): Promise<boolean> {
 }
 
 /** Returns the name of any object under `roots`. System files, the store's probe and format markers do not count. */
-async function findOccupant(store: ObjectStore, roots: readonly string[] = ['']): Promise<string | undefined> {
+export async function findOccupant(store: ObjectStore, roots: readonly string[] = ['']): Promise<string | undefined> {
   const counts = (name: string): boolean => !isSystemFile(name) && !name.startsWith(FORMAT_MARKER_PREFIX);
   const pending = [...roots];
   for (let listed = 0; listed < EMPTY_DIRECTORIES_MAX; listed++) {

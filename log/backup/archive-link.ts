@@ -10,6 +10,14 @@ export function isInherited({ settings, earlier }: ArchiveSource): boolean {
   return earlier[0]?.url === settings.url;
 }
 
+/** The archive of a backup's own cluster. Before 0.7.0, a manifest names it only if the backup depends on it. */
+export function ownArchiveOf({
+  archive,
+  ownArchive,
+}: Partial<Record<'archive' | 'ownArchive', ArchiveSource | undefined>>): ArchiveSource | undefined {
+  return ownArchive ?? (archive === undefined || isInherited(archive) ? undefined : archive);
+}
+
 /** The link that a data directory of `cluster` provides. */
 export function recordedLink(
   { source, own }: ArchiveRecord,

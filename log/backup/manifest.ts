@@ -92,6 +92,8 @@ export interface BackupManifest extends History {
   readonly partitions: readonly BackedUpPartition[];
   /** The archive with the history up to each `base`. `earlier` omits that archive, unless `isInherited`. */
   readonly archive?: ArchiveSource;
+  /** The archive in which a restore marks the cluster as replaced. The backup does not depend on it. */
+  readonly ownArchive?: ArchiveSource;
 }
 
 /** The digest of a history, as 64 hexadecimal digits. A restored cluster records it as its origin. */
@@ -171,6 +173,7 @@ function manifestJson(manifest: BackupManifest): Record<string, unknown> {
     })),
     // Version 0.2.0 would take an inherited link under the key `archive` for an archive of this cluster.
     ...(archive === undefined ? {} : { [isInherited(archive) ? 'source' : 'archive']: archiveSourceJson(archive) }),
+    ...(manifest.ownArchive && { ownArchive: archiveSourceJson(manifest.ownArchive) }),
   };
 }
 
@@ -186,6 +189,7 @@ function manifestOf(body: Record<string, unknown>, clusterFormat: ClusterFormat)
     data: stringAt(body, 'data', DATA_NAME),
     partitions: listOf(body.partitions).map(partitionOf),
     ...(archive === undefined ? {} : { archive: archiveSourceOf(recordOf(archive)) }),
+    ...(body.ownArchive === undefined ? {} : { ownArchive: archiveSourceOf(recordOf(body.ownArchive)) }),
   };
   const inOrder = manifest.partitions.every(({ partition }, at) => partition === at + 1);
   if (!inOrder || manifest.partitions.length === 0) throw new TypeError('its partitions are not numbered consecutively from 1');

@@ -21,6 +21,8 @@ export interface RestoreTarget extends Omit<DataDirectoryOptions, 'purpose'> {
   readonly path: string;
   /** The key index, whose cluster format is raised to match the directory's. */
   readonly keyIndex?: Pick<DataDirectory, 'raiseFormat'>;
+  /** The new cluster starts paused. */
+  readonly isPaused?: boolean | undefined;
 }
 
 /** Throwing from either callback stops the restore, which can be resumed later. */
@@ -48,7 +50,7 @@ export async function restoreBackup(source: HistorySource, target: RestoreTarget
     await directory.close();
   }
   try {
-    await writeRestoredFrom(target.disk, target.path, { digest, isComplete: true });
+    await writeRestoredFrom(target.disk, target.path, { digest, isComplete: true, isPaused: target.isPaused });
   } catch (error) {
     throw asLogError('cannot complete the restored directory', target.path, error);
   }

@@ -69,6 +69,8 @@ export interface ClusterSource extends SnapshotSource {
   finalState?(partition: number): Promise<{ readonly last: LogBase; readonly fromData: FromData }>;
   /** The archive that holds the history before these partitions, for the manifest. */
   archiveBefore?(partitions: readonly BackedUpPartition[]): Promise<BackupManifest['archive']>;
+  /** The archive to which the cluster writes, for the manifest. */
+  ownArchive?(partitions: readonly BackedUpPartition[]): Promise<BackupManifest['ownArchive']>;
 }
 
 export type SaveEvent =
@@ -213,6 +215,7 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
     const clusterFormat = await recordFormat(directory, source, previous);
     const savedAt = before?.savedAt ?? Math.min(...endTimes);
     const archive = (await source.archiveBefore?.(partitions)) ?? before?.archive;
+    const ownArchive = (await source.ownArchive?.(partitions)) ?? before?.ownArchive;
     const manifest = {
       savedAt,
       ...(isComplete ? {} : time),
@@ -222,6 +225,7 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
       data,
       partitions,
       ...(archive && { archive }),
+      ...(ownArchive && { ownArchive }),
     };
     return { manifest, isComplete };
   } finally {

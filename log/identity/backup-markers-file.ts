@@ -11,16 +11,20 @@ export const BACKUP_OF_FILE = 'backup-of';
 export const RESTORED_FROM_FILE = 'restored-from';
 
 const VERSION = 1;
+/** The version of `restored-from` for a paused restore. Earlier releases would ignore the pause, and refuse it. */
+const PAUSED_VERSION = 2;
 const BYTES_MAX = 1024;
 const VERSION_LINE = /^ledgerline (?:backup-of|restored-from) ([0-9]+)\n/;
 const BACKUP_OF = /^ledgerline backup-of 1\ncluster ([0-9a-f]{64})\n$/;
-const RESTORED_FROM = /^ledgerline restored-from 1\nbackup ([0-9a-f]{64})\nstate (under-way|complete)\n$/;
+const RESTORED_FROM = /^ledgerline restored-from ([12])\nbackup ([0-9a-f]{64})\nstate (under-way|complete)\n$/;
 
 /** The backup that a node was restored from. The node must not start while `isComplete` is false. */
 export interface RestoredFrom {
   /** Digest of the backup's history, 64 hexadecimal digits. */
   readonly digest: string;
   readonly isComplete: boolean;
+  /** Set when a paused restore completes. */
+  readonly isPaused?: boolean | undefined;
 }
 
 export interface Origin {
@@ -31,13 +35,20 @@ export interface Origin {
 
 /** Reads the markers that exist among `names`, the directory's files. Throws `CORRUPT` or `VERSION`. */
 export async function readOrigin(disk: Disk, directory: string, names: ReadonlySet<string>): Promise<Origin> {
-  const read = (name: string, pattern: RegExp) =>
-    names.has(name) ? readLines(disk, `${directory}/${name}`, pattern) : Promise.resolve(undefined);
+  const read = (name: string, pattern: RegExp, versionMax = VERSION) =>
+    names.has(name) ? readLines(disk, `${directory}/${name}`, { pattern, versionMax }) : Promise.resolve(undefined);
   const backup = await read(BACKUP_OF_FILE, BACKUP_OF);
-  const restored = await read(RESTORED_FROM_FILE, RESTORED_FROM);
+  const restored = await read(RESTORED_FROM_FILE, RESTORED_FROM, PAUSED_VERSION);
   return {
     backupOf: backup?.[1],
-    restoredFrom: restored === undefined ? undefined : { digest: defined(restored[1], 'a digest'), isComplete: restored[2] === 'complete' },
+    restoredFrom:
+      restored === undefined
+        ? undefined
+        : {
+            digest: defined(restored[2], 'a digest'),
+            isComplete: restored[3] === 'complete',
+            ...(Number(restored[1]) === PAUSED_VERSION && { isPaused: true }),
+          },
   };
 }
 
@@ -47,9 +58,10 @@ export async function writeBackupOf(disk: Disk, directory: string, cluster: stri
 }
 
 /** Writes the marker durably, replacing any existing one. */
-export async function writeRestoredFrom(disk: Disk, directory: string, { digest, isComplete }: RestoredFrom): Promise<void> {
+export async function writeRestoredFrom(disk: Disk, directory: string, { digest, isComplete, isPaused }: RestoredFrom): Promise<void> {
   const state = isComplete ? 'complete' : 'under-way';
-  await write(disk, { directory, name: RESTORED_FROM_FILE }, `ledgerline restored-from ${VERSION}\nbackup ${digest}\nstate ${state}\n`);
+  const version = isPaused ? PAUSED_VERSION : VERSION;
+  await write(disk, { directory, name: RESTORED_FROM_FILE }, `ledgerline restored-from ${version}\nbackup ${digest}\nstate ${state}\n`);
 }
 
 async function write(disk: Disk, location: { readonly directory: string; readonly name: string }, body: string): Promise<void> {
@@ -62,13 +74,18 @@ function removeUnfinished(disk: Disk, { directory, name }: { readonly directory:
 }
 
 /** Verifies the checksum line and matches the rest of the file against `pattern`. */
-async function readLines(disk: Disk, file: string, pattern: RegExp): Promise<RegExpExecArray> {
+async function readLines(
+  disk: Disk,
+  file: string,
+  { pattern, versionMax }: { readonly pattern: RegExp; readonly versionMax: number },
+): Promise<RegExpExecArray> {
   const text = Buffer.from(await readSmallFile(disk, file, BYTES_MAX)).toString('latin1');
   const at = text.lastIndexOf('checksum ');
   const body = text.slice(0, Math.max(0, at));
   if (at < 0 || text.slice(at) !== checksumLine(body)) throw corrupt('the backup marker file is damaged', { file });
   const version = Number(VERSION_LINE.exec(body)?.[1] ?? VERSION);
-  if (version !== VERSION) throw unknownVersion(`it has format ${version}, this version supports ${VERSION}`, { file });
+  if (version < VERSION || version > versionMax)
+    throw unknownVersion(`it has format ${version}, this version supports ${versionMax}`, { file });
   const match = pattern.exec(body);
   if (match === null) throw corrupt('the backup marker file has invalid values', { file });
   return match;
