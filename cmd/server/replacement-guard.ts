@@ -13,10 +13,12 @@ import { closeWithTimeout } from '../shared/close-with-timeout.ts';
 import { CommandError } from '../shared/exit.ts';
 import type { Log } from './log-lines.ts';
 
+/** The pause between two reads of a source. Restores also wait for nodes of 0.6.0, so it must not change. */
+export const MARK_POLL_MS = 10_000;
+/** The time from reading a mark to the exit. It covers the archiver's backlog of 2 s and a retry. */
+export const LAST_UPLOAD_MS = 5_000;
 /** `startMs` bounds the wait for the first result of each source. */
-const TIMING = { startMs: 5_000, pollMs: 10_000 };
-/** A serving node stops after this time, even if its disk has not stored the mark. */
-const SAVE_MS = 1_000;
+const TIMING = { startMs: 5_000, pollMs: MARK_POLL_MS, stopMs: LAST_UPLOAD_MS };
 const WAITING_CHECK_MS = 100;
 /** The pause after a failure at startup, when DNS or a mount may be about to become available. */
 const START_RETRY_MS = 250;
@@ -35,7 +37,9 @@ interface Options {
   readonly sources: readonly MarkSource[];
   readonly data: string;
   readonly log: Log;
-  /** Called if a mark appears after `admit` has returned. */
+  /** Called if a mark appears after `admit` has returned. It refuses clients, and uploads what was acknowledged. */
+  readonly drain: () => Promise<void>;
+  /** Called after `drain`, or when its time is over. */
   readonly stop: (error: CommandError) => void;
   /** The node has just bootstrapped or joined its cluster, so it need not wait for the sources. */
   readonly isNew?: boolean;
@@ -102,7 +106,7 @@ export class ReplacementGuard {
   }
 
   async #handleResult(source: string, successor: string | undefined): Promise<void> {
-    const { log, stop } = this.#options;
+    const { log } = this.#options;
     if (successor === undefined) {
       if (this.#marked.delete(source)) await this.#save();
       return;
@@ -110,9 +114,23 @@ export class ReplacementGuard {
     if (this.#marked.has(source)) return;
     this.#marked.add(source);
     log('cluster-replaced', { source, successor, next: `see ${FENCING_PAGE}` });
-    await closeWithTimeout(() => this.#save(), SAVE_MS).finally(() => {
-      if (this.#isAdmitted) stop(new CommandError(this.#problem, { code: 'REPLACED', hint: `see ${FENCING_PAGE}` }));
+    const saved = this.#save().catch(() => undefined);
+    if (this.#isAdmitted) await this.#drainAndStop(saved);
+    else await closeWithTimeout(() => saved, this.#options.timing.stopMs);
+  }
+
+  /** The node stops in time even if its disk or the archive hangs. */
+  async #drainAndStop(saved: Promise<void>): Promise<void> {
+    const { drain, stop, timing } = this.#options;
+    // A mark in a second source must not stop the node again.
+    this.#isAdmitted = false;
+    let isDrained = false;
+    const drained = drain().then(() => {
+      isDrained = true;
     });
+    await closeWithTimeout(async () => void (await Promise.allSettled([saved, drained])), timing.stopMs);
+    const loss = isDrained ? '' : 'keep the data directory, because the archive may lack its last transactions; ';
+    stop(new CommandError(this.#problem, { code: 'REPLACED', hint: `${loss}see ${FENCING_PAGE}` }));
   }
 
   #save(): Promise<void> {

@@ -62,8 +62,11 @@ export class NodeGuards {
     return (this.#record ?? this.#directory).saveGenesis(text);
   }
 
-  /** Waits until the node may serve this cluster. Returns false if the node is stopped first. */
-  async admit(cluster: string): Promise<boolean> {
+  /**
+   * Waits until the node may serve this cluster. Returns false if the node is stopped first. If the cluster is replaced
+   * later, the process exits after `drain`.
+   */
+  async admit(cluster: string, drain: () => Promise<void>): Promise<boolean> {
     const { archive, history, node } = this.#config;
     const { env, log, signal, exitNow } = this.#context;
     this.#bootstrap?.close();
@@ -73,7 +76,7 @@ export class NodeGuards {
       this.#notices = new NodeNotices({ cluster, current: archive, recorded, history, env, log });
     }
     const sources = [this.#record?.sourceFor(cluster) ?? [], this.#notices?.sources() ?? []].flat();
-    this.#replacement = new ReplacementGuard({ sources, data: node.data, log, stop: exitNow, isNew: this.#isNew });
+    this.#replacement = new ReplacementGuard({ sources, data: node.data, log, drain, stop: exitNow, isNew: this.#isNew });
     await this.#replacement.admit(signal);
     if (signal.aborted) return false;
     // A replaced node must record nothing, because its successor may have the same record and settings.

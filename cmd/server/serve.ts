@@ -236,10 +236,12 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
     opened.push(startPodReconciler({ own, ...accessTo(pod, config), isNew: () => directory.genesisText === undefined, log }));
   }
   const genesis = await form(formingDriver, signal).catch((error) => handleLostData(error, { config, directory, log }));
-  if (genesis === undefined || !(await guards.admit(genesis.clusterId))) return;
+  let archive: NodeArchive | undefined;
+  const drain = () => servers.client.close().then(() => archive?.uploadAcknowledged());
+  if (genesis === undefined || !(await guards.admit(genesis.clusterId, drain))) return;
   if (genesis.acknowledge === 'received') log('acknowledge-received', { cluster: genesis.clusterId, acknowledge: genesis.acknowledge });
   const removed = new AbortController();
-  node = await startNode({ ...storage, genesis, files, config, formingDriver }, servers, { ...context, removed, tls });
+  ({ node, archive } = await startNode({ ...storage, genesis, files, config, formingDriver }, servers, { ...context, removed, tls }));
   const probe = formingDriver.probe.bind(formingDriver);
   const finalizer = new UpgradeFinalizer({ node, format, probe, pause: () => delay(FINALIZE_POLL_MS) });
   servers.client.serve(node, finalizer, watchAccountHistory(node, config, log));
@@ -439,7 +441,7 @@ async function startNode(
   formed: StartupState,
   servers: Servers,
   context: ServeContext & { readonly removed: AbortController; readonly tls: NodeTls },
-): Promise<Node> {
+): Promise<{ readonly node: Node; readonly archive: NodeArchive | undefined }> {
   const { log, env, opened, exitNow, trace, metrics, tracing, removed, tls } = context;
   const { config, genesis, directory, files, keyIndex, stateStore, format, formingDriver, space, timers } = formed;
   const { id } = config.node;
@@ -506,7 +508,7 @@ async function startNode(
   archive?.start(started);
   // The last upload must not use up the time for flushing the log.
   opened.push(() => archive?.close().then(() => context.deadline.restart()));
-  return started;
+  return { node: started, archive };
 }
 
 /**

@@ -25,6 +25,8 @@ import { ArchiveConnections, type WriterContext } from './archive-connections.ts
 
 /** The timeout of the last upload at shutdown. */
 const FLUSH_MS = 3_000;
+/** The pause between the attempts of a replaced node, which has only seconds to upload. */
+const UPLOAD_RETRY_MS = 200;
 
 type EventKind = (ArchiverEvent | PackerEvent)['kind'] | 'earlier-missing' | 'pack-skipped' | 'balances-skipped';
 
@@ -117,6 +119,21 @@ export class NodeArchive {
     for (const [partition, archiver] of this.#archivers) archiver.start(serviceOf(partition));
     for (const [partition, packer] of this.#packers) packer.start(serviceOf(partition));
     for (const [partition, audit] of this.#sourceAudits) audit.start(() => serviceOf(partition).logBase());
+  }
+
+  /** Retries until the archive has all that this node has acknowledged. The caller refuses clients, and limits the time. */
+  async uploadAcknowledged(): Promise<void> {
+    const { genesis, timers } = this.#options;
+    const pause = () => new Promise<void>((resolve) => timers.after(UPLOAD_RETRY_MS, resolve));
+    const uploads = [...this.#archivers].map(async ([partition, archiver]) => {
+      const service = defined(this.#node?.partition(partition), 'a partition of the node');
+      const { lastIndex } = service.status();
+      // Such a cluster acknowledges entries before it applies them.
+      while (genesis.acknowledge === 'received' && service.status().appliedIndex < lastIndex) await archiver.flush(FLUSH_MS).then(pause);
+      const { appliedOffset } = service.status();
+      while ((archiver.status().offset ?? 0) < appliedOffset) await archiver.flush(FLUSH_MS).then(pause);
+    });
+    await Promise.all(uploads);
   }
 
   /** Uploads what is not archived yet, for a bounded time, and then closes the stores. The node must still be open. */

@@ -24,13 +24,13 @@ async function nodeOf(context: TestContext) {
   await mkdir(join(data, 'state'));
   let stopping = new AbortController();
   context.after(() => stopping.abort());
-  return async (states: States, startMs = 20) => {
+  return async (states: States, startMs = 20, { drain = async (): Promise<void> => undefined, stopMs = 60_000 } = {}) => {
     stopping.abort();
     stopping = new AbortController();
-    const node = { states, outcome: 'waiting' };
+    const node = { states, outcome: 'waiting', hint: '' };
     const sources = (['record', 'archive'] as const).map((name) => ({ name, read: () => READS[states[name]]() }));
-    const stop = ({ code }: { readonly code: string }): void => void Object.assign(node, { outcome: code });
-    const guard = new ReplacementGuard({ sources, data, log: () => undefined, stop, timing: { startMs, pollMs: 1 } });
+    const stop = ({ code, hint }: Readonly<Record<'code' | 'hint', string>>): void => void Object.assign(node, { outcome: code, hint });
+    const guard = new ReplacementGuard({ sources, data, log: () => undefined, drain, stop, timing: { startMs, pollMs: 1, stopMs } });
     stopping.signal.addEventListener('abort', () => guard.close());
     void guard.admit(stopping.signal).then(() => Object.assign(node, { outcome: 'serving' }));
     await until('the node has decided', () => node.outcome !== 'waiting' || guard.waitingFor !== '');
@@ -91,6 +91,29 @@ test('a serving node stops at a mark, and remembers it until its source withdraw
   await afterManyPolls(node.states);
   assert.equal(node.outcome, 'serving');
   assert.equal((await start({ record: 'failing', archive: 'failing' })).outcome, 'serving');
+});
+
+test('a node drains once before it stops, even if both sources show a mark', async (context) => {
+  const drains: (() => void)[] = [];
+  const drain = () => new Promise<void>((finish) => drains.push(finish));
+  const node = await (await nodeOf(context))({ record: 'unmarked', archive: 'unmarked' }, 20, { drain });
+  node.states.record = 'marked';
+  await until('the mark is read', () => node.guard.waitingFor !== '');
+  node.states.archive = 'marked';
+  await afterManyPolls(node.states);
+  assert.deepEqual([node.outcome, drains.length], ['serving', 1]);
+  drains[0]?.();
+  await until('the node stops', () => node.outcome === 'REPLACED');
+  assert.match(node.hint, /^see /);
+});
+
+test('a node whose last upload hangs or fails stops, and reports that', async (context) => {
+  for (const drain of [READS.hung, () => Promise.reject<void>(new Error('refused'))]) {
+    const node = await (await nodeOf(context))({ record: 'unmarked', archive: 'unmarked' }, 20, { drain, stopMs: 1 });
+    node.states.record = 'marked';
+    await afterManyPolls(node.states);
+    assert.match(`${node.outcome}: ${node.hint}`, /^REPLACED: keep the data directory/);
+  }
 });
 
 test('a record of the namespace replaces only the clusters that it lists by id', async (context) => {
