@@ -1,6 +1,7 @@
 // The entry point for the server, the CLI and the tests in this repository: the protocol, and the parts of the client
 // that they share. Applications must not use it, because it may change in any release.
 
+export { isResumeKey } from '../model/resume-key.ts';
 export * from '../protocol/index.ts';
 export { EARLIER_ATTEMPT, keyReusedHint, NEW_ATTEMPT } from './api/errors.ts';
 export { sleep } from './cluster/backoff.ts';

@@ -5,6 +5,7 @@ const GUARD = 'cmd/server/replacement-guard.js';
 const REPLACEMENT = 'cmd/cli/backup/replacement.js';
 const GUARD_TEST = 'unit/cmd/server/replacement-guard';
 const RESTORE_TEST = 'unit/cmd/cli/kubernetes/restore';
+const REPLACE_TEST = 'unit/cmd/cli/backup/restore-replace';
 const REMEMBERS = `${GUARD_TEST}: a serving node stops at a mark, and remembers it until its source withdraws it`;
 
 export const FENCING_BUGS = {
@@ -70,5 +71,117 @@ export const FENCING_BUGS = {
     find: 'await checkArchiveUnused(volume);',
     replace: '',
     unit: `${RESTORE_TEST}: without the hook, a pod neither starts an empty ledger nor restores twice`,
+  },
+  'drill-fences': {
+    story: 'A plain restore stops production.',
+    file: 'cmd/cli/backup/restore.js',
+    find: 'args.replace ? await',
+    replace: 'true ? await',
+    unit: `${REPLACE_TEST}: a drill neither fences nor pauses, before or after a real restore`,
+  },
+  'replacement-is-not-paused': {
+    story: 'A replacement takes payments before it is reconciled.',
+    file: 'cmd/cli/backup/restore.js',
+    find: 'args.replace === true ||',
+    replace: '',
+    unit: `${REPLACE_TEST}: every node is restored paused and waits for the fence, in parallel or later`,
+  },
+  'corrupt-source-fences': {
+    story: 'A restore stops the old cluster, and then finds that its source is corrupt.',
+    file: 'cmd/cli/backup/replacement-source.js',
+    find: 'last.index > base.index',
+    replace: 'false',
+    unit: `${REPLACE_TEST}: an unusable source or target marks nothing`,
+  },
+  'unusable-archive-fences': {
+    story: 'A restore stops the old cluster for one that cannot archive.',
+    file: 'cmd/cli/backup/restore-replace.js',
+    find: 'await checkNewArchive(source, output);',
+    replace: '',
+    unit: `${REPLACE_TEST}: an unusable archive.url marks nothing`,
+  },
+  'used-directory-fences': {
+    story: 'A restore stops the old cluster, and then refuses its data directory.',
+    file: 'cmd/cli/backup/restore-replace.js',
+    find: 'await checkCanHold(output.config, source.history);',
+    replace: '',
+    unit: `${REPLACE_TEST}: a data directory with other content marks nothing`,
+  },
+  'fence-is-not-awaited': {
+    story: 'A restore reads the end of the archive before the old nodes read the mark.',
+    file: 'cmd/cli/backup/fence-wait.js',
+    find: 'endsAfter(NOTICE_MS)',
+    replace: 'endsAfter(0)',
+    unit: `${REPLACE_TEST}: the restore has the last upload of a node that read the mark late`,
+  },
+  'growing-archive-is-restored': {
+    story: 'A restore continues although old nodes ignore the mark.',
+    file: 'cmd/cli/backup/fence-wait.js',
+    find: 'isDeepStrictEqual(after, before)',
+    replace: 'true',
+    unit: `${REPLACE_TEST}: an archive that keeps growing fails the restore, even with a target`,
+  },
+  'overtaken-backup-is-restored': {
+    story: 'A backup is compared with the archive only before the wait.',
+    file: REPLACEMENT,
+    find: 'after = await survey(source, context)',
+    replace: 'after = before',
+    unit: `${REPLACE_TEST}: a backup that is overtaken during the wait is refused, and the archive can be restored instead`,
+  },
+  'diverged-backup-is-restored': {
+    story: 'The uncommitted entries of a deposed leader replace committed ones.',
+    file: 'cmd/cli/backup/replacement-source.js',
+    find: 'term !== archived.term',
+    replace: 'false',
+    unit: `${REPLACE_TEST}: a longer backup is overtaken if the archive has other entries in place of its unproven ones`,
+  },
+  'failed-mark-counts-as-fence': {
+    story: 'A restore reports a fence that it could not write.',
+    file: REPLACEMENT,
+    find: 'notFenced.push(failure)',
+    replace: 'marked.push(url)',
+    unit: `${REPLACE_TEST}: a cluster that cannot be marked is reported as not fenced, without a wait`,
+  },
+  'withdrawn-mark-counts-as-fence': {
+    story: 'A restore that was abandoned during its wait continues.',
+    file: REPLACEMENT,
+    find: 'notice.replacedBy !== ownUrlOf(context)',
+    replace: 'false',
+    unit: `${REPLACE_TEST}: a mark that changes or vanishes during the wait does not count`,
+  },
+  'source-is-marked-first': {
+    story: 'After an interruption, a discarded restore is never fenced.',
+    file: REPLACEMENT,
+    find: '.reverse()',
+    replace: '',
+    unit: `${REPLACE_TEST}: a second restore needs --discard even with a target, and fences the first one before its source`,
+  },
+  'mark-ignores-key-file': {
+    story: 'An archive with another key than the new one is not marked.',
+    file: 'cmd/cli/backup/notice-access.js',
+    find: '[access, listed, config.archive]',
+    replace: '[config.archive]',
+    unit: `${REPLACE_TEST}: the old archive is marked with its own key`,
+  },
+  'fenced-node-does-not-drain': {
+    story: 'A fenced node exits before its last upload.',
+    file: GUARD,
+    find: '[saved, drained]',
+    replace: '[saved]',
+    unit: `${GUARD_TEST}: a node drains once before it stops, even if both sources show a mark`,
+  },
+  'fenced-node-never-exits': {
+    story: 'A fenced node waits for a hung archive.',
+    file: GUARD,
+    find: 'drained])), timing.stopMs',
+    replace: 'drained])), 5_000',
+    unit: `${GUARD_TEST}: a node whose last upload hangs or fails stops, and reports that`,
+  },
+  'abandoning-does-not-wait': {
+    story: 'The old cluster serves again while the restored one still pays.',
+    file: 'cmd/cli/backup/abandon-restore.js',
+    find: 'await waitUntilStopped([url], successor);',
+    replace: '',
+    unit: `${REPLACE_TEST}: abandoning waits for the restored cluster, and finds its last payment`,
   },
 } as const satisfies Readonly<Record<string, Bug>>;

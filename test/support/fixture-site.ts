@@ -26,7 +26,13 @@ export interface Deploy {
 export class FixtureSite {
   readonly machine: TestMachine;
   readonly #directory: string;
-  readonly #context = { env: {}, signal: new AbortController().signal, isTerminal: false, streams: { out() {}, err() {} } };
+  readonly #context = {
+    env: {},
+    signal: new AbortController().signal,
+    isTerminal: false,
+    async sleep() {},
+    streams: { out() {}, err() {} },
+  };
 
   constructor(directory: string) {
     this.#directory = directory;

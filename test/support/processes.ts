@@ -195,15 +195,21 @@ function cleanEnvironment(options: CommandOptions): NodeJS.ProcessEnv {
  */
 export function commandInProcess(
   args: readonly string[],
-  options: Pick<CommandOptions, 'url' | 'env'> & Pick<Context, 'ask'> = {},
+  options: Pick<CommandOptions, 'url' | 'env'> & Pick<Context, 'ask' | 'sleep'> = {},
 ): Promise<CommandResult> {
-  return runHere(args, cleanEnvironment(options), options.ask);
+  return runHere(args, cleanEnvironment(options), options);
 }
 
-async function runHere(args: readonly string[], env: NodeJS.ProcessEnv, ask?: Context['ask']): Promise<CommandResult> {
+/** By default, a restore does not wait for the cluster that it fences. */
+async function runHere(
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+  { ask, sleep = async () => undefined }: Pick<Context, 'ask' | 'sleep'> = {},
+): Promise<CommandResult> {
   const result = { out: '', err: '' };
   const code = await runCommandLine(args, {
     ask,
+    sleep,
     env,
     streams: {
       out: (text) => {

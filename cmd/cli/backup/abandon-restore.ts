@@ -8,18 +8,32 @@ import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
 import { listOf, openRecord, type RecordStore, urlsOf } from '../../server/bootstrap-record.ts';
 import { FENCING_PAGE, markFileOf } from '../../server/replacement-guard.ts';
 import { loadConfig } from '../../server/server-config.ts';
-import { type CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
+import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import { asCommandError } from '../common/log-errors.ts';
+import { accessOf, parseUrl } from './archive-access.ts';
 import type { ABANDON_RESTORE } from './backup-commands.ts';
-import { type ArchiveContext, descendsFrom, isAhead, tryToMark, withNotices } from './replacement.ts';
+import { locatedAccess, type NoticeContext, withNotices } from './notice-access.ts';
+import { ownUrlOf, tryToMark, waitUntilStopped, warnNotFenced } from './replacement.ts';
+import { hasOwnWrites } from './restored-writes.ts';
 
-interface Abandonment extends ArchiveContext {
+interface Abandonment extends NoticeContext {
   readonly cluster: string;
   /** Throws, or only warns with --force. */
-  readonly refuse: (problem: string) => undefined;
+  readonly refuse: (problem: string, hint?: string) => undefined;
 }
+
+/** A restore that has replaced the cluster. */
+interface Successor extends Abandonment {
+  readonly url: string;
+  /** The old archive still names it, so no earlier run of this command has finished. */
+  readonly isNoticed: boolean;
+}
+
+const BOTH_FENCED = 'both clusters are fenced; to keep the restored one, run this command with the configuration of one of its nodes';
+const CHECK_ACCESS = 'make the archive of the restored cluster available, with --key-file or the --s3 flags if needed';
+const NEVER_STARTED = 'keep the restored cluster, or delete its data directories';
 
 export async function runAbandonRestore(args: ArgumentsOf<typeof ABANDON_RESTORE>, context: Context): Promise<ExitCode> {
   const { env } = context;
@@ -28,8 +42,8 @@ export async function runAbandonRestore(args: ArgumentsOf<typeof ABANDON_RESTORE
   const genesis = await asCommandError(() => unless('ENOENT', readGenesis(readOnlyDisk(), config.node.data)));
   if (genesis === undefined) throw usageError(`${config.node.data} belongs to no cluster`, 'use a node that has its old data');
   const cluster = clusterIdOf(genesis);
-  const refuse = (problem: string): undefined => {
-    if (!args.force) throw refusalOf(problem);
+  const refuse = (problem: string, hint = 'keep the restored cluster'): undefined => {
+    if (!args.force) throw usageError(problem, `${hint}. To discard its transactions, add --force`);
     render.note(`WARNING: ${problem}`);
   };
   const abandonment = { config, context, render, cluster, refuse };
@@ -37,11 +51,15 @@ export async function runAbandonRestore(args: ArgumentsOf<typeof ABANDON_RESTORE
   const recorded = store && (await recordedSuccessor(store, cluster));
   const own = config.archive?.settings.url;
   const noticed = own === undefined ? undefined : await noticedSuccessor(own, abandonment);
-  const started: string[] = [];
-  for (const url of new Set([recorded, noticed])) if (url !== undefined && (await checkUnused(url, abandonment))) started.push(url);
+  const started: Successor[] = [];
+  for (const url of new Set([recorded, noticed].filter((found) => found !== undefined))) {
+    const access = url === NO_ARCHIVE ? undefined : await locatedAccess(accessOf(parseUrl(url), args, config.archive), abandonment);
+    const successor = { ...abandonment, url, access, isNoticed: url === noticed };
+    if ((await checkUnused(successor)).needsFence) started.push(successor);
+  }
 
   // The restored cluster is stopped first, so that an interruption never leaves both free to serve.
-  for (const url of started) await tryToMark(url, () => ({ replacedBy: own ?? NO_ARCHIVE }), abandonment);
+  for (const successor of started) await fence(successor);
   await store?.update((record) => {
     if (record === undefined || !listOf(record.ancestors).includes(cluster)) return undefined;
     const ancestors = new Set([...listOf(record.ancestors), record.cluster ?? cluster]);
@@ -50,7 +68,7 @@ export async function runAbandonRestore(args: ArgumentsOf<typeof ABANDON_RESTORE
   });
   if (own !== undefined && noticed !== undefined) await clearNotice(own, noticed, abandonment);
   await rm(markFileOf(config.node.data), { force: true });
-  render.note(`cluster ${cluster} is not replaced. Its nodes resume within 10 s; restart this one if it does not`);
+  render.note(`cluster ${cluster} is not replaced. Start its nodes; those that are waiting resume within 10 s`);
   return EXIT.ok;
 }
 
@@ -77,23 +95,37 @@ async function noticedSuccessor(url: string, abandonment: Abandonment): Promise<
   throw usageError(`${url} and ${abandonment.config.node.data} belong to different clusters`, 'use the old data and the old archive.url');
 }
 
-/** Refuses a restore that may have taken a payment. Returns whether it has created its archive. */
-async function checkUnused(url: string, abandonment: Abandonment): Promise<boolean> {
-  const { cluster, config, refuse } = abandonment;
-  if (url === NO_ARCHIVE) return refuse('the restored cluster has no archive, so it may have new transactions') ?? false;
-  const found = await withNotices(url, { ...abandonment, isReadOnly: true }, async (notices) => {
-    const { archive } = notices;
+/** A running cluster can take a payment until it reads the mark, so it is checked again after the wait. */
+async function fence(successor: Successor): Promise<void> {
+  const { url, refuse } = successor;
+  const failure = await tryToMark(url, () => ({ replacedBy: ownUrlOf(successor) }), successor);
+  if (failure !== undefined) return warnNotFenced(failure, successor);
+  await waitUntilStopped([url], successor);
+  if (!(await checkUnused({ ...successor, isNoticed: true })).isMarked) refuse(`${url} no longer shows the mark of this command`);
+}
+
+/** Refuses a restore that may have taken a payment. */
+async function checkUnused(successor: Successor): Promise<{ readonly needsFence?: boolean; readonly isMarked?: boolean }> {
+  const { url, cluster, isNoticed, refuse } = successor;
+  if (url === NO_ARCHIVE) return refuse('the restored cluster has no archive, so it may have new transactions') ?? {};
+  const found = await withNotices(url, { ...successor, isReadOnly: true }, async (notices) => {
     const { movedTo, replacedBy } = (await notices.read()) ?? {};
-    const restored = archive.identity.earlier.find((link) => link.cluster === cluster)?.restoredOffsets ?? [];
-    const isAbandoned = replacedBy === (config.archive?.settings.url ?? NO_ARCHIVE);
-    const isUsed = !isAbandoned && ((movedTo ?? replacedBy) !== undefined || (await isAhead(archive, restored)));
-    return { isUsed, isRestore: archive.identity.cluster !== cluster && descendsFrom(archive, cluster) };
+    const { identity } = notices.archive;
+    const restored = identity.cluster === cluster ? undefined : identity.earlier.find((link) => link.cluster === cluster)?.restoredOffsets;
+    const isMarked = replacedBy === ownUrlOf(successor);
+    // Either another machine has completed this command, or that archive is of the cluster which this one replaced.
+    if (isMarked && (!isNoticed || restored === undefined)) return { isMarked, isUsed: false };
+    const hasContinued = movedTo !== undefined || (replacedBy !== undefined && !isMarked);
+    const isUsed = hasContinued || (await hasOwnWrites(notices.archive, restored ?? []).catch(() => true));
+    return { isMarked, isUsed, needsFence: restored !== undefined };
   }).then(
-    (result) => result ?? refuse(`${url} holds no archive, so nothing shows whether the restored cluster has new transactions`),
-    (error: unknown) => refuse(`cannot read ${url}, which may have new transactions: ${messageOf(error)}`),
+    (result) =>
+      result ?? refuse(`${url} holds no archive, so nothing shows whether the restored cluster has new transactions`, NEVER_STARTED),
+    (error: unknown) => refuse(`cannot read ${url}, which may have new transactions: ${messageOf(error)}`, CHECK_ACCESS),
   );
-  if (found?.isUsed) refuse(`the restored ledger in ${url} may have transactions that this cluster lacks`);
-  return found?.isRestore === true;
+  if (found?.isUsed)
+    refuse(`the restored ledger in ${url} may have transactions that this cluster lacks`, found.isMarked ? BOTH_FENCED : undefined);
+  return found ?? {};
 }
 
 /** Leaves the mark of a restore that began after the checks. */
@@ -106,8 +138,4 @@ async function clearNotice(url: string, successor: string, abandonment: Abandonm
   ).catch((error: unknown) => {
     throw usageError(`cannot remove the mark from ${url}: ${messageOf(error)}`, 'correct the cause, and repeat the command');
   });
-}
-
-function refusalOf(problem: string): CommandError {
-  return usageError(problem, 'keep the restored cluster. To discard its transactions, add --force');
 }

@@ -79,7 +79,8 @@ export function checkNoArchiveFlags(directory: string, flags: ArchiveFlags): voi
   );
 }
 
-function parseUrl(text: string): ArchiveUrl {
+/** Throws a usage error. */
+export function parseUrl(text: string): ArchiveUrl {
   try {
     return parseArchiveUrl(text);
   } catch (error) {

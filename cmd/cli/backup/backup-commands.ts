@@ -64,9 +64,10 @@ export const VERIFY = command(
   },
 ).example('$0 backup verify /backup/ledger', 'prints "sound" if it is valid, or the location of any corruption');
 
-export const ABANDON_RESTORE = command('abandon-restore', 'Let a cluster serve again after the chart or the bundles have replaced it', {
+export const ABANDON_RESTORE = command('abandon-restore', 'Let a cluster serve again after a restore has replaced it', {
   config: { ...text('Configuration of a node of the old cluster, as for serve'), demandOption: true },
   force: toggle('Continue even if the restored cluster may have new transactions'),
+  ...ARCHIVE,
 });
 
 export const RESTORE = command(
@@ -85,12 +86,24 @@ export const RESTORE = command(
       nargs: 1,
     },
     until: text('Instead of --to: omit what was committed at this time or later, e.g. 14:03 or 2026-12-23T14:03Z'),
+    replace: toggle(
+      'Fence the old cluster, and pause the new one until ledgerline resume. Use it for every recovery, and never for a drill',
+    ),
+    discard: {
+      ...texts('With --replace: accept the loss of the later transactions in the archive at this URL, or "none"; repeatable'),
+      nargs: 1,
+    },
     output: OUTPUT,
     ...ARCHIVE,
     'time-zone': text('Time zone of --until, e.g. Europe/Berlin (LEDGERLINE_TIME_ZONE; default that of this machine)'),
   },
 )
-  .example('$0 restore /backup/ledger --config node.yaml', 'on every node, then start them')
+  .example('$0 restore /backup/ledger --config node.yaml --replace', 'on every node, then start them')
+  .example('$0 restore /backup/ledger --config node.yaml', 'a drill, which leaves the old cluster running')
   .example('$0 restore /backup/ledger --config node.yaml --to 1234', 'the ledger as it was after offset 1234')
   .example('$0 restore s3://bucket/ledger --config node.yaml', 'from an archive; use the printed --to flags on the other nodes');
-export type RestoreArguments = ArgumentsOf<typeof RESTORE>;
+export type RestoreArguments = Omit<ArgumentsOf<typeof RESTORE>, 'replace'> & {
+  readonly replace?: boolean | undefined;
+  /** Pauses the new cluster without fencing, for a caller that has marked the old one itself. */
+  readonly isPaused?: boolean | undefined;
+};

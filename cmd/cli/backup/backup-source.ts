@@ -38,6 +38,10 @@ export function clusterSource(client: ClientContext, options: { readonly takeSna
       if (partitions.every(({ base }) => base.index === 0)) return undefined;
       return archiveLinkOf(await ledger.status({ signal }), partitions, (text) => client.render.note(text));
     },
+    async ownArchive(partitions) {
+      status ??= ledger.status({ signal });
+      return archiveLinkOf(await status, partitions, () => undefined);
+    },
     format: () => ledger.clusterFormat({ signal }),
     entries: (partition, from) => entriesOf(ledger.entries({ partition, from, signal, deadlineMs: settings.timeoutMs })),
     async snapshots(partition) {

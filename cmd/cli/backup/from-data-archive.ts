@@ -7,7 +7,7 @@ import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { Archive } from '../../../log/archive/archive-types.ts';
 import { type StagedArchive, stageArchive } from '../../../log/archive/restore/archive-staging.ts';
 import { type ArchiveUrl, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
-import { isInherited, linksToReach, mergedLinks } from '../../../log/backup/archive-link.ts';
+import { isInherited, linksToReach, mergedLinks, ownArchiveOf } from '../../../log/backup/archive-link.ts';
 import type { SalvagedDirectory } from '../../../log/backup/salvaged-directory.ts';
 import type { Survey } from '../../../log/backup/salvaged-source.ts';
 import type { ClusterSource } from '../../../log/backup/saving.ts';
@@ -206,11 +206,17 @@ export function linkedSource(
     archive === undefined
       ? linkedDirectories(directories)
       : [{ link: archive.link, ends: archive.partitions.map(({ archivedIndex }) => archivedIndex) }];
-  if (candidate === undefined) return source;
+  // The nodes' own record comes first, because the given archive may be a copy, which they do not read.
+  const recorded = linkedDirectories(directories.filter(({ origin }) => origin.kind !== 'backup')).map(({ link }) => ({ archive: link }));
+  const manifests = directories.flatMap(({ origin }) => (origin.kind === 'backup' ? origin.manifest : []));
+  const [own] = [...recorded, { archive: archive?.link }, ...manifests].flatMap((links) => ownArchiveOf(links) ?? []);
+  const ownArchive = async () => (own?.settings.url === archive?.link.settings.url ? archive?.link : own);
+  if (candidate === undefined) return { ...source, ownArchive };
   const { link, ends } = candidate;
   const isArchived = (partition: number, index: number): boolean => index <= (ends?.[partition - 1] ?? index);
   return {
     ...source,
+    ownArchive,
     async snapshots(partition) {
       const all = await source.snapshots(partition);
       const archived = all.filter(({ info }) => isArchived(partition, info.index));

@@ -1,21 +1,21 @@
-// What the chart and the bundles add to a plain restore: they refuse an outdated source, and mark the old cluster as
-// replaced in its archives (docs/operating/fencing.md). Each caller writes its own bootstrap record.
+// The fence of `restore --replace`, the chart and the bundles: refuses an outdated source, marks the old cluster as
+// replaced in its archives, and waits for it to stop (docs/internals/restores.md). Callers write the bootstrap records.
+import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import type { Archive } from '../../../log/archive/archive-types.ts';
-import { locateLink } from '../../../log/archive/locate-link.ts';
-import { NO_ARCHIVE, type Notice, Notices } from '../../../log/archive/notices.ts';
-import { openStore } from '../../../log/archive/stores/open-store.ts';
+import { NO_ARCHIVE, type Notice } from '../../../log/archive/notices.ts';
 import { type BootstrapRecord, listOf, urlsOf } from '../../server/bootstrap-record.ts';
-import type { ServerConfig } from '../../server/server-config.ts';
+import { FENCING_PAGE } from '../../server/replacement-guard.ts';
 import { CommandError, usageError } from '../../shared/exit.ts';
-import type { OutputContext } from './backup-open.ts';
+import { waitForFence } from './fence-wait.ts';
+import { type NoticeContext, withNotices } from './notice-access.ts';
 
-/** Every archive is reached with the settings of the configured one. */
-export interface ArchiveContext extends OutputContext {
-  readonly config: ServerConfig;
-}
+const MARK_STAYS = `The old cluster stays marked, unless you abandon the restore (${FENCING_PAGE})`;
 
-export interface RestoreSource {
+/** The configuration of a node, and the output of the command. */
+export type ArchiveContext = Omit<NoticeContext, 'access'>;
+
+export interface RestoreSource extends Pick<NoticeContext, 'access'> {
   /** Unknown only for volumes that have neither an archive nor a record. */
   readonly cluster: string | undefined;
   /** The normalized URL of the archive that the operator named. */
@@ -26,6 +26,8 @@ export interface RestoreSource {
   readonly otherUrls?: readonly (string | undefined)[];
   /** The last offset of each partition. Unknown if surviving volumes are yet to be read. */
   readonly offsets: readonly number[] | undefined;
+  /** Whether an archive of the cluster has other transactions at the source's offsets. */
+  readonly hasDiverged?: (archive: Archive) => Promise<boolean>;
   readonly hasTarget: boolean;
   /** The bootstrap records of the namespace or the machine. */
   readonly records: readonly BootstrapRecord[];
@@ -39,8 +41,18 @@ export interface Replacement {
   readonly clusters: readonly string[];
   /** The archives that may have later transactions than the source. */
   readonly omitted: readonly string[];
-  /** Idempotent. A failure to write only warns, but the mark of a concurrent restore is a usage error. */
-  mark(): Promise<void>;
+  /**
+   * Marks the archives, waits for their nodes, and checks the source again. Idempotent. A failure to write only warns.
+   * Throws a usage error if the source has become outdated, or the old cluster ignores the mark.
+   */
+  mark(): Promise<Fence>;
+}
+
+export interface Fence {
+  /** The URLs of the marked archives. */
+  readonly marked: readonly string[];
+  /** Why old nodes could still serve. Empty if the cluster is fenced. */
+  readonly notFenced: readonly string[];
 }
 
 /** An archive of the source's cluster, or of one that was restored from it. */
@@ -51,13 +63,99 @@ interface Related {
   readonly isAhead: boolean;
 }
 
+interface Survey {
+  /** In the order in which the notices lead to them. */
+  readonly related: ReadonlyMap<string, Related>;
+  /** For each location that has no readable archive, the reason. */
+  readonly unreadable: ReadonlyMap<string, string>;
+  readonly omitted: readonly string[];
+}
+
 /** Throws a usage error if the ledger continued after the source, unless the operator has confirmed that. */
-export async function planReplacement(source: RestoreSource, context: ArchiveContext): Promise<Replacement> {
+export async function planReplacement(source: RestoreSource, output: ArchiveContext): Promise<Replacement> {
+  const context = { ...output, access: source.access };
+  const found = await survey(source, context);
+  warnOmitted(found.omitted, context);
+  return {
+    clusters: [...new Set([source.cluster ?? [], ...[...found.related.values()].map(({ cluster }) => cluster)].flat())],
+    omitted: found.omitted,
+    async mark() {
+      const { marked, notFenced } = await markAll(found, source, context);
+      if (marked.length > 0) notFenced.push(...(await confirmStopped({ ...found, marked }, source, context).catch(withMarkStays)));
+      for (const reason of notFenced) warnNotFenced(reason, context);
+      return { marked, notFenced };
+    },
+  };
+}
+
+async function markAll({ related, unreadable, omitted }: Survey, source: RestoreSource, context: NoticeContext) {
+  const own = ownUrlOf(context);
+  const replace = ({ replacedBy = own }: Notice): Notice => {
+    if (replacedBy !== own && !source.discard.includes(replacedBy)) throw outdatedError([replacedBy], source);
+    return { replacedBy: own };
+  };
+  const marked: string[] = [];
+  const notFenced = [...unreadable].map(([url, reason]) => unmarkedText(url, reason));
+  if (related.size + unreadable.size === 0) notFenced.push('the source names no archive of its cluster, so nothing is marked');
+  if (omitted.includes(NO_ARCHIVE)) notFenced.push('the ledger continued in a cluster without an archive, which cannot be marked');
+  // Successors come first: once a notice is overwritten, a repeated command no longer finds the archive that it named.
+  for (const url of [...related.keys()].reverse()) {
+    const failure = await tryToMark(url, replace, context);
+    if (failure === undefined) marked.push(url);
+    else notFenced.push(failure);
+  }
+  if (own === NO_ARCHIVE && marked.length > 0)
+    context.render.note('WARNING: the new cluster has no archive.url, so the mark does not prevent a second restore without one');
+  return { marked, notFenced };
+}
+
+/** Waits for the marked clusters, and repeats the survey. Returns a reason for each mark that it cannot confirm. */
+async function confirmStopped(before: Survey & Pick<Fence, 'marked'>, source: RestoreSource, context: NoticeContext): Promise<string[]> {
+  const { marked } = before;
+  const ends = await endsOf(marked, context);
+  await waitUntilStopped(marked, context);
+  if (!isDeepStrictEqual(await endsOf(marked, context), ends))
+    context.render.note('WARNING: old nodes were still running. Keep their data directories, and give them to ledgerline reconcile');
+  const after = await survey(source, context);
+  for (const url of marked) {
+    const notice = after.related.get(url)?.notice;
+    if (notice !== undefined && notice.replacedBy !== ownUrlOf(context)) {
+      const hint = 'decide which cluster continues the ledger before you repeat the restore';
+      throw new CommandError(`another command has changed the mark in ${url}`, { code: 'REPLACED', hint });
+    }
+  }
+  warnOmitted(
+    after.omitted.filter((url) => !before.omitted.includes(url)),
+    context,
+  );
+  return [...after.unreadable].flatMap(([url, reason]) =>
+    marked.includes(url) ? `${url} became unreadable after it was marked: ${reason}` : [],
+  );
+}
+
+/** Waits for the nodes that write to these marked archives. Throws a usage error if they do not stop. */
+export async function waitUntilStopped(urls: readonly string[], context: NoticeContext): Promise<void> {
+  if (await waitForFence(() => endsOf(urls, context), context)) return;
+  throw usageError(`not fenced: nodes ignore the mark, and still write to ${urls.join(' or ')}`, 'stop them, and repeat the command');
+}
+
+/** An end is `undefined` if it is unreadable: the last chunk may be corrupt, and the target may precede it. */
+function endsOf(urls: readonly string[], context: NoticeContext): Promise<(number[] | undefined)[]> {
+  const endOf = (url: string) => withNotices(url, { ...context, isReadOnly: true }, ({ archive }) => lastOffsetsOf(archive));
+  return Promise.all(urls.map((url) => endOf(url).catch(() => undefined)));
+}
+
+function withMarkStays(error: unknown): never {
+  throw error instanceof CommandError && error.code === 'USAGE' ? usageError(`${error.message}. ${MARK_STAYS}`, error.hint) : error;
+}
+
+/** Finds the archives to mark. Throws a usage error if the source is outdated. */
+async function survey(source: RestoreSource, context: NoticeContext): Promise<Survey> {
   const { cluster, url, records, discard } = source;
-  const own = context.config.archive?.settings.url ?? NO_ARCHIVE;
+  const own = ownUrlOf(context);
   const [latest, ...former] = urlsOf(records.find((record) => cluster !== undefined && record.cluster === cluster)?.archives);
   const restored = successorsIn(records, cluster);
-  const related = await findRelated([url, latest, ...restored, ...(source.otherUrls ?? [])], source, context);
+  const { related, unreadable } = await findRelated([url, latest, ...restored, ...(source.otherUrls ?? [])], source, context);
 
   const moves = url === undefined ? [] : [related.get(url)?.notice.movedTo, former.includes(url) ? latest : undefined];
   const later = new Set(moves.filter((to): to is string => to !== undefined && to !== url));
@@ -72,20 +170,7 @@ export async function planReplacement(source: RestoreSource, context: ArchiveCon
 
   // The source may be a replica of an archive whose region is lost.
   const unread = latest === undefined || latest === NO_ARCHIVE || related.has(latest) ? [] : [latest];
-  const omitted = [...new Set([...later, ...successors, ...unread])];
-  for (const at of omitted) context.render.note(`WARNING: ${locationText(at)} may have transactions that the source lacks`);
-  const replace = ({ replacedBy = own }: Notice): Notice => {
-    if (replacedBy !== own && !discard.includes(replacedBy)) throw outdatedError([replacedBy], source);
-    return { replacedBy: own };
-  };
-  return {
-    clusters: [...new Set([cluster ?? [], ...[...related.values()].map((archive) => archive.cluster)].flat())],
-    omitted,
-    async mark() {
-      if (related.size === 0) context.render.note('WARNING: no archive is marked, so old nodes elsewhere could still serve');
-      for (const at of related.keys()) await tryToMark(at, replace, context);
-    },
-  };
+  return { related, unreadable, omitted: [...new Set([...later, ...successors, ...unread])] };
 }
 
 /** The archives of the clusters that were restored from this one, have started, and are not replaced themselves. */
@@ -98,17 +183,21 @@ function successorsIn(records: readonly BootstrapRecord[], ancestor: string | un
 }
 
 /** Follows the notices from these URLs. A location that another ledger has taken over is not related. */
-async function findRelated(start: readonly (string | undefined)[], source: RestoreSource, context: ArchiveContext) {
+async function findRelated(start: readonly (string | undefined)[], source: RestoreSource, context: NoticeContext) {
   const related = new Map<string, Related>();
+  const unreadable = new Map<string, string>();
   const urls = new Set(start);
   // A restore that corrects another one descends not from that one, but from its source.
   const isSuccessor = (archive: Archive): boolean =>
     [...related.values()].some(
-      ({ notice, ancestors }) => notice.replacedBy === archive.url && ancestors.some((id) => descendsFrom(archive, id)),
+      ({ notice, cluster, ancestors }) =>
+        notice.replacedBy === archive.url && [cluster, ...ancestors].some((id) => descendsFrom(archive, id)),
     );
   for (const url of urls) {
     if (url === undefined || url === NO_ARCHIVE) continue;
+    unreadable.set(url, 'it holds no archive');
     await withNotices(url, { ...context, isReadOnly: true }, async (notices) => {
+      unreadable.delete(url);
       const { archive } = notices;
       if (!descendsFrom(archive, source.cluster) && !isSuccessor(archive)) return;
       const notice = (await notices.read()) ?? {};
@@ -116,24 +205,29 @@ async function findRelated(start: readonly (string | undefined)[], source: Resto
       const { cluster, earlier } = archive.identity;
       // If the last chunk of another archive is unreadable, that archive may have more than the source.
       const isSource = url === source.url && source.isBackup !== true;
-      const hasMore = !isSource && source.offsets !== undefined && (await isAhead(archive, source.offsets).catch(() => true));
+      const hasMore = !isSource && (await isAhead(archive, source).catch(() => true));
       related.set(url, { cluster, ancestors: earlier.map((link) => link.cluster), notice, isAhead: hasMore });
     }).catch((error: unknown) => {
-      if (url !== source.url || source.isBackup === true || source.discard.includes(url)) return warnUnmarked(url, error, context);
+      context.context.signal.throwIfAborted();
+      unreadable.set(url, messageOf(error));
+      if (url !== source.url || source.isBackup === true || source.discard.includes(url)) return;
       const hint = `try again. To restore regardless, ${source.howToDiscard([...source.discard, url])}`;
       throw usageError(`cannot check whether ${url} is outdated: ${messageOf(error)}`, hint);
     });
   }
-  return related;
+  // The marks of this restore name its own archive, which does not exist yet.
+  unreadable.delete(ownUrlOf(context));
+  return { related, unreadable };
 }
 
 /** Whether the archive is one of this cluster, or of a cluster that was restored from it. */
-export function descendsFrom({ identity }: Archive, ancestor: string | undefined): boolean {
+function descendsFrom({ identity }: Archive, ancestor: string | undefined): boolean {
   return [identity, ...identity.earlier].some(({ cluster }) => cluster === ancestor);
 }
 
-export async function isAhead(archive: Archive, offsets: readonly number[]): Promise<boolean> {
-  return (await lastOffsetsOf(archive)).some((offset, at) => offset > (offsets[at] ?? 0));
+async function isAhead(archive: Archive, { offsets, hasDiverged }: RestoreSource): Promise<boolean> {
+  if (offsets === undefined) return false;
+  return (await lastOffsetsOf(archive)).some((offset, at) => offset > (offsets[at] ?? 0)) || (await hasDiverged?.(archive)) === true;
 }
 
 /** The last archived offset of each partition. */
@@ -148,36 +242,33 @@ export async function lastOffsetsOf(archive: Archive): Promise<number[]> {
   return offsets;
 }
 
-/** Only a `CommandError` of `change` is thrown. */
-export async function tryToMark(url: string, change: (notice: Notice) => Notice, context: ArchiveContext): Promise<void> {
-  await withNotices(url, { ...context, isReadOnly: false }, (notices) => notices.update(change)).catch((error: unknown) => {
-    if (error instanceof CommandError) throw error;
-    warnUnmarked(url, error, context);
-  });
-}
-
-/** Returns `undefined` if the location has no archive. */
-export async function withNotices<T>(
-  url: string,
-  { config: { archive }, context: { env, signal }, isReadOnly }: ArchiveContext & { readonly isReadOnly: boolean },
-  body: (notices: Notices) => Promise<T>,
-): Promise<T | undefined> {
-  const settings = await locateLink(url, { source: undefined, configured: archive?.settings, env });
-  const store = await openStore(settings, { env, isReadOnly, mustExist: true });
-  const close = (): void => store.close();
-  signal.addEventListener('abort', close);
+/** Returns the reason if the archive is not marked. Only a `CommandError` of `change` is thrown. */
+export async function tryToMark(url: string, change: (notice: Notice) => Notice, context: NoticeContext): Promise<string | undefined> {
   try {
-    const notices = await Notices.open(store, [archive?.keyFile, undefined]);
-    return notices && (await body(notices));
-  } finally {
-    signal.removeEventListener('abort', close);
-    close();
+    const isMarked = await withNotices(url, { ...context, isReadOnly: false }, (notices) => notices.update(change).then(() => true));
+    return isMarked ? undefined : unmarkedText(url, 'it holds no archive');
+  } catch (error) {
+    context.context.signal.throwIfAborted();
+    if (error instanceof CommandError) throw error;
+    return unmarkedText(url, messageOf(error));
   }
 }
 
-function warnUnmarked(url: string, error: unknown, { context, render }: OutputContext): void {
-  context.signal.throwIfAborted();
-  render.note(`WARNING: ${url} is not marked as replaced, so make sure that its nodes never start again: ${messageOf(error)}`);
+/** The URL by which a mark names the configured cluster. */
+export function ownUrlOf({ config }: ArchiveContext): string {
+  return config.archive?.settings.url ?? NO_ARCHIVE;
+}
+
+export function warnNotFenced(reason: string, { render }: ArchiveContext): void {
+  render.note(`WARNING: not fenced: ${reason}. Make sure that the nodes of the replaced cluster never start again`);
+}
+
+function warnOmitted(urls: readonly string[], { render }: ArchiveContext): void {
+  for (const url of urls) render.note(`WARNING: ${locationText(url)} may have transactions that the source lacks`);
+}
+
+function unmarkedText(url: string, reason: string): string {
+  return `${url} is not marked as replaced: ${reason.replace(/\.$/, '')}`;
 }
 
 function locationText(url: string): string {

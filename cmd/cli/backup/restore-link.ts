@@ -17,14 +17,14 @@ import type { ServerConfig } from '../../server/server-config.ts';
 import { CommandError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { type ArchiveAccess, accessOf, effectiveSettings, isConfigured, withArchive } from './archive-access.ts';
-import type { ArchiveFlags } from './backup-commands.ts';
+import type { ArchiveFlags, RestoreArguments } from './backup-commands.ts';
 import type { OutputContext } from './backup-open.ts';
 
 /** Outlasts brief throttling, but does not delay the restore of a backup for long while the store is down. */
 const LINK_RETRY_MS = 10_000;
 
 interface Target {
-  readonly flags: ArchiveFlags;
+  readonly flags: ArchiveFlags & Pick<RestoreArguments, 'isPaused'>;
   readonly config: ServerConfig;
 }
 
@@ -35,7 +35,7 @@ export async function resolveLink(
   { context, render }: OutputContext,
 ): Promise<ArchiveSource | undefined> {
   const needed = manifest.partitions.filter(({ base }) => base.nextOffset > 1);
-  if (needed.length === 0) return manifest.archive;
+  if (needed.length === 0) return manifest.archive ?? replacedArchive(manifest, target);
   const warn = (problem: string, next: string): void => render.note(`WARNING: the new cluster cannot read ${problem}. ${next}`);
   if (manifest.archive === undefined) {
     const command = shellLine(['ledgerline', 'backup', 'save', 'NEW', '--from-data', path, '--from-data', 'SOURCE']);
@@ -84,6 +84,14 @@ export async function resolveLink(
   return link;
 }
 
+/** A backup with the whole log needs no link. A replacement gets one, by which later commands recognize and fence it. */
+function replacedArchive({ ownArchive }: BackupManifest, target: Target): ArchiveSource | undefined {
+  if (ownArchive === undefined || !target.flags.isPaused || target.config.archive === undefined) return undefined;
+  if ([ownArchive.settings, ...ownArchive.earlier].some(({ url }) => isConfigured(url, target.config.archive))) return undefined;
+  const { settings, keyFile } = accessFor(ownArchive, target).access;
+  return { ...ownArchive, settings, keyFile };
+}
+
 /** The previous archives of a cluster that can be read, with their last offsets as `restoredOffsets`. */
 export async function previousArchives(
   { identity }: Archive,
@@ -119,7 +127,10 @@ async function lastOffsets(archive: Archive, owner: Archive['identity']): Promis
 }
 
 /** Flags take precedence, followed by `history.archives`, the backup, and the `archive` section. */
-function accessFor(recorded: ArchiveSource, { flags, config }: Target): { url: ArchiveUrl; access: ArchiveAccess; isListed: boolean } {
+export function accessFor(
+  recorded: ArchiveSource,
+  { flags, config }: Target,
+): { url: ArchiveUrl; access: ArchiveAccess; isListed: boolean } {
   const listed = config.history?.archives.find(({ knownAs }) => knownAs === recorded.settings.url);
   const known = listed ?? recorded;
   const url = parseArchiveUrl(known.settings.url);

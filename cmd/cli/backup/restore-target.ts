@@ -4,10 +4,17 @@ import { randomBytes } from 'node:crypto';
 import { readdir, stat } from 'node:fs/promises';
 import type { KeyStore } from '../../../consensus/ports/key-index.ts';
 import type { ClusterLimits } from '../../../consensus/vocabulary/types.ts';
+import type { HistorySource } from '../../../log/backup/history-source.ts';
+import { historyDigest } from '../../../log/backup/manifest.ts';
 import type { RestoreTarget } from '../../../log/backup/restoring.ts';
+import { TEMPORARY_SUFFIX } from '../../../log/disk/small-file.ts';
 import { unless } from '../../../log/format/errors.ts';
 import { withoutSystemFiles } from '../../../log/format/system-files.ts';
-import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
+import { readArchiveSource } from '../../../log/identity/archive-source-file.ts';
+import { RESTORED_FROM_FILE, readOrigin } from '../../../log/identity/backup-markers-file.ts';
+import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
+import { IDENTITY_FILE, loadIdentity } from '../../../log/identity/identity-file.ts';
+import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
 import { KEY_INDEX_DIRECTORY, KEY_RUNS_DIRECTORY } from '../../../log/level/directories.ts';
 import type { FormingCluster, ServerConfig } from '../../server/server-config.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
@@ -29,6 +36,35 @@ export async function checkTarget(config: ServerConfig, source: SourceShape): Pr
   checkSameLimits(source, { file: config.file, cluster });
   await checkEmpty(config.node.data);
   return cluster.initialMembers.map(({ id }) => id).filter((id) => id !== config.node.id);
+}
+
+/** Throws unless a paused restore of this history can lock the data directory, and can start or continue in it. */
+export async function checkCanHold(config: ServerConfig, history: HistorySource): Promise<void> {
+  const { node, segmentBytes } = config;
+  // The directory of a node must not even be locked, because that rewrites files of its key index.
+  await asCommandError(async () => {
+    const { restoredFrom, isInUse, sourceCluster } = await earlierAttempt(node);
+    if (isInUse) throw notEmpty(node.data, 'the data of a node');
+    if (restoredFrom === undefined || (await isRestoredPaused(config, history))) return;
+    const isSameSource = restoredFrom.digest === historyDigest(history) || sourceCluster === history.cluster;
+    if (restoredFrom.isComplete || !isSameSource) throw notEmpty(node.data, 'another restore');
+  });
+  await restoreInto({ ...node, segmentBytes, partitions: history.partitions.length }, async () => undefined);
+}
+
+/** Whether the data directory has a complete, paused restore of this history, whose cluster has not bootstrapped. */
+export async function isRestoredPaused({ node }: ServerConfig, history: HistorySource): Promise<boolean> {
+  const { restoredFrom, isInUse } = await earlierAttempt(node);
+  return !isInUse && restoredFrom?.isComplete === true && restoredFrom.isPaused === true && restoredFrom.digest === historyDigest(history);
+}
+
+async function earlierAttempt({ id, data }: ServerConfig['node']) {
+  const [disk, names] = [readOnlyDisk(), new Set(await unless('ENOENT', readdir(data)))];
+  return {
+    restoredFrom: (await readOrigin(disk, data, names)).restoredFrom,
+    isInUse: names.has(GENESIS_FILE) || (names.has(IDENTITY_FILE) && (await loadIdentity(disk, data)).nodeId !== id),
+    sourceCluster: (await readArchiveSource(disk, data, names))?.earlier[0]?.cluster,
+  };
 }
 
 /** Runs `restore` on a data directory, under its lock. Returns a warning if its owner cannot read the files. */
@@ -127,7 +163,7 @@ async function checkEmpty(data: string): Promise<void> {
   if (listed === undefined) return;
   const names = withoutSystemFiles(listed);
   if (names.includes(RESTORED_FROM_FILE)) return;
-  const foreign = names.find((name) => name !== KEY_INDEX_DIRECTORY);
+  const foreign = names.find((name) => name !== KEY_INDEX_DIRECTORY && name !== RESTORED_FROM_FILE + TEMPORARY_SUFFIX);
   if (foreign !== undefined) throw notEmpty(data, foreign);
 }
 

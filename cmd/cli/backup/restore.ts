@@ -9,7 +9,7 @@ import { historyDigest } from '../../../log/backup/manifest.ts';
 import { type RestoreObserver, restoreBackup } from '../../../log/backup/restoring.ts';
 import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
 import { loadConfig, type ServerConfig } from '../../server/server-config.ts';
-import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import { accessOf, checkNoArchiveFlags, effectiveSettings, isConfigured, locationToRead, withArchive } from './archive-access.ts';
 import { archivePlan, archiveTargetsOf } from './archive-plan.ts';
@@ -17,12 +17,21 @@ import type { RestoreArguments } from './backup-commands.ts';
 import { backupPlan, cutBackup } from './backup-cut.ts';
 import { unevenPartitionsWarning } from './backup-generations.ts';
 import { bytesOf, type OutputContext, openBackup, RESUME_NOTE, warnAboutUnfinishedSave, withProgress } from './backup-open.ts';
+import type { Fence } from './replacement.ts';
 import { previousArchives, resolveLink } from './restore-link.ts';
 import { type RestorePlan, toFlags, transactionsOf } from './restore-plan.ts';
-import { checkTarget, nextStepsText, restoreInto, rootWarning } from './restore-target.ts';
+import { fenceSource } from './restore-replace.ts';
+import { checkTarget, isRestoredPaused, nextStepsText, restoreInto, rootWarning } from './restore-target.ts';
 import { undoneGrantsWarning } from './undone-grants.ts';
 
+const PAUSED_TEXT = `The new cluster starts paused. When its nodes are ready (docs/operating/reconcile.md):
+  1. Reconcile it with the old data directories, backup or archive: ledgerline reconcile SOURCE
+  2. End the pause: ledgerline resume
+  3. Restart the services and the gateways.`;
+const VERSION_NOTE = 'a cluster that is restored paused needs version 0.7.0 or later for good: earlier versions refuse its data';
+
 interface Restore {
+  readonly isPaused: boolean;
   readonly config: ServerConfig;
   /** The ids of the other initial members. */
   readonly others: readonly string[];
@@ -37,28 +46,51 @@ export async function runRestore(args: RestoreArguments, context: Context, { sta
   const render = rendererOf(args, context);
   const output = { context, render };
   const location = locationToRead({ dir: args.dir });
+  if (!args.replace && !startsNode && args.discard?.length)
+    throw usageError('--discard needs --replace', 'a drill discards nothing, so omit it');
+  const fence = args.replace ? await fenceSource(args, output) : undefined;
+  const isPaused = args.replace === true || args.isPaused === true;
   const { config, others, plan, archive } = await (location.kind === 'archive'
-    ? restoreFromArchive(location.url, args, output)
-    : restoreFromBackup(location.directory, args, output));
+    ? restoreFromArchive(location.url, { ...args, isPaused }, output)
+    : restoreFromBackup(location.directory, { ...args, isPaused }, output));
   if (archive !== undefined) warnAboutArchiveSettings(archive, config, output);
   warnAboutMissingDirectory(config, output);
   const nextSteps = nextStepsText(config, { others, digest: historyDigest(plan.history), flags: toFlags(plan.to), startsNode });
-  render.document({ node: config.node.id, data: config.node.data, ...plan.json }, () => `${plan.text}\n${nextSteps}`);
+  // A caller that starts the node also fences, and has its own steps.
+  const state = startsNode ? [] : [fenceText(fence), ...(isPaused ? [PAUSED_TEXT] : [])];
+  const json = { ...(!startsNode && { fenced: fence?.notFenced.length === 0 }), ...fence, paused: isPaused };
+  render.document({ node: config.node.id, data: config.node.data, ...plan.json, ...json }, () =>
+    [plan.text, nextSteps, ...state].join('\n'),
+  );
   return EXIT.ok;
+}
+
+function fenceText(fence: Fence | undefined): string {
+  if (fence === undefined)
+    return 'The old cluster is not fenced, and the new one is not paused. That suits a drill; for a recovery, restore with --replace.';
+  if (fence.notFenced.length > 0) return 'The old cluster is not fenced. Stop and disable all of its nodes before you resume the new one.';
+  return `The old cluster is fenced by a mark in ${fence.marked.join(' and ')}. Stop its nodes too, because they may be unable to read it.`;
 }
 
 export async function restoreFromBackup(directory: string, args: RestoreArguments, output: OutputContext): Promise<Restore> {
   const backup = await openBackup(directory);
   await warnAboutUnfinishedSave(backup, output);
   const { partitions, limits } = backup.manifest;
-  if (backup.manifest.archive === undefined) checkNoArchiveFlags(directory, args);
+  if ((backup.manifest.archive ?? backup.manifest.ownArchive) === undefined) checkNoArchiveFlags(directory, args);
   const config = await loadConfig(args.config, output.context.env);
   const others = await checkTarget(config, { location: backup.path, partitions: partitions.length, limits });
   const { source, ends } = await cutBackup(backup, { ...args, zone: output.context.timeZone });
   const uneven = ends.length === 0 ? await unevenPartitionsWarning(backup) : undefined;
   if (uneven !== undefined) output.render.note(uneven);
   const archive = await resolveLink(source, { flags: args, config }, output);
-  const restore = { config, others, plan: backupPlan(source, ends, backup), archive, bytes: bytesOf(source.manifest) };
+  const restore = {
+    config,
+    others,
+    plan: backupPlan(source, ends, backup),
+    archive,
+    bytes: bytesOf(source.manifest),
+    isPaused: args.isPaused === true,
+  };
   await execute(restore, output);
   return restore;
 }
@@ -86,7 +118,7 @@ export async function restoreFromArchive(url: ArchiveUrl, args: RestoreArguments
     const previous = isToEnd ? await previousArchives(archive, { source: { ...access, settings: source.settings }, config }, output) : [];
     for (;;) {
       const plan = await archivePlan(archive, targets, { damaged, onNote, previous });
-      const restore = { config, others, plan, archive: source, bytes: undefined };
+      const restore = { config, others, plan, archive: source, bytes: undefined, isPaused: args.isPaused === true };
       try {
         await execute(restore, output);
         return restore;
@@ -99,7 +131,7 @@ export async function restoreFromArchive(url: ArchiveUrl, args: RestoreArguments
   });
 }
 
-async function execute({ config, plan: { history, omitted }, archive, bytes }: Restore, output: OutputContext): Promise<void> {
+async function execute({ config, plan: { history, omitted }, archive, bytes, isPaused }: Restore, output: OutputContext): Promise<void> {
   const { context, render } = output;
   const directory = { ...config.node, partitions: history.partitions.length, segmentBytes: config.segmentBytes };
   let transactions = 0;
@@ -112,17 +144,20 @@ async function execute({ config, plan: { history, omitted }, archive, bytes }: R
       : { total: bytes, unit: 'bytes' };
   try {
     const ownerWarning = await withProgress(output, { label: 'restoring', ...size }, (onProgress) =>
-      restoreInto(directory, (target) =>
-        archive === undefined
-          ? restoreBackup(history, target, { onProgress })
-          : restoreArchive({ ...archive, history }, target, { onProgress, onEntry }),
-      ),
+      restoreInto(directory, async (target) => {
+        // An earlier run may have been killed before it printed its result.
+        if (isPaused && (await isRestoredPaused(config, history))) return;
+        await (archive === undefined
+          ? restoreBackup(history, { ...target, isPaused }, { onProgress })
+          : restoreArchive({ ...archive, history }, { ...target, isPaused }, { onProgress, onEntry }));
+      }),
     );
     const warning = ownerWarning ?? (await rootWarning(directory.data));
     if (warning !== undefined) render.note(warning);
   } finally {
     if (context.signal.aborted) render.note(RESUME_NOTE);
   }
+  if (isPaused) render.note(VERSION_NOTE);
   // Grants need cluster format 3.
   for (const log of history.clusterFormat < 3 ? [] : omitted) {
     const warning = await undoneGrantsWarning(log, context.signal);

@@ -20,6 +20,8 @@ export interface Context {
   readonly isStdoutTerminal?: boolean;
   /** Prompts the user, and returns the answer. Absent unless both stdin and stderr are terminals. */
   readonly ask?: ((question: string) => Promise<string>) | undefined;
+  /** Replaces the timer with which a restore waits for a fenced cluster. */
+  readonly sleep?: ((ms: number) => Promise<void>) | undefined;
   /** Writes binary data to stdout, with backpressure. Absent if stdout takes only text. */
   readonly writeBytes?: (bytes: Uint8Array) => Promise<void>;
   /** Set by a caller that reports failures of its own, such as a closed stdout. */

@@ -4,12 +4,9 @@ import { dirname } from 'node:path';
 import { unless } from '../../../log/format/errors.ts';
 import { listOf, openRecord } from '../../server/bootstrap-record.ts';
 import { shellLine } from '../../shared/shell.ts';
-import { accessOf, locationToRead, withArchive } from '../backup/archive-access.ts';
-import { archivePlan, archiveTargetsOf } from '../backup/archive-plan.ts';
-import { cutBackup } from '../backup/backup-cut.ts';
-import { openBackup } from '../backup/backup-open.ts';
-import { type ArchiveContext, lastOffsetsOf, planReplacement } from '../backup/replacement.ts';
-import { checkTarget } from '../backup/restore-target.ts';
+import { locationToRead } from '../backup/archive-access.ts';
+import { planReplacement } from '../backup/replacement.ts';
+import { describeSource } from '../backup/replacement-source.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import { BOOTSTRAP_RECORD } from './bundle.ts';
@@ -31,7 +28,7 @@ export async function planFencing(installation: Installation, request: Request, 
     {
       ...source,
       url: named?.kind === 'archive' ? named.url.url : source.url,
-      otherUrls: [source.link, installation.manifest.latestArchive],
+      otherUrls: [source.link, ...(source.otherUrls ?? []), installation.manifest.latestArchive],
       hasTarget: to.length > 0 || until !== undefined,
       records: record === undefined ? [] : [record],
       discard,
@@ -54,30 +51,4 @@ export async function withRecord<T>(installation: Installation, body: (path: str
   await mkdir(dirname(path), { recursive: true });
   await chown(dirname(path), uid, -1);
   return body(path).finally(() => unless('ENOENT', chown(path, uid, -1)));
-}
-
-/** Also checks the source against the configuration and the target, because a refused restore must mark nothing. */
-async function describeSource(dir: string, request: Request, { config, context, render }: ArchiveContext) {
-  const location = locationToRead({ dir });
-  const target = { ...request, zone: context.timeZone };
-  if (location.kind === 'backup') {
-    const backup = await openBackup(location.directory);
-    const { cluster, partitions, limits, archive } = backup.manifest;
-    await checkTarget(config, { location: backup.path, partitions: partitions.length, limits });
-    await cutBackup(backup, target);
-    return {
-      cluster,
-      isBackup: true,
-      url: undefined,
-      link: archive?.settings.url,
-      offsets: partitions.map(({ last }) => last.nextOffset - 1),
-    };
-  }
-  return withArchive(accessOf(location.url, {}, config.archive), { ...context, render }, async (archive) => {
-    const { identity, url } = archive;
-    await checkTarget(config, { ...identity, location: url });
-    await archivePlan(archive, archiveTargetsOf(target, identity.partitions), { damaged: new Set(), onNote: () => undefined });
-    // The last chunk may be corrupt if the target precedes it.
-    return { cluster: identity.cluster, isBackup: false, url, link: url, offsets: await lastOffsetsOf(archive).catch(() => undefined) };
-  });
 }

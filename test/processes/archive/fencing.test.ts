@@ -29,7 +29,7 @@ test('a replaced cluster stops, and serves again only after the restore is aband
   await pay(old, 2);
 
   const machine = new TestMachine(path('root'));
-  const context = { env: {}, signal: t.signal, isTerminal: false, streams: { out() {}, err() {} } };
+  const context = { env: {}, signal: t.signal, isTerminal: false, async sleep() {}, streams: { out() {}, err() {} } };
   const describeSite = (name: string, more = {}) => init({ hosts: ['n1', 'n2', 'n3'], archive: { url: urlOf(name), keyFile }, ...more });
   const restoreFrom = async (name: string, to: string[] = []) => {
     await describeSite('restored', { restore: { from: urlOf(name), fenced: true } });

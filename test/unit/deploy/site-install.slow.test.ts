@@ -25,7 +25,13 @@ async function setUp(t: TestContext) {
   await change({});
   const machine = new TestMachine(path('root'));
   const printed: string[] = [];
-  const context = { env: {}, signal: t.signal, isTerminal: false, streams: { out: (text: string) => void printed.push(text), err() {} } };
+  const context = {
+    env: {},
+    signal: t.signal,
+    isTerminal: false,
+    async sleep() {},
+    streams: { out: (text: string) => void printed.push(text), err() {} },
+  };
   const data = path('root/var/lib/ledgerline');
   return {
     ...{ path, change, archiveAt, machine, data, printed },

@@ -28,7 +28,13 @@ async function namespaceOf(scope: TestContext) {
   scope.after(() => stop.abort());
   const lines: string[] = [];
   const print = (text: string) => void lines.push(text);
-  const context = { env: {} as NodeJS.ProcessEnv, streams: { out: print, err: print }, signal: stop.signal, isTerminal: false };
+  const context = {
+    env: {} as NodeJS.ProcessEnv,
+    streams: { out: print, err: print },
+    signal: stop.signal,
+    isTerminal: false,
+    async sleep() {},
+  };
   const output = { context, render: rendererOf({}, context) };
   const path = (...names: string[]) => join(saved.directory, ...names);
   const record = (name: string) => configMapRecord(api, `${name}-bootstrap`);

@@ -1,0 +1,39 @@
+// Waits until the nodes of a cluster must have read its mark and finished their uploads (docs/internals/restores.md).
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { LAST_UPLOAD_MS, MARK_POLL_MS } from '../../server/replacement-guard.ts';
+import { maybeProgress } from '../common/progress.ts';
+import type { OutputContext } from './backup-open.ts';
+
+/** The assumed time in which a node reads a mark. It takes two requests. */
+const MARK_READ_MS = 1_000;
+/** A read that just missed the mark, the pause until the next one, and that read. */
+const NOTICE_MS = MARK_READ_MS + MARK_POLL_MS + MARK_READ_MS;
+/** An archive that has grown in this many consecutive periods of `LAST_UPLOAD_MS` has a writer that ignores the mark. */
+const UPLOAD_PERIODS_MAX = 6;
+const SECOND_MS = 1_000;
+
+/** `readEnds` returns the ends of the marked archives. The result is false if they keep changing. */
+export async function waitForFence(readEnds: () => Promise<unknown>, output: OutputContext): Promise<boolean> {
+  const { context, render } = output;
+  const { signal, sleep = (ms) => delay(ms, undefined, { signal }).catch(() => undefined) } = context;
+  const total = (NOTICE_MS + LAST_UPLOAD_MS) / SECOND_MS;
+  render.note(`waiting ${total} s for any running node of the replaced cluster to stop and finish its uploads`);
+  using progress = await maybeProgress({ ...context, render }, { label: 'fencing', total, unit: 'seconds' });
+  let seconds = 0;
+  const endsAfter = async (ms: number): Promise<unknown> => {
+    for (let waitedMs = 0; waitedMs < ms; waitedMs += SECOND_MS) {
+      await sleep(SECOND_MS);
+      signal.throwIfAborted();
+      progress.update(Math.min(++seconds, total), seconds > total ? 'the archive still grows' : undefined);
+    }
+    return readEnds();
+  };
+  let before = await endsAfter(NOTICE_MS);
+  for (let period = 0; period < UPLOAD_PERIODS_MAX; period++) {
+    const after = await endsAfter(LAST_UPLOAD_MS);
+    if (isDeepStrictEqual(after, before)) return true;
+    before = after;
+  }
+  return false;
+}
