@@ -53,18 +53,20 @@ export function settle(ledger: Ledger, store: Store<unknown>) {
       const payment = paymentOf(transaction);
       if (payment === undefined) return console.error(`partition ${partition}, offset ${offset}: not a remittance`);
       const { id, from, to, toPartition, amount } = payment;
-      const post = (step: string, where: number, leg: { from: string; to: string }) =>
+      const post = (step: string, where: number, leg: { from: string; to: string; replaces?: string[] }) =>
         postStep(ledger.accounts({ partition: where }), { key: keyOf(step, partition, id), ...leg, amount, signal });
       // A restore can lose the decline of a credit, and keep the refund that followed it.
       if ((await returnOf(ledger, partition, id)) !== undefined) return;
       const back = clearing(toPartition);
       if ((await post('credit', toPartition, { from: clearing(partition), to })) === undefined) return;
-      if ((await post('refund', partition, { from: back, to: from })) === undefined) return;
+      let failure = await post('refund', partition, { from: back, to: from });
+      const earlier: string[] = [];
       // A failure is permanent under its key. Skip the attempts that earlier calls made, and make one more.
-      for (let attempt = 0; ; attempt++) {
-        const failure = await post(suspenseStep(attempt), partition, { from: back, to: 'suspense' });
-        if (failure === undefined) return;
-        if (failure.code === 'DECLINED' && !failure.duplicate) throw failure;
+      for (let attempt = 0; failure !== undefined; attempt++) {
+        if (failure.code !== 'KEY_REUSED') earlier.push(String(failure.key));
+        const replaces = earlier.slice(-256);
+        failure = await post(suspenseStep(attempt), partition, { from: back, to: 'suspense', replaces });
+        if (failure?.code === 'DECLINED' && !failure.duplicate) throw failure;
       }
     },
   });

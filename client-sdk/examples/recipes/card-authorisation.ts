@@ -79,11 +79,11 @@ export async function clear(accounts: Accounts, request: Clearing, prefix = '') 
   const rest = isLast ? { excess: 'forced' as const } : { keepRest: true };
   const key = `${prefix}clearing:${id}`;
   const result = await resultOf(accounts.capture({ key, hold: prefix + hold, amount, ...rest }));
-  return result === 'ok' ? result : forceDebit(accounts, `${prefix}clearing`, request);
+  return result === 'ok' ? result : forceDebit(accounts, `${prefix}clearing`, request, [key]);
 }
 
 export function chargeBack(accounts: Accounts, request: Debit, prefix = '') {
-  return forceDebit(accounts, `${prefix}chargeback`, request);
+  return forceDebit(accounts, `${prefix}chargeback`, request, []);
 }
 
 /** `id` identifies one attempt. Returns CONDITION_FAILED if the wallet has a balance or an open hold. */
@@ -95,15 +95,18 @@ export function close(ledger: Ledgerline, { id, user }: { id: string; user: stri
 }
 
 /** Posts money that the network has already taken. If the wallet is closed or unknown, `suspense` pays. */
-async function forceDebit(accounts: Accounts, keyStart: string, { id, user, amount }: Debit) {
+async function forceDebit(accounts: Accounts, keyStart: string, { id, user, amount }: Debit, earlier: string[]) {
   // A decline is permanent under its key, so every call makes the same attempts, and at most one of them posts.
   for (let attempt = 0; ; attempt++) {
     const from = attempt === 0 ? `wallets:${user}` : 'suspense';
+    const keys = { key: `${keyStart}${attempt}:${id}`, replaces: earlier.slice(-256) };
     try {
-      await accounts.transfer({ key: `${keyStart}${attempt}:${id}`, from, to: 'network:other', amount, force: true });
+      await accounts.transfer({ ...keys, from, to: 'network:other', amount, force: true });
       return attempt === 0 ? 'ok' : 'in suspense';
     } catch (error) {
-      if (!LedgerlineError.is(error) || error.code !== 'DECLINED' || (attempt > 0 && !error.duplicate)) throw error;
+      if (!LedgerlineError.is(error) || (error.code !== 'DECLINED' && error.code !== 'VOID')) throw error;
+      if (error.code === 'DECLINED' && attempt > 0 && !error.duplicate) throw error;
+      earlier.push(keys.key);
     }
   }
 }

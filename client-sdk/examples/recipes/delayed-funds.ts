@@ -25,15 +25,12 @@ export async function payOut(accounts: Accounts, { id, seller }: Payout, prefix 
 /** `id` identifies one attempt. The hold ends in the same transaction, so that no payout can take the money. */
 export async function refundSale(ledger: Ledgerline, { id, sale }: { id: string; sale: string }, prefix = '') {
   const [type, of] = ['sale-refund.v1', `${prefix}sale:${sale}`];
+  const key = `${prefix}sale-refund0:${id}`;
   try {
-    await ledger
-      .begin({ type, key: `${prefix}sale-refund0:${id}` })
-      .release({ hold: of })
-      .reverse({ of })
-      .commit();
+    await ledger.begin({ type, key }).release({ hold: of }).reverse({ of }).commit();
   } catch (error) {
     if (!LedgerlineError.is(error) || error.code !== 'DECLINED') throw error;
     if (error.reason !== 'HOLD_EXPIRED' && error.reason !== 'HOLD_RELEASED') throw error;
-    await ledger.accounts().reverse({ type, key: `${prefix}sale-refund1:${id}`, of });
+    await ledger.accounts().reverse({ type, key: `${prefix}sale-refund1:${id}`, replaces: [key], of });
   }
 }

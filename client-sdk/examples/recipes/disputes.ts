@@ -15,16 +15,20 @@ export interface Dispute {
   readonly fee: bigint;
 }
 
+type Attempt = { readonly key: string; readonly replaces: string[]; readonly of: string };
+
 /** Returns the key of the chargeback, and whether it has reversed any part of the payment. */
 export async function openDispute(ledger: Ledgerline, dispute: Dispute, prefix = '') {
   const { id, payment, merchant, amount, fee } = dispute;
   const [key, of] = [`${prefix}dispute:${id}`, `${prefix}payment:${payment}`];
   if (await isLegacyPayment(ledger.accounts(), payment, prefix)) throw new Error(`${payment} is a legacy payment`);
   await checkPaymentMigrated(ledger, { id: payment, key, prefix });
+  const earlier: string[] = [];
   // A decline is permanent under its key, so every call tries the same keys, and at most one of them posts.
   for (let attempt = 0; ; attempt++) {
+    const next = { key: `${prefix}dispute${attempt || ''}:${id}`, replaces: earlier.slice(-256), of };
     try {
-      if (attempt > 0) return await postWithExcess(ledger, dispute, { key: `${prefix}dispute${attempt}:${id}`, of });
+      if (attempt > 0) return await postWithExcess(ledger, dispute, next);
       await ledger
         .begin({ type: 'dispute.v1', key })
         .reverse({ of, amount, force: true })
@@ -33,19 +37,21 @@ export async function openDispute(ledger: Ledgerline, dispute: Dispute, prefix =
       return { key, isRefund: true };
     } catch (error) {
       if (!LedgerlineError.is(error) || attempt === ATTEMPTS_MAX) throw error;
+      earlier.push(next.key);
+      if (error.code === 'VOID') continue;
       if (error.reason !== 'EXCEEDS_ORIGINAL' && error.reason !== 'ALREADY_REVERSED') throw error;
     }
   }
 }
 
 /** Reverses what refunds have left, and transfers the excess and the fee, in one transaction. */
-async function postWithExcess(ledger: Ledgerline, dispute: Dispute, { key, of }: { key: string; of: string }) {
+async function postWithExcess(ledger: Ledgerline, dispute: Dispute, { key, replaces, of }: Attempt) {
   const { merchant, amount, fee } = dispute;
   const { legs = [], reversible = [] } = (await ledger.accounts().transaction(of)) ?? {};
   const payer = legs[0]?.from;
   if (payer === undefined) throw new Error(`${of} is not a payment`);
   const left = reversible.reduce((sum, part, at) => (legs[at]?.from === payer ? sum + part : sum), 0n);
-  const chargeback = ledger.begin({ type: 'dispute.v1', key });
+  const chargeback = ledger.begin({ type: 'dispute.v1', key, replaces });
   const excess = left < amount ? amount - left : 0n;
   if (left > 0n) chargeback.reverse({ of, amount: amount - excess, force: true });
   if (excess > 0n) chargeback.transfer({ from: merchant, to: payer, amount: excess, force: true });

@@ -10,19 +10,35 @@ export async function postLine(accounts: Accounts, file: string, { id, merchant,
   const tags = { file, settled: settledAt.toISOString().slice(0, 10) };
   let account = `merchants:${merchant}`;
   let effectiveAt: Date | undefined = settledAt;
+  const earlier: string[] = [];
+  let isAfterVoid = false;
   // A decline is permanent under its key, so every call makes the same attempts, and at most one of them posts.
   for (let attempt = 0; ; attempt++) {
     const leg = amount < 0n ? { from: account, to: 'bank', amount: -amount } : { from: 'bank', to: account, amount };
+    const key = `settle${attempt}:${id}`;
     try {
-      await accounts.transfer({ key: `settle${attempt}:${id}`, ...leg, effectiveAt, tags, force: true });
+      await accounts.transfer({ key, replaces: earlier.slice(-256), ...leg, effectiveAt, tags, force: true });
       return { account, isLate: effectiveAt === undefined };
     } catch (error) {
-      if (!LedgerlineError.is(error) || error.code !== 'DECLINED') throw error;
-      if (error.reason === 'PERIOD_CLOSED') effectiveAt = undefined;
+      if (!LedgerlineError.is(error)) throw error;
+      earlier.push(key);
+      // A restore can turn a decline into a void. That has no reason, so the later attempts can have other content.
+      if (error.code === 'VOID') isAfterVoid = true;
+      else if (error.code === 'KEY_REUSED' && isAfterVoid) {
+        if (error.declined === undefined) return earlierResult(accounts, key, settledAt);
+      } else if (error.code !== 'DECLINED') throw error;
+      else if (error.reason === 'PERIOD_CLOSED') effectiveAt = undefined;
       else if (account !== 'suspense') account = 'suspense';
       else if (!error.duplicate) throw error;
     }
   }
+}
+
+async function earlierResult(accounts: Accounts, key: string, settledAt: Date) {
+  const posted = await accounts.transaction(key);
+  const leg = posted?.legs[0];
+  if (leg === undefined) throw new Error(`${key} is not a settlement`);
+  return { account: leg.from === 'bank' ? leg.to : leg.from, isLate: posted?.effectiveAt !== settledAt.getTime() };
 }
 
 /** The totals of `bank`, `merchants:` and `suspense`. `end` is the first instant of the next month. */

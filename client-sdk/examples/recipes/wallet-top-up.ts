@@ -15,23 +15,28 @@ export async function openWallet(accounts: Accounts, user: string): Promise<void
 /** Call this for every delivery of the provider's "charge succeeded" webhook. If it rejects, call it again. */
 export async function topUp(accounts: Accounts, charge: { id: string; user: string; amount: bigint }, prefix = '') {
   const { id, user, amount } = charge;
-  const post = (key: string, to: string) => declineOf(accounts.transfer({ key, from: 'provider', to, amount }));
+  const earlier: string[] = [];
+  const post = (key: string, to: string) => {
+    const replaces = earlier.slice(-256);
+    earlier.push(key);
+    return declineOf(accounts.transfer({ key, replaces, from: 'provider', to, amount }));
+  };
   if ((await post(`${prefix}top-up:${id}`, `wallets:${user}`)) === undefined) return 'credited';
   // A decline is permanent under its key. Skip the attempts that earlier calls made, and make one more.
   for (let attempt = 0; ; attempt++) {
     const decline = await post(`${prefix}return${attempt || ''}:${id}`, 'to-return');
     if (decline === undefined) return 'to be returned';
-    if (!decline.duplicate) throw decline;
+    if (decline.code === 'DECLINED' && !decline.duplicate) throw decline;
   }
 }
 
-/** Returns `undefined` if the write committed. After any error but a decline, it may have committed too. */
+/** Returns `undefined` if the write committed. After any error but a decline or a void, it may have committed too. */
 async function declineOf(write: Promise<unknown>) {
   try {
     await write;
     return undefined;
   } catch (error) {
-    if (LedgerlineError.is(error) && error.code === 'DECLINED') return error;
+    if (LedgerlineError.is(error) && (error.code === 'DECLINED' || error.code === 'VOID')) return error;
     throw error;
   }
 }
