@@ -33,6 +33,7 @@ api() (
       200:OK) cat "$body" && echo; exit 0 ;;
       *:DECLINED | *:VOID) cat "$body" && echo; exit 2 ;;
       *:KEY_REUSED) unknown "the key belongs to a different write, which may be this payment: $(cat "$body")" ;;
+      *:ALREADY_PAID) cat "$body" && echo; exit 4 ;;
       *:WRONG_CLUSTER) break ;;
       *: | 408:* | 429:* | 5??:*) [ $backoff != last ] || break ;;
       *) break ;;

@@ -38,7 +38,7 @@ export const ABSENT_PART_HINT =
 const OBJECT_KEY_HINT = 'this key may already be paid: `resolve` it in a client without `strict` before you choose another';
 const UNSET_TIME_HINT = `correct the time${EARLIER_ATTEMPT}. KEY_REUSED then means that the earlier attempt was processed`;
 const EMPTY_LIMIT_HINT = `pass a value, or omit the property if you intend its default${EARLIER_ATTEMPT}`;
-/** The options and nested objects of writes. Every level refuses `replaces` there, because ignoring it can pay twice. */
+/** The options and nested objects of writes. Every level refuses `replaces` there: ignoring it can pay twice. */
 const WRITE_PARTS: readonly string[] = ['submit', 'transfers.pay', 'the key', 'a lock', 'a delta'] satisfies CallName[];
 const TIME_OPTIONS: ReadonlySet<string> = new Set(['effectiveAt', 'effectiveBefore', 'asOf', 'since', 'until']);
 /** An unset time may have been given any time zone, which moves it by less than a day. */

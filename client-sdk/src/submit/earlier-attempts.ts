@@ -21,7 +21,7 @@ type Finding =
   | { readonly kind: 'unknown'; readonly key: NamedKey; readonly cause: LedgerlineError };
 
 /**
- * Resolves once the write cannot pay beside an earlier attempt. Otherwise rejects with ALREADY_PAID, or with the code of
+ * Resolves once the write cannot pay beside an earlier attempt. Otherwise rejects with ALREADY_PAID, or the code of
  * the request that failed. The error has the key of the write and the outcome `none`, because the write was not sent.
  */
 export async function resolveEarlierAttempts(

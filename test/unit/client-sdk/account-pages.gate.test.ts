@@ -55,7 +55,7 @@ test('the examples of docs/retries.md pay once despite a lost response', async (
   await using testing = await memoryLedger({ strict: 3 });
   const { ledger } = testing;
   await funded({ alice: 5000n, shop: 0n })(ledger.accounts());
-  for (const code of examplesOf('retries.md', 2)) await run(code, { testing, ledger, Ledgerline });
+  for (const code of examplesOf('retries.md', 3)) await run(code, { testing, ledger, Ledgerline });
   assert.deepEqual(await balancesOf(ledger, 'alice', 'shop'), [3800n, 1200n]);
 });
 
