@@ -27,6 +27,7 @@ import { PACK_BUGS } from './pack-bugs.ts';
 import { RAFT_BUGS } from './raft-bugs.ts';
 import { REFUND_BUGS } from './refund-bugs.ts';
 import { REGRESSION_BUGS } from './regression-bugs.ts';
+import { REPLACES_BUGS } from './replaces-bugs.ts';
 import { SCOPED_READ_BUGS } from './scoped-read-bugs.ts';
 import { SCOPED_TAIL_BUGS } from './scoped-tail-bugs.ts';
 import { SDK_BUGS } from './sdk-bugs.ts';
@@ -64,6 +65,7 @@ export const BANK: readonly PlantedBug[] = [
   OPERATION_BUGS,
   needing(['key-transfers', 'no-accounts'], KEY_TRANSFER_BUGS),
   OVERLOAD_BUGS,
+  REPLACES_BUGS,
   REGRESSION_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 

@@ -140,6 +140,8 @@ class ClientTest(unittest.TestCase):
         self.assertRaisesRegex(TypeError, "a key is", untyped.resolve, None)
         self.assertRaisesRegex(ValueError, "has no key", untyped.resolve, Unsettled("only a message"))
         self.assertRaisesRegex(TypeError, "the tag 'order' is a str", self.pay, "k", tags={"order": 17})
+        self.assertRaisesRegex(TypeError, "a list of str", self.pay, "k", replaces="first")
+        self.assertRaisesRegex(TypeError, "a list of str", self.pay, "k", replaces=[b"first"])
         self.assertRaisesRegex(TypeError, "to is a str", self.pay, "k", to=17)
         self.assertRaisesRegex(TypeError, "an id is", untyped.get, None)
         self.assertRaisesRegex(ValueError, "is empty", untyped.tail, accounts=[])

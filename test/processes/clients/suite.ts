@@ -12,6 +12,7 @@ import type { Language } from './language.ts';
 import { measureMemory, measureRate, startBenchmarkLedger } from './measure.ts';
 import { copySource, install, installReleased } from './run.ts';
 import { runScenario, Violation } from './runner.ts';
+import { REFUSED_ATTEMPTS, REPLACED_ATTEMPTS } from './scenarios/attempts.ts';
 import { FAILOVER_SCENARIOS } from './scenarios/failover.ts';
 import { OUTCOME_SCENARIOS } from './scenarios/outcomes.ts';
 import { READ_SCENARIOS } from './scenarios/reads.ts';
@@ -29,12 +30,13 @@ const SCENARIOS = [
   ...SOURCE_SCENARIOS,
   ...FAILOVER_SCENARIOS,
   ...SERVICE_SCENARIOS,
+  REPLACED_ATTEMPTS,
 ];
 /** Most scenarios spend their time waiting for a backoff. */
 const CONCURRENCY = 6;
 /** The first release that has these clients. */
 const FIRST_CLIENTS = 'e106efe';
-/** The last release whose gateway rejects `receipts`. */
+/** The last release whose gateway rejects `receipts` and `replaces`. */
 const OLDER_GATEWAY = '6f3c8a0';
 
 /** A resource that is created on first use, and lasts until the end of the enclosing suite or file. */
@@ -66,11 +68,11 @@ export function testConformance(language: Language): void {
             const started = await driver();
             await runScenario(context, await site(), started, scenario);
           });
-          if (scenario === NO_RECEIPTS || scenario === PAID_ELSEWHERE)
+          if (scenario === NO_RECEIPTS || scenario === PAID_ELSEWHERE || scenario === REPLACED_ATTEMPTS)
             test(`${scenario.name}, with an older gateway`, { skip: needs('the release history') }, async (context) => {
               // The sites use the same prefixes, so they cannot share a driver.
               const own = startDriver(context, await command());
-              await runScenario(context, await olderSite(), own, scenario);
+              await runScenario(context, await olderSite(), own, scenario === REPLACED_ATTEMPTS ? REFUSED_ATTEMPTS : scenario);
             });
         }
       });

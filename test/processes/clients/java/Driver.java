@@ -132,6 +132,7 @@ public final class Driver {
           .put("kind", e.getClass().getSimpleName().replace("Exception", "").replace("Ledgerline", "Error"))
           .put("message", e.getMessage()).put("key", e.key()).put("partition", e.partition()).put("code", e.code())
           .put("hint", e.hint()).put("offset", e.offset()).put("retryable", e.retryable())
+          .put("paidKey", e.code().equals("ALREADY_PAID") ? Driver.<String>invoke(e, "paidKey") : null)
           .put("reason", e instanceof DeclinedException declined ? declined.reason() : null);
     } catch (RuntimeException e) {
       String kind = e instanceof IllegalArgumentException ? "Error" : "Crash";
@@ -187,6 +188,11 @@ public final class Driver {
       request = invoke(request, "with" + Character.toUpperCase(name.charAt(0)) + name.substring(1), value);
     }
     return request;
+  }
+
+  private static <T> T withReplaces(T request, Args args) {
+    if (!args.json.has("replaces")) return request;
+    return invoke(request, "withReplaces", args.list("replaces", key -> key.json.asText()));
   }
 
   private static Object handle(Args request) {
@@ -247,7 +253,7 @@ public final class Driver {
       case "update" -> ledger.update(key, id, AccountUpdate.create()
           .withMin(args.limit("min")).withMax(args.limit("max")).withMetadata(args.map("metadata"))
           .withStatus(args.get("status", text -> AccountUpdate.Status.valueOf(text.toUpperCase(Locale.ROOT)))));
-      case "transfer" -> ledger.transfer(key, transfer(args).withTags(args.map("tags"))
+      case "transfer" -> ledger.transfer(key, withReplaces(transfer(args), args).withTags(args.map("tags"))
           .withData(args.text("data")).withEffectiveAt(args.get("effectiveAt", Instant::parse)));
       case "transferMany" -> args.json.path("receipts").asBoolean(true)
           ? ledger.transferMany(args.list("transfers", one -> leg("BatchTransfer", one)))

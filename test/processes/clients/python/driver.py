@@ -86,6 +86,7 @@ def outcome(result):
         error = result if "original-errors" in sys.argv else deserialize(serialized)
         names = ("key", "partition", "code", "hint", "reason", "offset", "retryable")
         fields = {name: getattr(error, name, None) for name in names} | {"serialized": serialized}
+        fields["paidKey"] = getattr(error, "paid_key", None)
         return {"error": {"kind": type(error).__name__.removeprefix("Ledgerline"), "message": str(error), **fields}}
     if isinstance(result, BaseException):
         kinds = {

@@ -280,9 +280,15 @@ func report(value any, err error) object {
 			kind += name
 		}
 	}
+	// The driver must also compile with the first release, which has neither ErrAlreadyPaid nor PaidKey.
+	var newer struct{ Kind, PaidKey string }
+	if must(&newer, json.Unmarshal([]byte(serialized), &newer)).Kind == "already paid" {
+		kind += "AlreadyPaid"
+	}
 	return object{"error": object{
 		"kind": cmp.Or(kind, "Error"), "message": e.Error(), "key": e.Key, "partition": e.Partition, "code": e.Code,
 		"hint": e.Hint, "reason": e.Reason, "offset": e.Offset, "retryable": e.Retryable, "serialized": serialized,
+		"paidKey": newer.PaidKey,
 	}}
 }
 
