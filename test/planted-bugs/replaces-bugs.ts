@@ -128,7 +128,7 @@ export const REPLACES_BUGS = {
   'replaces-resumes-the-cluster': {
     story: 'A listed resume key ends the pause.',
     file: KEYS,
-    find: "if (name.startsWith('ledgerline:resume:'))",
+    find: 'if (isResumeKey(name))',
     replace: 'if (false)',
     unit: INVALID,
   },

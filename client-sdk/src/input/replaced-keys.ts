@@ -1,5 +1,6 @@
 // Validates `replaces`, the keys of the earlier attempts of a write, at every strict level. submit/earlier-attempts.ts
 // resolves them.
+import { isResumeKey } from '../../model/resume-key.ts';
 import { latin1 } from '../../protocol/wire.ts';
 import type { KeyInput, TransactionInput } from '../api/api.ts';
 import { invalid } from '../api/errors.ts';
@@ -46,7 +47,7 @@ function checkListedKey(listed: ListedKeys[number], what: string, partition: num
     throw invalid(`${what} is a key of partition ${shown(key.partition)}, so it cannot be replaced in partition ${partition}`);
   const name = latin1(namedKey(key.named, what).bytes);
   if (ENCODED_KEY_TEXT.test(name)) throw invalid(`${what} is only the text of a generated or binary key`);
-  if (name.startsWith('ledgerline:resume:')) throw invalid(`${what} is reserved for \`ledgerline resume\``);
+  if (isResumeKey(name)) throw invalid(`${what} is reserved for \`ledgerline resume\``);
   return name;
 }
 
