@@ -1918,6 +1918,7 @@ export namespace ledgerline {
 				clusterFormat: number;
 				clusterFormatMax: number;
 				dropsAccountHistory: boolean;
+				ancestry: ledgerline.client.v1.Ancestor[];
 				static encode(message: ledgerline.client.v1.DescribeResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.DescribeResponse & ledgerline.client.v1.DescribeResponse.$Shape;
 			}
@@ -1938,9 +1939,30 @@ export namespace ledgerline {
 					clusterFormat?: number;
 					clusterFormatMax?: number;
 					dropsAccountHistory?: boolean;
+					ancestry?: ledgerline.client.v1.Ancestor.$Properties[];
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.client.v1.DescribeResponse.$Properties;
+			}
+			class Ancestor {
+				constructor(properties?: ledgerline.client.v1.Ancestor.$Properties);
+				$unknowns?: Uint8Array[];
+				cluster: string;
+				forks: number[];
+				lastIndexes: number[];
+				hasTarget: boolean;
+				static encode(message: ledgerline.client.v1.Ancestor.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.Ancestor & ledgerline.client.v1.Ancestor.$Shape;
+			}
+			namespace Ancestor {
+				interface $Properties {
+					cluster?: string;
+					forks?: number[];
+					lastIndexes?: number[];
+					hasTarget?: boolean;
+					$unknowns?: Uint8Array[];
+				}
+				type $Shape = ledgerline.client.v1.Ancestor.$Properties;
 			}
 			class ActivityRequest {
 				constructor(properties?: ledgerline.client.v1.ActivityRequest.$Properties);

@@ -9198,6 +9198,7 @@ export const ledgerline = $root.ledgerline = (() => {
 					this.clockDifferences = [];
 					this.timesAhead = [];
 					this.expiringClients = [];
+					this.ancestry = [];
 					if (properties)
 						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
 							if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -9218,6 +9219,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				DescribeResponse.prototype.clusterFormat = 0;
 				DescribeResponse.prototype.clusterFormatMax = 0;
 				DescribeResponse.prototype.dropsAccountHistory = false;
+				DescribeResponse.prototype.ancestry = $util.emptyArray;
 				DescribeResponse.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -9260,6 +9262,9 @@ export const ledgerline = $root.ledgerline = (() => {
 						writer.uint32(248).uint32(message.clusterFormatMax);
 					if (message.dropsAccountHistory != null && $Object.hasOwnProperty.call(message, "dropsAccountHistory") && message.dropsAccountHistory !== false)
 						writer.uint32(320).bool(message.dropsAccountHistory);
+					if (message.ancestry != null && message.ancestry.length)
+						for (let i = 0; i < message.ancestry.length; ++i)
+							$root.ledgerline.client.v1.Ancestor.encode(message.ancestry[i], writer.uint32(402).fork(), _depth + 1).ldelim();
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -9413,6 +9418,14 @@ export const ledgerline = $root.ledgerline = (() => {
 									delete message.dropsAccountHistory;
 								continue;
 							}
+						case 50: {
+								if (wireType !== 2)
+									break;
+								if (!(message.ancestry && message.ancestry.length))
+									message.ancestry = [];
+								message.ancestry.push($root.ledgerline.client.v1.Ancestor.decode(reader, reader.size(), $undefined, _depth + 1));
+								continue;
+							}
 						}
 						reader.skipType(wireType, _depth, tag);
 						if (!reader.discardUnknown) {
@@ -9430,6 +9443,130 @@ export const ledgerline = $root.ledgerline = (() => {
 					return message;
 				};
 				return DescribeResponse;
+			})();
+			v1.Ancestor = (function() {
+				const Ancestor = function (properties) {
+					this.forks = [];
+					this.lastIndexes = [];
+					if (properties)
+						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+							if (properties[keys[i]] != null && keys[i] !== "__proto__")
+								this[keys[i]] = properties[keys[i]];
+				};
+				Ancestor.prototype.cluster = "";
+				Ancestor.prototype.forks = $util.emptyArray;
+				Ancestor.prototype.lastIndexes = $util.emptyArray;
+				Ancestor.prototype.hasTarget = false;
+				Ancestor.encode = function (message, writer, _depth) {
+					if (!writer)
+						writer = $Writer.create();
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $util.recursionLimit)
+						throw $Error("max depth exceeded");
+					if (message.cluster != null && $Object.hasOwnProperty.call(message, "cluster") && message.cluster !== "")
+						writer.uint32(10).string(message.cluster);
+					if (message.forks != null && message.forks.length)
+						writer.uint32(18).uint64s(message.forks);
+					if (message.lastIndexes != null && message.lastIndexes.length)
+						writer.uint32(26).uint64s(message.lastIndexes);
+					if (message.hasTarget != null && $Object.hasOwnProperty.call(message, "hasTarget") && message.hasTarget !== false)
+						writer.uint32(32).bool(message.hasTarget);
+					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+						for (let i = 0; i < message.$unknowns.length; ++i)
+							writer.raw(message.$unknowns[i]);
+					return writer;
+				};
+				Ancestor.decode = function (reader, length, _end, _depth, _target) {
+					if (!(reader instanceof $Reader))
+						reader = $Reader.create(reader);
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $Reader.recursionLimit)
+						throw $Error("max depth exceeded");
+					let end, message, value;
+					if (length === $undefined)
+						end = reader.len;
+					else {
+						end = reader.pos + length;
+						if (end > reader.len)
+							throw $RangeError("index out of range");
+						length = reader.len;
+						reader.len = end;
+					}
+					message = _target || new $root.ledgerline.client.v1.Ancestor();
+					while (reader.pos < end) {
+						let start = reader.pos;
+						let tag = reader.tag();
+						if (tag === _end) {
+							_end = $undefined;
+							break;
+						}
+						let wireType = tag & 7;
+						switch (tag >>>= 3) {
+						case 1: {
+								if (wireType !== 2)
+									break;
+								if ((value = reader.stringVerify()).length)
+									message.cluster = value;
+								else
+									delete message.cluster;
+								continue;
+							}
+						case 2: {
+								if (wireType === 2) {
+									if (!(message.forks && message.forks.length))
+										message.forks = [];
+									reader.uint64s(message.forks);
+									continue;
+								}
+								if (wireType !== 0)
+									break;
+								if (!(message.forks && message.forks.length))
+									message.forks = [];
+								message.forks.push(reader.uint64());
+								continue;
+							}
+						case 3: {
+								if (wireType === 2) {
+									if (!(message.lastIndexes && message.lastIndexes.length))
+										message.lastIndexes = [];
+									reader.uint64s(message.lastIndexes);
+									continue;
+								}
+								if (wireType !== 0)
+									break;
+								if (!(message.lastIndexes && message.lastIndexes.length))
+									message.lastIndexes = [];
+								message.lastIndexes.push(reader.uint64());
+								continue;
+							}
+						case 4: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.bool())
+									message.hasTarget = value;
+								else
+									delete message.hasTarget;
+								continue;
+							}
+						}
+						reader.skipType(wireType, _depth, tag);
+						if (!reader.discardUnknown) {
+							$util.makeProp(message, "$unknowns", false);
+							(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+						}
+					}
+					if (length !== $undefined) {
+						if (reader.pos !== end)
+							throw $RangeError("index out of range");
+						reader.len = length;
+					}
+					if (_end !== $undefined)
+						throw $Error("missing end group");
+					return message;
+				};
+				return Ancestor;
 			})();
 			v1.ActivityRequest = (function() {
 				const ActivityRequest = function (properties) {

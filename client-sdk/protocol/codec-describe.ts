@@ -86,6 +86,9 @@ const clocks = convert(optional(clockStatus), {
   encode: (status) => status,
 });
 
+const ancestor = message({ cluster: string, forks: repeated(uint64), lastIndexes: repeated(uint64), hasTarget: bool });
+export type Ancestor = ValueOf<typeof ancestor>;
+
 const limits: Field<ClusterLimits> = message({ transactionBytesMax: uint64, locksMax: uint32, lockRows: uint32, recentKeys: uint32 });
 const description = response({
   limits: required(optional(limits), 'the limits are missing'),
@@ -103,6 +106,7 @@ const description = response({
   clusterFormat: omitted(nonDefault(uint32)),
   clusterFormatMax: omitted(nonDefault(uint32)),
   dropsAccountHistory: omitted(nonDefault(bool)),
+  ancestry: omitted(nonDefault(repeated(ancestor))),
   expiringClients: omitted(nonDefault(repeated(message({ name: string, expiresAt: uint64 })))),
 });
 export interface DescribeResponse extends ValueOf<typeof description> {

@@ -51,6 +51,7 @@ import { checkFilterWildcards } from './input/literal-wildcards.ts';
 import type { CallName } from './input/option-names.ts';
 import { partitionOf } from './input/route.ts';
 import { checkOffset, checkPartition } from './input/transaction-input.ts';
+import { ANCESTRY } from './read/ancestry.ts';
 import { clusterTime, endOfLog } from './read/end-of-log.ts';
 import { KeyCalls } from './read/key-calls.ts';
 import { KeyResolver } from './read/key-resolver.ts';
@@ -93,6 +94,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
 
   private constructor(context: ClientContext) {
     this.#context = context;
+    Object.defineProperty(this, ANCESTRY, { value: () => context.cluster.findAncestry() });
     this.#keyResolver = new KeyResolver(context, (scope, range) => this.#searchLog(scope, range));
     const stored = new StoredReads(context, {
       byKey: (key, options) => ownTransaction(context, key, options),

@@ -87,6 +87,7 @@ const PROCESS_LINES = {
   'place-scaled-down': ['info', 'the StatefulSet was scaled down: this node leaves the cluster'],
   'cluster-replaced': ['error', 'a restore has replaced this cluster, so this node does not serve'],
   'replacement-unchecked': ['warn', 'could not check yet whether a restore has replaced this cluster'],
+  'ancestry-not-saved': ['warn', 'could not store the ancestry of the restored cluster'],
   'archive-notice-failed': ['warn', 'could not record the new archive.url in a former archive'],
   'bootstrap-record-failed': ['warn', 'could not update the bootstrap record, which prevents an empty ledger after the loss of all disks'],
   'place-not-left': ['warn', 'could not check for a scale-down, or could not leave the cluster'],

@@ -95,6 +95,8 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
     '[A restore has replaced this cluster](../operating/fencing.md), so the node refuses to serve. Stop it, and use the restored cluster.',
   'replacement-unchecked':
     'The node could not read `source` to check whether [a restore has replaced its cluster](../operating/fencing.md). It keeps trying. Correct `error`.',
+  'ancestry-not-saved':
+    'The node could not store a copy of the offsets up to which its cluster was restored. It still reports them, and tries again at its next start. Check the disk.',
   'archive-notice-failed':
     'The node could not record its new `archive.url` in the former archive at `url`, which could therefore be restored by mistake. Check its write access there.',
   'bootstrap-record-failed':

@@ -44,6 +44,7 @@ import type { Log } from './log-lines.ts';
 import { fitToMemory, memoryLimitOf } from './memory-limit.ts';
 import type { NodeMetrics } from './metrics/node-metrics.ts';
 import { newIncarnation, reassignTo, wipeIfReassigned } from './next-identity.ts';
+import { NodeAncestry } from './node-ancestry.ts';
 import { NodeFormat } from './node-format.ts';
 import { logEvent, logNodeEvent, openLog } from './node-logger.ts';
 import { NodeTimers } from './node-timers.ts';
@@ -216,6 +217,7 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   const entry = clusterEntryOf(config, directory, { newestMembership: () => node?.newestMembership(), blocker: guards.blocker });
   const { machine, peers } = entry;
   if (entry.changedMembers !== undefined) await checkChangedMembers(entry.changedMembers, files, log);
+  const ancestry = await openAncestry(config, { ...storage, genesis: machine.genesis }, context);
   const formingDriver = new FormingDriver({
     machine,
     peers,
@@ -224,6 +226,7 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
     saveGenesis: (text) => guards.saveGenesis(text),
     log: (event) => logEvent(log, event),
     format,
+    ancestry,
   });
   opened.push(() => formingDriver.close());
   const waitingFor = (): string => formingDriver.waitingFor() || guards.waitingFor;
@@ -241,10 +244,14 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   if (genesis === undefined || !(await guards.admit(genesis.clusterId, drain))) return;
   if (genesis.acknowledge === 'received') log('acknowledge-received', { cluster: genesis.clusterId, acknowledge: genesis.acknowledge });
   const removed = new AbortController();
-  ({ node, archive } = await startNode({ ...storage, genesis, files, config, formingDriver }, servers, { ...context, removed, tls }));
+  ({ node, archive } = await startNode({ ...storage, genesis, files, config, formingDriver, ancestry }, servers, {
+    ...context,
+    removed,
+    tls,
+  }));
   const probe = formingDriver.probe.bind(formingDriver);
   const finalizer = new UpgradeFinalizer({ node, format, probe, pause: () => delay(FINALIZE_POLL_MS) });
-  servers.client.serve(node, finalizer, watchAccountHistory(node, config, log));
+  servers.client.serve(node, finalizer, watchAccountHistory(node, config, log), () => ancestry.current);
   metrics?.serve({
     node,
     keyIndexStats: () => storage.keyIndex.stats(),
@@ -345,6 +352,19 @@ async function openStorage(config: ServerConfig, { log, opened, metrics, exitNow
   return { directory, keyIndex, stateStore, space, timers, format: await NodeFormat.open({ directory, keyIndex }, log) };
 }
 
+/** Before bootstrap, the marker of the restore identifies the history. */
+async function openAncestry(
+  { node, cluster }: ServerConfig,
+  { directory: { restoredFrom }, timers, genesis }: OpenStorage & { readonly genesis: Genesis | undefined },
+  { log, opened }: ServeContext,
+): Promise<NodeAncestry> {
+  const ancestry = new NodeAncestry({ disk: nodeDisk(), path: node.data, timers, log });
+  opened.push(() => ancestry.close());
+  if (genesis !== undefined) await ancestry.load(genesis);
+  else if (cluster.kind === 'form' && restoredFrom !== undefined) await ancestry.load({ restoredFrom, partitions: cluster.partitions });
+  return ancestry;
+}
+
 interface Servers {
   readonly peer: PeerServer;
   readonly client: ClientServer;
@@ -425,6 +445,7 @@ async function form(formingDriver: FormingDriver, signal: AbortSignal): Promise<
 interface StartupState extends OpenStorage {
   readonly files: PartitionFiles;
   readonly formingDriver: FormingDriver;
+  readonly ancestry: NodeAncestry;
   readonly config: ServerConfig;
   readonly genesis: Genesis;
 }
@@ -462,7 +483,8 @@ async function startNode(
   });
   opened.push(() => peers.requests.close());
   opened.push(() => peers.transport.close());
-  const archive = await loadArchive({ config, genesis, directory, peerRequests: peers.requests, timers, env, log });
+  const ancestry = () => formed.ancestry.current;
+  const archive = await loadArchive({ config, genesis, ancestry, directory, peerRequests: peers.requests, timers, env, log });
   const started = await Node.open({
     id,
     genesis,
@@ -505,6 +527,7 @@ async function startNode(
   node = started;
   opened.push(() => closeWithTimeout(() => started.close(), NODE_CLOSE_MS));
   peers.serve(servers.peer, started);
+  formed.ancestry.fetchIfMissing(genesis, () => formingDriver.askAncestry(started.membersView().members.filter((one) => one.id !== id)));
   archive?.start(started);
   // The last upload must not use up the time for flushing the log.
   opened.push(() => archive?.close().then(() => context.deadline.restart()));

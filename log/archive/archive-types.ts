@@ -3,6 +3,7 @@
 import type { ArchiveFailureCode } from '../../consensus/ports/archive.ts';
 import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
 import type { ClusterLimits, Entry, LogBase, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
+import type { Ancestry } from '../format/ancestry.ts';
 import type { StreamedContent } from './stores/object-store.ts';
 
 /** An archive cannot be used. `message` describes the problem and names the object, and `next` is the next step. */
@@ -35,6 +36,7 @@ export interface ArchiveIdentity {
   readonly limits: ClusterLimits;
   /** Newest first. */
   readonly earlier: readonly EarlierArchive[];
+  readonly ancestry?: Ancestry;
 }
 
 /** What the first bytes of a chunk reveal. */

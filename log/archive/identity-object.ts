@@ -4,6 +4,7 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { PARTITIONS_MAX } from '../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { ancestryField, ancestryIn } from '../format/ancestry.ts';
 import { fromHex, toHex } from '../format/bytes.ts';
 import {
   baseJson,
@@ -43,6 +44,7 @@ export function encodeIdentity(identity: ArchiveIdentity, key: Uint8Array | unde
       through: through.map(baseJson),
       restoredOffsets,
     })),
+    ...ancestryField(identity.ancestry),
     encryption: null,
   };
   if (key !== undefined) {
@@ -107,5 +109,11 @@ function identityOf(body: Json): ArchiveIdentity {
       throw new TypeError('an earlier archive has another number of partitions');
     return { url: stringAt(record, 'url', /^./), cluster: stringAt(record, 'cluster', HEX_64), through, restoredOffsets };
   });
-  return { cluster: stringAt(body, 'cluster', HEX_64), partitions, limits: limitsOf(body.limits), earlier };
+  return {
+    cluster: stringAt(body, 'cluster', HEX_64),
+    partitions,
+    limits: limitsOf(body.limits),
+    earlier,
+    ...ancestryField(ancestryIn(body, partitions)),
+  };
 }

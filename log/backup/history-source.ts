@@ -2,6 +2,7 @@
 import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { Entry, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
+import { type Ancestry, descendFrom } from '../format/ancestry.ts';
 import { withFile } from '../inspect/partition-inventory.ts';
 import { readSnapshotRecords } from '../snapshots/snapshot-reader.ts';
 import type { BackedUpPartition, History, PartitionRange } from './manifest.ts';
@@ -33,16 +34,32 @@ export interface HistorySource extends History {
   /** The restored directory gets at least this cluster format, whatever the content. */
   readonly clusterFormat: ClusterFormat;
   readonly partitions: readonly PartitionSource[];
+  /** The ancestry of a cluster that is restored from this history. */
+  readonly restoredAncestry: Ancestry;
+}
+
+/** `partitions` end where the restored logs do. */
+export function restoredAncestryOf(
+  { cluster, ancestry }: { readonly cluster: string; readonly ancestry?: Ancestry },
+  { partitions, hasTarget }: { readonly partitions: readonly Pick<BackedUpPartition, 'last' | 'fromData'>[]; readonly hasTarget: boolean },
+): Ancestry {
+  const forks = partitions.map(({ last, fromData }) => {
+    // A majority may have committed other transactions in place of the last ones of a minority.
+    const isProven = fromData === undefined || fromData.missing === 'nothing';
+    return isProven ? last.nextOffset - 1 : Math.min(fromData.provenOffset, last.nextOffset - 1);
+  });
+  return descendFrom({ cluster, forks, lastIndexes: partitions.map(({ last }) => last.index), hasTarget }, ancestry);
 }
 
 /** The history that the manifest of a backup describes. Its methods throw `CORRUPT` and `VERSION`. */
-export function backupHistory(source: BackupSource): HistorySource {
+export function backupHistory(source: BackupSource, { hasTarget = false } = {}): HistorySource {
   const { cluster, limits, data, clusterFormat, partitions } = source.manifest;
   return {
     cluster,
     limits,
     location: `${source.path}/${data}`,
     clusterFormat,
+    restoredAncestry: restoredAncestryOf(source.manifest, { partitions, hasTarget }),
     partitions: partitions.map((partition) => ({
       ...partition,
       snapshot: () => snapshotOf(source, partition),

@@ -7,6 +7,7 @@ import type { Disk } from '../../consensus/ports/disk.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { ClusterLimits, LogBase } from '../../consensus/vocabulary/types.ts';
 import { readSmallFile, removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../disk/small-file.ts';
+import { type Ancestry, ancestryField, ancestryIn } from '../format/ancestry.ts';
 import { fromHex, toHex } from '../format/bytes.ts';
 import { LogError, unknownVersion, unless } from '../format/errors.ts';
 import { baseJson, HEX_64, integerAt, limitsJson, limitsOf, listOf, logBaseOf, recordOf, sha256, stringAt } from '../format/json-fields.ts';
@@ -92,6 +93,8 @@ export interface BackupManifest extends History {
   readonly partitions: readonly BackedUpPartition[];
   /** The archive with the history up to each `base`. `earlier` omits that archive, unless `isInherited`. */
   readonly archive?: ArchiveSource;
+  /** That of the saved cluster. */
+  readonly ancestry?: Ancestry;
   /** The archive in which a restore marks the cluster as replaced. The backup does not depend on it. */
   readonly ownArchive?: ArchiveSource;
 }
@@ -173,6 +176,7 @@ function manifestJson(manifest: BackupManifest): Record<string, unknown> {
     })),
     // Version 0.2.0 would take an inherited link under the key `archive` for an archive of this cluster.
     ...(archive === undefined ? {} : { [isInherited(archive) ? 'source' : 'archive']: archiveSourceJson(archive) }),
+    ...ancestryField(manifest.ancestry),
     ...(manifest.ownArchive && { ownArchive: archiveSourceJson(manifest.ownArchive) }),
   };
 }
@@ -189,6 +193,7 @@ function manifestOf(body: Record<string, unknown>, clusterFormat: ClusterFormat)
     data: stringAt(body, 'data', DATA_NAME),
     partitions: listOf(body.partitions).map(partitionOf),
     ...(archive === undefined ? {} : { archive: archiveSourceOf(recordOf(archive)) }),
+    ...ancestryField(ancestryIn(body, listOf(body.partitions).length)),
     ...(body.ownArchive === undefined ? {} : { ownArchive: archiveSourceOf(recordOf(body.ownArchive)) }),
   };
   const inOrder = manifest.partitions.every(({ partition }, at) => partition === at + 1);

@@ -10,6 +10,7 @@ import type { Entry } from '../../consensus/vocabulary/types.ts';
 import { type DataDirectory, type DataDirectoryOptions, openDataDirectory } from '../data-directory.ts';
 import { asLogError } from '../format/errors.ts';
 import { endOf, isSameEnd } from '../format/log-end.ts';
+import { encodeAncestry, writeAncestry } from '../identity/ancestry-file.ts';
 import { writeRestoredFrom } from '../identity/backup-markers-file.ts';
 import { ChainMismatchError, EntryAppender } from './appender.ts';
 import type { HistorySource, PartitionSource, SnapshotSource } from './history-source.ts';
@@ -50,6 +51,8 @@ export async function restoreBackup(source: HistorySource, target: RestoreTarget
     await directory.close();
   }
   try {
+    const owner = { restoredFrom: digest, partitions: source.partitions.length };
+    await writeAncestry(target.disk, target.path, encodeAncestry(source.restoredAncestry, owner));
     await writeRestoredFrom(target.disk, target.path, { digest, isComplete: true, isPaused: target.isPaused });
   } catch (error) {
     throw asLogError('cannot complete the restored directory', target.path, error);

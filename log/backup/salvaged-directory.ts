@@ -8,7 +8,9 @@ import type { PartitionStorage } from '../../consensus/ports/partition-storage.t
 import { BACKUP_WRITE_BYTES } from '../../consensus/vocabulary/limits.ts';
 import type { ClusterLimits, Genesis } from '../../consensus/vocabulary/types.ts';
 import { type DataDirectory, openDataDirectory } from '../data-directory.ts';
+import type { Ancestry } from '../format/ancestry.ts';
 import { hasCode, LogError, unknownVersion } from '../format/errors.ts';
+import { readAncestry } from '../identity/ancestry-file.ts';
 import type { ArchiveSource } from '../identity/archive-source-file.ts';
 import { clusterIdOf, GENESIS_FILE, readGenesis } from '../identity/genesis-file.ts';
 import { IDENTITY_FILE, type Identity, loadIdentity } from '../identity/identity-file.ts';
@@ -116,6 +118,11 @@ export class SalvagedDirectory {
     const { foreign, boundIndex } = await compareKeysBinding(keys, { cluster: this.cluster, log });
     const salvaged = new SalvagedSnapshots(snapshots, log, keys, foreign);
     return { log, storage, snapshots: salvaged, boundIndex, indexedOffset: foreign === undefined ? await indexedOffset(keys) : 0 };
+  }
+
+  async ancestry(): Promise<Ancestry> {
+    const { origin } = this;
+    return origin.kind === 'backup' ? (origin.manifest.ancestry ?? []) : readAncestry(this.#disk, this.dataPath, origin.genesis);
   }
 
   close(): Promise<void> {

@@ -9,6 +9,7 @@ import type { BoundProgress } from '../../consensus/ports/state-store.ts';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import { electorsOf } from '../../consensus/vocabulary/configuration.ts';
 import type { Genesis, NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
+import { mergeAncestries } from '../format/ancestry.ts';
 import { LogError } from '../format/errors.ts';
 import { endOf, pendingClaim } from '../format/log-end.ts';
 import { type ChosenHistory, chooseHistory, DifferentHistoriesError } from './chosen-history.ts';
@@ -81,7 +82,11 @@ export async function surveyDirectories(directories: readonly SalvagedDirectory[
     found.push(await survey(partition, { ...options, directories, states }));
   }
   return {
-    source: { ...sourceOf(first, found, options), format: async () => highestFormat(...directories.map(({ format }) => format)) },
+    source: {
+      ...sourceOf(first, found, options),
+      format: async () => highestFormat(...directories.map(({ format }) => format)),
+      ancestry: async () => mergeAncestries(await Promise.all(directories.map((directory) => directory.ancestry()))),
+    },
     histories: found.map(({ result }) => result),
     isAcknowledgedEarly: directories.some(isAcknowledgedEarly),
   };

@@ -10,6 +10,7 @@ import { BACKUP_IDLE_ROUNDS_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { ClusterLimits, Entry, LogBase, NodeId, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { type DataDirectory, openDataDirectory } from '../data-directory.ts';
 import { removeIfExists } from '../disk/small-file.ts';
+import { type Ancestry, ancestryField, mergeAncestries } from '../format/ancestry.ts';
 import { equalBytes } from '../format/bytes.ts';
 import { hasCode, LogError } from '../format/errors.ts';
 import { endOf, isSameEnd } from '../format/log-end.ts';
@@ -64,6 +65,8 @@ export interface ClusterSource extends SnapshotSource {
   localFirstIndex?(partition: number): Promise<number>;
   /** The cluster format, 1 by default. Queried before and after the entries, in case an upgrade is finalized. */
   format?(): Promise<ClusterFormat>;
+  /** Empty by default. */
+  ancestry?(): Promise<Ancestry>;
   fetch(partition: number, wanted: { readonly node: string; readonly index: number; readonly position: number }): AsyncIterable<Uint8Array>;
   /** Only for a source that never grows: the partition's exact end, and how much of it is known to be committed. */
   finalState?(partition: number): Promise<{ readonly last: LogBase; readonly fromData: FromData }>;
@@ -225,6 +228,7 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
       data,
       partitions,
       ...(archive && { archive }),
+      ...ancestryField(mergeAncestries([previous?.ancestry, await source.ancestry?.()])),
       ...(ownArchive && { ownArchive }),
     };
     return { manifest, isComplete };

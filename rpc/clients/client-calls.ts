@@ -3,6 +3,7 @@
 
 import type { Snapshot } from '@ledgerline/client';
 import * as client from '@ledgerline/client/internal';
+import type { Ancestor } from '#protocol';
 import { type ClusterFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT, type UpgradeService } from '../../consensus/ports/cluster-format.ts';
 import { type MembersChange, type NodeService, type PartitionService, VALUES_TOO_LARGE } from '../../consensus/ports/service.ts';
 import { consequencesOf, type Unfit } from '../../consensus/vocabulary/fitness.ts';
@@ -42,7 +43,7 @@ export function describe(
   node: NodeService,
   request: Buffer,
   { isProtected, clientCertificates }: TlsStatus,
-  state: { readonly clusterFormat: ClusterFormat; readonly dropsAccountHistory: boolean },
+  state: { readonly clusterFormat: ClusterFormat; readonly dropsAccountHistory: boolean; readonly ancestry: readonly Ancestor[] },
 ): Buffer {
   const hello = negotiateProtocol(node, client.decodeDescribeRequest(request).hello);
   const { limits, partitions, acknowledge = 'durable' } = node.genesis;

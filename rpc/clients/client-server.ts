@@ -4,6 +4,7 @@
 
 import type { Server, ServerCredentials, ServerDuplexStream, ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
 import * as client from '@ledgerline/client/internal';
+import type { Ancestor } from '#protocol';
 import { HEARTBEAT_MS } from '#protocol';
 import { NEWEST_CLUSTER_FORMAT, type UpgradeService } from '../../consensus/ports/cluster-format.ts';
 import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
@@ -104,6 +105,7 @@ export class ClientServer {
   #node: NodeService | undefined;
   #upgrade = ALWAYS_FINALIZED;
   #dropsAccountHistory = (): boolean => false;
+  #ancestry = (): readonly Ancestor[] => [];
   #isClosing = false;
   #port = 0;
 
@@ -159,10 +161,11 @@ export class ClientServer {
   }
 
   /** Starts serving this node. Call it only once. */
-  serve(node: NodeService, upgrade = ALWAYS_FINALIZED, dropsAccountHistory = () => false): void {
+  serve(node: NodeService, upgrade = ALWAYS_FINALIZED, dropsAccountHistory = () => false, ancestry = this.#ancestry): void {
     this.#node = node;
     this.#upgrade = upgrade;
     this.#dropsAccountHistory = dropsAccountHistory;
+    this.#ancestry = ancestry;
     this.#health.formed();
     this.#health.update(node);
     for (let partition = 1; partition <= node.genesis.partitions; partition++) this.noteRaftEvent(partition);
@@ -335,7 +338,7 @@ export class ClientServer {
     negotiateProtocol(node, hello);
     const partition = leaderOf === undefined ? undefined : node.partition(leaderOf.partition);
     if (partition !== undefined) await this.#leaderLookups.waitForLeader({ partition, except: leaderOf?.except, call });
-    const state = { clusterFormat: this.#upgrade.format(), dropsAccountHistory: this.#dropsAccountHistory() };
+    const state = { clusterFormat: this.#upgrade.format(), dropsAccountHistory: this.#dropsAccountHistory(), ancestry: this.#ancestry() };
     const tls = callerOf(call).role === 'scoped' ? { ...this.#options, clientCertificates: () => [] } : this.#options;
     return calls.describe(this.#requireNode(), request, tls, state);
   }

@@ -16,6 +16,7 @@ export namespace ledgerline {
 				genesis: string;
 				membership: string;
 				membershipIndex: number;
+				ancestry: string;
 				static encode(message: ledgerline.peer.v1.Introduction.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.peer.v1.Introduction & ledgerline.peer.v1.Introduction.$Shape;
 			}
@@ -30,6 +31,7 @@ export namespace ledgerline {
 					genesis?: string;
 					membership?: string;
 					membershipIndex?: number;
+					ancestry?: string;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.peer.v1.Introduction.$Properties;

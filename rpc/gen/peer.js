@@ -27,6 +27,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				Introduction.prototype.genesis = "";
 				Introduction.prototype.membership = "";
 				Introduction.prototype.membershipIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+				Introduction.prototype.ancestry = "";
 				Introduction.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -52,6 +53,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						writer.uint32(66).string(message.membership);
 					if (message.membershipIndex != null && $Object.hasOwnProperty.call(message, "membershipIndex") && (typeof message.membershipIndex === "object" ? message.membershipIndex.low || message.membershipIndex.high : message.membershipIndex !== 0))
 						writer.uint32(72).uint64(message.membershipIndex);
+					if (message.ancestry != null && $Object.hasOwnProperty.call(message, "ancestry") && message.ancestry !== "")
+						writer.uint32(82).string(message.ancestry);
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -163,6 +166,15 @@ export const ledgerline = $root.ledgerline = (() => {
 									message.membershipIndex = value;
 								else
 									delete message.membershipIndex;
+								continue;
+							}
+						case 10: {
+								if (wireType !== 2)
+									break;
+								if ((value = reader.stringVerify()).length)
+									message.ancestry = value;
+								else
+									delete message.ancestry;
 								continue;
 							}
 						}

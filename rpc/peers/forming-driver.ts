@@ -15,6 +15,7 @@ import type { MembershipAt } from '../../consensus/ports/members-view.ts';
 import { FORMING_INTRODUCE_MS, FORMING_TICK_MS } from '../../consensus/vocabulary/limits.ts';
 import type { Genesis, Member } from '../../consensus/vocabulary/types.ts';
 import {
+  askAncestry,
   FORMING_CHANNEL_OPTIONS,
   type Introducer,
   introduce,
@@ -48,6 +49,8 @@ export interface FormingDriverOptions {
   readonly log: (event: FormingEvent) => void;
   /** Raised to the format of the cluster before the genesis is saved. If omitted, the node stays at format 1. */
   readonly format?: LocalFormat | undefined;
+  /** Replies offer its `text`. `load` receives the offers of the peers before the genesis is saved. */
+  readonly ancestry?: { readonly text: string | undefined; load(genesis: Genesis, offers: readonly (string | undefined)[]): Promise<void> };
 }
 
 /** The limit up to which the timeout of an introduction doubles. It delays noticing that a peer has a new address. */
@@ -87,7 +90,8 @@ export class FormingDriver {
     const blocker = this.#options.machine.blocker?.();
     if (blocker !== undefined) return { kind: 'refused', refusal: { code: 'FORMING', detail: `it ${blocker}` } };
     this.#step({ kind: 'introduced', hello: introduction.hello });
-    return { kind: 'introduction', introduction: introductionOf(this.#options.machine.hello(), this.#options.format) };
+    const { machine, format, ancestry } = this.#options;
+    return { kind: 'introduction', introduction: { ...introductionOf(machine.hello(), format), ancestry: ancestry?.text } };
   }
 
   #introducer(): Introducer {
@@ -103,6 +107,11 @@ export class FormingDriver {
   /** Asks a member whether it supports or has the `target` format. Never rejects. */
   probe(member: Member, target: ClusterFormat): Promise<MemberUpgrade> {
     return probeMember(member, this.#introducer(), target);
+  }
+
+  /** Asks members for their ancestry. Never rejects. */
+  askAncestry(members: readonly Member[]): Promise<(string | undefined)[]> {
+    return Promise.all(members.map((member) => askAncestry(member, this.#introducer())));
   }
 
   /** The nodes that bootstrap is waiting for, for errors and status: `n2 (reason), n3 (reason)`. Empty afterwards. */
@@ -171,6 +180,8 @@ export class FormingDriver {
       else await format?.raise(highestFormat(source.protocolMin), `${source.hello.node} has format ${source.protocolMin}`);
       // Save the membership next: without it, a genesis that does not list this node is useless.
       if (joined !== undefined) await this.#options.saveJoined(joined);
+      const offers = [...this.#peers.values()].map(({ answer }) => answer?.ancestry);
+      await this.#options.ancestry?.load(genesis, offers);
       await this.#options.saveGenesis(genesisTextOf(genesis));
     } catch (cause) {
       this.#settle?.reject(cause);

@@ -117,6 +117,12 @@ export async function probeMember(
   return result.protocolMin < target ? 'ready' : 'finalized';
 }
 
+/** The ancestry that a member offers, if it responds and has one. Never rejects. */
+export async function askAncestry({ peerAddress }: Member, own: Introducer): Promise<string | undefined> {
+  const result = await introduceOnce(peerAddress, own, PEER_HELLO_TIMEOUT_MS);
+  return result.kind === 'answered' ? result.ancestry : undefined;
+}
+
 async function introduceOnce(address: string, own: Introducer, timeoutMs: number): Promise<IntroduceResult> {
   const client = new Client(address, own.credentials, FORMING_CHANNEL_OPTIONS);
   try {

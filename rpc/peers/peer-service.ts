@@ -18,7 +18,7 @@ import { VERSION } from '../version.ts';
 import { integer, nodeId, peerCodec, text, validated } from './peer-fields.ts';
 import { ProtocolError } from './wire-numbers.ts';
 
-const { checked, convert, group, message, nonDefault, omitted, oneof, optional, repeated, required } = description;
+const { checked, convert, group, message, nonDefault, omitted, oneof, optional, optionalKey, repeated, required } = description;
 const { enumeration, openEnumeration, string } = scalars;
 
 /** The peer protocol versions that a node supports, inclusive. Version N carries data of cluster format N. */
@@ -95,6 +95,7 @@ export function helloOf({ clusterId, id, incarnation, own, format }: DialingNode
 /** An introduction with the protocol range of its sender. */
 export interface Introduction extends ProtocolRange {
   readonly hello: FormingHello;
+  readonly ancestry?: string | undefined;
 }
 
 export type IntroduceReply =
@@ -233,7 +234,11 @@ function formingProblem({ configuration, state, genesis = '', membership }: Form
   return membership !== undefined && state !== 'formed' ? `state ${state} with a membership` : undefined;
 }
 
-const introduction: Field<Introduction> = message({ hello: checked(formingHello, formingProblem), ...protocolRange });
+const introduction: Field<Introduction> = message({
+  hello: checked(formingHello, formingProblem),
+  ...protocolRange,
+  ancestry: optionalKey(omitted(nonDefault(string))),
+});
 export const { encode: encodeIntroduction, decode: decodeIntroduction } = peerCodec('Introduction', introduction);
 
 export const { encode: encodeIntroduceReply, decode: decodeIntroduceReply } = peerCodec<IntroduceReply>(

@@ -17,7 +17,7 @@ import { type CallScope, type ClientContext, READ_RETRY, withScope } from '../cl
 import { type NodeConnection, transportError } from '../cluster/connection.ts';
 import { callLeader, callNode } from '../cluster/leader-call.ts';
 import type { ParsedCursor } from '../input/cursor.ts';
-import { checkDigest } from '../read/history-mark.ts';
+import { checkDigest, checkFork } from '../read/history-mark.ts';
 import { type ResumableRead, readAll } from '../read/resumable-read.ts';
 import { refusalError } from '../submit/refusal-errors.ts';
 import { AccountNodes, EARLIER_RELEASE } from './account-nodes.ts';
@@ -94,8 +94,9 @@ export function checkCursorHistory(context: ClientContext, mark: ParsedCursor, o
     return { hello, answer: { kind: 'digest', digest } as const };
   };
   return withScope(context, options, async (scope) => {
+    await checkFork(mark, cluster);
     const answer = await callLeader(cluster, scope, { method: 'digestAt', request, decode, writes: false });
-    if (answer.kind === 'digest') checkDigest(mark, answer.digest, cluster.id);
+    if (answer.kind === 'digest') checkDigest(mark, answer.digest, cluster);
   });
 }
 

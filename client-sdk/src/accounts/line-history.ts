@@ -4,14 +4,15 @@ import type { ByteString } from '../../protocol/messages-accounts.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { type ClientContext, withScope } from '../cluster/call-scope.ts';
 import { type NodeConnection, TransportError } from '../cluster/connection.ts';
-import { boundToCluster, historyMismatch, isOfCluster, type ParsedCursor, shortenedDigest } from '../input/cursor.ts';
+import { boundToCluster, isOfCluster, type ParsedCursor, shortenedDigest } from '../input/cursor.ts';
+import { type ClusterOffset, divergedAt, forkOf, isInLineage } from '../read/ancestry.ts';
 import { checkHistory } from '../read/history-mark.ts';
 import { type AccountReadOptions, checkCursorHistory, queryAccounts } from './account-read-calls.ts';
 
 const BOUND_LINE = /^[sd]1-(\d+)-(\d+)-[^~]+~([0-9a-f]{16})-(\d+)(?:-([0-9a-f]{32}))?$/;
 
 /** A scoped caller receives no digests, so its cursors identify a transaction by its timestamp. */
-export type LineMark = ParsedCursor | (Pick<ParsedCursor, 'cluster' | 'offset'> & { readonly timestamp: number });
+export type LineMark = ParsedCursor | (ClusterOffset & { readonly timestamp: number });
 
 export function boundToLine(position: string, { entry, timestamp }: WireStatementLine, cluster: string): string {
   const history = entry?.digest?.some((byte) => byte !== 0) ? `${entry.index}-${shortenedDigest(entry.digest)}` : timestamp;
@@ -30,6 +31,10 @@ export function markOfLine(cursor: string | undefined): LineMark | undefined {
 export async function checkRestored(context: ClientContext, mark: LineMark, account: ByteString, call: AccountReadOptions): Promise<void> {
   if (isOfCluster(mark, context.cluster.id)) return;
   if ('digest' in mark) return checkCursorHistory(context, mark, call);
+  const { cluster } = context;
+  await cluster.findAncestry();
+  if (isInLineage(mark, cluster)) return;
+  if (forkOf(mark, cluster) !== undefined) throw divergedAt(mark, cluster);
   const since = { kind: 'offset', offset: mark.offset } as const;
   const until = { kind: 'offset', offset: mark.offset + 1 } as const;
   const query = { kind: 'statement', account, since, until, after: undefined, limit: 1, newestFirst: false } as const;
@@ -37,7 +42,7 @@ export async function checkRestored(context: ClientContext, mark: LineMark, acco
     if (LedgerlineError.is(error) && (error.code === 'INVALID' || error.code === 'COMPACTED')) return undefined;
     throw error;
   });
-  if (page?.answer.lines[0]?.timestamp !== mark.timestamp) throw historyMismatch(mark.offset, 'it does not contain the line of the cursor');
+  if (page?.answer.lines[0]?.timestamp !== mark.timestamp) throw divergedAt(mark, cluster, 'it does not contain the line of the cursor');
 }
 
 /**
@@ -54,7 +59,7 @@ export async function checkRolledBack(
   if (!('digest' in mark) || !isOfCluster(mark, cluster.id)) return;
   await withScope(context, call, async (scope) => {
     try {
-      await checkHistory({ cluster, connection, partition: mark.partition, mark, signal: scope.signal });
+      await checkHistory({ cluster, connection, mark, signal: scope.signal });
     } catch (error) {
       scope.check();
       if (!(error instanceof TransportError)) throw error;

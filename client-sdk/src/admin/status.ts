@@ -152,7 +152,9 @@ async function partitionStatus(
     }),
   );
   const joint = isJoint ? { outgoing: membership.outgoing, voters: membership.voters } : undefined;
-  const status = { partition, leader, term, committed, digestIndex, joint, nodes };
+  const restoredOffset = options.cluster.ancestry[0]?.forks[partition - 1];
+  const restored = restoredOffset === undefined ? {} : { restoredOffset };
+  const status = { partition, leader, term, committed, ...restored, digestIndex, joint, nodes };
   if (membership !== undefined && committed !== undefined && isOutOfSpace(view, membership)) return { ...status, blocked: 'no-space' };
   return found.isStalled ? { ...status, blocked: 'not-acknowledged' } : status;
 }

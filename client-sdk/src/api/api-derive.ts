@@ -258,6 +258,12 @@ export interface ConsumeOptions<Transaction = CommittedTransaction> extends Foll
    */
   readonly from?: 'beginning' | 'now' | undefined;
   /**
+   * If a restore has lost transactions that were already handled, continue after `restoredOffset` instead of stopping
+   * with OTHER_HISTORY. Those that are resubmitted are handled again. A checkpoint of an unknown cluster is never
+   * rewound. Default: false.
+   */
+  readonly rewind?: boolean | undefined;
+  /**
    * The maximum number of concurrent handler calls in each partition, up to 10,000. Above 1, calls are unordered unless
    * `orderBy` is set. Default: 1.
    */

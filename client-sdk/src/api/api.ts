@@ -325,6 +325,11 @@ export interface ClusterStatus {
      * `not-acknowledged`: entries have been waiting for more than a second for a majority to receive and store them.
      */
     readonly blocked?: 'no-space' | 'not-acknowledged';
+    /**
+     * Present in a restored cluster: the offset up to which the log is known to equal that of the cluster from which it
+     * was restored. Absent if the restore did not record it.
+     */
+    readonly restoredOffset?: number;
     /** The index at which the digests of the nodes are compared. All responding nodes have reached it. */
     readonly digestIndex: number;
     /** The outgoing and the new voters during joint consensus. Otherwise `undefined`. */

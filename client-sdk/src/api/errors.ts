@@ -157,6 +157,7 @@ export interface ErrorDetails {
   readonly key?: KeyInput | undefined;
   readonly lock?: Uint8Array | undefined;
   readonly offset?: number | undefined;
+  readonly restoredOffset?: number | undefined;
   readonly snapshot?: SnapshotPosition | undefined;
   readonly declined?: AccountDecline | undefined;
   readonly duplicate?: boolean | undefined;
@@ -212,6 +213,11 @@ export class LedgerlineError extends Error {
   declare readonly denial?: Denial;
   /** With ALREADY_PAID: the key of the attempt that has paid. It is a string, unless the key is not UTF-8. */
   declare readonly paidKey?: string | Uint8Array;
+  /**
+   * With OTHER_HISTORY: the last offset that the restored log shares with the cluster of the cursor, which can be 0. A
+   * reader can rewind to it. Absent if no known restore explains the difference.
+   */
+  declare readonly restoredOffset?: number;
   /** With DECLINED: the rule that the operation would have broken. */
   declare readonly reason?: AccountDeclineReason;
   /**
@@ -250,6 +256,7 @@ export class LedgerlineError extends Error {
     this.lock = details.lock;
     this.offset = details.offset;
     this.snapshot = details.snapshot;
+    if (details.restoredOffset !== undefined) this.restoredOffset = details.restoredOffset;
     if (details.paidKey !== undefined) this.paidKey = details.paidKey;
     const { declined, duplicate = false } = details;
     if (declined === undefined) return;

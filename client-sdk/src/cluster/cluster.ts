@@ -3,7 +3,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import type { ClientOptions } from '@grpc/grpc-js';
-import type { DescribeResponse, PartitionDescription, WantedLeader } from '../../protocol/codec-describe.ts';
+import type { Ancestor, DescribeResponse, PartitionDescription, WantedLeader } from '../../protocol/codec-describe.ts';
 import { decodeDescribeResponse, encodeDescribeRequest } from '../../protocol/codec-describe.ts';
 import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, PROTOCOL_SCOPED, type ServerHello } from '../../protocol/hello.ts';
 import type { ClusterLimits } from '../../protocol/types/common.ts';
@@ -68,6 +68,7 @@ export class Cluster {
   #id: string | undefined;
   #partitions = 0;
   #limits: ClusterLimits | undefined;
+  #ancestry: readonly Ancestor[] = [];
   #lastFailure: unknown;
   #isClosed = false;
   #refreshing: Timer | undefined;
@@ -114,6 +115,18 @@ export class Cluster {
   /** `undefined` before the first contact. */
   get limits(): ClusterLimits | undefined {
     return this.#limits;
+  }
+
+  /** Empty until a node has reported it. */
+  get ancestry(): readonly Ancestor[] {
+    return this.#ancestry;
+  }
+
+  /** Asks the other nodes too, because one may lack the ancestry or run an earlier version. Never rejects. */
+  async findAncestry(): Promise<readonly Ancestor[]> {
+    if (this.#ancestry.length === 0 && !this.#isClosed)
+      await Promise.all(this.endpoints().map((connection) => (connection.isFailing ? undefined : this.#probe(connection))));
+    return this.#ancestry;
   }
 
   /** The cause of the most recent failure of any node. */
@@ -190,6 +203,7 @@ export class Cluster {
 
   #learnDescription(description: DescribeResponse, node: string): void {
     this.#limits = description.limits;
+    this.#ancestry = description.ancestry ?? this.#ancestry;
     this.#partitions = description.partitions.length;
     const first = description.partitions.find(({ partition }) => partition === 1);
     this.#routes.learnMembers(description.members, first?.appliedIndex ?? 0);

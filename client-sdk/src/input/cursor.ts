@@ -97,6 +97,9 @@ export class CursorFormatter {
 }
 
 /** The error for a reader whose earlier transactions are not in this log. */
-export function historyMismatch(offset: number, why: string): LedgerlineError {
-  return new LedgerlineError('OTHER_HISTORY', `the log has diverged from what was read up to offset ${offset}: ${why}`, { offset });
+export function historyMismatch(offset: number, why: string, restoredOffset?: number): LedgerlineError {
+  const message = `the log has diverged from what was read up to offset ${offset}: ${why}`;
+  if (restoredOffset === undefined) return new LedgerlineError('OTHER_HISTORY', message, { offset });
+  const hint = `undo what you derived from the offsets after ${restoredOffset} and read from offset ${restoredOffset + 1}, or rebuild it all`;
+  return new LedgerlineError('OTHER_HISTORY', message, { offset, restoredOffset, hint });
 }

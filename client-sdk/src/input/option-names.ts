@@ -116,7 +116,17 @@ export const OPTION_NAMES = {
   'view.read': namesOf<derive.ViewReadOptions>()(...CALL, 'after'),
   'view.rebuild': namesOf<derive.RebuildOptions>()(...CALL, 'restart', 'onProgress'),
   'view.status': call,
-  consume: namesOf<derive.ConsumeOptions>()(...FOLLOW, ...DETAILS, 'handle', 'from', 'concurrency', 'orderBy', 'timeoutMs', 'attempts'),
+  consume: namesOf<derive.ConsumeOptions>()(
+    ...FOLLOW,
+    ...DETAILS,
+    'handle',
+    'from',
+    'concurrency',
+    'orderBy',
+    'timeoutMs',
+    'attempts',
+    'rewind',
+  ),
   'consumer.status': call,
   'consumer.moveTo': namesOf<Parameters<derive.Consumer['moveTo']>[0] | derive.DeadLetter>()(
     'partition',

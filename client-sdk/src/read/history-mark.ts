@@ -1,66 +1,85 @@
 // The history mark, which identifies the last transaction that a reader received, and the check that a log contains the
 // same transaction. The chain digest of the entry covers everything before it (client.proto, "Places"). A scoped
-// caller's digests are zero and prove nothing, so if the mark or the reader is scoped, the cluster id must be equal.
+// caller's digests are zero and prove nothing, so if the mark or the reader is scoped, only the ancestry counts.
 
 import { decodeDigestAtResponse, encodeDigestAtRequest } from '../../protocol/codec.ts';
 import type { TailBatch } from '../../protocol/messages.ts';
 import { ATTEMPT_MS, type Cluster } from '../cluster/cluster.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
-import { historyMismatch, isOfCluster, type ParsedCursor, shortenedDigest } from '../input/cursor.ts';
+import { isOfCluster, type ParsedCursor, shortenedDigest } from '../input/cursor.ts';
+import { divergedAt, forkOf, isInLineage, type Lineage } from './ancestry.ts';
 
-export type HistoryMark = Omit<ParsedCursor, 'partition'>;
+export type HistoryMark = ParsedCursor;
 
 /** The mark of the last transaction of a batch. `undefined` if the node did not send the digest. */
-export function markOf(batch: TailBatch | undefined, cluster: string): HistoryMark | undefined {
+export function markOf(batch: TailBatch | undefined, cluster: string, partition: number): HistoryMark | undefined {
   if (batch?.digest === undefined) return undefined;
   const { firstOffset, count, index, digest } = batch;
-  return { cluster, offset: firstOffset + count - 1, index, digest: shortenedDigest(digest) };
+  return { cluster, partition, offset: firstOffset + count - 1, index, digest: shortenedDigest(digest) };
 }
 
 /**
  * Returns true if `batch`, which contains the offset of the mark, is the entry that was read before, and false if the
  * node sent no digest. Throws OTHER_HISTORY if it is a different entry.
  */
-export function isMarked(batch: TailBatch, mark: HistoryMark, cluster: string): boolean {
+export function isMarked(batch: TailBatch, mark: HistoryMark, cluster: Lineage): boolean {
   const isScoped = batch.scope !== undefined || isScopedMark(mark);
-  if (isScoped) checkSameCluster(mark, cluster);
-  const isSame = isScoped || (batch.digest && shortenedDigest(batch.digest) === mark.digest);
-  if (batch.index !== mark.index || isSame === false) throw historyMismatch(mark.offset, 'it holds another entry at that offset');
+  if (isScoped) checkLineage(mark, cluster);
+  const isSame = isScoped || (batch.digest && hasDigest(mark, batch.digest, cluster));
+  if (batch.index !== mark.index || isSame === false) throw divergedAt(mark, cluster, 'it holds another entry at that offset');
   return isSame === true;
+}
+
+/**
+ * Precedes the other checks, which rely on the ancestry that it fetches. Rejects with OTHER_HISTORY, without reading the
+ * log, if the mark is beyond the fork and no digest can prove it.
+ */
+export async function checkFork(mark: HistoryMark, cluster: Lineage & Pick<Cluster, 'findAncestry'>): Promise<void> {
+  if (isOfCluster(mark, cluster.id)) return;
+  await cluster.findAncestry();
+  const fork = forkOf(mark, cluster);
+  if (fork === undefined || isInLineage(mark, cluster)) return;
+  if (isScopedMark(mark) || mark.index > fork.lastIndex) throw divergedAt(mark, cluster);
+}
+
+/** An entry that a recovery target has shortened has a new digest, although the kept transactions are the same. */
+function hasDigest(mark: HistoryMark, digest: Uint8Array, cluster: Lineage): boolean {
+  if (shortenedDigest(digest) === mark.digest) return true;
+  const fork = forkOf(mark, cluster);
+  return fork?.hasTarget === true && mark.index === fork.lastIndex && isInLineage(mark, cluster);
 }
 
 function isScopedMark({ digest }: HistoryMark): boolean {
   return /^0+$/.test(digest);
 }
 
-function checkSameCluster(mark: HistoryMark, cluster: string): void {
-  if (isOfCluster(mark, cluster)) return;
-  throw historyMismatch(mark.offset, 'it belongs to another cluster, and a scoped caller has no digests to compare the two');
+function checkLineage(mark: HistoryMark, cluster: Lineage): void {
+  if (isInLineage(mark, cluster)) return;
+  throw divergedAt(mark, cluster, 'it belongs to another cluster, and a scoped caller has no digests to compare the two');
 }
 
 /**
  * Checks the mark with a separate call, for a node that does not send the entry. If the node no longer has the digest,
- * only the cluster id is compared. Rejects with OTHER_HISTORY, or if the node does not respond.
+ * only the ancestry is checked. Rejects with OTHER_HISTORY, or if the node does not respond.
  */
 export async function checkHistory(options: {
   readonly cluster: Cluster;
   readonly connection: NodeConnection;
-  readonly partition: number;
   readonly mark: HistoryMark;
   readonly signal: AbortSignal;
 }): Promise<void> {
-  const { cluster, connection, partition, mark, signal } = options;
-  const request = encodeDigestAtRequest({ hello: cluster.hello(), partition, index: mark.index });
+  const { cluster, connection, mark, signal } = options;
+  const request = encodeDigestAtRequest({ hello: cluster.hello(), partition: mark.partition, index: mark.index });
   const { hello, digest } = decodeDigestAtResponse(await connection.unary('digestAt', request, { timeoutMs: ATTEMPT_MS, signal }));
   cluster.learnHello(connection, hello);
-  if (isScopedMark(mark)) checkSameCluster(mark, cluster.id);
-  else checkDigest(mark, digest, cluster.id);
+  if (isScopedMark(mark)) checkLineage(mark, cluster);
+  else checkDigest(mark, digest, cluster);
 }
 
 /** `digest` is that of the entry at the index of the mark, if the node has it. Throws OTHER_HISTORY. */
-export function checkDigest(mark: HistoryMark, digest: Uint8Array | undefined, cluster: string): void {
-  if (digest === undefined ? isOfCluster(mark, cluster) : shortenedDigest(digest) === mark.digest) return;
+export function checkDigest(mark: HistoryMark, digest: Uint8Array | undefined, cluster: Lineage): void {
+  if (digest === undefined ? isInLineage(mark, cluster) : hasDigest(mark, digest, cluster)) return;
   const why =
     digest === undefined ? 'it belongs to another cluster, and starts after that offset' : `its entry at index ${mark.index} differs`;
-  throw historyMismatch(mark.offset, why);
+  throw divergedAt(mark, cluster, why);
 }

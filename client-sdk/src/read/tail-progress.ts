@@ -1,10 +1,8 @@
 // Tracks the state of a tail. It is `live` once the leader has confirmed a committed offset, and everything up to that
 // offset was delivered. tail-reader.ts manages the streams.
 import type { TailState, TailWait } from '../api/api-tail.ts';
-import type { LedgerlineError } from '../api/errors.ts';
 import { sleep } from '../cluster/backoff.ts';
 import { DRAIN_MS } from '../cluster/drain-stream.ts';
-import { historyMismatch } from '../input/cursor.ts';
 
 /** The delay between attempts to confirm the committed offset. */
 const CONFIRM_RETRY_MS = 1_000;
@@ -24,7 +22,7 @@ export interface TailProgressOptions {
   readonly onConfirmed: () => void;
   readonly onState: (state: TailState) => void;
   /** Called if the log has diverged from the history that the tail has read. */
-  readonly onOtherHistory: (error: LedgerlineError) => void;
+  readonly onOtherHistory: (offset: number, why: string) => void;
 }
 
 export class TailProgress {
@@ -134,7 +132,7 @@ export class TailProgress {
         continue;
       }
       if (committed < read) {
-        this.#options.onOtherHistory(historyMismatch(read, `its last committed offset is ${committed}`));
+        this.#options.onOtherHistory(read, `its last committed offset is ${committed}`);
         return;
       }
       this.#target = committed;

@@ -15,7 +15,8 @@ import { NodeChoice } from '../cluster/node-choice.ts';
 import { Timer } from '../cluster/timer.ts';
 import { catchRejection } from '../input/thenables.ts';
 import { Fifo } from '../submit/fifo.ts';
-import { checkHistory, type HistoryMark, markOf } from './history-mark.ts';
+import { divergedAt } from './ancestry.ts';
+import { checkFork, checkHistory, type HistoryMark, markOf } from './history-mark.ts';
 import { findHolder, findUpgraded } from './log-holder.ts';
 import { partitionHint } from './partition-hint.ts';
 import type { ReadRights } from './read-rights.ts';
@@ -108,7 +109,10 @@ export class TailReader implements TailStreamEvents, Abortable {
         this.#failures = 0;
       },
       onState: (state) => this.#reportState(state),
-      onOtherHistory: (error) => this.#fail(error),
+      onOtherHistory: (offset, why) => {
+        const position = { cluster: this.#mark?.cluster ?? context.cluster.id, partition: options.partition, offset };
+        this.#fail(divergedAt(position, context.cluster, why));
+      },
     });
   }
 
@@ -221,8 +225,10 @@ export class TailReader implements TailStreamEvents, Abortable {
     const { cluster, ticker } = context;
     if (connection === undefined) throw new TransportError('cluster', 'no node responds', { error: cluster.lastFailure });
     let mark = this.#mark;
+    if (mark !== undefined) await checkFork(mark, cluster);
+    if (this.#isOver) return;
     if (mark !== undefined && this.#cannotVerifyMark.has(connection)) {
-      await checkHistory({ cluster, connection, partition, mark, signal: this.#closing.signal });
+      await checkHistory({ cluster, connection, mark, signal: this.#closing.signal });
       if (this.#isOver) return;
       mark = undefined;
       this.#isMarkFound = true;
@@ -272,7 +278,7 @@ export class TailReader implements TailStreamEvents, Abortable {
       this.#bufferBytes += memoryOf(batch);
       this.#next = batch.firstOffset + batch.count;
     }
-    this.#mark = markOf(batches.at(-1), this.#options.context.cluster.id);
+    this.#mark = markOf(batches.at(-1), this.#options.context.cluster.id, this.#options.partition);
     this.#wake();
     if (this.#isComplete) {
       stream.close();

@@ -210,7 +210,7 @@ export class TailStream {
     const { cluster, mark, events } = this.#options;
     const [first] = batches;
     if (mark === undefined || first === undefined) return batches;
-    if (!isMarked(first, mark, cluster.id)) {
+    if (!isMarked(first, mark, cluster)) {
       events.onMarkUnverifiable(this);
       return [];
     }

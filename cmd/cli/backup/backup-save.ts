@@ -9,6 +9,7 @@ import { fallbackNote } from '../../../log/archive/restore/partition-plan.ts';
 import { gapsBetween } from '../../../log/backup/generations.ts';
 import { type BackupManifest, readManifest } from '../../../log/backup/manifest.ts';
 import { type ClusterSource, type SaveEvent, saveBackup } from '../../../log/backup/saving.ts';
+import { ancestryField } from '../../../log/format/ancestry.ts';
 import { toHex } from '../../../log/format/bytes.ts';
 import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../../shared/exit.ts';
@@ -55,7 +56,7 @@ function saveToArchive(access: ArchiveAccess, cluster: ClusterSource, client: Cl
       throw new CommandError(message, { code: 'STORE', hint });
     }
     const identity = { cluster: source.cluster, partitions: source.partitions, limits: source.limits, earlier: [] };
-    const archive = await createArchive(store, identity, { key });
+    const archive = await createArchive(store, { ...identity, ...ancestryField(await source.ancestry?.()) }, { key });
     const { result: saved, added } = await withReporter(source, client, (onEvent) =>
       saveArchive(archive, { source, pause: () => delay(PAUSE_MS, undefined, { signal }), onEvent }),
     );

@@ -1,6 +1,7 @@
 // Adapts a running cluster as the source of a backup. It uses the SDK, so any available node can serve the requests.
 import { setTimeout as delay } from 'node:timers/promises';
 import { type ArchiveStatus, type ClusterStatus, LedgerlineError, type LogEntry, type NodeStatus } from '@ledgerline/client';
+import { ancestryOf } from '@ledgerline/client/internal';
 import type { PartitionRange } from '../../../log/backup/manifest.ts';
 import { type ClusterSource, CompactedError, type SaveGoal } from '../../../log/backup/saving.ts';
 import type { LocalLogs, NewestSnapshot } from '../../../log/backup/starting-snapshot.ts';
@@ -42,6 +43,7 @@ export function clusterSource(client: ClientContext, options: { readonly takeSna
       status ??= ledger.status({ signal });
       return archiveLinkOf(await status, partitions, () => undefined);
     },
+    ancestry: () => ancestryOf(ledger),
     format: () => ledger.clusterFormat({ signal }),
     entries: (partition, from) => entriesOf(ledger.entries({ partition, from, signal, deadlineMs: settings.timeoutMs })),
     async snapshots(partition) {

@@ -11,6 +11,7 @@ import { locateLink } from '../../../log/archive/locate-link.ts';
 import type { ObjectStore, StoreSettings } from '../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../log/archive/stores/open-store.ts';
 import { NEW_URL } from '../../../log/archive/write/chunk-writer.ts';
+import { type Ancestry, ancestryField } from '../../../log/format/ancestry.ts';
 import type { ArchiveAccess, ArchiveSource, RecordedArchive } from '../../../log/identity/archive-source-file.ts';
 import type { ArchiveConfig, HistoryConfig } from './archive-config.ts';
 
@@ -29,6 +30,7 @@ export interface ConnectionOptions {
   /** The other archives of this cluster, as recorded. */
   readonly previous: readonly RecordedArchive[];
   readonly genesis: Genesis;
+  readonly ancestry?: (() => Ancestry) | undefined;
   /** This node joined a restored cluster, and another member may be one of the restored nodes. */
   readonly mayPeerKnowEarlier: () => boolean;
   /** Called once if `archive.json` does not name the archive from which this node was restored. */
@@ -101,7 +103,11 @@ export class ArchiveConnections {
         create: async (others) => {
           if (this.#options.mayPeerKnowEarlier()) this.#checkMayCreate();
           const earlier = await this.#links(context, others);
-          return createArchive(await store(), { cluster, partitions, limits, earlier }, { key });
+          return createArchive(
+            await store(),
+            { cluster, partitions, limits, earlier, ...ancestryField(this.#options.ancestry?.()) },
+            { key },
+          );
         },
       });
       // A follower rarely uploads, so a rolling restart would otherwise spread read-only credentials to every node.

@@ -20,6 +20,7 @@ import { openSnapshotFile } from '../../../log/archive/write/snapshot-file.ts';
 import { SourceAudit } from '../../../log/archive/write/source-audit.ts';
 import { type DataDirectory, partitionName } from '../../../log/data-directory.ts';
 import { nodeDisk } from '../../../log/disk/node-disk.ts';
+import type { Ancestry } from '../../../log/format/ancestry.ts';
 import { ARCHIVE_CACHE_BYTES, type ArchiveConfig, type HistoryConfig } from './archive-config.ts';
 import { ArchiveConnections, type WriterContext } from './archive-connections.ts';
 
@@ -38,6 +39,8 @@ export interface NodeArchiveOptions {
     readonly segmentBytes?: number | undefined;
   };
   readonly genesis: Genesis;
+  /** For the identity of a new archive. */
+  readonly ancestry?: () => Ancestry;
   readonly directory: Pick<DataDirectory, 'archiveSource' | 'restoredFrom' | 'ownArchives' | 'saveOwnArchives' | 'format'>;
   readonly peerRequests: Pick<PeerRequests, 'logEnd'>;
   readonly timers: Timers;
@@ -77,6 +80,7 @@ export class NodeArchive {
       source: directory.archiveSource,
       previous: this.#known?.previous ?? [],
       genesis,
+      ancestry: options.ancestry,
       mayPeerKnowEarlier: () => hasJoinedRestored && this.#hasInitialPeer(),
       onEarlierMissing: ({ url }) => options.log('archive-earlier-missing', { url: config.archive?.settings.url, earlier: url }),
       timers,

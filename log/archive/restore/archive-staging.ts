@@ -11,6 +11,7 @@ import { receiveSnapshot } from '../../backup/restoring.ts';
 import { SalvagedDirectory } from '../../backup/salvaged-directory.ts';
 import { BACKUP_NODE } from '../../backup/saving.ts';
 import { type DataDirectory, openDataDirectory } from '../../data-directory.ts';
+import { ancestryField } from '../../format/ancestry.ts';
 import { baseOf, logEndAfter } from '../../format/log-end.ts';
 import type { Archive } from '../archive-types.ts';
 import { type ChunkWalk, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
@@ -66,7 +67,15 @@ export async function stageArchive(archive: Archive, options: StagingOptions): P
   }
   // The manifest is not written, so that a directory left by a killed command cannot be mistaken for a backup.
   const described = partitions.map(({ partition, base, last }) => ({ partition, base, last, files: [], state: undefined }));
-  const manifest = { savedAt: 0, clusterFormat: await archive.clusterFormat(), cluster, limits, data: DATA, partitions: described };
+  const manifest = {
+    savedAt: 0,
+    clusterFormat: await archive.clusterFormat(),
+    cluster,
+    limits,
+    data: DATA,
+    partitions: described,
+    ...ancestryField(archive.identity.ancestry),
+  };
   return { directory: await SalvagedDirectory.ofBackup({ disk, path, manifest }, archive.url, goal), partitions };
 }
 

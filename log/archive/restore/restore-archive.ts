@@ -5,7 +5,7 @@ import type { Disk } from '../../../consensus/ports/disk.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
 import { lastOf } from '../../backup/appender.ts';
 import { isInherited } from '../../backup/archive-link.ts';
-import type { HistorySource, PartitionSource } from '../../backup/history-source.ts';
+import { type HistorySource, type PartitionSource, restoredAncestryOf } from '../../backup/history-source.ts';
 import { historyDigest } from '../../backup/manifest.ts';
 import { type RestoreObserver, type RestoreTarget, restoreBackup } from '../../backup/restoring.ts';
 import { CREATED_SUFFIX, listIfExists, openDataDirectory, partitionName } from '../../data-directory.ts';
@@ -27,7 +27,9 @@ export interface PlannedHistory extends HistorySource {
 /** Throws `ArchiveError`. */
 export async function plannedHistory(archive: Archive, partitions: readonly PlannedPartition[]): Promise<PlannedHistory> {
   const { cluster, limits } = archive.identity;
-  return { cluster, limits, location: archive.url, clusterFormat: await archive.clusterFormat(), partitions };
+  const hasTarget = partitions.some(({ leftOut }) => leftOut !== undefined);
+  const restoredAncestry = restoredAncestryOf(archive.identity, { partitions, hasTarget });
+  return { cluster, limits, location: archive.url, clusterFormat: await archive.clusterFormat(), partitions, restoredAncestry };
 }
 
 /** `earlier` lists only the archives that precede the one at `settings.url`, unless `isInherited`. */

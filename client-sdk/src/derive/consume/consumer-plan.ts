@@ -38,6 +38,7 @@ export interface ConsumerPlan
   readonly concurrency: number;
   readonly declined: boolean;
   readonly assets: boolean;
+  readonly rewind: boolean;
 }
 
 /** Throws INVALID. */
@@ -56,7 +57,23 @@ export function consumerPlanOf(options: ConsumeOptions, partitionsOfCluster: num
   if (declined && followed.types?.includes(VOID_TYPE) === false)
     throw invalid(`declined: a decline has the type ${VOID_TYPE}, so add that to \`types\``);
   const assets = checkSwitch(options.assets, 'assets');
+  const rewind = checkSwitch(options.rewind, 'rewind');
   const internal: ConsumerKind = Reflect.get(options, CONSUMER_KIND) ?? PLAIN_CONSUMER;
   const label = `the ${internal.kind} ${followed.name}`;
-  return { ...followed, ...internal, label, store, handle, from, orderBy, timeoutMs, onState, attempts, concurrency, declined, assets };
+  return {
+    ...followed,
+    ...internal,
+    label,
+    store,
+    handle,
+    from,
+    orderBy,
+    timeoutMs,
+    onState,
+    attempts,
+    concurrency,
+    declined,
+    assets,
+    rewind,
+  };
 }

@@ -2,11 +2,14 @@
 //
 //   consumer/NAME/place/P          the checkpoint of partition P
 //   consumer/NAME/ahead/P          what was handled out of order after that checkpoint, as JSON
+//   consumer/NAME/bound/P          the cluster of that checkpoint if it is only an offset, as JSON
 //   consumer/NAME/aside/P/OFFSET   a dead letter, as JSON
+//   consumer/NAME/lost/ID/P/OFFSET a dead letter that the restore into cluster ID has lost; it is never read
 //   consumer/NAME/caller/P         see caller-records.ts
 //
 // A checkpoint advances by compare-and-set, so an instance that has lost the lease cannot move it back. `ahead` only
-// avoids redeliveries. Earlier releases do not update it, so it is valid only with the checkpoint stored inside it.
+// avoids redeliveries. Earlier releases update neither it nor `bound`, so each is valid only with the checkpoint
+// stored inside it.
 
 import type { DeadLetter } from '../../api/api-derive.ts';
 import type { Records, Store } from '../../api/api-store.ts';
@@ -19,6 +22,8 @@ import { leaseRecordKey, SDK_SPACE } from '../lease.ts';
 /** More dead letters than this mean that the handler itself is broken. */
 const DEAD_LETTERS_MAX = 1_000;
 const AHEAD_VERSION = 1;
+/** As in a cursor. Some stores limit the length of a key. */
+const LOST_ID_DIGITS = 16;
 
 /** A position in a partition: the cursor of a transaction, or its offset in decimal digits if the cursor is unknown. */
 export type ConsumerPosition = string;
@@ -46,6 +51,15 @@ export interface Move {
   readonly to: Checkpoint;
   /** Stored atomically with the checkpoint that skips them. */
   readonly deadLetters: readonly StoredDeadLetter[];
+}
+
+export interface Rewind {
+  /** The checkpoint that this instance expects in the store. */
+  readonly from: ConsumerPosition;
+  /** The last offset that the restored log shares with what was handled, preferably as a cursor. */
+  readonly fork: ConsumerPosition;
+  /** The id of the restored cluster. */
+  readonly cluster: string;
 }
 
 export class ConsumerRecords {
@@ -78,11 +92,53 @@ export class ConsumerRecords {
   }
 
   /** Stores the first checkpoint of a partition, unless there is one. Returns the stored checkpoint. */
-  begin(partition: number, at: ConsumerPosition): Promise<ConsumerPosition> {
+  begin(partition: number, at: ConsumerPosition, cluster?: string): Promise<ConsumerPosition> {
     return this.#write(async (records) => {
       const stored = await records.get(this.#checkpointKey(partition));
-      if (stored === undefined) await records.set(this.#checkpointKey(partition), at);
+      if (stored === undefined) await this.#place(records, partition, { position: at, cluster });
       return stored ?? at;
+    });
+  }
+
+  /** The cluster of a checkpoint that is only an offset. If none is recorded, it is bound to `cluster` from now on. */
+  bind(partition: number, { position, cluster }: { readonly position: ConsumerPosition; readonly cluster: string }): Promise<string> {
+    return this.#write(async (records) => {
+      const stored = await records.get(this.#checkpointKey(partition));
+      const text = await records.get(this.#boundKey(partition));
+      const bound = text === undefined ? undefined : (JSON.parse(text) as { readonly checkpoint: string; readonly cluster: string });
+      if (bound?.checkpoint === position) return bound.cluster;
+      if (stored === position) await this.#place(records, partition, { position, cluster });
+      return cluster;
+    });
+  }
+
+  async #place(
+    records: Records,
+    partition: number,
+    { position, cluster }: { readonly position: ConsumerPosition; readonly cluster: string | undefined },
+  ): Promise<void> {
+    await records.set(this.#checkpointKey(partition), position);
+    if (needsBinding(position)) await records.set(this.#boundKey(partition), cluster && JSON.stringify({ checkpoint: position, cluster }));
+  }
+
+  /** Forgets everything that was handled beyond the fork, unless the checkpoint is no longer `from`. Idempotent. */
+  rewind(partition: number, { from, fork, cluster }: Rewind): Promise<void> {
+    return this.#write(async (records) => {
+      if ((await records.get(this.#checkpointKey(partition))) !== from) return;
+      const last = offsetOf(fork);
+      const text = await records.get(this.#aheadKey(partition));
+      const found = text === undefined ? undefined : decodeAhead(text, from);
+      // Without a cursor, the next restore could not check `through`.
+      const isKept = found !== undefined && offsetOf(from) < last && last <= offsetOf(found.through) && !isOffsetOnly(fork);
+      const ahead = isKept ? { through: fork, except: found.except.filter((one) => one <= last) } : undefined;
+      await records.set(this.#aheadKey(partition), encodeAhead({ position: from, ahead }));
+      if (offsetOf(from) > last) await this.#place(records, partition, { position: fork, cluster });
+      for (const [key, letter] of await records.list(`${this.#deadLetterKey()}${partition}/`)) {
+        const { offset } = JSON.parse(letter) as DeadLetter;
+        if (offset <= last) continue;
+        await records.set(`${this.#prefix}/lost/${cluster.slice(0, LOST_ID_DIGITS)}/${partition}/${offset}`, letter);
+        await records.set(key, undefined);
+      }
     });
   }
 
@@ -110,7 +166,7 @@ export class ConsumerRecords {
    * Sets the checkpoint unconditionally and revokes the lease, so that the next holder starts from there. A forward
    * move keeps what was handled beyond the new checkpoint, if `isValid` accepts it.
    */
-  async reset(partition: number, to: ConsumerPosition, isValid = (_: Ahead) => true): Promise<void> {
+  async reset(partition: number, to: ConsumerPosition, isValid = (_: Ahead) => true, cluster?: string): Promise<void> {
     await this.#write(async (records) => {
       const from = await records.get(this.#checkpointKey(partition));
       const text = await records.get(this.#aheadKey(partition));
@@ -118,7 +174,7 @@ export class ConsumerRecords {
       const offset = offsetOf(to);
       const isKept = found !== undefined && offsetOf(from ?? to) < offset && offset < offsetOf(found.through) && isValid(found);
       const ahead = isKept ? { through: found.through, except: found.except.filter((one) => one > offset) } : undefined;
-      await records.set(this.#checkpointKey(partition), to);
+      await this.#place(records, partition, { position: to, cluster });
       await records.set(this.#aheadKey(partition), encodeAhead({ position: to, ahead }));
       await records.set(leaseRecordKey(this.leaseName), undefined);
     });
@@ -155,6 +211,10 @@ export class ConsumerRecords {
     return `${this.#prefix}/ahead/${partition}`;
   }
 
+  #boundKey(partition: number): string {
+    return `${this.#prefix}/bound/${partition}`;
+  }
+
   #deadLetterKey(one?: DeadLetter): string {
     return `${this.#prefix}/aside/${one === undefined ? '' : `${one.partition}/${one.offset}`}`;
   }
@@ -179,6 +239,11 @@ export function positionOf({ place, offset }: { readonly place?: string | undefi
 
 export function isOffsetOnly(handled: ConsumerPosition): boolean {
   return /^\d+$/.test(handled);
+}
+
+/** A cursor names its own cluster, and offset 0 is the same in all of them. */
+export function needsBinding(handled: ConsumerPosition): boolean {
+  return isOffsetOnly(handled) && handled !== '0';
 }
 
 export function offsetOf(handled: ConsumerPosition): number {

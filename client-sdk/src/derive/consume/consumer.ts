@@ -2,7 +2,7 @@
 // lease or stops. This file implements the public methods, and decides where each partition starts.
 
 import { setMaxListeners } from 'node:events';
-import type { CallOptions, CommittedTransaction } from '../../api/api.ts';
+import type { CallOptions, CommittedTransaction, ReadOptions } from '../../api/api.ts';
 import type { ConsumeOptions, Consumer, DeadLetter, FollowState, FollowStatus } from '../../api/api-derive.ts';
 import { LedgerlineError } from '../../api/errors.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
@@ -13,6 +13,7 @@ import { isOfCluster, parseCursor } from '../../input/cursor.ts';
 import { Guards } from '../../input/guards.ts';
 import { checkFilterWildcards } from '../../input/literal-wildcards.ts';
 import { checkOffset, checkPartition } from '../../input/transaction-input.ts';
+import { checkOffsetInLineage } from '../../read/ancestry.ts';
 import { positionId, transactionId } from '../../read/committed-transaction.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
 import { readPosition } from '../../read/read-position.ts';
@@ -30,9 +31,17 @@ import { StoreTimeouts } from '../store-timeouts.ts';
 import { includesFilter } from '../view/stored-filter.ts';
 import { CheckpointMoved } from './checkpoint-writer.ts';
 import { type ConsumerPlan, consumerPlanOf } from './consumer-plan.ts';
-import { type Ahead, type ConsumerPosition, ConsumerRecords, isOffsetOnly, offsetOf } from './consumer-records.ts';
+import {
+  type Ahead,
+  type Checkpoint,
+  type ConsumerPosition,
+  ConsumerRecords,
+  isOffsetOnly,
+  needsBinding,
+  offsetOf,
+} from './consumer-records.ts';
 import { type Attempt, attemptOf } from './handler-calls.ts';
-import { deadLetterOf, PartitionConsumer, type PartitionConsumerOptions, pauseMs } from './partition-consumer.ts';
+import { deadLetterOf, PartitionConsumer, pauseMs } from './partition-consumer.ts';
 
 /** The default deadline of `status`. */
 const STATUS_MS = 10_000;
@@ -185,7 +194,7 @@ export class LogConsumer implements Consumer {
       const isSameCaller = caller === undefined || (caller.changedAt === undefined && this.#callers.readsLike(caller));
       const isValid = ({ through }: Ahead) =>
         isSameCaller && !isOffsetOnly(through) && isOfCluster(parseCursor(through), this.#ledger.cluster);
-      await records.reset(number, String(before), isValid);
+      await records.reset(number, String(before), isValid, this.#ledger.cluster);
       // The recorded caller keeps its checkpoint, or another one could adopt it as soon as the lease is revoked.
       if (rights !== undefined && caller?.name === rights.name)
         await records.changeCaller(number, () => ({ ...rights, filter: caller.filter }));
@@ -283,15 +292,21 @@ export class LogConsumer implements Consumer {
     if (failure !== undefined) throw failure.error;
   }
 
-  /** Starts again from the stored checkpoint whenever another instance or `moveTo` has changed it. */
+  /** Reloads the checkpoint whenever another instance or `moveTo` has changed it, or after a rewind. */
   async #consume(partition: number, signal: AbortSignal): Promise<void> {
     const onState = (state: FollowState): void => this.#reportState(partition, state);
     const shared = { ledger: this.#ledger, plan: this.#plan, records: this.#records, attempt: this.#attempt, pauseMs: this.#pauseMs };
     while (!signal.aborted) {
+      let position: ConsumerPosition | undefined;
       try {
         onState({ kind: 'catching-up' });
-        const start = await this.#loadCheckpoint(partition, signal);
-        if (start === undefined) return;
+        const start = await this.#retrying(partition, signal, async () => {
+          const stored = await this.#loadCheckpoint(partition, signal);
+          position = stored.position;
+          await this.#checkBinding(partition, position);
+          return { stored, rights: await this.#rightsAfter(partition, position, signal) };
+        });
+        if (start === undefined || signal.aborted) return;
         // Reading the checkpoint may have needed retries.
         onState({ kind: 'catching-up' });
         await new PartitionConsumer({
@@ -303,21 +318,53 @@ export class LogConsumer implements Consumer {
           signal,
         }).run();
       } catch (error) {
-        if (!(error instanceof CheckpointMoved)) throw this.#withHint(error, partition);
+        const fork = this.#plan.rewind && LedgerlineError.is(error) ? error.restoredOffset : undefined;
+        if (fork !== undefined && position !== undefined) await this.#rewind(partition, { from: position, fork }, signal);
+        else if (!(error instanceof CheckpointMoved)) throw this.#withHint(error, partition);
       }
     }
   }
 
-  /** The checkpoint of a partition; a new consumer stores its first one. `undefined` if the signal was aborted. */
-  async #loadCheckpoint(partition: number, signal: AbortSignal): Promise<Pick<PartitionConsumerOptions, 'stored' | 'rights'> | undefined> {
+  /** A new consumer stores its first checkpoint. */
+  async #loadCheckpoint(partition: number, signal: AbortSignal): Promise<Checkpoint> {
+    const found = await this.#records.resume(partition);
+    if (found !== undefined) return found;
+    return { position: await this.#records.begin(partition, await this.#first(partition, signal), this.#ledger.cluster), ahead: undefined };
+  }
+
+  /** The tail checks a cursor. This rejects with OTHER_HISTORY if a bare offset was set in another history. */
+  async #checkBinding(partition: number, position: ConsumerPosition): Promise<void> {
+    if (!needsBinding(position)) return;
+    const cluster = await this.#records.bind(partition, { position, cluster: this.#ledger.cluster });
+    await checkOffsetInLineage(this.#ledger, { cluster, partition, offset: offsetOf(position) });
+  }
+
+  /** Records and returns the rights with which this lease holder starts. */
+  async #rightsAfter(partition: number, position: ConsumerPosition, signal: AbortSignal): Promise<RightsAt['rights'] | undefined> {
+    const rights = await this.#callers.rightsAtStart(partition, (await this.#records.callers()).get(partition));
+    if (rights !== undefined && !signal.aborted) await this.#recordRights({ partition, offset: offsetOf(position) + 1, rights });
+    return rights;
+  }
+
+  #rewind(
+    partition: number,
+    { from, fork }: { readonly from: ConsumerPosition; readonly fork: number },
+    signal: AbortSignal,
+  ): Promise<void> {
+    return this.#retrying(partition, signal, async () => {
+      await this.#records.rewind(partition, {
+        from,
+        fork: await this.#positionAt(fork, { partition, signal }),
+        cluster: this.#ledger.cluster,
+      });
+    });
+  }
+
+  /** Repeats `step` after transient failures. Resolves with `undefined` if the signal was aborted. */
+  async #retrying<T>(partition: number, signal: AbortSignal, step: () => Promise<T>): Promise<T | undefined> {
     for (let failures = 1; !signal.aborted; failures++) {
       try {
-        const found = await this.#records.resume(partition);
-        const stored = found ?? { position: await this.#records.begin(partition, await this.#first(partition, signal)), ahead: undefined };
-        const rights = await this.#callers.rightsAtStart(partition, (await this.#records.callers()).get(partition));
-        if (signal.aborted) break;
-        if (rights !== undefined) await this.#recordRights({ partition, offset: offsetOf(stored.position) + 1, rights });
-        return { stored, rights };
+        return await step();
       } catch (cause) {
         if (signal.aborted) break;
         if (!this.#isTransient(cause)) throw cause;
@@ -331,22 +378,28 @@ export class LogConsumer implements Consumer {
   /** The first checkpoint of a new consumer. */
   async #first(partition: number, signal: AbortSignal): Promise<ConsumerPosition> {
     const offset = this.#plan.from === 'now' ? await this.#ledger.committedOffset({ partition, signal }) : 0;
+    return this.#positionAt(offset, { partition, signal });
+  }
+
+  async #positionAt(offset: number, options: ReadOptions): Promise<ConsumerPosition> {
     if (offset === 0) return '0';
-    const last = await readPosition(this.#ledger, offset, { partition, signal });
+    const last = await readPosition(this.#ledger, offset, options);
     return last.place ?? String(offset);
   }
 
   #withHint(error: unknown, partition: number): unknown {
     if (this.#plan.explain !== undefined) return this.#plan.explain(error, partition);
     if (!LedgerlineError.is(error) || (error.code !== 'COMPACTED' && error.code !== 'OTHER_HISTORY')) return error;
-    const { code, offset, snapshot, message } = error;
+    const { code, offset, restoredOffset, snapshot, message } = error;
     const move = `then \`consumer.moveTo({ partition: ${partition}, offset })\`, and start the consumer again`;
+    const diverged =
+      restoredOffset === undefined
+        ? `the cluster was restored from a backup, or is a new one: find out which of its transactions were handled, ${move}`
+        : `start the consumer with \`rewind: true\` to continue from offset ${restoredOffset + 1}. It handles resubmitted transactions again`;
     const hint =
-      code === 'COMPACTED'
-        ? `the log begins at offset ${offset}: find out from the state or a backup what was missed, ${move}`
-        : `the cluster was restored from a backup, or is a new one: find out which of its transactions were handled, ${move}`;
+      code === 'COMPACTED' ? `the log begins at offset ${offset}: find out from the state or a backup what was missed, ${move}` : diverged;
     const where = `${this.#plan.label} cannot continue in partition ${partition}`;
-    return new LedgerlineError(code, `${where}: ${message}`, { offset, snapshot, hint, cause: error });
+    return new LedgerlineError(code, `${where}: ${message}`, { offset, restoredOffset, snapshot, hint, cause: error });
   }
 
   /** The consumer reports the worst state among its partitions. */
