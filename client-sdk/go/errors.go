@@ -45,6 +45,10 @@ type Error struct {
 	Kind      string   // The text of the kind that [errors.Is] matches, or empty.
 	PaidKey   string   // With ErrAlreadyPaid, the key in Replaces that has paid. Use it for refunds and captures.
 
+	// With OTHER_HISTORY, the last offset that the restored log shares with the cluster of the cursor. It can be 0,
+	// and is nil if that cluster is unknown.
+	RestoredOffset *int64
+
 	cause  error
 	status int
 }
@@ -116,7 +120,7 @@ func (p *Problem) isValid() bool {
 
 func (p *Problem) toError(status int) *Error {
 	e := &Error{Code: p.Code, Message: p.Detail, Hint: p.Hint, Reason: p.Reason, Offset: p.Offset, Problem: p}
-	e.status = status
+	e.status, e.RestoredOffset = status, p.RestoredOffset
 	switch {
 	case p.Code == "DECLINED":
 		e.Kind = ErrDeclined.Error()

@@ -1376,4 +1376,7 @@ type Problem struct {
 
 	// With ALREADY_PAID, the key in replaces that has paid.
 	PaidKey string `json:"paidKey"`
+
+	// With OTHER_HISTORY, the last offset that the restored log shares with the cluster of the cursor.
+	RestoredOffset *int64 `json:"restoredOffset"`
 }

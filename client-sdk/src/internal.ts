@@ -36,8 +36,9 @@ export { ABSENT_PART_HINT, Guards, ON_WARNING, type WarningListener } from './in
 export { REPORTS_WILDCARDS } from './input/literal-wildcards.ts';
 export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts';
 export { REPLACED_KEYS_MAX } from './input/replaced-keys.ts';
-export { ancestryOf, divergedAt, forkOf, isInLineage } from './read/ancestry.ts';
+export { ancestryOf, divergedAt, lineageFor } from './read/ancestry.ts';
 export { committedTransaction } from './read/committed-transaction.ts';
+export { checkFork, isSameEntry } from './read/history-mark.ts';
 export { presentRights } from './read/present-rights.ts';
 export { RAW_TRANSACTIONS, type RawTransaction } from './read/raw-transaction.ts';
 export { compareRights, isSameRights, type ReadRights, readsAnyWithPrefix, rightsOf } from './read/read-rights.ts';

@@ -58,6 +58,7 @@ export interface ErrorReport {
   readonly exit: ExitCode;
   /** As in `LedgerlineError`. */
   readonly offset?: number;
+  readonly restoredOffset?: number;
   readonly snapshot?: SnapshotPosition;
   /** The name of the conflicting lock, as text or in base64. */
   readonly lock?: string;
@@ -166,9 +167,15 @@ function withoutCode({ code, message }: { readonly code: string; readonly messag
 }
 
 /** The offset, snapshot and lock of an error, which a script needs in order to continue. */
-function positionsOf({ offset, snapshot, lock }: CodedError): Pick<ErrorReport, 'offset' | 'snapshot' | 'lock' | 'lockBase64'> {
+function positionsOf({
+  offset,
+  restoredOffset,
+  snapshot,
+  lock,
+}: CodedError): Pick<ErrorReport, 'offset' | 'restoredOffset' | 'snapshot' | 'lock' | 'lockBase64'> {
   return {
     ...(offset === undefined ? {} : { offset }),
+    ...(restoredOffset === undefined ? {} : { restoredOffset }),
     ...(snapshot === undefined ? {} : { snapshot }),
     ...(lock === undefined ? {} : bytesMember('lock', lock)),
   };
@@ -190,6 +197,7 @@ interface CodedError extends Error {
   readonly outcome?: string;
   readonly hint?: string;
   readonly offset?: number | undefined;
+  readonly restoredOffset?: number | undefined;
   readonly snapshot?: SnapshotPosition | undefined;
   readonly lock?: Uint8Array | undefined;
   readonly key?: KeyInput | undefined;

@@ -100,6 +100,7 @@ const PartitionStatus = z
     leader: z.string().describe('The id of the leader. Empty if there is none.'),
     term: integer,
     committed: integer.optional().describe('The last committed offset. Absent without a quorum.'),
+    restoredOffset: integer.optional().describe('In a restored cluster, the offset up to which the log equals that of its source.'),
     blocked: z.enum(['no-space', 'not-acknowledged']).optional().describe('Why the leader cannot commit.'),
     digestIndex: integer,
     joint: z.object({ outgoing: ids, voters: ids }).optional(),

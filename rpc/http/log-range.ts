@@ -1,12 +1,12 @@
 // Resolves the start of a log read against the committed log, so that a page knows where it ends, and a stream fails
 // with an ordinary problem before it has begun.
 import { type CallOptions, type Ledgerline, LedgerlineError, type TailOptions } from '@ledgerline/client';
-import { TailOverload } from '@ledgerline/client/internal';
+import { checkFork, divergedAt, isSameEntry, lineageFor, parseCursor, TailOverload } from '@ledgerline/client/internal';
 import { shown } from './fields.ts';
 import { Problem } from './problem.ts';
 
 /** The format of a place is frozen: see "Places" in client.proto. */
-const PLACE = /^p1-[0-9a-f]{16}-([1-9]\d{0,8})-([1-9]\d{0,14})-\d{1,15}-[0-9a-f]{32}$/;
+const PLACE = /^p1-[0-9a-f]{16}-([1-9]\d{0,8})-([1-9]\d{0,14})-[1-9]\d{0,14}-[0-9a-f]{32}$/;
 
 export interface LogStart {
   readonly partition?: number | undefined;
@@ -64,11 +64,14 @@ export async function logRange(
   }
   const { partition, offset } = parsePlace(after, query.partition);
   const committed = await ledger.committedOffset({ ...options, partition });
+  const mark = parseCursor(after);
+  const lineage = await lineageFor(ledger, mark);
+  checkFork(mark, lineage);
   // A tail checks the place when it reads the next transaction. At the end of the log there is none to read.
   // `placeBefore` then checks the place of a scoped caller.
-  const isAtEnd = offset === committed && !isScoped;
-  if (offset > committed || (isAtEnd && !isSameEntry(after, await placeAt(ledger, offset, { ...options, partition }))))
-    throw new LedgerlineError('OTHER_HISTORY', `the log of partition ${partition} does not contain the place ${after}`, { offset });
+  const own = offset === committed && !isScoped ? await placeAt(ledger, offset, { ...options, partition }) : undefined;
+  if (offset > committed || (own !== undefined && !isSameEntry(mark, parseCursor(own), lineage)))
+    throw divergedAt(mark, lineage, `partition ${partition} does not contain the place ${after}`);
   return { start: { partition, after }, first: offset + 1, committed };
 }
 
@@ -129,14 +132,4 @@ async function placeAt(ledger: Ledgerline, offset: number, options: CallOptions 
     if (LedgerlineError.is(error) && error.code === 'COMPACTED') return undefined;
     throw error;
   }
-}
-
-/**
- * Compares the digests only, because a restored cluster has another id but the same history. The digest in the place of
- * a scoped caller is zero, so everything else is compared instead.
- */
-function isSameEntry(place: string, own: string | undefined): boolean {
-  const digestAt = place.lastIndexOf('-') + 1;
-  const digest = place.slice(digestAt);
-  return own === undefined || (/^0+$/.test(digest) ? own.startsWith(place.slice(0, digestAt)) : own.endsWith(digest));
 }

@@ -142,5 +142,6 @@ function sdkMembers(error: LedgerlineError & { readonly [OPERATION_INDEX]?: numb
     duplicate,
     declined: declined && declineFields(declined),
     paidKey,
+    restoredOffset: error.restoredOffset,
   };
 }

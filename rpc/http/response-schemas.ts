@@ -348,6 +348,9 @@ export const ProblemDocument = z
     duplicate: z.boolean().optional(),
     declined: Decline.optional(),
     paidKey: z.string().optional().describe('With `ALREADY_PAID`, the key in `replaces` that has paid.'),
+    restoredOffset: integer
+      .optional()
+      .describe('With `OTHER_HISTORY`, the last offset that the restored log shares with the cluster of the cursor.'),
   })
   .meta({ id: 'Problem', description: 'An RFC 9457 problem document.' });
 

@@ -179,7 +179,7 @@ export const SCOPED_TAIL_BUGS = {
   'scoped-cursor-of-any-cluster': {
     story: 'A scoped cursor is accepted by another cluster.',
     file: `${SDK}/read/history-mark.js`,
-    find: 'if (isOfCluster(mark, cluster))',
+    find: 'if (isInLineage(mark, cluster))',
     replace: 'if (cluster !== undefined)',
     unit: 'unit/client-sdk/read/scoped-tail: in another cluster with the same history, a scoped view and consumer stop with OTHER_HISTORY',
   },

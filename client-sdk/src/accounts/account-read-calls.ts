@@ -16,7 +16,7 @@ import { LedgerlineError, unexpectedAnswer } from '../api/errors.ts';
 import { type CallScope, type ClientContext, READ_RETRY, withScope } from '../cluster/call-scope.ts';
 import { type NodeConnection, transportError } from '../cluster/connection.ts';
 import { callLeader, callNode } from '../cluster/leader-call.ts';
-import type { ParsedCursor } from '../input/cursor.ts';
+import { isOfCluster, type ParsedCursor } from '../input/cursor.ts';
 import { checkDigest, checkFork } from '../read/history-mark.ts';
 import { type ResumableRead, readAll } from '../read/resumable-read.ts';
 import { refusalError } from '../submit/refusal-errors.ts';
@@ -94,7 +94,8 @@ export function checkCursorHistory(context: ClientContext, mark: ParsedCursor, o
     return { hello, answer: { kind: 'digest', digest } as const };
   };
   return withScope(context, options, async (scope) => {
-    await checkFork(mark, cluster);
+    if (!isOfCluster(mark, cluster.id)) await cluster.findAncestry();
+    checkFork(mark, cluster);
     const answer = await callLeader(cluster, scope, { method: 'digestAt', request, decode, writes: false });
     if (answer.kind === 'digest') checkDigest(mark, answer.digest, cluster);
   });

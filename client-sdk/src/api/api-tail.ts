@@ -54,7 +54,7 @@ export interface TailOptions extends TailFilter {
   /**
    * Instead of `from`: resumes after this cursor, the `place` of the last transaction that you applied. The tail fails
    * with OTHER_HISTORY if the log does not contain that transaction, because the cluster was restored to an older state
-   * or is a different cluster. If the caller or the cursor is scoped, it fails in every restored cluster. With
+   * or is a different cluster. A cursor at or below `restoredOffset` stays valid after a restore. With
    * `partitions`, pass a list with at most one cursor per partition. A partition without a cursor is read from the
    * beginning.
    */

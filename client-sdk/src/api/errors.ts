@@ -215,7 +215,7 @@ export class LedgerlineError extends Error {
   declare readonly paidKey?: string | Uint8Array;
   /**
    * With OTHER_HISTORY: the last offset that the restored log shares with the cluster of the cursor, which can be 0. A
-   * reader can rewind to it. Absent if no known restore explains the difference.
+   * reader can rewind to it. Absent if the cluster of the cursor is unknown, and for receipts and pages of lists.
    */
   declare readonly restoredOffset?: number;
   /** With DECLINED: the rule that the operation would have broken. */

@@ -21,6 +21,11 @@ export async function ancestryOf(ledger: { readonly cluster: string }): Promise<
   return Reflect.get(ledger, ANCESTRY)?.() ?? [];
 }
 
+/** Asks for the ancestry only if the position belongs to another cluster. */
+export async function lineageFor(ledger: { readonly cluster: string }, position: ClusterOffset): Promise<Lineage> {
+  return { id: ledger.cluster, ancestry: isOfCluster(position, ledger.cluster) ? [] : await ancestryOf(ledger) };
+}
+
 /** `undefined` unless the position belongs to an ancestor. */
 export function forkOf(position: Omit<ClusterOffset, 'offset'>, { ancestry }: Lineage) {
   const ancestor = ancestry.find(({ cluster }) => isOfCluster(position, cluster));
@@ -44,7 +49,6 @@ export function divergedAt(position: ClusterOffset, lineage: Lineage, why = 'it 
 
 /** For a position without a digest. Rejects with OTHER_HISTORY unless `isInLineage`. */
 export async function checkOffsetInLineage(ledger: { readonly cluster: string }, position: ClusterOffset): Promise<void> {
-  if (isOfCluster(position, ledger.cluster)) return;
-  const lineage = { id: ledger.cluster, ancestry: await ancestryOf(ledger) };
+  const lineage = await lineageFor(ledger, position);
   if (!isInLineage(position, lineage)) throw divergedAt(position, lineage);
 }

@@ -6,7 +6,7 @@ import { decodeDigestAtResponse, encodeDigestAtRequest } from '../../protocol/co
 import type { TailBatch } from '../../protocol/messages.ts';
 import { ATTEMPT_MS, type Cluster } from '../cluster/cluster.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
-import { isOfCluster, type ParsedCursor, shortenedDigest } from '../input/cursor.ts';
+import { type ParsedCursor, shortenedDigest } from '../input/cursor.ts';
 import { divergedAt, forkOf, isInLineage, type Lineage } from './ancestry.ts';
 
 export type HistoryMark = ParsedCursor;
@@ -25,26 +25,29 @@ export function markOf(batch: TailBatch | undefined, cluster: string, partition:
 export function isMarked(batch: TailBatch, mark: HistoryMark, cluster: Lineage): boolean {
   const isScoped = batch.scope !== undefined || isScopedMark(mark);
   if (isScoped) checkLineage(mark, cluster);
-  const isSame = isScoped || (batch.digest && hasDigest(mark, batch.digest, cluster));
+  const isSame = isScoped || (batch.digest && hasDigest(mark, shortenedDigest(batch.digest), cluster));
   if (batch.index !== mark.index || isSame === false) throw divergedAt(mark, cluster, 'it holds another entry at that offset');
   return isSame === true;
 }
 
 /**
- * Precedes the other checks, which rely on the ancestry that it fetches. Rejects with OTHER_HISTORY, without reading the
- * log, if the mark is beyond the fork and no digest can prove it.
+ * Throws OTHER_HISTORY, without reading the log, if the mark is beyond the fork and no digest can prove it. For the
+ * mark of another cluster, every check in this file needs `findAncestry` first.
  */
-export async function checkFork(mark: HistoryMark, cluster: Lineage & Pick<Cluster, 'findAncestry'>): Promise<void> {
-  if (isOfCluster(mark, cluster.id)) return;
-  await cluster.findAncestry();
+export function checkFork(mark: HistoryMark, cluster: Lineage): void {
   const fork = forkOf(mark, cluster);
   if (fork === undefined || isInLineage(mark, cluster)) return;
   if (isScopedMark(mark) || mark.index > fork.lastIndex) throw divergedAt(mark, cluster);
 }
 
+/** Whether the mark identifies the transaction of `own`, the unscoped cursor of its offset in this cluster. */
+export function isSameEntry(mark: HistoryMark, own: ParsedCursor, cluster: Lineage): boolean {
+  return mark.index === own.index && (isScopedMark(mark) ? isInLineage(mark, cluster) : hasDigest(mark, own.digest, cluster));
+}
+
 /** An entry that a recovery target has shortened has a new digest, although the kept transactions are the same. */
-function hasDigest(mark: HistoryMark, digest: Uint8Array, cluster: Lineage): boolean {
-  if (shortenedDigest(digest) === mark.digest) return true;
+function hasDigest(mark: HistoryMark, digest: string, cluster: Lineage): boolean {
+  if (digest === mark.digest) return true;
   const fork = forkOf(mark, cluster);
   return fork?.hasTarget === true && mark.index === fork.lastIndex && isInLineage(mark, cluster);
 }
@@ -78,7 +81,7 @@ export async function checkHistory(options: {
 
 /** `digest` is that of the entry at the index of the mark, if the node has it. Throws OTHER_HISTORY. */
 export function checkDigest(mark: HistoryMark, digest: Uint8Array | undefined, cluster: Lineage): void {
-  if (digest === undefined ? isInLineage(mark, cluster) : hasDigest(mark, digest, cluster)) return;
+  if (digest === undefined ? isInLineage(mark, cluster) : hasDigest(mark, shortenedDigest(digest), cluster)) return;
   const why =
     digest === undefined ? 'it belongs to another cluster, and starts after that offset' : `its entry at index ${mark.index} differs`;
   throw divergedAt(mark, cluster, why);

@@ -13,6 +13,7 @@ import { isDenied, type NodeConnection, TransportError, transportError } from '.
 import { overloadOf } from '../cluster/diagnosis.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
 import { Timer } from '../cluster/timer.ts';
+import { isOfCluster } from '../input/cursor.ts';
 import { catchRejection } from '../input/thenables.ts';
 import { Fifo } from '../submit/fifo.ts';
 import { divergedAt } from './ancestry.ts';
@@ -225,8 +226,11 @@ export class TailReader implements TailStreamEvents, Abortable {
     const { cluster, ticker } = context;
     if (connection === undefined) throw new TransportError('cluster', 'no node responds', { error: cluster.lastFailure });
     let mark = this.#mark;
-    if (mark !== undefined) await checkFork(mark, cluster);
-    if (this.#isOver) return;
+    if (mark !== undefined && !isOfCluster(mark, cluster.id)) {
+      await cluster.findAncestry();
+      if (this.#isOver) return;
+      checkFork(mark, cluster);
+    }
     if (mark !== undefined && this.#cannotVerifyMark.has(connection)) {
       await checkHistory({ cluster, connection, mark, signal: this.#closing.signal });
       if (this.#isOver) return;

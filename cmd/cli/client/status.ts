@@ -62,17 +62,18 @@ export function exceededThresholds(status: ClusterStatus, maxima: { readonly lag
  * `{cluster, acknowledge, partitions, attention}`, where a partition is
  * `{partition, leader, term, committed, digestIndex, joint, keyCopies, nodes}`.
  * Unknown or absent values are `null`. `archive`, `clocks`, `blocked`, `isCutOff`, `isLinkStalled`, `unfit`,
- * `brokenLinks`, `isUpgradePending` and `clusterFormat` are present only when they apply.
+ * `brokenLinks`, `restoredOffset`, `isUpgradePending` and `clusterFormat` are present only when they apply.
  */
 export function statusJson(status: ClusterStatus, warnings = warningsOf(status)): unknown {
   return {
     cluster: status.cluster,
     acknowledge: status.acknowledge,
-    partitions: status.partitions.map(({ partition, leader, term, committed, blocked, digestIndex, joint, nodes }) => ({
+    partitions: status.partitions.map(({ partition, leader, term, committed, restoredOffset, blocked, digestIndex, joint, nodes }) => ({
       partition,
       leader: leader === '' ? null : leader,
       term,
       committed: committed ?? null,
+      ...(restoredOffset === undefined ? {} : { restoredOffset }),
       ...(blocked === undefined ? {} : { blocked }),
       digestIndex,
       joint: joint ?? null,
@@ -123,6 +124,7 @@ export function statusText(status: ClusterStatus, warnings = warningsOf(status))
     const known = committed === undefined ? 'unknown, no quorum' : String(committed);
     lines.push('', `partition ${partition}   leader ${leader === '' ? 'none' : leader}   term ${term}   committed offset ${known}`);
     if (blocked !== undefined) lines.push(`NOTHING COMMITS: ${blockedText(each)}`);
+    if (each.restoredOffset !== undefined) lines.push(`restored up to offset ${each.restoredOffset}`);
     if (joint !== undefined) lines.push(`joint membership: from ${joint.outgoing.join(', ')} to ${joint.voters.join(', ')}`);
     const archive = archiveProgressOf(nodes);
     if (archive !== undefined) lines.push(`archive ${archiveProgressText(archive)}`);

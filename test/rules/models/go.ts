@@ -46,7 +46,9 @@ function fieldType({ isRequest, name: model }: Model, { name, type, isRequired, 
   if (onNull !== undefined && type.kind === 'list') return `*${typeName(type)}`;
   // An unset `Amount` would be omitted, which refunds everything.
   if (isRequest && model.startsWith('Revers') && name === 'amount') return 'Part';
-  const isZeroValid = isRequest ? type.kind === 'integer' || ['value', 'record'].includes(name) : name === 'operation';
+  const isZeroValid = isRequest
+    ? type.kind === 'integer' || ['value', 'record'].includes(name)
+    : ['operation', 'restoredOffset'].includes(name);
   return `${!isRequired && (type.kind === 'model' || isZeroValid) ? '*' : ''}${typeName(type)}`;
 }
 

@@ -56,6 +56,11 @@ class LedgerlineError(Exception):
         self.problem = problem or {}
         self.offset: int | None = self.problem.get("offset")
 
+    @property
+    def restored_offset(self) -> int | None:
+        """With `OTHER_HISTORY`, the last offset that the restored log shares with the cluster of the cursor."""
+        return self.problem.get("restoredOffset")
+
     def __str__(self) -> str:
         return str(self.args[0]) + (f" ({self.hint})" if self.hint else "")
 

@@ -10,8 +10,9 @@ import { IsolationError } from '../../api/isolation-error.ts';
 import { StoppedError } from '../../api/stopped-error.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { Timer } from '../../cluster/timer.ts';
-import { historyMismatch, parseCursor } from '../../input/cursor.ts';
+import { parseCursor } from '../../input/cursor.ts';
 import type { Guards } from '../../input/guards.ts';
+import { checkOffsetInLineage } from '../../read/ancestry.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
 import { isSameRights, type ReadRights } from '../../read/read-rights.ts';
 import { withTags } from '../../read/scoped-transaction.ts';
@@ -219,10 +220,14 @@ export class Build<Db> {
   }
 
   /** Adopts a restored or different cluster, whose log must contain everything that was applied. */
-  async #moveToCluster({ partitions }: Progress, signal: AbortSignal): Promise<void> {
-    for (const progress of Object.values(partitions)) {
+  async #moveToCluster({ cluster, partitions }: Progress, signal: AbortSignal): Promise<void> {
+    const { ledger } = this.#options;
+    for (const [partition, progress] of Object.entries(partitions)) {
       if (progress.kind !== 'log') throw new BuildLost();
-      if (progress.offset > 0) await checkLogContains(this.#options.ledger, progress, signal);
+      const { offset, place } = progress;
+      if (offset === 0) continue;
+      if (place === undefined) await checkOffsetInLineage(ledger, { cluster, partition: Number(partition), offset });
+      else await checkLogContains(ledger, place, signal);
     }
     await this.#write(async () => ({}));
   }
@@ -398,11 +403,6 @@ function progressAfter(positions: readonly AppliedPosition[]): Record<number, Pa
 }
 
 /** Rejects with OTHER_HISTORY if the log does not contain the applied transaction. */
-export async function checkLogContains(
-  ledger: Pick<LedgerReader, 'tail'>,
-  { offset, place }: { readonly offset: number; readonly place?: string | undefined },
-  signal: AbortSignal,
-): Promise<void> {
-  if (place === undefined) throw historyMismatch(offset, 'it belongs to another cluster, and the cursor of that transaction is unknown');
+export async function checkLogContains(ledger: Pick<LedgerReader, 'tail'>, place: string, signal: AbortSignal): Promise<void> {
   for await (const _ of ledger.tail({ after: place, to: parseCursor(place).offset, signal }));
 }

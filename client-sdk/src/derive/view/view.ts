@@ -290,7 +290,7 @@ export class LedgerView<Db> implements View<Db>, HasRows {
     const { partition, offset } = cursor;
     this.#checkFollows(partition);
     if (!isOfCluster(cursor, this.#ledger.cluster))
-      await this.#retry(call, 'cluster', () => checkLogContains(this.#ledger, { offset, place: after }, call.scope.signal));
+      await this.#retry(call, 'cluster', () => checkLogContains(this.#ledger, after, call.scope.signal));
     return new Map([[partition, offset]]);
   }
 

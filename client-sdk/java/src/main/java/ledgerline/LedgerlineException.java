@@ -59,6 +59,14 @@ public sealed class LedgerlineException extends RuntimeException
     return failure.problem.path("offset").isNumber() ? failure.problem.get("offset").asLong() : null;
   }
 
+  /**
+   * With {@code OTHER_HISTORY}, returns the last offset that the restored log shares with the cluster of the cursor.
+   * Returns null if that cluster is unknown.
+   */
+  public Long restoredOffset() {
+    return failure.problem.path("restoredOffset").isNumber() ? failure.problem.get("restoredOffset").asLong() : null;
+  }
+
   /** Returns whether the same call can succeed later without a correction. */
   public boolean retryable() {
     return failure.isRetryable();
