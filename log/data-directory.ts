@@ -102,6 +102,8 @@ export interface DataDirectory {
   readonly joined: MembershipAt | undefined;
   /** Digest of the backup that this directory was restored from, 64 hexadecimal digits. */
   readonly restoredFrom: string | undefined;
+  /** The restore has asked for a paused cluster. It stays set after the pause. */
+  readonly isRestoredPaused?: boolean | undefined;
   /** The archive that this directory was restored from, which holds the history before its log. */
   readonly archiveSource: ArchiveSource | undefined;
   /** The archives of this cluster, newest first, as recorded when the directory was opened. */
@@ -132,7 +134,10 @@ export interface DataDirectory {
  */
 export async function readDataDirectory(
   options: Pick<DataDirectoryOptions, 'disk' | 'path' | 'nodeId'>,
-): Promise<Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'archiveSource' | 'ownArchives'> | undefined> {
+): Promise<
+  | Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'isRestoredPaused' | 'archiveSource' | 'ownArchives'>
+  | undefined
+> {
   const { disk, path } = options;
   try {
     const names = new Set(await listIfExists(disk, path));
@@ -140,7 +145,7 @@ export async function readDataDirectory(
     if (backupOf !== undefined) throw directoryIsBackupError(path);
     if (restoredFrom?.isComplete === false) throw unfinishedRestore(path);
     if (!names.has(IDENTITY_FILE)) return undefined;
-    return { ...(await readMetadata(options, names)), restoredFrom: restoredFrom?.digest };
+    return { ...(await readMetadata(options, names)), restoredFrom: restoredFrom?.digest, isRestoredPaused: restoredFrom?.isPaused };
   } catch (error) {
     throw asLogError('cannot read the data directory', path, error);
   }
@@ -192,7 +197,15 @@ async function openOrCreate(options: DataDirectoryOptions): Promise<DataDirector
     firstSegmentBytes: options.firstSegmentBytes ?? DEFAULT_SEGMENT_SIZES.firstSegmentBytes,
   };
   const { segmentFilesMax = SEGMENT_FILES_OPEN_MAX } = options;
-  return new OpenDataDirectory({ disk, path, ...metadata, restoredFrom: origin.restoredFrom?.digest, sizes, segmentFilesMax });
+  return new OpenDataDirectory({
+    disk,
+    path,
+    ...metadata,
+    restoredFrom: origin.restoredFrom?.digest,
+    isRestoredPaused: origin.restoredFrom?.isPaused,
+    sizes,
+    segmentFilesMax,
+  });
 }
 
 /** Checks the directory's markers against the purpose it is opened for, and writes the marker in a new directory. */
@@ -220,6 +233,7 @@ async function checkOrigin(options: DataDirectoryOptions, names: ReadonlySet<str
 class OpenDataDirectory implements DataDirectory {
   readonly identity: Identity;
   readonly restoredFrom: string | undefined;
+  readonly isRestoredPaused: boolean | undefined;
   readonly archiveSource: ArchiveSource | undefined;
   readonly ownArchives: readonly RecordedArchive[];
   readonly #disk: Disk;
@@ -233,7 +247,10 @@ class OpenDataDirectory implements DataDirectory {
   #format: ClusterFormat;
 
   constructor(
-    opened: Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'archiveSource' | 'ownArchives' | 'format'> & {
+    opened: Pick<
+      DataDirectory,
+      'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'isRestoredPaused' | 'archiveSource' | 'ownArchives' | 'format'
+    > & {
       disk: Disk;
       path: string;
       sizes: SegmentSizes;
@@ -244,6 +261,7 @@ class OpenDataDirectory implements DataDirectory {
     this.#path = opened.path;
     this.identity = opened.identity;
     this.restoredFrom = opened.restoredFrom;
+    this.isRestoredPaused = opened.isRestoredPaused;
     this.archiveSource = opened.archiveSource;
     this.ownArchives = opened.ownArchives;
     this.#genesisText = opened.genesisText;

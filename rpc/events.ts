@@ -31,6 +31,8 @@ export interface CallerFields {
   readonly who?: string;
   /** The party for which it acts as a proxy. The node does not verify this name. */
   readonly onBehalfOf?: string;
+  /** The call is exempt from the pause after a restore. */
+  readonly reconcile?: true;
   /** The effective role. `unprotected`: the connection has no TLS and declares no role, so it is not restricted. */
   readonly role?: Role | 'unprotected' | undefined;
 }

@@ -893,7 +893,8 @@ export namespace ledgerline {
 				REFUSAL_CODE_DECLINED = 18,
 				REFUSAL_CODE_NOT_FINALIZED = 19,
 				REFUSAL_CODE_ACCOUNTS_FULL = 20,
-				REFUSAL_CODE_FORBIDDEN = 21
+				REFUSAL_CODE_FORBIDDEN = 21,
+				REFUSAL_CODE_WOULD_DECLINE = 22
 			}
 			enum Outcome {
 				OUTCOME_UNSPECIFIED = 0,
@@ -1683,6 +1684,7 @@ export namespace ledgerline {
 				followers: ledgerline.client.v1.Follower[];
 				unfit: ledgerline.client.v1.UnfitStatus;
 				brokenLinks: string[];
+				pause: ledgerline.client.v1.Pause;
 				static encode(message: ledgerline.client.v1.PartitionDescription.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.PartitionDescription & ledgerline.client.v1.PartitionDescription.$Shape;
 			}
@@ -1702,9 +1704,16 @@ export namespace ledgerline {
 					followers?: ledgerline.client.v1.Follower.$Properties[];
 					unfit?: ledgerline.client.v1.UnfitStatus.$Properties;
 					brokenLinks?: string[];
+					pause?: ledgerline.client.v1.Pause;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.client.v1.PartitionDescription.$Properties;
+			}
+			enum Pause {
+				PAUSE_UNSPECIFIED = 0,
+				PAUSE_UNKNOWN = 1,
+				PAUSE_PAUSED = 2,
+				PAUSE_RESUMED = 3
 			}
 			class UnfitStatus {
 				constructor(properties?: ledgerline.client.v1.UnfitStatus.$Properties);

@@ -4276,6 +4276,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				values[valuesById[19] = "REFUSAL_CODE_NOT_FINALIZED"] = 19;
 				values[valuesById[20] = "REFUSAL_CODE_ACCOUNTS_FULL"] = 20;
 				values[valuesById[21] = "REFUSAL_CODE_FORBIDDEN"] = 21;
+				values[valuesById[22] = "REFUSAL_CODE_WOULD_DECLINE"] = 22;
 				return values;
 			})();
 			v1.Outcome = (function() {
@@ -7902,6 +7903,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				PartitionDescription.prototype.followers = $util.emptyArray;
 				PartitionDescription.prototype.unfit = null;
 				PartitionDescription.prototype.brokenLinks = $util.emptyArray;
+				PartitionDescription.prototype.pause = 0;
 				PartitionDescription.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -7939,6 +7941,8 @@ export const ledgerline = $root.ledgerline = (() => {
 					if (message.brokenLinks != null && message.brokenLinks.length)
 						for (let i = 0; i < message.brokenLinks.length; ++i)
 							writer.uint32(114).string(message.brokenLinks[i]);
+					if (message.pause != null && $Object.hasOwnProperty.call(message, "pause") && message.pause !== 0)
+						writer.uint32(120).int32(message.pause);
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -8086,6 +8090,15 @@ export const ledgerline = $root.ledgerline = (() => {
 								message.brokenLinks.push(reader.stringVerify());
 								continue;
 							}
+						case 15: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.int32())
+									message.pause = value;
+								else
+									delete message.pause;
+								continue;
+							}
 						}
 						reader.skipType(wireType, _depth, tag);
 						if (!reader.discardUnknown) {
@@ -8103,6 +8116,14 @@ export const ledgerline = $root.ledgerline = (() => {
 					return message;
 				};
 				return PartitionDescription;
+			})();
+			v1.Pause = (function() {
+				const valuesById = $Object.create(null), values = $Object.create(valuesById);
+				values[valuesById[0] = "PAUSE_UNSPECIFIED"] = 0;
+				values[valuesById[1] = "PAUSE_UNKNOWN"] = 1;
+				values[valuesById[2] = "PAUSE_PAUSED"] = 2;
+				values[valuesById[3] = "PAUSE_RESUMED"] = 3;
+				return values;
 			})();
 			v1.UnfitStatus = (function() {
 				const UnfitStatus = function (properties) {

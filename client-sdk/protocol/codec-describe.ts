@@ -66,6 +66,7 @@ const partition = message({
   ),
   unfit: omitted(optional(unfit)),
   brokenLinks: omitted(nonDefault(repeated(string))),
+  pause: omitted(openEnumeration([undefined, 'unknown', 'paused', 'resumed'])),
 });
 export interface PartitionDescription extends ValueOf<typeof partition> {
   readonly membership: WireMembership;

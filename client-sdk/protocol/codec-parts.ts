@@ -48,6 +48,7 @@ const REFUSAL_CODES = [
   'NOT_FINALIZED',
   'ACCOUNTS_FULL',
   'FORBIDDEN',
+  'WOULD_DECLINE',
 ] as const;
 
 export const GENERATED_KEY_BYTES = 16;

@@ -6,6 +6,7 @@ import { type ClientContext, checkDeadline, clientContext, withScope } from './c
 import { Cluster } from './cluster/cluster.ts';
 import { firstContact } from './cluster/first-contact.ts';
 import { proxyOptionsOf } from './cluster/on-behalf-of.ts';
+import { withReconcile } from './cluster/reconcile-option.ts';
 import { TlsIdentity } from './cluster/tls.ts';
 import { parseTarget } from './cluster/url.ts';
 import { checkOptionalText, checkOptions, checkTracer } from './input/arguments.ts';
@@ -27,13 +28,13 @@ export async function connect(url: string, options: ConnectOptions<PayloadTypes>
   const tracer = checkTracer(options.tracer);
   const { addresses, onlyGivenAddresses } = parseTarget(url, options);
   const defaultDeadlineMs = checkDeadline(options.defaultDeadlineMs ?? DEFAULT_DEADLINE_MS);
-  const clientOptions = proxyOptionsOf(options.onBehalfOf);
+  const clientOptions = withReconcile(proxyOptionsOf(options.onBehalfOf), options);
   const forName = options.onBehalfOf?.name;
   const isForScoped = options.onBehalfOf?.role === 'scoped';
   const { deadlineMs, signal } = options;
   const tls = options.tls === undefined ? undefined : await TlsIdentity.open(options.tls);
   const cluster = new Cluster(addresses, name, tls, { onlyGivenAddresses, clientOptions, isForScoped, forName });
-  const context = clientContext(cluster, { payloads, guards, defaultDeadlineMs, tracer });
+  const context = clientContext(cluster, { payloads, guards, defaultDeadlineMs, tracer, isReconciling: options.reconcile });
   try {
     await withScope(context, { deadlineMs, signal, partition: 0 }, (scope) => firstContact(cluster, scope));
   } catch (cause) {

@@ -1,8 +1,9 @@
 // The entry point for the server, the CLI and the tests in this repository: the protocol, and the parts of the client
 // that they share. Applications must not use it, because it may change in any release.
 
-export { isResumeKey } from '../model/resume-key.ts';
+export { isResumeKey, PAUSED_DETAIL, resumeKeyOf } from '../model/pause.ts';
 export * from '../protocol/index.ts';
+export { wasRestoredPaused } from './admin/pause-status.ts';
 export { EARLIER_ATTEMPT, keyReusedHint, NEW_ATTEMPT } from './api/errors.ts';
 export { sleep } from './cluster/backoff.ts';
 export { CHANNEL_OPTIONS, NodeConnection, TransportError } from './cluster/connection.ts';
@@ -10,6 +11,7 @@ export { handshakeOptions, RAW_SOCKET_OPTION } from './cluster/dial-credentials.
 export { holdOneMessage } from './cluster/hold-one-message.ts';
 export { CERTIFICATE_IDS, readCertificateIds, readOnBehalfOf } from './cluster/on-behalf-of.ts';
 export { certificatesIn, isDer, isInlinePem, pemBlocks } from './cluster/pem.ts';
+export { readReconcile } from './cluster/reconcile-option.ts';
 export {
   ANY_NODE,
   commonNameOf,

@@ -173,6 +173,7 @@ const BACKUP_AND_RECOVERY: readonly NamedCommand[] = [
     route(backup.ABANDON_RESTORE, async () => (await import('./backup/abandon-restore.ts')).runAbandonRestore),
   ]),
   route(backup.RESTORE, async () => (await import('./backup/restore.ts')).runRestore),
+  route(client.RESUME, async () => (await import('./client/resume.ts')).runResume),
   group('snapshot', 'Take, list and verify snapshots', [
     route(storage.SNAPSHOT_NOW, async () => (await import('./client/snapshot.ts')).runNow),
     route(storage.SNAPSHOT_LIST, async () => (await import('./client/snapshot.ts')).runList),

@@ -52,10 +52,10 @@ export class ClientPool {
 
   /** Connects a client outside the pool, which the caller must close. Rejects with LedgerlineError. */
   async connect({ name, role, certificateIds }: HttpCaller): Promise<Ledgerline> {
-    const { url, tls, deadlineMs } = this.#cluster;
+    const { url, tls, deadlineMs, reconcile } = this.#cluster;
     const onBehalfOf = name === undefined ? {} : { onBehalfOf: { name, role, [CERTIFICATE_IDS]: certificateIds } };
     const options = { name: 'ledgerline-gateway', tls, deadlineMs, defaultDeadlineMs: deadlineMs, signal: this.#closed.signal };
-    const ledger = await Ledgerline.connect(url, { ...options, ...this.#optionsFor(name), ...onBehalfOf });
+    const ledger = await Ledgerline.connect(url, { ...options, reconcile, ...this.#optionsFor(name), ...onBehalfOf });
     this.#clusterId ??= ledger.cluster;
     if (ledger.cluster === this.#clusterId) return ledger;
     // A restored cluster may lack acknowledged payments and their keys. An operator decides when callers may use it.

@@ -52,6 +52,8 @@ export interface ClusterSettings {
   readonly tls?: TlsOptions | undefined;
   /** The deadline of each call, including its retries. */
   readonly deadlineMs: number;
+  /** Its callers may write while the cluster is paused after a restore. */
+  readonly reconcile?: boolean;
 }
 
 export interface GatewaySettings {

@@ -156,6 +156,8 @@ const DRIVER_LINES: Lines<Exclude<NodeEvent['kind'], 'core'>> = {
   'key-rebuild-stalled': ['warn', 'cannot rebuild the key index from the archive: see `why`, or start the other nodes'],
   installing: ['info', 'fetching a snapshot: the leader no longer has the entries that this node needs'],
   'install-failed': ['warn', 'failed to fetch a snapshot: will retry'],
+  paused: ['warn', 'this partition is paused after a restore: reconcile it, then run `ledgerline resume`'],
+  resumed: ['info', 'the pause of this partition has ended'],
   installed: ['info', 'installed a snapshot'],
   compacted: ['info', 'compacted the log'],
   diverged: ['error', 'the state of this node differs from that of a peer: run `ledgerline snapshot list` to see which is wrong'],

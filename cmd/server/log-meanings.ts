@@ -189,6 +189,9 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
   installing: 'The leader no longer has the entries that this node needs, so the node downloads a snapshot.',
   'install-failed':
     'The download of a snapshot failed, and the node retries. If this persists, check `why`, the disk space and the network.',
+  paused:
+    'The partition refuses writes and scoped reads, and no hold expires. Finish [the restore](../operating/restore.md). A new member can log this while it catches up.',
+  resumed: 'The node has applied `ledgerline resume` at `offset`. The partition serves all callers, and overdue holds expire.',
   installed: 'The node has installed the downloaded snapshot, and catches up from `index`.',
   compacted: 'Retention deleted old entries. The log now starts at `firstIndex`.',
 

@@ -13,7 +13,7 @@ import type { Log } from './log-lines.ts';
 import type { PartitionFiles } from './partition-files.ts';
 import type { FormingCluster, InitialMember, ServerConfig } from './server-config.ts';
 
-type StoredState = Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom'>;
+type StoredState = Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'isRestoredPaused'>;
 
 /** The state machine that bootstraps or joins the cluster, and the peers that it contacts. */
 export interface ClusterEntry {
@@ -56,7 +56,7 @@ export function clusterEntryOf(
       : {
           machine: new Forming({
             ...common,
-            configuration: configurationOf(cluster, directory.restoredFrom),
+            configuration: configurationOf(cluster, directory),
             laterIdentities: config.pod?.later.map(({ id }) => id),
             blocker,
           }),
@@ -65,10 +65,7 @@ export function clusterEntryOf(
             .map(({ id, peer }) => ({ id, peerAddress: peer })),
         };
   const { genesis } = entry.machine;
-  if (genesis !== undefined) {
-    const { joined, restoredFrom } = directory;
-    return { ...entry, changedMembers: checkConfiguration(config, { genesis, joined, restoredFrom }) };
-  }
+  if (genesis !== undefined) return { ...entry, changedMembers: checkConfiguration(config, genesis, directory) };
   if (cluster.kind === 'join') checkNotRestored(config, directory.restoredFrom);
   return entry;
 }
@@ -76,13 +73,14 @@ export function clusterEntryOf(
 /** The settings on which all nodes must agree at bootstrap, including the backup that they were restored from. */
 function configurationOf(
   { partitions, limits, acknowledge, initialMembers }: FormingCluster,
-  restoredFrom: string | undefined,
+  { restoredFrom, isRestoredPaused }: StoredState,
 ): ClusterConfiguration {
   return {
     partitions,
     limits,
     ...(acknowledge === 'received' ? { acknowledge } : {}),
     ...(restoredFrom === undefined ? {} : { restoredFrom }),
+    ...(isRestoredPaused && { paused: true }),
     members: initialMembers.map(({ id, peer, client }) => ({ id, peerAddress: peer, clientAddress: client })),
   };
 }
@@ -92,17 +90,14 @@ function configurationOf(
  * only the explicitly set values are compared, because its members are in the log. Membership can change, so a
  * different member list is returned instead of rejected.
  */
-function checkConfiguration(
-  config: ServerConfig,
-  { genesis, joined, restoredFrom }: { readonly genesis: Genesis } & Pick<StoredState, 'joined' | 'restoredFrom'>,
-): ChangedMembers | undefined {
+function checkConfiguration(config: ServerConfig, genesis: Genesis, directory: StoredState): ChangedMembers | undefined {
   const { cluster } = config;
-  if (cluster.kind === 'join' || joined !== undefined) {
+  if (cluster.kind === 'join' || directory.joined !== undefined) {
     const difference = givenDifference(cluster, genesis);
     if (difference !== undefined) throw wrongCluster(config, genesis, difference);
     return undefined;
   }
-  const given = configurationOf(cluster, restoredFrom);
+  const given = configurationOf(cluster, directory);
   const formed = configurationTextOf(genesis);
   const difference = configurationDifference(configurationTextOf({ ...given, members: genesis.members }), formed);
   if (difference !== undefined) throw wrongCluster(config, genesis, difference);

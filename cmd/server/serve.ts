@@ -23,6 +23,7 @@ import type { RpcEvent } from '../../rpc/events.ts';
 import { escapedText } from '../../rpc/formats/printable.ts';
 import { FormingDriver, FormingError } from '../../rpc/peers/forming-driver.ts';
 import { PeerServer } from '../../rpc/peers/peer-server.ts';
+import { resumeKeyIdOf } from '../../rpc/protocol/envelope.ts';
 import { VERSION } from '../../rpc/version.ts';
 import { AUDIT_CLOSE_MS, AuditLog } from '../shared/audit/audit-log.ts';
 import { closeWithTimeout } from '../shared/close-with-timeout.ts';
@@ -502,6 +503,7 @@ async function startNode(
     stateStore,
     peerRequests: peers.requests,
     deltasOf,
+    resumeKeyId: resumeKeyIdOf(genesis.clusterId),
     space,
     storage: fitToMemory(config.storage, memoryLimitOf('self')),
     heapBytes: getHeapStatistics().heap_size_limit,

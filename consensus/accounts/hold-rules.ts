@@ -104,7 +104,7 @@ function capture(operation: OperationOf<'capture'>, context: RuleContext): Failu
   const { draft, lookups, grant } = context;
   const force = operation.excess === 'forced';
   const found = findHold(operation.hold, context);
-  const isUncaptured = typeof found === 'object' && ('state' in found ? found.state !== 'captured' : isDue(found, context.timestamp));
+  const isUncaptured = typeof found === 'object' && ('state' in found ? found.state !== 'captured' : countsAsExpired(found, context));
   const isCleared = isUncaptured && 'state' in found && (found.isCleared ?? lookups.isCleared(byteString(operation.hold.digest)));
   if (isCleared === LOOKUP_NEEDED) return isCleared;
   if (force && isUncaptured && !isCleared) return clearLate(operation, found, context);
@@ -212,7 +212,7 @@ function findHold(hold: HoldId, { draft, lookups }: RuleContext): LookupOutcome<
 
 /** A hold past its expiry time is treated as expired, even if its expiry transaction has not been proposed yet. */
 function usableHold(operation: { readonly hold: HoldId; readonly amount?: bigint | undefined }, context: RuleContext): Hold | Failure {
-  const { draft, timestamp } = context;
+  const { draft } = context;
   const held = findHold(operation.hold, context);
   if (held === LOOKUP_NEEDED) return held;
   const placement = held !== undefined && 'state' in held ? placementOf(byteString(operation.hold.digest), held, context) : held;
@@ -224,7 +224,11 @@ function usableHold(operation: { readonly hold: HoldId; readonly amount?: bigint
   if (placed !== undefined) draft.inheritedTags.add(placed.tags);
   if (held === undefined) return declined('UNKNOWN_HOLD');
   if ('state' in held) return declined(ENDED_REASONS[held.state]);
-  return isDue(held, timestamp) ? declined('HOLD_EXPIRED') : held;
+  return countsAsExpired(held, context) ? declined('HOLD_EXPIRED') : held;
+}
+
+function countsAsExpired(held: Hold, { timestamp, isPaused }: RuleContext): boolean {
+  return !isPaused && isDue(held, timestamp);
 }
 
 /** An ended hold as it was placed. `undefined` if that offset is unknown, or the request has read too much. */

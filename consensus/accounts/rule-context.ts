@@ -42,6 +42,8 @@ export interface RuleContext {
   /** The rights of the caller, if it is scoped. */
   readonly grant?: Grant | undefined;
   readonly strictRefunds?: boolean | undefined;
+  /** The partition is paused after a restore, so no open hold counts as expired. */
+  readonly isPaused?: boolean;
 }
 
 /** The reason why the operations can be neither accepted nor declined. The key stays unused. */

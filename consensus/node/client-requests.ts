@@ -19,6 +19,7 @@ import type {
   StorageStatus,
   SubmitStream,
   TransferResult,
+  WriterOptions,
 } from '../ports/service.ts';
 import { allSnapshots, hasSnapshot } from '../ports/snapshot-store.ts';
 import type { ByteString } from '../vocabulary/accounts.ts';
@@ -88,6 +89,7 @@ export class ClientRequests implements PartitionService {
     if (unfit !== undefined && fitness.keys.of(id)?.isMissing) unfit = { ...unfit, missingKeys: this.#partition.keyExchange.progress };
     const { index: membershipIndex, membership } = this.#partition.memberships.newest();
     const replica = this.#partition.running?.replica;
+    const pause = this.#context.genesis.paused && { pause: replica?.pause.state ?? 'unknown' };
     if (replica === undefined) {
       const { hardState, lastIndex } = this.#context.storage;
       return {
@@ -103,6 +105,7 @@ export class ClientRequests implements PartitionService {
         membershipIndex,
         isMembershipCommitted: membershipIndex === 0,
         followers: [],
+        ...pause,
         ...(unfit && { unfit }),
       };
     }
@@ -128,12 +131,13 @@ export class ClientRequests implements PartitionService {
         ...(fitness.isLinkStalled(id) && { isLinkStalled: true as const }),
         ...fitness.relayedVerdict(id),
       })),
+      ...pause,
       ...(stalledPeers.length + downPeers.length > 0 && { brokenLinks: [...stalledPeers, ...downPeers] }),
       ...(unfit && { unfit }),
     };
   }
 
-  openSubmitStream(): SubmitStream {
+  openSubmitStream(writer?: WriterOptions): SubmitStream {
     let stream: SubmitStream | undefined;
     let streamReplica: Replica | undefined;
     return {
@@ -143,7 +147,7 @@ export class ClientRequests implements PartitionService {
         if (replica !== undefined && replica !== streamReplica) {
           streamReplica = replica;
           stream?.close();
-          stream = replica.admission.openStream();
+          stream = replica.admission.openStream(writer);
         }
         if (stream !== undefined) stream.submit(submissions, reply, committed, requestId);
         else for (let at = 0; at < submissions.length; at++) reply(at, NOT_PARTICIPATING, false);
@@ -158,8 +162,8 @@ export class ClientRequests implements PartitionService {
     return result.kind === 'committed' && result.isVoid ? this.#withDecline(result, 'none') : result;
   }
 
-  async resolve(submission: Submission): Promise<ResolveResult> {
-    const result = await this.#submitVoid(submission);
+  async resolve(submission: Submission, writer?: WriterOptions): Promise<ResolveResult> {
+    const result = await this.#submitVoid(submission, writer);
     // This call may have written the void.
     return result.kind === 'void' ? this.#withDecline(result, 'unknown') : result;
   }
@@ -171,9 +175,9 @@ export class ClientRequests implements PartitionService {
     return decline === undefined ? result : { ...result, decline };
   }
 
-  #submitVoid(submission: Submission): Promise<ResolveResult> {
+  #submitVoid(submission: Submission, writer: WriterOptions | undefined): Promise<ResolveResult> {
     assert(submission.isVoid, 'a key is resolved by a void');
-    const stream = this.openSubmitStream();
+    const stream = this.openSubmitStream(writer);
     return new Promise((resolve) => {
       stream.submit([submission], (_, result, isVoid) => {
         stream.close();

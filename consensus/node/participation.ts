@@ -78,6 +78,7 @@ export class Participation implements ReplicaHost {
     const { partition, node, storage, closableTimers, background, observe, timing } = this.#context;
     const { clientRequests, repairer, compactor, usable } = this.#partition;
     background(() => this.confirmation.wait(closableTimers, timing).then(() => clientRequests.applied()));
+    this.replica.pause.lookUp();
     node.handleMembershipChanged(partition);
     this.replica.resignation.check();
     if (storage.damage.length > 0) {

@@ -37,6 +37,7 @@ import { SnapshotPoints } from './snapshots/snapshot-points.ts';
 import { SnapshotRestorer } from './snapshots/snapshot-restorer.ts';
 import { SnapshotTaker } from './snapshots/snapshot-taker.ts';
 import { Applier } from './state/applier.ts';
+import { Pause } from './state/pause.ts';
 import { StateApplier } from './state/state-applier.ts';
 
 export class Replica implements RunningReplica {
@@ -45,6 +46,7 @@ export class Replica implements RunningReplica {
   readonly reader: EntryReader;
   readonly historyReader: HistoryReader;
   readonly ledger: Ledger;
+  readonly pause: Pause;
   readonly history: AccountHistory;
   readonly state: StateApplier;
   readonly restorer: SnapshotRestorer;
@@ -83,7 +85,8 @@ export class Replica implements RunningReplica {
     this.#cache = new EntryCache(context.budget.entryCaches);
     if (start.last !== undefined) this.#cache.put(start.last);
     const reader = new EntryReader(this.#cache, storage, () => void host.repaired(), context.fitness.meters.logRead);
-    const ledger = ledgerOf(context, start);
+    this.pause = new Pause(context, this, () => core.guard(() => this.#handlePauseChanged()));
+    const ledger = ledgerOf(context, start, this.pause);
     const log = new MembershipLog(start.membership, start.laterMemberships);
     const membership = new ReplicaMembership(context, core, log, () => this.#handleMembershipChanged());
     // Deferred to the end of the iteration, so that acknowledgements from several partitions to one peer are batched.
@@ -116,6 +119,7 @@ export class Replica implements RunningReplica {
       reader,
       history: this.history,
       replies: this.#replies,
+      pause: this.pause,
       spaceGuard: new SpaceGuard(context, core, this.resignation),
       read: (done) => this.read(done),
     });
@@ -285,6 +289,7 @@ export class Replica implements RunningReplica {
     if (this.#core.leadership !== 'none') {
       for (const entry of entries) if (entry.index > this.#noOpIndex) this.#core.appendedBytes -= entry.payload.length;
     }
+    this.pause.update();
     this.points.applied(entries);
     this.completer.applied(entries);
     this.#replies.appliedEntries(entries);
@@ -300,6 +305,11 @@ export class Replica implements RunningReplica {
     this.#core.step({ kind: 'applied', index: this.appliedIndex });
     this.membership.handleApplied(this.appliedIndex);
     this.#host.handleStateChange();
+  }
+
+  #handlePauseChanged(): void {
+    this.admission.schedule();
+    this.admission.expiry.watch();
   }
 
   // ---- Leadership ----
@@ -352,6 +362,7 @@ export class Replica implements RunningReplica {
   }
 
   #handleRestored(info: SnapshotInfo): void {
+    this.pause.lookUp();
     this.points.restart();
     this.#context.observe({ kind: 'installed', partition: this.partition, index: info.index });
     this.#core.step({ kind: 'applied', index: info.index });
@@ -372,9 +383,21 @@ function isUrgentWrite({ write, replies }: Ready): boolean {
   return write?.append?.source.kind === 'no-op' || replies.some(({ kind }) => kind !== 'append-accepted');
 }
 
-function ledgerOf({ genesis, partition, seed, budget, accountMemory, clusterFormat }: PartitionContext, start: StartingPoint): Ledger {
+function ledgerOf(
+  { genesis, partition, seed, budget, accountMemory, clusterFormat }: PartitionContext,
+  start: StartingPoint,
+  pause: Pause,
+): Ledger {
+  const isPaused = () => pause.state !== 'resumed';
   const hasAccountsCapacity = accountMemory.admits.bind(accountMemory);
-  const options = { limits: genesis.limits, namedKeysIndexedThrough: start.indexedThrough, seed, hasAccountsCapacity, clusterFormat };
+  const options = {
+    limits: genesis.limits,
+    namedKeysIndexedThrough: start.indexedThrough,
+    seed,
+    hasAccountsCapacity,
+    clusterFormat,
+    isPaused,
+  };
   const { snapshot } = start;
   const ledger = snapshot === undefined ? new Ledger(options) : Ledger.restored({ ...options, tables: defined(snapshot.tables, 'tables') });
   if (snapshot !== undefined) snapshot.tables = undefined;

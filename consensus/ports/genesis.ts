@@ -18,6 +18,7 @@ export interface ClusterConfiguration {
   /** As in `Genesis`. */
   readonly acknowledge?: 'received';
   readonly restoredFrom?: string;
+  readonly paused?: true;
   readonly members: readonly Omit<Member, 'incarnation'>[];
 }
 
@@ -64,12 +65,15 @@ export function configurationTextOf(configuration: ClusterConfiguration): string
   });
 }
 
+type OptionalFields = Pick<Genesis, 'acknowledge' | 'restoredFrom' | 'paused'>;
+
 /** The optional fields, in a fixed order. They are serialized only if they are set. */
-function optionalFields({
-  acknowledge,
-  restoredFrom,
-}: Pick<Genesis, 'acknowledge' | 'restoredFrom'>): Pick<Genesis, 'acknowledge' | 'restoredFrom'> {
-  return { ...(acknowledge === undefined ? {} : { acknowledge }), ...(restoredFrom === undefined ? {} : { restoredFrom }) };
+function optionalFields({ acknowledge, restoredFrom, paused }: OptionalFields): OptionalFields {
+  return {
+    ...(acknowledge === undefined ? {} : { acknowledge }),
+    ...(restoredFrom === undefined ? {} : { restoredFrom }),
+    ...(paused && { paused }),
+  };
 }
 
 function orderedLimits(limits: ClusterLimits): ClusterLimits {
@@ -113,12 +117,18 @@ export function parseGenesis(text: string, hash: (text: string) => string): Gene
   return { ...genesis, clusterId: hash(text) };
 }
 
-function readOptionalFields({ acknowledge, restoredFrom }: Record<string, unknown>): Pick<Genesis, 'acknowledge' | 'restoredFrom'> {
+function readOptionalFields({ acknowledge, restoredFrom, paused }: Record<string, unknown>): OptionalFields {
   if (acknowledge !== undefined && acknowledge !== 'received') throw new GenesisError('genesis: acknowledge must be absent or "received"');
   if (restoredFrom !== undefined && !(typeof restoredFrom === 'string' && DIGEST.test(restoredFrom))) {
     throw new GenesisError('genesis: restoredFrom is not 64 hexadecimal digits');
   }
-  return optionalFields({ ...(acknowledge === undefined ? {} : { acknowledge }), ...(restoredFrom === undefined ? {} : { restoredFrom }) });
+  if (paused !== undefined && (paused !== true || restoredFrom === undefined))
+    throw new GenesisError('genesis: paused must be absent, or true in a restored cluster');
+  return optionalFields({
+    ...(acknowledge === undefined ? {} : { acknowledge }),
+    ...(restoredFrom === undefined ? {} : { restoredFrom }),
+    ...(paused === true && { paused }),
+  });
 }
 
 function readLimits(value: unknown): ClusterLimits {

@@ -1,5 +1,6 @@
 // The interface that a running node offers to rpc and cmd. The driver implements it.
 
+import type { PauseState } from '#model/pause.js';
 import type { ReplyOutcome } from '#model/transfer-row.js';
 import type { ByteString, DeclineReason } from '../vocabulary/accounts.ts';
 import type { Unfit } from '../vocabulary/fitness.ts';
@@ -41,12 +42,17 @@ export type SubmitReply = (position: number, result: SubmitResult, isVoid: boole
  */
 export type CommittedReply = (position: number, first: Committed, count: number, accountOutcomes?: readonly ReplyOutcome[]) => void;
 
+export interface WriterOptions {
+  /** The caller may write while the partition is paused after a restore. */
+  readonly isReconciling?: boolean;
+}
+
 /** One client stream. Its transactions are admitted in order. Each gets exactly one reply, in any order. */
 export interface SubmitStream {
   /**
    * A refusal with `OVERLOADED` happens before anything is appended. If `committed` is given, it receives the results
    * that it can represent, and `reply` receives the rest. Calls with the same `requestId` are parts of one request.
-   * After a refusal with `blockedBy`, the rest of the call and the waiting parts of its request are refused too.
+   * After `blockedBy` or `WOULD_DECLINE`, the rest of the call and the waiting parts of its request are refused too.
    */
   submit(submissions: readonly Submission[], reply: SubmitReply, committed?: CommittedReply, requestId?: number): void;
   /** Called when the client disconnects. Pending replies are dropped, but admitted transactions stay admitted. */
@@ -250,6 +256,8 @@ export interface PartitionStatus {
   readonly unfit?: Unfit;
   /** The peers to which the link of this node is stalled or down. Absent if there are none. */
   readonly brokenLinks?: readonly NodeId[];
+  /** Absent unless the cluster was restored with a pause. */
+  readonly pause?: PauseState;
 }
 
 /** The part of the applied log that a reader requests. */
@@ -271,11 +279,11 @@ export type EntriesRefusal = Refusal & { readonly index?: number };
 export interface PartitionService {
   readonly partition: number;
   status(): PartitionStatus;
-  openSubmitStream(): SubmitStream;
+  openSubmitStream(writer?: WriterOptions): SubmitStream;
   /** Looks up a key among the transactions that this node has applied. After `not-yet`, the key may still commit. */
   lookup(key: Key): Promise<LookupResult>;
   /** Resolves an in-doubt transaction. `submission` is the void for its key (`isVoid`, no locks). */
-  resolve(submission: Submission): Promise<ResolveResult>;
+  resolve(submission: Submission, writer?: WriterOptions): Promise<ResolveResult>;
   /** The committed offset, confirmed by ReadIndex. It covers everything acknowledged before the call. Leader only. */
   committedOffset(): Promise<CommittedOffset | Refusal>;
   /** The first readable offset, in the archive or else in the log: 1 until history is deleted. */

@@ -10,6 +10,7 @@ import { CallFailure } from './call-failure.ts';
 import type { CallReads } from './call-reads.ts';
 import type { CallRights } from './call-rights.ts';
 import { logReadBytes, negotiateProtocol, partitionOf } from './client-session.ts';
+import { pausedReadRefusal, resumeRefusal } from './paused-calls.ts';
 import type { ReadSource } from './read-handler.ts';
 import { checkNotRedirected } from './redirects.ts';
 
@@ -20,7 +21,9 @@ export async function lookUp(node: NodeService, request: Buffer, { schedulerOf }
   const { hello, partition, key } = client.decodeLookupRequest(request);
   const serverHello = negotiateProtocol(node, hello);
   const service = partitionOf(node, partition);
-  const found = await schedulerOf(partition, 'lookup')(LOOKUP_BYTES, () => service.lookup(envelopeKey(key)));
+  const found =
+    pausedReadRefusal(node, service, rights) ??
+    (await schedulerOf(partition, 'lookup')(LOOKUP_BYTES, () => service.lookup(envelopeKey(key))));
   const access = rights.scope === undefined || found.kind === 'refused' ? undefined : await checkKey(service, key, { scope: rights.scope });
   const answer = access?.kind === 'refused' ? access : found;
   return client.encodeLookupResponse({ hello: serverHello, answer: rights.audited(answer) });
@@ -31,11 +34,13 @@ export async function resolve(node: NodeService, request: Buffer, rights: CallRi
   const serverHello = negotiateProtocol(node, hello);
   const service = partitionOf(node, partition);
   const { scope } = rights;
+  const refusal = resumeRefusal(key, rights) ?? pausedReadRefusal(node, service, rights);
+  if (refusal !== undefined) return client.encodeResolveResponse({ hello: serverHello, answer: rights.audited(refusal) });
   // A scoped caller cannot void a generated key. Its own committed transaction needs no void.
   const access = scope !== undefined && key.kind === 'generated' ? await checkKey(service, key, { scope, ownOnly: true }) : undefined;
   const isExempt = scope === undefined || (access?.kind === 'transactions' && access.transactions.length > 0);
   const submission = isExempt ? voidEnvelope(key) : { ...voidEnvelope(key), scope, keyBytes: key.bytes };
-  const answer = access?.kind === 'refused' ? access : await service.resolve(submission);
+  const answer = access?.kind === 'refused' ? access : await service.resolve(submission, rights);
   return client.encodeResolveResponse({ hello: serverHello, answer: rights.audited(answer) });
 }
 
@@ -61,14 +66,16 @@ export async function readAccounts(
   const refusal = query.kind === 'grants' ? rights.refusal('listing the grants', ADMIN) : undefined;
   if (refusal !== undefined) return client.encodeReadAccountsResponse({ hello: serverHello, answer: rights.audited(refusal) });
   const service = partitionOf(node, partition);
-  const answer = await service
-    .readAccounts(withDigests(query), {
-      timeoutMs: Math.min(timeoutMs, client.STATE_WAIT_MS_MAX),
-      schedule: (read) => schedulerOf(partition, isPointQuery(query) ? 'short' : 'report')(logReadBytes(node), read),
-      scope,
-      isCancelled,
-    })
-    .catch(overloadRefusal);
+  const answer =
+    pausedReadRefusal(node, service, rights) ??
+    (await service
+      .readAccounts(withDigests(query), {
+        timeoutMs: Math.min(timeoutMs, client.STATE_WAIT_MS_MAX),
+        schedule: (read) => schedulerOf(partition, isPointQuery(query) ? 'short' : 'report')(logReadBytes(node), read),
+        scope,
+        isCancelled,
+      })
+      .catch(overloadRefusal));
   checkNotRedirected(service, answer);
   return client.encodeReadAccountsResponse({ hello: serverHello, answer: rights.audited(visibleAnswer(answer, rights)) });
 }
@@ -97,7 +104,10 @@ export function openAccountScan(node: NodeService, request: Buffer, rights: Call
   const { hello, partition, timeoutMs, query } = client.decodeScanAccountsRequest(request);
   const serverHello = negotiateProtocol(node, hello);
   const service = partitionOf(node, partition);
-  const opening = service.scanAccounts(query, Math.min(timeoutMs, client.STATE_WAIT_MS_MAX), rights.scope);
+  const paused = pausedReadRefusal(node, service, rights);
+  const opening = paused
+    ? Promise.resolve(paused)
+    : service.scanAccounts(query, Math.min(timeoutMs, client.STATE_WAIT_MS_MAX), rights.scope);
   let hasEnded = false;
   const close = (scan: AccountScan | Refusal): void => {
     if (scan.kind === 'scan') scan.close();

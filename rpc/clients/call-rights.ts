@@ -14,6 +14,8 @@ export class CallRights {
   readonly callerName: ByteString;
   /** The name of the caller's grant, if it is scoped. */
   readonly scope: ByteString | undefined;
+  /** The call is exempt from the pause after a restore. */
+  readonly isReconciling: boolean;
   readonly #context: CallerContext;
   readonly #name: string;
   readonly #log: LogRpc;
@@ -25,6 +27,7 @@ export class CallRights {
     const { who = '', onBehalfOf, role } = this.caller;
     this.callerName = byteStringOf(onBehalfOf ?? who);
     this.scope = role === 'scoped' ? this.callerName : undefined;
+    this.isReconciling = this.caller.reconcile === true;
     this.#context = contextOf(call);
     this.#name = name.charAt(0).toUpperCase() + name.slice(1);
     this.#log = log;

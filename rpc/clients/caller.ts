@@ -10,10 +10,11 @@ export interface ClientIdentity extends CallerFields {
   readonly remote: string;
 }
 
-/** The auth context of a call. access.ts adds `certified`. proxied-calls.ts adds `onBehalfOf` from the metadata. */
+/** The auth context of a call. access.ts adds `certified`. proxied-calls.ts adds the rest from the metadata. */
 export interface CallerContext {
   readonly certified?: Certified | undefined;
   readonly onBehalfOf?: OnBehalfOf;
+  readonly reconcile?: true;
 }
 
 export type IdentifiedCall = Pick<ServerInterceptingCallInterface, 'getAuthContext' | 'getPeer'>;
@@ -23,7 +24,8 @@ export function contextOf(call: IdentifiedCall): CallerContext {
 }
 
 export function callerOf(call: IdentifiedCall): ClientIdentity {
-  return { ...callerFields(contextOf(call)), remote: call.getPeer() };
+  const context = contextOf(call);
+  return { ...callerFields(context), ...(context.reconcile && { reconcile: true }), remote: call.getPeer() };
 }
 
 /** Without TLS a client has no identity, and only the role that it declares restricts it. */

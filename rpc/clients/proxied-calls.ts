@@ -1,11 +1,12 @@
 // Authorizes the calls that a proxy makes on behalf of another party, with or without TLS: see "Proxies" in
 // client.proto. On a TLS port, access.ts has already checked the role of the proxy itself.
+// Also authorizes the exemption from the pause, which depends only on the certificate.
 import { type Metadata, ServerInterceptingCall, type ServerInterceptor } from '@grpc/grpc-js';
-import { readOnBehalfOf } from '@ledgerline/client/internal';
+import { readOnBehalfOf, readReconcile } from '@ledgerline/client/internal';
 import { ACCEPTS_METADATA, ledgerService } from '#protocol';
 import type { LogRpc } from '../events.ts';
 import { type Denied, roleRefusal } from '../role-refusal.ts';
-import { NODES_ONLY } from '../roles.ts';
+import { ADMIN, NODES_ONLY } from '../roles.ts';
 import { forbid } from '../tls/access.ts';
 import { type CallerContext, callerOf, contextOf } from './caller.ts';
 import { CLIENT_ROLES } from './client-roles.ts';
@@ -19,12 +20,17 @@ export function authorizeProxiedCalls(log: LogRpc): ServerInterceptor {
     let context: CallerContext = { certified };
     const name = path.slice(path.lastIndexOf('/') + 1);
     const refusalOf = (metadata: Metadata): Denied | undefined => {
+      if (readReconcile(metadata)) {
+        const denied = roleRefusal('the option `reconcile`', ADMIN, { certified });
+        if (denied !== undefined) return denied;
+        context = { certified, reconcile: true };
+      }
       const party = readOnBehalfOf(metadata);
       if (party !== undefined) {
         if ('why' in party) return { denial: 'metadata', detail: party.why };
         if (certified?.role === 'scoped')
           return { denial: 'scope', detail: `the scoped caller '${certified.name}' cannot act on behalf of another` };
-        context = { certified, onBehalfOf: party };
+        context = { ...context, onBehalfOf: party };
         const denied = roleRefusal(name, CLIENT_ROLES.get(path) ?? NODES_ONLY, context);
         if (denied !== undefined) return denied;
       }

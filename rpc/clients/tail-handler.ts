@@ -19,6 +19,7 @@ import { decodeTailRequest, encodeTailMessage } from '../protocol/tail-codec.ts'
 import { CallFailure, newestSnapshot } from './call-failure.ts';
 import type { CallRights } from './call-rights.ts';
 import { logReadBytes, negotiateProtocol, partitionOf, type StreamOptions } from './client-session.ts';
+import { pausedReadRefusal } from './paused-calls.ts';
 import { redirectFailure, type TailRedirects } from './redirects.ts';
 import { ResponseStream } from './response-stream.ts';
 import { ScopedSelection } from './scoped-selection.ts';
@@ -134,6 +135,8 @@ export class TailHandler {
     if (scope === undefined) this.#start(feed, request.filter && new TailSelection(request.filter, request.toOffset));
     else {
       this.#admit(scope, hello);
+      const paused = pausedReadRefusal(node, partition, this.#options.rights);
+      if (paused !== undefined) throw this.#failureOf(paused);
       // The hello waits for the check, or for the first heartbeat, so that a refusal usually precedes any message.
       ScopedSelection.open(partition, scope, request)
         .then((opened) => ('code' in opened ? this.#refuse(opened) : this.#start(feed, opened)))

@@ -2,10 +2,12 @@
 // by which its key and locks are looked up. The payload is hashed, never interpreted. Input that is already canonical
 // is not copied, unless account operations must be removed from it.
 import { isUtf8 } from 'node:buffer';
+import { resumeKeyOf } from '#model/pause.js';
 import { RequestColumns, TRANSFER_LEGS_MAX } from '#model/request-columns.js';
 import {
   ACCOUNT_ID_BYTES_MAX,
   ACCOUNT_WRITE_TYPES,
+  ANSWER_TYPE,
   type ByteString,
   bytesField,
   COMMIT_BEFORE_TAG,
@@ -313,7 +315,7 @@ function printableKey(key: Uint8Array): string {
 
 function envelopeOf(fields: ScannedTransaction, bytes: Uint8Array, logged: Uint8Array, hashed?: HashedOperations): Envelope {
   const { type, keyKind, seen, locks, deltas } = fields;
-  return {
+  const envelope = {
     key: scannedKey(fields, bytes),
     content: keyKind === 'generated' ? NO_CONTENT : contentDigest(contentOf(fields, bytes), hashed),
     seen,
@@ -322,6 +324,7 @@ function envelopeOf(fields: ScannedTransaction, bytes: Uint8Array, logged: Uint8
     hasDeltas: changesState(deltas),
     bytes: logged,
   };
+  return type === ANSWER_TYPE ? { ...envelope, isAnswer: true } : envelope;
 }
 
 function scannedKey({ keyKind: kind, keyFrom, keyTo }: ScannedTransaction, bytes: Uint8Array): Key {
@@ -336,4 +339,9 @@ function envelopeLock({ mode, name }: WireLock): Lock {
 export function voidEnvelope(key: WireKey): Envelope {
   const bytes = encodeTransaction({ type: VOID_TYPE, header: 0, locks: [], key, seen: undefined, data: new Uint8Array(0) });
   return envelopeOf(scanTransaction(bytes, 0), bytes, bytes);
+}
+
+/** The id of the key that ends the pause of this cluster. */
+export function resumeKeyIdOf(cluster: string): Uint8Array {
+  return Uint8Array.from(shortDigest(Buffer.from(resumeKeyOf(cluster))));
 }

@@ -22,6 +22,7 @@ import {
   stalledLinks,
   viewOf,
 } from './partition-health.ts';
+import { isPauseUnknown, pausedField, withRestoredPaused } from './pause-status.ts';
 import { pendingUpgradeOf } from './upgrade.ts';
 
 /** How long to keep polling a node that appears cut off. After an election, followers need time to reconnect. */
@@ -53,13 +54,14 @@ export async function clusterStatus(options: StatusOptions): Promise<ClusterStat
   );
   const isRelaxed = [...descriptions.values()].some(({ acknowledge }) => acknowledge === 'received');
   const clocks = mergedClocks([...descriptions.values()].map((description) => description.clocks));
-  return {
+  const status: ClusterStatus = {
     cluster: cluster.id,
     acknowledge: isRelaxed ? 'received' : 'durable',
     partitions,
     ...(clocks === undefined ? {} : { clocks }),
     ...pendingUpgradeOf([...descriptions.values()]),
   };
+  return withRestoredPaused(status, viewOf(descriptions, 1));
 }
 
 function byNode(descriptions: readonly (DescribeResponse | undefined)[]): Descriptions {
@@ -80,7 +82,8 @@ async function confirmFaults(first: Descriptions, partitions: readonly number[],
     stalled = stalled.filter((partition) => isStalled(viewOf(first, partition), viewOf(now, partition)));
     const elapsedMs = performance.now() - startedAt;
     const looksCutOff = elapsedMs < CUT_OFF_MS && partitions.some((partition) => cutOffNodes(viewOf(now, partition)).length > 0);
-    const isInDoubt = stalled.length > 0 || looksCutOff || partitions.some((partition) => hasUnconfirmedLink(viewOf(now, partition)));
+    const views = partitions.map((partition) => viewOf(now, partition));
+    const isInDoubt = stalled.length > 0 || looksCutOff || views.some(hasUnconfirmedLink) || views.some(isPauseUnknown);
     if (elapsedMs >= STALL_MS) return { descriptions, stalled };
     if (!isInDoubt || elapsedMs >= budgetMs || scope.isOver) return { descriptions, stalled: [] };
     await sleep(POLL_MS, scope.signal);
@@ -154,7 +157,7 @@ async function partitionStatus(
   const joint = isJoint ? { outgoing: membership.outgoing, voters: membership.voters } : undefined;
   const restoredOffset = options.cluster.ancestry[0]?.forks[partition - 1];
   const restored = restoredOffset === undefined ? {} : { restoredOffset };
-  const status = { partition, leader, term, committed, ...restored, digestIndex, joint, nodes };
+  const status = { partition, leader, term, committed, ...restored, digestIndex, joint, nodes, ...pausedField(view) };
   if (membership !== undefined && committed !== undefined && isOutOfSpace(view, membership)) return { ...status, blocked: 'no-space' };
   return found.isStalled ? { ...status, blocked: 'not-acknowledged' } : status;
 }

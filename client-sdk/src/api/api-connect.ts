@@ -55,6 +55,12 @@ export interface ConnectOptions<Types extends PayloadTypes = NoTypes> extends Ca
    */
   readonly onBehalfOf?: OnBehalfOf | undefined;
   /**
+   * Lets this client write while a restored cluster is paused, to resubmit lost transactions. Its certificate must have
+   * the role admin. A party in `onBehalfOf` keeps its own role and grant. During the pause, a write that would be
+   * declined fails with WOULD_DECLINE. Never use such a client for new traffic. Default: false.
+   */
+  readonly reconcile?: boolean | undefined;
+  /**
    * Fails a call with INVALID, instead of emitting a process warning, if it has an unknown option, moves money without
    * an idempotency key, or has a key that contains `[object Object]`. That is level 1, or `true`. Levels 2 and 3 add
    * further checks, and 3 is recommended. Default: false.

@@ -330,6 +330,8 @@ export interface ClusterStatus {
      * was restored. Absent if the restore did not record it.
      */
     readonly restoredOffset?: number;
+    /** Present from a paused restore until `ledgerline resume`. Only clients with `reconcile` can write meanwhile. */
+    readonly paused?: true;
     /** The index at which the digests of the nodes are compared. All responding nodes have reached it. */
     readonly digestIndex: number;
     /** The outgoing and the new voters during joint consensus. Otherwise `undefined`. */
@@ -418,6 +420,11 @@ export type ErrorCode =
    * @outcome always `none`
    */
   | 'DECLINED'
+  /**
+   * The cluster is paused after a restore, and the write would be declined, or would store a refusal of `transact`. The
+   * message has the reason. This is not a decline: the idempotency key stays unused.
+   */
+  | 'WOULD_DECLINE'
   /** The call needs a cluster format that an upgraded cluster gets only with `ledgerline upgrade finalize`. */
   | 'NOT_FINALIZED'
   /** The memory limit for accounts and open holds has been reached. */

@@ -1,5 +1,6 @@
 // LedgerlineError, and for each error code whether a retry can succeed and what the caller should do.
 
+import { PAUSED_DETAIL } from '../../model/pause.ts';
 import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
 import type { Denial, Outcome } from '../../protocol/types/common.ts';
 import type { SnapshotPosition } from '../../protocol/types/storage.ts';
@@ -49,6 +50,10 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
   DECLINED: {
     retryable: false,
     hint: 'no money moved, and every retry under this key is declined again: resolve the `reason`, then use a new key, with all earlier keys in `replaces`',
+  },
+  WOULD_DECLINE: {
+    retryable: false,
+    hint: 'resubmit the transactions that preceded this one, then repeat it with the same key: a new key could pay twice. If it was declined before the restore, resolve its key instead',
   },
   NOT_FINALIZED: {
     retryable: false,
@@ -116,6 +121,8 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
 
 const UNKNOWN_HINT = 'the transaction may be in the log: submit it again with `key: error.key`, or call `resolve(error.key)`';
 
+const PAUSED_HINT = 'try again once an admin has reconciled the restored cluster and resumed it';
+
 const PROXY_HINT = 'give the proxy a certificate with the role that the message names. Do not change the role of its caller';
 /** The denials whose meaning differs from that of FORBIDDEN in general. */
 const DENIAL_MEANINGS: Partial<Record<Denial, Meaning>> = {
@@ -137,6 +144,11 @@ const FORBIDDEN_UNKNOWN_HINT =
 /** Whether every node would refuse the request of a scoped caller, so that a retry needs other rights. */
 export function isOutOfScope({ denial }: { readonly denial?: Denial | undefined }): boolean {
   return denial === 'scope' || denial === 'scoped-proxy';
+}
+
+/** Whether a call was refused until its deadline because the cluster is paused. */
+export function isPauseError({ code, message }: { readonly code: string; readonly message: string }): boolean {
+  return code === 'OVERLOADED' && message.includes(PAUSED_DETAIL);
 }
 
 /** `committed` describes how to read the transaction that has the key. */
@@ -250,7 +262,7 @@ export class LedgerlineError extends Error {
       this.denial = details.denial ?? (details.cause as ErrorDetails | undefined)?.denial ?? denialInMessage(message);
     const meaning = (this.denial && DENIAL_MEANINGS[this.denial]) ?? MEANINGS[code];
     this.retryable = meaning.retryable;
-    this.hint = hintOf(code, meaning, details);
+    this.hint = hintOf(code, meaning, isPauseError(this) ? { ...details, hint: PAUSED_HINT } : details);
     this.attempts = details.attempts ?? 0;
     this.key = details.key;
     this.lock = details.lock;

@@ -28,20 +28,23 @@ export interface ClientContext {
   readonly payloads: Payloads;
   readonly guards: Guards;
   readonly tracer: Tracer | undefined;
+  /** The connect option `reconcile`. */
+  readonly isReconciling?: boolean | undefined;
   /** The buffer pool for submit messages. */
   readonly buffers: BufferPool;
 }
 
 export function clientContext(
   cluster: Cluster,
-  options: Pick<ClientContext, 'defaultDeadlineMs' | 'payloads' | 'guards' | 'tracer'>,
+  options: Pick<ClientContext, 'defaultDeadlineMs' | 'payloads' | 'guards' | 'tracer' | 'isReconciling'>,
 ): ClientContext {
-  const { defaultDeadlineMs, payloads, guards, tracer } = options;
+  const { defaultDeadlineMs, payloads, guards, tracer, isReconciling } = options;
   return {
     cluster,
     payloads,
     guards,
     tracer,
+    isReconciling,
     ticker: new Ticker(),
     aborts: new AbortHub(),
     closing: new Set(),

@@ -54,6 +54,7 @@ export const OPTION_NAMES = {
     'onlyGivenAddresses',
     'tls',
     'onBehalfOf',
+    'reconcile',
     'strict',
     'tracer',
   ),

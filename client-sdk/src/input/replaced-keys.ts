@@ -1,6 +1,6 @@
 // Validates `replaces`, the keys of the earlier attempts of a write, at every strict level. submit/earlier-attempts.ts
 // resolves them.
-import { isResumeKey } from '../../model/resume-key.ts';
+import { isResumeKey } from '../../model/pause.ts';
 import { latin1 } from '../../protocol/wire.ts';
 import type { KeyInput, TransactionInput } from '../api/api.ts';
 import { invalid } from '../api/errors.ts';

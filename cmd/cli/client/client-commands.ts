@@ -149,3 +149,6 @@ export const RESOLVE = command('resolve <key>', 'Resolve an in-doubt key: report
   ...KEY_FORMS,
   partition: KEY_PARTITION,
 });
+
+export const RESUME = command('resume', 'End the pause of a restored cluster, once it is reconciled', SHARED);
+export type ResumeArguments = ArgumentsOf<typeof RESUME>;

@@ -29,6 +29,7 @@ export interface ClientSettings {
 export interface ClientFlags {
   readonly url?: string | undefined;
   readonly onlyGivenAddresses?: boolean | undefined;
+  readonly reconcile?: boolean | undefined;
   readonly timeout?: string | undefined;
   readonly output?: string | undefined;
   readonly config?: string | undefined;

@@ -69,6 +69,7 @@ export async function withClient<T>(
     defaultDeadlineMs: settings.timeoutMs,
     tls: settings.tls,
     strict: context.strictLevel,
+    reconcile: flags.reconcile,
   });
   const client = { ...context, settings, render, ledger, writes: context.writes ?? new SentWrites() };
   if (!context.omitsPartitions || ledger.partitions === 1) return await body(client);

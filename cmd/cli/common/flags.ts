@@ -19,6 +19,7 @@ export const SHARED = {
   timeout: text(`Deadline of each call, including retries, e.g. 500ms or 10s (LEDGERLINE_TIMEOUT; default ${DEFAULT_TIMEOUT})`),
   output: { ...text('Output format: table, json or ndjson (LEDGERLINE_OUTPUT; default table)'), alias: 'o' },
   config: text('Client configuration file (LEDGERLINE_CONFIG; default ~/.config/ledgerline/config.yaml)'),
+  reconcile: { type: 'boolean', describe: 'Write although the cluster is paused after a restore; needs the role admin' },
   'tls-ca': text('CA certificate of a cluster with TLS, a PEM or DER file (LEDGERLINE_TLS_CA)'),
   'tls-certificate': text('Client certificate, a PEM or DER file (LEDGERLINE_TLS_CERTIFICATE)'),
   'tls-key': text('Private key of the client certificate (LEDGERLINE_TLS_KEY)'),

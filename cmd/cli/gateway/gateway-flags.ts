@@ -31,7 +31,7 @@ export function gatewaySettings(
   };
   const isStrict = read('strict', parseBoolean);
   return {
-    cluster,
+    cluster: read('reconcile', parseBoolean) ? { ...cluster, reconcile: true } : cluster,
     listen: read('listen', parseListen) ?? DEFAULT_LISTEN,
     https: httpsFiles(read),
     tokensFile: read('tokens', parsePath),

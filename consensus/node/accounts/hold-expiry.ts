@@ -8,6 +8,7 @@ import { EXPIRY_CHECK_MS, EXPIRY_ROUND_HOLDS } from '../../vocabulary/limits.ts'
 import type { Submission } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 import type { ReplicaCore } from '../core/replica-core.ts';
+import type { Pause } from '../state/pause.ts';
 
 const CREATION_OFFSET_BYTES = 7;
 
@@ -15,21 +16,27 @@ export class HoldExpiry {
   readonly #context: PartitionContext;
   readonly #core: ReplicaCore;
   readonly #ledger: Ledger;
+  readonly #pause: Pause;
   readonly #onDue: () => void;
   #timer: Cancel | undefined;
   /** The last offset of the pending round. */
   #roundEnd = 0;
   #keyCounter = 0;
 
-  constructor(context: PartitionContext, parts: { readonly core: ReplicaCore; readonly ledger: Ledger; readonly onDue: () => void }) {
+  constructor(
+    context: PartitionContext,
+    parts: { readonly core: ReplicaCore; readonly ledger: Ledger; readonly pause: Pause; readonly onDue: () => void },
+  ) {
     this.#context = context;
     this.#core = parts.core;
     this.#ledger = parts.ledger;
+    this.#pause = parts.pause;
     this.#onDue = parts.onDue;
   }
 
-  /** Whether this node leads, a hold has an expiry time, and no round is pending. */
+  /** Whether this node leads an unpaused partition, a hold has an expiry time, and no round is pending. */
   get isWatching(): boolean {
+    if (this.#pause.state !== 'resumed') return false;
     const { accounts, appliedOffset } = this.#ledger;
     return this.#core.leadership !== 'none' && accounts.holds.nextExpiry !== undefined && appliedOffset >= this.#roundEnd;
   }

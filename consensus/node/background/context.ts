@@ -51,6 +51,8 @@ export interface NodeContext {
   readonly peerRequests: PeerRequests;
   readonly chainDigest: ChainDigest;
   readonly deltasOf: DeltasOf;
+  /** The id of the named key that ends the pause. Required if the genesis has one. */
+  readonly resumeKeyId?: Uint8Array | undefined;
   /** The election timeout and heartbeat interval. Default: `DEFAULT_RAFT_TIMING`. */
   readonly timing?: RaftTiming | undefined;
   /** Seeds the election jitter; different on every node, and for every partition. */

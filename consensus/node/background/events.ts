@@ -81,6 +81,10 @@ export type NodeEvent =
   | { readonly kind: 'installing'; readonly partition: number; readonly from: NodeId; readonly index: number; readonly bytes: number }
   | { readonly kind: 'install-failed'; readonly partition: number; readonly from: NodeId; readonly why: string }
   | { readonly kind: 'installed'; readonly partition: number; readonly index: number }
+  /** The applied log of a cluster that was restored with a pause lacks the resume key. */
+  | { readonly kind: 'paused'; readonly partition: number }
+  /** The pause has ended at this offset. */
+  | { readonly kind: 'resumed'; readonly partition: number; readonly offset: number }
   /** The log now begins at this index. */
   | { readonly kind: 'compacted'; readonly partition: number; readonly firstIndex: number }
   /** The snapshot of `node` differs from the local one at the same index, so one of the two is wrong. */

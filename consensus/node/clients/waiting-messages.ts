@@ -45,6 +45,8 @@ export class Stream {
   /** The submissions of `messages` that are not admitted yet. */
   transactions = 0;
   closed = false;
+  /** See `WriterOptions`. */
+  isReconciling = false;
   /** The messages whose next round of lookups has not started, oldest first. It may include finished ones. */
   readonly queued: WaitingMessage[] = [];
   /** The sum of `reads` of the messages. */
