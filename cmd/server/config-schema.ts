@@ -245,6 +245,11 @@ const archive = z.strictObject({
     description: 'The file with the key that encrypts the archive. Without the key, the archive cannot be read or restored.',
     defaultText: 'no encryption',
   }),
+  formerKeyFiles: z.array(path('a file'), 'expected a list of files').optional().meta({
+    title: 'list of paths',
+    description: 'Replaced keys. Nodes and `restore` try them on earlier archives, but never on the one at `url`.',
+    defaultText: 'none',
+  }),
   cache: byteSize(1024 * 1024, '128MiB, and at least 1MiB')
     .default(ARCHIVE_CACHE_BYTES)
     .meta({ description: 'The memory for caching archived entries, for all partitions.', defaultText: sizeText(ARCHIVE_CACHE_BYTES) }),

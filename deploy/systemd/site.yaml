@@ -14,8 +14,10 @@ archive:
   url: s3://acme-ledger/production
   # Lines such as AWS_ACCESS_KEY_ID=VALUE. On EC2, set `config.archive.credentials: instance` instead.
   credentialsFile: s3.env
-  # The encryption key, which cannot be changed. By default, one is generated as SITE/secrets/archive.key.
+  # The encryption key, which changes only with `url`. By default, one is generated as SITE/secrets/archive.key.
   # keyFile: archive.key
+  # The keys of earlier archives, if SITE is new. Otherwise they are already in SITE/secrets/former-keys.
+  # formerKeyFiles: [old.key]
 # Merged into node.yaml, except for `node`, `listen`, `tls` and `metrics`: docs/reference/configuration.md.
 # `cluster` is fixed at bootstrap. `accounts.hideCompactedTags` defaults to true. Use absolute paths.
 config:

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { openArchive, readKeyFile } from '../../../log/archive/archive.ts';
+import { openArchive, readKeyFile, withAnyKey } from '../../../log/archive/archive.ts';
 import { type Archive, ArchiveError } from '../../../log/archive/archive-types.ts';
 import { IDENTITY_NAME } from '../../../log/archive/identity-object.ts';
 import { type ObjectStore, type RetryPolicy, StoreError, type StoreSettings } from '../../../log/archive/stores/object-store.ts';
@@ -24,7 +24,7 @@ const RETRY_MS = 300_000;
 /** Concurrent requests fail together, so retries are reported at most this often. */
 const RETRY_NOTE_MS = 30_000;
 
-type Configured = Pick<ArchiveConfig, 'settings' | 'keyFile'>;
+type Configured = Pick<ArchiveConfig, 'settings' | 'keyFile' | 'formerKeyFiles'>;
 type Arguments = ArchiveFlags & { readonly dir: string };
 
 /** `directory` is still to be resolved with `pathOf`. */
@@ -92,7 +92,9 @@ export interface ArchiveAccess {
   readonly settings: StoreSettings;
   /** An absolute path. */
   readonly keyFile: string | undefined;
-  /** The key is that of another archive in the configuration, so this one may be unencrypted. */
+  /** Further keys that `withArchive` tries. */
+  readonly formerKeyFiles?: readonly string[] | undefined;
+  /** The key is that of another archive in the configuration, so this one may have a former key, or none. */
   readonly isKeyOptional: boolean;
 }
 
@@ -100,6 +102,7 @@ export function accessOf(location: ArchiveUrl, flags: ArchiveFlags, configured?:
   const { url } = location;
   const key = {
     keyFile: flags.keyFile === undefined ? configured?.keyFile : pathOf(flags.keyFile),
+    ...(flags.keyFile === undefined && configured?.formerKeyFiles && { formerKeyFiles: configured.formerKeyFiles }),
     isKeyOptional: flags.keyFile === undefined && !isConfigured(url, configured),
   };
   if (location.kind === 'file') return { settings: { url }, ...key };
@@ -176,8 +179,9 @@ export async function withStore<T>(
 export function withArchive<T>(access: ArchiveAccess, context: StoreContext, body: (archive: Archive) => Promise<T>): Promise<T> {
   return withStore(access, { ...context, isReadOnly: true }, async (store, key) => {
     const archive = await openArchive(store, { key }).catch((error: unknown) => {
-      if (key === undefined || !access.isKeyOptional || !(error instanceof ArchiveError) || error.code !== 'KEY') throw error;
-      return openArchive(store).catch(() => Promise.reject(error));
+      if (!access.isKeyOptional || !(error instanceof ArchiveError) || error.code !== 'KEY') throw error;
+      const others = [...(access.formerKeyFiles ?? []), undefined];
+      return withAnyKey(others, (other) => openArchive(store, { key: other })).catch(() => Promise.reject(error));
     });
     if (archive !== undefined) return body(archive);
     throw usageError(`${store.url} holds no archive: there is no ${IDENTITY_NAME}`, 'check the URL and the endpoint');

@@ -104,7 +104,12 @@ export async function previousArchives(
     const listed = config.history?.archives.find(({ knownAs }) => knownAs === link.url);
     try {
       const settings = listed?.settings ?? (await locateLink(link.url, known));
-      const access = { settings, keyFile: listed?.keyFile ?? source.keyFile, isKeyOptional: true };
+      const access = {
+        settings,
+        keyFile: listed?.keyFile ?? source.keyFile,
+        formerKeyFiles: config.archive?.formerKeyFiles,
+        isKeyOptional: true,
+      };
       const restoredOffsets = await withArchive(access, { ...context, render }, (previous) => lastOffsets(previous, identity));
       found.push({ ...link, url: settings.url, restoredOffsets });
     } catch (error) {
@@ -138,7 +143,7 @@ export function accessFor(
   const settings = isLocated ? known.settings : { ...known.settings, ...config.archive?.settings };
   // The backup has the path that the key had on another machine.
   const keyFile = known.keyFile !== undefined && existsSync(known.keyFile) ? known.keyFile : (config.archive?.keyFile ?? known.keyFile);
-  const access = { ...accessOf(url, flags, { settings, keyFile }), isKeyOptional: flags.keyFile === undefined };
+  const access = { ...accessOf(url, flags, { ...config.archive, settings, keyFile }), isKeyOptional: flags.keyFile === undefined };
   return { url, access, isListed: listed !== undefined };
 }
 

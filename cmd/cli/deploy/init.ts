@@ -17,6 +17,7 @@ import { MANIFEST, type Manifest, manifestSchema, NODE_UNIT, readJson, replaceFi
 import type { INIT } from './deploy-commands.ts';
 import { issuedIn, renewCertificates } from './site-certificates.ts';
 import { parseSite, readText, type Site, siteError } from './site-file.ts';
+import { planArchiveKeys } from './site-keys.ts';
 import { loadSecrets } from './site-secrets.ts';
 import { type Inputs, nodeConfig, prometheusConfig, type Service, servicesOf, urlOf } from './site-services.ts';
 import { type Cluster, isRestoring, planSite, type SiteState, stateSchema } from './site-state.ts';
@@ -30,13 +31,21 @@ export async function runInit(args: ArgumentsOf<typeof INIT>, context: Context):
   const { cluster, state } = planSite(site, before, checkedSettings(site));
   if (existsSync(stateFile) && !['ca.crt', 'ca.key', 'crl.pem'].every((name) => existsSync(join(certs, name))))
     throw siteError(`${certs} lacks ca.crt, ca.key or crl.pem`, 'restore them from your copy: the cluster would not trust a new CA');
-  const hasHistory = before.cluster?.archive !== undefined || site.restore?.from.startsWith('/') === false;
-  const { credentials, texts } = await loadSecrets(site, { out, hasHistory });
+  const { credentials, texts } = await loadSecrets(site, out);
+  const keys = await planArchiveKeys(site, before, out);
   const { issued, expires, notes } = await renewCertificates(site, certs);
-  await replaceFile(stateFile, jsonText(state));
+  await replaceFile(stateFile, jsonText({ ...state, keyIds: keys.keyIds }));
+  await keys.save();
 
-  const secret = (name: string): string => texts.get(name) ?? readFileSync(join(certs, name), 'utf8');
-  const inputs = { site, cluster, credentials, secret, unit: (name: string) => packaged(`systemd/${name}`) };
+  const secret = (name: string): string => keys.files[name] ?? texts.get(name) ?? readFileSync(join(certs, name), 'utf8');
+  const inputs = {
+    site,
+    cluster,
+    credentials,
+    archiveKeys: Object.keys(keys.files),
+    secret,
+    unit: (name: string) => packaged(`systemd/${name}`),
+  };
   const services = servicesOf(inputs);
   // A machine that has lost all its services keeps a bundle, which stops them.
   const earlier = (await readdir(out)).filter((name) => existsSync(join(out, name, MANIFEST)));

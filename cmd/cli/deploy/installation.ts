@@ -11,6 +11,7 @@ import { CommandError } from '../../shared/exit.ts';
 import type { Problem } from '../../shared/status/node-problems.ts';
 import {
   ARCHIVE_KEY,
+  FORMER_KEYS,
   MANIFEST,
   type Manifest,
   manifestSchema,
@@ -94,11 +95,26 @@ export class Installation {
     const { host } = this.#record ?? this.manifest;
     if (host !== this.manifest.host) throw refusal(`this machine is ${host}, but the bundle is for ${this.manifest.host}`, hint);
     for (const [path, text] of this.#texts) {
-      if ((path !== ARCHIVE_KEY && !path.endsWith('/ca.crt')) || !existsSync(this.path(path))) continue;
+      if (!path.endsWith('/ca.crt') || !existsSync(this.path(path))) continue;
       // During a rotation, ca.crt has two certificates.
       const installed = (await readText(this.path(path))).split(/(?=-----BEGIN)/);
       if (!installed.some((part) => text.includes(part.trim()))) throw refusal(`${path} belongs to another site`, hint);
     }
+    const replaced = await this.replacedKey();
+    if (replaced !== undefined && !this.#archiveKeys.some(([, key]) => key.trim() === replaced))
+      throw refusal(`${ARCHIVE_KEY} belongs to another site, or is newer than this bundle`, hint);
+  }
+
+  /** The installed archive key, if the bundle has another one. */
+  async replacedKey(): Promise<string | undefined> {
+    const key = this.#texts.get(ARCHIVE_KEY);
+    if (key === undefined || !existsSync(this.path(ARCHIVE_KEY))) return undefined;
+    const installed = (await readText(this.path(ARCHIVE_KEY))).trim();
+    return installed === key.trim() ? undefined : installed;
+  }
+
+  get #archiveKeys(): [path: string, text: string][] {
+    return [...this.#texts].filter(([path]) => path === ARCHIVE_KEY || path.includes(`/${FORMER_KEYS}/`));
   }
 
   async isActive(unit: string): Promise<boolean> {
@@ -136,12 +152,10 @@ export class Installation {
     await this.execute(['systemctl', 'daemon-reload']);
   }
 
-  /** Installs only the key of the archive, if there is one, and returns its path. */
-  async writeArchiveKey(): Promise<string | undefined> {
-    const key = this.#texts.get(ARCHIVE_KEY);
-    if (key === undefined) return undefined;
-    await this.write(ARCHIVE_KEY, key, { mode: 0o400, uid: await this.ensureUser('ledgerline') });
-    return this.path(ARCHIVE_KEY);
+  /** Installs only the keys of the archives, and returns their paths, starting with the current one. */
+  async writeArchiveKeys(): Promise<string[]> {
+    for (const [path, key] of this.#archiveKeys) await this.write(path, key, { mode: 0o400, uid: await this.ensureUser('ledgerline') });
+    return this.#archiveKeys.map(([path]) => this.path(path)).reverse();
   }
 
   /** After a failed check, the earlier `known` problems stay, so that a second run does not accept the damage. */

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { holdsHistory } from '../../../log/archive/archive.ts';
+import { holdsHistory, openArchive, readKeyFile } from '../../../log/archive/archive.ts';
 import { openStore, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
 import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
 import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
@@ -83,6 +83,19 @@ async function isArchiveUsed(installation: Installation, { archive }: ServerConf
   } catch (error) {
     throw refusal(`${url.url} cannot be used: ${messageOf(error)}`, 'nothing was installed; check the store, and the archive in site.yaml');
   }
+}
+
+/** The file whose key opens an archive. Otherwise the first one, with which the caller reports the problem. */
+export async function keyFileOf(url: string, { installation, keyFiles }: { installation: Installation; keyFiles: readonly string[] }) {
+  if (keyFiles.length < 2 || url.startsWith('/')) return keyFiles[0];
+  const { archive } = await bundledConfig(installation);
+  const opens = async (file: string): Promise<boolean> => {
+    const key = await readKeyFile(file);
+    const store = await openStore({ ...archive?.settings, url }, { env: nodeVariables(installation), isReadOnly: true });
+    return (await openArchive(store, { key }).finally(() => store.close())) !== undefined;
+  };
+  for (const file of keyFiles) if (await opens(file).catch(() => false)) return file;
+  return keyFiles[0];
 }
 
 export async function waitUntilStoppable(installation: Installation): Promise<void> {

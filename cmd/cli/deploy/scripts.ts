@@ -22,6 +22,7 @@ import {
   checkCanRestore,
   checkCanStart,
   isBootstrapped,
+  keyFileOf,
   nodeVariables,
   waitUntilCaughtUp,
   waitUntilStoppable,
@@ -44,6 +45,8 @@ export async function runInstall(args: ArgumentsOf<typeof INSTALL>, context: Con
   const outdated = new Map<string, Problem[]>();
   for (const unit of others)
     if (!(await installation.isCurrent(unit))) outdated.set(unit, await knownProblems(installation, unit, { isServing }));
+  // A running node reads its key file on demand, so the file must not change unless the node can restart.
+  if (isServing && (await installation.replacedKey()) !== undefined) await waitUntilStoppable(installation);
   await recordRevocations();
   // The files come before `can-stop`, because a cluster with expired certificates needs them to respond.
   await installation.writeFiles();
@@ -77,8 +80,9 @@ export async function runSalvage(args: ArgumentsOf<typeof SALVAGE>, context: Con
   const from = sourceOf(installation);
   await installation.checkOwner();
   // The backup passes this path on to the restored nodes, which cannot read the bundle.
-  const keyFile = await installation.writeArchiveKey();
+  const keyFiles = await installation.writeArchiveKeys();
   const { archive } = await bundledConfig(installation);
+  const keyFile = await keyFileOf(from, { installation, keyFiles });
   const { endpoint, region, pathStyle, credentials, proxy } = archive?.settings ?? {};
   const store = { s3Endpoint: endpoint, s3Region: region, s3PathStyle: pathStyle, s3Credentials: credentials, s3Proxy: proxy };
   // Without an archive, restore.from may name the backup that this command creates.

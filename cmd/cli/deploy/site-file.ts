@@ -58,6 +58,7 @@ const schema = z.strictObject({
       url: archiveUrl.optional(),
       credentialsFile: line.optional(),
       keyFile: line.optional(),
+      formerKeyFiles: z.array(line).default([]),
     })
     .refine(({ enabled, url }) => enabled === (url !== undefined), 'expected either url or enabled: false'),
   strictLevel: z.literal([0, 1, 2, 3]).default(2),
@@ -82,7 +83,7 @@ const schema = z.strictObject({
       tls: generated,
       metrics: generated,
       cluster: z.looseObject({ initialMembers: generated, join: generated, places: generated }).optional(),
-      archive: z.looseObject({ url: generated, keyFile: generated, mustExist: generated }).optional(),
+      archive: z.looseObject({ url: generated, keyFile: generated, formerKeyFiles: generated, mustExist: generated }).optional(),
       accounts: z.looseObject({}).optional(),
     })
     .default({}),

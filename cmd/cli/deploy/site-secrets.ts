@@ -1,9 +1,7 @@
 // Reads the secrets that site.yaml names, and generates the others once, in the directory `secrets`.
-import { randomBytes } from 'node:crypto';
+// site-keys.ts has the keys of the archive.
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { readKeyFile } from '../../../log/archive/archive.ts';
 import { newSecret, readSecrets } from '../../feeds/webhook/secrets.ts';
 import { readTokenFile } from '../../gateway/token-file.ts';
 import { pathOf } from '../../shared/paths.ts';
@@ -13,19 +11,18 @@ import { readText, type Site, siteError } from './site-file.ts';
 export interface SiteSecrets {
   /** The variables for the archive's store. */
   readonly credentials: Readonly<Record<string, string>>;
-  /** By name: `archive.key`, `tokens.txt`, `FEED.database` and `WEBHOOK.secret`. */
+  /** By name: `tokens.txt`, `FEED.database` and `WEBHOOK.secret`. */
   readonly texts: ReadonlyMap<string, string>;
 }
 
-/** With `hasHistory`, an archive exists, so a missing key is not generated. */
-export async function loadSecrets(site: Site, { out, hasHistory }: { out: string; hasHistory: boolean }): Promise<SiteSecrets> {
+export async function loadSecrets(site: Site, out: string): Promise<SiteSecrets> {
   const given = (path: string): string => pathOf(path, dirname(site.file));
   const kept = async (name: string, initial: string): Promise<string> => {
     const path = join(out, 'secrets', name);
     if (!existsSync(path)) await replaceFile(path, initial);
     return path;
   };
-  const { enabled, credentialsFile, keyFile } = site.archive;
+  const { credentialsFile } = site.archive;
   const credentials = credentialsFile === undefined ? {} : await readVariables(given(credentialsFile));
   const texts = new Map<string, string>();
   for (const [name, { databaseFile }] of Object.entries({ ...site.mirrors, ...site.webhooks })) {
@@ -40,23 +37,7 @@ export async function loadSecrets(site: Site, { out, hasHistory }: { out: string
     texts.set(`${name}.secret`, await readText(path));
   }
   texts.set('tokens.txt', `${(await readTokenFile(await kept('tokens.txt', ''))).lines.join('\n')}\n`);
-  if (!enabled) return { credentials, texts };
-  const path = join(out, 'secrets/archive.key');
-  const wanted = keyFile === undefined ? undefined : await readKey(given(keyFile));
-  if (hasHistory && wanted === undefined && !existsSync(path))
-    throw siteError(`${path} is missing, and a new key cannot read the archive`, 'set archive.keyFile to your copy of the key');
-  const key = await readKey(await kept('archive.key', wanted ?? `${randomBytes(32).toString('hex')}\n`));
-  if (wanted !== undefined && wanted !== key)
-    throw siteError(`${site.file}: archive.keyFile differs from ${path}`, 'the key of a site is fixed: remove archive.keyFile');
-  return { credentials, texts: texts.set('archive.key', key) };
-}
-
-async function readKey(path: string): Promise<string> {
-  try {
-    return `${Buffer.from(await readKeyFile(path)).toString('hex')}\n`;
-  } catch (error) {
-    throw siteError(messageOf(error));
-  }
+  return { credentials, texts };
 }
 
 /** Errors do not quote the file, because it holds secrets. */

@@ -25,6 +25,8 @@ export interface Inputs {
   readonly site: Site;
   readonly cluster: Cluster;
   readonly credentials: Texts;
+  /** The names of the secrets that are archive keys. The last is the current one. */
+  readonly archiveKeys: readonly string[];
   /** Returns a secret or a file of the CA. */
   readonly secret: (name: string) => string;
   /** Returns a file of deploy/systemd. */
@@ -43,7 +45,13 @@ export function machinesOf({ hosts }: Site, { machines }: { readonly machines?: 
   return [...new Set(machines ?? hosts.slice(0, 2).map(({ host }) => host))];
 }
 
-export function nodeConfig({ hosts, archive, config }: Site, id: string, initialMembers: Cluster['initialMembers']): string {
+export function nodeConfig(
+  { hosts, archive, config }: Site,
+  id: string,
+  initialMembers: Cluster['initialMembers'],
+  formerKeyFiles: readonly string[] = [],
+): string {
+  const keys = { keyFile: 'archive.key', ...(formerKeyFiles.length > 0 && { formerKeyFiles }) };
   const members = initialMembers.some((member) => member.id === id)
     ? { initialMembers: initialMembers.map(({ id, host }) => ({ id, peer: `${host}:7501`, client: `${host}:7401` })) }
     : { join: hosts.filter((other) => other.id !== id).map(({ host }) => `${host}:7501`) };
@@ -52,7 +60,7 @@ export function nodeConfig({ hosts, archive, config }: Site, id: string, initial
     node: { id, data: DATA },
     listen: { client: '0.0.0.0:7401', peer: '0.0.0.0:7501' },
     cluster: { ...members, ...config.cluster },
-    archive: archive.enabled ? { url: archive.url, mustExist: true, keyFile: 'archive.key', ...config.archive } : undefined,
+    archive: archive.enabled ? { url: archive.url, mustExist: true, ...keys, ...config.archive } : undefined,
     tls: { ca: 'ca.crt', certificate: `${id}.crt`, key: `${id}.key`, revoked: 'crl.pem' },
     accounts: { hideCompactedTags: true, ...config.accounts },
     metrics: { listen: '0.0.0.0:7601' },
@@ -65,7 +73,7 @@ export function servicesOf(inputs: Inputs): Service[] {
 }
 
 function nodes(inputs: Inputs): Service[] {
-  const { site, cluster, credentials } = inputs;
+  const { site, cluster, credentials, archiveKeys } = inputs;
   const archive = site.archive.url === undefined ? undefined : parseArchiveUrl(site.archive.url);
   const directories = archive?.kind === 'file' ? [JSON.stringify(archive.path.replaceAll('%', '%%'))] : [];
   return site.hosts.map(({ id, host }) => {
@@ -84,9 +92,9 @@ function nodes(inputs: Inputs): Service[] {
     const files = {
       ...unitFiles(inputs, [NODE_UNIT]),
       [`${UNITS}/${NODE_UNIT}.d/site.conf`]: `${HEADER}${dropIn.join('\n')}\n`,
-      [NODE_CONFIG]: nodeConfig(site, id, cluster.initialMembers),
+      [NODE_CONFIG]: nodeConfig(site, id, cluster.initialMembers, archiveKeys.slice(0, -1)),
       '/etc/ledgerline/environment': environment(credentials),
-      ...keyFiles(inputs, { directory: '/etc/ledgerline', name: id }, archive === undefined ? [] : ['archive.key']),
+      ...keyFiles(inputs, { directory: '/etc/ledgerline', name: id }, archiveKeys),
     };
     return { machine: host, unit: NODE_UNIT, user: 'ledgerline', files, scrape: { job: 'ledgerline', port: 7601 } };
   });

@@ -24,6 +24,8 @@ export const stateSchema = z.object({
   cluster: clusterSchema.optional(),
   /** A restore that is not reconciled. It can still be corrected or withdrawn. */
   pending: clusterSchema.optional(),
+  /** Identifies the key of each archive URL. Absent until a key is replaced. */
+  keyIds: z.record(z.string(), z.string()).optional(),
 });
 
 export type Cluster = z.infer<typeof clusterSchema>;

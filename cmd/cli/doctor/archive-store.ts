@@ -104,7 +104,7 @@ async function earlierFinding(earlier: Earlier, source: Location | undefined, { 
   const { url } = earlier.location.settings;
   const known = { source: source?.settings, configured: config.archive?.settings, env };
   const location = earlier.location === source ? { ...source, settings: await locateLink(url, known) } : earlier.location;
-  const keyFiles = [location.keyFile, source?.keyFile, config.archive?.keyFile, undefined];
+  const keyFiles = [location.keyFile, source?.keyFile, config.archive?.keyFile, ...(config.archive?.formerKeyFiles ?? []), undefined];
   const archive = await withAnyKey(keyFiles, (key) => inspect(location, { key, env }));
   if (archive !== undefined && archive.identity.cluster === (cluster ?? archive.identity.cluster))
     return ok(`${url} is ${description}${encryptionText(archive)}`);

@@ -18,6 +18,8 @@ export interface ArchiveConfig {
   readonly settings: StoreSettings;
   /** An absolute path, or `undefined` if the archive is not encrypted. */
   readonly keyFile: string | undefined;
+  /** Further keys to try on other archives. */
+  readonly formerKeyFiles?: readonly string[];
   /** The memory for archived chunks, shared by all partitions. */
   readonly cacheBytes: number;
   /** The node never creates the directory of a `file://` archive. */
@@ -34,6 +36,7 @@ export function createsDirectory({ settings, mustExist }: ArchiveConfig): boolea
 /** The `archive` section, as the schema returns it. */
 interface Section extends StoreSettings {
   readonly keyFile?: string | undefined;
+  readonly formerKeyFiles?: readonly string[] | undefined;
   readonly cache: number;
   readonly mustExist?: boolean | undefined;
 }
@@ -53,13 +56,14 @@ interface Surroundings {
 
 /** Throws a `CommandError` if the URL is invalid. */
 export function archiveConfigOf(section: Section, { origin, pathAt, configError }: Surroundings): ArchiveConfig {
-  const { keyFile, cache, mustExist, ...settings } = section;
+  const { keyFile, formerKeyFiles, cache, mustExist, ...settings } = section;
   const location = locationOf(settings.url, { key: 'archive.url', origin, configError });
   if (settings.kmsKeyId !== undefined && settings.serverSideEncryption === 'AES256')
     throw configError('archive.kmsKeyId: expected no key, because archive.serverSideEncryption is AES256');
   return {
     settings: { ...settings, url: location.url },
     keyFile: keyFile === undefined ? undefined : pathAt('archive.keyFile', keyFile),
+    ...(formerKeyFiles && { formerKeyFiles: formerKeyFiles.map((file, at) => pathAt(`archive.formerKeyFiles[${at}]`, file)) }),
     cacheBytes: cache,
     ...(mustExist && { mustExist }),
   };

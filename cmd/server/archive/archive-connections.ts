@@ -134,7 +134,7 @@ export class ArchiveConnections {
     const { source, config } = this.#options;
     return shared(this.#archives, url, async () => {
       const { settings, keyFile } = await this.#locate(url);
-      return this.#openReadOnly(settings, [keyFile, source?.keyFile, config?.keyFile, undefined]);
+      return this.#openReadOnly(settings, [keyFile, source?.keyFile, config?.keyFile, ...(config?.formerKeyFiles ?? []), undefined]);
     });
   }
 

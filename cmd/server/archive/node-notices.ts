@@ -5,7 +5,7 @@ import { Notices } from '../../../log/archive/notices.ts';
 import type { ObjectStore } from '../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../log/archive/stores/open-store.ts';
 import type { ArchiveAccess } from '../../../log/identity/archive-source-file.ts';
-import type { HistoryConfig } from './archive-config.ts';
+import type { ArchiveConfig, HistoryConfig } from './archive-config.ts';
 
 /** A former archive may stay read-only for good, so retries are rare. */
 const MOVE_RETRY_MS = 600_000;
@@ -13,7 +13,7 @@ const MOVE_RETRY_MS = 600_000;
 interface Options {
   readonly history: HistoryConfig | undefined;
   readonly cluster: string;
-  readonly current: ArchiveAccess;
+  readonly current: ArchiveAccess & Pick<ArchiveConfig, 'formerKeyFiles'>;
   /** Newest first. */
   readonly recorded: readonly ArchiveAccess[];
   readonly env: NodeJS.ProcessEnv;
@@ -83,13 +83,14 @@ export class NodeNotices {
 
   /** Returns `undefined` unless the location has an archive of this cluster. */
   async #open({ settings, keyFile }: ArchiveAccess, { isReadOnly }: { readonly isReadOnly: boolean }) {
-    const { env, cluster } = this.#options;
+    const { env, cluster, current } = this.#options;
+    const formerKeyFiles = settings.url === current.settings.url ? [] : (current.formerKeyFiles ?? []);
     const store = await openStore(settings, { env, isReadOnly, mustExist: true });
     const close = (): void => this.#release(store);
     this.#stores.add(store);
     let isOwn = false;
     try {
-      const notices = this.#isClosed ? undefined : await Notices.open(store, [keyFile]);
+      const notices = this.#isClosed ? undefined : await Notices.open(store, [keyFile, ...formerKeyFiles]);
       isOwn = notices?.archive.identity.cluster === cluster;
       return notices !== undefined && isOwn ? { notices, close } : undefined;
     } finally {

@@ -130,7 +130,7 @@ test('a change that needs another cluster or membership is refused with the next
     [{ hosts: ['n1', 'n2', { host: 'm5', id: 'n3' }] }, /new id/],
     [{ hosts: ['n1', 'n2', { host: 'n3', join: true }] }, /new id/],
     [{ config: { cluster: { partitions: 2 } } }, /partitions is fixed at 1/],
-    [{ archive: { ...SITE.archive, keyFile: 'other.key' } }, /key of a site is fixed/],
+    [{ archive: { ...SITE.archive, keyFile: 'other.key' } }, /key of an archive is fixed/],
     [{ restore: { from: 's3://acme/one/', fenced: true } }, /unused location/],
     [RECONCILED, /has not begun/],
   ] as const)

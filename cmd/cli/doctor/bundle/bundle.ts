@@ -54,9 +54,8 @@ export async function runBundle(args: BundleArguments, context: Context): Promis
 function redactorFor({ config }: Sources): (text: string) => string {
   try {
     const { archive, history } = config();
-    const keys = [archive, ...(history?.archives ?? [])].flatMap(
-      (one) => /(?:[0-9a-f]{64}|[\w+/-]{43}=)$/i.exec(one?.keyFile ?? '')?.[0] ?? [],
-    );
+    const files = [archive, ...(history?.archives ?? [])].flatMap((one) => one?.keyFile ?? []);
+    const keys = [...files, ...(archive?.formerKeyFiles ?? [])].flatMap((file) => /(?:[0-9a-f]{64}|[\w+/-]{43}=)$/i.exec(file)?.[0] ?? []);
     return (text) => redacted(keys.reduce((rest, key) => rest.replaceAll(key, REDACTED), text));
   } catch {
     return redacted;
