@@ -48,6 +48,8 @@ mirrors:
   books:
     # Contains a PostgreSQL URL.
     databaseFile: books.url
+    # After a restore, continue where the histories part. Such a mirror also runs during the pause.
+    rewind: false
 webhooks:
   orders:
     to: https://orders.example.com/ledger
@@ -55,8 +57,14 @@ webhooks:
     databaseFile: books.url
     # A reader sends every transaction. With scoped, first set a grant that has the webhook's name.
     role: reader
+    rewind: false
     # By default, the signing secret is generated as SITE/secrets/orders.secret.
     # secretFile: orders.secret
 
 # See docs/operating/bundle-restore.md.
-# restore: { from: s3://acme-ledger/old, fenced: true, reconciled: false }
+# restore:
+#   from: s3://acme-ledger/old
+#   fenced: true # confirms that no old node can run again. A drill does not need it
+#   paused: true # accept only reconciliation. The default is false
+#   reconciled: false # true resumes the cluster, and starts the gateways and the feeds
+#   drill: false # true marks nothing and starts no feed. It needs its own SITE and machines

@@ -16,6 +16,7 @@ export const TOKENS = '/etc/ledgerline-gateway/tokens.txt';
 export const DATA = '/var/lib/ledgerline';
 export const BOOTSTRAP_RECORD = '/var/lib/ledgerline-bootstrap/record.json';
 export const UNITS = '/etc/systemd/system';
+export const RESTORE_PAGE = 'docs/operating/bundle-restore.md';
 
 export const serviceSchema = z.object({
   unit: z.string(),
@@ -26,12 +27,18 @@ export const serviceSchema = z.object({
 });
 
 export const manifestSchema = z.object({
-  version: z.literal(1),
+  /** 2 for a drill or a paused restore. Earlier releases refuse it, because they would fence, and would not pause. */
+  version: z.literal([1, 2]),
   host: z.string(),
   /** Identifies the restore that created the cluster. Empty for the first cluster. */
   origin: z.string(),
   /** Present until the restore is reconciled. */
   restoreFrom: z.string().optional(),
+  /** The id of a paused restore that is not reconciled. */
+  pause: z.string().optional(),
+  /** The id of the paused restore that `restore.reconciled` confirms. */
+  resumes: z.string().optional(),
+  isDrill: z.literal(true).optional(),
   /** During a restore, the archive that the site had before it. */
   latestArchive: z.string().optional(),
   /** Absent on a machine without a node. `variables` are the credentials of the archive. */

@@ -13,14 +13,29 @@ import { pathOf } from '../../shared/paths.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
-import { MANIFEST, type Manifest, manifestSchema, NODE_UNIT, readJson, replaceFile, TOKENS } from './bundle.ts';
+import { ARCHIVE_KEY, MANIFEST, type Manifest, manifestSchema, NODE_UNIT, RESTORE_PAGE, readJson, replaceFile, TOKENS } from './bundle.ts';
 import type { INIT } from './deploy-commands.ts';
+import { NOT_PAUSED } from './restore-pause.ts';
 import { issuedIn, renewCertificates } from './site-certificates.ts';
+import { checkDrill } from './site-drill.ts';
 import { parseSite, readText, type Site, siteError } from './site-file.ts';
 import { planArchiveKeys } from './site-keys.ts';
 import { loadSecrets } from './site-secrets.ts';
-import { type Inputs, nodeConfig, prometheusConfig, type Service, servicesOf, urlOf } from './site-services.ts';
-import { type Cluster, isRestoring, planSite, type SiteState, stateSchema } from './site-state.ts';
+import {
+  type Inputs,
+  nodeConfig,
+  prometheusConfig,
+  reconcileMachineOf,
+  reconcilePortOf,
+  type Service,
+  servicesOf,
+  storeFlags,
+  urlOf,
+} from './site-services.ts';
+import { type Cluster, isPaused, isRestoring, planSite, type SiteState, stateSchema } from './site-state.ts';
+
+/** On some distributions, sudo omits /usr/local/bin from PATH. */
+const SCRIPT_START = '#!/bin/sh\nPATH=$PATH:/usr/local/bin:/usr/sbin\n';
 
 export async function runInit(args: ArgumentsOf<typeof INIT>, context: Context): Promise<ExitCode> {
   const render = rendererOf(args, context);
@@ -28,13 +43,14 @@ export async function runInit(args: ArgumentsOf<typeof INIT>, context: Context):
   const [stateFile, certs] = [join(out, 'state.json'), join(out, 'certs')];
   const site = parseSite(await readText(file), file);
   const before: SiteState = existsSync(stateFile) ? await readJson(stateFile, stateSchema) : { version: 1 };
+  await checkDrill(site, before, out);
   const { cluster, state } = planSite(site, before, checkedSettings(site));
   if (existsSync(stateFile) && !['ca.crt', 'ca.key', 'crl.pem'].every((name) => existsSync(join(certs, name))))
     throw siteError(`${certs} lacks ca.crt, ca.key or crl.pem`, 'restore them from your copy: the cluster would not trust a new CA');
   const { credentials, texts } = await loadSecrets(site, out);
   const keys = await planArchiveKeys(site, before, out);
   const { issued, expires, notes } = await renewCertificates(site, certs);
-  await replaceFile(stateFile, jsonText({ ...state, keyIds: keys.keyIds }));
+  await replaceFile(stateFile, jsonText({ ...state, keyIds: keys.keyIds, isDrill: site.restore?.drill || undefined }));
   await keys.save();
 
   const secret = (name: string): string => keys.files[name] ?? texts.get(name) ?? readFileSync(join(certs, name), 'utf8');
@@ -61,10 +77,25 @@ export async function runInit(args: ArgumentsOf<typeof INIT>, context: Context):
       `New certificates: ${issued.join(', ') || 'none'}. Run this command and install again well before ${expires}, the first expiry.`,
       ...(isRestoring(site) ? ['If a disk survives, first run salvage.sh there, and pass its backup to restore.sh.'] : []),
       `Copy each bundle to its machine, and run there, one at a time: sudo sh HOST/${isRestoring(site) ? 'restore' : 'install'}.sh`,
+      ...pauseSteps(site),
     ].join('\n'),
   );
-  for (const note of [...notes, ...(before.cluster === undefined ? [] : notesOn(site, before.cluster))]) render.note(note);
+  if (isRestoring(site) && !isPaused(site)) notes.push(NOT_PAUSED);
+  if (site.restore?.drill) notes.push('This is a drill: it marks nothing, and starts no mirror or webhook');
+  for (const note of [...notes, ...(before.cluster === undefined || before.isDrill ? [] : notesOn(site, before.cluster))])
+    render.note(note);
   return EXIT.ok;
+}
+
+function pauseSteps(site: Site): string[] {
+  if (!isPaused(site)) return [];
+  const machine = reconcileMachineOf(site);
+  const stopped = Object.entries(site.mirrors).flatMap(([name, { rewind }]) => (rewind ? [] : name));
+  return [
+    `The cluster starts paused. Reconcile it, and only then set restore.reconciled: true (${RESTORE_PAGE}).`,
+    ...(machine === undefined ? [] : [`Until then, services resubmit through https://${machine}:${reconcilePortOf(site)}.`]),
+    ...(stopped.length === 0 ? [] : [`These mirrors lack rewind: true, and stay stopped during the pause: ${stopped.join(', ')}.`]),
+  ];
 }
 
 /** Checks the settings as the services will, and returns those that are fixed at bootstrap. */
@@ -92,13 +123,16 @@ type Content = Pick<Manifest, 'host' | 'issued' | 'revokedTokens'> & { readonly 
 async function writeBundle(out: string, { host, services, ...history }: Content, inputs: Inputs): Promise<void> {
   const { site, cluster, credentials } = inputs;
   const directory = join(out, host);
-  const own = services.filter(({ machine, unit }) => machine === host && (unit === NODE_UNIT || !isRestoring(site)));
+  const own = services.filter(({ machine, runsInRestore }) => machine === host && (runsInRestore || !isRestoring(site)));
   const hasNode = own.some(({ unit }) => unit === NODE_UNIT);
   const manifest: Manifest = {
-    version: 1,
+    version: isPaused(site) || site.restore?.drill ? 2 : 1,
     host,
     origin: cluster.restore === undefined ? '' : `${cluster.restore.from} ${cluster.restore.into ?? ''}`,
     restoreFrom: isRestoring(site) ? site.restore?.from : undefined,
+    pause: isPaused(site) ? cluster.pause : undefined,
+    resumes: site.restore?.reconciled ? cluster.pause : undefined,
+    isDrill: site.restore?.drill || undefined,
     latestArchive: cluster.previousArchive,
     node: hasNode ? { url: urlOf(site), needsData: cluster.needsData, variables: credentials } : undefined,
     services: own.map(({ unit, user, files, readiness }) => ({ unit, user, files: Object.keys(files), readiness })),
@@ -108,11 +142,23 @@ async function writeBundle(out: string, { host, services, ...history }: Content,
   for (const [path, text] of own.flatMap(({ files }) => Object.entries(files))) await replaceFile(join(directory, path), text);
   for (const name of ['install', 'salvage', 'restore', 'abandon-restore']) {
     const command = shellLine(['ledgerline', 'deploy', name]);
-    // On some distributions, sudo omits /usr/local/bin from PATH.
-    const script = `#!/bin/sh\nPATH=$PATH:/usr/local/bin:/usr/sbin\nexec ${command} "$(dirname "$0")" "$@"\n`;
-    await replaceFile(join(directory, `${name}.sh`), script);
+    await replaceFile(join(directory, `${name}.sh`), `${SCRIPT_START}exec ${command} "$(dirname "$0")" "$@"\n`);
   }
+  const id = site.hosts.find((node) => node.host === host)?.id;
+  if (id !== undefined) await replaceFile(join(directory, 'reconcile.sh'), reconcileScript(site, id));
   await replaceFile(join(directory, MANIFEST), jsonText(manifest));
+}
+
+/** Runs `ledgerline reconcile` where the old data is, with the node's certificate and its access to the archives. */
+function reconcileScript(site: Site, id: string): string {
+  const tls = Object.entries({ ca: 'ca.crt', certificate: `${id}.crt`, key: `${id}.key` });
+  const connection = ['--url', urlOf(site), ...tls.map(([flag, file]) => `--tls-${flag}=/etc/ledgerline/${file}`)];
+  const forArchives = [
+    `case "$*" in *--key-file*) ;; *://*) set -- --key-file ${ARCHIVE_KEY} "$@" ;; esac`,
+    `case "$*" in *--s3-*) ;; *s3://*) set -- ${shellLine(storeFlags(site))} "$@" ;; esac`,
+  ];
+  const lines = ['set -a', '. /etc/ledgerline/environment', ...(site.archive.enabled ? forArchives : [])];
+  return `${SCRIPT_START}${lines.join('\n')}\nexec ${shellLine(['ledgerline', 'reconcile', ...connection])} "$@"\n`;
 }
 
 async function writeOperatorFiles(out: string, services: readonly Service[], { site, secret }: Inputs): Promise<void> {

@@ -11,11 +11,13 @@ import { CommandError } from '../../shared/exit.ts';
 import type { Problem } from '../../shared/status/node-problems.ts';
 import {
   ARCHIVE_KEY,
+  BOOTSTRAP_RECORD,
   FORMER_KEYS,
   MANIFEST,
   type Manifest,
   manifestSchema,
   NODE_CONFIG,
+  RESTORE_PAGE,
   readJson,
   replaceFile,
   serviceSchema,
@@ -39,7 +41,8 @@ const RECORD = '/etc/ledgerline/installed.json';
 /** Services reload these files by themselves. */
 const RELOADED = /\.(?:crt|key|pem|txt)$/;
 
-const recordSchema = manifestSchema.pick({ version: true, host: true, origin: true }).extend({
+const recordSchema = manifestSchema.pick({ host: true, origin: true, isDrill: true }).extend({
+  version: z.literal(1),
   services: z.array(serviceSchema),
   /** For each unit, a digest of the version and the files with which it was started. */
   started: z.record(z.string(), z.string()),
@@ -89,6 +92,7 @@ export class Installation {
 
   /** Throws if the bundle would replace the installation of another machine or site, or one that was made by hand. */
   async checkOwner(): Promise<void> {
+    this.#checkDrill();
     const hint =
       'use the bundle of this machine from its original site. To reuse the machine, stop its services and move /etc/ledgerline* away';
     if (this.#record === undefined && existsSync(this.path(NODE_CONFIG))) throw refusal(`${NODE_CONFIG} is not from a bundle`, hint);
@@ -103,6 +107,15 @@ export class Installation {
     const replaced = await this.replacedKey();
     if (replaced !== undefined && !this.#archiveKeys.some(([, key]) => key.trim() === replaced))
       throw refusal(`${ARCHIVE_KEY} belongs to another site, or is newer than this bundle`, hint);
+  }
+
+  /** Also recognizes a machine of production whose services are stopped, or whose data is lost. */
+  #checkDrill(): void {
+    const page = `${RESTORE_PAGE}#drills`;
+    if (this.#record?.isDrill === this.manifest.isDrill) return;
+    if (this.#record?.isDrill) throw refusal('this machine has the installation of a drill', `first remove the drill: ${page}`);
+    const found = [RECORD, NODE_CONFIG, BOOTSTRAP_RECORD].find((path) => existsSync(this.path(path)));
+    if (found !== undefined) throw refusal(`this bundle is a drill, but ${found} belongs to production`, `use other machines: ${page}`);
   }
 
   /** The installed archive key, if the bundle has another one. */
@@ -181,10 +194,18 @@ export class Installation {
 
   /** Drops outdated digests, because such a unit may restart by itself with either set of files. */
   async #save(more: InstalledRecord['started'] = {}, pending = this.#record?.unverified ?? {}): Promise<void> {
-    const { version, host, origin, services } = this.manifest;
+    const { host, origin, isDrill, services } = this.manifest;
     const current = Object.entries({ ...this.#record?.started, ...more }).filter(([unit, digest]) => digest === this.#digestOf(unit));
     const unverified = Object.entries(pending).filter(([unit]) => services.some((service) => service.unit === unit));
-    this.#record = { version, host, origin, services, started: Object.fromEntries(current), unverified: Object.fromEntries(unverified) };
+    this.#record = {
+      version: 1,
+      host,
+      origin,
+      isDrill,
+      services,
+      started: Object.fromEntries(current),
+      unverified: Object.fromEntries(unverified),
+    };
     await this.write(RECORD, JSON.stringify(this.#record), { mode: 0o600 });
   }
 

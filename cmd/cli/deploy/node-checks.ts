@@ -2,6 +2,7 @@
 // old idempotency keys again.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ClusterStatus } from '@ledgerline/client';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { holdsHistory, openArchive, readKeyFile } from '../../../log/archive/archive.ts';
 import { openStore, parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
@@ -9,15 +10,14 @@ import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts
 import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
 import { loadConfig, type ServerConfig } from '../../server/server-config.ts';
 import { shellLine } from '../../shared/shell.ts';
-import { DATA, NODE_CONFIG, NODE_UNIT } from './bundle.ts';
+import { DATA, NODE_CONFIG, NODE_UNIT, RESTORE_PAGE } from './bundle.ts';
 import { type Installation, refusal } from './installation.ts';
 
 /** Attempts are a second apart. This leaves time for the previous machine of a rolling restart to catch up. */
 const ATTEMPTS_MAX = 30;
 /** The limit while the restarted node responds. A node of a large ledger needs minutes to load its keys. */
 const LOADING_ATTEMPTS_MAX = 600;
-const RESTORE = 'docs/operating/bundle-restore.md';
-const AFTER_LOSS = `if the other nodes have a quorum, replace this one (docs/operating/maintenance.md#with-bundles); otherwise follow ${RESTORE}`;
+const AFTER_LOSS = `if the other nodes have a quorum, replace this one (docs/operating/maintenance.md#with-bundles); otherwise follow ${RESTORE_PAGE}`;
 
 /** The environment for reading the node's configuration. The operator's own variables would override its keys. */
 export function nodeVariables(installation: Installation): Record<string, string> {
@@ -40,7 +40,7 @@ export async function checkCanStart(installation: Installation): Promise<void> {
   const origin = record?.origin ?? (manifest.restoreFrom === undefined ? manifest.origin : '');
   const isRestored = existsSync(installation.path(`${DATA}/${RESTORED_FROM_FILE}`));
   if (origin !== manifest.origin && (isBootstrapped(installation) || isRestored))
-    throw refusal(`${DATA} and this bundle belong to different clusters`, `use the latest bundle, or follow ${RESTORE}`);
+    throw refusal(`${DATA} and this bundle belong to different clusters`, `use the latest bundle, or follow ${RESTORE_PAGE}`);
   const checked = await machine.run(['ledgerline', 'serve', '--check-config', '--config', config.file], nodeVariables(installation));
   if (!checked.isOk) throw refusal(checked.output, 'nothing was installed');
   // A renewal must not depend on the store.
@@ -58,10 +58,11 @@ export async function checkCanRestore(installation: Installation): Promise<void>
   if (await isArchiveUsed(installation, config))
     throw refusal(`${config.archive?.settings.url} already holds a ledger, which may be newer than the source`, AFTER_LOSS);
   if (isBootstrapped(installation) || (await installation.isActive(NODE_UNIT)))
-    throw refusal(`the node is running, or ${DATA} belongs to a cluster`, `stop the node, and move the directory away: ${RESTORE}`);
+    throw refusal(`the node is running, or ${DATA} belongs to a cluster`, `stop the node, and move the directory away: ${RESTORE_PAGE}`);
   // A restored node is not ready before this one has started, so a ready node belongs to another cluster.
   const { output } = await query(installation, config, ['health', '--check', 'readiness', '--timeout', '3s', '--output', 'json']);
-  if (/"health":\s*"serving"/.test(output)) throw refusal('a cluster still serves on these hosts', `stop all old nodes first: ${RESTORE}`);
+  if (/"health":\s*"serving"/.test(output))
+    throw refusal('a cluster still serves on these hosts', `stop all old nodes first: ${RESTORE_PAGE}`);
 }
 
 /** Throws unless the node can use the archive's location. */
@@ -110,7 +111,8 @@ export async function waitUntilCaughtUp(installation: Installation): Promise<voi
   await waitFor(installation, ['health', '--check', 'caught-up', '--url', 'ledgerline://127.0.0.1:7401'], hint);
 }
 
-async function waitFor(installation: Installation, words: readonly string[], hint: string): Promise<void> {
+/** Repeats a client command until it succeeds. */
+export async function waitFor(installation: Installation, words: readonly string[], hint: string): Promise<void> {
   const config = await bundledConfig(installation);
   for (let attempt = 1; ; attempt++) {
     const { isOk, output } = await query(installation, config, [...words, '--timeout', '5s']);
@@ -121,8 +123,16 @@ async function waitFor(installation: Installation, words: readonly string[], hin
   }
 }
 
+export async function queryStatus(installation: Installation) {
+  const result = await query(installation, await bundledConfig(installation), ['status', '--timeout', '5s', '--output', 'json']);
+  // Without a quorum the command fails, but it still prints the status.
+  const [json] = /^\{"cluster":.*/m.exec(result.output) ?? [];
+  const status: ClusterStatus | undefined = json && JSON.parse(json, (_, value) => value ?? undefined);
+  return { ...result, status };
+}
+
 /** Runs a client command with the node's certificate. */
-export function query({ machine, manifest }: Installation, { tls }: ServerConfig, words: readonly string[]) {
+function query({ machine, manifest }: Installation, { tls }: ServerConfig, words: readonly string[]) {
   return machine.run(['ledgerline', ...words], {
     LEDGERLINE_URL: manifest.node?.url ?? '',
     LEDGERLINE_TLS_CA: String(tls?.ca),

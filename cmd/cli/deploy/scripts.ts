@@ -14,7 +14,7 @@ import { pathOf } from '../../shared/paths.ts';
 import type { Problem } from '../../shared/status/node-problems.ts';
 import type { Context } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
-import { DATA, NODE_CONFIG, NODE_UNIT } from './bundle.ts';
+import { DATA, NODE_CONFIG, NODE_UNIT, RESTORE_PAGE } from './bundle.ts';
 import type { ABANDON_RESTORE, INSTALL, RESTORE, SALVAGE } from './deploy-commands.ts';
 import { Installation, type Machine, refusal } from './installation.ts';
 import {
@@ -27,6 +27,7 @@ import {
   waitUntilCaughtUp,
   waitUntilStoppable,
 } from './node-checks.ts';
+import { checkPause, forgetPause, NOT_PAUSED, recordPause } from './restore-pause.ts';
 import { checkRevocations } from './revocations.ts';
 import { knownProblems, nodeProblems, readinessProblems, verify } from './service-checks.ts';
 
@@ -38,6 +39,7 @@ export async function runInstall(args: ArgumentsOf<typeof INSTALL>, context: Con
   await installation.checkOwner();
   const recordRevocations = await checkRevocations(installation);
   if (node !== undefined) await checkCanStart(installation);
+  const endPause = await checkPause(installation);
   const isServing = isBootstrapped(installation) && (await installation.isActive(NODE_UNIT));
   if (node === undefined && isServing)
     throw refusal('this bundle has no node, but one is running', 'remove it first with `ledgerline members remove`, which stops it');
@@ -51,6 +53,8 @@ export async function runInstall(args: ArgumentsOf<typeof INSTALL>, context: Con
   // The files come before `can-stop`, because a cluster with expired certificates needs them to respond.
   await installation.writeFiles();
   if (node !== undefined) await updateNode(installation, { isServing });
+  // A scoped webhook cannot start during the pause.
+  await endPause?.();
   // All stop before any starts, because a feed can take over the port of another.
   for (const unit of outdated.keys()) await installation.execute(['systemctl', 'stop', unit]);
   for (const [unit, known] of outdated) await installation.restart(unit, known);
@@ -99,23 +103,27 @@ export async function runRestore(args: ArgumentsOf<typeof RESTORE>, context: Con
   const installation = await Installation.open(pathOf(args.bundle), machine);
   const from = sourceOf(installation);
   await installation.checkOwner();
+  const { isDrill, pause } = installation.manifest;
+  if (isDrill && args.discard?.length) throw usageError('a drill discards nothing', 'omit --discard');
   await checkCanRestore(installation);
   const recordRevocations = await checkRevocations(installation);
   const { planFencing } = await import('./restore-fencing.ts');
-  const markReplaced = await planFencing(installation, { ...args, from }, context);
+  const markReplaced = isDrill ? undefined : await planFencing(installation, { ...args, from }, context);
   // Before any data exists, because a restored directory can start without this script.
-  await markReplaced();
+  await markReplaced?.();
   await recordRevocations();
   // The restored node records the path of the archive's key, so it must be the installed one.
   await installation.writeFiles();
   await mkdir(installation.path(DATA), { recursive: true, mode: 0o700 });
   await chown(installation.path(DATA), await installation.ensureUser('ledgerline'), -1);
+  await recordPause(installation);
   const { runRestore: restoreNode } = await import('../backup/restore.ts');
   await restoreNode(
-    { ...args, dir: args.backup ?? from, config: installation.path(NODE_CONFIG) },
+    { ...args, dir: args.backup ?? from, config: installation.path(NODE_CONFIG), isPaused: pause !== undefined },
     { ...context, env: nodeVariables(installation) },
     { startsNode: true },
   );
+  machine.report(pause === undefined ? NOT_PAUSED : `The cluster stays paused until restore.reconciled is true: ${RESTORE_PAGE}`);
   return runInstall(args, context, machine);
 }
 
@@ -125,7 +133,8 @@ export async function runAbandonRestore(
   machine = thisMachine(context),
 ): Promise<ExitCode> {
   const installation = await Installation.open(pathOf(args.bundle), machine);
-  const { node, restoreFrom } = installation.manifest;
+  const { node, restoreFrom, isDrill } = installation.manifest;
+  if (isDrill) throw refusal('a drill has replaced no cluster', `remove it instead: ${RESTORE_PAGE}#drills`);
   if (node === undefined) throw refusal('this bundle has no node', 'run install.sh instead');
   if (restoreFrom !== undefined) throw refusal('this bundle still has the restore', 'follow docs/operating/fencing.md#abandon-a-restore');
   await installation.checkOwner();
@@ -140,6 +149,7 @@ export async function runAbandonRestore(
     ),
   );
   await recordRevocations();
+  await forgetPause(installation);
   // This records that the machine belongs to the old cluster again.
   await installation.writeFiles();
   return runInstall(args, context, machine);
@@ -156,7 +166,7 @@ async function createForOperator(directory: string, { SUDO_UID }: NodeJS.Process
 function sourceOf({ manifest }: Installation): string {
   if (manifest.node === undefined) throw refusal('this bundle has no node', 'run install.sh instead');
   if (manifest.restoreFrom !== undefined) return manifest.restoreFrom;
-  throw refusal('this bundle has no restore, or it is already reconciled', 'follow docs/operating/bundle-restore.md');
+  throw refusal('this bundle has no restore, or it is already reconciled', `follow ${RESTORE_PAGE}`);
 }
 
 function thisMachine({ env, signal, streams }: Context): Machine {

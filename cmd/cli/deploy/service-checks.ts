@@ -1,10 +1,10 @@
 // Fails an installation if a restarted service has a problem that it did not have before, so that a loop over the
 // machines stops at the first one.
-import type { ClusterStatus, NodeStatus } from '@ledgerline/client';
+import type { NodeStatus } from '@ledgerline/client';
 import { newProblem, type Problem, problemsOf } from '../../shared/status/node-problems.ts';
 import { NODE_UNIT } from './bundle.ts';
 import { type Installation, refusal } from './installation.ts';
-import { bundledConfig, query } from './node-checks.ts';
+import { bundledConfig, queryStatus } from './node-checks.ts';
 
 /** Polls are a second apart. These cover a leader's first upload, and the exit of a service with wrong settings. */
 const STABLE_POLLS = 4;
@@ -74,10 +74,7 @@ export async function verify(installation: Installation, unit: string, observe: 
 /** What each node reports about each partition. `own` is empty if this machine's node does not respond. */
 async function nodeReports(installation: Installation) {
   const config = await bundledConfig(installation);
-  const result = await query(installation, config, ['status', '--timeout', '5s', '--output', 'json']);
-  // Without a quorum the command fails, but it still prints the status.
-  const [json] = /^\{"cluster":.*/m.exec(result.output) ?? [];
-  const status: ClusterStatus | undefined = json && JSON.parse(json, (_, value) => value ?? undefined);
+  const { status, ...result } = await queryStatus(installation);
   const all: NodeStatus[] = status?.partitions.flatMap(({ nodes }) => nodes) ?? [];
   return { ...result, all, own: all.filter(({ id, storage }) => id === config.node.id && storage !== undefined) };
 }

@@ -6,8 +6,8 @@ import { expiryOf } from '../../../rpc/tls/chain.ts';
 import { type CertificateRequest, crlsIn, ensureCertificates, ISSUED_FILE, issue, revoke, textIn } from '../../shared/authority.ts';
 import { issueIfDue } from '../../shared/authority-renewal.ts';
 import { REVOKED_FILE } from '../../shared/certs-directory.ts';
-import type { Site } from './site-file.ts';
-import { machinesOf } from './site-services.ts';
+import { RECONCILE_GATEWAY, type Site } from './site-file.ts';
+import { machinesOf, reconcileMachineOf } from './site-services.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -21,6 +21,9 @@ export async function renewCertificates(site: Site, directory: string): Promise<
     ...[...(gateway ? ['prometheus'] : []), ...Object.keys(mirrors)].map((name) => ({ name, role: 'reader' as const })),
     ...Object.entries({ ...clients, ...webhooks }).map(([name, { role }]) => ({ name, role })),
   ];
+  const reconciling = reconcileMachineOf(site);
+  if (gateway && reconciling !== undefined)
+    wanted.push({ name: RECONCILE_GATEWAY, role: 'admin', hosts: [...new Set([...gateway.hosts, reconciling])] });
   await ensureCertificates(directory, { nodes: [], ...tls });
   const read = (name: string) => new X509Certificate(readFileSync(join(directory, `${name}.crt`)));
   const [ca, file] = [read('ca'), join(directory, REVOKED_FILE)];
@@ -41,7 +44,12 @@ export async function renewCertificates(site: Site, directory: string): Promise<
   const unlisted = (await issuedIn(directory))
     .map((line) => line.split(' '))
     .flatMap(([serial = '', name = '']) => (revoked.has(serial) || wanted.some((one) => one.name === name) ? [] : name));
-  if (unlisted.length > 0) notes.push(`Certificates that are neither in ${site.file} nor revoked: ${[...new Set(unlisted)].join(', ')}`);
+  if (unlisted.includes(RECONCILE_GATEWAY)) {
+    await revoke(directory, [RECONCILE_GATEWAY]);
+    notes.push(`The certificate ${RECONCILE_GATEWAY} is now revoked. Update your copy of the site, because machines refuse an older one`);
+  }
+  const names = new Set(unlisted.filter((name) => name !== RECONCILE_GATEWAY));
+  if (names.size > 0) notes.push(`Certificates that are neither in ${site.file} nor revoked: ${[...names].join(', ')}`);
   return { issued, expires: new Date(expiryOf(wanted.map(({ name }) => read(name)))).toISOString().slice(0, 10), notes };
 }
 

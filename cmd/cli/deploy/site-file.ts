@@ -15,6 +15,9 @@ import { decodeText } from '../../shared/text-encoding.ts';
 /** The entries of the output directory other than bundles. */
 const RESERVED_HOSTS = ['certs', 'secrets', 'monitoring', 'state.json', 'operator.env'];
 const HOST_NAME = /^[a-z\d][a-z\d-]*(?:\.[a-z\d-]+)*$/i;
+const FENCED = 'expected true, which confirms that no old node runs or can start again';
+/** The certificate of the gateway that runs during a pause. The dot keeps it apart from nodes and feeds. */
+export const RECONCILE_GATEWAY = 'gateway.reconcile';
 
 const line = z.string('expected text').regex(/^\P{Cc}+$/u, 'expected one line of text');
 const machine = z
@@ -44,7 +47,7 @@ const archiveUrl = line.transform((text, context) => {
 });
 
 const generated = z.never('expected nothing, because deploy init sets it').optional();
-const feed = z.strictObject({ machines, databaseFile: line, args: z.array(line).default([]) });
+const feed = z.strictObject({ machines, databaseFile: line, args: z.array(line).default([]), rewind: z.boolean().default(false) });
 /** `ledgerline-NAME` is a user name, which has at most 31 characters under systemd. */
 const feeds = <T extends z.ZodType>(value: T) =>
   z.record(z.string().regex(/^[a-z][a-z\d_]{0,19}$/), value, 'expected names of up to 20 characters of a-z, 0-9 and _').default({});
@@ -90,9 +93,12 @@ const schema = z.strictObject({
   restore: z
     .strictObject({
       from: z.union([archiveUrl, line.startsWith('/')], 'expected the URL of the old archive, or the absolute path of a backup'),
-      fenced: z.literal(true, 'expected true, which confirms that no old node runs or can start again'),
+      fenced: z.boolean(FENCED).optional(),
+      paused: z.boolean().default(false),
+      drill: z.boolean().default(false),
       reconciled: z.boolean().default(false),
     })
+    .refine(({ fenced, drill }) => fenced || drill, { path: ['fenced'], message: FENCED })
     .optional(),
 });
 
@@ -125,12 +131,14 @@ export function parseSite(text: string, file: string): Site {
   if (error !== undefined) throw invalid(error.issues.flatMap((issue) => problemsOf(issue, { file, document })));
   const { hosts, removed, clients, mirrors, webhooks } = data;
   const names = [...hosts.map(({ id }) => id), ...removed, ...[clients, mirrors, webhooks].flatMap(Object.keys)];
+  if (data.restore?.paused) names.push(RECONCILE_GATEWAY);
   for (const list of [hosts.map(({ host }) => host), ['ca', 'archive', 'operator', 'gateway', 'prometheus', ...names]]) {
     const repeated = list.map((name) => name.toLowerCase()).find((name, at, all) => all.indexOf(name) !== at);
     if (repeated !== undefined)
       throw siteError(`${file}: the name ${repeated} is reserved or used twice`, 'give each node, client and feed its own name');
   }
-  return { ...data, file };
+  // The feeds of a drill would write to the databases and receivers of production.
+  return { ...data, ...(data.restore?.drill && { mirrors: {}, webhooks: {} }), file };
 }
 
 function problemsOf(issue: z.core.$ZodIssue, { file, document }: { readonly file: string; readonly document: unknown }): string[] {

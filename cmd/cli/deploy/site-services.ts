@@ -5,8 +5,8 @@ import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts
 import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { ARCHIVE_KEY, BOOTSTRAP_RECORD, DATA, NODE_CONFIG, NODE_UNIT, UNITS } from './bundle.ts';
-import type { Site } from './site-file.ts';
-import type { Cluster } from './site-state.ts';
+import { RECONCILE_GATEWAY, type Site } from './site-file.ts';
+import { type Cluster, isPaused } from './site-state.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -17,6 +17,8 @@ export interface Service {
   /** The content of each absolute path. */
   readonly files: Texts;
   readonly readiness?: string;
+  /** It runs before a restore is reconciled. */
+  readonly runsInRestore?: boolean;
   /** The Prometheus job, and the port of the metrics. */
   readonly scrape?: { readonly job: string; readonly port: number };
 }
@@ -33,6 +35,8 @@ export interface Inputs {
   readonly unit: (name: string) => string;
 }
 
+const RECONCILE_PORT = 7402;
+const GATEWAY = { unit: 'ledgerline-gateway.service', user: 'ledgerline-gateway', directory: '/etc/ledgerline-gateway' };
 const FIRST_FEED_PORT = 7602;
 const HEADER = '# Written by `ledgerline deploy init`. To change it, edit site.yaml.\n';
 
@@ -43,6 +47,18 @@ export function urlOf({ hosts }: Site): string {
 /** By default, a gateway or a feed has two instances, for failover. */
 export function machinesOf({ hosts }: Site, { machines }: { readonly machines?: readonly string[] | undefined }): string[] {
   return [...new Set(machines ?? hosts.slice(0, 2).map(({ host }) => host))];
+}
+
+/** The gateway of a pause has an admin's key, so it runs only beside a node, whose key has those rights already. */
+export function reconcileMachineOf(site: Site): string | undefined {
+  if (site.gateway === undefined || !isPaused(site)) return undefined;
+  const [hosts, usual] = [site.hosts.map(({ host }) => host), machinesOf(site, site.gateway)];
+  return hosts.find((host) => usual.includes(host)) ?? hosts[0];
+}
+
+/** Never the port of the usual gateway, to which queues redeliver. */
+export function reconcilePortOf({ gateway }: Site): number {
+  return localAddress(gateway?.args ?? [], 7400).endsWith(`:${RECONCILE_PORT}`) ? RECONCILE_PORT + 1 : RECONCILE_PORT;
 }
 
 export function nodeConfig(
@@ -69,7 +85,7 @@ export function nodeConfig(
 }
 
 export function servicesOf(inputs: Inputs): Service[] {
-  return [...nodes(inputs), ...verification(inputs), ...gateways(inputs), ...feeds(inputs)];
+  return [...nodes(inputs), ...verification(inputs), ...gateways(inputs), ...reconcileGateway(inputs), ...feeds(inputs)];
 }
 
 function nodes(inputs: Inputs): Service[] {
@@ -96,37 +112,60 @@ function nodes(inputs: Inputs): Service[] {
       '/etc/ledgerline/environment': environment(credentials),
       ...keyFiles(inputs, { directory: '/etc/ledgerline', name: id }, archiveKeys),
     };
-    return { machine: host, unit: NODE_UNIT, user: 'ledgerline', files, scrape: { job: 'ledgerline', port: 7601 } };
+    return { machine: host, unit: NODE_UNIT, user: 'ledgerline', files, runsInRestore: true, scrape: { job: 'ledgerline', port: 7601 } };
   });
 }
 
 /** Runs on the last node, which by default has no gateway or feed. */
 function verification(inputs: Inputs): Service[] {
-  const { hosts, archive, config } = inputs.site;
+  const { hosts, archive } = inputs.site;
   if (archive.url === undefined) return [];
-  const { endpoint, region, pathStyle, credentials, proxy }: Readonly<Record<string, unknown>> = config.archive ?? {};
-  const settings = Object.entries({ endpoint, region, 'path-style': pathStyle, credentials, proxy });
-  const flags = settings.filter(([, value]) => value !== undefined).map(([name, value]) => `--s3-${name}=${value}`);
   const unit = 'ledgerline-verify.timer';
   const files = {
     ...unitFiles(inputs, [unit, 'ledgerline-verify.service']),
-    '/etc/ledgerline/verify': environment({ ARCHIVE: shellLine([archive.url, '--key-file', ARCHIVE_KEY, ...flags]) }),
+    '/etc/ledgerline/verify': environment({ ARCHIVE: shellLine([archive.url, '--key-file', ARCHIVE_KEY, ...storeFlags(inputs.site)]) }),
   };
   return hosts.slice(-1).map(({ host }) => ({ machine: host, unit, user: 'ledgerline', files }));
+}
+
+/** The flags with which a command reaches the store of the archive. */
+export function storeFlags({ config }: Site): string[] {
+  const { endpoint, region, pathStyle, credentials, proxy }: Readonly<Record<string, unknown>> = config.archive ?? {};
+  const settings = Object.entries({ endpoint, region, 'path-style': pathStyle, credentials, proxy });
+  return settings.filter(([, value]) => value !== undefined).map(([name, value]) => `--s3-${name}=${value}`);
 }
 
 function gateways(inputs: Inputs): Service[] {
   const { site } = inputs;
   if (site.gateway === undefined) return [];
-  const [unit, directory] = ['ledgerline-gateway.service', '/etc/ledgerline-gateway'];
+  const { unit, user, directory } = GATEWAY;
   const files = {
     ...unitFiles(inputs, [unit]),
     [`${directory}/environment`]: clientEnvironment(site, { GATEWAY_FLAGS: shellLine(site.gateway.args) }),
     ...keyFiles(inputs, { directory, name: 'gateway' }, ['tokens.txt']),
   };
   const readiness = `https://${localAddress(site.gateway.args, 7400)}/readyz`;
-  const service = { unit, user: 'ledgerline-gateway', files, readiness, scrape: { job: 'gateways', port: 7400 } };
+  const service = { unit, user, files, readiness, scrape: { job: 'gateways', port: 7400 } };
   return machinesOf(site, site.gateway).map((machine) => ({ machine, ...service }));
+}
+
+/** The usual gateway is not installed during a pause, so this one takes its user, its directory and its callers. */
+function reconcileGateway(inputs: Inputs): Service[] {
+  const { site } = inputs;
+  const machine = reconcileMachineOf(site);
+  if (site.gateway === undefined || machine === undefined) return [];
+  const { user, directory } = GATEWAY;
+  const unit = 'ledgerline-reconcile.service';
+  const args = site.gateway.args.filter((word, at, all) => !/^--listen(?:=|$)/.test(word) && all[at - 1] !== '--listen');
+  const port = reconcilePortOf(site);
+  const files = {
+    [`${UNITS}/${unit}`]: inputs.unit(GATEWAY.unit).replaceAll(`${directory}/gateway.`, `${directory}/${RECONCILE_GATEWAY}.`),
+    [`${directory}/environment`]: clientEnvironment(site, {
+      GATEWAY_FLAGS: shellLine([...args, '--reconcile', `--listen=0.0.0.0:${port}`]),
+    }),
+    ...keyFiles(inputs, { directory, name: RECONCILE_GATEWAY }, ['tokens.txt']),
+  };
+  return [{ machine, unit, user, files, readiness: `https://127.0.0.1:${port}/readyz`, runsInRestore: true }];
 }
 
 function feeds(inputs: Inputs): Service[] {
@@ -137,6 +176,9 @@ function feeds(inputs: Inputs): Service[] {
     const command = webhook
       ? ['webhook', 'run', name, '--to', webhook.to, '--from', webhook.from, '--secret-file', `${directory}/${name}.secret`]
       : ['mirror', 'run'];
+    if (feed.rewind) command.push('--rewind');
+    // The rows that a mirror sets aside show what to resubmit.
+    const runsInRestore = isPaused(site) && webhook === undefined && feed.rewind;
     const files = {
       ...unitFiles(inputs, ['ledgerline-feed@.service']),
       [`${directory}/environment`]: clientEnvironment(site, {
@@ -147,7 +189,7 @@ function feeds(inputs: Inputs): Service[] {
     };
     const service = { unit: `ledgerline-feed@${name}.service`, user: `ledgerline-${name}`, files, scrape: { job: 'feeds', port } };
     const readiness = `http://${localAddress(feed.args, port)}/readyz`;
-    return machinesOf(site, feed).map((machine) => ({ machine, readiness, ...service }));
+    return machinesOf(site, feed).map((machine) => ({ machine, readiness, runsInRestore, ...service }));
   });
 }
 

@@ -1,6 +1,8 @@
 // Decides which cluster a site.yaml describes, given state.json of the earlier runs, and refuses the changes that need
 // a membership change or a new cluster. It has no I/O.
+import { randomUUID } from 'node:crypto';
 import * as z from 'zod';
+import { RESTORE_PAGE } from './bundle.ts';
 import { type Site, siteError } from './site-file.ts';
 
 const nodes = z.array(z.object({ id: z.string(), host: z.string() }));
@@ -8,6 +10,8 @@ const nodes = z.array(z.object({ id: z.string(), host: z.string() }));
 const clusterSchema = z.object({
   /** The source and the first archive of a restore, which together identify it. Absent for the first cluster. */
   restore: z.object({ from: z.string(), into: z.string().optional() }).optional(),
+  /** The id of a paused restore. It is random, because two restores of a backup path can have the same settings. */
+  pause: z.string().optional(),
   initialMembers: nodes,
   nodes,
   /** The settings that are fixed at bootstrap. */
@@ -24,6 +28,7 @@ export const stateSchema = z.object({
   cluster: clusterSchema.optional(),
   /** A restore that is not reconciled. It can still be corrected or withdrawn. */
   pending: clusterSchema.optional(),
+  isDrill: z.literal(true).optional(),
   /** Identifies the key of each archive URL. Absent until a key is replaced. */
   keyIds: z.record(z.string(), z.string()).optional(),
 });
@@ -32,10 +37,13 @@ export type Cluster = z.infer<typeof clusterSchema>;
 export type SiteState = z.infer<typeof stateSchema>;
 
 const MEMBERSHIP = 'docs/operating/maintenance.md#with-bundles';
-const RESTORE = 'docs/operating/bundle-restore.md';
 
 export function isRestoring({ restore }: Site): boolean {
   return restore?.reconciled === false;
+}
+
+export function isPaused(site: Site): boolean {
+  return isRestoring(site) && site.restore?.paused === true;
 }
 
 /** Returns the cluster to write bundles for, and the state to save. */
@@ -45,7 +53,9 @@ export function planSite(site: Site, state: SiteState, fixed: Cluster['fixed']):
     throw siteError(`${file}: archive.url is the source of the restore`, 'set archive.url to an unused location');
   if (isRestoring(site)) {
     checkNotRestored(site, state.cluster);
-    const pending = newCluster(site, fixed);
+    const isSame = state.pending?.restore?.from === restore?.from && state.pending?.archive === archive.url;
+    const pause = (isSame ? state.pending?.pause : undefined) ?? (isPaused(site) ? randomUUID() : undefined);
+    const pending = { ...newCluster(site, fixed), pause };
     return { cluster: { ...pending, previousArchive: state.cluster?.archive }, state: { ...state, pending } };
   }
   const isPending = state.pending !== undefined && state.pending.restore?.into === archive.url;
@@ -57,14 +67,14 @@ export function planSite(site: Site, state: SiteState, fixed: Cluster['fixed']):
     );
   const before = isPending && restore !== undefined ? state.pending : state.cluster;
   if (restore !== undefined && restore.from !== before?.restore?.from)
-    throw siteError(`${file}: restore.reconciled is true, but this restore has not begun`, `remove it, and follow ${RESTORE}`);
+    throw siteError(`${file}: restore.reconciled is true, but this restore has not begun`, `remove it, and follow ${RESTORE_PAGE}`);
   const cluster = before === undefined ? newCluster(site, fixed) : changedCluster(site, before, fixed);
   return { cluster, state: { version: 1, cluster } };
 }
 
 /** A path is exempt, because it can hold a newer backup. */
 function checkNotRestored({ file, restore }: Site, cluster: Cluster | undefined): void {
-  if (restore === undefined || restore.from.startsWith('/') || restore.from !== cluster?.restore?.from) return;
+  if (restore === undefined || restore.drill || restore.from.startsWith('/') || restore.from !== cluster?.restore?.from) return;
   throw siteError(
     `${file}: ${restore.from} was already restored, and lacks the transactions since then`,
     `set restore.from to ${cluster.archive ?? 'the latest backup'}. Only to discard those transactions, delete state.json in --out instead`,
