@@ -237,10 +237,11 @@ package-test: build
 
 ## Test the bundles of `deploy init` on machines with systemd. Not part of test-long
 ## Needs root, cgroup v1, systemd-nspawn, debootstrap, SeaweedFS and PostgreSQL
-systemd-test: build pack build/release-package-e106efe
-	@bash test/rigs/systemd.sh up build/packages/ledgerline-[0-9]*.tgz build/release-package-e106efe/*.tgz && \
+systemd-test: build pack build/release-package-e106efe build/release-package-6f3c8a0
+	@bash test/rigs/systemd.sh up build/packages/ledgerline-[0-9]*.tgz build/release-package-*/*.tgz && \
 	  trap 'bash test/rigs/systemd.sh down' EXIT && \
-	  bash test/rigs/systemd.sh run $(NODE) --test-reporter=spec build/test/processes/systemd/site.js
+	  bash test/rigs/systemd.sh run $(NODE) --test-reporter=spec build/test/processes/systemd/site.js && \
+	  bash test/rigs/systemd.sh run $(NODE) --test-reporter=spec build/test/processes/systemd/restores.js
 
 # The package of a released commit, built with its own dependencies.
 build/release-package-%:

@@ -3,150 +3,60 @@
 
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { createServer as createHttpServer } from 'node:http';
-import { connect, createServer, type NetConnectOpts } from 'node:net';
-import { join, resolve } from 'node:path';
-import { pipeline } from 'node:stream';
-import { text } from 'node:stream/consumers';
-import { after, test } from 'node:test';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Ledgerline } from '@ledgerline/client';
-import { stringify } from 'yaml';
 import { issue } from '../../../cmd/shared/authority.ts';
 import { VERSION } from '../../../rpc/version.ts';
 import { checkPayment } from '../../support/deployed-gateway.ts';
-import { OperatorShell } from '../../support/operator-shell.ts';
 import { commandsIn, Page, readPage, yamlIn } from '../../support/page.ts';
-import { TestPostgres } from '../../support/postgres.ts';
-import { Cleanups, SETTLE_MS, temporaryDirectory, until } from '../../support/processes.ts';
-import { TestS3 } from '../../support/s3.ts';
+import { until } from '../../support/processes.ts';
 
-const RIG = `bash '${resolve('test/rigs/systemd.sh')}'`;
-const WORKSTATION = '10.95.0.1';
-const HOSTS = ['n1', 'n2', 'n3'];
-const INSTALL = 'docs/operating/first-install.md';
-const RESTORE = 'docs/operating/bundle-restore.md';
+import {
+  addService,
+  apply,
+  asOperator,
+  certs,
+  checkFeeds,
+  checkPaidOnce,
+  directory,
+  edit,
+  HOSTS,
+  healthy,
+  INIT,
+  INSTALL,
+  INSTALL_ALL,
+  installPackage,
+  loseDisk,
+  offerFeeds,
+  offerStore,
+  onAll,
+  onEach,
+  RESTORE,
+  RIG,
+  removeSite,
+  s3,
+  shell,
+  site,
+  step,
+  tlsOf,
+  underPayments,
+  WORKSTATION,
+  writeCredentials,
+} from './workstation.ts';
+
 const ABANDON = 'docs/operating/fencing.md#abandon-a-restore';
 /** Its machines have no record of their revocations, so the upgrade must derive one. */
 const RELEASED = '0.5.0';
 const MEMBERS = 'docs/operating/maintenance.md#with-bundles';
-
-const cleanups = new Cleanups();
-const directory = await temporaryDirectory(cleanups);
-const [s3, postgres] = await Promise.all([TestS3.start(cleanups), TestPostgres.start(cleanups)]);
-const programs = {
-  ssh: `[ "$1" != -t ] || shift; exec ${RIG} ssh "$@"`,
-  scp: `case $2 in *:*) ssh "\${2%:*}" tar c "\${2#*:}" | tar x ;; *) eval "to=\\\${$#}"; shift
-    for from; do [ "$from" = "$to" ] || tar c -C "$(dirname "$from")" "$(basename "$from")" | ssh "\${to%:}" tar x; done ;; esac`,
-};
-const shell = await OperatorShell.open(cleanups, {
-  url: '',
-  cwd: directory,
-  programs,
-  env: { RIG_DIR: process.env.RIG_DIR, RIG_BASE: process.env.RIG_BASE, RIG_INSIDE: '1' },
-});
-const certs = join(directory, 'site/certs');
-const tlsOf = (name: string) => ({ ca: `${certs}/ca.crt`, certificate: `${certs}/${name}.crt`, key: `${certs}/${name}.key` });
-const site: Record<string, unknown> = {};
-const delivered: string[] = [];
-/** The offset of each acknowledged key. */
-const paid = new Map<string, number>();
-let hasFailed = false;
-after(() => cleanups.run());
-
-function step(name: string, body: () => Promise<void>): void {
-  test(name, async () => {
-    assert.ok(!hasFailed, 'an earlier step failed');
-    hasFailed = true;
-    await body();
-    hasFailed = false;
-  });
-}
-
-function forward(port: number, target: NetConnectOpts): void {
-  createServer((socket) => pipeline(socket.unref(), connect(target).unref(), socket, () => {}))
-    .listen(port, WORKSTATION)
-    .unref();
-}
-
-/** Updates `site.yaml`, with the bucket of the test in place of the manual's. */
-function edit(keys: object): void {
-  writeFileSync(join(directory, 'site.yaml'), stringify(Object.assign(site, keys)).replaceAll('acme-ledger', 'ledgerline'));
-}
-
-const asOperator = (command: string) => shell.run(`. site/operator.env; ${command}`);
-const healthy = () => shell.repeat('. site/operator.env; ledgerline status --check');
-const [INIT = '', INSTALL_ALL = ''] = commandsIn(readPage(`${INSTALL}#3-install-the-bundles`));
-
-/** Runs a loop of the manual with a timeout for each host, and fails at an error. Returns the output. */
-async function onAll(loop: string): Promise<string> {
-  let output = '';
-  for (const host of HOSTS) output += (await shell.run(loop, { values: { 'n1 n2 n3': host, '|| break': '|| exit 1' } })).out;
-  return output;
-}
-
-const apply = (script = 'install.sh') => shell.run(INIT).then(() => onAll(INSTALL_ALL.replace('install.sh', script)));
-const connectService = () =>
-  Ledgerline.connect('ledgerline://n1:7401,n2:7401,n3:7401', { tls: tlsOf('payments'), defaultDeadlineMs: SETTLE_MS });
-const pay = (ledger: Ledgerline, key: string) => ledger.accounts().transfer({ key, from: 'wallets:alice', to: 'shop', amount: 1n });
-
-/** No payment may fail while `body` runs. */
-async function underPayments(body: () => Promise<unknown>): Promise<void> {
-  await using ledger = await connectService();
-  let isOver = false;
-  const payments = async (): Promise<void> => {
-    for (; !isOver; await sleep(250)) paid.set(`pay:${paid.size}`, (await pay(ledger, `pay:${paid.size}`)).offset);
-  };
-  await Promise.all([payments(), body().finally(() => (isOver = true))]);
-}
-
-async function checkPaidOnce(): Promise<void> {
-  await healthy();
-  await using ledger = await connectService();
-  assert.equal((await ledger.accounts().get('shop'))?.balance, BigInt(paid.size));
-  for (const [key, offset] of paid) assert.equal((await pay(ledger, key)).offset, offset, key);
-}
-
-async function checkFeeds(): Promise<void> {
-  const [pool, key] = [postgres.pool(), `pay:${paid.size}`];
-  await underPayments(async () => {});
-  await until('the webhook delivers', () => delivered.some((body) => body.includes(`"${key}"`)));
-  await until('the mirror copies', async () => (await pool.query('SELECT FROM ledger.transactions WHERE key = $1', [key])).rowCount === 1);
-}
-
-const loseDisk = (host: string) => shell.run(`ssh ${host} 'sudo systemctl stop ledgerline && sudo rm -rf /var/lib/ledgerline*'`);
-
-function writeCredentials(env = s3.env): void {
-  const variables = Object.entries({ ...env, AWS_ENDPOINT_URL_S3: `http://${WORKSTATION}:9000` });
-  writeFileSync(join(directory, 's3.env'), variables.map((pair) => pair.join('=')).join('\n'));
-}
-
-const onEach = (command: string) => Promise.all(HOSTS.map((host) => shell.run(`ssh ${host} '${command}'`)));
-
-/** npm is slow, so it runs once for each version, and the machines copy the result. */
-async function installPackage(version: string): Promise<void> {
-  const [install = ''] = commandsIn(readPage(`${INSTALL}#1-install`));
-  const [files, copy] = ['bin/ledgerline lib/node_modules/ledgerline', `/share/${version}.tar`];
-  await shell.run(
-    `ssh ops 'cd /share; [ -e ${copy} ] || { ${install.replace(VERSION, version)} && tar cf ${copy} -C /usr/local ${files}; }'`,
-  );
-  await onEach(`cd /usr/local && sudo rm -rf ${files} && sudo tar xf ${copy}`);
-}
-
-async function addService(): Promise<void> {
-  await healthy();
-  for (const command of commandsIn(readPage(`${INSTALL}#5-add-a-service`))) await asOperator(command);
-}
 
 const asReleased = (command: string) => shell.run(`PATH="$RIG_DIR/ledgerline-${RELEASED}/bin:$PATH"; ${command}`);
 const checkVersion = async (version: string) => assert.match((await healthy()).out, new RegExp(` version ${version}$`, 'm'));
 const refusalOf = async (bundle: string) => (await shell.run(`ssh n1 sudo sh ${bundle}/install.sh`, { exit: 1 })).err;
 
 step(`${RELEASED} installs a site, and revokes a certificate and a token`, async () => {
-  forward(9000, { host: '127.0.0.1', port: Number(new URL(s3.endpoint).port) });
-  writeCredentials();
+  await removeSite();
+  offerStore();
   await installPackage(RELEASED);
   const keys = Object.assign(yamlIn(INSTALL), { strictLevel: 2 }); // The highest level of that release.
   edit({ ...keys, archive: { ...keys.archive, url: 's3://ledgerline/released' }, gateway: { machines: ['n1'] } });
@@ -174,9 +84,7 @@ step('the upgrade is rolled back under payments', async () => {
 });
 
 step('the first installation gives a healthy cluster', async () => {
-  await onEach('sudo systemctl stop "ledgerline*" && sudo rm -rf n? /{etc,var/lib,var/log,etc/systemd/system{,/*.wants}}/ledgerline*');
-  await shell.run('rm -r site');
-  paid.clear();
+  await removeSite();
   await installPackage(VERSION);
   edit({ ...yamlIn(INSTALL), gateway: undefined });
   await apply();
@@ -184,15 +92,7 @@ step('the first installation gives a healthy cluster', async () => {
 });
 
 step('gateways and feeds are added, and a second installation restarts nothing', async () => {
-  forward(5432, { path: `${postgres.address.host}/.s.PGSQL.5432` });
-  writeFileSync(join(directory, 'books.url'), `postgres://postgres@${WORKSTATION}/postgres`);
-  const receiver = createHttpServer(async (request, response) => {
-    if (request.url === '/?a=$b&c=%20') delivered.push(await text(request));
-    response.setHeader('connection', 'close').end();
-  });
-  await once(receiver.listen(8080, WORKSTATION).unref(), 'listening');
-  const keys = yamlIn(`${INSTALL}#gateways-and-feeds`);
-  Object.assign(keys.webhooks.orders, { to: `http://${WORKSTATION}:8080/?a=$b&c=%20`, args: ['--allow-http'] });
+  const keys = await offerFeeds();
   edit(keys);
   const token = (await asOperator('ledgerline gateway token create till --role writer')).out.trim();
   await underPayments(async () => {
@@ -259,9 +159,9 @@ step('every service returns after a power cut of all machines', async () => {
 step('old data does not serve after a restore, until the restore is abandoned', async () => {
   const { archive } = site;
   await shell.run(new Page(RESTORE).next('for host'));
-  edit({ ...yamlIn(RESTORE), archive: { ...Object(archive), url: 's3://ledgerline/abandoned' } });
+  edit({ restore: yamlIn(RESTORE).restore, archive: { ...Object(archive), url: 's3://ledgerline/abandoned' } });
   await apply('restore.sh');
-  await healthy();
+  await shell.repeat('. site/operator.env; ledgerline status | grep "lag 0 ms"');
   await onEach('sudo systemctl stop ledgerline && sudo rm -r /var/lib/ledgerline && sudo mv /var/lib/ledgerline{.old,}');
   await onEach('sudo systemctl start ledgerline');
   for (const host of HOSTS)
@@ -281,7 +181,7 @@ step('the cluster is restored after a lost majority', async () => {
   await shell.repeat('. site/operator.env; ledgerline transfer-leader --to n1');
   await underPayments(() => sleep(1_000));
   for (const host of ['n2', 'n3']) await loseDisk(host);
-  const page = new Page(RESTORE);
+  const page = new Page(`${RESTORE}#1-restore`);
   await shell.run(page.next('for host'));
   const keys = yamlIn(RESTORE);
   edit(keys);
@@ -292,11 +192,11 @@ step('the cluster is restored after a lost majority', async () => {
   await onAll(page.next('for host'));
   await shell.repeat(page.next('. site/operator.env'));
   page.end();
-  await checkPaidOnce();
   await shell.run('ssh n1 systemctl is-active ledgerline-gateway ledgerline-feed@orders', { exit: 3 });
   await shell.run('ssh n1 cp -r n1 stale');
   edit({ restore: { ...keys.restore, reconciled: true } });
-  await underPayments(apply);
+  await apply();
+  await checkPaidOnce();
   await checkFeeds();
 });
 

@@ -1,0 +1,204 @@
+// Takes a site of the last release through restores, a new archive key and a drill, on machines with a real systemd.
+// `make systemd-test` runs it like site.ts. The steps build on each other.
+
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Ledgerline } from '@ledgerline/client';
+import { Agent, fetch } from 'undici';
+import { stringify } from 'yaml';
+import { VERSION } from '../../../rpc/version.ts';
+import { commandsIn, Page, readPage, yamlIn } from '../../support/page.ts';
+import { SETTLE_MS, until } from '../../support/processes.ts';
+
+import {
+  addService,
+  apply,
+  asOperator,
+  checkFeeds,
+  checkPaidOnce,
+  connectService,
+  directory,
+  edit,
+  INIT,
+  INSTALL,
+  INSTALL_ALL,
+  installPackage,
+  offerFeeds,
+  offerStore,
+  onAll,
+  onEach,
+  paid,
+  postgres,
+  RESTORE,
+  removeSite,
+  shell,
+  site,
+  step,
+  tlsOf,
+  underPayments,
+} from './workstation.ts';
+
+const RELEASED = '0.6.0';
+const NEW_KEY = `${INSTALL}#replace-the-archive-key`;
+/** The hold outlasts its capture, but not the restore. */
+const HOLD_MS = 30_000;
+const setLink = offerStore();
+const feeds = await offerFeeds();
+const archiveAt = (name: string) => ({ url: `s3://ledgerline/${name}`, credentialsFile: 's3.env' });
+const connectOperator = () =>
+  Ledgerline.connect('ledgerline://n1:7401,n2:7401,n3:7401', { tls: tlsOf('operator'), defaultDeadlineMs: SETTLE_MS });
+const archiveAll = (name: string) =>
+  asOperator(`set -a; . ./s3.env; ledgerline backup save s3://ledgerline/${name} --key-file site/secrets/archive.key`);
+const keysIn = async (table: string) => (await postgres.pool().query(`SELECT key FROM ledger.${table}`)).rows.map(({ key }) => key);
+const lostKeys: string[] = [];
+const CHARGE = { from: 'wallets:alice', to: 'shop' };
+const HOLD = 'pay:hold';
+
+async function stopSite(): Promise<void> {
+  await onEach('sudo rm -rf /var/lib/ledgerline.old');
+  await shell.run(new Page(RESTORE).next('for host'));
+}
+
+/** Sends a request of the scoped service to the gateway of the pause. */
+async function resubmit(key: string, { path, body }: { path: string; body: object }) {
+  const [ca, cert, privateKey] = Object.values(tlsOf('payments')).map((file) => readFileSync(file, 'utf8'));
+  const dispatcher = new Agent({ connect: { ca, cert, key: privateKey } });
+  const headers = { 'content-type': 'application/json', 'idempotency-key': key };
+  try {
+    const response = await fetch(`https://n1:7402/v1/${path}`, { dispatcher, method: 'POST', headers, body: JSON.stringify(body) });
+    const answer = await response.text();
+    assert.equal(response.status, 200, answer);
+    paid.set(key, Number(JSON.parse(answer).offset));
+  } finally {
+    await dispatcher.close();
+  }
+}
+
+step(`a site of ${RELEASED} is restored with the values of that release, and does not pause`, async () => {
+  await removeSite();
+  await installPackage(RELEASED);
+  edit({ ...yamlIn(INSTALL), ...feeds, strictLevel: 2, archive: archiveAt('first') });
+  await shell.run(`PATH="$RIG_DIR/ledgerline-${RELEASED}/bin:$PATH"; ${INIT}`);
+  await onAll(INSTALL_ALL);
+  await addService();
+  await checkFeeds();
+  await archiveAll('first');
+  await stopSite();
+  const restore = { from: 's3://ledgerline/first', fenced: true };
+  edit({ archive: archiveAt('production'), restore: { ...restore, paused: true } });
+  await assert.rejects(apply('restore.sh'), /written by a later version/);
+  await installPackage(VERSION);
+  edit({ restore });
+  assert.match(await apply('restore.sh'), /this restore does not pause/);
+  await checkPaidOnce();
+  edit({ restore: { ...restore, reconciled: true } });
+  await underPayments(apply);
+  await checkFeeds();
+});
+
+step('a drill runs beside the live site, and refuses its directory and machines', () =>
+  underPayments(async () => {
+    const page = new Page(`${RESTORE}#drills`);
+    const describe = (host: string) =>
+      writeFileSync(
+        join(directory, 'drill.yaml'),
+        stringify({ ...feeds, ...yamlIn(`${RESTORE}#drills`), hosts: [host] }).replaceAll('acme-ledger', 'ledgerline'),
+      );
+    const [init, values] = [page.next('ledgerline deploy init'), { d1: 'ops' }];
+    describe('n1');
+    assert.match((await shell.run(init, { exit: 2 })).err, /n1 belongs to the site/);
+    describe('ops');
+    assert.match((await shell.run(init, { exit: 2, values: { '--out drill': '--out site' } })).err, /not a drill/);
+    await shell.run(init);
+    assert.match((await shell.run('scp -r drill/ops n1:; ssh n1 sudo sh ops/restore.sh', { exit: 1 })).err, /belongs to production/);
+    await shell.run(page.next('scp'), { values });
+    assert.match((await shell.repeat(page.next('. drill/operator.env'))).out, /wallets:alice/);
+    await shell.run(
+      `sed -i 's/^  drill: true/&\\n  reconciled: true/' drill.yaml; ${init}; scp -r drill/ops ops:; ssh ops sudo sh ops/install.sh`,
+    );
+    await shell.run('. drill/operator.env; ledgerline transfer --key drill --from bank --to shop --amount 1.00');
+    await shell.run('ssh ops "test ! -e /etc/ledgerline-feed && ! sudo grep ancestors /var/lib/ledgerline-bootstrap/record.json"');
+    for (const command of ['ssh', 'ssh']) await shell.run(page.next(command), { values });
+    await shell.run(page.next('rm'));
+    page.end();
+  }),
+);
+
+step('the archive key is replaced under payments', async () => {
+  const [create = '', ...copy] = commandsIn(readPage(NEW_KEY).replaceAll('acme-ledger', 'ledgerline'));
+  await underPayments(async () => {
+    await asOperator([create, ...copy].join('\n'));
+    edit(yamlIn(NEW_KEY));
+    assert.equal((await apply()).match(/started ledgerline\.service/g)?.length, 3);
+    await asOperator(copy.join('\n'));
+  });
+  await shell.run('ssh n3 sudo cat /etc/ledgerline/archive.key | cmp - new.key; ssh n3 sudo systemctl start ledgerline-verify.service');
+  await checkPaidOnce();
+});
+
+step('the site fails with a capture, a decline and payments that are not archived', async () => {
+  await using ledger = await connectOperator();
+  await using service = await connectService();
+  await service.accounts().hold({ key: HOLD, ...CHARGE, amount: 1n, expiresInMs: HOLD_MS });
+  await archiveAll('production-b');
+  setLink('cut');
+  await service.accounts().capture({ key: 'pay:capture', hold: HOLD });
+  await assert.rejects(service.accounts().transfer({ key: 'pay:declined', ...CHARGE, amount: 6_000n }), { code: 'DECLINED' });
+  const archived = paid.size;
+  await checkFeeds();
+  lostKeys.push(...[...paid.keys()].slice(archived));
+  await ledger.accounts().open({ id: 'wallets:bob', asset: 'EUR/2' });
+  await stopSite();
+  setLink('up');
+});
+
+step('a paused restore refuses new traffic, also after another installation, and its mirror lists the loss', async () => {
+  const keys = yamlIn(RESTORE);
+  const restore = { ...keys.restore, from: 's3://ledgerline/production-b' };
+  edit({ ...keys, restore: { ...restore, reconciled: true } });
+  await assert.rejects(apply('restore.sh'), /this restore has not begun/);
+  edit({ restore });
+  await apply('restore.sh');
+  await shell.repeat('. site/operator.env; ledgerline status');
+  edit({ config: { limits: { connections: 500 } } });
+  await apply();
+  await using service = await connectService();
+  await assert.rejects(service.accounts().transfer({ key: 'pay:early', ...CHARGE, amount: 1n }, { deadlineMs: 5_000 }), /paused/);
+  await shell.run('ssh n1 systemctl is-active ledgerline-gateway ledgerline-feed@orders', { exit: 3 });
+  await until('the mirror rewinds', async () => {
+    const lost = await keysIn('lost_transactions').catch((): string[] => []);
+    return ['pay:capture', ...lostKeys].every((key) => lost.includes(key));
+  });
+});
+
+step('after reconciliation, the bundles resume the cluster with every cent right', async () => {
+  const reconcile = new Page(`${RESTORE}#2-reconcile`).next('ssh');
+  assert.match((await shell.run(reconcile, { exit: 1 })).out, /pay:capture/);
+  await resubmit('pay:capture', { path: `holds/${HOLD}/capture`, body: {} });
+  paid.delete('pay:capture');
+  for (const key of lostKeys) await resubmit(key, { path: 'transfers', body: { ...CHARGE, amount: '1' } });
+  // Only the directories of a majority prove that nothing else is missing.
+  await shell.run('ssh n2 sudo tar c -C /var/lib ledgerline.old | ssh n1 "sudo rm -rf ledgerline.old; sudo tar x"');
+  await shell.run(reconcile, { values: { '--apply': 'ledgerline.old --apply' } });
+  const archived = await shell.run('ssh n1 sudo sh n1/reconcile.sh s3://ledgerline/production-b', { exit: 1 });
+  assert.match(archived.out + archived.err, /records/);
+
+  edit({ restore: { ...Object(site.restore), reconciled: true }, webhooks: { orders: { ...feeds.webhooks.orders, rewind: true } } });
+  const [init = '', loop = ''] = commandsIn(readPage(`${RESTORE}#3-resume`));
+  await shell.run(init);
+  await onAll(loop);
+  await assert.rejects(resubmit('pay:late', { path: 'transfers', body: { ...CHARGE, amount: '1' } }), /fetch failed/);
+  await shell.run('ssh n1 test ! -e /etc/ledgerline-gateway/gateway.reconcile.key');
+  await using ledger = await connectOperator();
+  await using service = await connectService();
+  await ledger.accounts().transfer({ key: 'deposit-2', from: 'bank', to: 'wallets:alice', amount: 10_000n });
+  await assert.rejects(service.accounts().transfer({ key: 'pay:declined', ...CHARGE, amount: 6_000n }), { code: 'VOID' });
+  const balances = await Promise.all(
+    ['shop', 'wallets:alice', 'wallets:bob'].map(async (id) => (await ledger.accounts().get(id))?.balance),
+  );
+  assert.deepEqual(balances, [paid.size + 1, 15_000 - paid.size - 1, 0].map(BigInt));
+  await ledger.accounts().reverse({ key: 'refund', of: 'pay:capture' });
+  await checkPaidOnce();
+  await checkFeeds();
+});

@@ -1,0 +1,160 @@
+// Paused restores, drills and new archive keys of a site, on a simulated machine.
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { type TestContext, test } from 'node:test';
+import { runAbandonRestore, runInstall, runRestore } from '../../../cmd/cli/deploy/scripts.ts';
+import { crlIn } from '../../../cmd/shared/authority.ts';
+import { TestMachine, testSite } from '../../support/site.ts';
+
+const [NODE, GATEWAY, RECONCILE] = ['ledgerline.service', 'ledgerline-gateway.service', 'ledgerline-reconcile.service'];
+const [MIRROR, WEBHOOK] = ['ledgerline-feed@books.service', 'ledgerline-feed@orders.service'];
+const FEED = { databaseFile: 'books.url', rewind: true };
+const SERVICES = {
+  gateway: {},
+  mirrors: { books: FEED },
+  webhooks: { orders: { ...FEED, to: 'https://orders.example.com', from: 'now' } },
+};
+
+async function setUp(t: TestContext, more: object = {}) {
+  const { path, init } = await testSite(t);
+  cpSync('test/fixtures/backup-format-1', path('backup'), { recursive: true });
+  const site = { hosts: ['n1', 'n2', 'n3'], archive: { enabled: false }, config: { cluster: { partitions: 2 } }, ...more };
+  const machine = new TestMachine(path('root'));
+  const context = { env: {}, signal: t.signal, isTerminal: false, async sleep() {}, streams: { out() {}, err() {} } };
+  const [bundle, data] = [path('site/n1'), path('root/var/lib/ledgerline')];
+  return {
+    ...{ path, machine },
+    read: (name: string) => readFileSync(path(name), 'utf8'),
+    change: (keys: object, exit = 0) => init({ ...site, ...keys }, exit),
+    describe: (keys: object, exit = 0) => init({ ...site, restore: { from: path('backup'), fenced: !('drill' in keys), ...keys } }, exit),
+    install: (from = bundle) => runInstall({ bundle: from }, context, machine).then(() => machine.calls.splice(0)),
+    restore: (discard: string[] = []) => runRestore({ bundle, discard }, context, machine).then(() => machine.calls.splice(0)),
+    abandon: () => runAbandonRestore({ bundle, force: true }, context, machine),
+    bootstrap(): void {
+      mkdirSync(`${data}/key-index`, { recursive: true });
+      writeFileSync(`${data}/genesis`, '');
+      // The check of the configuration would refuse this genesis beside restored data.
+      machine.run = async (words, env) =>
+        words[1] === 'serve' ? { isOk: true, output: '' } : TestMachine.prototype.run.call(machine, words, env);
+    },
+    loseData(): void {
+      machine.active.clear();
+      rmSync(data, { recursive: true, force: true });
+    },
+  };
+}
+
+test('a pause runs the mirror and its own gateway, and ends once, before the other services start', async (t) => {
+  const { path, read, machine, describe, install, restore, bootstrap } = await setUp(t, SERVICES);
+  assert.match(await describe({ paused: true }), /resubmit through https:\/\/n1:7402/);
+  assert.deepEqual(await restore(), ['health', NODE, RECONCILE, MIRROR]);
+  assert.match(read('root/etc/ledgerline-feed/books/environment'), /mirror run --rewind/);
+  await describe({ paused: true });
+  assert.deepEqual(await install(), []);
+  await describe({ reconciled: true });
+  await assert.rejects(install(), /has not started/);
+  bootstrap();
+  machine.cluster = { isOk: false, output: 'no quorum' };
+  await assert.rejects(install(), /no quorum/);
+  assert.deepEqual([...machine.active], [NODE, MIRROR]);
+  machine.cluster.isOk = true;
+  machine.calls.length = 0;
+  assert.deepEqual([await install(), await install()], [['resume', GATEWAY, WEBHOOK], []]);
+  assert.match(read('root/etc/ledgerline-feed/orders/environment'), /--rewind/);
+  assert.equal(existsSync(path('root/etc/ledgerline-gateway/gateway.reconcile.key')), false);
+  const revoked = [...((await crlIn(path('root/etc/ledgerline/crl.pem')))?.entries().keys() ?? [])];
+  assert.equal(revoked.join().toUpperCase(), new X509Certificate(read('site/certs/gateway.reconcile.crt')).serialNumber);
+});
+
+test('the gateway of a pause has neither the usual port nor a machine without a node', async (t) => {
+  const gateway = { machines: ['edge'], role: 'writer', args: ['--listen', '0.0.0.0:7402', '--max-rate=5'] };
+  const { path, read, describe } = await setUp(t, { gateway });
+  await describe({ paused: true });
+  assert.match(read('site/n1/etc/ledgerline-gateway/environment'), /"--max-rate=5 --reconcile --listen=0.0.0.0:7403"/);
+  assert.equal(existsSync(path('site/edge/etc')), false);
+});
+
+test('neither the bundle of an earlier restore nor the removal of restore ends a pause', async (t) => {
+  const { path, machine, change, describe, install, restore, bootstrap } = await setUp(t);
+  for (const reconciled of [false, true]) await describe({ paused: true, reconciled });
+  await assert.rejects(restore(), /already reconciled/);
+  cpSync(path('site/n1'), path('earlier'), { recursive: true });
+  await describe({ paused: true });
+  await restore();
+  bootstrap();
+  const statusOf = (paused?: true) => () => ({ isOk: true, output: JSON.stringify({ cluster: 'c', partitions: [{}, { paused }] }) });
+  machine.status = statusOf(true);
+  await assert.rejects(install(path('earlier')), /may still be paused/);
+  await change({});
+  await assert.rejects(install(), /may still be paused/);
+  machine.status = statusOf();
+  assert.deepEqual(await install(), []);
+});
+
+test('a restore warns unless it pauses, and cannot change that afterwards', async (t) => {
+  const { describe, install, restore, loseData } = await setUp(t);
+  for (const paused of [true, false]) {
+    loseData();
+    assert.equal((await describe({ paused })).includes('does not pause'), !paused);
+    await restore();
+    await describe({ paused: !paused });
+    await assert.rejects(install(), paused ? /was restored paused/ : /is not paused/);
+  }
+});
+
+test('a drill records no ancestor, starts no feed, and never becomes production', async (t) => {
+  const { path, read, change, describe, install, restore, abandon } = await setUp(t, SERVICES);
+  await describe({ drill: true });
+  assert.equal(JSON.parse(read('site/n1/bundle.json')).version, 2);
+  await assert.rejects(restore(['none']), /discards nothing/);
+  await restore();
+  assert.equal(existsSync(path('root/var/lib/ledgerline-bootstrap/record.json')), false);
+  await describe({ drill: true, reconciled: true });
+  assert.deepEqual(await install(), [GATEWAY]);
+  await assert.rejects(abandon(), /replaced no cluster/);
+  for (const output of [await change({}, 2), await describe({}, 2)]) assert.match(output, /cannot become production/);
+});
+
+test('a drill refuses the directory, the hosts and the machines of production', async (t) => {
+  const { path, change, describe, install, restore, loseData } = await setUp(t);
+  await change({});
+  await install();
+  assert.match(await describe({ drill: true }, 2), /not a drill/);
+  cpSync(path('site'), path('production'), { recursive: true });
+  rmSync(path('site/state.json'));
+  assert.match(await describe({ drill: true }, 2), /not a drill/);
+  rmSync(path('site'), { recursive: true });
+  assert.match(await describe({ drill: true }, 2), /n1 belongs to the site in .*production/);
+  rmSync(path('production'), { recursive: true });
+  await describe({ drill: true });
+  loseData();
+  for (const script of [install, restore]) await assert.rejects(script(), /belongs to production/);
+});
+
+test('a new archive key needs a new location and a restart, and the old one stays with its archive', async (t) => {
+  const { path, read, machine, change, install, bootstrap } = await setUp(t);
+  for (const name of ['one', 'two']) mkdirSync(path(name));
+  const at = (name: string, keyFile?: string) => ({ archive: { url: `file://${path(name)}`, keyFile } });
+  const former = 'root/etc/ledgerline/former-keys';
+  const installed = () => ['../archive.key', ...readdirSync(path(former))].map((name) => read(`${former}/${name}`));
+  await change(at('one'));
+  await install();
+  bootstrap();
+  cpSync(path('site/n1'), path('earlier'), { recursive: true });
+  const [old, next] = [read('site/secrets/archive.key'), `${'cd'.repeat(32)}\n`];
+  writeFileSync(path('new.key'), next);
+  await change(at('two', 'new.key'));
+  machine.cluster = { isOk: false, output: 'n1 must keep running' };
+  await assert.rejects(install(), /must keep running/);
+  assert.equal(read('root/etc/ledgerline/archive.key'), old);
+  machine.cluster.isOk = true;
+  assert.ok((await install()).includes(NODE));
+  await change(at('two'));
+  assert.deepEqual([await install(), installed()], [[], [next, old]]);
+  await assert.rejects(install(path('earlier')), /newer than this bundle/);
+  assert.match(await change(at('one', 'new.key'), 2), /key of an archive is fixed/);
+  await change(at('one'));
+  await install();
+  assert.deepEqual(installed(), [old, next]);
+});
