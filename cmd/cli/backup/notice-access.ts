@@ -29,7 +29,7 @@ export async function withNotices<T>(
   try {
     signal.throwIfAborted();
     const keyFiles = [access, listed, config.archive].flatMap((known) => known?.keyFile ?? []);
-    const notices = await Notices.open(store, [...keyFiles, undefined]);
+    const notices = await Notices.open(store, [...keyFiles, ...(config.archive?.formerKeyFiles ?? []), undefined]);
     return notices && (await body(notices));
   } finally {
     signal.removeEventListener('abort', close);
