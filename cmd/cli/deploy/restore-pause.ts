@@ -11,7 +11,7 @@ import { isBootstrapped, queryStatus, waitFor } from './node-checks.ts';
 
 const PAUSE_FILE = '/etc/ledgerline/paused-restore';
 
-export const NOT_PAUSED = `WARNING: this restore does not pause, so retries can pay twice, and holds expire before you reconcile. A recovery needs restore.paused: true (${RESTORE_PAGE})`;
+export const NOT_PAUSED = `This restore does not pause, so retries can pay twice, and holds expire before you reconcile. A recovery needs restore.paused: true (${RESTORE_PAGE})`;
 
 /** Call it before the data directory is written. */
 export async function recordPause(installation: Installation): Promise<void> {

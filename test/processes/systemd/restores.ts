@@ -90,7 +90,7 @@ step(`a site of ${RELEASED} is restored with the values of that release, and doe
   await assert.rejects(apply('restore.sh'), /written by a later version/);
   await installPackage(VERSION);
   edit({ restore });
-  assert.match(await apply('restore.sh'), /this restore does not pause/);
+  assert.match(await apply('restore.sh'), /This restore does not pause/);
   await checkPaidOnce();
   edit({ restore: { ...restore, reconciled: true } });
   await underPayments(apply);
@@ -175,7 +175,7 @@ step('a paused restore refuses new traffic, also after another installation, and
 step('after reconciliation, the bundles resume the cluster with every cent right', async () => {
   const reconcile = new Page(`${RESTORE}#2-reconcile`).next('ssh');
   assert.match((await shell.run(reconcile, { exit: 1 })).out, /pay:capture/);
-  await resubmit('pay:capture', { path: `holds/${HOLD}/capture`, body: {} });
+  await resubmit('pay:capture', { path: 'captures', body: { hold: HOLD } });
   paid.delete('pay:capture');
   for (const key of lostKeys) await resubmit(key, { path: 'transfers', body: { ...CHARGE, amount: '1' } });
   // Only the directories of a majority prove that nothing else is missing.
