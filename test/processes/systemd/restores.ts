@@ -173,14 +173,14 @@ step('a paused restore refuses new traffic, also after another installation, and
 });
 
 step('after reconciliation, the bundles resume the cluster with every cent right', async () => {
-  const reconcile = new Page(`${RESTORE}#2-reconcile`).next('ssh');
+  // Only the directories of a majority prove that nothing else is missing.
+  await shell.run('ssh n2 sudo tar c -C /var/lib ledgerline.old | ssh n1 "sudo rm -rf ledgerline.old; sudo tar x"');
+  const reconcile = new Page(`${RESTORE}#2-reconcile`).next('ssh').replace('--apply', 'ledgerline.old --apply');
   assert.match((await shell.run(reconcile, { exit: 1 })).out, /pay:capture/);
   await resubmit('pay:capture', { path: 'captures', body: { hold: HOLD } });
   paid.delete('pay:capture');
   for (const key of lostKeys) await resubmit(key, { path: 'transfers', body: { ...CHARGE, amount: '1' } });
-  // Only the directories of a majority prove that nothing else is missing.
-  await shell.run('ssh n2 sudo tar c -C /var/lib ledgerline.old | ssh n1 "sudo rm -rf ledgerline.old; sudo tar x"');
-  await shell.run(reconcile, { values: { '--apply': 'ledgerline.old --apply' } });
+  await shell.run(reconcile);
   const archived = await shell.run('ssh n1 sudo sh n1/reconcile.sh s3://ledgerline/production-b', { exit: 1 });
   assert.match(archived.out + archived.err, /records/);
 
