@@ -128,6 +128,7 @@ const RUNNING_A_CLUSTER: readonly NamedCommand[] = [
     route(kubernetes.PREPARE, async () => (await import('./kubernetes/prepare.ts')).runPrepare),
     route(kubernetes.RESTORE, async () => (await import('./kubernetes/restore-volume.ts')).runRestoreVolume),
     route(kubernetes.EXPORT, async () => (await import('./kubernetes/export-volume.ts')).runExportVolume),
+    route(kubernetes.DOWNLOAD, async () => (await import('./kubernetes/export-volume.ts')).runDownloadVolume),
   ]),
 ];
 

@@ -26,6 +26,8 @@ const recordSchema = z
     owner: z.string().exactOptional(),
     incarnations: z.string().exactOptional(),
     request: z.string().exactOptional(),
+    replaces: z.string().exactOptional(),
+    discard: z.string().exactOptional(),
     ancestors: z.string().exactOptional(),
     digest: z.string().exactOptional(),
     omitted: z.string().exactOptional(),

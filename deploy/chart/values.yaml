@@ -75,6 +75,7 @@ clients: {}
 #   books:
 #     databaseSecret: books    # a Secret whose key `url` is a PostgreSQL URL
 #     replicas: 1              # a second instance is a standby
+#     rewind: false            # after a restore, continues where the histories part; a mirror then runs in the pause
 #     args: []                 # further flags, such as --schema=books
 #     resources: { requests: { cpu: 100m, memory: 256Mi } }
 mirrors: {}
@@ -105,12 +106,24 @@ tls:
   caSecret: ""
   # Each new text revokes the existing certificates of a name once, as in `shop: leaked in March`.
   revoke: {}
+  # Replaces the built-in CA in three upgrades, as in { reason: leaked in March, step: 1 }.
+  replaceCa: {}
   # A cert-manager issuer that provides ca.crt, such as { name: ledger, kind: Issuer }.
   issuerRef: {}
   # You create and renew the Secrets, which the notes of `helm install --dry-run` list.
   existingSecrets: false
 
 # Restores a ledger into this release: docs/operating/kubernetes-restore.md.
+#   release: ledger            # the old StatefulSet
+#   from: s3://acme/ledger     # its archive
+#   fromClaims: []             # its surviving claims
+#   to: ["1:1234"]             # a recovery target; or `until`, with a time
+#   discard: []                # the archives whose later transactions you give up
+#   fenced: false              # confirms that the old nodes cannot run again
+#   paused: false              # refuses new traffic until `reconciled`; set it for every recovery
+#   laterClaims: []            # further old claims to export for `ledgerline reconcile`
+#   reconciled: false          # resumes, and starts the gateways and feeds
+#   drill: false               # restores beside a running source, which it does not change
 restore: {}
 # The releases that this one has replaced. Once reconciled, it serves their addresses, and renews their clients' Secrets.
 formerNames: []

@@ -18,12 +18,16 @@
 #      kubectl patch pv $volume -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}' &&
 #        kubectl delete pvc data-$pod --wait=false && kubectl delete pod $pod
 # 5. Restore each of the first three pods from the backup, or from the old archive's URL if no volume had data. If the
-#    first prints --to flags, pass them to the others. Further pods join later.
+#    first prints --to flags, pass them to the others. Further pods join later. --replace fences the old cluster.
 #      kubectl cp left $pod:/tmp/left
-#      kubectl exec $pod -- ledgerline restore /tmp/left --config /etc/ledgerline/node.yaml
-# 6. When all three have succeeded, repeat the commands of step 1, start the nodes, and reconcile the services:
+#      kubectl exec $pod -- ledgerline restore /tmp/left --replace --config /etc/ledgerline/node.yaml
+# 6. When all three have succeeded, repeat the commands of step 1, and start the nodes, which are paused:
 #      kubectl apply -k deploy/kubernetes
 #      sh deploy/kubernetes-rollout.sh
+# 7. Reconcile (docs/operating/reconcile.md). Then resume, and restart the gateways and the services:
+#      kubectl cp left ledgerline-0:/tmp/left
+#      kubectl exec -i ledgerline-0 -- ledgerline reconcile /tmp/left
+#      kubectl exec ledgerline-0 -- ledgerline resume
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../kubernetes]

@@ -53,9 +53,9 @@ export const FENCING_BUGS = {
   },
   'archive-is-not-marked': {
     story: 'A restore is recorded only in its own namespace.',
-    file: 'cmd/cli/kubernetes/prepare.js',
-    find: 'await admitted.replacement.mark();',
-    replace: '',
+    file: 'cmd/cli/kubernetes/restore-mark.js',
+    find: 'await replacement.mark()',
+    replace: '{ notFenced: [] }',
     unit: `${RESTORE_TEST}: a restore in another namespace is refused, because the first has marked the archive`,
   },
   'takeover-of-another-ledger': {
@@ -69,7 +69,7 @@ export const FENCING_BUGS = {
     story: 'With an old copy of its record, a pod restores again after its release has served.',
     file: 'cmd/cli/kubernetes/restore-volume.js',
     find: 'await checkArchiveUnused(volume);',
-    replace: '',
+    replace: ';',
     unit: `${RESTORE_TEST}: without the hook, a pod neither starts an empty ledger nor restores twice`,
   },
   'drill-fences': {

@@ -41,7 +41,7 @@ export async function fenceSource(args: RestoreArguments, { context, render }: O
 }
 
 /** The new cluster bootstraps only when all of its nodes are restored, so the last one also finds the location empty. */
-async function checkNewArchive(
+export async function checkNewArchive(
   { link, otherUrls = [], earlier }: CheckedSource,
   { config: { archive }, context, render }: ArchiveContext,
 ): Promise<void> {

@@ -10,22 +10,35 @@ import * as z from 'zod';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { ROLES } from '../../../rpc/roles.ts';
 import { openRecord, type RecordStore } from '../../server/bootstrap-record.ts';
-import { certsError, crlIn, ensureCertificates, ISSUED_FILE, openAuthority, revoke, textIn } from '../../shared/authority.ts';
+import { certsError, crlIn, crlsIn, ensureCertificates, ISSUED_FILE, openAuthority, textIn } from '../../shared/authority.ts';
 import { dueReason, issueIfDue } from '../../shared/authority-renewal.ts';
 import { isCertificateName, REVOKED_FILE } from '../../shared/certs-directory.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { KubernetesApi, type KubernetesObject } from '../../shared/kubernetes-api.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import { withTemporaryDirectory } from '../common/temporary-directory.ts';
+import {
+  checkNodesAccept,
+  isFromRetiredCa,
+  maybeApplyStep,
+  REPLACEMENT_FILES,
+  replaceCaSpec,
+  revokeWithEachCa,
+  settleStep,
+  skipReplacement,
+  unsettledStep,
+} from './ca-replacement.ts';
 import { parseSpec } from './spec.ts';
 
 const REQUIRED_FILES = ['ca.crt', 'ca.key', REVOKED_FILE];
 /** The entries of `tls.revoke` that have been applied, one JSON pair per line. */
 const REVOCATIONS_FILE = 'revocations.txt';
-const CA_FILES = [...REQUIRED_FILES, ISSUED_FILE, REVOCATIONS_FILE];
+const CA_FILES = [...REQUIRED_FILES, ISSUED_FILE, REVOCATIONS_FILE, ...REPLACEMENT_FILES];
 const ENCODINGS = { secrets: 'base64', configmaps: 'utf8' } as const;
 /** kubectl starts this Job together with the one that creates the bootstrap record. */
 const RECORD_WAIT_SECONDS = 120;
+/** By default, a kubelet updates a mounted Secret within 90 s. Nodes and clients then reload it within 10 s. */
+const PROPAGATION_SECONDS = 120;
 
 export const certificatesSpec = z.strictObject({
   caSecret: z.string(),
@@ -36,6 +49,9 @@ export const certificatesSpec = z.strictObject({
   labels: z.record(z.string(), z.string()),
   days: z.int().positive(),
   revoke: z.record(z.string(), z.string()),
+  replaceCa: replaceCaSpec.optional(),
+  /** A certificate to revoke, and its Secret to delete. */
+  withdrawn: z.object({ name: z.string(), secret: z.string() }).optional(),
   certificates: z
     .array(
       z.object({
@@ -60,6 +76,8 @@ interface Run {
   readonly directory: string;
   readonly record: RecordStore | undefined;
   readonly log: (line: string) => void;
+  /** The step of a CA replacement that has had the time to reach all pods. */
+  readonly propagated: string | undefined;
 }
 
 export async function runCertificates(args: { readonly spec: string }, context: Context): Promise<ExitCode> {
@@ -73,11 +91,24 @@ export async function runCertificates(args: { readonly spec: string }, context: 
 }
 
 /** Fails with status 409 if another run writes concurrently. The Job then runs it again. */
-export function reconcileCertificates(api: KubernetesApi, spec: CertificatesSpec, log: Run['log'], record?: RecordStore): Promise<void> {
-  return withTemporaryDirectory(join(tmpdir(), 'ledgerline-ca-'), (directory) => reconcile({ api, spec, directory, log, record }));
+export async function reconcileCertificates(
+  api: KubernetesApi,
+  spec: CertificatesSpec,
+  log: Run['log'],
+  record?: RecordStore,
+  sleep: (ms: number) => Promise<void> = delay,
+): Promise<void> {
+  const pass = (propagated?: string) =>
+    withTemporaryDirectory(join(tmpdir(), 'ledgerline-ca-'), (directory) => reconcile({ api, spec, directory, log, record, propagated }));
+  const published = await pass();
+  if (published === undefined) return;
+  log(`waiting ${PROPAGATION_SECONDS} s for the pods to load tls.replaceCa ${published}`);
+  await sleep(PROPAGATION_SECONDS * 1_000);
+  await pass(published);
 }
 
-async function reconcile(run: Run): Promise<void> {
+/** Returns the step of a CA replacement that is published, and has yet to reach the pods. */
+async function reconcile(run: Run): Promise<string | undefined> {
   const { api, spec, directory, log } = run;
   // The CA is read last and written first, so it is never older than an object that this run overwrites.
   const crl = await api.find('configmaps', spec.crlConfigMap);
@@ -87,6 +118,7 @@ async function reconcile(run: Run): Promise<void> {
   const copies = [];
   for (const one of certificates)
     for (const secret of one.copies ?? []) copies.push({ ...one, secret, stored: await api.find('secrets', secret) });
+  const withdrawn = spec.withdrawn && (await api.find('secrets', spec.withdrawn.secret));
   const ca = await api.find('secrets', spec.caSecret);
 
   if (ca !== undefined) await loadAuthority(run, ca);
@@ -97,21 +129,28 @@ async function reconcile(run: Run): Promise<void> {
     await unpack(run, one.stored, { 'tls.crt': `${one.name}.crt`, 'tls.key': `${one.name}.key` });
     const reason = await dueReason(directory, one);
     if (reason !== 'missing' && reason !== 'unusable') await recordSerial(run, one.name);
-    if (reason === 'from another CA')
+    if (reason === 'from another CA' && !(await isFromRetiredCa(directory, one.name)))
       throw certsError(`the CA for ${spec.caSecret} did not issue the certificate in ${one.secret}`, importHint(spec.caSecret));
   }
   await checkPublishedCrl(run, crl);
   await applyRevocations(run);
+  if (spec.withdrawn !== undefined && (await hasIssued(run, spec.withdrawn.name)) && withdrawn !== undefined)
+    await revokeWithEachCa(directory, spec.withdrawn.name);
+  if (run.propagated !== undefined && run.propagated === (await unsettledStep(directory))) await settleStep(directory);
+  const newStep = spec.replaceCa && (await maybeApplyStep(directory, spec.replaceCa)) ? spec.replaceCa : undefined;
   for (const one of certificates) {
     const reason = await issueIfDue(directory, one);
     if (reason !== undefined) log(`issuing the certificate ${one.name} (${reason})`);
   }
+  if (newStep !== undefined) await checkNodesAccept(directory, newStep);
 
   await save(run, 'secrets', ca ?? spec.caSecret, sameNames(CA_FILES));
   for (const { name, secret, stored } of [...certificates, ...copies])
     await save(run, 'secrets', stored ?? secret, { 'ca.crt': 'ca.crt', 'tls.crt': `${name}.crt`, 'tls.key': `${name}.key` });
   await save(run, 'configmaps', crl ?? spec.crlConfigMap, sameNames([REVOKED_FILE]));
+  if (withdrawn !== undefined) await api.delete('secrets', withdrawn);
   log(`all ${certificates.length} certificates are up to date`);
+  return unsettledStep(directory);
 }
 
 async function loadAuthority(run: Run, secret: KubernetesObject): Promise<void> {
@@ -145,6 +184,7 @@ async function initializeAuthority(run: Run, issued: KubernetesObject | undefine
     );
   log('creating a CA');
   await ensureCertificates(directory, { nodes: [], days: spec.days });
+  if (spec.replaceCa !== undefined) await skipReplacement(directory, spec.replaceCa);
 }
 
 /** A failed installation under the same name can leave a CA behind, which a restore must not use. */
@@ -189,9 +229,11 @@ async function recordSerial({ directory }: Run, name: string): Promise<void> {
 async function checkPublishedCrl({ spec, directory }: Run, stored: KubernetesObject | undefined): Promise<void> {
   const file = join(directory, 'published.pem');
   await writeFile(file, stored?.data?.[REVOKED_FILE] ?? '');
-  const [published, own] = [await crlIn(file), await crlIn(join(directory, REVOKED_FILE))];
-  if (own === undefined || published === undefined) return;
-  if (!published.hasIssuerOf(own)) throw certsError(`the CRL in ${spec.crlConfigMap} is from another CA`, importHint(spec.caSecret));
+  const published = await crlIn(file);
+  if (published === undefined) return;
+  // An interrupted replacement of the CA can have published the lists in another order.
+  const own = (await crlsIn(await textIn(join(directory, REVOKED_FILE)), REVOKED_FILE)).find(({ crl }) => published.hasIssuerOf(crl))?.crl;
+  if (own === undefined) throw certsError(`the CRL in ${spec.crlConfigMap} is from another CA`, importHint(spec.caSecret));
   if (!published.hasEntryBeyond([own])) return;
   throw certsError(
     `the ConfigMap ${spec.crlConfigMap} has revocations that the CA lacks`,
@@ -199,14 +241,18 @@ async function checkPublishedCrl({ spec, directory }: Run, stored: KubernetesObj
   );
 }
 
-async function applyRevocations({ spec, directory, log }: Run): Promise<void> {
+async function hasIssued({ directory }: Run, name: string): Promise<boolean> {
+  return (await textIn(join(directory, ISSUED_FILE))).includes(` ${name}\n`);
+}
+
+async function applyRevocations(run: Run): Promise<void> {
+  const { spec, directory, log } = run;
   const file = join(directory, REVOCATIONS_FILE);
   const applied = (await textIn(file)).split('\n');
-  const issued = await textIn(join(directory, ISSUED_FILE));
   for (const [name, reason] of Object.entries(spec.revoke)) {
     const line = JSON.stringify([name, reason]);
     if (applied.includes(line)) continue;
-    if (!issued.includes(` ${name}\n`))
+    if (!(await hasIssued(run, name)))
       throw certsError(
         `tls.revoke: the CA has issued no certificate for '${name}'`,
         'use the name of a client or feed, gateway or operator',
@@ -214,10 +260,10 @@ async function applyRevocations({ spec, directory, log }: Run): Promise<void> {
     if (spec.certificates.some((one) => one.name === name && one.role === 'node'))
       throw certsError(
         `tls.revoke: ${name} is a node, and every pod has the keys of all nodes`,
-        'replace the CA: see docs/internals/rollout.md',
+        'set tls.replaceCa: see docs/operating/kubernetes.md#replace-the-ca',
       );
     log(`revoking the certificates of ${name}`);
-    await revoke(directory, [name]);
+    await revokeWithEachCa(directory, name);
     await appendFile(file, `${line}\n`);
   }
 }

@@ -3,11 +3,11 @@
 // a node certificate.
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { createReadStream, createWriteStream } from 'node:fs';
-import { mkdir, readdir, stat } from 'node:fs/promises';
+import { createReadStream, createWriteStream, existsSync } from 'node:fs';
+import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { createServer, get } from 'node:https';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -67,6 +67,21 @@ async function pathsIn(root: string): Promise<string[]> {
       paths.push(path + name + ((await stat(root + path + name)).isDirectory() ? '/' : ''));
   }
   return paths;
+}
+
+export async function runDownloadVolume(args: Readonly<Record<'config' | 'claim' | 'out', string>>, context: Context): Promise<ExitCode> {
+  const { claim, out } = args;
+  const render = rendererOf({}, context);
+  const config = await loadConfig(args.config, context.env);
+  if (config.pod === undefined) throw usageError(`${config.file} is not the configuration of a pod`, 'run this in a restored pod');
+  if (existsSync(out)) throw usageError(`${out} already exists`, 'use that copy, or name another directory');
+  // A partial copy would look like a shorter log, so it has a hidden name.
+  const path = join(dirname(out), `.${basename(out)}.partial`);
+  await rm(path, { recursive: true, force: true });
+  await downloadVolume({ address: exportAddress({ release: config.pod.set, claim }), path }, { config, context, render });
+  await rename(path, out);
+  render.note(`copied ${claim} to ${out}`);
+  return EXIT.ok;
 }
 
 /** Copies the volume that is exported at `address` to `path`. */

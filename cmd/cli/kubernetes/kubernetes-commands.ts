@@ -13,6 +13,7 @@ export const PREPARE = command('prepare', 'Create the bootstrap record of a rele
   replicas: { ...text('The value replicas'), demandOption: true },
   issuer: text('The value tls.issuerRef.name'),
   restore: text('The value restore, in JSON'),
+  'restore-version': { ...text('Makes an earlier image refuse a restore that it would misread'), choices: ['2'] },
 });
 
 const CONFIG = { config: { ...text('Configuration of the node, as for serve'), demandOption: true } } as const;
@@ -20,3 +21,9 @@ const CONFIG = { config: { ...text('Configuration of the node, as for serve'), d
 export const RESTORE = command('restore', "Fill this pod's volume, if its release is being restored", CONFIG);
 
 export const EXPORT = command('export', 'Serve a surviving volume to the pods of a restore', CONFIG);
+
+export const DOWNLOAD = command('download', 'Copy an exported volume into this pod, for ledgerline reconcile', {
+  ...CONFIG,
+  claim: { ...text('A claim of restore.fromClaims or restore.laterClaims'), demandOption: true },
+  out: { ...text('The directory to create'), demandOption: true },
+});

@@ -1,5 +1,5 @@
 // `ledgerline kubernetes prepare`: the hook that creates the bootstrap record of a release, and admits or refuses a
-// restore. It mounts no volume, and can run any number of times. The rules are in docs/operating/kubernetes-restore.md.
+// restore. It marks nothing, and can run any number of times. The rules are in docs/operating/kubernetes-restore.md.
 
 import { isDeepStrictEqual } from 'node:util';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
@@ -12,7 +12,7 @@ import { KubernetesApi } from '../../shared/kubernetes-api.ts';
 import { accessOf, withArchive } from '../backup/archive-access.ts';
 import { archivePlan, archiveTargetsOf } from '../backup/archive-plan.ts';
 import type { OutputContext } from '../backup/backup-open.ts';
-import { lastOffsetsOf, planReplacement, type Replacement } from '../backup/replacement.ts';
+import { lastOffsetsOf, planReplacement } from '../backup/replacement.ts';
 import { checkTarget } from '../backup/restore-target.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
@@ -27,7 +27,16 @@ import {
   type OwnRelease,
   STORE_RETRY_MS,
 } from './restore-fencing.ts';
-import { abandonHint, hasTarget, parseRequest, RECORD_SUFFIX, RESTORE_PAGE, type RestoreRequest } from './restore-request.ts';
+import {
+  abandonHint,
+  hasTarget,
+  howToDiscard,
+  parseRequest,
+  RECORD_SUFFIX,
+  RESTORE_PAGE,
+  type RestoreRequest,
+  requestOf,
+} from './restore-request.ts';
 import { parseSpec, type ReleaseSpec, releaseSpec } from './spec.ts';
 import { checkUpgrade } from './upgrade-checks.ts';
 
@@ -46,7 +55,6 @@ interface AdmittedRestore {
   readonly record: BootstrapRecord;
   /** The ids of the clusters whose history is in the source archive. */
   readonly archived: readonly string[];
-  readonly replacement: Replacement;
 }
 
 export async function runPrepare(args: ArgumentsOf<typeof PREPARE>, context: Context): Promise<ExitCode> {
@@ -73,10 +81,13 @@ export async function prepareRelease(release: Release, restore: string | undefin
     admitted = undefined;
     let record: BootstrapRecord = stored ?? { state: await initialState(release) };
     if (record.state === 'started') await checkNotReplaced(release, record.cluster);
+    if (requestOf(record)?.drill && !value?.request.drill) throw staysDrill(name);
     if (value === undefined) {
-      checkReconciled(name, record);
+      await checkRemovable(release, record);
     } else if (record.state === 'started') {
       record = afterRestore(name, record, value);
+    } else if (value.request.drill) {
+      record = await admitDrill(release, record, value);
     } else {
       admitted = await admitRestore(release, record, value);
       record = admitted.record;
@@ -88,11 +99,8 @@ export async function prepareRelease(release: Release, restore: string | undefin
     }
     return isDeepStrictEqual(record, stored) ? undefined : record;
   });
-  if (value !== undefined && admitted !== undefined) {
-    // Of two concurrent restores, at least one now finds the record of the other.
-    await checkFenced(release, value.request, admitted.archived);
-    await admitted.replacement.mark();
-  }
+  // Of two concurrent restores, at least one now finds the record of the other.
+  if (value !== undefined && admitted !== undefined) await checkFenced(release, value.request, admitted.archived);
   render.note(`${store.name} has the state ${(await store.read())?.state}`);
 }
 
@@ -101,12 +109,29 @@ function parseValue(json: string): RestoreValue {
   return { request: parseRequest(json), isReconciled: reconciled === true, discard };
 }
 
-function checkReconciled(name: string, { request, reconciled }: BootstrapRecord): void {
-  if (request === undefined || reconciled !== undefined) return;
+/** Without the value `restore`, the chart starts all gateways and feeds. */
+async function checkRemovable({ api, name }: Release, record: BootstrapRecord): Promise<void> {
+  const request = requestOf(record);
+  if (request === undefined) return;
+  // If that upgrade failed in a later hook, the reconcile gateway's certificate is still valid.
+  const isUnfinished = request.paused && (await api.find('deployments', `${name}-reconcile`)) !== undefined;
+  if (record.reconciled !== undefined && !isUnfinished) return;
   throw usageError(
     `the restore of ${name} is not reconciled`,
     'keep the value `restore` until you have upgraded with restore.reconciled=true',
   );
+}
+
+function staysDrill(name: string): CommandError {
+  return usageError(`${name} is a drill, and cannot become the ledger`, 'keep restore.drill. For a recovery, install another release');
+}
+
+/** The record of a drill names no other cluster, so neither nodes nor later restores relate it to its source. */
+async function admitDrill(release: Release, record: BootstrapRecord, value: RestoreValue): Promise<BootstrapRecord> {
+  await checkRestorable(release, record, value);
+  if (release.config.archive !== undefined) await checkArchiveUnused(release);
+  await checkSourceArchive(release, value.request);
+  return { ...record, state: 'restoring', request: JSON.stringify(value.request) };
 }
 
 /** Checks a restore, and writes nothing. */
@@ -114,6 +139,12 @@ async function admitRestore(release: Release, record: BootstrapRecord, value: Re
   const { request } = value;
   await checkRestorable(release, record, value);
   const ownUrl = await checkArchiveUnused(release);
+  const [markedUrl = ownUrl] = urlsOf(record.archives);
+  if (record.digest !== undefined && markedUrl !== ownUrl)
+    throw usageError(
+      `the old cluster is marked as replaced by ${markedUrl}`,
+      'keep that archive.url until the restored nodes have started',
+    );
   const { archived, url, offsets } = await checkSourceArchive(release, request);
   const { source, cluster, ancestors, records } = await checkFenced(release, request, archived);
   const claims = await checkClaims(release.api, request, source);
@@ -121,27 +152,26 @@ async function admitRestore(release: Release, record: BootstrapRecord, value: Re
   // `checkFenced` has refused any later release of this namespace that the request does not discard.
   const confirmed = records.filter((other) => other.cluster !== cluster).flatMap(({ archives }) => urlsOf(archives ?? NO_ARCHIVE));
   const discard = [...value.discard, ...urlsOf(record.archives), ...(hasTarget(request) ? confirmed : [])];
-  const howToDiscard = (urls: readonly string[]) => `set restore.discard to ${JSON.stringify(urls)}`;
   const replacement = await planReplacement(
     { cluster, url, offsets, hasTarget: hasTarget(request), records, discard, howToDiscard },
     release,
   );
   return {
     archived,
-    replacement,
     record: {
       ...record,
       state: 'restoring',
       request: JSON.stringify(request),
       archives: withLatestArchive(record.archives, ownUrl),
-      ancestors: [...new Set([...ancestors, ...replacement.clusters])].join(' '),
+      discard: discard.join('\n'),
+      replaces: [...new Set([...ancestors, ...replacement.clusters])].join(' '),
       omitted: [...claims, ...replacement.omitted].join(' '),
     },
   };
 }
 
 function isRecorded(record: BootstrapRecord, request: RestoreRequest): boolean {
-  return record.request !== undefined && isDeepStrictEqual(parseRequest(record.request), request);
+  return JSON.stringify(requestOf(record)) === JSON.stringify(request);
 }
 
 /** Once a release has started, the only possible change is its reconciliation. */
@@ -158,6 +188,8 @@ function afterRestore(name: string, record: BootstrapRecord, { request, isReconc
 async function checkRestorable(release: Release, record: BootstrapRecord, { request, isReconciled }: RestoreValue): Promise<void> {
   const { name } = release;
   if (record.state === 'new' && (await hasExisted(release))) throw notNew(name, record);
+  if (request.drill && record.request !== undefined && !requestOf(record)?.drill)
+    throw usageError(`${name} is a real restore, which may have marked its source`, `finish it, or ${abandonHint(name)}`);
   if (record.digest !== undefined && !isRecorded(record, request))
     throw usageError(`a volume is already restored with ${record.request}`, `finish that restore, or ${abandonHint(name)}`);
   if (isReconciled)
@@ -165,7 +197,7 @@ async function checkRestorable(release: Release, record: BootstrapRecord, { requ
 }
 
 function notNew(name: string, { request }: BootstrapRecord): CommandError {
-  const undo = request === undefined ? 'remove the value `restore`' : `keep the source and target ${request}`;
+  const undo = request === undefined ? 'remove the value `restore`' : `keep these values of \`restore\`: ${request}`;
   return usageError(
     `${name} has or had volumes, and a restore needs a new release`,
     `${undo}, or install under another name: ${RESTORE_PAGE}`,

@@ -1,5 +1,5 @@
 // Ensures that only the latest release of a ledger can serve. The bootstrap record of a restored release lists the
-// clusters that it replaces as `ancestors`, so the records of a namespace show which release that is.
+// clusters that it replaces in `replaces`, so the records of a namespace show which release that is.
 import { lookup } from 'node:dns/promises';
 import { holdsHistory } from '../../../log/archive/archive.ts';
 import { parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
@@ -30,7 +30,12 @@ export interface OwnRelease {
   readonly domain: string;
 }
 
-async function otherRecords({ api, name }: OwnRelease): Promise<Lineage[]> {
+/** Nodes obey only `ancestors`, which stays empty until a pod has validated the restore. */
+function replacedBy({ replaces, ancestors }: BootstrapRecord): string[] {
+  return [...listOf(replaces), ...listOf(ancestors)];
+}
+
+export async function otherRecords({ api, name }: Omit<OwnRelease, 'domain'>): Promise<Lineage[]> {
   return (await api.list('configmaps', RECORD_LABELS)).flatMap(({ metadata, data = {} }) => {
     const release = metadata.name.slice(0, -RECORD_SUFFIX.length);
     if (release === name) return [];
@@ -38,7 +43,7 @@ async function otherRecords({ api, name }: OwnRelease): Promise<Lineage[]> {
     return {
       release,
       id: record.cluster ?? release,
-      ancestors: listOf(record.ancestors),
+      ancestors: replacedBy(record),
       isRestoring: record.state === 'restoring',
       record,
     };
@@ -59,7 +64,7 @@ export async function checkNotReplaced(own: OwnRelease, cluster: string | undefi
 export async function checkFormerNames(own: OwnRelease, record: BootstrapRecord, names: readonly string[]): Promise<void> {
   for (const name of names) {
     const id = (await otherRecords(own)).find(({ release }) => release === name)?.id;
-    if (record.ancestors === undefined || (id !== undefined && !listOf(record.ancestors).includes(id)))
+    if (replacedBy(record).length === 0 || (id !== undefined && !replacedBy(record).includes(id)))
       throw usageError(`formerNames: ${own.name} was not restored from ${name}`, `remove that name, or restore it: ${RESTORE_PAGE}`);
     if (record.reconciled !== undefined && (await own.api.find('statefulsets', name)) !== undefined)
       throw usageError(`formerNames: ${name} is still installed`, 'uninstall it, so that its Services and Secrets have one owner');
@@ -79,7 +84,7 @@ export async function checkNotRenamed(own: OwnRelease, record: BootstrapRecord, 
   };
   if (record.state === 'started' && (await isOwned(own.name, record.owner))) return;
   for (const { release, id, record: other } of await otherRecords(own)) {
-    if (other.state === 'new' || listOf(record.ancestors).includes(id) || !(await isOwned(release, other.owner))) continue;
+    if (other.state === 'new' || replacedBy(record).includes(id) || !(await isOwned(release, other.owner))) continue;
     throw usageError(
       `the ledger of this release is named ${release}, and ${own.name} would be another ledger`,
       `set fullnameOverride to ${release}. For a second ledger, install another release`,

@@ -1,6 +1,7 @@
 // The chart's `restore` value, and the names that the commands of a restore derive from a release.
 import * as z from 'zod';
 import { MEMBERS_MAX } from '../../../consensus/vocabulary/limits.ts';
+import type { BootstrapRecord } from '../../server/bootstrap-record.ts';
 import { FENCING_PAGE } from '../../server/replacement-guard.ts';
 import { usageError } from '../../shared/exit.ts';
 
@@ -9,7 +10,10 @@ export const RECORD_SUFFIX = '-bootstrap';
 
 const offset = z.union([z.string(), z.int()]).transform(String);
 
-/** The source and the target, without the operator's confirmations. */
+/** Absent unless it is set, as in the requests that earlier releases have recorded. */
+const option = z.literal(true).optional().catch(undefined);
+
+/** The source, the target and the kind of restore, without the operator's confirmations. */
 const requestSchema = z.object({
   release: z.string().optional(),
   from: z.string().optional(),
@@ -20,6 +24,8 @@ const requestSchema = z.object({
     .string()
     .regex(/^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)$/, 'expected a time with its date and zone, e.g. 2026-12-23T14:03:00Z')
     .optional(),
+  paused: option,
+  drill: option,
 });
 
 export type RestoreRequest = z.infer<typeof requestSchema>;
@@ -28,6 +34,14 @@ export function parseRequest(json: string): RestoreRequest {
   const { data, error } = requestSchema.safeParse(JSON.parse(json));
   if (data !== undefined) return data;
   throw usageError(error.issues.map(({ path, message }) => `restore.${path.join('.')}: ${message}`).join('; '), `see ${RESTORE_PAGE}`);
+}
+
+export function requestOf(record: BootstrapRecord | undefined): RestoreRequest | undefined {
+  return record?.request === undefined ? undefined : parseRequest(record.request);
+}
+
+export function howToDiscard(urls: readonly string[]): string {
+  return `set restore.discard to ${JSON.stringify(urls)}`;
 }
 
 export function hasTarget({ to, until }: RestoreRequest): boolean {

@@ -10,20 +10,20 @@ import { withoutSystemFiles } from '../../../log/format/system-files.ts';
 import { RESTORED_FROM_FILE, readOrigin, writeRestoredFrom } from '../../../log/identity/backup-markers-file.ts';
 import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
 import { NEXT_IDENTITY_FILE } from '../../../log/identity/identity-file.ts';
-import { type BootstrapRecord, configMapRecord, listOf, type RecordStore } from '../../server/bootstrap-record.ts';
-import { loadConfig, type ServerConfig } from '../../server/server-config.ts';
+import { configMapRecord } from '../../server/bootstrap-record.ts';
+import { loadConfig } from '../../server/server-config.ts';
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { KubernetesApi } from '../../shared/kubernetes-api.ts';
 import { accessOf, withArchive } from '../backup/archive-access.ts';
 import type { ArchiveFlags } from '../backup/backup-commands.ts';
 import { runBackupSaveFromData } from '../backup/backup-from-data.ts';
-import type { OutputContext } from '../backup/backup-open.ts';
 import { restoreFromArchive, restoreFromBackup } from '../backup/restore.ts';
 import type { RestorePlan } from '../backup/restore-plan.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import { asCommandError } from '../common/log-errors.ts';
 import { downloadVolume, exportAddress } from './export-volume.ts';
-import { checkArchiveUnused } from './restore-fencing.ts';
+import { checkArchiveUnused, otherRecords } from './restore-fencing.ts';
+import { type Admitted, markReplaced, type RestoringPod } from './restore-mark.ts';
 import { abandonHint, parseRequest, RECORD_SUFFIX, RESTORE_PAGE, type RestoreRequest } from './restore-request.ts';
 
 /** On the new volume, because the pod's scratch space may be too small. A node ignores hidden names. */
@@ -31,9 +31,7 @@ const STAGING_DIRECTORY = '.restore';
 /** The second attempt uses the point that another pod recorded during the first. */
 const ATTEMPTS_MAX = 2;
 
-interface Volume extends OutputContext {
-  readonly config: ServerConfig;
-  readonly store: RecordStore;
+interface Volume extends RestoringPod {
   /** Returns the host:port at which a surviving claim is exported. */
   readonly addressOf: (claim: string) => string;
 }
@@ -44,7 +42,8 @@ export async function runRestoreVolume(args: { readonly config: string }, contex
   const release = defined(config.pod, 'the chart sets cluster.places').set;
   const store = configMapRecord(api, release + RECORD_SUFFIX);
   const addressOf = (claim: string) => exportAddress({ release, claim });
-  await asCommandError(() => restoreVolume({ config, store, addressOf, context, render: rendererOf({}, context) }));
+  const others = async () => (await otherRecords({ api, name: release })).map(({ record }) => record);
+  await asCommandError(() => restoreVolume({ config, store, others, addressOf, context, render: rendererOf({}, context) }));
   return EXIT.ok;
 }
 
@@ -62,27 +61,28 @@ export async function restoreVolume(volume: Volume): Promise<void> {
     if (record?.state === 'new')
       throw usageError(`${store.name} records no restore`, `install the restore as a new release, with Helm's hooks: ${RESTORE_PAGE}`);
     if (record?.state !== 'restoring') return render.note(`nothing to restore: ${store.name} is ${record?.state ?? 'missing'}`);
-    if (restoredFrom?.isComplete && restoredFrom.digest === record.digest) return render.note(`${data} is restored`);
+    const request = parseRequest(defined(record.request, 'a restore has a request'));
+    // The volume may be from before a change of `restore.paused`, which the digest does not cover.
+    const isAsRequested = restoredFrom?.isComplete && Boolean(restoredFrom.isPaused) === Boolean(request.paused);
+    if (isAsRequested && restoredFrom.digest === record.digest) return render.note(`${data} is restored`);
     if (attempts === ATTEMPTS_MAX) {
       const hint = `make sure that no old node runs. To repeat the restore, first ${abandonHint(defined(config.pod, 'a pod').set)}`;
       throw new CommandError('the source has changed since the first volume was restored', { code: 'OTHER_HISTORY', hint });
     }
     // The record may be an old copy, as after the recovery of a namespace.
-    await checkArchiveUnused(volume);
+    if (!request.drill || config.archive !== undefined) await checkArchiveUnused(volume);
     await discardAttempt(data);
     let isLate = false;
-    const plan = await fill(volume, record);
-    const warning = record.omitted
-      ? `\nWARNING: these claims or archives were not read, and may hold later transactions: ${record.omitted}`
-      : '';
-    const report = plan.text + warning;
+    const dir = request.fromClaims?.length ? await saveSurvivors(volume, request) : defined(request.from, 'the chart requires a source');
+    // The pod that recorded the digest has marked and waited, and has fixed the end of the history.
+    const warnings = request.drill || record.digest !== undefined ? [] : await markReplaced(volume, { record, request, dir });
+    const plan = await fill(volume, { record, request, dir });
+    const report = [plan.text, ...warnings, ...kindLines(request)].join('\n');
     render.document(plan.json, () => report);
     await store.update((current) => {
       isLate = current?.state === 'started';
       if (current?.state !== 'restoring' || current.digest !== undefined || current.request !== record.request) return undefined;
-      // The hook knows only the name of a release that has neither a record nor an archive.
-      const ancestors = [...new Set([...listOf(current.ancestors), plan.history.cluster])].join(' ');
-      return { ...current, ancestors, digest: historyDigest(plan.history), to: plan.to.join(' '), report };
+      return { ...current, digest: historyDigest(plan.history), to: plan.to.join(' '), report };
     });
     // The others bootstrapped with this pod's previous volume, so it must rejoin empty.
     if (isLate) await discardAttempt(data);
@@ -105,14 +105,18 @@ function isPartition(name: string): boolean {
   return name.startsWith('partition-');
 }
 
-async function fill(volume: Volume, record: BootstrapRecord): Promise<RestorePlan> {
-  const request = parseRequest(defined(record.request, 'a restore has a request'));
-  const args = { config: volume.config.file, to: request.to, until: request.until };
-  if (request.fromClaims?.length) {
-    const dir = await saveSurvivors(volume, request);
-    return (await restoreFromBackup(dir, { ...args, dir }, volume)).plan;
-  }
-  const dir = defined(request.from, 'the chart requires a source');
+function kindLines({ drill, paused }: RestoreRequest): string[] {
+  return [
+    ...(drill ? ['This is a drill: the source is not fenced, and no feed starts.'] : []),
+    paused
+      ? 'The new cluster is paused until you set restore.reconciled. It needs version 0.7.0 or later for good.'
+      : 'The new cluster is not paused, because restore.paused is not set: it takes writes and expires holds at once.',
+  ];
+}
+
+async function fill(volume: Volume, { record, request, dir }: Admitted): Promise<RestorePlan> {
+  const args = { config: volume.config.file, to: request.to, until: request.until, isPaused: request.paused === true };
+  if (request.fromClaims?.length) return (await restoreFromBackup(dir, { ...args, dir }, volume)).plan;
   const point = record.to === undefined ? {} : { to: record.to.split(' '), until: undefined };
   return (await restoreFromArchive(parseArchiveUrl(dir), { ...args, ...point, dir }, volume)).plan;
 }

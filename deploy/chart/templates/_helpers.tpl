@@ -119,9 +119,36 @@ securityContext:
   {{- .Values.scratch | default (dict "emptyDir" dict) | toYaml | nindent 2 }}
 {{- end }}
 
-{{/* Not empty while gateways and feeds must stay off. */}}
+{{/* Not empty while the services must stay away from a restored ledger. */}}
 {{- define "ledgerline.unreconciled" -}}
 {{ if and .Values.restore (not .Values.restore.reconciled) }}true{{ end }}
+{{- end }}
+
+{{/* Not empty during the pause of a restore. */}}
+{{- define "ledgerline.paused" -}}
+{{ if and (include "ledgerline.unreconciled" .) .Values.restore.paused }}true{{ end }}
+{{- end }}
+
+{{/* (list ROOT COMPONENT SETTINGS). Not empty if a restore keeps this Deployment at 0 replicas. */}}
+{{- define "ledgerline.off" -}}
+{{- $root := first . -}}
+{{- $kind := index . 1 | splitList "-" | first -}}
+{{- $runsInPause := or (eq $kind "reconcile") (and (eq $kind "mirror") (last .).rewind) -}}
+{{- if and ($root.Values.restore).drill (has $kind (list "mirror" "webhook")) }}true
+{{- else if and $runsInPause (include "ledgerline.paused" $root) }}
+{{- else }}{{ include "ledgerline.unreconciled" $root }}
+{{- end }}
+{{- end }}
+
+{{/* The settings of each gateway and feed, by component. */}}
+{{- define "ledgerline.workloads" -}}
+{{- $all := dict -}}
+{{- if .Values.gateway.replicas }}{{ $_ := set $all "gateway" .Values.gateway }}{{ end -}}
+{{- if include "ledgerline.paused" . }}{{ $_ := set $all "reconcile" (set (deepCopy .Values.gateway) "replicas" 1) }}{{ end -}}
+{{- range $kind, $feeds := dict "mirror" .Values.mirrors "webhook" .Values.webhooks -}}
+{{- range $feed, $settings := $feeds }}{{ $_ := set $all (print $kind "-" $feed) $settings }}{{ end -}}
+{{- end -}}
+{{ toJson $all }}
 {{- end }}
 
 {{/* The former names that are in effect, as a JSON list. */}}
@@ -203,6 +230,13 @@ securityContext:
 - { name: prometheus, role: reader, secret: {{ $name }}-prometheus-tls, sans: [] }
 {{- end }}
 {{- end }}
+{{- if include "ledgerline.paused" . }}
+{{- /* No client can have a name with a dot. The certificate has none of the names that new traffic uses. */}}
+- name: reconcile.gateway
+  role: admin
+  secret: {{ $name }}-reconcile.gateway-tls
+  sans: {{ append (include "ledgerline.dnsNames" (list . (print $name "-reconcile")) | fromJsonArray) "localhost" | uniq | toJson }}
+{{- end }}
 {{- range list .Values.clients .Values.mirrors .Values.webhooks }}
 {{- range $client, $settings := . }}
 {{- if not $settings.serviceAccount }}
@@ -234,7 +268,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {{- include "ledgerline.metadata" $component | nindent 2 }}
 spec:
-  replicas: {{ if include "ledgerline.unreconciled" $root }}0{{ else }}{{ dig "replicas" 1 $settings }}{{ end }}
+  replicas: {{ if include "ledgerline.off" . }}0{{ else }}{{ dig "replicas" 1 $settings }}{{ end }}
   strategy:
     rollingUpdate: { maxUnavailable: 0, maxSurge: 1 }
   selector:

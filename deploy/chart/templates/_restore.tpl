@@ -7,6 +7,25 @@
 {{ .Values.restore.release | default $owner | regexFind "^[^/]+$" }}
 {{- end }}
 
+{{/* Refuses the values with which a drill would take something from production. */}}
+{{- define "ledgerline.restore.checkDrill" -}}
+{{- $shared := dict
+  "formerNames" .Values.formerNames
+  "gateway.hosts" .Values.gateway.hosts
+  "gateway.service.annotations" .Values.gateway.service.annotations
+  "restore.fromClaims" .Values.restore.fromClaims
+  "restore.laterClaims" .Values.restore.laterClaims
+  "tls.caSecret" .Values.tls.caSecret -}}
+{{- $set := list }}
+{{- range $key, $value := $shared }}{{ if $value }}{{ $set = append $set $key }}{{ end }}{{ end }}
+{{- with $set }}
+{{- fail (print "a drill must not use the addresses, volumes or CA of production: remove " (join ", " .)) }}
+{{- end }}
+{{- if eq .Values.restore.from .Values.archive.url }}
+{{- fail "a drill needs an unused archive.url: set it to a new prefix" }}
+{{- end }}
+{{- end }}
+
 {{- define "ledgerline.restore.env" -}}
 - { name: LEDGERLINE_BOOTSTRAP_RECORD, value: "configmap:{{ include "ledgerline.fullname" . }}-bootstrap" }
 {{- end }}

@@ -1,4 +1,13 @@
 {{- if .Values.tls.issuerRef }}
+{{- if include "ledgerline.paused" . }}
+# cert-manager fills this Secret, but would not delete it after the pause.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ include "ledgerline.fullname" . }}-reconcile.gateway-tls
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "ledgerline.labels" (list . "certificates") | nindent 4 }}
+{{- end }}
 {{- range $certificate := include "ledgerline.certificates" . | fromYamlArray }}
 {{- $addresses := list }}
 {{- $names := list }}

@@ -26,6 +26,9 @@ rules:
       - {{ . }}
       {{- end }}
       {{- end }}
+  {{- with $spec.withdrawn }}
+  - { apiGroups: [""], resources: [secrets], resourceNames: [{{ .secret }}], verbs: [get, delete] }
+  {{- end }}
   {{- with $spec.sourceCaSecret }}
   - { apiGroups: [""], resources: [secrets], resourceNames: [{{ . }}], verbs: [get] }
   {{- end }}
@@ -44,7 +47,9 @@ subjects:
 {{- define "ledgerline.certificates.spec" }}
 {{- $name := include "ledgerline.fullname" . }}
 caSecret: {{ include "ledgerline.caSecret" . | quote }}
-{{- if .Values.restore }}
+{{- $restore := .Values.restore | default dict }}
+{{- /* A drill has its own CA, so that its certificates do not work in production, nor those of production in it. */}}
+{{- if and $restore (not $restore.drill) }}
 sourceCaSecret: {{ include "ledgerline.restore.release" . | default $name }}-ca
 {{- end }}
 crlConfigMap: {{ $name }}-crl
@@ -56,7 +61,13 @@ claims:
 {{- $labels := dict "app.kubernetes.io/name" (print $name "-certificates") "app.kubernetes.io/part-of" "ledgerline" }}
 labels: {{ omit (merge $labels (.Values.commonLabels | default dict)) "app.kubernetes.io/instance" | toJson }}
 days: {{ .Values.tls.days }}
-revoke: {{ .Values.tls.revoke | default dict | toJson }}
+revoke: {{ if $restore.drill }}{}{{ else }}{{ .Values.tls.revoke | default dict | toJson }}{{ end }}
+{{- with .Values.tls.replaceCa }}
+replaceCa: {{ merge (ternary dict (dict "url" (include "ledgerline.url" $)) (empty $.Values.replicas)) . | toJson }}
+{{- end }}
+{{- if and $restore.paused $restore.reconciled }}
+withdrawn: { name: reconcile.gateway, secret: {{ $name }}-reconcile.gateway-tls }
+{{- end }}
 certificates: {{ include "ledgerline.certificates" . | fromYamlArray | toJson }}
 {{- end }}
 

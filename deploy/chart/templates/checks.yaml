@@ -31,6 +31,9 @@
 {{- if and .Values.tls.revoke (not (include "ledgerline.builtInCa" .)) }}
 {{- fail (printf "tls.revoke needs the built-in CA: put the crl.pem of your CA into the ConfigMap %s-crl" $name) }}
 {{- end }}
+{{- if and .Values.tls.replaceCa (not (include "ledgerline.builtInCa" .)) }}
+{{- fail "tls.replaceCa needs the built-in CA: for your own, see docs/operating/tls.md#certificate-rotation" }}
+{{- end }}
 {{- if and .Values.fromManifests (not (hasKey .Values "strictLevel")) }}
 {{- fail "with fromManifests, set strictLevel to the level of the existing gateways, which is 0 unless you raised it" }}
 {{- end }}

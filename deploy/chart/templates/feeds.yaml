@@ -14,6 +14,9 @@
             - --from={{ $settings.from }}
             - --secret-file=/etc/ledgerline/webhook/secret
             {{- end }}
+            {{- if $settings.rewind }}
+            - --rewind
+            {{- end }}
             - --listen={{ include "ledgerline.listenHost" $ }}:7602
             {{- include "ledgerline.items" $settings.args | nindent 12 }}
           env:

@@ -1,18 +1,25 @@
-{{- if .Values.gateway.replicas }}
-{{- $name := print (include "ledgerline.fullname" .) "-gateway" }}
-{{- $gateway := list . "gateway" }}
-{{- $settings := deepCopy .Values.gateway }}
-{{- $issuers := include "ledgerline.issuers" . }}
-{{- $tokens := $settings.tokensSecret | default (ternary (print $name "-tokens") "" .Values.fromManifests) }}
+{{- /* The gateway, and during the pause of a restore a second one, through which the same callers reconcile. */}}
+{{- range $component, $settings := pick (include "ledgerline.workloads" . | fromJson) "gateway" "reconcile" }}
+{{- $name := print (include "ledgerline.fullname" $) "-" $component }}
+{{- $gateway := list $ $component }}
+{{- $certificate := "gateway" }}
+{{- if eq $component "reconcile" }}
+{{- $certificate = "reconcile.gateway" }}
+{{- $_ := set $settings "service" (dict "type" "ClusterIP") }}
+{{- $_ = set $settings "args" (append $settings.args "--reconcile") }}
+{{- end }}
+{{- $issuers := include "ledgerline.issuers" $ }}
+{{- $tokens := $settings.tokensSecret | default (ternary (print (include "ledgerline.fullname" $) "-gateway-tokens") "" $.Values.fromManifests) }}
 {{- if $issuers }}
 {{- $_ := set $settings "podAnnotations" (set ($settings.podAnnotations | default dict) "ledgerline/issuers" $issuers) }}
 {{- end }}
 {{- /* A running gateway would get the certificate with these names only a minute after the upgrade. */}}
-{{- with .Values.formerNames }}
+{{- with $.Values.formerNames }}
 {{- $_ := set $settings "podAnnotations" (set ($settings.podAnnotations | default dict) "checksum/names" (toJson . | sha256sum)) }}
 {{- end }}
 {{- $variables := list }}
 {{- range $settings.extraEnv }}{{ $variables = append $variables .name }}{{ end }}
+---
 # It needs no Role, because every service account can read the cluster's public keys.
 apiVersion: v1
 kind: ServiceAccount
@@ -45,11 +52,11 @@ spec:
       serviceAccountName: {{ $name }}
       containers:
         - name: gateway
-          {{- include "ledgerline.container" . | nindent 10 }}
+          {{- include "ledgerline.container" $ | nindent 10 }}
           args: {{ prepend $settings.args "gateway" | toJson }}
           env:
-            {{- include "ledgerline.clientEnv" . | nindent 12 }}
-            - { name: LEDGERLINE_GATEWAY_LISTEN, value: "{{ include "ledgerline.listenHost" . }}:7400" }
+            {{- include "ledgerline.clientEnv" $ | nindent 12 }}
+            - { name: LEDGERLINE_GATEWAY_LISTEN, value: "{{ include "ledgerline.listenHost" $ }}:7400" }
             - { name: LEDGERLINE_GATEWAY_HTTPS_CERTIFICATE, value: /etc/ledgerline/certs/tls.crt }
             - { name: LEDGERLINE_GATEWAY_HTTPS_KEY, value: /etc/ledgerline/certs/tls.key }
             - { name: LEDGERLINE_GATEWAY_HTTPS_CLIENT_CA, value: /etc/ledgerline/certs/ca.crt }
@@ -78,7 +85,7 @@ spec:
               sleep: { seconds: 5 }
           resources: {{ toJson $settings.resources }}
           volumeMounts:
-            {{- include "ledgerline.clientMounts" . | nindent 12 }}
+            {{- include "ledgerline.clientMounts" $ | nindent 12 }}
             {{- if $tokens }}
             - { name: tokens, mountPath: /etc/ledgerline/gateway, readOnly: true }
             {{- end }}
@@ -87,7 +94,7 @@ spec:
             {{- end }}
             {{- include "ledgerline.items" $settings.extraVolumeMounts | nindent 12 }}
       volumes:
-        {{- include "ledgerline.clientVolumes" $gateway | nindent 8 }}
+        {{- include "ledgerline.clientVolumes" (list $ $certificate) | nindent 8 }}
         {{- with $tokens }}
         - name: tokens
           projected:
@@ -95,7 +102,7 @@ spec:
               - secret: { name: {{ quote . }} }
         {{- end }}
         {{- if $issuers }}
-        {{- include "ledgerline.issuersVolume" . | nindent 8 }}
+        {{- include "ledgerline.issuersVolume" $ | nindent 8 }}
         {{- end }}
         {{- include "ledgerline.items" $settings.extraVolumes | nindent 8 }}
 {{- end }}

@@ -3,19 +3,13 @@
 {{- /* See `releaseSpec` in spec.ts. */}}
 {{- define "ledgerline.prepare.spec" }}
 {{- $name := include "ledgerline.fullname" . }}
-{{- $isOn := empty (include "ledgerline.unreconciled" .) }}
 issuerKind: {{ include "ledgerline.issuerKind" . | quote }}
 hasExternalCa: {{ empty (include "ledgerline.builtInCa" .) }}
 formerNames: {{ .Values.formerNames | default list | toJson }}
 storage: {{ toJson .Values.storage }}
 deployments: {
-  {{- with .Values.gateway.replicas }}
-  {{ $name }}-gateway: {{ ternary . 0 $isOn }},
-  {{- end }}
-  {{- range $kind, $feeds := dict "mirror" .Values.mirrors "webhook" .Values.webhooks }}
-  {{- range $feed, $settings := $feeds }}
-  {{ $name }}-{{ $kind }}-{{ $feed }}: {{ ternary (dig "replicas" 1 $settings) 0 $isOn }},
-  {{- end }}
+  {{- range $component, $settings := include "ledgerline.workloads" . | fromJson }}
+  {{ $name }}-{{ $component }}: {{ if include "ledgerline.off" (list $ $component $settings) }}0{{ else }}{{ dig "replicas" 1 $settings }}{{ end }},
   {{- end }}
   }
 {{- end }}
@@ -25,6 +19,10 @@ deployments: {
 {{- if $restore }}
 {{- if not (or $restore.from $restore.fromClaims) }}
 {{- fail "restore needs from, fromClaims or both: docs/operating/kubernetes-restore.md" }}
+{{- else if $restore.drill }}
+{{- include "ledgerline.restore.checkDrill" . }}
+{{- else if and $restore.laterClaims (not $restore.paused) }}
+{{- fail "restore.laterClaims needs restore.paused: remove it, or list those claims in restore.fromClaims" }}
 {{- else if not $restore.fenced }}
 {{- fail "make sure that no old node can run again, and then set restore.fenced=true: docs/operating/kubernetes-restore.md" }}
 {{- else if or (not .Values.archive.enabled) (eq ($restore.from | default "") .Values.archive.url) }}
@@ -99,6 +97,10 @@ spec:
             {{- end }}
             {{- if $restore }}
             - {{ print "--restore=" (toJson $restore) | quote }}
+            {{- /* An earlier image would ignore both keys, and so fence the source of a drill. */}}
+            {{- if or $restore.paused $restore.drill }}
+            - --restore-version=2
+            {{- end }}
             {{- end }}
           env:
             {{- include "ledgerline.restore.firstNodeEnv" . | nindent 12 }}
@@ -115,7 +117,7 @@ spec:
         {{- include "ledgerline.archiveVolumes" . | nindent 8 }}
       {{- end }}
 {{- if not $restore.reconciled }}
-{{- range $claim := $restore.fromClaims }}
+{{- range $claim := concat ($restore.fromClaims | default list) ($restore.laterClaims | default list) | uniq }}
 {{- /* `exportAddress` in export-volume.ts derives the same name. */}}
 {{- $export := list $ (print "export-" (sha256sum $claim | trunc 8)) }}
 ---

@@ -22,14 +22,9 @@ argocd.argoproj.io/hook-delete-policy: BeforeHookCreation
 timeoutSeconds: {{ int .Values.rollout.timeoutSeconds }}
 statefulSet: {{ include "ledgerline.rollout.target" (list $name .Values .Values.archive.credentialsSecret .Values.archive.keySecret) }}
 deployments: [
-  {{- if and .Values.replicas (not (include "ledgerline.unreconciled" .)) }}
-  {{- if .Values.gateway.replicas }}
-  {{ include "ledgerline.rollout.target" (list (print $name "-gateway") .Values.gateway) }},
-  {{- end }}
-  {{- range $kind, $feeds := dict "mirror" .Values.mirrors "webhook" .Values.webhooks }}
-  {{- range $feed, $settings := $feeds }}
-  {{ include "ledgerline.rollout.target" (list (print $name "-" $kind "-" $feed) $settings .databaseSecret .secret) }},
-  {{- end }}
+  {{- range $component, $settings := include "ledgerline.workloads" . | fromJson }}
+  {{- if and $.Values.replicas (not (include "ledgerline.off" (list $ $component $settings))) }}
+  {{ include "ledgerline.rollout.target" (list (print $name "-" $component) $settings .databaseSecret .secret) }},
   {{- end }}
   {{- end }}
   ]
@@ -48,6 +43,7 @@ metadata: {{- $metadata | nindent 2 }}
 rules:
   - { apiGroups: [""], resources: [pods], verbs: [list, delete] }
   - { apiGroups: [""], resources: [pods/eviction], verbs: [create] }
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-bootstrap], verbs: [get] }
   {{- range prepend $spec.deployments $spec.statefulSet }}
   - { apiGroups: [apps], resources: [statefulsets, deployments], resourceNames: [{{ quote .name }}], verbs: [get] }
   {{- /* An empty list of names would allow all Secrets. */}}

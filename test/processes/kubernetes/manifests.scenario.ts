@@ -186,11 +186,12 @@ test('the overlay restores the archive after the loss of all volumes', async () 
   await kubectl('apply', '-k', join(namespace.directory, 'kubernetes-restore'));
   for (const pod of ['ledgerline-0', 'ledgerline-1', 'ledgerline-2']) {
     await eventually(`${pod} runs`, async () => (await kubectl('get', 'pod', pod)).includes('Running'));
-    await kubectl('exec', pod, '--', 'ledgerline', 'restore', archiveUrl, '--config', '/etc/ledgerline/node.yaml');
+    await kubectl('exec', pod, '--', 'ledgerline', 'restore', archiveUrl, '--replace', '--config', '/etc/ledgerline/node.yaml');
   }
   await scaleToZero();
   await kubectl('apply', '-k', join(namespace.directory, 'kubernetes'));
   await rolledOut();
+  await kubectl('exec', 'ledgerline-0', '--', 'ledgerline', 'resume');
   payments.resume(await namespace.connect('ledgerline', tls));
   await payments.more();
   await payments.verify();

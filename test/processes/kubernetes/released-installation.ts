@@ -65,7 +65,7 @@ export async function checkInstallation(
   await step('serves again after its restore is abandoned', async () => {
     await payments.archived();
     await ledger.close();
-    await ns.shell(commandsIn(readPage('docs/operating/kubernetes-restore.md#1-stop-the-old-release')));
+    await ns.shell(commandsIn(readPage('docs/operating/kubernetes-restore.md#stop-the-old-release')));
     const restore = { release: 'ledger', from: archive.url, fromClaims: [], fenced: true };
     await ns.install('ledger2', { image, archive: { ...archive, url: s3.newUrl() }, restore }, TIMEOUT);
     await ns.writeValues({ image, archive, gateway: { replicas: 0 } }, 'old-values.yaml');

@@ -5,10 +5,30 @@ import { exportAddress } from '../../../cmd/cli/kubernetes/export-volume.ts';
 import { ISSUER_ANNOTATION } from '../../../cmd/cli/kubernetes/upgrade-checks.ts';
 import { yamlIn } from '../../support/page.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { environmentOf, find, render } from './chart-rendering.ts';
+import { environmentOf, find, type Manifest, render } from './chart-rendering.ts';
 
 const image = { repository: 'ledgerline' };
-const { archive, restore } = yamlIn('docs/operating/kubernetes-restore.md#2-install-a-new-release');
+const { archive, restore } = yamlIn('docs/operating/kubernetes-restore.md#install-a-new-release');
+const drill = yamlIn('docs/operating/kubernetes-restore.md#drills');
+const feed = { databaseSecret: 'books', rewind: true };
+const feeds = {
+  mirrors: { books: feed, plain: { databaseSecret: 'plain' } },
+  webhooks: { orders: { ...feed, to: 'https://orders.example.com', from: 'now', secret: 'orders' } },
+};
+
+const argsOf = (workload: Manifest): string[] => workload.spec.template.spec.containers[0].args;
+const specOf = (job: Manifest) => JSON.parse(argsOf(job).at(-1) ?? '');
+
+/** The gateways and feeds that have pods. The rollout must wait for exactly those. */
+function running(values: object): string {
+  const manifests = render({ image, archive, ...feeds, ...values });
+  const names = manifests.filter(({ kind, spec }) => kind === 'Deployment' && spec.replicas > 0).map(({ metadata }) => metadata.name);
+  assert.deepEqual(
+    specOf(find(manifests, 'Job/ledger-rollout')).deployments.map(({ name }: Manifest) => name),
+    names.sort(),
+  );
+  return names.join(' ').replaceAll('ledger-', '');
+}
 
 describe('a restore with the chart', { skip: needs('Helm') }, () => {
   test('is the only way to replace a ledger, because every release has a bootstrap record', () => {
@@ -33,6 +53,51 @@ describe('a restore with the chart', { skip: needs('Helm') }, () => {
     assert.throws(() => render({ image, archive, restore: { fenced: true } }), /needs from, fromClaims/);
     assert.throws(() => render({ image, archive, restore: { ...restore, fenced: false } }), /restore.fenced=true/);
     assert.throws(() => render({ image, archive: { url: restore.from }, restore }), /unused archive.url/);
+  });
+
+  test('runs only the reconcile gateway and rewinding mirrors during the pause, and no feed in a drill', () => {
+    assert.equal(running({ restore }), 'mirror-books reconcile');
+    assert.equal(running({ restore, gateway: { replicas: 0 } }), 'mirror-books reconcile');
+    assert.equal(running({ restore: { ...restore, paused: false } }), '');
+    assert.equal(running({ restore: { ...restore, reconciled: true } }), 'gateway mirror-books mirror-plain webhook-orders');
+    assert.equal(running(drill), 'reconcile');
+    assert.equal(running({ restore: { ...drill.restore, reconciled: true } }), 'gateway');
+  });
+
+  test('gives the reconcile gateway no address of production, and a certificate only during the pause', () => {
+    const gateway = { role: 'writer', hosts: ['pay.example.com'], service: { type: 'LoadBalancer', annotations: { dns: 'pay' } } };
+    const values = { image, archive, gateway, formerNames: ['old'], clients: { reconcile: { role: 'reader' } } };
+    const paused = render({ ...values, restore });
+    const { metadata, spec } = find(paused, 'Service/ledger-reconcile');
+    assert.deepEqual([spec.type, metadata.annotations], ['ClusterIP', undefined]);
+    assert.deepEqual(argsOf(find(paused, 'Deployment/ledger-reconcile')), ['gateway', '--reconcile']);
+    assert.deepEqual(argsOf(find(paused, 'Deployment/ledger-gateway')), ['gateway']);
+    const isOwn = ({ name }: Manifest) => name === 'reconcile.gateway';
+    const { name, secret, role, sans } = specOf(find(paused, 'Job/ledger-certificates')).certificates.find(isOwn);
+    assert.deepEqual([role, sans.filter((host: string) => !host.startsWith('ledger-reconcile'))], ['admin', ['localhost']]);
+    const resumed = specOf(find(render({ ...values, restore: { ...restore, reconciled: true } }), 'Job/ledger-certificates'));
+    assert.deepEqual([resumed.withdrawn, resumed.certificates.some(isOwn)], [{ name, secret }, false]);
+  });
+
+  test('shares nothing between a drill and production', () => {
+    assert.equal(specOf(find(render({ image, ...drill }), 'Job/ledger-certificates')).sourceCaSecret, undefined);
+    for (const [values, message] of [
+      [{ formerNames: ['old'] }, /remove formerNames/],
+      [{ gateway: { hosts: ['pay.example.com'] }, tls: { caSecret: 'ca' } }, /remove gateway.hosts, tls.caSecret/],
+      [{ restore: { ...restore, drill: true } }, /remove restore.fromClaims/],
+      [{ archive: { url: drill.restore.from } }, /unused archive.url/],
+    ] as const)
+      assert.throws(() => render({ image, ...drill, ...values }), message);
+  });
+
+  test('passes a flag that an earlier image refuses only with the values that it would ignore', () => {
+    const hasFlag = (value: object) =>
+      argsOf(find(render({ image, archive, restore: value }), 'Job/ledger-prepare')).includes('--restore-version=2');
+    assert.deepEqual([restore, { ...drill.restore, paused: false }, { ...restore, paused: false }].map(hasFlag), [true, true, false]);
+  });
+
+  test('exports a claim that returns during the pause', () => {
+    assert.match(JSON.stringify(render({ image, archive, restore: { ...restore, laterClaims: ['late'] } })), /"claimName":"late"/);
   });
 
   test('mounts a survivor read-only, until it is reconciled', () => {

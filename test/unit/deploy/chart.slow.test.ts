@@ -81,12 +81,15 @@ test('`config` accepts the keys of node.yaml, except those that the chart sets',
 });
 
 describe('the rendered chart', { skip: needs('Helm') }, () => {
-  let releases: Record<'minimal' | 'full' | 'moved' | 'restored' | 'jwt', Manifest[]>;
+  let releases: Record<'minimal' | 'full' | 'moved' | 'restored' | 'jwt' | 'paused', Manifest[]>;
   const allPods = () => podsOf(Object.values(releases).flat());
   before(() => {
     const restored = render({ ...FULL, restore: RESTORE }, 'restored');
+    const mirrors = { books: { ...FULL.mirrors.books, rewind: true } };
+    const tls = { replaceCa: { reason: 'leaked', step: 2 } };
+    const paused = render({ ...FULL, mirrors, tls, restore: { ...RESTORE, paused: true } }, 'paused');
     const jwt = render(SIGN_IN, 'jwt');
-    releases = { minimal: render(MINIMAL, 'minimal'), full: render(FULL), moved: render(MOVED, 'ledgerline'), restored, jwt };
+    releases = { minimal: render(MINIMAL, 'minimal'), full: render(FULL), moved: render(MOVED, 'ledgerline'), restored, jwt, paused };
   });
 
   test('passes lint, and is deterministic', () => {
@@ -119,6 +122,7 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
       [{ fromManifests: true }, /set strictLevel/],
       [{ tls: { issuerRef: { name: 'ca' }, existingSecrets: true } }, /only one of/],
       [{ tls: { revoke: { shop: 'leaked' }, existingSecrets: true } }, /needs the built-in CA/],
+      [{ tls: { replaceCa: { reason: 'leaked', step: 1 }, existingSecrets: true } }, /needs the built-in CA/],
       [{ clients: { operator: { role: 'reader' } } }, /operator is already in use/],
       [{ ...FULL, clients: { books: { role: 'admin' } } }, /books is already in use/],
       [{ clients: { shop: { ...SHOP, serviceAccount: 'checkout' } } }, /as NAMESPACE\/NAME/],
@@ -216,11 +220,11 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
     settings.forEach(checkProtected);
     assert.deepEqual(
       settings.map(({ tokensFile }) => tokensFile !== undefined),
-      [false, true, true, true, false],
+      [false, true, true, true, false, true],
     );
     assert.deepEqual(
       settings.map(({ issuersFile }) => issuersFile),
-      [...Array(4), '/etc/ledgerline/issuers/issuers.yaml'],
+      [...Array(4), '/etc/ledgerline/issuers/issuers.yaml', undefined],
     );
   });
 

@@ -3,10 +3,12 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
-import { pemBlocks } from '@ledgerline/client/internal';
+import { certificatesIn, pemBlocks } from '@ledgerline/client/internal';
 import { type CertificatesSpec, certificatesSpec, reconcileCertificates } from '../../../../../cmd/cli/kubernetes/certificates.ts';
 import { parseSpec } from '../../../../../cmd/cli/kubernetes/spec.ts';
 import { configMapRecord } from '../../../../../cmd/server/bootstrap-record.ts';
+import { crlsIn } from '../../../../../cmd/shared/authority.ts';
+import type { KubernetesObject } from '../../../../../cmd/shared/kubernetes-api.ts';
 import { defined } from '../../../../../consensus/vocabulary/assert.ts';
 import { Crl } from '../../../../../rpc/tls/crl.ts';
 import { fakeKubernetes } from '../../../../support/kubernetes-api.ts';
@@ -18,9 +20,9 @@ const SPEC = { caSecret: 'ca', crlConfigMap: 'crl', claims: ['data-a-0'], labels
 async function installed(t: TestContext) {
   const { api, objects } = await fakeKubernetes(t);
   /** Returns the names and reasons of the issued certificates. */
-  const run = async (changes: Partial<CertificatesSpec> = {}) => {
+  const run = async (changes: Partial<CertificatesSpec> = {}, sleep = async () => {}) => {
     const issued: string[] = [];
-    await reconcileCertificates(api, { ...SPEC, ...changes }, (line) => issued.push(...(line.match(/\S+ \(.*\)/) ?? [])));
+    await reconcileCertificates(api, { ...SPEC, ...changes }, (line) => issued.push(...(line.match(/\S+ \(.*\)/) ?? [])), undefined, sleep);
     return issued;
   };
   const secret = (name: string) => defined(objects.get(`secrets/${name}`), name);
@@ -171,4 +173,63 @@ test('existing claims get a new CA only before the bootstrap', async (t) => {
   await assert.rejects(runIn('started'), /data-a-0 exists/);
   await runIn('new');
   assert.ok(objects.has('secrets/ca'));
+});
+
+const replacing = (step: 1 | 2 | 3, reason = 'leaked') => ({ replaceCa: { reason, step } });
+
+function trusts(verifier: KubernetesObject, holder: KubernetesObject): boolean {
+  const certificate = new X509Certificate(atob(holder.data?.['tls.crt'] ?? ''));
+  return certificatesIn(atob(verifier.data?.['ca.crt'] ?? '')).some(({ publicKey }) => certificate.verify(publicKey));
+}
+
+test('the Secrets of adjacent steps of a CA replacement trust each other, whichever write fails', async (t) => {
+  const { api, run, secret } = await installed(t);
+  const save = t.mock.method(api, 'save');
+  for (let failing = 0; failing < 5; failing++) {
+    const stolen = secret('shop');
+    for (const step of [1, 2, 3] as const) {
+      const secrets = [secret('node'), secret('shop')];
+      save.mock.mockImplementationOnce(() => Promise.reject(new Error('interrupted')), save.mock.callCount() + failing);
+      await assert.rejects(run(replacing(step, `leak ${failing}`)), /interrupted/);
+      if (step === 2) await assert.rejects(run(replacing(3, `leak ${failing}`)), /step 2 .* is not complete/);
+      await run(replacing(step, `leak ${failing}`));
+      secrets.push(secret('node'), secret('shop'));
+      assert.ok(secrets.every((one) => secrets.every((other) => trusts(one, other))));
+      assert.equal(trusts(secret('node'), stolen), step < 3);
+    }
+  }
+});
+
+test('the steps of a CA replacement apply in order and once', async (t) => {
+  const { run, refuses, objects } = await installed(t);
+  await refuses(/step 1 of 'leaked' is not complete/, replacing(2));
+  await run(replacing(1));
+  await refuses(/step 2 of 'leaked'/, replacing(3));
+  await refuses(/step 2 of 'leaked'/, replacing(1, 'again'));
+  for (const step of [2, 3] as const) await run({ ...replacing(step), certificates: [NODE] });
+  assert.deepEqual(await run(), ['shop (from another CA)']);
+  const before = new Map(objects);
+  for (const step of [3, 2, 1] as const) await run(replacing(step));
+  assert.deepEqual(objects, before);
+  objects.clear();
+  assert.deepEqual(await run(replacing(3)), ['a-0 (missing)', 'shop (missing)']);
+});
+
+test('a revocation during a CA replacement is in both lists, until no pod trusts the old CA', async (t) => {
+  const { run, objects, serial } = await installed(t);
+  const lists = async () =>
+    (await crlsIn(objects.get('configmaps/crl')?.data?.['crl.pem'] ?? '', 'crl')).map(({ crl }) => [...crl.entries().keys()]);
+  const serials = [serial()];
+  for (const step of [1, 2] as const) await run(replacing(step));
+  serials.push(serial());
+  assert.deepEqual(await run({ revoke: { shop: 'leaked' } }), ['shop (revoked)']);
+  await run(replacing(3), async () => assert.deepEqual(await lists(), [serials, serials]));
+  assert.deepEqual(await lists(), [serials]);
+});
+
+test('a withdrawn certificate is revoked, and its Secret deleted', async (t) => {
+  const { run, objects, serial, revoked } = await installed(t);
+  const first = serial();
+  for (let runs = 0; runs < 2; runs++) await run({ certificates: [NODE], withdrawn: SHOP });
+  assert.deepEqual([await revoked(), objects.has('secrets/shop')], [[first], false]);
 });

@@ -9,6 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { rendererOf } from '../../../../../cmd/cli/common/context.ts';
 import { runExportVolume } from '../../../../../cmd/cli/kubernetes/export-volume.ts';
 import { prepareRelease } from '../../../../../cmd/cli/kubernetes/prepare.ts';
+import { otherRecords } from '../../../../../cmd/cli/kubernetes/restore-fencing.ts';
 import { restoreVolume } from '../../../../../cmd/cli/kubernetes/restore-volume.ts';
 import { configMapRecord } from '../../../../../cmd/server/bootstrap-record.ts';
 import { loadConfig } from '../../../../../cmd/server/server-config.ts';
@@ -58,7 +59,8 @@ async function namespaceOf(scope: TestContext) {
     },
     /** Returns the digest of the restored volume, if any. */
     async fill(pod: string, { extra = {}, store = record('next'), addressOf = (claim: string) => claim } = {}) {
-      await restoreVolume({ config: await configOf(pod, extra), store, addressOf, ...output });
+      const others = async () => (await otherRecords({ api, name: pod.replace(/-\d$/, '') })).map((other) => other.record);
+      await restoreVolume({ config: await configOf(pod, extra), store, others, addressOf, ...output });
       return /backup (\w+)\nstate complete/.exec(await readFile(path(pod, 'restored-from'), 'utf8').catch(() => ''))?.[1];
     },
   };
@@ -135,6 +137,7 @@ test('every volume gets the history of the first, until the release starts', asy
   const digest = await fill('next-0');
   assert.equal(digest?.length, 64);
   await assert.rejects(prepare('next', { from, to: 2 }), /already restored/);
+  await assert.rejects(prepare('next', { from }, { archive: { url: pathToFileURL(path('other')).href } }), /marked as replaced by/);
   commit(saved.cluster, { count: 2, second: 3 });
   await saved.save();
   // This pod read the record before the first one finished, and the archive after it grew.
@@ -184,6 +187,9 @@ test('a survivor is exported only to nodes, and restores without an archive', as
   assert.equal(status, 403);
 
   for (const name of ['data-old-0', 'data-old-1']) await api.save('persistentvolumeclaims', { metadata: { name } });
+  await prepare('next', { fromClaims: ['data-old-0'], to: 41 });
+  await assert.rejects(fill('next-0', { extra: { tls }, addressOf: () => peer }), { code: 'NOT_IN_BACKUP' });
+  assert.equal(await record('old').successorOf(CLUSTER), undefined);
   await prepare('next', { fromClaims: ['data-old-0'] });
   assert.equal((await fill('next-0', { extra: { tls }, addressOf: () => peer }))?.length, 64);
   assert.match((await record('next').read())?.report ?? '', /everything +40 .*were not read.*data-old-1/s);
@@ -214,10 +220,11 @@ test('a source after which the ledger continued is restored only with a confirma
 });
 
 test('a complete copy of the archive needs no confirmation, and marks the original too', async (scope) => {
-  const { prepare, record, path, from } = await namespaceOf(scope);
+  const { prepare, fill, record, path, from } = await namespaceOf(scope);
   await record('old').update((stored) => stored && { ...stored, archives: from });
   await cp(path('archive'), path('copy'), { recursive: true });
   await prepare('next', { from: pathToFileURL(path('copy')).href });
+  await fill('next-0');
   assert.equal((await (await noticesAt(from)).read())?.replacedBy, pathToFileURL(path('unused')).href);
 });
 
@@ -226,17 +233,21 @@ test('a restore in another namespace is refused, because the first has marked th
   const { from } = here;
   await here.prepare('next', { from }, { archive: { url: pathToFileURL(here.path('mistyped')).href } });
   await here.prepare('next', { from });
+  await assert.rejects(here.fill('next-0', { extra: { archive: { url: pathToFileURL(here.path('mistyped')).href } } }), /have changed/);
+  await here.fill('next-0');
   for (const target of [{}, { to: 2 }])
     await assert.rejects(there.prepare('next', { from, ...target }), /the ledger continued in .*unused$/);
   assert.equal(await there.prepare('next', { from, discard: [pathToFileURL(here.path('unused')).href] }), 'restoring');
 });
 
 test('a restore marks no unrelated ledger, and only warns if it cannot mark its source', async (scope) => {
-  const { prepare, lines, path, from } = await namespaceOf(scope);
+  const { prepare, fill, record, lines, path, from } = await namespaceOf(scope);
   const { url } = (await regularArchive(scope, { entries: 1, clusterId: 'e'.repeat(64) })).archive;
   await (await noticesAt(from)).update(() => ({ replacedBy: url }));
   await mkdir(path('archive', 'notice-2.json'));
   assert.equal(await prepare('next', { from, discard: [url] }), 'restoring');
+  await fill('next-0');
+  assert.match((await record('next').read())?.report ?? '', /not fenced/);
   assert.equal(await (await noticesAt(url)).read(), undefined);
   assert.match(lines.join(), /archive is not marked as replaced/);
 });
@@ -294,4 +305,61 @@ test('a restore needs the CRL of an external CA', async (scope) => {
   await assert.rejects(restore(), /would lift the revocations/);
   await api.save('configmaps', { metadata: { name: 'next-crl' } });
   assert.equal(await restore(), 'restoring');
+});
+
+test('a pod marks the old cluster, and restores what it uploads during the wait', async (scope) => {
+  const { prepare, fill, record, context, saved, from } = await namespaceOf(scope);
+  const marks = async () => [await record('old').successorOf(CLUSTER), await (await noticesAt(from)).read()].map(Boolean);
+  await prepare('next', { from });
+  assert.deepEqual(await marks(), [false, false]);
+  scope.mock.method(context, 'sleep').mock.mockImplementationOnce(async () => {
+    assert.deepEqual(await marks(), [true, true]);
+    commit(saved.cluster, { count: 2, second: 3 });
+    await saved.save();
+  });
+  await fill('next-0');
+  const { to, report = '' } = (await record('next').read()) ?? {};
+  assert.equal(to, '1:6@0');
+  assert.match(report, /is not paused/);
+});
+
+test('a paused restore is reconciled only after it has started, and with its own values', async (scope) => {
+  const { api, objects, prepare, fill, start, record, from } = await namespaceOf(scope);
+  const restore = { from, paused: true };
+  await prepare('next', restore);
+  await fill('next-0');
+  assert.match((await record('next').read())?.report ?? '', /is paused/);
+  await assert.rejects(prepare('next', { from }), /already restored/);
+  await assert.rejects(prepare('next', { ...restore, reconciled: true }), /before the restore/);
+  await start('next', 'second');
+  await api.save('deployments', { metadata: { name: 'next-reconcile' } });
+  await assert.rejects(prepare('next', { from, reconciled: true }), /needs a new release/);
+  await prepare('next', { ...restore, drill: false, laterClaims: ['data-old-0'] });
+  assert.equal((await record('next').read())?.reconciled, undefined);
+  await prepare('next', { ...restore, reconciled: true });
+  await assert.rejects(prepare('next'), /not reconciled/);
+  objects.delete('deployments/next-reconcile');
+  assert.equal(await prepare('next'), 'started');
+});
+
+test('a drill needs no stopped source, marks nothing, blocks no restore, and stays a drill', async (scope) => {
+  const { api, objects, prepare, fill, start, record, from } = await namespaceOf(scope);
+  const drill = { from, release: 'old', drill: true };
+  const extra = { archive: undefined };
+  await api.save('pods', { metadata: { name: 'old-0' } });
+  await assert.rejects(prepare('old', drill), /needs a new release/);
+  await assert.rejects(prepare('drill', drill, { archive: { url: from } }), /unused archive.url/);
+  await assert.rejects(prepare('drill', drill, extra, { formerNames: ['old'] }), /formerNames/);
+  for (const name of ['drill', 'unfinished']) await prepare(name, drill, extra);
+  assert.equal((await fill('drill-0', { extra, store: record('drill') }))?.length, 64);
+  await start('drill', 'copy');
+  await api.save('pods', { metadata: { name: 'drill-0' } });
+  await prepare('drill', { ...drill, reconciled: true }, extra);
+  assert.deepEqual([await record('old').successorOf(CLUSTER), await (await noticesAt(from)).read()], [undefined, undefined]);
+  assert.equal(await prepare('old'), 'started');
+  for (const name of ['drill', 'unfinished'])
+    for (const value of [undefined, { from }]) await assert.rejects(prepare(name, value), /is a drill/);
+  objects.delete('pods/old-0');
+  assert.equal(await prepare('next', { from }), 'restoring');
+  await assert.rejects(prepare('next', drill), /is a real restore/);
 });

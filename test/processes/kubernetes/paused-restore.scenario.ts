@@ -1,0 +1,164 @@
+// Follows docs/operating/kubernetes-restore.md: a drill beside a live release, and then the four steps of a recovery
+// whose source lacks the last transactions. Each step continues from the previous one.
+
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { after, before, test } from 'node:test';
+import { Ledgerline } from '@ledgerline/client';
+import { commandsIn, readPage, yamlIn } from '../../support/page.ts';
+import { Cleanups } from '../../support/processes.ts';
+import { buildImage } from './harness/images.ts';
+import { eventually, Namespace, run, stepsOf } from './harness/namespace.ts';
+import { Payments } from './harness/payments.ts';
+import { startPostgres, startReceiver, startS3 } from './harness/services.ts';
+
+const scope = new Cleanups();
+after(() => scope.run());
+
+const PAGE = 'docs/operating/kubernetes-restore.md';
+const TIMEOUT = '--timeout=15m';
+const SECRETS = { credentialsSecret: 's3', keySecret: 'archive-key' };
+const ORDER = { from: 'wallet', to: 'sales', amount: 700n };
+
+let ns: Namespace;
+let s3: Awaited<ReturnType<typeof startS3>>;
+let postgres: Awaited<ReturnType<typeof startPostgres>>;
+let pool: ReturnType<typeof postgres.server.pool>;
+let receiver: Awaited<ReturnType<typeof startReceiver>>;
+let from: string;
+let values: object;
+let tls: Awaited<ReturnType<Namespace['tlsFiles']>>;
+let ledger: Ledgerline;
+let payments: Payments;
+
+const commandsOf = (section: string) => commandsIn(readPage(`${PAGE}#${section}`)).map((line) => line.replace('s3://acme/ledger', from));
+const podsOf = (name: string) => ns.kubectl('get', 'pods', '-l', `app.kubernetes.io/name=${name}`, '-o', 'name');
+const isPaused = async () => (await ledger.status()).partitions.some(({ paused }) => paused);
+const rowsOf = async (table: string) => (await pool.query(`SELECT FROM ledger.${table}`)).rowCount;
+const isMirrored = async (key: string) => (await rowsOf(`transactions where key = '${key}'`)) === 1;
+const isDelivered = (key: string) => receiver.requests.some(({ body }) => body.includes(`"${key}"`));
+
+/** Sends the order as the client `shop`, with its Secret of the old release. */
+async function order(service: string, key: string): Promise<{ duplicate: boolean }> {
+  const { ca, certificate, key: keyFile } = await ns.tlsFiles('ledger-shop-tls');
+  const flags = ['-sS', '--fail-with-body', '--max-time', '60', '--cacert', ca, '--cert', certificate, '--key', keyFile];
+  const request = ['-H', `idempotency-key: ${key}`, '--json', JSON.stringify({ ...ORDER, amount: String(ORDER.amount) })];
+  return JSON.parse(await run('curl', [...flags, ...request, `https://${service}.${ns.name}.svc:7400/v1/transfers`]));
+}
+
+before(async () => {
+  [s3, postgres, receiver] = await Promise.all([startS3(scope), startPostgres(scope), startReceiver(scope)]);
+  pool = postgres.server.pool();
+  ns = await Namespace.create(scope, 'paused-restore');
+  await ns.setSecret('s3', s3.env);
+  await ns.setSecret('archive-key', { 'archive.key': randomBytes(32).toString('hex') });
+  await ns.setSecret('feeds', { url: postgres.url, secret: `whsec_${randomBytes(32).toString('base64')}` });
+  const feed = { databaseSecret: 'feeds', rewind: true };
+  values = {
+    image: await buildImage('paused-restore'),
+    gateway: { replicas: 1 },
+    clients: { shop: { role: 'writer' } },
+    mirrors: { books: feed },
+    webhooks: { orders: { ...feed, to: receiver.url, from: 'beginning', secret: 'feeds', args: ['--allow-http'] } },
+  };
+  from = s3.newUrl();
+  await ns.install('ledger', { ...values, archive: { url: from, ...SECRETS } }, TIMEOUT);
+  tls = await ns.tlsFiles('ledger-operator-tls');
+  ledger = await ns.connect('ledger', tls);
+  payments = await Payments.start(scope, ledger);
+});
+
+async function drill(): Promise<void> {
+  await payments.more();
+  await payments.archived();
+  const archived = BigInt(payments.acknowledged.size);
+  payments.resume();
+  const restore = { ...yamlIn(`${PAGE}#drills`).restore, from };
+  const settings = { ...values, archive: { url: s3.newUrl(), ...SECRETS }, restore };
+  await ns.install('drill', settings, TIMEOUT);
+  await ns.upgrade('drill', { restore: { reconciled: true } }, '--reuse-values', TIMEOUT);
+  const drillTls = await ns.tlsFiles('drill-operator-tls');
+  await using copy = await ns.connect('drill', drillTls);
+  assert.ok(((await copy.accounts().get('load:shop'))?.balance ?? 0n) >= archived);
+  await copy.accounts().transfer({ key: 'drill', from: 'load:bank', to: 'load:shop', amount: 1n });
+  assert.deepEqual([await podsOf('drill-mirror-books'), await podsOf('drill-webhook-orders')], ['', '']);
+  await assert.rejects(Ledgerline.connect(ns.url('ledger'), { tls: { ...drillTls, ca: tls.ca } }), { code: 'FORBIDDEN' });
+  await payments.more();
+  await payments.verify();
+}
+
+/** Makes an order whose first attempt is declined, and whose second one pays. Returns the offset before them. */
+async function makeLostOrder(): Promise<number> {
+  await ledger.accounts().open(['wallet', 'sales'].map((id) => ({ id, asset: 'EUR/2' })));
+  const kept = await ledger.committedOffset();
+  await assert.rejects(order('ledger-gateway', 'order'), /DECLINED/);
+  await topUp(ledger);
+  await order('ledger-gateway', 'order:attempt-2');
+  await eventually('the feeds have the order', () => isDelivered('order:attempt-2') && isMirrored('order:attempt-2'));
+  await payments.archived();
+  return kept;
+}
+
+function topUp(client: Ledgerline, options = {}) {
+  return client.accounts().transfer({ key: 'top-up', from: 'load:bank', to: 'wallet', amount: 2_000n }, options);
+}
+
+test('a paused restore pays every order once', async (context) => {
+  const step = stepsOf(context, ns);
+  let leaked: typeof tls;
+
+  await step('a drill leaves production paying, and starts no feed', drill);
+
+  await step('the restore is paused, although the drill still runs, and the mirror rewinds', async () => {
+    const to = [`1:${await makeLostOrder()}`];
+    await ledger.close();
+    await ns.shell(commandsOf('stop-the-old-release'));
+    const { restore, formerNames } = yamlIn(`${PAGE}#install-a-new-release`);
+    await ns.writeValues({ ...values, formerNames, archive: { url: s3.newUrl(), ...SECRETS }, restore: { ...restore, from, to } });
+    await assert.rejects(ns.shell(['helm install ledger2 deploy/chart -f values.yaml --set restore.reconciled=true']));
+    assert.match(await ns.kubectl('logs', 'job/ledger2-prepare'), /set before the restore/);
+    assert.match(await ns.shell(commandsOf('install-a-new-release')), /The new cluster is paused/);
+    await ns.helm('uninstall', 'drill');
+    ledger = await ns.connect('ledger2', tls);
+    await assert.rejects(topUp(ledger, { deadlineMs: 5_000 }), /paused/);
+    await eventually('the mirror lists the lost payments', async () => (await rowsOf('lost_postings')) === 4);
+    assert.deepEqual([await podsOf('ledger2-gateway'), await podsOf('ledger2-webhook-orders')], ['', '']);
+  });
+
+  await step('a rerun does not resume', async () => {
+    await ns.upgrade('ledger2', {}, '--reuse-values', '--wait', TIMEOUT);
+    assert.ok(await isPaused());
+  });
+
+  await step('the old claims and the archive show what to resubmit through the reconcile gateway', async () => {
+    const commands = commandsOf('2-reconcile');
+    const [withArchive = '', withClaims = ''] = commands.filter((line) => line.includes('ledgerline reconcile'));
+    await ns.shell(commands.filter((line) => !line.includes('ledgerline reconcile')));
+    for (const command of [withArchive, withClaims]) await assert.rejects(ns.shell([command]), /order:attempt-2/);
+    await assert.rejects(ns.shell([`${withClaims} --apply --yes`]), /top-up/);
+    await assert.rejects(order('ledger2-reconcile', 'order:attempt-2'), /WOULD_DECLINE/);
+    leaked = await ns.tlsFiles('ledger2-reconcile.gateway-tls');
+    await using admin = await Ledgerline.connect(ns.url('ledger2'), { tls: leaked, reconcile: true });
+    await topUp(admin);
+    await order('ledger2-reconcile', 'order:attempt-2');
+    await ns.shell([withClaims]);
+  });
+
+  await step('after resuming, redelivered attempts pay nothing, and the feeds continue', async () => {
+    await ns.upgrade('ledger2', { restore: { reconciled: true } }, '--reuse-values', TIMEOUT);
+    assert.ok(!(await isPaused()));
+    await assert.rejects(order('ledger-gateway', 'order'), /VOID/);
+    assert.equal((await order('ledger-gateway', 'order:attempt-2')).duplicate, true);
+    await order('ledger-gateway', 'next');
+    const balances = await Promise.all(['wallet', 'sales'].map(async (id) => (await ledger.accounts().get(id))?.balance));
+    assert.deepEqual(balances, [600n, 1_400n]);
+    await payments.verify(ledger);
+    await eventually('the feeds have the next order', () => isDelivered('next') && isMirrored('next'));
+  });
+
+  await step('the reconcile gateway and its credential are gone', async () => {
+    assert.doesNotMatch(await ns.kubectl('get', 'services,deployments,secrets', '-o', 'name'), /ledger2-(reconcile|export)/);
+    const connect = async () => (await Ledgerline.connect(ns.url('ledger2'), { tls: leaked })).close();
+    await eventually('the certificate is revoked', () => assert.rejects(connect, /revoked/).then(() => true));
+  });
+});
