@@ -1,6 +1,6 @@
 // A backup source built from the data directories of a stopped cluster. For each partition it selects the history that
 // an election would choose, and determines how much of it is provably committed. It reports that nothing is missing
-// only if it was given the directories of a majority of the voters.
+// only if it was given the directories of voters that intersect every quorum.
 
 import { whyForeign } from '../../consensus/ports/binding.ts';
 import { highestFormat } from '../../consensus/ports/cluster-format.ts';
@@ -35,7 +35,7 @@ export interface SalvagedHistory extends FromData {
   readonly membership: Membership | undefined;
   /** The incoming and outgoing voters whose entire log is covered by the history. */
   readonly whole: readonly NodeId[];
-  /** The members of `whole` that lack a committed entry, if they are a majority. No current majority can lack one. */
+  /** The members of `whole` that lack a committed entry, if they intersect every quorum. One of them is then stale. */
   readonly stale: readonly NodeId[];
   /** The directory of a snapshot with which the history ends, if no log confirms it. It may be that of a clone. */
   readonly unconfirmedIn: string | undefined;
@@ -142,8 +142,9 @@ async function survey(
     Math.max(...goals, ...copies.map((copy) => copy.indexedOffset)) >= history.end.nextOffset;
   const provenIndex = Math.max(...committed.map(({ owner, index }) => Math.min(index, history.sharedWith(owner))));
   const behind = whole.filter((id) => !copies.some((copy) => isOfNode(copy, id) && mayHaveHeld(copy, history, provenIndex)));
-  const stale = membership !== undefined && hasMajorities(membership, behind) ? behind : [];
-  const isFullyCovered = membership !== undefined && hasMajorities(membership, whole) && !options.directories.some(isAcknowledgedEarly);
+  const stale = membership !== undefined && intersectsEveryQuorum(membership, behind) ? behind : [];
+  const isFullyCovered =
+    membership !== undefined && intersectsEveryQuorum(membership, whole) && !options.directories.some(isAcknowledgedEarly);
   const unconfirmedIn = (await isEndInLog(partition, history, copies)) ? undefined : history.snapshots[0]?.owner;
   const missing: Missing = isLost
     ? 'certainly'
@@ -328,8 +329,12 @@ function mayHaveHeld({ directory, log, storage, snapshots }: PartitionCopy, hist
   return Math.max(history.sharedWith(directory.path), storage.claim?.index ?? 0, ...covered) >= index;
 }
 
-function hasMajorities({ voters, outgoing }: Membership, whole: readonly NodeId[]): boolean {
-  return [voters, outgoing].every((set) => set.length === 0 || 2 * set.filter((id) => whole.includes(id)).length > set.length);
+/**
+ * Half of the voters suffice, because the others are no majority: they can neither commit nor change the voters. A joint
+ * configuration needs half of both sets, because either set may have committed alone, before or after it.
+ */
+function intersectsEveryQuorum({ voters, outgoing }: Membership, whole: readonly NodeId[]): boolean {
+  return [voters, outgoing].every((set) => set.length === 0 || 2 * set.filter((id) => whole.includes(id)).length >= set.length);
 }
 
 function isAcknowledgedEarly({ origin }: SalvagedDirectory): boolean {
