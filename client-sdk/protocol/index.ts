@@ -14,7 +14,7 @@ export {
   LEG_SOURCES_MAX,
   limitsMoney,
 } from './account-fields.ts';
-export { ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX } from './account-operation-writer.ts';
+export { ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX, encodeAccountOperations } from './account-operation-writer.ts';
 export { ACCOUNT_STATUS, OPERATION_FIELDS, OPERATIONS, type OperationKind } from './account-operations.ts';
 export * from './account-outcome.ts';
 export * from './account-tags.ts';

@@ -33,6 +33,7 @@ export { StateReporter } from './derive/state-reporter.ts';
 export { StoreTimeouts } from './derive/store-timeouts.ts';
 export { ConditionVariable } from './derive/view/condition-variable.ts';
 export { ROLLBACK_SUFFIX, VIEWS_VARIABLE } from './derive/view/forced-rollback.ts';
+export { ACCOUNT_OPERATIONS, ANNOTATIONS } from './input/copy-input.ts';
 export { boundToCluster, ON_SEARCH_END, parseCursor, positionInCluster, STATEMENT_OFFSET } from './input/cursor.ts';
 export { ABSENT_PART_HINT, Guards, ON_WARNING, type WarningListener } from './input/guards.ts';
 export { REPORTS_WILDCARDS } from './input/literal-wildcards.ts';

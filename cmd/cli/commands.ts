@@ -17,6 +17,7 @@ import * as kubernetes from './kubernetes/kubernetes-commands.ts';
 import * as log from './log/log-commands.ts';
 import * as members from './members/members-commands.ts';
 import * as mirror from './mirror/mirror-commands.ts';
+import * as reconcile from './reconcile/reconcile-commands.ts';
 import * as server from './serve/server-commands.ts';
 import * as webhook from './webhook/webhook-commands.ts';
 
@@ -174,6 +175,7 @@ const BACKUP_AND_RECOVERY: readonly NamedCommand[] = [
     route(backup.ABANDON_RESTORE, async () => (await import('./backup/abandon-restore.ts')).runAbandonRestore),
   ]),
   route(backup.RESTORE, async () => (await import('./backup/restore.ts')).runRestore),
+  route(reconcile.RECONCILE, async () => (await import('./reconcile/reconcile.ts')).runReconcile),
   route(client.RESUME, async () => (await import('./client/resume.ts')).runResume),
   group('snapshot', 'Take, list and verify snapshots', [
     route(storage.SNAPSHOT_NOW, async () => (await import('./client/snapshot.ts')).runNow),

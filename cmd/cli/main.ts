@@ -36,8 +36,8 @@ process.on('uncaughtExceptionMonitor', exitIfWritten);
 process.stdout.on('error', ({ code = 'IO', message }: NodeJS.ErrnoException) => {
   if (code === 'EPIPE') {
     // `tail | head` closes the pipe early, which is not a failure. A command that writes continues, so that its exit
-    // code reports the outcome.
-    if (writes.isAnySent) return;
+    // code reports the outcome. So does `reconcile`, whose exit code 0 would mean that nothing is lost.
+    if (writes.isAnySent || args[0] === 'reconcile') return;
     process.exit(EXIT.ok);
   }
   const failure = Object.assign(new Error(`the output cannot be written: ${message}`), { code });

@@ -30,7 +30,7 @@ import {
   toFlags,
   withIsoTime,
 } from './restore-plan.ts';
-import type { OmittedLog } from './undone-grants.ts';
+import type { OmittedLog } from './undone-changes.ts';
 
 type Options = PlanOptions & KnownGoals & { readonly previous?: readonly EarlierArchive[] };
 

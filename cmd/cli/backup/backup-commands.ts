@@ -12,7 +12,7 @@ const GENERATION = {
   ...DIR,
   describe: 'The directory of a backup, DIR/data-NNNN for an earlier generation, or the URL of an archive',
 } as const;
-const ARCHIVE = {
+export const ARCHIVE = {
   's3-endpoint': text('Endpoint of an S3-compatible store (AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL; default: AWS)'),
   's3-region': text('Region of the bucket (AWS_REGION or AWS_DEFAULT_REGION)'),
   's3-path-style': { type: 'boolean', describe: 'Put the bucket in the path of a request (default: only with a custom endpoint)' },

@@ -85,7 +85,7 @@ async function saveFrom(
   for (const { partition, last, damage } of archive?.partitions ?? [])
     if (damage !== undefined)
       render.note(`partition ${partition}: the download of the archive ends with offset ${last.nextOffset - 1}: ${damage}`);
-  const found = await survey(archive === undefined ? directories : [...directories, archive.directory], saveContext);
+  const found = await surveyWithProgress(archive === undefined ? directories : [...directories, archive.directory], saveContext);
   if (archive !== undefined) await checkReachesArchive(archive, found);
   for (const line of found.histories.flatMap((history) => historyLines(history, found))) render.note(line);
   const { source } = found;
@@ -98,7 +98,7 @@ async function saveFrom(
   return saveAndReport(path, { cluster, verb: 'saved' }, saveContext);
 }
 
-async function survey(directories: readonly SalvagedDirectory[], saveContext: SaveContext): Promise<Survey> {
+export async function surveyWithProgress(directories: readonly SalvagedDirectory[], saveContext: SaveContext): Promise<Survey> {
   const { render, signal } = saveContext;
   const total = (await Promise.all(directories.map(bytesIn))).reduce((sum, bytes) => sum + bytes, 0);
   using progress = await maybeProgress(saveContext, { label: 'reading', total, unit: 'bytes' });
@@ -170,7 +170,8 @@ function missingLine(
   const voters = membership === undefined ? [] : electorsOf(membership);
   const of = membership !== undefined && isJoint(membership) ? 'of the incoming and of the outgoing voters' : 'of the voters';
   const here = `${whole.length === 0 ? 'none' : whole.join(', ')} ${of} ${voters.join(', ')}`;
-  if (missing === 'nothing') return `nothing that was acknowledged is missing: a majority is here, ${here}`;
+  const proof = 2 * whole.length > voters.length ? 'a majority is here' : 'every majority has a member here';
+  if (missing === 'nothing') return `nothing that was acknowledged is missing: ${proof}, ${here}`;
   const noMajority = membership === undefined ? 'there is no directory of a voter' : `no majority is here, only ${here}`;
   const staleCopies = `the directories of ${stale.join(', ')} lack committed entries, so at least one is a stale copy or has lost data`;
   const whyIncomplete = stale.length > 0 ? staleCopies : noMajority;

@@ -30,7 +30,10 @@ export interface SalvagedArchive extends StagedArchive {
 }
 
 /** Separates the values of `--from-data` into absolute paths and at most one archive, without duplicates. */
-export function sourcesOf(values: readonly string[]): { readonly paths: readonly string[]; readonly url: ArchiveUrl | undefined } {
+export function sourcesOf(
+  values: readonly string[],
+  what = '--from-data',
+): { readonly paths: readonly string[]; readonly url: ArchiveUrl | undefined } {
   const paths = new Set<string>();
   const urls = new Map<string, ArchiveUrl>();
   for (const dir of values) {
@@ -43,7 +46,7 @@ export function sourcesOf(values: readonly string[]): { readonly paths: readonly
     const url = location.kind === 'archive' ? location.url : parseArchiveUrl(pathToFileURL(location.directory).href);
     urls.set(url.url, url);
   }
-  if (urls.size > 1) throw usageError(`--from-data names ${urls.size} archives`, 'give only the archive.url of the lost cluster');
+  if (urls.size > 1) throw usageError(`${what} names ${urls.size} archives`, 'give only the archive.url of the lost cluster');
   return { paths: [...paths], url: [...urls.values()][0] };
 }
 

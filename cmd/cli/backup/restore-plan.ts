@@ -10,7 +10,7 @@ import { CommandError, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import { parseTime } from '../common/parse-time.ts';
-import type { OmittedLog } from './undone-grants.ts';
+import type { OmittedLog } from './undone-changes.ts';
 
 export interface CutArguments {
   /** The last offset to restore, as `OFFSET` or `PARTITION:OFFSET`. */

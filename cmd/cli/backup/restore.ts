@@ -22,7 +22,7 @@ import { previousArchives, resolveLink } from './restore-link.ts';
 import { type RestorePlan, toFlags, transactionsOf } from './restore-plan.ts';
 import { fenceSource } from './restore-replace.ts';
 import { checkTarget, isRestoredPaused, nextStepsText, restoreInto, rootWarning } from './restore-target.ts';
-import { undoneGrantsWarning } from './undone-grants.ts';
+import { undoneChangesWarning } from './undone-changes.ts';
 
 const PAUSED_TEXT = `The new cluster starts paused. When its nodes are ready (docs/operating/reconcile.md):
   1. Reconcile it with the old data directories, backup or archive: ledgerline reconcile SOURCE
@@ -158,9 +158,8 @@ async function execute({ config, plan: { history, omitted }, archive, bytes, isP
     if (context.signal.aborted) render.note(RESUME_NOTE);
   }
   if (isPaused) render.note(VERSION_NOTE);
-  // Grants need cluster format 3.
-  for (const log of history.clusterFormat < 3 ? [] : omitted) {
-    const warning = await undoneGrantsWarning(log, context.signal);
+  for (const log of omitted) {
+    const warning = await undoneChangesWarning(log, context.signal);
     if (warning !== undefined) render.note(warning);
   }
 }

@@ -154,7 +154,7 @@ test('grants survive snapshots and restores, and a restore warns of the changes 
     context.after(() => next.stop('SIGKILL'));
     const { code, err } = await commandInProcess(['restore', source, '--config', next.configFile('n1'), ...flags]);
     assert.equal(code, 0, err);
-    return { next, undone: /WARNING: revocations and changes of grants (.*)\. Repeat/.exec(err)?.[1] };
+    return { next, undone: /WARNING: the changes (.*)\. Repeat/.exec(err)?.[1] };
   };
   const grantsOf = async (next: DevCluster): Promise<string[]> => {
     next.startNode('n1');
@@ -164,7 +164,10 @@ test('grants survive snapshots and restores, and a restore warns of the changes 
   };
   for (const source of [backup, archive]) {
     const { next, undone } = await restore(source, '--to', String(offset));
-    assert.equal(undone, `after offset ${offset} of partition 1 are undone: 'leaked' was revoked, 'in-snapshot' was set`);
+    assert.equal(
+      undone,
+      `after offset ${offset} of partition 1 are undone: grant 'leaked' was revoked; grant 'in-snapshot' was set; other transactions: 1`,
+    );
     assert.deepEqual(await grantsOf(next), ['in-log a', 'in-snapshot a', 'leaked a']);
     assert.equal((await restore(source, '--to', String(lastChange.offset))).undone, undefined);
   }

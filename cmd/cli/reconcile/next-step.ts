@@ -1,0 +1,58 @@
+// Chooses the one thing that the operator does after a run, and the exit code.
+import { EXIT, type ExitCode } from '../../shared/exit.ts';
+import { shellLine } from '../../shared/shell.ts';
+import { keyText } from './keys.ts';
+import type { Source } from './sources.ts';
+import type { Summary } from './summary.ts';
+
+export interface NextStep {
+  /** docs/reference/reconcile.md defines these. */
+  readonly step: 'apply' | 'resubmit' | 'exclude' | 'correct' | 'later-source' | 'records' | 'resume' | 'none';
+  readonly text: string;
+}
+
+export function exitCodeOf(summaries: readonly Summary[]): ExitCode {
+  if (summaries.some(({ counts }) => counts.missing > 0 || counts.differs > 0)) return EXIT.failed;
+  return summaries.every(({ isComplete }) => isComplete) ? EXIT.ok : EXIT.inconclusive;
+}
+
+/** `resume` is that command, with the flags for the cluster. */
+export function nextStepOf(summaries: readonly Summary[], source: Source, resume: string): NextStep {
+  const paused = summaries.filter(({ partition }) => partition.restored.isPaused);
+  if (summaries.some(({ firstOpen }) => firstOpen !== undefined)) {
+    if (paused.length === summaries.length) return repairStepOf(summaries, source);
+    return {
+      step: 'correct',
+      text: 'the cluster is not paused, so --apply cannot run: stop the services, and carry out the listed actions in their order',
+    };
+  }
+  const isComplete = summaries.every((summary) => summary.isComplete);
+  const later = source.laterClusters.at(-1);
+  if (later !== undefined) return { step: 'later-source', text: `reconcile the sources of cluster ${later}, which replaced this one` };
+  if (!isComplete) {
+    const then = paused.length > 0 ? `, and then run ${resume}` : '';
+    return {
+      step: 'records',
+      text: `if directories of other old nodes exist, add them. Otherwise the services' records must supply the last seconds: let each service resubmit all of them${then}`,
+    };
+  }
+  return paused.length > 0 ? { step: 'resume', text: `run ${resume}` } : { step: 'none', text: 'none, the ledger is reconciled' };
+}
+
+function repairStepOf(summaries: readonly Summary[], { hasTarget }: Source): NextStep {
+  for (const { firstOpen, partition } of summaries) {
+    if (firstOpen?.verdict.result !== 'differs') continue;
+    const name = `${partition.old.partition}:${keyText(firstOpen.transaction)}`;
+    return {
+      step: 'exclude',
+      text: `${name} differs: ${firstOpen.verdict.difference}. Correct that under a new key if it is wrong, and add ${shellLine(['--exclude', name])} to every further run`,
+    };
+  }
+  const isUnchecked = hasTarget && summaries.every(({ partition }) => partition.excluded.size === 0);
+  const exclude = 'with --exclude PARTITION:KEY for each transaction that must stay undone';
+  if (summaries.some(({ hasVoids, firstOpen }) => hasVoids || (firstOpen !== undefined && firstOpen.verdict.action !== 'resubmit')))
+    return { step: 'apply', text: `run this command with --apply${isUnchecked ? `, and ${exclude}` : ''}` };
+  const through = summaries.map(({ partition, resubmitThrough }) => `--through ${partition.old.partition}:${resubmitThrough}`).join(' ');
+  const first = isUnchecked ? `nothing is excluded, so first run this command with --apply, and ${exclude}. If there is none, ` : '';
+  return { step: 'resubmit', text: `${first}let the services resubmit with ${through} and then run this command with --apply` };
+}
