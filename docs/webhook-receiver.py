@@ -8,11 +8,23 @@ db.executescript("""
     CREATE TABLE IF NOT EXISTS orders (id TEXT, merchant, cents INTEGER, paid DEFAULT 0, paid_by);
     CREATE TABLE IF NOT EXISTS webhooks (id, merchant, UNIQUE (id, merchant));
     CREATE TABLE IF NOT EXISTS links (target, kind, source, position, UNIQUE (target, kind, source));
-    CREATE VIEW IF NOT EXISTS refunded AS SELECT target FROM links AS last WHERE kind = 'reverses' AND NOT EXISTS (
-        SELECT 1 FROM links AS refund JOIN links AS undo ON (undo.target, undo.kind) = (refund.source, 'reinstates')
-        WHERE refund.target = last.target AND undo.position > last.position);
     CREATE TABLE IF NOT EXISTS review (order_id, merchant, cents);
 """)
+if not db.execute("SELECT 1 FROM pragma_table_info('links') WHERE name = 'time'").fetchone():
+    db.executescript("""
+        BEGIN;
+        ALTER TABLE links ADD time DEFAULT '';
+        ALTER TABLE webhooks ADD time;
+        ALTER TABLE webhooks ADD source;
+        ALTER TABLE webhooks ADD key;
+        ALTER TABLE webhooks ADD cluster;
+        CREATE INDEX webhooks_source ON webhooks (source);
+        DROP VIEW IF EXISTS refunded;
+        CREATE VIEW refunded AS SELECT target FROM links AS last WHERE kind = 'reverses' AND NOT EXISTS (
+            SELECT 1 FROM links AS refund JOIN links AS undo ON (undo.target, undo.kind) = (refund.source, 'reinstates')
+            WHERE refund.target = last.target AND (undo.time, undo.position) > (last.time, last.position));
+        COMMIT;
+    """)
 
 def is_authentic(headers, body):
     timestamp = headers.get("webhook-timestamp", "")
@@ -23,23 +35,51 @@ def is_authentic(headers, body):
     given = headers.get("webhook-signature", "").encode().split()
     return any(hmac.compare_digest(one, other) for one in expected for other in given)
 
+def exists(rows, event):
+    return db.execute(f"SELECT 1 FROM {rows}", event).fetchone() is not None
+
+def release_offset(event):
+    """A restore reuses offsets. Older rows with this one belong to a lost transaction, so they get another name."""
+    lost = "'lost ' || :source || ' ' || :time"
+    for table, column in ("links", "source"), ("links", "target"), ("webhooks", "source"):
+        db.execute(f"UPDATE {table} SET {column} = {lost} WHERE {column} = :source AND time < :time", event)
+    db.execute(f"""UPDATE orders SET paid_by = {lost} WHERE paid_by = :source
+        AND NOT (id IS :order AND merchant IN (SELECT merchant FROM webhooks WHERE id = :id))""", event)
+
+def pay(event):
+    # The payer chooses the tag, so check the amount.
+    order = "(orders.id, orders.merchant, cents) = (:order, :merchant, :cents)"
+    payment = f"orders JOIN webhooks ON (source, webhooks.merchant) = (paid_by, :merchant) WHERE {order}"
+    is_repeat = exists("webhooks WHERE (id, merchant) = (:id, :merchant)", event)
+    is_under_review = exists("review WHERE (order_id, merchant, cents) = (:order, :merchant, :cents)", event)
+    is_resubmitted = exists(f"{payment} AND key = :key", event) or (is_repeat and not is_under_review)
+    # If the grant hides the key, a resubmission cannot be distinguished from a second payment after the restore.
+    is_doubtful = not is_repeat and exists(f"{payment} AND ifnull(key, :key) ISNULL AND cluster <> :cluster", event)
+    update = f"UPDATE orders SET paid = 1, paid_by = :source WHERE {order} AND (:moves OR NOT (paid OR :is_repeat))"
+    is_paid = db.execute(update, {**event, "moves": is_resubmitted or is_doubtful, "is_repeat": is_repeat}).rowcount
+    if is_doubtful or not (is_paid or is_repeat):
+        db.execute("INSERT INTO review VALUES (:order, :merchant, :cents)", event)
+
 def apply(webhook_id, merchant, data):
-    # The parts of a split payment share one id.
-    if not db.execute("INSERT OR IGNORE INTO webhooks VALUES (?, ?)", [webhook_id, merchant]).rowcount:
+    cents = sum(int(leg["amount"]) for leg in data.get("legs", []) if leg["to"] == merchant)
+    event = {
+        "id": webhook_id, "merchant": merchant, "order": data.get("tags", {}).get("order"), "cents": str(cents),
+        "source": f"{data['partition']}:{data['offset']}", "time": data.get("timestamp", ""),
+        "key": str(data.get("key", "")) or None, "cluster": data.get("place", "-").split("-")[1],
+    }
+    # The parts of a split payment share one id. A resubmission after a restore keeps it too, but has a later time.
+    if exists("webhooks WHERE (id, merchant) = (:id, :merchant) AND time >= :time", event):
         return
-    source = f"{data['partition']}:{data['offset']}"
+    if not exists("webhooks WHERE source = :source AND time >= :time", event):
+        release_offset(event)
     for kind in "reverses", "partlyReverses", "reinstates":
         for link in data.get(kind, []):
-            target = f"{data['partition']}:{link['offset']}"
-            db.execute("INSERT OR IGNORE INTO links VALUES (?, ?, ?, ?)", [target, kind, source, data["offset"]])
-    cents = sum(int(leg["amount"]) for leg in data.get("legs", []) if leg["to"] == merchant)
-    order = [data.get("tags", {}).get("order"), merchant, str(cents)]
-    # The payer chooses the tag, so check the amount.
-    pay = "UPDATE orders SET paid = 1, paid_by = ? WHERE (id, merchant, cents) = (?, ?, ?) AND NOT paid"
+            row = [f"{data['partition']}:{link['offset']}", kind, event["source"], data["offset"], event["time"]]
+            db.execute("INSERT OR IGNORE INTO links VALUES (?, ?, ?, ?, ?)", row)
     # A returned fee or a reinstatement also credits the merchant, and inherits the tag.
-    is_payment = cents and not data.get("partlyReverses") and not data.get("reinstates")
-    if is_payment and not db.execute(pay, [source, *order]).rowcount:
-        db.execute("INSERT INTO review VALUES (?, ?, ?)", order)
+    if cents and not data.get("partlyReverses") and not data.get("reinstates"):
+        pay(event)
+    db.execute("REPLACE INTO webhooks VALUES (:id, :merchant, :time, :source, :key, :cluster)", event)
     db.execute("UPDATE orders SET paid = NOT paid WHERE paid_by NOTNULL AND paid = (paid_by IN refunded)")
 
 class Receiver(BaseHTTPRequestHandler):

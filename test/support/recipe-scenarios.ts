@@ -12,7 +12,7 @@ import * as delayed from '../../client-sdk/examples/recipes/delayed-funds.ts';
 import { openDispute, winDispute } from '../../client-sdk/examples/recipes/disputes.ts';
 import * as erasure from '../../client-sdk/examples/recipes/erasure.ts';
 import { checkout } from '../../client-sdk/examples/recipes/marketplace-checkout.ts';
-import { closeMonth, postLine } from '../../client-sdk/examples/recipes/month-end-close.ts';
+import { balanceSheet, closeMonth, postLine } from '../../client-sdk/examples/recipes/month-end-close.ts';
 import * as refunds from '../../client-sdk/examples/recipes/partial-refund.ts';
 import * as migration from '../../client-sdk/examples/recipes/postgres-migration.ts';
 import { expectedAtBank, owedToCustomers, reconcile } from '../../client-sdk/examples/recipes/reconciliation.ts';
@@ -205,7 +205,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'month-end-close.md': {
     setUp: funded({ 'merchants:ann': 70_00n }),
     run: async (ledger) => {
-      const sheet = await closeMonth(ledger.accounts(), FEBRUARY, 2);
+      const sheet = await closeMonth(ledger.accounts(), FEBRUARY, await balanceSheet(ledger.accounts(), FEBRUARY));
       await postLine(ledger.accounts(), 'c', { id: '3', merchant: 'ann', amount: 45_00n, settledAt: new Date('2026-01-31') });
       return JSON.parse(JSON.stringify(sheet.children.map(({ name, assets }) => [name, assets])));
     },

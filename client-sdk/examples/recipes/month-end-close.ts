@@ -1,6 +1,6 @@
 // The code of docs/recipes/month-end-close.md: posts settlement files by value date, and closes a month.
 import { isDeepStrictEqual } from 'node:util';
-import { type Accounts, LedgerlineError } from '@ledgerline/client';
+import { type Accounts, type AccountTree, LedgerlineError } from '@ledgerline/client';
 
 /** `amount` is negative for a chargeback. */
 type Line = { readonly id: string; readonly merchant: string; readonly amount: bigint; readonly settledAt: Date };
@@ -46,12 +46,11 @@ export function balanceSheet(accounts: Accounts, end: Date) {
   return accounts.tree({ effectiveBefore: end });
 }
 
-/** Closes the month, unless it has changed since the draft at `reviewedOffset`. Returns the final balance sheet. */
-export async function closeMonth(accounts: Accounts, end: Date, reviewedOffset: number) {
+/** Closes the month, unless it has changed since the `reviewed` draft. Returns the final balance sheet. */
+export async function closeMonth(accounts: Accounts, end: Date, reviewed: AccountTree) {
   const current = await balanceSheet(accounts, end);
   if (current.final) return current;
-  const reviewed = await accounts.tree({ effectiveBefore: end, asOf: reviewedOffset });
-  const totalsOf = (sheet: typeof current) => sheet.children.map(({ name, assets }) => ({ name, assets }));
+  const totalsOf = (sheet: AccountTree) => sheet.children.map(({ name, assets }) => ({ name, assets }));
   if (!isDeepStrictEqual(totalsOf(current), totalsOf(reviewed))) throw new Error('the month changed after its review');
   await accounts.closePeriod({ key: `close:${end.toISOString()}`, before: end });
   return balanceSheet(accounts, end);

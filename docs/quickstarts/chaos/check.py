@@ -9,9 +9,9 @@ from pathlib import Path
 from pay import connect
 
 
-def delivered_offsets():
+def delivered_keys():
     with urllib.request.urlopen(os.environ["CHAOS_WEBHOOK_URL"]) as response:
-        return {json.loads(delivery["body"])["offset"] for delivery in json.load(response)}
+        return {json.loads(delivery["body"])["key"] for delivery in json.load(response)}
 
 
 orders = set(Path(os.environ["CHAOS_DIRECTORY"], "orders.txt").read_text().split())
@@ -29,9 +29,9 @@ if len(payments) != len(orders):
 
 # Webhooks are sent in log order, so the service has caught up when the last one has arrived.
 deadline = time.monotonic() + 60
-while payments[-1].offset not in delivered_offsets() and time.monotonic() < deadline:
+while payments[-1].key not in delivered_keys() and time.monotonic() < deadline:
     time.sleep(0.2)
-missing = {payment.offset for payment in payments} - delivered_offsets()
+missing = {payment.key for payment in payments} - delivered_keys()
 if missing:
-    sys.exit(f"{len(missing)} payments had no webhook, such as those at the offsets {sorted(missing)[:20]}")
+    sys.exit(f"{len(missing)} payments had no webhook, such as {sorted(missing)[:20]}")
 print(f"{len(orders)} orders were each paid once, and had a webhook")

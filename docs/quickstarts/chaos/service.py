@@ -38,7 +38,7 @@ class Handler(BaseHTTPRequestHandler):
 
 def deliver(transaction):
     """Retries until the receiver accepts the webhook. The receiver must tolerate duplicates."""
-    body = json.dumps({"offset": transaction.offset}).encode()
+    body = json.dumps({"key": transaction.key}).encode()
     while True:
         try:
             return urllib.request.urlopen(os.environ["CHAOS_WEBHOOK_URL"], body, timeout=2).close()

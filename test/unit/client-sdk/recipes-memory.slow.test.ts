@@ -79,7 +79,7 @@ const RECIPES: Readonly<Record<string, Day>> = {
     bank.reconcile(accounts, { since: new Date(SET_UP_AT), until: at }, [{ reference: id, amount }]),
   'month-end-close.md': async ({ accounts, id, at }) => {
     await books.postLine(accounts, id, { id, merchant: 'ann', amount, settledAt: at });
-    await books.closeMonth(accounts, at, (await books.balanceSheet(accounts, at)).offset);
+    await books.closeMonth(accounts, at, await books.balanceSheet(accounts, at));
   },
   'erasure.md': async ({ ledger, id }) => {
     const keys = { get: async () => new Uint8Array(32), insert: assert.fail, erase: assert.fail };

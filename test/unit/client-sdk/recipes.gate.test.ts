@@ -514,14 +514,14 @@ describe('recipe: month-end close', () => {
     await accounts.transfer({ key: 'payout', from: 'merchants:ann', to: 'bank', amount: 100_00n });
     assert.deepEqual(await row(), [100_00n, false, 0n]);
     await postLine(accounts, 'b', line('2', -30_00n));
-    await assert.rejects(closeMonth(accounts, end, outdated.offset), /changed after its review/);
+    await assert.rejects(closeMonth(accounts, end, outdated), /changed after its review/);
     assert.deepEqual(await row(), [70_00n, false, -30_00n]);
 
     const draft = await balanceSheet(accounts, end);
     await accounts.open({ id: 'merchants:new', asset: 'EUR/2' });
     await accounts.transfer({ key: 'february', from: 'bank', to: 'merchants:new', amount: 1n });
     testing.dropNextResponse();
-    assert.equal((await closeMonth(accounts, end, draft.offset)).final, true);
+    assert.equal((await closeMonth(accounts, end, draft)).final, true);
     assert.deepEqual(await postLine(accounts, 'a', first), onTime);
     assert.deepEqual(await row(), [70_00n, true, -30_00n]);
 
@@ -537,17 +537,24 @@ describe('recipe: month-end close', () => {
     assert.deepEqual(late, [[Date.parse('2026-02-02'), '2026-01-31']]);
   });
 
+  test('a draft does not approve another line that a restored ledger has at its offset', async (context) => {
+    const [lost, restored] = [await february(context), await february(context)];
+    await postLine(lost.accounts, 'a', line('1', 5n));
+    await postLine(restored.accounts, 'a', line('2', 7n));
+    await assert.rejects(closeMonth(restored.accounts, end, await balanceSheet(lost.accounts, end)), /changed after its review/);
+  });
+
   test('a line that overtakes the close is in the final sheet, and one that it overtakes is late', async (context) => {
     const early = await february(context);
-    const { offset } = await balanceSheet(early.accounts, end);
+    const draft = await balanceSheet(early.accounts, end);
     const overtaking = early.testing.beforeNextCommit(() => postLine(early.accounts, 'a', line('1', 5n)));
-    const sheet = await closeMonth(early.accounts, end, offset);
+    const sheet = await closeMonth(early.accounts, end, draft);
     await overtaking;
     assert.equal(sheet.children.find(({ name }) => name === 'bank')?.assets['EUR/2']?.balance, -5n);
-    assert.deepEqual(await closeMonth(early.accounts, end, offset), sheet);
+    assert.deepEqual(await closeMonth(early.accounts, end, draft), sheet);
 
     const late = await february(context);
-    const closing = late.testing.beforeNextCommit(() => closeMonth(late.accounts, end, offset));
+    const closing = late.testing.beforeNextCommit(() => closeMonth(late.accounts, end, draft));
     assert.equal((await postLine(late.accounts, 'a', line('1', 5n))).isLate, true);
     await closing;
     assert.deepEqual(await late.row(), [0n, true, 5n]);
