@@ -3,6 +3,7 @@
 
 export { isResumeKey, PAUSED_DETAIL, resumeKeyOf } from '../model/pause.ts';
 export * from '../protocol/index.ts';
+export { RAW_ACCOUNTS } from './accounts/account-reader.ts';
 export { wasRestoredPaused } from './admin/pause-status.ts';
 export { EARLIER_ATTEMPT, keyReusedHint, NEW_ATTEMPT } from './api/errors.ts';
 export { sleep } from './cluster/backoff.ts';
@@ -34,12 +35,12 @@ export { StoreTimeouts } from './derive/store-timeouts.ts';
 export { ConditionVariable } from './derive/view/condition-variable.ts';
 export { ROLLBACK_SUFFIX, VIEWS_VARIABLE } from './derive/view/forced-rollback.ts';
 export { ACCOUNT_OPERATIONS, ANNOTATIONS } from './input/copy-input.ts';
-export { boundToCluster, ON_SEARCH_END, parseCursor, positionInCluster, STATEMENT_OFFSET } from './input/cursor.ts';
+export { boundToCluster, CursorFormatter, ON_SEARCH_END, parseCursor, positionInCluster, STATEMENT_OFFSET } from './input/cursor.ts';
 export { ABSENT_PART_HINT, Guards, ON_WARNING, type WarningListener } from './input/guards.ts';
 export { REPORTS_WILDCARDS } from './input/literal-wildcards.ts';
 export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts';
 export { REPLACED_KEYS_MAX } from './input/replaced-keys.ts';
-export { ancestryOf, divergedAt, lineageFor } from './read/ancestry.ts';
+export { ancestryOf, checkOffsetInLineage, divergedAt, lineageFor } from './read/ancestry.ts';
 export { committedTransaction } from './read/committed-transaction.ts';
 export { checkFork, isSameEntry } from './read/history-mark.ts';
 export { presentRights } from './read/present-rights.ts';

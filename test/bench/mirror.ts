@@ -1,17 +1,20 @@
 // `make bench-mirror`: the catch-up rate of `ledgerline mirror run` against `\copy` of psql, its peak memory at two
-// sizes of the ledger, and its lag under a steady load. Three nodes, PostgreSQL and the mirror share this machine. A
-// difference that `mirror verify` finds makes it exit with 1. A missed goal does not, because machines differ.
+// sizes of the ledger, its lag under a steady load, and a rewind against a rebuild. Three nodes, PostgreSQL and the
+// mirror share this machine. A difference that `mirror verify` finds makes it exit with 1. A missed goal does not,
+// because machines differ.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Random } from '../../cmd/shared/random.ts';
 import { openUnlimited } from '../support/account-journal.ts';
 import { MIRROR_TABLES, MirrorDatabase } from '../support/mirror.ts';
 import { TestPostgres } from '../support/postgres.ts';
-import { Cleanups, MAIN, startCluster, temporaryDirectory, until } from '../support/processes.ts';
+import { Cleanups, commandsOf, MAIN, ready, startCluster, temporaryDirectory, until } from '../support/processes.ts';
 import { arrivals } from './arrivals.ts';
 import { Findings } from './findings.ts';
 import { figure } from './markdown-table.ts';
@@ -38,6 +41,8 @@ const IDLE_MS_MAX = 30_000;
 const RATIO_GOAL = 0.5;
 const LAG_GOAL_MS = 1_000;
 const MEMORY_GOAL_MIB = 300;
+const REWIND_GOAL = 20;
+const LOST_TRANSFERS = 1_000;
 
 const random = new Random(1);
 const ids = Array.from({ length: CUSTOMERS }, (_, at) => `customers:${at}`);
@@ -158,6 +163,38 @@ async function measureLag(): Promise<void> {
   report('largest lag', Math.max(...lagsMs), 'ms', ['below', LAG_GOAL_MS]);
 }
 
+/** Replaces the cluster with a restore that lacks the last transfers. Both times include the command's startup. */
+async function measureRewind(): Promise<void> {
+  const [backup, commands] = [join(await temporaryDirectory(cleanups), 'backup'), commandsOf(cluster)];
+  await commands.json('backup', 'save', backup);
+  await fillTo(transfers + LOST_TRANSFERS);
+  await ledger.accounts().update({ key: 'freeze', id: 'customers:0', status: 'frozen' });
+  await startMirror('run', '--once').ended;
+  await ledger.close();
+  const nodeIds = cluster.nodes().map(({ id }) => id);
+  for (const id of nodeIds) await cluster.kill(id);
+  for (const id of nodeIds) {
+    await rm(cluster.dataDirectory(id), { recursive: true });
+    await commands.json('restore', backup, '--config', cluster.configFile(id));
+  }
+  for (const id of nodeIds) cluster.startNode(id);
+  await ready(cluster);
+  const timeRun = async (...flags: string[]): Promise<number> => {
+    await db.rows('CHECKPOINT');
+    await untilIdle(
+      cluster.nodes().map(({ pid }) => pid),
+      IDLE_MS_MAX,
+    );
+    const began = performance.now();
+    await startMirror('run', '--once', ...flags).ended;
+    return (performance.now() - began) / 1000;
+  };
+  const [rebuildSeconds, rewindSeconds] = [await timeRun('--schema', 'rebuilt'), await timeRun('--rewind')];
+  report('rebuild after a restore', rebuildSeconds, 's');
+  report(`rewind of ${whole(LOST_TRANSFERS)} transfers`, rewindSeconds, 's');
+  report('rebuild / rewind', rebuildSeconds / rewindSeconds, '', ['at least', REWIND_GOAL]);
+}
+
 // The servers exit with this process.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
 const cleanups = new Cleanups();
@@ -171,6 +208,7 @@ try {
   await openUnlimited(ledger.accounts(), ids);
   await measureCatchUp();
   await measureLag();
+  await measureRewind();
   const began = performance.now();
   const { peakMiB, output } = await startMirror('verify').ended;
   report('verify', (performance.now() - began) / 1000, 's');

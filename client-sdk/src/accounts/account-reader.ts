@@ -84,6 +84,12 @@ const UINT32_MAX = 2 ** 32 - 1;
 /** Begins the substitute for a hold id that is hidden from a scoped caller. UTF-8 never contains this byte. */
 const HIDDEN_ID = '\xff';
 
+/**
+ * An internal option of `get` for a list of up to `ACCOUNT_READ_IDS_MAX` ids: it returns each `WireAccountState`.
+ * Parsing the metadata would round its large numbers.
+ */
+export const RAW_ACCOUNTS = Symbol.for('ledgerline.rawAccounts');
+
 type Found = Account | AccountBalance | undefined;
 
 interface Page<Position> {
@@ -113,6 +119,8 @@ export class AccountReader {
     const past = checkPast(options);
     const isList = Array.isArray(idOrIds);
     const ids = checkAccountIds(isList ? idOrIds : [idOrIds]);
+    if (RAW_ACCOUNTS in options)
+      return (await queryAccounts(this.#context, { query: { kind: 'get', ids }, kind: 'accounts' }, call)).answer.accounts as never;
     const found = await (past === undefined ? this.#accounts(ids, call) : this.#balances(ids, past, call));
     if (found.length !== ids.length) throw unexpectedAnswer();
     return isList ? found : found[0];

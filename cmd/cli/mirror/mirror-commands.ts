@@ -10,6 +10,7 @@ export const DATABASE_FLAGS = {
 export const RUN = command('run', 'Copy all partitions into PostgreSQL tables, exactly once, and follow the log', {
   ...DATABASE_FLAGS,
   once: toggle('Exit when the tables have what was committed at the start'),
+  rewind: toggle('After a restore, move the lost rows to lost_transactions and lost_postings, and continue'),
   listen: FEED_LISTEN,
   ...STRICT_LEVEL,
   ...SHARED,

@@ -12,12 +12,12 @@ import { withConnections } from './connections.ts';
 import type { RUN } from './mirror-commands.ts';
 
 export async function runMirror(flags: ArgumentsOf<typeof RUN>, context: Context): Promise<ExitCode> {
-  const { schema, once } = flags;
+  const { schema, once, rewind } = flags;
   const { signal } = context;
   limitYoungGeneration();
   await runFeed({ name: `mirror/${schema}`, listen: parseFeedListen(flags.listen), signal, once }, (follow) =>
     withConnections(context, flags, async (client, connections) => {
-      const { logEnds, start } = await prepareMirror(connections, { once });
+      const { logEnds, start } = await prepareMirror(connections, { once, rewind });
       await follow({ ...feedOptions(client), start });
       if (!once || signal.aborted) return;
       const partitions = logEnds.map(({ partition, offset }) => ({ partition, offset }));

@@ -1,5 +1,6 @@
 // Checks that the cluster has the history that a mirror has copied, and gives the next step if it does not.
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { ancestryOf } from '@ledgerline/client/internal';
 import { CommandError } from '../../shared/exit.ts';
 import type { Checkpoint, StoredMirror } from './schema.ts';
 
@@ -8,6 +9,13 @@ export interface LogEnd {
   readonly partition: number;
   readonly offset: number;
   readonly time: number;
+}
+
+/** A partition whose mirror is beyond the `offset` at which a restored cluster has left its history. */
+export interface Fork {
+  readonly partition: number;
+  readonly offset: number;
+  readonly mirroredOffset: number;
 }
 
 export interface HistoryOptions {
@@ -23,26 +31,33 @@ export async function readLogEnd(ledger: Ledgerline, partition: number, signal: 
 }
 
 /**
- * Rejects with OTHER_HISTORY unless the log of every partition contains its checkpoint. The cluster id may differ: a
- * cursor has a digest of everything before it, which a restore preserves. With `isFollowing`, it rejects with COMPACTED
- * if an empty partition of the mirror cannot start. Returns the end of each partition.
+ * Rejects with OTHER_HISTORY unless the log of every partition contains its checkpoint. With `rewind`, it returns the
+ * partitions in which a restore has lost the checkpoint instead. With `isFollowing`, it rejects with COMPACTED if an
+ * empty partition of the mirror cannot start.
  */
 export async function checkHistory(
   stored: StoredMirror | undefined,
-  options: HistoryOptions & { readonly isFollowing: boolean },
-): Promise<LogEnd[]> {
-  const { ledger, signal, isFollowing } = options;
+  options: HistoryOptions & { readonly isFollowing: boolean; readonly rewind?: boolean | undefined },
+): Promise<{ readonly logEnds: readonly LogEnd[]; readonly forks: readonly Fork[] }> {
+  const { ledger, signal, isFollowing, rewind } = options;
   const { cluster = ledger.cluster, checkpoints = [] } = stored ?? {};
   const isUnproven = cluster !== ledger.cluster && checkpoints.length > 0 && checkpoints.every(({ cursor }) => cursor === null);
-  if (isUnproven || checkpoints.some(({ partition }) => partition > ledger.partitions))
+  const isUnknown = isUnproven && !(await ancestryOf(ledger)).some((ancestor) => ancestor.cluster === cluster);
+  if (isUnknown || checkpoints.some(({ partition }) => partition > ledger.partitions))
     throw new LedgerlineError('OTHER_HISTORY', `the tables belong to cluster ${cluster}, not to ${ledger.cluster}`);
+  const forks: Fork[] = [];
   const checkPartition = async (_: unknown, at: number): Promise<LogEnd> => {
     const end = await readLogEnd(ledger, at + 1, signal);
     const checkpoint = checkpoints.find(({ partition }) => partition === end.partition);
-    if (checkpoint?.cursor != null || (isFollowing && end.offset > 0)) await checkReadable(end.partition, checkpoint, options);
+    try {
+      if (checkpoint?.cursor != null || (isFollowing && end.offset > 0)) await checkReadable(end.partition, checkpoint, options);
+    } catch (error) {
+      if (!rewind || checkpoint === undefined || !LedgerlineError.is(error) || error.restoredOffset === undefined) throw error;
+      forks.push({ partition: end.partition, offset: error.restoredOffset, mirroredOffset: checkpoint.offset });
+    }
     return end;
   };
-  return Promise.all(Array.from({ length: ledger.partitions }, checkPartition));
+  return { logEnds: await Promise.all(Array.from({ length: ledger.partitions }, checkPartition)), forks };
 }
 
 /** Reads the log at the checkpoint, or its first transaction. */
@@ -55,7 +70,8 @@ async function checkReadable(partition: number, checkpoint: Checkpoint | undefin
   } catch (cause) {
     if (deadline.aborted) throw new LedgerlineError('DEADLINE', `partition ${partition} did not respond within ${timeoutMs} ms`, { cause });
     if (!LedgerlineError.is(cause)) throw cause;
-    throw new LedgerlineError(cause.code, `partition ${partition}: ${cause.message}`, { offset: cause.offset, hint: cause.hint, cause });
+    const { offset, restoredOffset, hint } = cause;
+    throw new LedgerlineError(cause.code, `partition ${partition}: ${cause.message}`, { offset, restoredOffset, hint, cause });
   }
 }
 
@@ -66,6 +82,10 @@ export function withNextStep(error: unknown, schema: string): unknown {
   if (code === 'COMPACTED') {
     const hint = 'the mirror needs every transaction: make the archive that has them readable (docs/operating/archive.md), then retry';
     return new CommandError(`the schema ${schema} needs history that the cluster no longer has: ${message}`, { code, hint, cause: error });
+  }
+  if (error.restoredOffset !== undefined) {
+    const hint = `run \`ledgerline mirror run\` with --rewind, which moves the lost rows after offset ${error.restoredOffset} to ${schema}.lost_transactions and ${schema}.lost_postings. Or keep these tables, and mirror into a new schema with --schema`;
+    return new CommandError(`the schema ${schema} has transactions that a restore has lost: ${message}`, { code, hint, cause: error });
   }
   const hint =
     'check --url and --schema. If the cluster was restored, keep these tables, which may have the only copy of the lost transactions, and mirror into a new schema with --schema';

@@ -1,9 +1,10 @@
 // Compares every column of a mirror with the log. It builds the batches that the mirror would write, and sends them as
 // parameters of queries, so it writes nothing. The assets and balances of accounts are left to differences.ts.
 import { LedgerlineError } from '@ledgerline/client';
-import { checkUnscoped, parseCursor, RAW_TRANSACTIONS, type RawTransaction } from '@ledgerline/client/internal';
+import { parseCursor } from '@ledgerline/client/internal';
 import { Batch } from './batch.ts';
 import type { Comparison, Difference } from './differences.ts';
+import { type OffsetRange, readBatch } from './read-batch.ts';
 import { type Checkpoint, missingColumns } from './schema.ts';
 
 /** The compared columns of the rows that a later transaction can replace. */
@@ -22,6 +23,31 @@ function differingColumns(columns: readonly string[]): string {
       ? `substr(array_send(stored.${name}), 9) IS DISTINCT FROM substr(logged.${name}, 9)`
       : `stored.${name} IS DISTINCT FROM logged.${name}`;
   return `concat_ws(', ', ${columns.map((name) => `CASE WHEN ${isDifferent(name)} THEN '${name}' END`).join(', ')})`;
+}
+
+interface ComparedBatch extends Pick<Comparison, 'db' | 'schema'>, OffsetRange {
+  readonly batch: Batch;
+  /** Columns that are not compared. */
+  readonly ignored: readonly string[];
+}
+
+/** The rows in the range that differ between the table and the batch, in the order of their offsets. */
+export async function differingRows(table: keyof typeof KEYS, { db, schema, batch, partition, from, to, ignored }: ComparedBatch) {
+  const { select, parameters } = batch[table].asParameters();
+  const columns = differingColumns(batch[table].columns.filter((name) => !ignored.includes(name)));
+  const missing = table === 'transactions' ? await missingColumns(db, schema) : [];
+  const selected = ['*', ...missing.map(([name, type]) => `NULL::${type} AS ${name}`)];
+  const { rows } = await db.query(
+    `SELECT ${KEYS[table]}, ${table === 'postings' ? 'ARRAY[coalesce(logged.account, stored.account)]' : "'{}'::text[]"} AS accounts,
+       CASE WHEN stored.partition IS NULL THEN 'is missing' WHEN logged.partition IS NULL THEN 'is not in the log'
+         ELSE 'differs in ' || ${columns} END AS problem
+     FROM (${select}) AS logged FULL JOIN (
+       SELECT ${selected} FROM "${schema}".${table} WHERE partition = ${partition} AND log_offset BETWEEN ${from} AND ${to}
+     ) AS stored USING (${KEYS[table]})
+     WHERE ${columns} <> '' ORDER BY ${KEYS[table]}`,
+    parameters,
+  );
+  return rows;
 }
 
 /** The comparison of one partition. */
@@ -74,52 +100,20 @@ export class LogComparison {
 
   /** Returns the last offset in the batch, and the next one that the cluster has. */
   async #fill(batch: Batch, from: number): Promise<{ readonly to: number; readonly next: number }> {
-    const { ledger, timeoutMs } = this.#comparison;
     const { partition, offset: last } = this.#checkpoint;
-    const silence = new AbortController();
-    const timer = setTimeout(() => silence.abort(), timeoutMs);
-    const signal = AbortSignal.any([this.#comparison.signal, silence.signal]);
-    const options = { partition, from, to: last, assets: true, [RAW_TRANSACTIONS]: true, signal } as const;
-    let to = from - 1;
-    try {
-      for await (const page of ledger.tail(options).pages()) {
-        for (const transaction of checkUnscoped(page, 'verify a mirror').transactions) {
-          if (batch.isFull) return { to, next: to + 1 };
-          batch.add(transaction as typeof transaction & RawTransaction);
-          to = transaction.offset;
-        }
-        timer.refresh();
-      }
-      signal.throwIfAborted();
-      return { to, next: to + 1 };
-    } catch (cause) {
-      if (silence.signal.aborted)
-        throw new LedgerlineError('DEADLINE', `partition ${partition} did not respond within ${timeoutMs} ms`, { cause });
-      if (LedgerlineError.is(cause) && cause.code === 'COMPACTED' && cause.offset !== undefined && cause.offset > to + 1)
-        return { to, next: cause.offset };
-      throw cause;
-    } finally {
-      clearTimeout(timer);
-    }
+    const unread = (): number => from + batch.transactions.count;
+    const next = await readBatch(batch, { partition, from, to: last }, this.#comparison).then(unread, (error: unknown) => {
+      if (LedgerlineError.is(error) && error.code === 'COMPACTED' && error.offset !== undefined && error.offset > unread())
+        return error.offset;
+      throw error;
+    });
+    return { to: unread() - 1, next };
   }
 
   async *#compareAppended(table: keyof typeof KEYS, batch: Batch, { from, to }: { from: number; to: number }): AsyncGenerator<Difference> {
     const { db, schema } = this.#comparison;
     const { partition } = this.#checkpoint;
-    const { select, parameters } = batch[table].asParameters();
-    const columns = differingColumns(batch[table].columns);
-    const missing = table === 'transactions' ? await missingColumns(db, schema) : [];
-    const selected = ['*', ...missing.map(([name, type]) => `NULL::${type} AS ${name}`)];
-    const { rows } = await db.query(
-      `SELECT ${KEYS[table]}, ${table === 'postings' ? 'ARRAY[coalesce(logged.account, stored.account)]' : "'{}'::text[]"} AS accounts,
-         CASE WHEN stored.partition IS NULL THEN 'is missing' WHEN logged.partition IS NULL THEN 'is not in the log'
-           ELSE 'differs in ' || ${columns} END AS problem
-       FROM (${select}) AS logged FULL JOIN (
-         SELECT ${selected} FROM "${schema}".${table} WHERE partition = ${partition} AND log_offset BETWEEN ${from} AND ${to}
-       ) AS stored USING (${KEYS[table]})
-       WHERE ${columns} <> '' ORDER BY ${KEYS[table]}`,
-      parameters,
-    );
+    const rows = await differingRows(table, { db, schema, batch, partition, from, to, ignored: [] });
     for (const { log_offset, leg, side, accounts, problem } of rows) {
       const row = table === 'postings' ? `the ${side} of leg ${leg}` : 'the transaction';
       yield { partition, accounts, message: `${row} of offset ${log_offset} ${problem}` };
@@ -131,11 +125,13 @@ export class LogComparison {
     const { partition } = this.#checkpoint;
     const isHold = table === 'holds';
     const { select, parameters } = isHold ? batch.holdRows() : batch.accountRows().accountRows;
+    // A rewind takes the settings of an account from the ledger, even if the log has not recorded them.
+    const isCompared = isHold ? 'true' : `logged.status IS NOT NULL OR to_regclass('"${schema}".lost_transactions') IS NULL`;
     // A batch has the offset of its own first change of a hold, which an earlier batch may have placed.
     const { rows } = await db.query(
       `SELECT id, stored.id IS NULL AS "isMissing", ${differingColumns(REPLACED[table])} AS columns,
          ${isHold ? 'sign(stored.log_offset - logged.log_offset)' : '-1'} AS placement
-       FROM (${select}) AS logged LEFT JOIN "${schema}".${table} AS stored USING (partition, id)`,
+       FROM (${select}) AS logged LEFT JOIN "${schema}".${table} AS stored USING (partition, id) WHERE ${isCompared}`,
       parameters,
     );
     for (const { id, isMissing, columns, placement } of rows) {

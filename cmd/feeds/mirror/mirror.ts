@@ -15,8 +15,10 @@ import { CommandError } from '../../shared/exit.ts';
 import type { Feed } from '../run-feed.ts';
 import type { Batch } from './batch.ts';
 import { BatchReader } from './batch-reader.ts';
-import { checkHistory, type LogEnd } from './history.ts';
+import { checkHistory, type Fork, type LogEnd } from './history.ts';
+import { createLostTables, publicationWarnings } from './lost-rows.ts';
 import { type BackfillOptions, type BackfillStep, prepareBackfill, RefundBackfill } from './refund-backfill.ts';
+import { rewindMirror } from './rewind.ts';
 import { allCheckpoints, type Checkpoint, type Database, LEASE_NAME, prepareTables, readCheckpoints, readMirror } from './schema.ts';
 import { CheckpointMoved, writeBatch } from './write-batch.ts';
 
@@ -28,8 +30,12 @@ const RETRY_MS = 500;
 const TIMEOUTS = ['57014', '25P04'];
 /** A batch normally takes well under a second. After this long, the mirror no longer reports that it is working. */
 const STALL_MS = 10_000;
+const SLOW_WRITE = `PostgreSQL has not finished a write within ${STALL_MS} ms: check its disk, and the triggers of the tables`;
+const SLOW_REWIND = `the rewind has not finished within ${STALL_MS} ms, and continues: it copies the whole log since the restore`;
 /** A timeout halves the batch. Each write then raises its limit by this factor. */
 const BATCH_GROWTH = 1.02;
+/** A rewind reads the log inside its database transaction, so a batch must fill well within the store's idle limit. */
+const REWIND_TRANSACTIONS_MAX = 10_000;
 /** The deadline of a check whether the cluster is reachable. */
 const PROBE_MS = 2_000;
 
@@ -41,6 +47,8 @@ export interface MirrorOptions {
   readonly timeoutMs: number;
   /** The mirror closes when the tables have reached these offsets. Default: it never does. */
   readonly targets?: readonly LogEnd[] | undefined;
+  /** Whether to move the rows that a restore has lost. Default: they stop the mirror. */
+  readonly rewind?: boolean;
   readonly takeoverMs?: number;
   readonly log?: BackfillOptions['log'];
   readonly onState: (state: FollowState) => void;
@@ -96,10 +104,15 @@ export class Mirror implements Feed {
     this.#reporter.report({ kind: 'waiting' });
     if (this.#options.targets === undefined) return;
     // The lease holder may reach the targets. After a failure, the next poll of the lease checks again.
-    this.#storedCheckpoints().then(
-      (checkpoints) => this.#closeAtTargets(checkpoints),
-      () => {},
-    );
+    this.#closeAtStoredTargets().catch(() => {});
+  }
+
+  async #closeAtStoredTargets(): Promise<void> {
+    const { ledger, timeoutMs, rewind } = this.#options;
+    const stored = { cluster: ledger.cluster, checkpoints: await this.#storedCheckpoints() };
+    // Until the rewind, the offsets are those of the lost history.
+    if (rewind) await checkHistory(stored, { ledger, timeoutMs, signal: this.#closing.signal, isFollowing: false });
+    this.#closeAtTargets(stored.checkpoints);
   }
 
   #closeAtTargets(checkpoints: readonly Checkpoint[]): void {
@@ -122,19 +135,22 @@ export class Mirror implements Feed {
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
-    const { ledger, store, schema, timeoutMs, takeoverMs, log } = this.#options;
+    const { ledger, store, schema, timeoutMs, takeoverMs, rewind, log } = this.#options;
     const { cluster, partitions } = ledger;
     const stored = await this.#watch(store.write(schema, (db) => readMirror(db, schema)));
     // No partition is written before all are checked, so that the tables never mix two histories.
-    const logEnds = await checkHistory(stored, { ledger, timeoutMs, signal, isFollowing: true });
+    const { logEnds, forks } = await checkHistory(stored, { ledger, timeoutMs, signal, isFollowing: true, rewind });
     const prepare = async (db: Database, records: Records): Promise<string> => {
       await prepareTables(db, records, { schema, cluster, partitions });
+      if (rewind) await createLostTables(db, schema);
       return prepareBackfill(db, records, schema);
     };
     const record = await this.#watch(store.write(schema, prepare, { takeoverMs }));
     // After a failure, the mirror counts as retrying until it has written again.
     if (this.#reporter.last?.kind !== 'retrying') this.#reporter.report({ kind: 'catching-up' });
     const checkpoints = allCheckpoints(stored?.checkpoints ?? [], partitions);
+    // The caller then starts again, from the new checkpoints.
+    if (forks.length > 0) return this.#watch(this.#rewind(forks, checkpoints, signal), SLOW_REWIND);
     using backfill = new RefundBackfill({ ledger, schema, record, checkpoints, log, signal });
     using reader = new BatchReader({
       ledger,
@@ -154,9 +170,24 @@ export class Mirror implements Feed {
     }
   }
 
+  async #rewind(forks: readonly Fork[], checkpoints: readonly Checkpoint[], signal: AbortSignal): Promise<void> {
+    const { ledger, store, schema, timeoutMs, takeoverMs, log } = this.#options;
+    const transactionsMax = Math.floor(Math.min(this.#transactionsMax, REWIND_TRANSACTIONS_MAX));
+    log?.info({ event: 'mirror-rewinding', forks }, 'the cluster was restored, and lacks mirrored transactions');
+    const warnings = await store.read(schema, (db) => publicationWarnings(db, schema));
+    const options = { ledger, schema, timeoutMs, signal, checkpoints, transactionsMax };
+    const rewound = await store
+      .write(schema, (db, records) => rewindMirror(forks, { ...options, db, records }), { takeoverMs })
+      .catch((cause: unknown) =>
+        Promise.reject(LedgerlineError.is(cause) ? cause : this.#handleFailure(cause, 'the rewind', transactionsMax)),
+      );
+    for (const fields of rewound)
+      log?.warn({ event: 'mirror-rewound', ...fields }, 'moved the lost rows to lost_transactions and lost_postings');
+    for (const warning of warnings) log?.warn({ event: 'mirror-publication' }, warning);
+  }
+
   /** Reports a write that takes too long. It is not cancelled, because a retry would wait for its locks. */
-  #watch<T>(write: Promise<T>): Promise<T> {
-    const message = `PostgreSQL has not finished a write within ${STALL_MS} ms: check its disk, and the triggers of the tables`;
+  #watch<T>(write: Promise<T>, message = SLOW_WRITE): Promise<T> {
     const timer = setTimeout(() => this.#reporter.report({ kind: 'retrying', cause: new Error(message) }), STALL_MS);
     return write.finally(() => clearTimeout(timer));
   }
@@ -172,18 +203,22 @@ export class Mirror implements Feed {
       await store.write(schema, write, { takeoverMs });
       this.#transactionsMax *= BATCH_GROWTH;
     } catch (cause) {
-      const { count } = batch.transactions;
-      // On a slow link, the store can mistake a large batch for silence.
-      if (count > 1 && (TIMEOUTS.includes(stateOf(cause)) || isResponseTimeout(cause))) this.#transactionsMax = count / 2;
-      if (this.#isTransient(cause)) throw cause;
-      const { detail, hint } = cause as { readonly detail?: string; readonly hint?: string };
-      const reason = [messageOf(cause), detail && `DETAIL: ${detail}`, hint && `HINT: ${hint}`].filter(Boolean).join('; ');
-      throw new CommandError(`PostgreSQL rejected ${batch.range || 'the checkpoint'}: ${reason}`, {
-        code: 'REJECTED',
-        hint: 'nothing was skipped: correct the constraint, index, trigger or privilege, and start the mirror again. `ledgerline mirror verify --full` finds changed rows',
-        cause,
-      });
+      throw this.#handleFailure(cause, batch.range || 'the checkpoint', batch.transactions.count);
     }
+  }
+
+  /** Returns the error to throw for a failed write, whose statements had up to `count` transactions. */
+  #handleFailure(cause: unknown, what: string, count: number): unknown {
+    // On a slow link, the store can mistake a large batch for silence.
+    if (count > 1 && (TIMEOUTS.includes(stateOf(cause)) || isResponseTimeout(cause))) this.#transactionsMax = count / 2;
+    if (this.#isTransient(cause)) return cause;
+    const { detail, hint } = cause as { readonly detail?: string; readonly hint?: string };
+    const reason = [messageOf(cause), detail && `DETAIL: ${detail}`, hint && `HINT: ${hint}`].filter(Boolean).join('; ');
+    return new CommandError(`PostgreSQL rejected ${what}: ${reason}`, {
+      code: 'REJECTED',
+      hint: 'nothing was skipped: correct the constraint, index, trigger or privilege, and start the mirror again. `ledgerline mirror verify --full` finds changed rows',
+      cause,
+    });
   }
 
   #isTransient(error: unknown): boolean {

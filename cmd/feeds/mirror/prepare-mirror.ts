@@ -20,15 +20,17 @@ interface PreparedMirror extends Pick<FeedOptions, 'start'> {
 /** With `once`, the mirror closes when it has reached `logEnds`. */
 export async function prepareMirror(
   { ledger, pool, schema, timeoutMs, signal }: MirrorConnections,
-  { once }: { readonly once: boolean },
+  { once, rewind }: { readonly once: boolean; readonly rewind: boolean },
 ): Promise<PreparedMirror> {
   await checkPrivileges(pool, schema, 'write');
-  const logEnds = await checkHistory(await readMirror(pool, schema), { ledger, timeoutMs, signal, isFollowing: true });
+  const { logEnds, forks } = await checkHistory(await readMirror(pool, schema), { ledger, timeoutMs, signal, isFollowing: true, rewind });
+  if (forks.length > 0) await checkPrivileges(pool, schema, 'rewind');
   return {
     logEnds,
     start: async (onState, log) => {
       await adoptSchema(pool, schema);
-      return new Mirror({ ledger, store: postgresStore({ pool }), schema, timeoutMs, targets: once ? logEnds : undefined, onState, log });
+      const targets = once ? logEnds : undefined;
+      return new Mirror({ ledger, store: postgresStore({ pool }), schema, timeoutMs, targets, rewind, onState, log });
     },
   };
 }

@@ -7,6 +7,7 @@ import { type Ledgerline, LedgerlineError, type Records, type TailPage } from '@
 import { ConditionVariable, checkUnscoped, RAW_TRANSACTIONS, type RawTransaction, recordsTableOf } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import { offsetsOf, refundedLegsJson } from './batch.ts';
+import type { OffsetRange } from './read-batch.ts';
 import { addRefundColumns, type Checkpoint, type Database } from './schema.ts';
 import { REFUND_COLUMNS } from './tables.ts';
 import { CheckpointMoved } from './write-batch.ts';
@@ -46,6 +47,12 @@ export async function prepareBackfill(db: Database, records: Records, schema: st
 export async function needsBackfill(records: Records, checkpoints: readonly Omit<Checkpoint, 'cursor'>[]): Promise<boolean> {
   const offsets: number[] = JSON.parse((await records.get(RECORD)) ?? '[]');
   return checkpoints.some(({ partition, offset }) => (offsets[partition - 1] ?? 0) < offset);
+}
+
+/** Records that a rewind has replaced all rows from `from` on with those of the range, which are complete. */
+export async function rewindBackfill(records: Records, { partition, from, to }: OffsetRange): Promise<void> {
+  const offsets: number[] = JSON.parse((await records.get(RECORD)) ?? '[]');
+  await records.set(RECORD, JSON.stringify(offsets.map((offset, at) => (at === partition - 1 && offset >= from - 1 ? to : offset))));
 }
 
 /** It must not be used after a write has failed. */
@@ -108,7 +115,7 @@ export class RefundBackfill implements Disposable {
   }
 
   /** Returns the next offset to read. */
-  async #readRange(range: { readonly partition: number; readonly from: number; readonly to: number }): Promise<number> {
+  async #readRange(range: OffsetRange): Promise<number> {
     const { ledger, log, signal } = this.#options;
     const { partition, to } = range;
     const options = { ...range, data: false, [RAW_TRANSACTIONS]: true, signal } as const;

@@ -5,7 +5,7 @@ import { adoptAsSpace, leaseRecordKey, RECORDS_TABLE, recordsTableOf, stateOf } 
 import type pg from 'pg';
 import { CommandError, usageError } from '../../shared/exit.ts';
 import type { DatabasePool } from '../database-pool.ts';
-import { definitionOf, REFUND_COLUMNS, TABLES } from './tables.ts';
+import { definitionOf, LOST_TABLES, REFUND_COLUMNS, TABLES } from './tables.ts';
 
 export type Database = Pick<pg.Pool, 'query'>;
 type Queries = Pick<DatabasePool, 'query'>;
@@ -44,6 +44,16 @@ const WRITE_PRIVILEGES = [
   ...['accounts', 'holds', 'progress', RECORDS_TABLE].map((table) => ({ table, privilege: 'UPDATE' })),
   { table: RECORDS_TABLE, privilege: 'DELETE' },
 ];
+const REWIND_PRIVILEGES = [
+  ...['transactions', 'postings', 'accounts', 'holds'].map((table) => ({ table, privilege: 'DELETE' })),
+  ...Object.keys(LOST_TABLES).flatMap((table) => ['SELECT', 'INSERT'].map((privilege) => ({ table, privilege }))),
+];
+/** What each kind of access needs, and the tables that it creates if they are missing. */
+const ACCESS = {
+  read: { privileges: READ_PRIVILEGES, creates: [] },
+  write: { privileges: WRITE_PRIVILEGES, creates: ['progress'] },
+  rewind: { privileges: REWIND_PRIVILEGES, creates: Object.keys(LOST_TABLES) },
+};
 
 /** Returns `undefined` if the schema is absent or empty. Throws if it has anything but a mirror. Writes nothing. */
 export async function readMirror(db: Queries, schema: string): Promise<StoredMirror | undefined> {
@@ -82,7 +92,7 @@ export function allCheckpoints(stored: readonly Checkpoint[], partitions: number
 }
 
 /** Throws a usage error with the GRANT statement that the login needs. */
-export async function checkPrivileges(db: Queries, schema: string, access: 'read' | 'write'): Promise<void> {
+export async function checkPrivileges(db: Queries, schema: string, access: keyof typeof ACCESS): Promise<void> {
   const { rows } = await db.query(
     `SELECT quote_ident(current_user) AS login, quote_ident(current_database()) AS database, pg_namespace.oid IS NOT NULL AS "isPresent",
        has_database_privilege(current_database(), 'CREATE') AS "canCreateSchema",
@@ -98,10 +108,10 @@ export async function checkPrivileges(db: Queries, schema: string, access: 'read
   if (!isPresent) return;
   if (!canUse) throw lacks(`USAGE ON SCHEMA ${schema}`);
   const relations = await relationsOf(db, schema);
-  if (access === 'write' && !relations.includes('progress') && !canCreateTables) throw lacks(`CREATE ON SCHEMA ${schema}`);
+  if (ACCESS[access].creates.some((name) => !relations.includes(name)) && !canCreateTables) throw lacks(`CREATE ON SCHEMA ${schema}`);
   // `readMirror` rejects the tables of any other schema.
   if (!relations.includes(RECORDS_TABLE)) return;
-  const needed = (access === 'write' ? WRITE_PRIVILEGES : READ_PRIVILEGES).filter(({ table }) => relations.includes(table));
+  const needed = ACCESS[access].privileges.filter(({ table }) => relations.includes(table));
   const { rows: lacking } = await db.query(
     'SELECT privilege, name FROM unnest($1::text[], $2::text[]) AS needed (privilege, name) WHERE NOT has_table_privilege(name, privilege)',
     [needed.map(({ privilege }) => privilege), needed.map(({ table }) => `"${schema}".${table}`)],
@@ -170,7 +180,7 @@ export async function prepareTables(
 }
 
 /** The names of the tables, views and sequences. */
-async function relationsOf(db: Queries, schema: string): Promise<string[]> {
+export async function relationsOf(db: Queries, schema: string): Promise<string[]> {
   const text = `SELECT relname FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
     WHERE nspname = $1 AND relkind IN ('r', 'p', 'f', 'v', 'm', 'S') ORDER BY relname`;
   return (await db.query(text, [schema])).rows.map(({ relname }) => relname);

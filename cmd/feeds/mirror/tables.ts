@@ -106,6 +106,30 @@ export const REFUND_COLUMNS: Columns = {
   ],
 };
 
+/** All columns that this release writes to one of `TABLES`. */
+export function columnsOf(table: string): Columns {
+  return { ...TABLES[table]?.columns, ...(table === 'transactions' && REFUND_COLUMNS) };
+}
+
+export const REWIND_COLUMNS: Columns = {
+  rewind: ['integer NOT NULL', 'The number of the rewind that moved the row, from 1. Restores reuse offsets, so include it in joins.'],
+  rewound_at: ['timestamptz NOT NULL', 'The time of that rewind.'],
+};
+
+/** Only a mirror that has run with `--rewind` has these tables. */
+export const LOST_TABLES: Readonly<Record<string, Table>> = {
+  lost_transactions: lostTableOf('transactions'),
+  lost_postings: lostTableOf('postings'),
+};
+
+function lostTableOf(table: string): Table {
+  return {
+    meaning: `The rows of \`${table}\` that [a restore has lost](../mirror.md#after-a-restore), with two more columns.`,
+    columns: { ...REWIND_COLUMNS, ...columnsOf(table) },
+    primaryKey: ['rewind', ...(TABLES[table]?.primaryKey ?? [])],
+  };
+}
+
 /** The part of CREATE TABLE between the parentheses. */
 export function definitionOf({ columns, primaryKey }: Table): string {
   const definitions = Object.entries(columns).map(([name, [definition]]) => `${name} ${definition}`);
