@@ -74,6 +74,7 @@ function webhookClient(client: TailClient): WebhookClient {
 function parseOptions({
   name,
   from,
+  rewind,
   type,
   account,
   accountPrefix,
@@ -86,7 +87,7 @@ function parseOptions({
   if (from !== 'now' && from !== 'beginning')
     throw usageError(`--from '${from}' is neither now nor beginning`, 'to start at an offset, use `ledgerline webhook move` afterwards');
   return {
-    ...{ name, from, declined, accounts: account, accountPrefixes: accountPrefix, callers: caller, tags: parseTags(tag) },
+    ...{ name, from, rewind, declined, accounts: account, accountPrefixes: accountPrefix, callers: caller, tags: parseTags(tag) },
     // The log does not record the type that a declined transaction would have had.
     types: declined && type !== undefined ? [...type, VOID_TYPE] : type,
     partitions: partition?.map(parsePartition),

@@ -14,6 +14,7 @@ export const RUN = command('run <name>', 'Post each transaction to a URL, at lea
   'secret-file': { ...text('File with the signing secret, or with two during a rotation'), demandOption: true },
   from: { ...text('Where to start if there is no checkpoint: now or beginning'), demandOption: true },
   database: DATABASE,
+  rewind: toggle('After a restore that has lost the checkpoint, continue from the restored offset'),
   type: texts('Only transactions of this type, which is data.type in the body; repeatable'),
   account: texts('Only transactions that touched this account; repeatable'),
   'account-prefix': texts('Only transactions that touched an account with this prefix; repeatable'),

@@ -3,7 +3,15 @@
 // filters or another cluster therefore cannot advance a checkpoint, even if it was paused during the change.
 import { isDeepStrictEqual } from 'node:util';
 import type { Records, Store } from '@ledgerline/client';
-import { ConsumerRecords, isTransientError, isTransientSqliteError, leaseRecordKey, offsetOf, stateOf } from '@ledgerline/client/internal';
+import {
+  ConsumerRecords,
+  isOffsetOnly,
+  isTransientError,
+  isTransientSqliteError,
+  leaseRecordKey,
+  offsetOf,
+  stateOf,
+} from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
@@ -32,6 +40,13 @@ export interface StoredCheckpoint {
   /** A cursor, or only an offset. */
   readonly position: string;
   readonly cluster: string;
+}
+
+/** A checkpoint of an earlier cluster that the connected one continues. */
+export interface InheritedCheckpoint extends StoredCheckpoint {
+  readonly partition: number;
+  /** The offset to rewind to, if a restore has lost the checkpoint. */
+  readonly fork: number | undefined;
 }
 
 /** What an instance delivers. */
@@ -65,21 +80,29 @@ export class WebhookRecords {
   }
 
   /**
-   * Stores the definition, and the checkpoints in `first` that are missing. Returns the partitions of those. `proven`
-   * are the partitions whose checkpoint is from another cluster, but also valid in this one.
+   * Stores the definition, and the checkpoints in `first` that are missing. Returns the partitions of those. A rewind
+   * commits with the definition, which stops the instances of the earlier cluster.
    */
-  start(selection: Selection, first: ReadonlyMap<number, number>, proven: readonly number[]): Promise<readonly number[]> {
+  start(selection: Selection, first: ReadonlyMap<number, number>, inherited: readonly InheritedCheckpoint[]): Promise<readonly number[]> {
     return this.#writeOnce(async (records) => {
+      const { cluster } = this.#identity;
       const stored = await this.#definition(records);
       const consumer = this.#consumer(records);
       const begun: number[] = [];
       for (const [partition, offset] of first) {
         if ((await consumer.read(partition)) !== undefined) continue;
-        await consumer.begin(partition, String(offset));
+        await consumer.begin(partition, String(offset), cluster);
         begun.push(partition);
       }
       const clusters = { ...stored?.clusters };
-      for (const partition of [...begun, ...proven]) clusters[partition] = this.#identity.cluster;
+      for (const partition of begun) clusters[partition] = cluster;
+      for (const { partition, position, fork, cluster: earlier } of inherited) {
+        const present = (await consumer.read(partition)) ?? position;
+        // The consumer checks a cursor again, but an offset that was moved meanwhile is unchecked.
+        if (clusters[partition] !== earlier || (present !== position && isOffsetOnly(present))) continue;
+        if (fork !== undefined) await consumer.rewind(partition, { from: position, fork: String(fork), cluster });
+        clusters[partition] = cluster;
+      }
       await this.#check(records, { v: DEFINITION_VERSION, ...stored, clusters }, selection);
       // The consumer also deletes records, and would retry indefinitely without that privilege.
       await records.set(this.#key, undefined);
@@ -146,7 +169,7 @@ export class WebhookRecords {
       for (const one of unlocks ? Object.keys(clusters).map(Number) : [partition]) {
         const before = await consumer.resume(one);
         const to = one === partition ? String(offset - 1) : (before?.position ?? '0');
-        await consumer.reset(one, to, () => isAheadValid);
+        await consumer.reset(one, to, () => isAheadValid, one === partition ? cluster : clusters[one]);
         if ((await consumer.resume(one))?.ahead !== undefined) continue;
         repeats ||= offsetOf(before?.ahead?.through ?? '0') > offsetOf(to);
         // Skipping an event of a running webhook, or of one's own, must not hand it to another tenant.

@@ -13,6 +13,7 @@ import {
   type ConsumerKind,
   type ConsumerPlan,
   callerRefusalOf,
+  checkOffsetInLineage,
   consumerPlanOf,
   isOffsetOnly,
   offsetOf,
@@ -27,7 +28,14 @@ import type { Feed } from '../run-feed.ts';
 import { Destination, Gone, Rejection } from './destination.ts';
 import { Activity } from './webhook-activity.ts';
 import type { WebhookDatabase } from './webhook-database.ts';
-import { KIND, type Selection, type WebhookIdentity, type WebhookRecords } from './webhook-records.ts';
+import {
+  type InheritedCheckpoint,
+  KIND,
+  type Selection,
+  type StoredCheckpoint,
+  type WebhookIdentity,
+  type WebhookRecords,
+} from './webhook-records.ts';
 
 /** Turns off the warning about a slow handler, which may be waiting for `Retry-After`. It is the longest timer. */
 const SLOW_MS = 2 ** 31 - 1;
@@ -83,17 +91,13 @@ async function prepare(webhook: Webhook, options: DeliveryOptions, log: Logger):
   const filter = { types, accounts, accountPrefixes, tags, callers };
   const stored = await records.checkpoints();
   const first = new Map<number, number>();
-  const proven: number[] = [];
+  const inherited: InheritedCheckpoint[] = [];
   let unreadable = accountPrefixes ?? [];
   for (const partition of plan.partitions) {
     try {
       const checkpoint = stored.get(partition);
-      if (checkpoint !== undefined && checkpoint.cluster !== cluster) {
-        const why = `its checkpoint, offset ${offsetOf(checkpoint.position)}, belongs to the cluster ${checkpoint.cluster}`;
-        if (isOffsetOnly(checkpoint.position)) throw records.otherHistory(partition, why);
-        await client.checkCursor(checkpoint.position);
-        proven.push(partition);
-      }
+      if (checkpoint !== undefined && checkpoint.cluster !== cluster)
+        inherited.push(await inherit(client, { ...checkpoint, partition }, plan));
       const end = await client.ledger.committedOffset({ partition, signal: client.signal });
       // A filter that cannot match must be refused before it is stored, or its correction would be refused too.
       client.ledger.tail({ partition, ...filter }).close();
@@ -111,12 +115,36 @@ async function prepare(webhook: Webhook, options: DeliveryOptions, log: Logger):
       `the grant has no \`read\` on accounts with --account-prefix ${prefix}, so their transactions are sent only if the grant shows them through another account or a key: check the prefix and the grant`,
     );
   const selection = { filters: filtersOf(plan), partitions: plan.partitions };
-  for (const partition of await records.start(selection, first, proven)) {
+  for (const partition of await records.start(selection, first, inherited)) {
     const fields = { event: 'webhook-without-checkpoint', database: database.label, partition, offset: (first.get(partition) ?? 0) + 1 };
     const skipped = plan.from === 'now' ? ', and earlier transactions are not sent' : '';
     log.warn(fields, `the database has no checkpoint, so --from ${plan.from} applies${skipped}`);
   }
+  for (const { partition, position, fork } of inherited) {
+    const fields = { event: 'webhook-rewound', partition, offset: fork, previousOffset: offsetOf(position) };
+    if (fork !== undefined) log.warn(fields, 'a restore has lost the checkpoint, so delivery continues after the restored offset');
+  }
   return selection;
+}
+
+/** Rejects with OTHER_HISTORY if the connected cluster can neither continue the checkpoint nor rewind it. */
+async function inherit(
+  client: WebhookClient,
+  checkpoint: StoredCheckpoint & { readonly partition: number },
+  { rewind }: ConsumerPlan,
+): Promise<InheritedCheckpoint> {
+  const { position, cluster, partition } = checkpoint;
+  try {
+    if (isOffsetOnly(position)) await checkOffsetInLineage(client.ledger, { cluster, partition, offset: offsetOf(position) });
+    else await client.checkCursor(position);
+    return { ...checkpoint, fork: undefined };
+  } catch (error) {
+    if (!LedgerlineError.is(error) || error.code !== 'OTHER_HISTORY') throw error;
+    const fork = error.restoredOffset;
+    if (fork !== undefined && rewind) return { ...checkpoint, fork };
+    if (fork !== undefined || !isOffsetOnly(position)) throw error;
+    throw new LedgerlineError('OTHER_HISTORY', `its checkpoint, offset ${position}, belongs to the cluster ${cluster}`);
+  }
 }
 
 /** The prefixes under which the caller may read no account of the partition. */
@@ -180,11 +208,15 @@ function consume(
 /** Gives the errors that need an operator their next step. */
 function explain({ name, records, moveCommand }: Webhook, error: unknown, partition: number): unknown {
   if (!LedgerlineError.is(error) || callerRefusalOf(error) !== undefined) return error;
-  const { code, message, offset = 'OFFSET', denial } = error;
-  if (code === 'OTHER_HISTORY') return records.otherHistory(partition, message);
+  const { code, message, offset = 'OFFSET', restoredOffset, denial } = error;
+  if (code === 'OTHER_HISTORY' && restoredOffset === undefined) return records.otherHistory(partition, message);
   if (code === 'INVALID') return usageError(message, 'correct the filters: only --account-prefix matches a prefix, and none takes `*`');
   const stop = (hint: string): CommandError =>
     new CommandError(`the webhook ${name} cannot continue in partition ${partition}: ${message}`, { code, hint, cause: error });
+  if (restoredOffset !== undefined)
+    return stop(
+      `start it with --rewind, which sends the restored log from offset ${restoredOffset + 1}, or run \`${moveCommand(partition, 'OFFSET')}\``,
+    );
   if (code === 'COMPACTED')
     return stop(`reconcile what the receiver has missed, run \`${moveCommand(partition, offset)}\`, and start again`);
   if (code === 'FORBIDDEN' && denial === 'scope')
