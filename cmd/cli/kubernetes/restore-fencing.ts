@@ -2,6 +2,7 @@
 // clusters that it replaces in `replaces`, so the records of a namespace show which release that is.
 import { lookup } from 'node:dns/promises';
 import { holdsHistory } from '../../../log/archive/archive.ts';
+import type { ObjectStore } from '../../../log/archive/stores/object-store.ts';
 import { parseArchiveUrl } from '../../../log/archive/stores/open-store.ts';
 import { unless } from '../../../log/format/errors.ts';
 import { type BootstrapRecord, listOf, RECORD_LABELS } from '../../server/bootstrap-record.ts';
@@ -155,12 +156,16 @@ function checkCaIsLatest(request: RestoreRequest, ledger: readonly Lineage[]): v
     throw usageError(`${request.release} was replaced, so its CA lacks later revocations`, 'set restore.release to the latest release');
 }
 
-/** Returns the URL of the new archive. If that holds a ledger, this restore may have run before. */
+/** Returns the URL of the new archive, which must be writable. If it holds a ledger, this restore may have run before. */
 export async function checkArchiveUnused({ config: { archive }, context, render }: ArchiveContext): Promise<string> {
   const access = archive && accessOf(parseArchiveUrl(archive.settings.url), {}, archive);
   // A read-only store would not create the directory of a new `file://` archive.
   const storeContext = { ...context, render, retryMs: STORE_RETRY_MS, isReadOnly: false };
-  if (access !== undefined && !(await withStore(access, storeContext, holdsHistory))) return access.settings.url;
+  const isUsed = async (store: ObjectStore): Promise<boolean> => {
+    await store.checkWritable?.();
+    return holdsHistory(store);
+  };
+  if (access !== undefined && !(await withStore(access, storeContext, isUsed))) return access.settings.url;
   throw usageError(
     'a restore needs an unused archive.url',
     'set it to a new prefix, and restore.from to the archive of the last release that served',
