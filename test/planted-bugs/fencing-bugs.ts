@@ -173,8 +173,8 @@ export const FENCING_BUGS = {
   'fenced-node-never-exits': {
     story: 'A fenced node waits for a hung archive.',
     file: GUARD,
-    find: 'drained])), timing.stopMs',
-    replace: 'drained])), 5_000',
+    find: ', timing.stopMs',
+    replace: ', 5_000',
     unit: `${GUARD_TEST}: a node whose last upload hangs or fails stops, and reports that`,
   },
   'abandoning-does-not-wait': {

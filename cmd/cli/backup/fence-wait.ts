@@ -9,7 +9,7 @@ import type { OutputContext } from './backup-open.ts';
 const MARK_READ_MS = 1_000;
 /** A read that just missed the mark, the pause until the next one, and that read. */
 const NOTICE_MS = MARK_READ_MS + MARK_POLL_MS + MARK_READ_MS;
-/** An archive that has grown in this many consecutive periods of `LAST_UPLOAD_MS` has a writer that ignores the mark. */
+/** An archive that grows in this many consecutive periods of `LAST_UPLOAD_MS` has a writer that ignores the mark. */
 const UPLOAD_PERIODS_MAX = 6;
 const SECOND_MS = 1_000;
 

@@ -84,7 +84,7 @@ export async function resolveLink(
   return link;
 }
 
-/** A backup with the whole log needs no link. A replacement gets one, by which later commands recognize and fence it. */
+/** A backup with the whole log needs no link. A replacement gets one, by which later commands recognize it. */
 function replacedArchive({ ownArchive }: BackupManifest, target: Target): ArchiveSource | undefined {
   if (ownArchive === undefined || !target.flags.isPaused || target.config.archive === undefined) return undefined;
   if ([ownArchive.settings, ...ownArchive.earlier].some(({ url }) => isConfigured(url, target.config.archive))) return undefined;

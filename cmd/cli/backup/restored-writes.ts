@@ -30,7 +30,7 @@ function isResumption(row: BatchRow): boolean {
   return row.isVoid && isResumeKey(Buffer.from(postedOf(row).label().key.bytes).toString());
 }
 
-/** Whether the transaction only ends holds that are due, as the leader and `reconcile` do. The old cluster does so too. */
+/** Whether the transaction only ends holds that are due, which the old cluster then does by itself. */
 function isExpiry(row: BatchRow, timestamp: number): boolean {
   if (!row.hasEffects || row.hasDeltas) return false;
   const posted = postedOf(row);

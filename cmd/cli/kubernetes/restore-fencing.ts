@@ -156,7 +156,7 @@ function checkCaIsLatest(request: RestoreRequest, ledger: readonly Lineage[]): v
     throw usageError(`${request.release} was replaced, so its CA lacks later revocations`, 'set restore.release to the latest release');
 }
 
-/** Returns the URL of the new archive, which must be writable. If it holds a ledger, this restore may have run before. */
+/** Returns the new archive.url, which must be writable. If it holds a ledger, this restore may have run before. */
 export async function checkArchiveUnused({ config: { archive }, context, render }: ArchiveContext): Promise<string> {
   const access = archive && accessOf(parseArchiveUrl(archive.settings.url), {}, archive);
   // A read-only store would not create the directory of a new `file://` archive.

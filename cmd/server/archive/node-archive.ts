@@ -125,7 +125,7 @@ export class NodeArchive {
     for (const [partition, audit] of this.#sourceAudits) audit.start(() => serviceOf(partition).logBase());
   }
 
-  /** Retries until the archive has all that this node has acknowledged. The caller refuses clients, and limits the time. */
+  /** Retries until the archive has all that was acknowledged. The caller refuses clients, and limits the time. */
   async uploadAcknowledged(): Promise<void> {
     const { genesis, timers } = this.#options;
     const pause = () => new Promise<void>((resolve) => timers.after(UPLOAD_RETRY_MS, resolve));
