@@ -15,7 +15,7 @@ import { asCommandError } from '../common/log-errors.ts';
 import { accessOf, parseUrl } from './archive-access.ts';
 import type { ABANDON_RESTORE } from './backup-commands.ts';
 import { locatedAccess, type NoticeContext, withNotices } from './notice-access.ts';
-import { ownUrlOf, tryToMark, waitUntilStopped, warnNotFenced } from './replacement.ts';
+import { ancestorsOf, ownUrlOf, tryToMark, waitUntilStopped, warnNotFenced } from './replacement.ts';
 import { hasOwnWrites } from './restored-writes.ts';
 
 interface Abandonment extends NoticeContext {
@@ -110,14 +110,13 @@ async function checkUnused(successor: Successor): Promise<{ readonly needsFence?
   if (url === NO_ARCHIVE) return refuse('the restored cluster has no archive, so it may have new transactions') ?? {};
   const found = await withNotices(url, { ...successor, isReadOnly: true }, async (notices) => {
     const { movedTo, replacedBy } = (await notices.read()) ?? {};
-    const { identity } = notices.archive;
-    const restored = identity.cluster === cluster ? undefined : identity.earlier.find((link) => link.cluster === cluster)?.restoredOffsets;
+    const isRestore = notices.archive.identity.cluster !== cluster && ancestorsOf(notices.archive).includes(cluster);
     const isMarked = replacedBy === ownUrlOf(successor);
     // Either another machine has completed this command, or that archive is of the cluster which this one replaced.
-    if (isMarked && (!isNoticed || restored === undefined)) return { isMarked, isUsed: false };
+    if (isMarked && (!isNoticed || !isRestore)) return { isMarked, isUsed: false };
     const hasContinued = movedTo !== undefined || (replacedBy !== undefined && !isMarked);
-    const isUsed = hasContinued || (await hasOwnWrites(notices.archive, restored ?? []).catch(() => true));
-    return { isMarked, isUsed, needsFence: restored !== undefined };
+    const isUsed = hasContinued || (await hasOwnWrites(notices.archive, cluster).catch(() => true));
+    return { isMarked, isUsed, needsFence: isRestore };
   }).then(
     (result) =>
       result ?? refuse(`${url} holds no archive, so nothing shows whether the restored cluster has new transactions`, NEVER_STARTED),

@@ -191,7 +191,8 @@ async function findRelated(start: readonly (string | undefined)[], source: Resto
   const isSuccessor = (archive: Archive): boolean =>
     [...related.values()].some(
       ({ notice, cluster, ancestors }) =>
-        notice.replacedBy === archive.url && [cluster, ...ancestors].some((id) => descendsFrom(archive, id)),
+        notice.replacedBy === archive.url &&
+        [cluster, ...ancestors].some((id) => id === archive.identity.cluster || ancestorsOf(archive).includes(id)),
     );
   for (const url of urls) {
     if (url === undefined || url === NO_ARCHIVE) continue;
@@ -202,11 +203,11 @@ async function findRelated(start: readonly (string | undefined)[], source: Resto
       if (!descendsFrom(archive, source.cluster) && !isSuccessor(archive)) return;
       const notice = (await notices.read()) ?? {};
       urls.add(notice.movedTo).add(notice.replacedBy);
-      const { cluster, earlier } = archive.identity;
+      const { cluster } = archive.identity;
       // If the last chunk of another archive is unreadable, that archive may have more than the source.
       const isSource = url === source.url && source.isBackup !== true;
       const hasMore = !isSource && (await isAhead(archive, source).catch(() => true));
-      related.set(url, { cluster, ancestors: earlier.map((link) => link.cluster), notice, isAhead: hasMore });
+      related.set(url, { cluster, ancestors: ancestorsOf(archive), notice, isAhead: hasMore });
     }).catch((error: unknown) => {
       context.context.signal.throwIfAborted();
       unreadable.set(url, messageOf(error));
@@ -218,6 +219,11 @@ async function findRelated(start: readonly (string | undefined)[], source: Resto
   // The marks of this restore name its own archive, which does not exist yet.
   unreadable.delete(ownUrlOf(context));
   return { related, unreadable };
+}
+
+/** A backup with the whole log leaves no link, and 0.6.0 no ancestry. Drills have ancestors too, but write no mark. */
+export function ancestorsOf({ identity: { earlier, ancestry = [] } }: Archive): string[] {
+  return [...earlier, ...ancestry].map(({ cluster }) => cluster);
 }
 
 /** Whether the archive is one of this cluster, or of a cluster that was restored from it. */

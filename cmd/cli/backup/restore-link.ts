@@ -17,14 +17,14 @@ import type { ServerConfig } from '../../server/server-config.ts';
 import { CommandError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { type ArchiveAccess, accessOf, effectiveSettings, isConfigured, withArchive } from './archive-access.ts';
-import type { ArchiveFlags, RestoreArguments } from './backup-commands.ts';
+import type { ArchiveFlags } from './backup-commands.ts';
 import type { OutputContext } from './backup-open.ts';
 
 /** Outlasts brief throttling, but does not delay the restore of a backup for long while the store is down. */
 const LINK_RETRY_MS = 10_000;
 
 interface Target {
-  readonly flags: ArchiveFlags & Pick<RestoreArguments, 'isPaused'>;
+  readonly flags: ArchiveFlags;
   readonly config: ServerConfig;
 }
 
@@ -35,7 +35,7 @@ export async function resolveLink(
   { context, render }: OutputContext,
 ): Promise<ArchiveSource | undefined> {
   const needed = manifest.partitions.filter(({ base }) => base.nextOffset > 1);
-  if (needed.length === 0) return manifest.archive ?? replacedArchive(manifest, target);
+  if (needed.length === 0) return manifest.archive;
   const warn = (problem: string, next: string): void => render.note(`WARNING: the new cluster cannot read ${problem}. ${next}`);
   if (manifest.archive === undefined) {
     const command = shellLine(['ledgerline', 'backup', 'save', 'NEW', '--from-data', path, '--from-data', 'SOURCE']);
@@ -82,14 +82,6 @@ export async function resolveLink(
     );
   }
   return link;
-}
-
-/** A backup with the whole log needs no link. A replacement gets one, by which later commands recognize it. */
-function replacedArchive({ ownArchive }: BackupManifest, target: Target): ArchiveSource | undefined {
-  if (ownArchive === undefined || !target.flags.isPaused || target.config.archive === undefined) return undefined;
-  if ([ownArchive.settings, ...ownArchive.earlier].some(({ url }) => isConfigured(url, target.config.archive))) return undefined;
-  const { settings, keyFile } = accessFor(ownArchive, target).access;
-  return { ...ownArchive, settings, keyFile };
 }
 
 /** The previous archives of a cluster that can be read, with their last offsets as `restoredOffsets`. */

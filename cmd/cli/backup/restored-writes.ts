@@ -7,23 +7,31 @@ import { entryAtOffset } from '../../../log/archive/entry-run.ts';
 import { ChunkWalk } from '../../../log/archive/restore/chunk-walk.ts';
 import { lastOffsetsOf } from './replacement.ts';
 
-/** `restored` has the last restored offset of each partition. A gap after it counts as a write. */
-export async function hasOwnWrites(archive: Archive, restored: readonly number[]): Promise<boolean> {
+/** Reads the log after the restore from `source`, a cluster id. A gap counts as a write. */
+export async function hasOwnWrites(archive: Archive, source: string): Promise<boolean> {
+  const { earlier, ancestry } = archive.identity;
+  const lastIndexes = ancestry?.find(({ cluster }) => cluster === source)?.lastIndexes;
+  // A cluster that 0.6.0 has restored has no ancestry.
+  const restoredOffsets = earlier.find(({ cluster }) => cluster === source)?.restoredOffsets;
   for (const [at, last] of (await lastOffsetsOf(archive)).entries()) {
-    let next = (restored[at] ?? 0) + 1;
-    if (last < next) continue;
+    const restored = restoredOffsets?.[at] ?? 0;
+    if (last <= restored) continue;
     const walk = await ChunkWalk.open(archive, at + 1);
-    const found = await walk.runWith({ offset: next });
-    const first = found && entryAtOffset(found.run, next);
-    if (first === undefined) return true;
-    for await (const { type, payload, count, firstOffset, timestamp } of walk.entriesAfter({ index: first.index - 1 })) {
-      if (firstOffset > next) return true;
-      const rows = type === 'batch' ? batchRows(payload, count).slice(next - firstOffset) : [];
-      if (!rows.every((row) => isResumption(row) || isExpiry(row, timestamp))) return true;
-      next = firstOffset + count;
+    let previous = lastIndexes?.[at] ?? (await indexBefore(walk, restored + 1));
+    if (previous === undefined) return true;
+    for await (const { index, type, payload, count, timestamp } of walk.entriesAfter({ index: previous })) {
+      if (index !== ++previous) return true;
+      if (type === 'batch' && !batchRows(payload, count).every((row) => isResumption(row) || isExpiry(row, timestamp))) return true;
     }
   }
   return false;
+}
+
+/** The index before the entry with this offset, or `undefined` if the archive starts later. */
+async function indexBefore(walk: ChunkWalk, offset: number): Promise<number | undefined> {
+  const found = await walk.runWith({ offset });
+  const entry = found && entryAtOffset(found.run, offset);
+  return entry && entry.index - 1;
 }
 
 function isResumption(row: BatchRow): boolean {
