@@ -8,8 +8,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
-import { nodeDisk } from '../../../log/disk/node-disk.ts';
-import { RESTORED_FROM_FILE, readOrigin, writeRestoredFrom } from '../../../log/identity/backup-markers-file.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, READY_MS, ready, temporaryDirectory, until } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
@@ -49,12 +47,6 @@ async function succeeds(words: readonly string[], options?: Options): Promise<st
 
 async function restore(cluster: DevCluster, words: readonly string[], options?: Options) {
   return JSON.parse(await succeeds(['restore', ...words, '--config', cluster.configFile('n1'), '-o', 'json'], options));
-}
-
-/** Leaves a restore that has fenced and is not paused, as the chart makes by default. */
-async function removePause(cluster: DevCluster): Promise<void> {
-  const { restoredFrom } = await readOrigin(nodeDisk(), cluster.dataDirectory('n1'), new Set([RESTORED_FROM_FILE]));
-  await writeRestoredFrom(nodeDisk(), cluster.dataDirectory('n1'), { digest: restoredFrom?.digest ?? '', isComplete: true });
 }
 
 function abandon(old: DevCluster, words: readonly string[] = [], options?: Options) {
@@ -158,17 +150,18 @@ test('neither an expiry nor the resume key blocks abandoning a restore', async (
   const next = await prepare('next', { archive: { url: urlOf('next'), keyFile }, hasClockControl: true });
   const ledger = await start(old);
   await ledger.accounts().open(['bank', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: null })));
-  await ledger.accounts().hold({ key: 'auth', from: 'bank', to: 'shop', amount: 1n, expiresInMs: 600_000 });
+  for (const key of ['a', 'b']) await ledger.accounts().hold({ key, from: 'bank', to: 'shop', amount: 1n, expiresInMs: 600_000 });
   const end = await ledger.committedOffset();
   await archived(ledger, end);
   await succeeds(['backup', 'save', path('backup')], { url: old.url });
   await old.stop();
   await restore(next, [path('backup'), '--replace']);
-  await removePause(next);
   await next.setClockSkew('n1', 700_000);
   const restored = await start(next);
-  await restored.resolve(`ledgerline:resume:${'0'.repeat(32)}`);
-  await archived(restored, end + 2);
+  await using operator = await Ledgerline.connect(next.url, { reconcile: true });
+  await operator.accounts().release({ key: 'release-a', hold: 'a' });
+  await succeeds(['resume'], { url: next.url });
+  await archived(restored, end + 3);
   await next.stop();
 
   assert.match((await abandon(old)).err, /cannot read .*no key was given/);
@@ -185,9 +178,9 @@ test('a write while the restored cluster stops keeps the old one fenced', async 
   await archived(ledger, (await write(ledger, 'first')).offset);
   await old.stop();
   await restore(next, [urlOf('old'), '--replace']);
-  await removePause(next);
   const restored = await start(next);
-  await archived(restored, 1);
+  await succeeds(['resume'], { url: next.url });
+  await archived(restored, 2);
   await restored.resolve('order-1');
   await next.stop();
   // The upload of that void arrives during the wait.
