@@ -267,7 +267,8 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   transfers<Extra extends object>(options: TransfersOptions<Extra>): Transfers<Extra>;
   transfers(options: TransfersOptions): Transfers {
     this.#checkOpen();
-    return new LedgerTransfers(this, options, { deadlineMs: this.#context.defaultDeadlineMs }, this.#context.guards);
+    const { defaultDeadlineMs: deadlineMs, isReconciling, guards } = this.#context;
+    return new LedgerTransfers(this, options, { deadlineMs, isReconciling }, guards);
   }
 
   /** Starts building a transaction from deltas and account operations. Nothing is sent before `commit()`. */

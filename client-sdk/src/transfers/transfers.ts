@@ -44,6 +44,19 @@ function isKeyReused(error: unknown): boolean {
   return LedgerlineError.is(error) && error.code === 'KEY_REUSED';
 }
 
+/** For a client without recovery, whose next payment must not overtake this one. */
+function incompleteError(cause: unknown, key: KeyInput): unknown {
+  if (!LedgerlineError.is(cause) && !isRefused(cause)) return cause;
+  const { code, message } = LedgerlineError.is(cause) ? cause : ({ code: 'WOULD_DECLINE', message: 'its return was refused' } as const);
+  const unknownHint = 'resubmit the transactions that preceded it, then call `pay` again with the same payment';
+  return new LedgerlineError(code, `the sender is debited, but the payment is incomplete: ${message}`, {
+    outcome: 'unknown',
+    key,
+    unknownHint,
+    cause,
+  });
+}
+
 /** Returns the options for the next step of a call, with the time that remains until its deadline. */
 type RemainingOptions = () => CallOptions;
 
@@ -58,7 +71,9 @@ export class LedgerTransfers implements Transfers {
   readonly #options: TransfersOptions;
   readonly #deadlineMs: number;
   readonly #guards: Guards;
-  readonly #recovery: PaymentRecovery;
+  /** Such a client only repeats the payments that it is given, in their original order, so it runs no recovery. */
+  readonly #isReconciling: boolean;
+  readonly #recovery: PaymentRecovery | undefined;
   /** The state keys of pending payments start with this. */
   readonly #prefix: string;
   /** Omitted fields that a warning has already reported. */
@@ -72,7 +87,7 @@ export class LedgerTransfers implements Transfers {
   constructor(
     ledger: TransferLedger,
     options: TransfersOptions,
-    times: { readonly deadlineMs: number; readonly scanMs?: number },
+    client: { readonly deadlineMs: number; readonly scanMs?: number; readonly isReconciling?: boolean | undefined },
     guards = new Guards(),
   ) {
     const { name, debit, credit, onStuck } = guards.checkOptions('transfers', checkRecord(options, 'the options'));
@@ -84,7 +99,8 @@ export class LedgerTransfers implements Transfers {
     this.#guards = guards;
     this.#options = { name, debit, credit, onStuck };
     this.#prefix = name === undefined ? 'ledgerline/transfer' : `ledgerline/transfer-${name}`;
-    this.#deadlineMs = times.deadlineMs;
+    this.#deadlineMs = client.deadlineMs;
+    this.#isReconciling = client.isReconciling === true;
     const complete = async (payment: Payment): Promise<void> => {
       await this.#complete(payment, this.#limits({}));
     };
@@ -93,7 +109,8 @@ export class LedgerTransfers implements Transfers {
     // saga.
     const range = { from: `${this.#prefix}.routed/`, to: `${this.#prefix}0` };
     const isRecord = (key: string): boolean => key.startsWith(range.from) || key.startsWith(`${this.#prefix}/`);
-    this.#recovery = new PaymentRecovery({ ledger, range, isRecord, isOwn, complete, onStuck, scanMs: times.scanMs });
+    if (this.#isReconciling) return;
+    this.#recovery = new PaymentRecovery({ ledger, range, isRecord, isOwn, complete, onStuck, scanMs: client.scanMs });
   }
 
   async pay(payment: Payment, options: CallOptions = {}): Promise<PaymentResult> {
@@ -105,14 +122,17 @@ export class LedgerTransfers implements Transfers {
       const debited = await this.#maybeDebit(requested, limits);
       if (debited === undefined) return 'declined';
       // The sender is already debited. If the rest fails, recovery completes the payment or reports it as stuck.
-      return await this.#resume(debited, limits).catch(() => 'under way' as const);
+      return await this.#resume(debited, limits).catch((cause: unknown) => {
+        if (this.#isReconciling) throw incompleteError(cause, debited.receipt.key);
+        return 'under way' as const;
+      });
     } finally {
       this.#own.delete(record);
     }
   }
 
-  close(): Promise<void> {
-    return this.#recovery.close();
+  async close(): Promise<void> {
+    await this.#recovery?.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -240,9 +260,17 @@ export class LedgerTransfers implements Transfers {
       // The stored result was compacted, or the credit was refused earlier.
       const isSettled = LedgerlineError.is(error) && (error.code === 'COMPACTED' || error.code === 'VOID');
       if (!isSettled && !isRefused(error)) throw error;
+      if (!isSettled && this.#isReconciling) await this.#checkDecided(key, limits);
     }
     // Another instance may have decided differently. Resolving the key yields its single, final outcome.
     return (await this.#ledger.resolve(key, limits())).kind === 'committed';
+  }
+
+  /** The credit may have succeeded before the restore, and a void of its key would return that payment. */
+  async #checkDecided(key: KeyInput, limits: RemainingOptions): Promise<void> {
+    if ((await this.#ledger.lookup(key, { ...limits(), linearizable: true })).kind === 'committed') return;
+    const decision = `if the payment was returned before the restore, resolve the key ${JSON.stringify(key)}`;
+    throw new LedgerlineError('WOULD_DECLINE', `\`credit\` has refused it, which a client with \`reconcile\` does not record; ${decision}`);
   }
 
   /** Includes the saga's name, so that identical payments of different sagas are different requests. */
